@@ -3,7 +3,7 @@
 import errno
 import sys
 
-from labctl.words.phrase import ENGLISH, Phrase, text
+from labctl.words.phrase import CATALOG, ENGLISH, Phrase, text
 
 DONE = 0  # or: the question's answer is yes
 ASKED_FALSE = 1  # the question's answer is no; a node ended by itself
@@ -31,6 +31,16 @@ class LabError(Exception):
         self.message = message
         self.hint = hint
         self.code = code
+
+    @classmethod
+    def of(cls, key: str, code: int, /, hint: str = "", **facts: object) -> "LabError":
+        """Return the error for a phrase; its hint is `KEY.hint`, if there is one.
+
+        `hint` names another phrase instead. Both are given the same facts.
+        """
+        if not hint and f"{key}.hint" in CATALOG:
+            hint = f"{key}.hint"
+        return cls(Phrase(key, facts), Phrase(hint, facts) if hint else None, code)
 
     def __str__(self) -> str:
         """Return the sentences, for whoever meets it in a traceback."""

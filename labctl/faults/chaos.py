@@ -72,7 +72,7 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
     dice = random.Random(f"{spec}|{sorted(sids)}")
     targets = [sid for sid in sorted(sids) if sid not in spec.spare]
     if not targets:
-        raise LabError(Phrase("chaos.nobody"), Phrase("chaos.hint-spare"), USAGE)
+        raise LabError.of("chaos.nobody", USAGE, hint="chaos.hint-spare")
     steps = []
     at = spec.every_ms // 2
     while at < spec.for_ms:
@@ -146,8 +146,7 @@ def run(lab: Lab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         cuts = len(java) == 1 or lab.topology.runtime == "docker"
         possible = ["kill", "pause", *(["partition", "cut"] if cuts else [])]
         if any(step.kind not in possible for step in steps):
-            message = Phrase("java.chaos", {"kinds": ",".join(possible)})
-            raise LabError(message, None, USAGE)
+            raise LabError.of("java.chaos", USAGE, kinds=",".join(possible))
     with lab.watching() as watch:
         lab.record_verb("chaos", (), lab.topology.sids)
         began = clock.monotonic()

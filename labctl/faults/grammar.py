@@ -7,7 +7,6 @@ from typing import NamedTuple
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.lab.durations import no_span, span_ms
 from labctl.lab.selectors import Candidate, select
-from labctl.words.phrase import Phrase
 
 Link = tuple[int, int]  # what the first sends to the second
 
@@ -38,17 +37,13 @@ def links(word: str, nodes: Sequence[Candidate]) -> tuple[Link, ...]:
     both = re.fullmatch(r"([^<>]+?)(?:<->|-)([^<>-]+)", text)
     match = re.fullmatch(r"([^<>]+?)->([^<>]+)", text) or both
     if match is None:
-        raise LabError(
-            Phrase("link.unknown", {"words": word}), Phrase("link.hint"), USAGE
-        )
+        raise LabError.of("link.unknown", USAGE, hint="link.hint", words=word)
     senders, receivers = (_end(match[place], nodes) for place in (1, 2))
     pairs = {(a, b) for a in senders for b in receivers if a != b}
     if both and "->" not in text.replace("<->", ""):
         pairs |= {(b, a) for a, b in pairs}
     if not pairs:
-        raise LabError(
-            Phrase("link.itself", {"words": word}), Phrase("link.hint"), NO_MATCH
-        )
+        raise LabError.of("link.itself", NO_MATCH, hint="link.hint", words=word)
     return tuple(sorted(pairs))
 
 
@@ -66,7 +61,7 @@ def groups(
     """
     parts = [part.split() for part in " ".join(words).split("/")]
     if not all(parts):
-        raise LabError(Phrase("group.none"), Phrase("group.hint"), USAGE)
+        raise LabError.of("group.none", USAGE, hint="group.hint")
     named = [None if part == ["rest"] else select(part, nodes) for part in parts]
     if len(named) == 1:
         named.append(None)
@@ -76,7 +71,7 @@ def groups(
     named[place] = tuple(sorted({*(named[place] or ()), *others}))
     sides = tuple(group for group in named if group)
     if not apart(sides):
-        raise LabError(Phrase("group.whole"), Phrase("group.hint"), NO_MATCH)
+        raise LabError.of("group.whole", NO_MATCH, hint="group.hint")
     return sides
 
 

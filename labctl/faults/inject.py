@@ -15,7 +15,6 @@ from labctl.screen.screen import Screen
 from labctl.shipped import python
 from labctl.story import clock
 from labctl.story.lab_events import FaultHealed, FaultSet, NodeResumed
-from labctl.words.phrase import Phrase
 
 
 class LinkFaultSpec(NamedTuple):
@@ -85,8 +84,7 @@ def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
         if {one, other} <= {*lab.topology.java}:
             if lab.topology.runtime == "docker":
                 return wanted._replace(real=True)
-            facts = {"one": one, "other": other}
-            raise LabError(Phrase("java.cut", facts), None, USAGE)
+            raise LabError.of("java.cut", USAGE, one=one, other=other)
     return wanted
 
 

@@ -10,7 +10,6 @@ from labctl.faults.inject import end_in_time, enforce, note_set
 from labctl.lab.fault_ledger import REAL, Entry, Ledger
 from labctl.lab.lab import Lab
 from labctl.story import clock
-from labctl.words.phrase import Phrase
 
 _LEAST = 6 << 20  # Docker refuses less
 _UNITS = {"k": 10, "m": 20, "g": 30}
@@ -34,10 +33,10 @@ def limits(memory: str, cpus: float | None) -> Limits:
     """Return what was asked for: `64m` or `1g`, and a share of the CPUs."""
     match = re.fullmatch(r"(\d+)([kmg])b?", memory.lower())
     if (memory and not match) or not (memory or cpus):
-        raise LabError(Phrase("limit.none"), Phrase("limit.hint"), USAGE)
+        raise LabError.of("limit.none", USAGE, hint="limit.hint")
     size = int(match[1]) << _UNITS[match[2]] if match else 0
     if memory and size < _LEAST:
-        raise LabError(Phrase("limit.low", {"memory": memory}), None, USAGE)
+        raise LabError.of("limit.low", USAGE, memory=memory)
     return Limits(size, cpus or 0.0)
 
 

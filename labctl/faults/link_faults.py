@@ -146,8 +146,9 @@ def heal_faults(lab: Lab, what: str) -> None:
         lab.screen.say(Phrase("heal.nothing"))
         return
     if re.fullmatch(r"f\d+", what) and what not in names:
-        facts = {"fault": what, "active": tuple(names)}
-        raise LabError(Phrase("heal.gone", facts), Phrase("heal.hint"), NO_MATCH)
+        raise LabError.of(
+            "heal.gone", NO_MATCH, hint="heal.hint", fault=what, active=tuple(names)
+        )
     if what and what not in ("all", *names):
         links = grammar.links(what, candidates(lab.look()))
         _heal(lab, Phrase("heal.links", {"links": _arrows(links)}), links=links)
@@ -156,7 +157,7 @@ def heal_faults(lab: Lab, what: str) -> None:
     if not what:
         say_faults(lab, active)
         if not lab.screen.asks(Phrase("heal.sure")):
-            raise LabError(Phrase("heal.which"), Phrase("heal.hint"), USAGE)
+            raise LabError.of("heal.which", USAGE, hint="heal.hint")
     _heal(lab, Phrase("heal.done", {"faults": tuple(chosen)}), names=chosen)
 
 

@@ -108,8 +108,7 @@ def wipe(lab: Lab, sids: Sequence[int], what: str) -> None:
 def wipe_kind(what: str) -> str:
     """Return what is to be wiped, or say what could be."""
     if what not in WIPES:
-        facts = {"what": what, "kinds": " | ".join(WIPES)}
-        raise LabError(Phrase("wipe.unknown", facts), None, USAGE)
+        raise LabError.of("wipe.unknown", USAGE, what=what, kinds=" | ".join(WIPES))
     return what
 
 

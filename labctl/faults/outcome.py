@@ -126,9 +126,7 @@ def settle(
         lab.screen.say(Phrase("settle.never", {"limit": int(rest.limit_s)}))
         return False
     lab.conclude()
-    facts = {"limit": int(rest.limit_s)}
-    hint = Phrase("settle.slow.hint", {"lab": lab.suffix})
-    raise LabError(Phrase("settle.slow", facts), hint, TIMED_OUT)
+    raise LabError.of("settle.slow", TIMED_OUT, limit=int(rest.limit_s), lab=lab.suffix)
 
 
 def by_hand(lab: Lab, watch: Follower) -> bool:

@@ -88,9 +88,9 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
     """Deliver one message by its id; before older messages only with --out-of-model."""
     match = re.fullmatch(r"n?(\d+)>n?(\d+)#(\d+)", name.replace(" ", ""))
     if match is None:
-        raise LabError(Phrase("deliver.unknown", {"id": name}), None, USAGE)
+        raise LabError.of("deliver.unknown", USAGE, id=name)
     if not stepping(lab):
-        raise LabError(Phrase("step.not"), Phrase("step.not.hint"), CONFLICT)
+        raise LabError.of("step.not", CONFLICT)
     _enter(lab)
     wanted = tuple(int(part) for part in match.groups())
     waiting = look(lab).waiting
@@ -99,8 +99,7 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
         None,
     )
     if message is None:
-        hint = Phrase("deliver.gone.hint")
-        raise LabError(Phrase("deliver.gone", {"id": name}), hint, NO_MATCH)
+        raise LabError.of("deliver.gone", NO_MATCH, id=name)
     if not message.first and not out_of_model:
         facts = {"id": message.id, "before": _first_on_link(waiting, message)}
         hint = Phrase("deliver.order.hint")

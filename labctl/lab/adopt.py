@@ -63,8 +63,7 @@ def matches(pattern: str) -> list[Path]:
     shipped = str(SHIPPED / pattern)  # the article's three files are everywhere
     names = sorted(glob.glob(pattern) or glob.glob(shipped))  # noqa: PTH207  (absolute)
     if not names:
-        hint = Phrase("config.no-match.hint")
-        raise LabError(Phrase("config.no-match", {"glob": pattern}), hint, NO_MATCH)
+        raise LabError.of("config.no-match", NO_MATCH, glob=pattern)
     return [Path(name) for name in names]
 
 
@@ -211,5 +210,4 @@ def _number(settings: Mapping[str, str], key: str, default: int) -> int:
 
 
 def _bad(path: Path, why: Phrase) -> LabError:
-    facts = {"path": path, "why": why}
-    return LabError(Phrase("config.bad", facts), Phrase("config.bad.hint"), USAGE)
+    return LabError.of("config.bad", USAGE, path=path, why=why)

@@ -3,7 +3,6 @@
 import re
 
 from labctl.errors import USAGE, LabError
-from labctl.words.phrase import Phrase
 
 _UNITS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
 _LONGEST_MS = 24 * 3_600_000
@@ -24,5 +23,6 @@ def span_ms(words: str | None, *, signed: bool = False) -> int:
 
 def no_span(words: str, example: str) -> LabError:
     """Return the error for an invalid duration."""
-    facts = {"words": words, "example": example}
-    return LabError(Phrase("span.unknown", facts), Phrase("span.hint", facts), USAGE)
+    return LabError.of(
+        "span.unknown", USAGE, hint="span.hint", words=words, example=example
+    )

@@ -113,7 +113,7 @@ class Follower:
             self._read()
             self._release(clock.now_ms())
             if self.hooks.gone():
-                raise LabError(Phrase("lab.gone", {"lab": self.lab}), None, CONFLICT)
+                raise LabError.of("lab.gone", CONFLICT, lab=self.lab)
             self._check_lives()
             now = clock.monotonic()
             if not done(self.world):

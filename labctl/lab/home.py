@@ -20,7 +20,6 @@ import sys
 from pathlib import Path
 
 from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.words.phrase import Phrase
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 
@@ -46,9 +45,7 @@ def usual_runtime() -> str:
 def lab_folder(name: str) -> Path:
     """Return the lab's folder; a name must be fit for containers and paths."""
     if not _NAME.fullmatch(name):
-        raise LabError(
-            Phrase("lab.bad-name", {"name": name}), Phrase("lab.bad-name.hint"), USAGE
-        )
+        raise LabError.of("lab.bad-name", USAGE, name=name)
     return home() / "labs" / name
 
 
@@ -59,6 +56,4 @@ def lab_names() -> list[str]:
 
 def no_such_lab(name: str) -> LabError:
     """Return the error for a lab that does not exist."""
-    return LabError(
-        Phrase("lab.none", {"lab": name}), Phrase("lab.none.hint"), NO_MATCH
-    )
+    return LabError.of("lab.none", NO_MATCH, lab=name)

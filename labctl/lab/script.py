@@ -13,7 +13,6 @@ from typing import Any, NamedTuple
 
 from labctl.errors import ENVIRONMENT, LabError, newer_format
 from labctl.story.clock import Clock
-from labctl.words.phrase import Phrase
 from node.system.sharing import patiently
 
 SCRIPT = "sim/script.json"
@@ -90,8 +89,9 @@ def read_script(folder: Path) -> Script:
         ]
         return Script(**document, verbs=tuple(verbs))
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
-        unreadable = Phrase("lab.unreadable", {"path": path, "why": error})
-        raise LabError(unreadable, Phrase("sim.anew"), ENVIRONMENT) from error
+        raise LabError.of(
+            "lab.unreadable", ENVIRONMENT, hint="sim.anew", path=path, why=error
+        ) from error
 
 
 def write_script(folder: Path, script: Script) -> None:

@@ -46,7 +46,7 @@ def select(words: Sequence[str], nodes: Sequence[Candidate]) -> tuple[int, ...]:
     empty selector is a usage error; one without a match has its own exit code.
     """
     if not words:
-        raise LabError(Phrase("target.none"), Phrase("target.hint"), USAGE)
+        raise LabError.of("target.none", USAGE, hint="target.hint")
     single = [word for word in words if _SINGLE.fullmatch(word)]
     for word in single:
         if not _union(word.split(","), nodes):

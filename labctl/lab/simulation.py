@@ -105,8 +105,9 @@ class Simulation:
                     self._reach(self.script, screen)
                     self._write(edits)
                 if isinstance(error, Overrun):
-                    too_long = Phrase("sim.too-long", {"limit": f"{self.limit_s:g}"})
-                    raise LabError(too_long, None, USAGE) from None
+                    raise LabError.of(
+                        "sim.too-long", USAGE, limit=f"{self.limit_s:g}"
+                    ) from None
                 screen.remark(Phrase("sim.rolled-back"))
                 raise
 
@@ -266,8 +267,7 @@ def _planted(bug: str) -> AbstractContextManager[object]:
     from simulator.bugs.plant import BUGS, planted
 
     if bug not in BUGS:
-        hint = Phrase("sim.no-bug.hint", {"names": tuple(BUGS)})
-        raise LabError(Phrase("sim.no-bug", {"name": bug}), hint, USAGE)
+        raise LabError.of("sim.no-bug", USAGE, name=bug, names=tuple(BUGS))
     return planted(bug)
 
 

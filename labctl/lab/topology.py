@@ -84,8 +84,7 @@ class Topology(NamedTuple):
     def require_ours(self, sids: Iterable[int], what: str) -> None:
         """Refuse what only our own server can do, if one of these runs Java."""
         for sid in sorted({*sids} & {*self.java}):
-            facts = {"sid": sid, "what": what}
-            raise LabError(Phrase("java.cannot", facts), None, USAGE)
+            raise LabError.of("java.cannot", USAGE, sid=sid, what=what)
 
     @property
     def sids(self) -> tuple[int, ...]:
@@ -185,8 +184,7 @@ def _families(base_port: int, count: int) -> tuple[int, ...]:
     if base_port:
         families = tuple(base_port + _BLOCK * step for step in range(4))
     if count > _BLOCK or families[-1] + count > 65536:
-        facts = {"port": base_port, "count": count}
-        raise LabError(Phrase("port.range", facts), Phrase("port.range.hint"), USAGE)
+        raise LabError.of("port.range", USAGE, port=base_port, count=count)
     return families
 
 

@@ -49,7 +49,7 @@ def compare(
     script = read_script(path)
     choice = parse(impl)
     if choice.nodes or choice.impl != JAVA:
-        raise LabError(Phrase("compare.form", {"word": impl}), None, USAGE)
+        raise LabError.of("compare.form", USAGE, word=impl)
     name = locate(choice.distribution)
     runtime = "docker" if is_image(name) else "process"
     spec = LabSpec(runtime=runtime, base_port=base_port or _free_block())
@@ -68,8 +68,9 @@ def read_script(path: Path) -> Script:
     try:
         lines = path.read_text(encoding="utf-8-sig").splitlines()
     except (OSError, ValueError) as error:
-        facts = {"path": path, "why": innermost(error)}
-        raise LabError(Phrase("compare.unreadable", facts), None, USAGE) from None
+        raise LabError.of(
+            "compare.unreadable", USAGE, path=path, why=innermost(error)
+        ) from None
     script = {}
     for number, line in enumerate(map(str.strip, lines), 1):
         if not line or line.startswith("#"):
@@ -82,8 +83,7 @@ def read_script(path: Path) -> Script:
             raise LabError(message, error.hint, USAGE) from None
         script[f"{number}: {line}"] = command
     if not script:
-        message = Phrase("compare.empty", {"path": path})
-        raise LabError(message, Phrase("data.grammar"), USAGE)
+        raise LabError.of("compare.empty", USAGE, hint="data.grammar", path=path)
     return script
 
 

@@ -11,5 +11,5 @@ def consents(screen: Screen, verb: str, question: Phrase, *, sure: bool) -> bool
     Without a terminal to ask on, consent is never assumed.
     """
     if not sure and not screen.person:
-        raise LabError(Phrase("consent.needed", {"verb": verb}), None, USAGE)
+        raise LabError.of("consent.needed", USAGE, verb=verb)
     return sure or screen.asks(question)

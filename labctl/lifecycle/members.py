@@ -34,7 +34,7 @@ def add(lab: Lab, words: Sequence[str], *, observer: bool) -> None:
     has = _roles(lab.topology)
     coming = _new_sids(words) or (max(has) + 1,)
     if len({*has, *coming}) > MANY:
-        raise LabError(Phrase("add.many", {"n": MANY}), None, USAGE)
+        raise LabError.of("add.many", USAGE, n=MANY)
     role = OBSERVER if observer else VOTER
     wanted = with_roles(
         lab.topology, {**has, **dict.fromkeys(coming, role)}, lab.folder
@@ -123,8 +123,7 @@ def _agree(lab: Lab, watch: Follower, wanted: Topology) -> None:
 
 def _check_dynamic(lab: Lab) -> None:
     if not lab.topology.dynamic:
-        facts = {"lab": lab.suffix}
-        raise LabError(Phrase("static", facts), Phrase("static.hint", facts), CONFLICT)
+        raise LabError.of("static", CONFLICT, lab=lab.suffix)
 
 
 def _check_quorum(lab: Lab, views: Sequence[NodeView]) -> None:
@@ -138,7 +137,7 @@ def _check_quorum(lab: Lab, views: Sequence[NodeView]) -> None:
 
 def _check_voters(roles: Mapping[int, str]) -> None:
     if sum(role == VOTER for role in roles.values()) < VOTERS_MIN:
-        raise LabError(Phrase("members.few"), Phrase("members.few.hint"), USAGE)
+        raise LabError.of("members.few", USAGE)
 
 
 def _roles(topology: Topology) -> dict[int, str]:
@@ -150,7 +149,7 @@ def _new_sids(words: Sequence[str]) -> tuple[int, ...]:
     for word in ",".join(words).split(","):
         span = re.fullmatch(r"n?(\d{1,3})(?:-n?(\d{1,3}))?", word.strip())
         if word and (span is None or not 0 < int(span[1]) < 256):
-            raise LabError(Phrase("add.who", {"word": word}), Phrase("add.hint"), USAGE)
+            raise LabError.of("add.who", USAGE, hint="add.hint", word=word)
         if span is not None:
             sids |= set(range(int(span[1]), int(span[2] or span[1]) + 1))
     return tuple(sorted(sids))
@@ -161,8 +160,6 @@ def _changes(words: Sequence[str], roles: Mapping[int, str]) -> dict[int, str]:
     for word in ",".join(words).split(","):
         sid, _, role = word.strip().removeprefix("n").partition("=")
         if role not in ROLES or not sid.isdecimal() or int(sid) not in roles:
-            facts = {"word": word, "nodes": tuple(roles)}
-            hint = Phrase("reconfig.form.hint", facts)
-            raise LabError(Phrase("reconfig.form", facts), hint, USAGE)
+            raise LabError.of("reconfig.form", USAGE, word=word, nodes=tuple(roles))
         changes[int(sid)] = ROLES[role]
     return changes

@@ -20,9 +20,9 @@ def swap(lab: Lab, targets: Sequence[str], impl: str) -> None:
     """Swap these nodes one by one, the leader last, so that there is one election."""
     choice = parse(impl)
     if choice.nodes:
-        raise LabError(Phrase("swap.form", {"word": impl}), None, USAGE)
+        raise LabError.of("swap.form", USAGE, word=impl)
     if stepping(lab) or faults(lab):  # our node may be carrying them out
-        raise LabError(Phrase("swap.faults"), Phrase("swap.faults.hint"), CONFLICT)
+        raise LabError.of("swap.faults", CONFLICT)
     with lab.watching() as watch:
         before = verdict(watch.before)
         chosen = select(targets, candidates(watch.before))

@@ -66,7 +66,7 @@ def up(
 def _check_size(spec: LabSpec, screen: Screen, *, sure: bool) -> None:
     """Ask before so many nodes that one machine may suffer."""
     if spec.nodes == 1:
-        raise LabError(Phrase("up.few"), Phrase("up.few.hint"), USAGE)
+        raise LabError.of("up.few", USAGE)
     count = (spec.nodes or 3) + (spec.observers or 0)
     if count <= MANY or sure:
         return
@@ -81,10 +81,7 @@ def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
     screen = lab.screen
     if changes := plans.differences(spec, existing):
         _say_all(changes, screen)
-        facts = {"lab": existing.lab}
-        raise LabError(
-            Phrase("up.conflict", facts), Phrase("up.conflict.hint", facts), CONFLICT
-        )
+        raise LabError.of("up.conflict", CONFLICT, lab=existing.lab)
     if choose(existing, spec.impl or ()).nodes != existing.nodes:
         message = Phrase("up.conflict", {"lab": existing.lab})
         raise LabError(message, Phrase("impl.conflict.hint"), CONFLICT)
@@ -103,7 +100,7 @@ def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
 def _new_lab(name: str, spec: LabSpec, folder: Path, screen: Screen) -> Lab:
     if spec.config is not None:
         if spec.runtime in plans.CONTAINERS:
-            raise LabError(Phrase("config.docker"), Phrase("config.docker.hint"), USAGE)
+            raise LabError.of("config.docker", USAGE)
         from labctl.diagnosis.doctor.report import (
             refuse_faults,  # YAML: no other lab needs it
         )
@@ -163,7 +160,7 @@ def _placed(topology: Topology) -> Topology:
     """Say which engine has the lab, and where the ports answer that it publishes."""
     if topology.runtime == "kubernetes":
         if topology.dynamic:
-            raise LabError(Phrase("cluster.static"), None, USAGE)
+            raise LabError.of("cluster.static", USAGE)
         from labctl.lab.runtime import cluster
 
         return topology._replace(engine=cluster.connect().place)
@@ -291,9 +288,9 @@ def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
             bring(lab, watch, missing, together=together)
         judged = verdict(views := lab.look())
         if not judged.quorum:
-            facts = {"have": len(judged.serving), "need": judged.need}
-            hint = Phrase("up.no-quorum.hint")
-            raise LabError(Phrase("up.no-quorum", facts), hint, TIMED_OUT)
+            raise LabError.of(
+                "up.no-quorum", TIMED_OUT, have=len(judged.serving), need=judged.need
+            )
     except BaseException:
         handler = signal.signal(signal.SIGINT, signal.SIG_IGN)  # a second Ctrl-C
         try:
@@ -335,6 +332,4 @@ def end_all(lab: Lab, sids: list[int]) -> None:
         clock.sleep(0.02)
     else:
         return
-    facts = {"nodes": tuple(stay), "limit": int(_KILL_S)}
-    hint = Phrase("node.unended.hint")
-    raise LabError(Phrase("node.unended", facts), hint, TIMED_OUT)
+    raise LabError.of("node.unended", TIMED_OUT, nodes=tuple(stay), limit=int(_KILL_S))

@@ -73,8 +73,7 @@ def _question(condition: str, lab: Lab) -> Question:
         return lambda _views: not sessions(lab)
     state = re.fullmatch(r"n?(\d+)=([A-Za-z]+)", condition)
     if state is None:
-        facts = {"condition": condition}
-        raise LabError(Phrase("wait.unknown", facts), Phrase("wait.hint"), USAGE)
+        raise LabError.of("wait.unknown", USAGE, hint="wait.hint", condition=condition)
     sid = int(state[1])
     wanted = state[2].upper()
     if sid not in lab.topology.sids:

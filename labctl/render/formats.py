@@ -35,8 +35,7 @@ def write(lab: Lab, form: str, folder: Path) -> list[Path]:
     try:
         for path, text in paths.items():
             if path.exists() and path.read_text(encoding="utf-8") != text:
-                hint = Phrase("render.exists.hint")
-                raise LabError(Phrase("render.exists", {"path": path}), hint, CONFLICT)
+                raise LabError.of("render.exists", CONFLICT, path=path)
         for path, text in paths.items():
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, encoding="utf-8")

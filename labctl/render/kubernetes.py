@@ -9,7 +9,6 @@ from labctl.lab.config_files import IMAGE
 from labctl.lab.runtime import manifests
 from labctl.lab.runtime.manifests import Object
 from labctl.render.blueprint import Blueprint, Files
-from labctl.words.phrase import Phrase
 
 # Each object's comment -> its builder, in dependency order.
 OBJECTS: Mapping[str, Callable[[Blueprint], Object]] = {
@@ -26,9 +25,7 @@ def files(plan: Blueprint) -> Files:
     """Return one file for `kubectl apply`, a comment above each object."""
     sids = plan.topology.sids
     if sids != tuple(range(sids[0], sids[0] + len(sids))):
-        facts = {"nodes": sids}
-        hint = Phrase("render.kubernetes.gap.hint")
-        raise LabError(Phrase("render.kubernetes.gap", facts), hint, CONFLICT)
+        raise LabError.of("render.kubernetes.gap", CONFLICT, nodes=sids)
     name = manifests.name_of(plan.topology)
     lines = plan.comment("kubernetes", lab=plan.topology.lab, image=IMAGE)
     for key, make in OBJECTS.items():

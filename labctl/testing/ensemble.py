@@ -26,7 +26,6 @@ from labctl.lifecycle.up import end_all
 from labctl.lifecycle.wait import wait
 from labctl.screen.screen import Screen
 from labctl.testing.launcher import launcher
-from labctl.words.phrase import Phrase
 
 _BLOCKS = range(10_000, 20_000, 400)  # `plan` puts four families of ports into each
 _HINTS = frozenset(  # they name commands
@@ -160,8 +159,9 @@ def _planned(spec: LabSpec, folder: Path) -> tuple[socket.socket, Topology]:
         if not any(map(taken, topology.ports)):
             return held, topology
         held.close()
-    facts = {"first": _BLOCKS.start, "last": _BLOCKS.stop - 1}
-    raise LabError(Phrase("port.none", facts), None, ENVIRONMENT)
+    raise LabError.of(
+        "port.none", ENVIRONMENT, first=_BLOCKS.start, last=_BLOCKS.stop - 1
+    )
 
 
 def _runtime(topology: Topology, folder: Path) -> Runtime:

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Self
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.shipped import SHIPPED
 from labctl.testing.keeper import keeper
-from labctl.words.phrase import CHINESE, ENGLISH, Phrase
+from labctl.words.phrase import CHINESE, ENGLISH
 
 if TYPE_CHECKING:
     from labctl.lab.lab import Lab
@@ -49,8 +49,7 @@ class ZooKeeperLab:
         """
         lines = {**SETTINGS, **(settings or {})}
         if own := [key for key in lines if key.split(".")[0] in _OWN]:
-            facts = {"keys": ", ".join(own)}
-            raise LabError(Phrase("setting.own", facts), None, USAGE)
+            raise LabError.of("setting.own", USAGE, keys=", ".join(own))
         texts = {key: str(value) for key, value in lines.items()}
         self._size = nodes, observers, runtime, texts
         self._folder = ""
@@ -149,8 +148,7 @@ def _check_node() -> None:
         spec = None
     origin = (spec and spec.origin) or "?"
     if Path(origin).resolve() != SHIPPED / "node" / "__init__.py":
-        hint = Phrase("testing.node.hint")
-        raise LabError(Phrase("testing.node", {"path": origin}), hint, CONFLICT)
+        raise LabError.of("testing.node", CONFLICT, path=origin)
 
 
 def _language() -> str:

@@ -30,8 +30,7 @@ def parse(word: str) -> Choice:
     """Return what the word asks for."""
     form = _FORM.fullmatch(word)
     if form is None:
-        message = Phrase("impl.form", {"word": word})
-        raise LabError(message, Phrase("impl.form.hint"), USAGE)
+        raise LabError.of("impl.form", USAGE, word=word)
     return Choice(form[1] or "", form[2] or PYTHON, locate(form[3]) if form[3] else "")
 
 
@@ -65,8 +64,7 @@ def assign(topology: Topology, sids: Sequence[int], choice: Choice) -> Topology:
         if choice.impl == PYTHON:
             return node._replace(impl=PYTHON)
         if topology.runtime not in ("process", "docker"):
-            message = Phrase("impl.runtime", {"runtime": topology.runtime})
-            raise LabError(message, None, USAGE)
+            raise LabError.of("impl.runtime", USAGE, runtime=topology.runtime)
         name = locate(choice.distribution or node.distribution or usual)
         _check(topology, name)
         return node._replace(impl=JAVA, distribution=name)

@@ -10,7 +10,6 @@ from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.lab.processes.here import JAVA_NODE
-from labctl.words.phrase import Phrase
 from node.config_keys import JVM_IN_JAVA
 from node.properties import decoded, parse_properties
 
@@ -50,7 +49,7 @@ def locate(name: str) -> str:
         usual = (str(place) for place in _USUAL if _jars_in(Path(place)))
         name = os.environ.get("ZOOKEEPER_HOME") or next(usual, "")
     if not name:
-        raise LabError(Phrase("java.missing"), Phrase("java.missing.hint"), ENVIRONMENT)
+        raise LabError.of("java.missing", ENVIRONMENT)
     folder = Path(os.path.expanduser(name))  # noqa: PTH111  (Path's raises on ~nobody)
     if is_image(name) and name[0] not in ".~" and not folder.is_dir():
         return name
@@ -68,8 +67,7 @@ def jars(distribution: str) -> list[str]:
     """Return the class path of the distribution in a folder."""
     if paths := _jars_in(Path(distribution)):
         return [str(path) for path in paths]
-    message = Phrase("java.no-jars", {"folder": distribution})
-    raise LabError(message, Phrase("java.no-jars.hint"), ENVIRONMENT)
+    raise LabError.of("java.no-jars", ENVIRONMENT, folder=distribution)
 
 
 def debian_jars(folder: Path = DEBIAN) -> list[Path]:
@@ -89,7 +87,7 @@ def jvm() -> Path:
     home = os.environ.get("JAVA_HOME")
     if program := shutil.which("java", path=Path(home, "bin") if home else None):
         return Path(program).resolve()
-    raise LabError(Phrase("java.no-jvm"), Phrase("java.no-jvm.hint"), ENVIRONMENT)
+    raise LabError.of("java.no-jvm", ENVIRONMENT)
 
 
 def arguments(config: Path) -> list[str]:

@@ -14,7 +14,6 @@ from contextlib import contextmanager, suppress
 import psutil
 
 from labctl.errors import ENVIRONMENT, LabError
-from labctl.words.phrase import Phrase
 
 if sys.platform == "win32":
     from node.system import windows
@@ -41,8 +40,7 @@ def find(pid: int) -> str | None:
         except (psutil.AccessDenied, OSError):
             pass
         time.sleep(_PAUSE_S)  # macOS and Windows hide one that is starting or exiting
-    hint = Phrase("process.unseen.hint")
-    raise LabError(Phrase("process.unseen", {"pid": pid}), hint, ENVIRONMENT)
+    raise LabError.of("process.unseen", ENVIRONMENT, pid=pid)
 
 
 def everybody() -> Iterator[tuple[int, str]]:
@@ -123,7 +121,7 @@ def end_and_wait(pid: int) -> None:
     deadline = time.monotonic() + _END_S
     while find(pid) is not None:
         if time.monotonic() > deadline:
-            raise LabError(Phrase("process.stuck", {"pid": pid}), None, ENVIRONMENT)
+            raise LabError.of("process.stuck", ENVIRONMENT, pid=pid)
         time.sleep(_PAUSE_S)
 
 
@@ -185,5 +183,4 @@ def _check_visible() -> None:
         with suppress(OSError):
             if os.readlink(f"{psutil.PROCFS_PATH}/self") == str(os.getpid()):  # noqa: PTH115
                 return
-        hint = Phrase("process.unseen.proc")
-        raise LabError(Phrase("process.unseen.all"), hint, ENVIRONMENT)
+        raise LabError.of("process.unseen.all", ENVIRONMENT, hint="process.unseen.proc")

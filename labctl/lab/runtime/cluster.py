@@ -16,7 +16,6 @@ from typing import Any, cast
 
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError, innermost
 from labctl.lab.runtime.manifests import Object
-from labctl.words.phrase import Phrase
 
 try:
     from kubernetes import config
@@ -25,9 +24,7 @@ try:
     from urllib3 import disable_warnings
     from urllib3.exceptions import HTTPError, InsecureRequestWarning
 except ImportError as missing:
-    raise LabError(
-        Phrase("cluster.no-library"), Phrase("cluster.no-library.hint"), ENVIRONMENT
-    ) from missing
+    raise LabError.of("cluster.no-library", ENVIRONMENT) from missing
 
 PODS = "pods"
 CONFIGS = "configmaps"
@@ -285,22 +282,17 @@ def _good(status: int, reply: bytes) -> Object:
         return cast(Object, answer)
     why = " ".join(str(answer.get("message") or status).split())
     if status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
-        hint = Phrase("cluster.forbidden.hint")
-        raise LabError(Phrase("cluster.forbidden", {"why": why}), hint, ENVIRONMENT)
+        raise LabError.of("cluster.forbidden", ENVIRONMENT, why=why)
     raise _refused(why, CONFLICT if status == HTTPStatus.CONFLICT else ENVIRONMENT)
 
 
 def _refused(why: str, code: int = ENVIRONMENT) -> LabError:
-    hint = Phrase("cluster.refused.hint")
-    return LabError(Phrase("cluster.refused", {"why": why}), hint, code)
+    return LabError.of("cluster.refused", code, why=why)
 
 
 def _unheard(error: BaseException) -> LabError:
-    facts = {"why": innermost(error)}
-    hint = Phrase("cluster.unheard.hint")
-    return LabError(Phrase("cluster.unheard", facts), hint, ENVIRONMENT)
+    return LabError.of("cluster.unheard", ENVIRONMENT, why=innermost(error))
 
 
 def _no_cluster(why: str) -> LabError:
-    hint = Phrase("cluster.none.hint")
-    return LabError(Phrase("cluster.none", {"why": why}), hint, ENVIRONMENT)
+    return LabError.of("cluster.none", ENVIRONMENT, why=why)

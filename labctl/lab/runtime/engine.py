@@ -56,9 +56,8 @@ def connect(url: str = "") -> DockerClient:
             client.api.trust_env = False  # else it is looked for with each request
         client.ping()
     except (docker.errors.DockerException, OSError) as error:
-        facts = {"why": innermost(error)}
-        raise LabError(
-            Phrase("docker.no-engine", facts), Phrase("docker.hint"), ENVIRONMENT
+        raise LabError.of(
+            "docker.no-engine", ENVIRONMENT, hint="docker.hint", why=innermost(error)
         ) from error
     return client
 
@@ -150,9 +149,8 @@ def _refusal(error: Exception) -> LabError:
         return LabError(
             Phrase("docker.failed", facts), Phrase("docker.failed.hint"), ENVIRONMENT
         )
-    facts = {"why": innermost(error)}
-    return LabError(
-        Phrase("docker.no-engine", facts), Phrase("docker.hint"), ENVIRONMENT
+    return LabError.of(
+        "docker.no-engine", ENVIRONMENT, hint="docker.hint", why=innermost(error)
     )
 
 
@@ -220,7 +218,4 @@ def _base_image(client: DockerClient) -> str:
 
 
 def _unbuilt(why: str) -> LabError:
-    facts = {"why": why.strip()}
-    return LabError(
-        Phrase("docker.no-image", facts), Phrase("docker.no-image.hint"), ENVIRONMENT
-    )
+    return LabError.of("docker.no-image", ENVIRONMENT, why=why.strip())

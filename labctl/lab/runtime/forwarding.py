@@ -24,7 +24,6 @@ from labctl.lab.runtime.cluster import Cluster, connect
 from labctl.lab.runtime.manifests import ADMIN, name_of
 from labctl.lab.topology import load
 from labctl.shipped import python
-from labctl.words.phrase import Phrase
 
 _FILE = "forwarding.pid"
 _LOOK_S = 1.0  # so soon after its lab was lost the process ends, too
@@ -43,7 +42,7 @@ def ensure(folder: Path) -> None:
     with process.stdout as pipe:
         ready = bool(pipe.read())
     if not ready and not _pid(folder):  # another command may have been quicker
-        raise LabError(Phrase("cluster.ports"), Phrase("port.taken.hint"), ENVIRONMENT)
+        raise LabError.of("cluster.ports", ENVIRONMENT, hint="port.taken.hint")
 
 
 def end(folder: Path) -> None:

@@ -125,8 +125,7 @@ class KubernetesRuntime:
     def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
         """Refuse: a pod may not change its network, nor we its host's."""
         if wanted:
-            hint = Phrase("cluster.no-real.hint")
-            raise LabError(Phrase("cluster.no-real"), hint, USAGE)
+            raise LabError.of("cluster.no-real", USAGE)
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's disk, using a temporary pod."""

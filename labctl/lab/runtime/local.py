@@ -9,7 +9,6 @@ from labctl.lab.lock import held
 from labctl.lab.runtime.base import LineTail
 from labctl.lab.runtime.files import FileTail, last_lines, log_files
 from labctl.lab.topology import Topology
-from labctl.words.phrase import Phrase
 from node.system.folder_lock import LOCK
 from node.system.sharing import EXCLUSIVE, patiently
 
@@ -94,9 +93,7 @@ class LocalFiles:
             return []
         for lock in self.folder.glob(f"n*/data/version-2/{LOCK}"):
             if who := held(lock):
-                facts = {"folder": lock.parent, "who": who}
-                hint = Phrase("data.held.hint")
-                raise LabError(Phrase("data.held", facts), hint, CONFLICT)
+                raise LabError.of("data.held", CONFLICT, folder=lock.parent, who=who)
         gone = self.folder.with_name(f".{self.folder.name}.gone")
         shutil.rmtree(gone, ignore_errors=True)  # of a `down` that was killed
         try:
@@ -104,8 +101,7 @@ class LocalFiles:
         except PermissionError as error:
             if not EXCLUSIVE:
                 raise
-            in_use = Phrase("folder.in-use", {"folder": self.folder})
-            raise LabError(in_use, Phrase("folder.in-use.hint"), CONFLICT) from error
+            raise LabError.of("folder.in-use", CONFLICT, folder=self.folder) from error
         patiently(lambda: shutil.rmtree(gone))
         return [str(self.folder)]
 

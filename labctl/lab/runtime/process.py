@@ -83,9 +83,8 @@ class ProcessRuntime(LocalFiles):
         try:
             child = self._launcher_of(sid)(folder, variables)
         except OSError as error:
-            facts = {"sid": sid, "why": error}
-            raise LabError(
-                Phrase("node.unstartable", facts), None, ENVIRONMENT
+            raise LabError.of(
+                "node.unstartable", ENVIRONMENT, sid=sid, why=error
             ) from error
         self.children[sid] = child
         self._record(sid, child.pid, boot)
@@ -188,7 +187,6 @@ class ProcessRuntime(LocalFiles):
             try:
                 act(pid)
             except PermissionError as error:
-                facts = {"sid": sid, "pid": pid}
-                raise LabError(
-                    Phrase("node.not-yours", facts), None, ENVIRONMENT
+                raise LabError.of(
+                    "node.not-yours", ENVIRONMENT, sid=sid, pid=pid
                 ) from error

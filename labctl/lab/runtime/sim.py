@@ -35,7 +35,7 @@ class SimRuntime(LocalFiles):
     @property
     def _clock(self) -> VirtualClock:
         if (acting := virtual()) is None:
-            raise LabError(Phrase("sim.no-script"), Phrase("sim.anew"), USAGE)
+            raise LabError.of("sim.no-script", USAGE, hint="sim.anew")
         return acting
 
     def create(self) -> Iterator[Phrase]:
@@ -48,8 +48,7 @@ class SimRuntime(LocalFiles):
             if not path.exists():
                 self.configure(sid)
                 if needs := lacking(load_config(str(path))):
-                    refusal = Phrase("sim.lacks", {"what": needs})
-                    raise LabError(refusal, Phrase("sim.lacks.hint"), USAGE)
+                    raise LabError.of("sim.lacks", USAGE, what=needs)
                 patterns = ("lab.json", f"n{sid}/zoo.cfg", f"n{sid}/data/myid")
                 self._clock.files |= texts(self.folder, *patterns)
         yield from ()
@@ -81,8 +80,7 @@ class SimRuntime(LocalFiles):
     def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
         """Refuse: there is no container."""
         if wanted:
-            hint = Phrase("real.process.limit")
-            raise LabError(Phrase("sim.no-container"), hint, USAGE)
+            raise LabError.of("sim.no-container", USAGE, hint="real.process.limit")
 
     def run(self, sid: int) -> NodeRun:
         """Return the state of the node's process."""

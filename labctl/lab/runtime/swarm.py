@@ -54,7 +54,7 @@ def hosts_of(client: DockerClient) -> dict[str, str]:
     """
     swarm = call(client.info)["Swarm"]
     if not swarm.get("ControlAvailable"):
-        raise LabError(Phrase("swarm.none"), Phrase("swarm.none.hint"), ENVIRONMENT)
+        raise LabError.of("swarm.none", ENVIRONMENT)
     hosts = {}
     for host in _by_id(client):
         state = host["Status"]["State"], host["Spec"]["Availability"]
@@ -124,9 +124,7 @@ class SwarmRuntime(DockerRuntime):
     def pause(self, sid: int) -> None:
         """Pause its processes; a LabError if they are another engine's."""
         if self._named(sid) is None and self.run(sid).condition == UP:
-            facts = {"sid": sid}
-            hint = Phrase("swarm.elsewhere.hint", facts)
-            raise LabError(Phrase("swarm.elsewhere", facts), hint, ENVIRONMENT)
+            raise LabError.of("swarm.elsewhere", ENVIRONMENT, sid=sid)
         super().pause(sid)
 
     def run(self, sid: int) -> NodeRun:

@@ -1,5 +1,6 @@
 """The narrator: every event is told, in two languages, with its reason."""
 
+import ast
 import os
 import re
 from pathlib import Path
@@ -8,6 +9,7 @@ from typing import Any, get_type_hints
 import pytest
 
 import labctl
+from labctl.errors import LabError
 from labctl.screen.line import STORY, Line
 from labctl.story.lab_events import LAB_EVENTS
 from labctl.story.narrator.narrate import NARRATORS, narrate
@@ -112,6 +114,26 @@ def test_a_phrase_that_is_given_no_facts_needs_none() -> None:
         for key in re.findall(r'Phrase\("([^"]+)"\)', source):
             needs = CATALOG[key][0].replace("{lab}", "")  # the screen knows it
             assert "{" not in needs, f"{path.name}: {key}"
+
+
+def test_an_error_is_given_the_facts_that_its_sentences_need() -> None:
+    calls = [
+        call
+        for path in Path(labctl.__file__).parent.rglob("*.py")
+        if "LabError.of(" in (source := path.read_text(encoding="utf-8"))
+        for call in ast.walk(ast.parse(source))
+        if isinstance(call, ast.Call) and ast.unparse(call.func) == "LabError.of"
+    ]
+    assert calls
+    for call in calls:
+        facts = {
+            keyword.arg: keyword.value.value
+            if isinstance(keyword.value, ast.Constant)
+            else ""
+            for keyword in call.keywords
+        }
+        if isinstance(call.args[0], ast.Constant) and None not in facts:
+            assert str(LabError.of(call.args[0].value, 1, **facts))
 
 
 def test_chinese_sentences_use_chinese_punctuation() -> None:
