@@ -38,6 +38,6 @@ def big_run(voters: int, events: int) -> Run:
         leader = world.leader()
         if leader is not None:
             world.end(leader, "kill")
-            world.later(300, world.revive, leader)
+            world.later(300, world.boot, leader)
     run = recording.run("big")
     return run._replace(records=run.records[:events])
