@@ -15,8 +15,6 @@ from labctl.words.phrase import Phrase
 
 _NO_COMMAND = re.compile(r"No such command '([^']*)'")
 _EXTRA = re.compile(r"Got unexpected extra argument[^(]*\((?:s\) \()?(.*)\)")
-_REFUSED = re.compile(r"'?(.*?)'? is not ")
-_NO_NUMBER = ("valid int", "valid float", "integer", "number")
 
 
 def helped(error: Any) -> bool:
@@ -38,11 +36,8 @@ def explained(error: Any, words: Sequence[str]) -> LabError:
             near = _nearest(error.option_name, error.possibilities or ())
             facts = {"option": error.option_name, "names": near}
             what = Phrase("usage.no-option.near" if near else "usage.no-option", facts)
-        case "MissingParameter":
-            what = Phrase("usage.missing", {"what": _name(error.param)})
-        case "BadParameter" if error.param is not None:
-            facts = {"what": _name(error.param), "value": _value(error, words)}
-            what = _bad_value(error, facts)
+        case "BadValue":
+            what = error.phrase
         case "BadOptionUsage":
             flag = "does not take" in error.message
             key = "usage.no-value" if flag else "usage.needs-value"
@@ -60,19 +55,6 @@ def explained(error: Any, words: Sequence[str]) -> LabError:
         case _:
             what = Phrase("usage.other", {"why": error.message})
     return LabError(what, hint, USAGE)
-
-
-def _bad_value(error: Any, facts: dict[str, object]) -> Phrase:
-    """Say what the value should be: a number, within bounds, or one of a few words."""
-    if choices := getattr(error.param.type, "choices", None):
-        return Phrase("usage.one-of", {**facts, "known": tuple(choices)})
-    if any(word in error.message for word in _NO_NUMBER):
-        return Phrase("usage.bad-number", facts)
-    low, high = (getattr(error.param.type, end, None) for end in ("min", "max"))
-    if low is None:
-        return Phrase("usage.bad-value", {**facts, "why": error.message})
-    key = "usage.too-low" if high is None else "usage.out-of-range"
-    return Phrase(key, {**facts, "low": low, "high": high})
 
 
 def _no_verb(typed: str, known: Sequence[str]) -> Phrase:
@@ -111,23 +93,3 @@ def _typed(words: Iterable[str]) -> str:
             return word
         before = word
     return ""
-
-
-def _name(param: Any) -> str:
-    """Return what a person calls this parameter: --nodes, or COMMAND."""
-    if param is None:
-        return ""
-    if getattr(param, "param_type_name", "") == "option":
-        return str(max(param.opts, key=len))
-    return str(param.metavar or param.name or "").strip("[]").upper()
-
-
-def _value(error: Any, words: Sequence[str]) -> str:
-    """Return what was typed for it."""
-    for at, word in enumerate(words):
-        if word in error.param.opts and at + 1 < len(words):
-            return words[at + 1]
-        if word.startswith(f"{_name(error.param)}="):
-            return word.partition("=")[2]
-    refused = _REFUSED.match(error.message)  # an argument has no name to look for
-    return refused[1].strip() if refused else ""

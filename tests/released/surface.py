@@ -44,9 +44,10 @@ def _below(command: Any, path: str, shared: set[str]) -> Iterator[str]:
     for name, verb in getattr(command, "commands", {}).items():
         yield f"verb {path} {name}"
         for param in verb.params:
+            kind = param if hasattr(param, "choices") else param.type
             for option in set(_options(param)) - shared:
                 yield f"option {path} {name} {option}"
-                for choice in getattr(param.type, "choices", None) or ():
+                for choice in getattr(kind, "choices", None) or ():
                     yield f"option {path} {name} {option} {choice}"
         yield from _below(verb, f"{path} {name}", shared)
 

@@ -1,9 +1,8 @@
 """Verbs that make and end a lab: up, down, prune, start, stop, restart."""
 
 import shutil
-from enum import StrEnum
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Literal, get_args
 
 import typer
 
@@ -23,16 +22,7 @@ from labctl.lifecycle.up import again
 from labctl.lifecycle.up import up as bring_up
 from labctl.words.phrase import Phrase
 
-
-class RuntimeName(StrEnum):
-    """Where nodes may run."""
-
-    AUTO = "auto"
-    DOCKER = "docker"
-    KUBERNETES = "kubernetes"
-    PROCESS = "process"
-    SIM = "sim"
-    SWARM = "swarm"
+RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
 
 
 def add_to(app: typer.Typer) -> None:
@@ -101,7 +91,7 @@ def up(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     context: typer.Context,
     nodes: Nodes = None,
     observers: Observers = None,
-    runtime: Where = RuntimeName.AUTO,
+    runtime: Where = "auto",
     base_port: BasePort = None,
     together: Together = None,
     dynamic: Dynamic = None,
@@ -119,7 +109,7 @@ def up(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
         again(here.lab, here.screen, together=bool(together))
         return DONE
     here.screen.quiet = program_reads(output)
-    where = None if runtime is RuntimeName.AUTO else runtime.value
+    where = None if runtime == "auto" else runtime
     spec = LabSpec(
         nodes, observers, where, base_port, config, dynamic, impl=impl or None
     )
@@ -155,11 +145,11 @@ def up(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
 def _usual_runtime() -> str | None:
     """Return what LABCTL_RUNTIME asks for."""
-    name = usual_runtime() or RuntimeName.AUTO
-    if name not in tuple(RuntimeName):
-        facts = {"name": name, "names": tuple(RuntimeName)}
+    name = usual_runtime() or "auto"
+    if name not in get_args(RuntimeName):
+        facts = {"name": name, "names": get_args(RuntimeName)}
         raise LabError(Phrase("runtime.unknown", facts), None, USAGE)
-    return None if name == RuntimeName.AUTO else name
+    return None if name == "auto" else name
 
 
 def down(context: typer.Context) -> None:

@@ -5,8 +5,6 @@
 """
 
 import copy
-import re
-from math import isnan
 from typing import Annotated, Any
 
 import typer
@@ -14,11 +12,10 @@ from typer.core import TyperGroup, TyperOption
 
 from labctl import __version__
 from labctl.cli.commands import completion
+from labctl.cli.parsing import hide_numbers, parameters
 from labctl.lab.home import home
 
 SHARED = ("lab", "lang", "level", "brief", "verbose", "yes", "plain", "ascii", "as_")
-
-_NUMBER = re.compile(r"-\d")
 
 
 def _show_version(value: bool) -> None:
@@ -109,14 +106,15 @@ def share(app: typer.Typer) -> TyperGroup:
     """Return the app's command with the root's options on every verb too."""
     group = typer.main.get_command(app)
     assert isinstance(group, TyperGroup)
+    group.params = group.get_params(typer.Context(group, **group.context_settings))
+    group.params = parameters(group)
     options = [o for o in group.params if isinstance(o, TyperOption)]
     for verb in group.commands.values():
         below = verb.commands.values() if isinstance(verb, TyperGroup) else ()
         for command in (verb, *below):
-            for param in command.params:
-                if param.type.name == "float range":
-                    param.callback = _a_number
+            command.params = parameters(command)
             command.params += [_for_verb(o) for o in options if o.name in SHARED]
+            command.params += [o for o in options if o.name == "help"]
             _let_numbers_be_words(command)
         _hand_in_the_clock(verb)
     return group
@@ -148,28 +146,10 @@ def _let_numbers_be_words(command: Any) -> None:
     parse = command.parse_args
 
     def parse_args(context: Any, args: list[str]) -> list[str]:
-        hidden = [f" {word}" if _NUMBER.match(word) else word for word in args]
-        rest: list[str] = parse(context, hidden)
-        shown = {name: _shown(value) for name, value in context.params.items()}
-        context.params.update(shown)
+        rest: list[str] = parse(context, hide_numbers(args))
         return rest
 
     command.parse_args = parse_args
-
-
-def _shown(value: Any) -> Any:
-    """Return a value without the blanks that hid its words."""
-    if isinstance(value, list | tuple):
-        return type(value)(map(_shown, value))
-    hidden = isinstance(value, str) and _NUMBER.match(value[1:]) and value[0] == " "
-    return value[1:] if hidden else value
-
-
-def _a_number(context: typer.Context, option: TyperOption, value: object) -> object:
-    """Refuse `nan`: no range excludes it."""
-    if isinstance(value, float) and isnan(value):
-        raise typer.BadParameter("nan is no number", context, option)
-    return value
 
 
 def _for_verb(option: TyperOption) -> TyperOption:

@@ -1,8 +1,8 @@
 """What `labctl VERB --help` says: what the verb does, an example, and its options."""
 
 from collections.abc import Iterable, Iterator
-from enum import Enum
 from functools import partial
+from pathlib import Path
 from shutil import get_terminal_size
 from typing import Any
 
@@ -12,6 +12,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from labctl.cli.commands.panels import PANELS, show
 from labctl.cli.commands.shared import SHARED
+from labctl.cli.parsing import Option
 from labctl.screen.wrap import fold
 from labctl.words.phrase import CATALOG, Phrase, text
 
@@ -104,23 +105,21 @@ def _written(option: Any) -> str:
     """Return an option as it is typed: -o, --output text|json."""
     names = sorted(option.opts, key=len)
     other = [name for name in option.secondary_opts if option.default is True]
-    value = "" if option.is_flag else option.metavar or _kind(option.type)
+    value = "" if option.is_flag else option.metavar or _kind(option)
     return f"{', '.join([*names, *other])} {value}".rstrip()
 
 
-def _kind(type_: Any) -> str:
-    """Return what stands for a value of this type."""
-    if choices := getattr(type_, "choices", None):
-        return "|".join(choices)
-    number = any(word in type_.name for word in ("int", "float"))
-    return "N" if number else "PATH" if type_.name == "path" else "TEXT"
+def _kind(option: Option) -> str:
+    """Return the placeholder for an option's value."""
+    placeholders = {int: "N", float: "N", Path: "PATH"}
+    return "|".join(option.choices) or placeholders.get(option.kind, "TEXT")
 
 
 def _meaning(param: Any, lang: str) -> str:
     """Return what it is for, and in square brackets what holds if it is left out."""
     english = str(param.help or "")
     english = text(Phrase(english), lang) if english in CATALOG else english
-    default = param.default.value if isinstance(param.default, Enum) else param.default
+    default = param.default
     if isinstance(default, bool) or default in (None, "", 0, float("inf")):
         return english
     if isinstance(default, float):

@@ -70,7 +70,7 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
     said = {shown for verb in root().commands.values() for shown in helps(verb)}
     known = (ROOT / "labctl/words/options.txt").read_text(encoding="utf-8")
     explained = set(phrases(known, "options.txt"))
-    assert explained - said == {"Show this message and exit."}
+    assert explained <= said
     assert {one for one in said - explained if re.search(r"[.\])]$", one)} == set()
     shown = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
     assert "投票节点数 [3]。" in shown

@@ -44,8 +44,17 @@ def test_nothing_that_is_left_out_is_refused() -> None:
     """A default stands within the bounds of its own option."""
     for name, verb in root().commands.items():
         for param in (p for p in verb.params if p.default is not None):
-            low, high = (getattr(param.type, end, None) for end in ("min", "max"))
+            low = param.declaration.min
+            high = param.declaration.max
             if low is not None:
                 assert param.default >= low, (name, param.name)
             if high is not None:
                 assert param.default <= high, (name, param.name)
+
+
+def test_every_parameter_has_a_type_that_is_converted() -> None:
+    verbs = root().commands
+    for verb in (*verbs.values(), *verbs["ex"].commands.values()):
+        for param in verb.params:
+            assert param.choices or param.kind in (str, bool, int, float, Path), param
+            assert param.declaration.max is None or param.declaration.min is not None
