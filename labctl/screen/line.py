@@ -9,16 +9,6 @@ BRIEF, STORY, PROTOCOL, WIRE = "brief", "story", "protocol", "wire"
 LEVELS = (BRIEF, STORY, PROTOCOL, WIRE)  # each shows all that those before it show
 
 
-class Narrated(NamedTuple):
-    """What one event means, before it is known when and where it happened."""
-
-    level: str
-    what: Phrase
-    why: Phrase | None = None
-    below: tuple[str, ...] = ()  # lines that need no translation: a message's bytes
-    turning: bool = False  # a turning point: a beginner sees it, too
-
-
 class Line(NamedTuple):
     """A narrated event in its place; node 0 is the lab itself."""
 
@@ -37,18 +27,3 @@ class Line(NamedTuple):
         if level == BRIEF:
             return self.turning
         return LEVELS.index(self.level) <= LEVELS.index(level)
-
-
-def story(what: Phrase, why: Phrase | None = None) -> Narrated:
-    """Show it at every level."""
-    return Narrated(STORY, what, why)
-
-
-def turning(what: Phrase, why: Phrase | None = None) -> Narrated:
-    """Show it at every level, to beginners as well."""
-    return Narrated(STORY, what, why, turning=True)
-
-
-def detail(what: Phrase, why: Phrase | None = None) -> Narrated:
-    """Show it only at the levels `protocol` and `wire`."""
-    return Narrated(PROTOCOL, what, why)

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from node import events
 
-_NO_VOTE = -(2**63)
+NO_VOTE = -(2**63)  # the candidate in an observer's vote
 
 
 class Ballot(NamedTuple):
@@ -47,7 +47,7 @@ def heard(ballots: Ballots, record: events.Record) -> Ballots:
     """Return the ballots after this record of their node."""
     match record.event:
         case events.ElectionStarted(round=number, leader=who, zxid=zxid):
-            leader = 0 if who == _NO_VOTE else who
+            leader = 0 if who == NO_VOTE else who
             vote = Ballot(leader, record.event.peer_epoch, zxid, number)
             first = _change(record, vote, "itself", 0)
             return Ballots(vote, changes=(first,), at_ms=record.at_ms)
@@ -62,7 +62,7 @@ def heard(ballots: Ballots, record: events.Record) -> Ballots:
             vote = ballots.vote._replace(round=number)
             return ballots._replace(vote=vote, received=_EMPTY, at_ms=record.at_ms)
         case events.NotificationReceived() as event if ballots.decided is None:
-            nobody = event.leader == _NO_VOTE
+            nobody = event.leader == NO_VOTE
             vote = Ballot(
                 0 if nobody else event.leader,
                 event.peer_epoch,

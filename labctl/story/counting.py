@@ -1,12 +1,15 @@
 """How a vote count is shown: as a head count, or by groups and weights."""
 
 from collections.abc import Collection
+from typing import TypeVar
 
 from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase
 
+T = TypeVar("T")  # a phrase, or its key
 
-def counted(world: LabWorld, by_heads: Phrase, sids: Collection[int]) -> Phrase:
+
+def counted(world: LabWorld, by_heads: T, sids: Collection[int]) -> T | Phrase:
     """Return the phrase, or its variant for votes counted by groups."""
     groups = world.groups
     if groups is None:

@@ -173,10 +173,10 @@ def _rule(winner: int, best: Ballot, loser: int, other: Ballot) -> Phrase:
     )
     better = next((i for i, (a, b) in enumerate(keys) if a != b), 2)
     facts = {
-        "new": winner,
-        "epoch": best.epoch,
+        "new_leader": winner,
+        "new_epoch": best.epoch,
         "old_epoch": other.epoch,
-        "zxid": show(best.zxid),
+        "new_zxid": show(best.zxid),
         "old_zxid": show(other.zxid),
     }
     reason = Phrase(f"VoteChanged.{_RULES[better]}", facts)

@@ -1,13 +1,13 @@
 """Narrates the election: votes, what made them change, who decided."""
 
-from labctl.screen.line import Narrated, detail, story, turning
+from labctl.story.ballots import NO_VOTE
 from labctl.story.counting import counted
+from labctl.story.narrator.narration import Narration, Narrators, detail, story, turning
 from labctl.story.states import LEADING, OBSERVING
 from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase, known_or
 from node import events
 from node.groups import parse_groups
-from node.zxid import show
 
 _BETTER = {
     "newer epoch": "VoteChanged.newer-epoch",
@@ -15,61 +15,35 @@ _BETTER = {
     "higher id": "VoteChanged.higher-id",
     "newer round": "VoteChanged.newer-round",
 }
-_NO_VOTE = -(2**63)
+Notification = events.NotificationSent | events.NotificationReceived
 
 
-def election_started(
-    world: LabWorld, me: int, event: events.ElectionStarted
-) -> Narrated:
+def _started(world: LabWorld, me: int, event: events.ElectionStarted) -> Narration:
     """A server looks for a leader."""
-    if event.leader == _NO_VOTE or not world.peers[me].voter:
-        return story(Phrase("ElectionStarted"), Phrase("ElectionStarted.observer"))
-    facts = {
-        "zxid": show(event.zxid),
-        "epoch": event.peer_epoch,
-        "round": event.round,
-        "need": world.need,
-        "voters": len(world.voters),
-    }
-    return story(Phrase("ElectionStarted"), Phrase("ElectionStarted.self", facts))
+    if event.leader == NO_VOTE or not world.peers[me].voter:
+        return story("ElectionStarted", "ElectionStarted.observer")
+    quorum = {"need": world.need, "voters": len(world.voters)}
+    return story("ElectionStarted", "ElectionStarted.self", **quorum)
 
 
-def vote_changed(_world: LabWorld, _me: int, event: events.VoteChanged) -> Narrated:
+def _notification(_world: LabWorld, _me: int, event: Notification) -> Narration:
+    """A vote was sent, or arrived."""
+    key = "ballot.none" if event.leader == NO_VOTE else "ballot"
+    return detail(type(event).__name__, vote=Phrase(key, {"leader": event.leader}))
+
+
+def _vote_changed(_world: LabWorld, _me: int, event: events.VoteChanged) -> Narration:
     """A server found a better candidate."""
-    facts = {
-        "old": event.old_leader,
-        "new": event.new_leader,
-        "from": event.heard_from,
-        "round": event.round,
-        "epoch": event.new_epoch,
-        "old_epoch": event.old_epoch,
-        "zxid": show(event.new_zxid),
-        "old_zxid": show(event.old_zxid),
-    }
-    if event.old_leader == _NO_VOTE:
-        return story(
-            Phrase("VoteChanged.observer", facts),
-            Phrase("VoteChanged.observer.why", facts),
-        )
-    reason = _BETTER.get(event.because, "VoteChanged.better")
-    return story(Phrase("VoteChanged", facts), Phrase(reason, facts))
+    if event.old_leader == NO_VOTE:
+        return story("VoteChanged.observer", "VoteChanged.observer.why")
+    return story("VoteChanged", _BETTER.get(event.because, "VoteChanged.better"))
 
 
-def round_joined(_world: LabWorld, _me: int, event: events.RoundJoined) -> Narrated:
-    """A server lagged behind and joins the round of the others."""
-    facts = {
-        "old": event.old_round,
-        "new": event.new_round,
-        "from": event.heard_from,
-    }
-    return story(Phrase("RoundJoined", facts), Phrase("RoundJoined.why", facts))
-
-
-def quorum_grouped(_world: LabWorld, _me: int, event: events.QuorumGrouped) -> Narrated:
+def _grouped(_world: LabWorld, _me: int, event: events.QuorumGrouped) -> Narration:
     """Votes are counted by groups rather than by simple majority."""
     groups = parse_groups(event.lines)
     if groups is None:
-        return story(Phrase("QuorumGrouped.no-more"))
+        return story("QuorumGrouped.no-more")
     facts = {
         "groups": ", ".join(
             f"{number} ({', '.join(f'n{sid}' for sid in sids)})"
@@ -80,123 +54,58 @@ def quorum_grouped(_world: LabWorld, _me: int, event: events.QuorumGrouped) -> N
         "weights": ", ".join(f"n{sid}: {n}" for sid, n in groups.weights if n != 1),
     }
     why = "QuorumGrouped.weights" if facts["weights"] else "QuorumGrouped.why"
-    return story(Phrase("QuorumGrouped", facts), Phrase(why, facts))
+    return story("QuorumGrouped", why, **facts)
 
 
-def quorum_agreed(world: LabWorld, _me: int, event: events.QuorumAgreed) -> Narrated:
+def _agreed(world: LabWorld, _me: int, event: events.QuorumAgreed) -> Narration:
     """A majority holds one vote; a short wait follows."""
-    facts = _count(event)
-    why = counted(world, Phrase("QuorumAgreed.why", facts), event.votes)
-    return detail(Phrase("QuorumAgreed", facts), why)
+    why = counted(world, "QuorumAgreed.why", event.votes)
+    return detail("QuorumAgreed", why, have=len(event.votes))
 
 
-def election_decided(
-    world: LabWorld, me: int, event: events.ElectionDecided
-) -> Narrated:
+def _decided(world: LabWorld, me: int, event: events.ElectionDecided) -> Narration:
     """The election ended for this server."""
-    facts = {**_count(event), "took": event.took_ms}
+    observes = event.state == OBSERVING
+    what = "ElectionDecided.observes" if observes else "ElectionDecided.follows"
     if event.state == LEADING:
-        why = counted(world, Phrase("ElectionDecided.majority", facts), event.votes)
-        return turning(Phrase("ElectionDecided.leads"), why)
-    what = Phrase(
-        "ElectionDecided.observes"
-        if event.state == OBSERVING
-        else "ElectionDecided.follows"
-    )
-    if event.how != "join":
-        why = counted(world, Phrase("ElectionDecided.for", facts), event.votes)
-        return turning(what, why)
-    higher = me > event.leader and event.state != OBSERVING
-    return turning(
-        what,
-        Phrase("ElectionDecided.no-coup" if higher else "ElectionDecided.join", facts),
-    )
+        what = "ElectionDecided.leads"
+        why = counted(world, "ElectionDecided.majority", event.votes)
+    elif event.how != "join":
+        why = counted(world, "ElectionDecided.for", event.votes)
+    elif me > event.leader and not observes:
+        why = "ElectionDecided.no-coup"
+    else:
+        why = "ElectionDecided.join"
+    return turning(what, why, have=len(event.votes))
 
 
-def _count(event: events.QuorumAgreed | events.ElectionDecided) -> dict[str, object]:
-    return {
-        "leader": event.leader,
-        "votes": event.votes,
-        "have": len(event.votes),
-        "need": event.need,
-        "voters": event.voters,
-    }
-
-
-def notification_sent(
-    _world: LabWorld, _me: int, event: events.NotificationSent
-) -> Narrated:
-    """A vote was sent."""
-    return detail(Phrase("NotificationSent", _ballot(event, event.to)))
-
-
-def notification_received(
-    _world: LabWorld, _me: int, event: events.NotificationReceived
-) -> Narrated:
-    """A vote arrived."""
-    return detail(Phrase("NotificationReceived", _ballot(event, event.sender)))
-
-
-def _ballot(
-    event: events.NotificationSent | events.NotificationReceived, peer: int
-) -> dict[str, object]:
-    nobody = event.leader == _NO_VOTE
-    facts = {"leader": event.leader}
-    return {
-        "peer": peer,
-        "state": event.state,
-        "round": event.round,
-        "vote": Phrase("ballot.none") if nobody else Phrase("ballot", facts),
-        "zxid": show(event.zxid),
-        "epoch": event.peer_epoch,
-    }
-
-
-def timed_out(
-    _world: LabWorld, _me: int, event: events.NotificationTimedOut
-) -> Narrated:
-    """Nobody answered."""
-    return detail(Phrase("NotificationTimedOut", {"next": event.next_ms}))
-
-
-def peer_connected(_world: LabWorld, _me: int, event: events.PeerConnected) -> Narrated:
-    """Two servers can exchange votes."""
-    return detail(Phrase("PeerConnected", {"peer": event.sid}))
-
-
-def peer_lost(_world: LabWorld, _me: int, event: events.PeerLost) -> Narrated:
+def _peer_lost(_world: LabWorld, _me: int, event: events.PeerLost) -> Narration:
     """Two servers can no longer exchange votes."""
-    why = known_or(f"PeerLost.{event.why}", event.why)
-    return detail(Phrase("PeerLost", {"peer": event.sid, "why": why}))
+    return detail("PeerLost", why=known_or(f"PeerLost.{event.why}", event.why))
 
 
-def peer_unreachable(
-    world: LabWorld, me: int, event: events.PeerUnreachable
-) -> Narrated:
+def _unreachable(world: LabWorld, me: int, event: events.PeerUnreachable) -> Narration:
     """A peer does not answer: the story says so once, if it was never seen."""
-    facts = {
-        "peer": event.sid,
-        "host": event.host,
-        "port": event.port,
-        "why": event.why,
-    }
     peer = world.peers[me]
-    known = world.peers.get(event.sid)
-    expected = known is None or not known.up
+    other = world.peers.get(event.sid)
+    expected = other is None or not other.up
     if expected and not peer.lonely and event.sid not in peer.met and not peer.serving:
-        return story(
-            Phrase("PeerUnreachable", facts), Phrase("PeerUnreachable.why", facts)
-        )
-    return detail(
-        Phrase("PeerUnreachable", facts), Phrase("PeerUnreachable.again", facts)
-    )
+        return story("PeerUnreachable", "PeerUnreachable.why")
+    return detail("PeerUnreachable", "PeerUnreachable.again")
 
 
-def connection_yielded(
-    _world: LabWorld, me: int, event: events.ConnectionYielded
-) -> Narrated:
-    """The rule that leaves one connection between two servers."""
-    facts = {"peer": event.sid, "me": me}
-    return detail(
-        Phrase("ConnectionYielded", facts), Phrase("ConnectionYielded.why", facts)
-    )
+NARRATORS: Narrators = {
+    events.ElectionStarted: _started,
+    events.NotificationSent: _notification,
+    events.NotificationReceived: _notification,
+    events.NotificationTimedOut: detail("NotificationTimedOut"),
+    events.VoteChanged: _vote_changed,
+    events.RoundJoined: story("RoundJoined", "RoundJoined.why"),
+    events.QuorumGrouped: _grouped,
+    events.QuorumAgreed: _agreed,
+    events.ElectionDecided: _decided,
+    events.PeerConnected: detail("PeerConnected"),
+    events.PeerLost: _peer_lost,
+    events.PeerUnreachable: _unreachable,
+    events.ConnectionYielded: detail("ConnectionYielded", "ConnectionYielded.why"),
+}

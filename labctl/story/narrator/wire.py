@@ -3,10 +3,10 @@
 import struct
 from collections.abc import Iterator, Sequence
 
-from labctl.screen.line import WIRE, Narrated
+from labctl.screen.line import WIRE
+from labctl.story.narrator.narration import Narration
 from labctl.story.peer_message import Message, content, op_name
 from labctl.story.world import LabWorld
-from labctl.words.phrase import Phrase
 from node import events
 from node.wire.notification import PeerState
 from node.wire.quorum import PacketType
@@ -37,17 +37,16 @@ _SHOWN = 8  # bytes shown of data that we do not decode
 _BARE = 4  # bytes: -1, there is no authinfo
 
 
-def message_tapped(_world: LabWorld, me: int, event: events.MessageTapped) -> Narrated:
+def message_tapped(_world: LabWorld, me: int, event: events.MessageTapped) -> Narration:
     """These bytes are sent to a peer."""
     data = _bytes(event.data)
-    facts = {**event._asdict(), "me": me}
     message = Message(me, event.to, 0, event.type, data, 0.0, first=True)
-    what = Phrase("MessageTapped.more" if event.left_out else "MessageTapped", facts)
+    what = "MessageTapped.more" if event.left_out else "MessageTapped"
     below = tuple(
-        f"{' '.join(f'{byte:02x}' for byte in part):<24}{name}"
+        f"{part.hex(' '):<24}{name}"
         for part, name in fields(event.type, data, event.size)
     )
-    return Narrated(WIRE, what, content(message), below)
+    return Narration(WIRE, what, content(message), below=below)
 
 
 def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:

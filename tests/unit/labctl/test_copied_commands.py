@@ -15,11 +15,12 @@ import yaml
 from labctl.cli.commands.panels import PANELS
 from labctl.cli.run import UsageError
 from labctl.story.lab_events import VerbGiven
-from labctl.story.narrator.lab import verb_given
+from labctl.story.narrator.narrate import narrate
 from labctl.story.world import new_world
 from labctl.words.phrase import CATALOG, Phrase, text
 from labctl.words.typed import retyped, typed
 from tests.unit.labctl.commands import SHELL, offered
+from tests.unit.labctl.streams import Stream
 
 ROOT = Path(__file__).parents[3]
 PAGES = ("README*.md", "docs/**/*.md")
@@ -225,8 +226,10 @@ def test_what_bash_alone_understands_is_written_for_all_three() -> None:
 def test_what_was_typed_can_be_typed_again(
     verb: str, words: tuple[str, ...], shown_as: str
 ) -> None:
-    told = verb_given(new_world((1, 2, 3), ()), 0, VerbGiven(verb, words, ()))
-    assert text(told.what, "en") == f"$ labctl {verb} {shown_as}"
+    stream = Stream()
+    stream.at(0.0, 0, VerbGiven(verb, words, ()))
+    line = narrate(new_world((1, 2, 3), ()), stream.records[0])
+    assert text(line.what, "en") == f"$ labctl {verb} {shown_as}"
 
 
 def test_a_persons_text_in_a_command_stays_one_word() -> None:

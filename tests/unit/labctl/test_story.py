@@ -147,19 +147,31 @@ def test_a_list_of_words_has_the_comma_of_its_language() -> None:
     assert "kill、call" in text(near, "zh")
 
 
+def narrated_keys() -> set[str]:
+    """The keys that narrators use for two samples of each event."""
+    stream = Stream()
+    others = {"on": True, "alone": True, "old_voters": (1,)}
+    for kind in EVENTS:
+        changes = {name: others[name] for name in kind._fields if name in others}
+        stream.at(0.0, 1, sample(kind))
+        stream.at(0.0, 1, sample(kind)._replace(**changes))
+    story = [narrate(led_by(1), record) for record in stream.records]
+    return {phrase.key for line in story for phrase in (line.what, line.why) if phrase}
+
+
 def test_every_phrase_is_said_somewhere() -> None:
     root = Path(labctl.__file__).parent
     sources = [
         p for p in root.rglob("*.py") if "words" not in p.relative_to(root).parts
     ]
-    said = "\n".join(path.read_text() for path in sources)
-    families = tuple(
-        set(re.findall(r'f"([A-Za-z][A-Za-z.-]*\.)\{', said))
-    )  # f"lost.{why}"
+    code = "\n".join(path.read_text() for path in sources)
+    # f"lost.{why}", or a narrator's "SessionRefused.{why}"
+    family = r'(?:f"|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
+    families = tuple(set(re.findall(family, code)))
     options = set(phrases((root / "words/options.txt").read_text("utf-8"), ""))
-    for key in set(CATALOG) - options:
+    for key in set(CATALOG) - options - narrated_keys():
         named = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"
-        assert any(name in said for name in named) or key.startswith(families), key
+        assert any(name in code for name in named) or key.startswith(families), key
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
