@@ -4,9 +4,11 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import NamedTuple
 
+from labctl.story.states import LOOKING
 from node import events
 
 NO_VOTE = -(2**63)  # the candidate in an observer's vote
+_Voting = events.ElectionStarted | events.NotificationReceived | events.ElectionDecided
 
 
 class Ballot(NamedTuple):
@@ -16,7 +18,7 @@ class Ballot(NamedTuple):
     epoch: int
     zxid: int
     round: int
-    state: str = "LOOKING"  # of who casts it
+    state: str = LOOKING  # of the voter
 
 
 class VoteChange(NamedTuple):
@@ -40,62 +42,40 @@ class Ballots(NamedTuple):
     changes: tuple[VoteChange, ...] = ()
     at_ms: float = 0  # when it last voted or decided
     decided: events.ElectionDecided | None = None
-    ended: str = ""  # the id of the record that decided
 
 
 def heard(ballots: Ballots, record: events.Record) -> Ballots:
     """Return the ballots after this record of their node."""
-    match record.event:
-        case events.ElectionStarted(round=number, leader=who, zxid=zxid):
-            leader = 0 if who == NO_VOTE else who
-            vote = Ballot(leader, record.event.peer_epoch, zxid, number)
-            first = _change(record, vote, "itself", 0)
-            return Ballots(vote, changes=(first,), at_ms=record.at_ms)
-        case events.VoteChanged() as event:
-            vote = Ballot(
-                event.new_leader, event.new_epoch, event.new_zxid, event.round
-            )
-            change = _change(record, vote, event.because, event.heard_from)
-            changes = (*ballots.changes, change)
-            return ballots._replace(vote=vote, changes=changes, at_ms=record.at_ms)
+    event = record.event
+    match event:
+        case events.ElectionStarted():
+            return _changed(Ballots(), record, _ballot(event, LOOKING), "itself")
+        case events.VoteChanged(new_leader=leader):
+            vote = Ballot(leader, event.new_epoch, event.new_zxid, event.round)
+            return _changed(ballots, record, vote, event.because, event.heard_from)
         case events.RoundJoined(new_round=number) if ballots.vote is not None:
             vote = ballots.vote._replace(round=number)
             return ballots._replace(vote=vote, received=_EMPTY, at_ms=record.at_ms)
-        case events.NotificationReceived() as event if ballots.decided is None:
-            nobody = event.leader == NO_VOTE
-            vote = Ballot(
-                0 if nobody else event.leader,
-                event.peer_epoch,
-                event.zxid,
-                event.round,
-                event.state,
-            )
-            received = {**ballots.received, event.sender: vote}
+        case events.NotificationReceived() if ballots.decided is None:
+            received = {**ballots.received, event.sender: _ballot(event, event.state)}
             return ballots._replace(received=received)
-        case events.ElectionDecided() as event:
-            return _decided(ballots, record, event)
+        case events.ElectionDecided():
+            vote = _ballot(event, event.state)
+            if ballots.vote is None or ballots.vote.leader != event.leader:
+                ballots = _changed(ballots, record, vote, event.how)
+            return ballots._replace(vote=vote, at_ms=record.at_ms, decided=event)
         case _:
             return ballots
 
 
-def _decided(
-    ballots: Ballots, record: events.Record, event: events.ElectionDecided
+def _ballot(event: _Voting, state: str) -> Ballot:
+    leader = 0 if event.leader == NO_VOTE else event.leader
+    return Ballot(leader, event.peer_epoch, event.zxid, event.round, state)
+
+
+def _changed(
+    ballots: Ballots, record: events.Record, vote: Ballot, because: str, source: int = 0
 ) -> Ballots:
-    changes = ballots.changes
-    before = ballots.vote
-    vote = Ballot(event.leader, event.peer_epoch, event.zxid, event.round, event.state)
-    if before is None or before.leader != event.leader:
-        changes = (*changes, _change(record, vote, event.how, 0))
-    return ballots._replace(
-        vote=vote,
-        changes=changes,
-        at_ms=record.at_ms,
-        decided=event,
-        ended=record.id,
-    )
-
-
-def _change(
-    record: events.Record, vote: Ballot, because: str, source: int
-) -> VoteChange:
-    return VoteChange(record.at_ms, vote, because, source, record.id)
+    change = VoteChange(record.at_ms, vote, because, source, record.id)
+    changes = (*ballots.changes, change)
+    return ballots._replace(vote=vote, changes=changes, at_ms=record.at_ms)

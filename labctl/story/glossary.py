@@ -2,7 +2,7 @@
 
 import difflib
 import re
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
 from labctl.errors import NO_MATCH, LabError
@@ -12,7 +12,7 @@ from labctl.story.questions import best_term, matches
 from labctl.story.recording.run import Run
 from labctl.story.terms import EXPERIMENTS, TERMS, THEMES
 from labctl.story.world import LabWorld, Peer
-from labctl.words.phrase import LANGUAGES, Phrase, text
+from labctl.words.phrase import LANGUAGES, Phrase, known_or, text
 from node import events
 from node.zxid import counter_of, epoch_of, show
 
@@ -49,13 +49,7 @@ def find_term(word: str, others: Iterable[str] = ()) -> str:
 
 def suggestion(name: str) -> dict[str, Any]:
     """Return the facts of a "did you mean" line."""
-    return {"term": name, "title": _title(name)}
-
-
-def _title(name: str) -> Phrase:
-    if name in TERMS:
-        return Phrase(f"heading.{name}")
-    return Phrase("as-is", {"text": name})
+    return {"term": name, "title": known_or(f"heading.{name}", name)}
 
 
 def term_in(question: str) -> str | None:
@@ -91,7 +85,7 @@ def show_term(name: str, scene: Scene | None, screen: Screen) -> None:
     if screen.quiet:
         screen.document(_document(name, example))
         return
-    screen.say(_title(name))
+    screen.say(Phrase(f"heading.{name}"))
     screen.say(Phrase(f"term.{name}"))
     if example is not None:
         screen.say(Phrase("explain.live", {"example": example}))
@@ -115,9 +109,7 @@ def _document(name: str, example: Phrase | None) -> dict[str, Any]:
         "v": 1,
         "term": name,
         "text": {lang: text(Phrase(f"term.{name}"), lang) for lang in LANGUAGES},
-        "example": {lang: text(example, lang) for lang in LANGUAGES}
-        if example
-        else None,
+        "example": example and {lang: text(example, lang) for lang in LANGUAGES},
         "source": term.ours,
         "elsewhere": term.theirs,
         "related": term.related.split(),
@@ -128,7 +120,7 @@ def _document(name: str, example: Phrase | None) -> dict[str, Any]:
 def live(name: str, scene: Scene) -> Phrase | None:
     """Return an example from the lab; None where there is nothing to point at."""
     if name in _SEEN:
-        return _seen(scene, _SEEN[name], packet=name)
+        return _seen(scene, name)
     make = _EXAMPLES.get(name)
     return make(scene) if make else None
 
@@ -209,7 +201,8 @@ def _faults(scene: Scene) -> Phrase:
 def _tick(scene: Scene) -> Phrase | None:
     for record in scene.run.records:
         if isinstance(record.event, events.NodeStarted):
-            tick, init = record.event.tick_ms, record.event.init_limit
+            tick = record.event.tick_ms
+            init = record.event.init_limit
             facts = {"tick": tick, "init": init, "sync": record.event.sync_limit}
             return Phrase("live.tick", {**facts, "patience": tick * facts["sync"]})
     return None
@@ -220,12 +213,12 @@ def _somebody(scene: Scene) -> Peer:
     return leader or next(iter(scene.world.peers.values()))
 
 
-def _seen(scene: Scene, kinds: Sequence[type[Any]], packet: str) -> Phrase:
-    """How often such an event was recorded, and where the last one stands."""
+def _seen(scene: Scene, term: str) -> Phrase:
+    """How often such an event was recorded, and which was the last."""
     sightings = [
         (number, record.node)
         for number, record in enumerate(scene.run.records, start=1)
-        if isinstance(record.event, tuple(kinds)) and _of(record.event, packet)
+        if isinstance(record.event, _SEEN[term]) and _shows(record.event, term)
     ]
     if not sightings:
         return Phrase("live.unseen")
@@ -233,42 +226,34 @@ def _seen(scene: Scene, kinds: Sequence[type[Any]], packet: str) -> Phrase:
     return Phrase("live.seen", {"count": len(sightings), "number": number, "sid": sid})
 
 
-def _of(event: Any, packet: str) -> bool:
-    """Of packets, only those of this type; of any other event, all."""
-    match event:
-        case events.PacketSent(type=kind):
-            return bool(kind == packet)
-        case events.SyncPlanned(mode=mode):
-            return packet not in _MODES or mode == packet
-        case _:
-            return True
+def _shows(event: Any, term: str) -> bool:
+    """Whether a packet or a sync is of the kind that the term names."""
+    if term in _PACKETS:
+        return bool(event.type == term)
+    return term not in _MODES or event.mode == term
 
 
 _MODES = ("DIFF", "TRUNC", "SNAP")
-
-
-_SEEN: Mapping[str, Sequence[type[Any]]] = {
-    **dict.fromkeys(
-        ("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE"),
-        (events.PacketSent,),
-    ),
-    **dict.fromkeys(_MODES, (events.SyncPlanned,)),
-    "PROPOSAL": (events.TxnsProposed,),
-    "ACK": (events.TxnsLogged,),
-    "COMMIT": (events.TxnsCommitted,),
-    "group-commit": (events.TxnsLogged,),
-    "vote": (events.VoteChanged,),
-    "rule": (events.VoteChanged,),
-    "notification": (events.NotificationSent,),
-    "election": (events.ElectionDecided,),
-    "LOOKING": (events.ElectionStarted,),
-    "dialing": (events.ConnectionYielded,),
-    "snapshot": (events.SnapshotTaken,),
-    "fsync": (events.TxnsLogged,),
-    "recovery": (events.Recovered,),
-    "discovery": (events.EpochProposed,),
-    "synchronization": (events.SyncPlanned,),
-    "broadcast": (events.TxnsCommitted,),
+_PACKETS = ("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE")
+_SEEN: Mapping[str, type] = {
+    **dict.fromkeys(_PACKETS, events.PacketSent),
+    **dict.fromkeys(_MODES, events.SyncPlanned),
+    "PROPOSAL": events.TxnsProposed,
+    "ACK": events.TxnsLogged,
+    "COMMIT": events.TxnsCommitted,
+    "group-commit": events.TxnsLogged,
+    "vote": events.VoteChanged,
+    "rule": events.VoteChanged,
+    "notification": events.NotificationSent,
+    "election": events.ElectionDecided,
+    "LOOKING": events.ElectionStarted,
+    "dialing": events.ConnectionYielded,
+    "snapshot": events.SnapshotTaken,
+    "fsync": events.TxnsLogged,
+    "recovery": events.Recovered,
+    "discovery": events.EpochProposed,
+    "synchronization": events.SyncPlanned,
+    "broadcast": events.TxnsCommitted,
 }
 _EXAMPLES: Mapping[str, Callable[[Scene], Phrase | None]] = {
     **dict.fromkeys(("zxid", "transaction"), _zxid),

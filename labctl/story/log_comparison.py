@@ -1,6 +1,6 @@
 """The log comparison: which transactions each node holds, and what became of them.
 
-HeldLog as spans of zxids, so that a hundred thousand writes are one pair of numbers
+Logs are spans of zxids, so a hundred thousand writes are one pair of numbers
 per epoch.  All functions are pure.
 """
 
@@ -11,13 +11,11 @@ from node.zxid import epoch_of, make_zxid
 
 Spans = tuple[tuple[int, int], ...]  # (first, last) zxids, ascending, apart
 
-LOGGED, COMMITTED, DOOMED, CUT, BEFORE = (
-    "logged",  # on this disk; whether it survives is open
-    "committed",  # agreed, and applied here
-    "doomed",  # on this disk, but an epoch began without it: TRUNC or SNAP will come
-    "cut",  # was on this disk, gone: TRUNC, SNAP or a power cut took it
-    "before",  # in the snapshot that came by SNAP: not a record of its own
-)
+LOGGED = "logged"  # on this disk; it may or may not survive
+COMMITTED = "committed"  # agreed, and applied here
+DOOMED = "doomed"  # on this disk, but an epoch began without it: TRUNC or SNAP follows
+CUT = "cut"  # was on this disk until TRUNC, SNAP or a power cut removed it
+BEFORE = "before"  # in the snapshot that came by SNAP: not a record of its own
 
 
 class HeldLog(NamedTuple):

@@ -8,11 +8,10 @@ from node.wire.errors import ProtocolViolation
 from node.wire.jute import MalformedRecord
 from node.wire.notification import PeerState, unpack_notification
 from node.wire.quorum import Run, unpack_packet, unpack_request
-from node.wire.txn import header_of
+from node.wire.txn import HEADER_BYTES, header_of
 from node.zxid import epoch_of, show
 
 _LENGTH_BYTES = 4
-_TXN_HEADER_BYTES = 32
 _PATHED = frozenset((Op.CREATE, Op.CREATE2, Op.DELETE, Op.SET_DATA, Op.SET_ACL))
 _OPS = {number: name.lower() for name, number in vars(Op).items() if name.isupper()}
 
@@ -80,7 +79,7 @@ def _txn(entry: bytes) -> str:
     name = op_name(header.type)
     if header.type not in _PATHED:
         return name
-    at = _TXN_HEADER_BYTES
+    at = HEADER_BYTES
     length = int.from_bytes(entry[at : at + 4], "big")
     path = entry[at + 4 : at + 4 + length].decode("utf-8", "replace")
     return f"{name} {path}"

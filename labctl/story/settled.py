@@ -52,12 +52,10 @@ def islands(world: LabWorld, blocked: Blocked) -> tuple[tuple[int, ...], ...] | 
     whole = [(a, b) for a, b in blocked if a in alive and b in alive]
     if any((b, a) not in blocked for a, b in whole):
         return None
-    reaches: dict[frozenset[int], None] = {}
-    for sid in alive:
-        reaches[frozenset(s for s in alive if (sid, s) not in blocked)] = None
-    if sum(map(len, reaches)) != len(alive):
-        return None
-    return tuple(tuple(sorted(part)) for part in reaches)
+    reaches = dict.fromkeys(
+        tuple(other for other in alive if (sid, other) not in blocked) for sid in alive
+    )
+    return tuple(reaches) if sum(map(len, reaches)) == len(alive) else None
 
 
 def leader_of(world: LabWorld, part: Iterable[int]) -> Peer | None:

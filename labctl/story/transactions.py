@@ -24,8 +24,15 @@ _NAMES: Mapping[int, str] = {
     if isinstance(value, int)
 }
 _WITH_PATH = (
-    *(Op.CREATE, Op.CREATE2, Op.CREATE_CONTAINER, Op.CREATE_TTL, Op.DELETE),
-    *(Op.SET_DATA, Op.SET_ACL, Op.CHECK, Op.DELETE_CONTAINER),
+    Op.CREATE,
+    Op.CREATE2,
+    Op.CREATE_CONTAINER,
+    Op.CREATE_TTL,
+    Op.DELETE,
+    Op.SET_DATA,
+    Op.SET_ACL,
+    Op.CHECK,
+    Op.DELETE_CONTAINER,
 )
 
 
@@ -112,12 +119,7 @@ def show_log_comparison(
         what = (row.what or "?", row.path) if known else ()
         table.add_row(show(row.zxid), *what, *cells)
     screen.show(table)
-    seen = {row.fates[sid] for row in rows for sid in sids} & {
-        "logged",
-        "doomed",
-        "cut",
-        "before",
-    }
+    seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
     for name in sorted(seen):
         screen.say(Phrase(f"fate.{name}.why"))
 

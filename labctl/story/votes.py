@@ -3,7 +3,6 @@
 from typing import Any, NamedTuple
 
 from rich.table import Table
-from rich.text import Text
 
 from labctl.screen.screen import Screen
 from labctl.story.ballots import VoteChange
@@ -13,31 +12,31 @@ from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase
 from node.zxid import show
 
+_KNOWN = ("itself", "newer-epoch", "newer-zxid", "higher-id", "newer-round", "join")
+
 
 class VoteRow(NamedTuple):
-    """One voter changed its vote, or decided; what all voters vote for then."""
+    """One changed vote, and whom every voter backs at that moment."""
 
     at_ms: float
     round: int
     voter: int
     votes: dict[int, int]  # voter -> candidate
     change: VoteChange
-    decided: bool
 
 
 def matrix(world: LabWorld) -> list[VoteRow]:
     """Return the last election's changes in order of time; empty if there was none."""
     steps = [
-        (change.at_ms, sid, change, change is peer.ballots.changes[-1])
+        (change.at_ms, sid, change)
         for sid, peer in last_election(world).items()
         for change in peer.ballots.changes
     ]
     rows: list[VoteRow] = []
     votes: dict[int, int] = {}
-    for at_ms, sid, change, final in sorted(steps, key=lambda step: step[:2]):
+    for at_ms, sid, change in sorted(steps, key=lambda step: step[:2]):
         votes = {**votes, sid: change.vote.leader}
-        decided = final and world.peers[sid].ballots.decided is not None
-        rows.append(VoteRow(at_ms, change.vote.round, sid, votes, change, decided))
+        rows.append(VoteRow(at_ms, change.vote.round, sid, votes, change))
     return rows
 
 
@@ -58,38 +57,25 @@ def show_votes(world: LabWorld, screen: Screen) -> None:
         table.add_column(f"n{sid}", no_wrap=True)
     table.add_column(screen.text(Phrase("column.why")))
     for row in rows:
-        table.add_row(*_cells(row, rows[0].at_ms, voters, screen))
+        time = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
+        cells = [_cell(row, sid) for sid in voters]
+        table.add_row(time, str(row.round), *cells, screen.text(_because(row)))
     screen.show(table)
     for sid in voters:
         if (decided := world.peers[sid].ballots.decided) is not None:
-            facts = {
-                "sid": sid,
-                "state": decided.state,
-                "leader": decided.leader,
-                "votes": decided.votes,
-                "have": len(decided.votes),
-                "need": decided.need,
-                "voters": decided.voters,
-                "took": decided.took_ms,
-            }
+            facts = {**decided._asdict(), "sid": sid, "took": decided.took_ms}
+            facts["have"] = len(decided.votes)
             by_heads = Phrase("votes.decided", facts)
             screen.say(by_heads)
             if world.groups:
                 screen.say(counted(world, by_heads, decided.votes))
 
 
-def _cells(
-    row: VoteRow, origin_ms: float, voters: list[int], screen: Screen
-) -> list[Any]:
-    cells: list[Any] = [f"t+{(row.at_ms - origin_ms) / 1000:.2f}", str(row.round)]
-    for sid in voters:
-        vote = row.votes.get(sid)
-        if vote is None:
-            cells.append("")
-            continue
-        mark = "*" if sid == row.voter else " "
-        cells.append(Text(f"{mark}n{vote}" if vote else f"{mark}-"))
-    return [*cells, screen.text(_because(row))]
+def _cell(row: VoteRow, sid: int) -> str:
+    if sid not in row.votes:
+        return ""
+    mark = "*" if sid == row.voter else " "
+    return f"{mark}n{row.votes[sid]}" if row.votes[sid] else f"{mark}-"
 
 
 def _because(row: VoteRow) -> Phrase:
@@ -106,9 +92,6 @@ def _because(row: VoteRow) -> Phrase:
         return Phrase("rule.no-candidate", facts)
     key = row.change.because.replace(" ", "-")
     return Phrase(f"rule.{key if key in _KNOWN else 'better'}", facts)
-
-
-_KNOWN = ("itself", "newer-epoch", "newer-zxid", "higher-id", "newer-round", "join")
 
 
 def _document(row: VoteRow) -> dict[str, Any]:

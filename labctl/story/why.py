@@ -16,7 +16,28 @@ from node import events
 from node.events import Record
 from node.zxid import show
 
-_RULES = ("newer-epoch", "newer-zxid", "higher-id")
+_ENDS = (events.LeadershipLost, events.PortUnavailable, events.LeaderLost, NodeEnded)
+_OF_ELECTION = (
+    events.ElectionDecided,
+    events.VoteChanged,
+    events.QuorumAgreed,
+    events.ElectionStarted,
+    events.NotificationReceived,
+)
+_RESULTS = (
+    events.EpochProposed,
+    events.SyncPlanned,
+    events.LeaderEstablished,
+    events.UpToDate,
+    events.LeadershipLost,
+)
+_DECISIONS = (
+    events.ElectionDecided,
+    events.ElectionStarted,
+    events.LeaderLost,
+    events.NodeStarted,
+    events.NodeStopped,
+)
 
 
 class Cast(NamedTuple):
@@ -41,25 +62,21 @@ class Reason(NamedTuple):
     sid: int  # 0: the lab
     number: int  # of the event that decided; 0: there was none
     state: Phrase
-    votes: tuple[Cast, ...]
-    tally: Phrase | None
-    rules: tuple[Phrase, ...]
-    chain: tuple[ChainStep, ...]
+    votes: tuple[Cast, ...] = ()
+    tally: Phrase | None = None
+    rules: tuple[Phrase, ...] = ()
+    chain: tuple[ChainStep, ...] = ()
     repair: Phrase | None = None  # what would restore a lost quorum
 
 
 def of_node(timeline: Timeline, sid: int) -> Reason:
     """Return why this node is what it is at the end of the timeline."""
     world = timeline.at(timeline.end)
+    state = state_of(world, sid)
     number = _decisive(timeline, sid)
-    reason = of_event(timeline, number, sid) if number else _nothing(sid)
-    after = _aftermath(timeline, sid, number)
-    return reason._replace(
-        sid=sid,
-        state=state_of(world, sid),
-        chain=(*reason.chain, *after),
-        repair=repair(world),
-    )
+    reason = of_event(timeline, number, sid) if number else Reason(sid, 0, state)
+    chain = (*reason.chain, *_aftermath(timeline, sid, number))
+    return reason._replace(state=state, chain=chain, repair=repair(world))
 
 
 def of_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
@@ -67,18 +84,17 @@ def of_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
     record = timeline.run.records[number - 1]
     world = timeline.at(number)
     who = sid or record.node
-    peer = world.peers.get(who)
+    event = record.event
     line = timeline.line(number)
-    what = line.what if line else Phrase("as-is", {"text": _kind(record)})
+    what = line.what if line else Phrase("as-is", {"text": type(event).__name__})
     steps = [step for n in timeline.chain(number) if (step := _step(timeline, n))]
-    about = record.event
-    election = isinstance(about, _OF_ELECTION) and peer is not None
+    election = isinstance(event, _OF_ELECTION) and who in world.peers
     return Reason(
         sid=who,
         number=number,
         state=what,
         votes=ballots(world, who) if election else (),
-        tally=_tally(world, about),
+        tally=_tally(world, event),
         rules=rules(world, who) if election else (),
         chain=tuple(steps),
     )
@@ -87,27 +103,14 @@ def of_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
 def of_lab(timeline: Timeline) -> Reason:
     """Return why somebody leads, or why nobody can."""
     world = timeline.at(timeline.end)
-    leader = world.leader()
-    if leader is not None and _still_leads(world, leader):
-        return of_node(timeline, leader.sid)._replace(sid=0, state=_quorum(world))
-    lost = _last(timeline, _ENDS)
-    reason = of_event(timeline, lost) if lost else _nothing(0)
-    return reason._replace(sid=0, state=_quorum(world), repair=repair(world))
-
-
-_ENDS = (
-    events.LeadershipLost,
-    events.PortUnavailable,
-    events.LeaderLost,
-    NodeEnded,
-)
-_OF_ELECTION = (
-    events.ElectionDecided,
-    events.VoteChanged,
-    events.QuorumAgreed,
-    events.ElectionStarted,
-    events.NotificationReceived,
-)
+    state = _quorum(world)
+    if leader := _backed_leader(world):
+        return of_node(timeline, leader.sid)._replace(sid=0, state=state)
+    for number in range(timeline.end, 0, -1):
+        if isinstance(timeline.run.records[number - 1].event, _ENDS):
+            reason = of_event(timeline, number)
+            return reason._replace(sid=0, state=state, repair=repair(world))
+    return Reason(0, 0, state, repair=repair(world))
 
 
 def state_of(world: LabWorld, sid: int) -> Phrase:
@@ -136,11 +139,7 @@ def ballots(world: LabWorld, sid: int) -> tuple[Cast, ...]:
         vote = peer.ballots.vote
         if peer.sid not in rows and vote is not None:
             rows[peer.sid] = Cast(peer.sid, vote, heard=peer.sid == sid)
-    return tuple(rows[peer] for peer in sorted(rows) if _votes(world, peer))
-
-
-def _votes(world: LabWorld, sid: int) -> bool:
-    return sid in world.peers and world.peers[sid].voter
+    return tuple(rows[peer] for peer in world.voters if peer in rows)
 
 
 def rules(world: LabWorld, sid: int) -> tuple[Phrase, ...]:
@@ -152,46 +151,39 @@ def rules(world: LabWorld, sid: int) -> tuple[Phrase, ...]:
         return (Phrase("why.joined", {**facts, "need": decided.need}),)
     if mine.vote is None or mine.vote.leader not in world.peers:
         return ()
-    winner, best = mine.vote.leader, mine.vote
-    comparisons = [
-        _rule(winner, best, peer.sid, first)
+    # Each peer began the election with a vote for itself: that is its own history.
+    return tuple(
+        _rule(mine.vote, own)
         for peer in participants(world, sid).values()
-        if (first := _own(peer)) and peer.sid != winner
-    ]
-    return tuple(comparisons)
-
-
-def _own(peer: Peer) -> Ballot | None:
-    """The vote that a peer began the election with: its own history."""
-    first = peer.ballots.changes[0].vote
-    return first if first.leader == peer.sid else None
-
-
-def _rule(winner: int, best: Ballot, loser: int, other: Ballot) -> Phrase:
-    keys = zip(
-        (best.epoch, best.zxid, winner), (other.epoch, other.zxid, loser), strict=True
+        if (own := peer.ballots.changes[0].vote).leader == peer.sid != mine.vote.leader
     )
-    better = next((i for i, (a, b) in enumerate(keys) if a != b), 2)
+
+
+def _rule(best: Ballot, other: Ballot) -> Phrase:
+    if best.epoch != other.epoch:
+        rule = "newer-epoch"
+    else:
+        rule = "newer-zxid" if best.zxid != other.zxid else "higher-id"
     facts = {
-        "new_leader": winner,
+        "new_leader": best.leader,
         "new_epoch": best.epoch,
         "old_epoch": other.epoch,
         "new_zxid": show(best.zxid),
         "old_zxid": show(other.zxid),
     }
-    reason = Phrase(f"VoteChanged.{_RULES[better]}", facts)
-    return Phrase("why.against", {"loser": loser, "reason": reason})
+    reason = Phrase(f"VoteChanged.{rule}", facts)
+    return Phrase("why.against", {"loser": other.leader, "reason": reason})
 
 
 def _tally(world: LabWorld, event: Any) -> Phrase | None:
     match event:
         case events.ElectionDecided() | events.QuorumAgreed():
-            votes, voters = event.votes, event.voters
+            votes = event.votes
         case events.LeaderEstablished():
-            votes, voters = event.sids, event.voters
+            votes = event.sids
         case _:
             return None
-    facts = {"votes": votes, "have": len(votes), "need": event.need, "voters": voters}
+    facts = {**event._asdict(), "votes": votes, "have": len(votes)}
     enough = len(votes) >= event.need
     by_heads = Phrase("why.enough" if enough else "why.few", facts)
     return counted(world, by_heads, votes)
@@ -199,8 +191,7 @@ def _tally(world: LabWorld, event: Any) -> Phrase | None:
 
 def repair(world: LabWorld) -> Phrase | None:
     """Return what would restore the quorum; None if there is one."""
-    leader = world.leader()
-    if leader is not None and _still_leads(world, leader):
+    if _backed_leader(world):
         return None
     voters = [peer for peer in world.peers.values() if peer.voter]
     down = tuple(peer.sid for peer in voters if not peer.up)
@@ -217,46 +208,34 @@ def repair(world: LabWorld) -> Phrase | None:
     return Phrase("why.repair.heal" if world.faults else "why.repair.wait", facts)
 
 
-def _still_leads(world: LabWorld, leader: Peer) -> bool:
+def _backed_leader(world: LabWorld) -> Peer | None:
+    """Return the leader, if it and its running learners are still a quorum."""
+    leader = world.leader()
     alive = {peer.sid for peer in world.alive()}
-    return world.agree({leader.sid, *leader.learners} & alive)
+    backed = leader and world.agree({leader.sid, *leader.learners} & alive)
+    return leader if backed else None
 
 
 def _quorum(world: LabWorld) -> Phrase:
-    leader = world.leader()
-    alive = [peer for peer in world.alive() if peer.voter]
-    facts = {
-        "have": len(alive),
-        "voters": len(world.voters),
-        "need": world.need,
-        "leader": leader.sid if leader else 0,
-        "epoch": leader.epoch if leader else 0,
-    }
-    if leader is not None and _still_leads(world, leader):
+    alive = [peer.sid for peer in world.alive() if peer.voter]
+    facts = {"have": len(alive), "voters": len(world.voters), "need": world.need}
+    if leader := _backed_leader(world):
+        facts |= {"leader": leader.sid, "epoch": leader.epoch}
         return Phrase("why.quorum", facts)
-    enough = world.agree(peer.sid for peer in alive)
-    return Phrase("why.no-leader" if enough else "why.no-quorum", facts)
+    return Phrase("why.no-leader" if world.agree(alive) else "why.no-quorum", facts)
 
 
 def _decisive(timeline: Timeline, sid: int) -> int:
     """Return the number of the event that made the node what it is now."""
+    peer = timeline.at(timeline.end).peers[sid]
+    halted = peer.paused or not peer.up
     for number in range(timeline.end, 0, -1):
         record = timeline.run.records[number - 1]
-        match record.event:
-            case NodeEnded(sid=who) | NodePaused(sid=who) if who == sid:
-                peer = timeline.at(timeline.end).peers[sid]
-                if peer.paused or not peer.up:
-                    return number
-            case (
-                events.ElectionDecided()
-                | events.ElectionStarted()
-                | events.LeaderLost()
-            ) if record.node == sid:
-                return number
-            case events.NodeStarted() | events.NodeStopped() if record.node == sid:
-                return number
-            case _:
-                pass
+        event = record.event
+        if halted and isinstance(event, NodeEnded | NodePaused) and event.sid == sid:
+            return number
+        if isinstance(event, _DECISIONS) and record.node == sid:
+            return number
     return 0
 
 
@@ -272,15 +251,6 @@ def _aftermath(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep, ..
     return tuple(following[:6])
 
 
-_RESULTS = (
-    events.EpochProposed,
-    events.SyncPlanned,
-    events.LeaderEstablished,
-    events.UpToDate,
-    events.LeadershipLost,
-)
-
-
 def _concerns(record: Record, sid: int) -> bool:
     if isinstance(record.event, events.SyncPlanned):
         return record.event.sid == sid
@@ -292,18 +262,3 @@ def _step(timeline: Timeline, number: int) -> ChainStep | None:
     if line is None:
         return None
     return ChainStep(number, timeline.run.records[number - 1], line)
-
-
-def _last(timeline: Timeline, kinds: tuple[type[Any], ...]) -> int:
-    for number in range(timeline.end, 0, -1):
-        if isinstance(timeline.run.records[number - 1].event, kinds):
-            return number
-    return 0
-
-
-def _kind(record: Record) -> str:
-    return type(record.event).__name__
-
-
-def _nothing(sid: int) -> Reason:
-    return Reason(sid, 0, Phrase("why.unknown", {"sid": sid}), (), None, (), ())

@@ -122,18 +122,15 @@ def advance(world: LabWorld, record: events.Record) -> LabWorld:
     peer = world.peers.get(record.node)
     if peer is None:
         return _acted(world, record.event)
-    if isinstance(record.event, events.NodeStopped):
+    event = record.event
+    if isinstance(event, events.NodeStopped):
         return fallen(world, record.node)
-    if isinstance(record.event, events.NodeStarted):
-        fresh = _at_rest(peer)._replace(up=True, ballots=Ballots())
-        return with_peer(world, fresh)
-    if (
-        isinstance(record.event, fault_events.LinkFaultCleared)
-        and record.event.why != "asked"
-    ):
-        world = _healed(world, record.event.fault.partition(">")[0])
-    if isinstance(record.event, events.QuorumGrouped):
-        world = world._replace(groups=parse_groups(record.event.lines))
+    if isinstance(event, events.NodeStarted):
+        return with_peer(world, _at_rest(peer)._replace(up=True, ballots=Ballots()))
+    if isinstance(event, fault_events.LinkFaultCleared) and event.why != "asked":
+        world = _healed(world, event.fault.partition(">")[0])
+    if isinstance(event, events.QuorumGrouped):
+        world = world._replace(groups=parse_groups(event.lines))
     return _agreed(with_peer(world, _after(peer, with_epoch(world, record))), record)
 
 
@@ -149,7 +146,7 @@ def with_epoch(world: LabWorld, record: events.Record) -> events.Record:
 
 
 def _after(peer: Peer, record: events.Record) -> Peer:
-    """Return the node after its own event: each idea takes its part."""
+    """Return the node after its own event."""
     event = record.event
     peer = _saved(_served(_moved(_connected(peer, event), event), event), event)
     ballots = heard(peer.ballots, record)
@@ -218,16 +215,12 @@ def _wiped(peer: Peer, what: str) -> Peer:
 
 def _moved(peer: Peer, event: object) -> Peer:
     match event:
-        case events.StateChanged(new=new) if new == LOOKING:
-            return peer._replace(
-                state=new, phase="election", leader=0, serving=False, learners=_NONE
-            )
-        case events.StateChanged(new=new):
-            return peer._replace(state=new)
-        case events.ElectionStarted():
+        case events.StateChanged(new="LOOKING") | events.ElectionStarted():
             return peer._replace(
                 state=LOOKING, phase="election", leader=0, serving=False, learners=_NONE
             )
+        case events.StateChanged(new=new):
+            return peer._replace(state=new)
         case events.ElectionDecided(state=state, leader=leader):
             return peer._replace(state=state, leader=leader)
         case events.PhaseChanged(state=state, phase=phase, epoch=epoch):

@@ -14,6 +14,8 @@ from node.events import Record
 
 _STARTS = ("up", "start", "restart", "crash", "wipe", "swap")
 _VOTES = (events.ElectionStarted, events.VoteChanged)
+_ARRIVALS = (events.NotificationReceived, events.PacketReceived)
+_HEALINGS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
 
 
 def latest_cause(
@@ -68,27 +70,18 @@ def implied(records: Sequence[Record], index: int) -> int | None:
     if wanted is None:
         return None
     healed: set[str] = set()
-    at_last = None  # a fault that was healed by then, if nothing else explains it
+    fallback = None  # a fault that was healed by then, if nothing else explains it
     for at in range(index - 1, -1, -1):
         event = records[at].event
-        healed |= _healed(event)
+        if isinstance(event, _HEALINGS):
+            healed.add(event.fault.partition(">")[0])
         if not wanted(records[at]):
             continue
-        if isinstance(event, lab_events.FaultSet) and event.fault in healed:
-            at_last = at if at_last is None else at_last
-            continue
-        return at
-    return at_last
-
-
-def _healed(event: Any) -> set[str]:
-    match event:
-        case lab_events.FaultHealed(fault=fault):
-            return {fault}
-        case fault_events.LinkFaultCleared(fault=name):
-            return {name.partition(">")[0]}
-        case _:
-            return set()
+        if not (isinstance(event, lab_events.FaultSet) and event.fault in healed):
+            return at
+        if fallback is None:
+            fallback = at
+    return fallback
 
 
 def released(records: Sequence[Record], sent: int, got: int) -> int | None:
@@ -105,27 +98,20 @@ def released(records: Sequence[Record], sent: int, got: int) -> int | None:
     return None
 
 
-_ARRIVALS = (events.NotificationReceived, events.PacketReceived)
-
-
 def _of_lab(record: Record) -> Callable[[Record], bool] | None:
     """Return what to look for behind what somebody did to a node or a link."""
     match record.event:
         case lab_events.NodeResumed(sid=sid):
-            return lambda r: (
-                isinstance(r.event, lab_events.NodePaused) and r.event.sid == sid
-            )
+            return lambda r: _is(r, lab_events.NodePaused) and r.event.sid == sid
         case fault_events.LinkFaultCleared(fault=name, why="time-up"):
             name = name.partition(">")[0]
-            return lambda r: (
-                isinstance(r.event, lab_events.FaultSet) and r.event.fault == name
-            )
+            return lambda r: _is(r, lab_events.FaultSet) and r.event.fault == name
         case (
             fault_events.LinkFaultSet()
             | fault_events.LinkFaultCleared()
             | fault_events.MessageDelivered()
         ):
-            return lambda r: isinstance(r.event, lab_events.VerbGiven)
+            return lambda r: _is(r, lab_events.VerbGiven)
         case _:
             return None
 
@@ -133,10 +119,9 @@ def _of_lab(record: Record) -> Callable[[Record], bool] | None:
 def _of_node(record: Record) -> Callable[[Record], bool] | None:
     """Return what to look for behind what a node did; None if it named it itself."""
     me = record.node
-    boot = record.boot
     match record.event:
         case events.NodeStarted():
-            return lambda r: _verb(r, _STARTS, me)
+            return lambda r: _is(r, lab_events.VerbGiven) and _starts(r.event, me)
         case (
             events.LeaderLost(leader=sid, why=why)
             | events.LearnerLost(sid=sid, why=why)
@@ -145,17 +130,15 @@ def _of_node(record: Record) -> Callable[[Record], bool] | None:
                 _struck(r, sid, me) or (why != "silent" and _gave_up(r, sid))
             )
         case events.NotificationReceived(sender=sid, state="LOOKING"):
-            return lambda r: (
-                r.node == sid and isinstance(r.event, _VOTES)
-            )  # from or to Java
+            return lambda r: r.node == sid and _is(r, *_VOTES)  # from or to Java
         case events.PeerConnected(sid=sid):
             return lambda r: _calls(r, (me, sid))
         case events.NotificationTimedOut():
-            return lambda r: (r.node, type(r.event)) == (me, events.ElectionStarted)
+            return lambda r: r.node == me and _is(r, events.ElectionStarted)
         case events.PeerLost(sid=sid):
             return lambda r: _struck(r, sid, me)
         case events.NewLeaderAcked(sid=sid):
-            return lambda r: r.node == sid and isinstance(r.event, events.EpochSaved)
+            return lambda r: r.node == sid and _is(r, events.EpochSaved)
         case events.TxnsLogged(first=first):
             return lambda r: _covers(r, events.TxnsProposed, first)
         case events.TxnsCommitted(last=last):
@@ -164,20 +147,19 @@ def _of_node(record: Record) -> Callable[[Record], bool] | None:
                 or _covers(r, events.TxnsProposed, last)
             )
         case events.LeadershipLost():
-            return lambda r: r.node == me and isinstance(r.event, events.LearnerLost)
+            return lambda r: r.node == me and _is(r, events.LearnerLost)
         case events.StateChanged():
-            return lambda r: (r.node, r.boot) == (me, boot)
+            return lambda r: (r.node, r.boot) == (me, record.boot)
         case _:
             return None
 
 
-def _verb(record: Record, verbs: Sequence[str], sid: int) -> bool:
-    event = record.event
-    return (
-        isinstance(event, lab_events.VerbGiven)
-        and event.verb in verbs
-        and sid in event.nodes
-    )
+def _is(record: Record, *kinds: type) -> bool:
+    return isinstance(record.event, kinds)
+
+
+def _starts(command: lab_events.VerbGiven, sid: int) -> bool:
+    return command.verb in _STARTS and sid in command.nodes
 
 
 def _calls(record: Record, pair: tuple[int, int]) -> bool:

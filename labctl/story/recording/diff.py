@@ -6,6 +6,7 @@ compared, and the verbs', and the earliest difference counts.
 """
 
 from collections.abc import Mapping
+from itertools import zip_longest
 from typing import NamedTuple
 
 from labctl.screen.line import Line
@@ -17,6 +18,26 @@ from node import events
 from node.events import Record
 
 Essence = tuple[object, ...]
+
+_COMPARED: Mapping[type, tuple[str, ...]] = {  # the steps, and their fields that count
+    events.NodeStarted: ("role",),
+    events.ElectionDecided: ("state", "leader", "how"),
+    events.EpochProposed: ("epoch",),
+    events.LeaderEstablished: ("epoch",),
+    events.SyncPlanned: ("sid", "mode", "because"),
+    events.UpToDate: ("epoch", "leader"),
+    events.LeaderLost: ("leader", "why"),
+    events.LearnerLost: ("sid", "why"),
+    events.LeadershipLost: ("why",),
+    events.PortUnavailable: ("why",),
+    lab_events.LabOpened: ("voters", "observers"),
+    lab_events.VerbGiven: ("verb", "nodes"),
+    lab_events.NodeEnded: ("sid", "how"),
+    lab_events.NodePaused: ("sid",),
+    lab_events.NodeResumed: ("sid",),
+    lab_events.NodeWiped: ("sid", "what"),
+    lab_events.FaultSet: ("kind", "links", "detail"),
+}
 
 
 class Beat(NamedTuple):
@@ -32,7 +53,6 @@ class Parting(NamedTuple):
     """Where two runs first differ; a side without a beat has ended."""
 
     node: int
-    alike: int  # steps of all nodes before this one that are the same
     a: Beat | None
     b: Beat | None
 
@@ -43,10 +63,8 @@ def beats(run: Run) -> Mapping[int, list[Beat]]:
     lines = {number: line for number, _, line in narrated(run)}
     by_node: dict[int, list[Beat]] = {0: []}
     for number, (record, world) in enumerate(fold(run), start=1):
-        essence = _essence(record, world)
-        line = lines.get(number)
-        if essence is not None and line is not None:
-            beat = Beat(number, record.at_ms - began, essence, line)
+        if type(record.event) in _COMPARED and (line := lines.get(number)):
+            beat = Beat(number, record.at_ms - began, _essence(record, world), line)
             by_node.setdefault(record.node, []).append(beat)
     return by_node
 
@@ -58,72 +76,23 @@ def compare(a: Run, b: Run) -> tuple[Parting | None, int]:
     partings: list[Parting] = []
     alike = 0
     for node in sorted({*ours, *theirs}):
-        mine = ours.get(node, [])
-        other = theirs.get(node, [])
-        same = _common(mine, other)
-        alike += same
-        if same < max(len(mine), len(other)):
-            left = mine[same] if same < len(mine) else None
-            right = other[same] if same < len(other) else None
-            partings.append(Parting(node, same, left, right))
-    first = min(partings, key=_moment, default=None)
-    return (first._replace(alike=alike) if first else None), alike
-
-
-def _common(mine: list[Beat], other: list[Beat]) -> int:
-    for at, (x, y) in enumerate(zip(mine, other, strict=False)):
-        if x.essence != y.essence:
-            return at
-    return min(len(mine), len(other))
+        for left, right in zip_longest(ours.get(node, []), theirs.get(node, [])):
+            if not (left and right and left.essence == right.essence):
+                partings.append(Parting(node, left, right))
+                break
+            alike += 1
+    return min(partings, key=_moment, default=None), alike
 
 
 def _moment(parting: Parting) -> float:
     return min(beat.at_ms for beat in (parting.a, parting.b) if beat is not None)
 
 
-def _essence(record: Record, world: LabWorld) -> Essence | None:
+def _essence(record: Record, world: LabWorld) -> Essence:
     """What the step says, without what differs between any two runs."""
-    name = type(record.event).__name__
-    match record.event:
-        case events.NodeStarted(role=role):
-            return (name, role)
-        case events.ElectionDecided(state=state, leader=leader, how=how):
-            changes = world.peers[record.node].ballots.changes
-            return (name, state, leader, how, _rule(changes[-1].because, how))
-        case events.EpochProposed(epoch=epoch) | events.LeaderEstablished(epoch=epoch):
-            return (name, epoch)
-        case events.SyncPlanned(sid=sid, mode=mode, because=because):
-            return (name, sid, mode, because)
-        case events.UpToDate(epoch=epoch, leader=leader):
-            return (name, epoch, leader)
-        case events.LeaderLost(leader=leader, why=why):
-            return (name, leader, why)
-        case events.LearnerLost(sid=sid, why=why):
-            return (name, sid, why)
-        case events.LeadershipLost(why=why) | events.PortUnavailable(why=why):
-            return (name, why)
-        case lab_events.LabOpened(voters=voters, observers=observers):
-            return (name, voters, observers)
-        case _:
-            return _lab_essence(name, record.event)
-
-
-def _rule(because: str, how: str) -> str:
-    return "" if how == "join" else because
-
-
-def _lab_essence(name: str, event: object) -> Essence | None:
-    """Return what the lab did, without ids and durations."""
-    match event:
-        case lab_events.VerbGiven(verb=verb, nodes=nodes):
-            return (name, verb, nodes)
-        case lab_events.NodeEnded(sid=sid, how=how):
-            return (name, sid, how)
-        case lab_events.NodePaused(sid=sid) | lab_events.NodeResumed(sid=sid):
-            return (name, sid)
-        case lab_events.NodeWiped(sid=sid, what=what):
-            return (name, sid, what)
-        case lab_events.FaultSet(kind=kind, links=links, detail=detail):
-            return (name, kind, links, detail)
-        case _:
-            return None
+    event = record.event
+    values = [getattr(event, field) for field in _COMPARED[type(event)]]
+    if isinstance(event, events.ElectionDecided):
+        rule = world.peers[record.node].ballots.changes[-1].because
+        values.append("" if event.how == "join" else rule)
+    return (type(event).__name__, *values)

@@ -1,8 +1,8 @@
 """Records of several nodes become one order in which causes precede effects.
 
-Time alone does not do it: a node publishes its writes in sums, up to 20 ms after the
-first of them, so a learner may say "on disk" before its leader has said "proposed".
-Only what stands that close together is moved; everything else keeps its time.
+Time alone is not enough: a node publishes its writes in batches, up to 20 ms after
+the first, so a learner may say "on disk" before its leader has said "proposed".
+Only records that close together are moved; all others stay in order of time.
 """
 
 from bisect import bisect_right
@@ -15,16 +15,16 @@ from node.events import Record
 from node.zxid import epoch_of
 
 LATE_MS = 100.0  # no node publishes a write later than this after it happened
-STUCK_MS = 2 * LATE_MS  # who waits longer waits in a circle
+STUCK_MS = 2 * LATE_MS  # a longer wait means a cycle
 _WRITES = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
 
 
 def causal(records: Iterable[Record]) -> list[Record]:
     """Return the records by time, moved where an effect came before its cause.
 
-    Sums of many writes may name one another as causes.  Such a circle is cut where
-    it begins before anything passes it that is not about as old: a node's end would
-    come behind its next start.
+    Batches of writes may name one another as causes.  Such a cycle is broken at its
+    oldest record before much newer ones overtake it; otherwise a node's end could come
+    after its next start.
     """
     by_time = sorted(
         records, key=lambda record: (record.at_ms, record.node, record.seq)
@@ -56,7 +56,7 @@ def causal(records: Iterable[Record]) -> list[Record]:
 
 
 class Hold:
-    """Keeps records back for a while: a slower file may bring what was first."""
+    """Keeps records back for a while: a slower file may bring earlier ones."""
 
     def __init__(self, hold_ms: float) -> None:
         """Hold each record back for so long."""
@@ -68,7 +68,7 @@ class Hold:
         self.held += records
 
     def release(self, now_ms: float) -> list[Record]:
-        """Give up what nothing earlier can come before any more, in order."""
+        """Return, in order, the records that have been held long enough."""
         if not self.held:
             return []
         self.held = causal(self.held)
@@ -84,7 +84,7 @@ class Hold:
 
 
 class _Spans:
-    """The sums of one kind that one node published: which zxids, and where."""
+    """The batches of one kind that one node published: which zxids, and where."""
 
     def __init__(self) -> None:
         self.firsts: list[int] = []
@@ -96,7 +96,7 @@ class _Spans:
             self.places.append((last, at))
 
     def having(self, zxid: int) -> int | None:
-        """Return the index of the sum with this zxid in it."""
+        """Return the index of the batch with this zxid in it."""
         place = bisect_right(self.firsts, zxid) - 1
         if place < 0 or zxid > self.places[place][0]:
             return None
@@ -104,7 +104,7 @@ class _Spans:
 
 
 def _causes(by_time: Sequence[Record]) -> list[set[int]]:
-    """Return, for each record, the indices of what must stand before it."""
+    """Return, for each record, the indices of what must come before it."""
     numbers = {record.id: at for at, record in enumerate(by_time)}
     published, leaders = _published(by_time)
     last_of: dict[tuple[int, str], int] = {}
@@ -117,13 +117,12 @@ def _causes(by_time: Sequence[Record]) -> list[set[int]]:
         last_of[life] = at
         if isinstance(record.event, _WRITES):
             causes |= _of_write(record, published, leaders)
-        indexes.append(
-            {c for c in causes if c < at or _close(by_time[c], record)} - {at}
-        )
+        near = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
+        indexes.append(near - {at})
     return indexes
 
 
-Key = tuple[type, int | None]  # which kind of sum, and whose
+Key = tuple[type, int | None]  # which kind of batch, and whose
 Published = dict[Key, _Spans]
 
 
@@ -146,31 +145,19 @@ def _published(by_time: Sequence[Record]) -> tuple[Published, dict[int, int]]:
 def _of_write(
     record: Record, published: Published, leaders: dict[int, int]
 ) -> set[int]:
-    """What the leader said of the same write must stand before what a learner says.
+    """What the leader said of the same write must come before what a learner says.
 
     And before the leader says "committed", some learner's disk has it.
     """
     event = record.event
     node = record.node
     leader = leaders.get(epoch_of(event.first))
-    if isinstance(event, events.TxnsLogged) and leader not in (None, node):
-        sought: list[Key] = [(events.TxnsProposed, leader)]
-    elif isinstance(event, events.TxnsCommitted) and leader not in (None, node):
-        sought = [(events.TxnsCommitted, leader)]
-    elif isinstance(event, events.TxnsCommitted):
-        logs = [
-            key for key in published if key[0] is events.TxnsLogged and key[1] != node
-        ]
-        known = [
-            at for key in logs if (at := published[key].having(event.first)) is not None
-        ]
-        return {min(known)} if known else set()
-    else:
-        return set()
-    places = [published[key].having(event.first) for key in sought if key in published]
-    return {at for at in places if at is not None}
-
-
-def _close(cause: Record, effect: Record) -> bool:
-    """Whether it can be the cause, published a little late."""
-    return cause.at_ms - effect.at_ms <= LATE_MS
+    committed = isinstance(event, events.TxnsCommitted)
+    keys: list[Key] = []
+    if leader not in (None, node) and not isinstance(event, events.TxnsProposed):
+        keys = [(events.TxnsCommitted if committed else events.TxnsProposed, leader)]
+    elif committed:
+        keys = [(events.TxnsLogged, sid) for _, sid in published if sid != node]
+    places = [published[key].having(event.first) for key in {*keys} & published.keys()]
+    known = [at for at in places if at is not None]
+    return {min(known)} if known else set()

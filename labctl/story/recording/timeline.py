@@ -118,9 +118,3 @@ class Timeline:
         named = [cause - 1 for cause in known if cause is not None]
         index = latest_cause(self.run.records, number - 1, named)
         return None if index is None else index + 1
-
-
-def chain(run: Run, record: Record) -> list[Record]:
-    """Return the records that led to this one, the root first, itself last."""
-    timeline = Timeline(run)
-    return [run.records[n - 1] for n in timeline.chain(timeline.number_of[record.id])]

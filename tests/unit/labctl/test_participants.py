@@ -18,9 +18,7 @@ def voted(first_ms: float, sid: int, leader: int, number: int = 1) -> Ballots:
     decided = ElectionDecided(
         state, number, leader, 0x100000000, 1, (sid, leader), 2, 3, "vote", 20
     )
-    return Ballots(
-        last, changes=changes, at_ms=first_ms + 20, decided=decided, ended="e"
-    )
+    return Ballots(last, changes=changes, at_ms=first_ms + 20, decided=decided)
 
 
 def world(*peers: Peer) -> LabWorld:

@@ -26,7 +26,7 @@ from labctl.story.log_comparison import (
 )
 from labctl.story.recording.diff import compare
 from labctl.story.recording.run import Run
-from labctl.story.recording.timeline import Timeline, chain, fold
+from labctl.story.recording.timeline import Timeline, fold
 from labctl.story.terms import TERMS
 from labctl.story.transactions import log_rows
 from labctl.story.votes import matrix
@@ -45,6 +45,11 @@ def run(name: str) -> Run:
 
 def timeline(name: str) -> Timeline:
     return Timeline(run(name))
+
+
+def causes(played: Timeline, record: events.Record) -> list[type]:
+    numbers = played.chain(played.number_of[record.id])
+    return [type(played.run.records[number - 1].event) for number in numbers]
 
 
 def said(phrase: Phrase | None) -> str:
@@ -85,7 +90,7 @@ def test_the_chain_of_an_election_goes_back_to_the_verb_that_killed_the_leader()
 ):
     played = timeline("leader-killed")
     record = played.run.records[number_of(played, events.ElectionDecided, 3) - 1]
-    kinds = [type(link.event) for link in chain(played.run, record)]
+    kinds = causes(played, record)
     assert kinds[:3] == [VerbGiven, NodeEnded, events.LeaderLost]
     assert kinds[-1] is events.ElectionDecided
     assert events.NotificationReceived in kinds
@@ -94,7 +99,7 @@ def test_the_chain_of_an_election_goes_back_to_the_verb_that_killed_the_leader()
 def test_silence_is_traced_to_the_fault_that_caused_it() -> None:
     played = timeline("partition")
     record = played.run.records[number_of(played, events.LeadershipLost, 2) - 1]
-    kinds = [type(link.event) for link in chain(played.run, record)]
+    kinds = causes(played, record)
     assert kinds[0] is FaultSet
     assert set(kinds[1:-1]) == {events.LearnerLost}
     assert kinds[-1] is events.LeadershipLost
