@@ -60,7 +60,7 @@ class Parameter:
         return value
 
     def _convert(self, word: str) -> object:
-        word = re.sub(r"^ (?=-\d)", "", word)  # see `hide_numbers`
+        word = re.sub(r"^ (?=-\d)", "", word)  # see `Verb.parse_args`
         facts = {"what": self.label, "value": word}
         if self.kind in (int, float):
             return self._number(word, facts)
@@ -97,19 +97,20 @@ class Option(Parameter, TyperOption):
     """An option of a verb."""
 
 
-def parameters(command: Any) -> list[Any]:
+class SharedOption(Option):
+    """An option of the root, which verbs take too. The session finds its value."""
+
+    def process_value(self, ctx: Any, value: Any) -> None:
+        """Keep the value, if one was typed."""
+        if (value := super().process_value(ctx, value)) not in (None, False):
+            ctx.ensure_object(dict)[self.name] = value
+
+
+def parameters(command: Any, option: type[Option] = Option) -> list[Any]:
     """Return our versions of the parameters that typer found in a function."""
     annotations = getattr(command.callback, "__annotations__", {})
-    classes: dict[type, type[Parameter]] = {
-        TyperArgument: Argument,
-        TyperOption: Option,
-    }
+    classes: dict[type, type] = {TyperArgument: Argument, TyperOption: option}
     return [
         classes[type(param)](param, annotations.get(param.name, _FLAG))
         for param in command.params
     ]
-
-
-def hide_numbers(words: list[str]) -> list[str]:
-    """Put a space before `-1` and `-2h`, which the parser would take for options."""
-    return [re.sub(r"^(?=-\d)", " ", word) for word in words]

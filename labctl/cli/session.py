@@ -1,26 +1,24 @@
-"""The shared options of one command, put together from flags and environment."""
+"""One run of a verb: its lab, its screen, and the options that all verbs share."""
 
 import os
 from collections.abc import Mapping
-from typing import NamedTuple
+from contextlib import AbstractContextManager
+from functools import cached_property
+from pathlib import Path
+from typing import TYPE_CHECKING
 
 import typer
 
 from labctl.cli.language import asked_language
 from labctl.errors import USAGE, LabError
+from labctl.lab.home import lab_folder
 from labctl.screen.line import BRIEF, LEVELS, PROTOCOL, STORY, Line
 from labctl.screen.screen import Screen
 from labctl.words.phrase import LANGUAGES, Phrase
 from node.wording.line import Release
 
-
-class Session(NamedTuple):
-    """What a verb needs to know beside its own arguments."""
-
-    lab: str
-    yes: bool
-    screen: Screen
-    lab_named: bool  # somebody said which lab
+if TYPE_CHECKING:
+    from labctl.lab.lab import Lab
 
 
 class Mute(Screen):
@@ -40,32 +38,77 @@ class Mute(Screen):
         return True
 
 
-def session(context: typer.Context) -> Session:
-    """Return the session: flag before environment before default."""
-    options: dict[str, object] = context.ensure_object(dict)
-    from labctl.words.typed import in_lab  # TAB needs none
+class Session(typer.Context):
+    """The first parameter of every verb. A flag overrides the environment."""
 
-    lab = asked_lab(options)
-    usual = BRIEF if options.get("brief") else STORY
-    usual = PROTOCOL if options.get("verbose") else usual
-    level = str(options.get("level") or usual)
-    if level not in LEVELS:
-        raise typer.BadParameter(f"--level is one of {', '.join(LEVELS)}")
-    lang = asked_language(options)
-    if lang not in LANGUAGES:
-        raise LabError(
-            Phrase("lang.unknown", {"lang": lang}), Phrase("lang.hint"), USAGE
-        )
-    plain = bool(options.get("plain"))
-    bare = bool(options.get("ascii"))
-    screen = (Mute if options.get("mute") else Screen)(
-        lang, level, plain=plain, bare=bare
-    )
-    screen.release = _release(options)
-    screen.lab = in_lab(lab or "default")
-    if screen.lacks_chinese and context.params.get("output") != "json":
-        screen.remark(Phrase("lang.unshown", {"encoding": screen.pipe.encoding}))
-    return Session(lab or "default", bool(options.get("yes")), screen, bool(lab))
+    @property
+    def lab(self) -> str:
+        """The name of the lab."""
+        return asked_lab(self.obj) or "default"
+
+    @property
+    def folder(self) -> Path:
+        """The lab's folder."""
+        return lab_folder(self.lab)
+
+    @property
+    def has_lab(self) -> bool:
+        """Whether the lab exists."""
+        return (self.folder / "lab.json").exists()
+
+    @property
+    def yes(self) -> bool:
+        """Whether every question is answered with yes."""
+        return bool(self.obj.get("yes"))
+
+    @cached_property
+    def screen(self) -> Screen:
+        """The screen, set up by the shared options and the verb's `--output`."""
+        from labctl.words.typed import in_lab  # TAB does not need it
+
+        options = self.obj
+        usual = BRIEF if options.get("brief") else STORY
+        usual = PROTOCOL if options.get("verbose") else usual
+        level = options.get("level") or usual
+        if level not in LEVELS:
+            raise typer.BadParameter(f"--level is one of {', '.join(LEVELS)}")
+        lang = asked_language(options)
+        if lang not in LANGUAGES:
+            unknown = Phrase("lang.unknown", {"lang": lang})
+            raise LabError(unknown, Phrase("lang.hint"), USAGE)
+        output = self.params.get("_output", "text")
+        if output not in ("text", "json"):
+            unknown = Phrase("output.unknown", {"output": output})
+            raise LabError(unknown, Phrase("output.hint"), USAGE)
+        kind = Mute if options.get("mute") else Screen
+        screen = kind(lang, level, plain="plain" in options, bare="ascii" in options)
+        screen.release = _release(options)
+        screen.lab = in_lab(self.lab)
+        screen.quiet = output == "json"
+        if screen.lacks_chinese and not screen.quiet:
+            screen.remark(Phrase("lang.unshown", {"encoding": screen.pipe.encoding}))
+        return screen
+
+    def open_lab(self) -> "Lab":
+        """Open the lab without locking it."""
+        from labctl.lab.lab import open_lab  # many verbs need no lab
+
+        return open_lab(self.lab, self.screen)
+
+    def changing(self) -> "AbstractContextManager[Lab]":
+        """Open the lab and lock it, for a verb that changes it."""
+        from labctl.lab.lab import changing
+
+        return changing(self.lab, str(self.command.name), self.screen)
+
+    def typed_options(self, *names: str) -> str:
+        """List those of these options that were typed: "--port, --host"."""
+        flags = []
+        for param in self.command.params:
+            source = self.get_parameter_source(str(param.name))
+            if param.name in names and source and source.name == "COMMANDLINE":
+                flags.append(param.opts[0])
+        return ", ".join(flags)
 
 
 def asked_lab(options: Mapping[str, object]) -> str:
@@ -74,7 +117,7 @@ def asked_lab(options: Mapping[str, object]) -> str:
 
 
 def _release(options: dict[str, object]) -> Release | None:
-    """Whose log was asked for."""
+    """Return the ZooKeeper release whose log lines `--as` asks for."""
     wording = str(options.get("as_") or "")
     if not wording:
         return None

@@ -1,17 +1,15 @@
 """What the command line does around a verb whose lab is simulated."""
 
 import shlex
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-import typer
-
 from labctl.cli.language import chosen_language
-from labctl.cli.session import asked_lab, session
+from labctl.cli.session import Session
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
-from labctl.lab.home import home, lab_folder
+from labctl.lab.home import home
 from labctl.lab.script import (
     ACTING,
     LOOKING,
@@ -54,10 +52,10 @@ class _Following(StillClock):
             raise LabError(Phrase("undo.followed"), None, CONFLICT)
 
 
-def _look(context: typer.Context, verb: Callable[[], Any], folder: Path) -> Any:
+def _look(session: Session, verb: Callable[[], Any]) -> Any:
     """Run a verb that only looks; after an `undo` it begins again."""
     while True:
-        following = _Following(folder)
+        following = _Following(session.folder)
         try:
             with clock.using(following):
                 code = verb()
@@ -66,41 +64,33 @@ def _look(context: typer.Context, verb: Callable[[], Any], folder: Path) -> Any:
         except LabError:
             if not following.rewound:
                 raise
-        session(context).screen.say(Phrase("undo.followed"))
+        session.screen.say(Phrase("undo.followed"))
 
 
-def in_its_time(context: typer.Context, verb: Callable[[], Any]) -> Any:
+def in_its_time(session: Session, verb: Callable[[], Any]) -> Any:
     """Run a verb by the clock of its simulated lab."""
-    name = context.command.name
-    if context.obj.get("replay"):  # the clock is there; a script holds no other verbs
+    name = session.command.name
+    if session.obj.get("replay"):  # the clock is there; a script holds no other verbs
         return verb() if name in ACTING - {"down"} else USAGE
-    folder = lab_folder(asked_lab(context.obj) or "default")
-    if name not in ACTING | LOOKING or not (folder / "lab.json").exists():
+    if name not in ACTING | LOOKING or not session.has_lab:
         return verb()
     if name in ACTING:
-        return perform(context, verb)
-    if "sandbox" not in context.obj:
-        return _look(context, verb, folder)
-    if not context.params.get("web"):
-        with clock.using(_Alone(folder)), suppress(_Standstill):
+        return perform(session, verb)
+    if "sandbox" not in session.obj:
+        return _look(session, verb)
+    if not session.params.get("web"):
+        with clock.using(_Alone(session.folder)), suppress(_Standstill):
             return verb()
-    return session(context).screen.say(Phrase("sim.watch"))
+    return session.screen.say(Phrase("sim.watch"))
 
 
 def perform(
-    context: typer.Context, verb: Callable[[], Any], new: Script | None = None
+    session: Session, verb: Callable[[], Any], new: Script | None = None
 ) -> int:
     """Let a verb act on its simulated lab, or on a new one; return its exit code."""
-
-    def act() -> int:
-        try:
-            return verb() or 0
-        except typer.Exit as end:
-            return end.exit_code
-
-    name = context.command.name or ""
-    screen = Screen(chosen_language(context.obj))
-    simulation = simulation_of(context)
+    name = session.command.name or ""
+    screen = Screen(chosen_language(session.obj))
+    simulation = simulation_of(session)
     with simulation.locked(name):
         try:
             script = new or read_script(simulation.folder)
@@ -108,28 +98,29 @@ def perform(
             if name != "down":
                 raise
             script = Script(0, origin_ms=read_still(simulation.folder).now_ms)
-        return simulation.perform(script, context.obj["words"], act, screen)
+        return simulation.perform(
+            script, session.obj["words"], lambda: verb() or 0, screen
+        )
 
 
-def simulation_of(context: typer.Context) -> "Simulation":
+def simulation_of(session: Session) -> "Simulation":
     """Return the simulation of the command's lab; a sandbox has it in memory."""
     from labctl.lab.simulation import Simulation  # it imports the whole server
 
-    folder = lab_folder(asked_lab(context.obj) or "default")
-    if "sandbox" in context.obj:
-        simulation: Simulation = context.obj["sandbox"].simulation(folder)
+    if "sandbox" in session.obj:
+        simulation: Simulation = session.obj["sandbox"].simulation(session.folder)
         return simulation
-    return Simulation(folder, context.obj["command_line"])
+    return Simulation(session.folder, session.obj["command_line"])
 
 
 def begin(
-    context: typer.Context, up: Callable[[], int], seed: int | None, bug: str | None
+    session: Session, up: Callable[[], int], seed: int | None, bug: str | None
 ) -> int:
     """Let `up` make a new simulated lab."""
-    folder = lab_folder(asked_lab(context.obj) or "default")
+    folder = session.folder
     if any(folder.glob("n*/data/version-2")):  # of a lab that has lost its lab.json
         raise LabError(Phrase("sim.data", {"folder": folder}), None, CONFLICT)
-    sandbox = context.obj.get("sandbox")
+    sandbox = session.obj.get("sandbox")
     usual: Script = sandbox.script if sandbox else Script(seed=1)
     origin_ms = usual.origin_ms
     if (home() / "classroom" / "current").exists():
@@ -137,7 +128,7 @@ def begin(
 
         origin_ms = origin_of_next_lab(folder.name)
     script = Script(usual.seed if seed is None else seed, bug or usual.bug, origin_ms)
-    return perform(context, up, script)
+    return perform(session, up, script)
 
 
 def check_same(folder: Path, seed: int | None, bug: str | None) -> None:
@@ -152,15 +143,12 @@ def check_same(folder: Path, seed: int | None, bug: str | None) -> None:
         raise LabError(other, Phrase("sim.anew"), CONFLICT)
 
 
-def undo(context: typer.Context, count: int) -> None:
+def undo(session: Session, count: int) -> None:
     """Return to the state before the last verbs."""
-    from labctl.lab.lab import open_lab
-
-    here = session(context)
-    folder = open_lab(here.lab, here.screen).folder
+    folder = session.open_lab().folder
     if not simulated(folder):
         raise LabError(Phrase("undo.real"), Phrase("sim.only.hint"), USAGE)
-    simulation = simulation_of(context)
+    simulation = simulation_of(session)
     with simulation.locked("undo"):
         script = read_script(folder)
         kept = script.verbs[:-count]
@@ -170,15 +158,9 @@ def undo(context: typer.Context, count: int) -> None:
         if (home() / "classroom" / "current").exists():
             from labctl.classroom.sim_time import go_back
 
-            go_back(here.lab, kept[-1].at_ms)
-        simulation.rewind(script._replace(verbs=kept), here.screen)
+            go_back(session.lab, kept[-1].at_ms)
+        simulation.rewind(script._replace(verbs=kept), session.screen)
     for verb in reversed(script.verbs[-count:]):
-        here.screen.say(Phrase("undo.done", {"verb": shlex.join(verb.words)}))
+        session.screen.say(Phrase("undo.done", {"verb": shlex.join(verb.words)}))
     with clock.using(StillClock(folder)):
-        open_lab(here.lab, here.screen).conclude()
-
-
-def inner_options(context: typer.Context, words: Sequence[str]) -> dict[str, object]:
-    """Return what a command needs that this one runs."""
-    shared = {"sandbox", "command_line"} & context.obj.keys()
-    return {name: context.obj[name] for name in shared} | {"words": list(words)}
+        session.open_lab().conclude()

@@ -5,15 +5,14 @@ Typer raises its own errors in English; here each becomes one line and one hint.
 
 import difflib
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from typing import Any
 
-from labctl.cli.app import GROUPS
-from labctl.cli.commands.shared import SHARED
+from labctl.cli.app import VERBS
 from labctl.errors import USAGE, LabError
 from labctl.words.phrase import Phrase
 
-_NO_COMMAND = re.compile(r"No such command '([^']*)'")
+_NO_COMMAND = re.compile(r"""No such command (['"])(.*?)\1\.""")
 _EXTRA = re.compile(r"Got unexpected extra argument[^(]*\((?:s\) \()?(.*)\)")
 
 
@@ -29,8 +28,9 @@ def helped(error: Any) -> bool:
 
 def explained(error: Any, words: Sequence[str]) -> LabError:
     """Return the error for a person who typed these words."""
-    verb = next((word for word in words if word in _verbs()), "")
+    verb = next((word for word in words if word in VERBS), "")
     hint = Phrase("usage.hint", {"verb": _path(error, verb)})
+    unknown = _NO_COMMAND.match(error.message)
     match type(error).__name__:
         case "NoSuchOption":
             near = _nearest(error.option_name, error.possibilities or ())
@@ -42,14 +42,14 @@ def explained(error: Any, words: Sequence[str]) -> LabError:
             flag = "does not take" in error.message
             key = "usage.no-value" if flag else "usage.needs-value"
             what = Phrase(key, {"option": error.option_name})
-        case _ if not verb and _is_request(typed := _typed(words)):
-            what = Phrase("usage.request", {"verb": typed})
-            hint = Phrase("usage.request.hint", {"verb": typed})
-        case _ if not verb and typed:
-            what = _no_verb(typed, _verbs())
-        case _ if match := _NO_COMMAND.match(error.message):
-            below = getattr(error.ctx.command, "commands", ())
-            what = _no_verb(f"{verb} {match[1]}", [f"{verb} {name}" for name in below])
+        case _ if unknown and error.ctx.parent:
+            known = [f"{verb} {name}" for name in error.ctx.command.commands]
+            what = _no_verb(f"{verb} {unknown[2]}", known)
+        case _ if unknown and _is_request(unknown[2]):
+            what = Phrase("usage.request", {"verb": unknown[2]})
+            hint = Phrase("usage.request.hint", {"verb": unknown[2]})
+        case _ if unknown:
+            what = _no_verb(unknown[2], list(VERBS))
         case _ if match := _EXTRA.match(error.message):
             what = Phrase("usage.extra", {"words": match[1]})
         case _:
@@ -73,23 +73,8 @@ def _path(error: Any, verb: str) -> str:
     return " ".join([*path, ""]) if verb and path else ""
 
 
-def _verbs() -> list[str]:
-    return [verb for verbs in GROUPS.values() for verb in verbs]
-
-
 def _is_request(word: str) -> bool:
-    """Return whether this is no verb of ours, but what a client asks a server."""
+    """Return whether the word is a client request, such as `get`."""
     from labctl.clients.grammar import KINDS  # only a mistake needs it
 
     return word in KINDS
-
-
-def _typed(words: Iterable[str]) -> str:
-    """Return the first word that is no option and no shared option's value."""
-    valued = {f"--{name.rstrip('_')}" for name in SHARED}
-    before = ""
-    for word in words:
-        if not word.startswith("-") and before not in valued:
-            return word
-        before = word
-    return ""

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from io import TextIOBase
-from typing import Any, TextIO, cast
+from typing import TYPE_CHECKING, Any, TextIO, cast
 
 from rich.cells import cell_len
 from rich.console import Console, RenderableType
@@ -20,6 +20,9 @@ from labctl.screen.streams import shows
 from labctl.screen.wrap import fold
 from labctl.words.phrase import CHINESE, ENGLISH, Phrase, text
 from node.wording.line import RELEASES, Release, logger
+
+if TYPE_CHECKING:
+    from rich.table import Table
 
 _WHAT_CELLS = 26  # what happened; the reason starts behind it
 _MARGIN = " "
@@ -238,6 +241,15 @@ class Screen:
         """Print what would be a file elsewhere: as UTF-8, whatever a terminal has."""
         shown = ascii_only(words) if self.bare else words
         self.pipe.write_utf8(shown.rstrip("\n") + "\n")
+
+    def table(self, *columns: str, **style: Any) -> "Table":
+        """Return an empty table; `column.NAME` is the phrase of each heading."""
+        from rich.table import Table  # most verbs print none
+
+        table = Table(box=None, pad_edge=False, padding=(0, 1))
+        for column in columns:
+            table.add_column(self.text(Phrase(f"column.{column}")), **style)
+        return table
 
     def show(self, renderable: RenderableType) -> None:
         """Print something that rich can render."""

@@ -1,5 +1,6 @@
 """Arguments that several verbs share."""
 
+from pathlib import Path
 from typing import Annotated
 
 import typer
@@ -8,10 +9,20 @@ from labctl.cli.commands import completion
 from labctl.errors import USAGE, LabError
 from labctl.words.phrase import Phrase
 
+
+def named(targets: list[str] | None) -> list[str]:
+    """Return the targets; naming none is a usage error, even without a lab."""
+    if not targets:
+        raise LabError(Phrase("target.none"), Phrase("target.hint"), USAGE)
+    return targets
+
+
 _EXAMPLES = "2 · 1,3 · leader · followers · follower:1 · observers · down · not:2 · all"
 Targets = Annotated[
-    list[str] | None,  # None: `named` says in our words that they are missing
-    typer.Argument(help=_EXAMPLES, metavar="NODES", autocompletion=completion.nodes),
+    list[str],
+    typer.Argument(
+        help=_EXAMPLES, metavar="NODES", autocompletion=completion.nodes, callback=named
+    ),
 ]
 OptionalTargets = Annotated[
     list[str] | None,
@@ -30,6 +41,7 @@ OfRecording = Annotated[
     ),
 ]
 
+# Verbs call this parameter `_output`: `Session.screen` reads it, they do not.
 Output = Annotated[
     str,
     typer.Option(
@@ -57,31 +69,11 @@ OutOfModel = Annotated[
 ]
 
 
-def named(targets: list[str] | None) -> list[str]:
-    """Return the targets; saying nothing is a usage error, lab or no lab."""
-    if not targets:
-        raise LabError(Phrase("target.none"), Phrase("target.hint"), USAGE)
-    return targets
-
-
-def program_reads(output: str) -> bool:
-    """Return whether the answer is for a program."""
-    if output not in ("text", "json"):
-        facts = {"output": output}
-        raise LabError(Phrase("output.unknown", facts), Phrase("output.hint"), USAGE)
-    return output == "json"
-
-
-def typed_options(context: typer.Context, *names: str) -> str:
-    """Return which of these options were typed, as they are written; "": none."""
-    typed = [
-        param.opts[0]
-        for param in context.command.params
-        if param.name in names and _was_typed(context, param.name)
-    ]
-    return ", ".join(typed)
-
-
-def _was_typed(context: typer.Context, name: str) -> bool:
-    source = context.get_parameter_source(name)
-    return source is not None and source.name == "COMMANDLINE"
+OutputFile = Annotated[
+    Path | None, typer.Option("--output", "-o", help="Where to write [the screen].")
+]
+Web = Annotated[bool, typer.Option("--web", help="Show it as a page in a browser.")]
+WebHost = Annotated[
+    str, typer.Option(help="--web: the address; 0.0.0.0 lets other machines in.")
+]
+WebPort = Annotated[int, typer.Option(help="--web: the port [8180].", min=0, max=65535)]

@@ -10,9 +10,15 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import Output, program_reads, typed_options
-from labctl.cli.session import session
-from labctl.errors import ASKED_FALSE, INTERRUPTED, USAGE, LabError
+from labctl.cli.commands.arguments import (
+    Output,
+    OutputFile,
+    Web,
+    WebHost,
+    WebPort,
+)
+from labctl.cli.session import Session
+from labctl.errors import ASKED_FALSE, DONE, INTERRUPTED, USAGE, LabError
 from labctl.words.phrase import Phrase
 
 FORMATS = "text json junit csv html markdown gradescope github nbgrader".split()
@@ -20,6 +26,7 @@ Variant = Annotated[
     str,
     typer.Option("--variant", help="A variant with another ending.", metavar="NAME"),
 ]
+Again = Annotated[bool, typer.Option("--again", help="Start from the beginning again.")]
 Id = Annotated[
     str,
     typer.Argument(
@@ -30,29 +37,15 @@ Id = Annotated[
 ]
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    ex = typer.Typer(no_args_is_help=True)
-    ex.command(name="ls")(list_all)
-    for verb in (show, start, look, predict, reveal, check, hint, retry):
-        ex.command()(verb)
-    ex.command(name="next")(following)
-    for verb_after in (solve, submit, present, new, lint):
-        ex.command()(verb_after)
-    app.add_typer(ex, name="ex")
-    app.command()(grade)
-    app.command()(play)
-
-
-def list_all(context: typer.Context) -> None:
+def ls(session: Session) -> None:
     """List the exercises."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    it.ls(session(context).screen)
+    student.ls(session.screen)
 
 
 def show(
-    context: typer.Context,
+    session: Session,
     name: Annotated[
         str,
         typer.Argument(
@@ -64,13 +57,13 @@ def show(
     variant: Variant = "",
 ) -> None:
     """Show what an exercise is about, or the step you are at."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    it.show(name, variant, session(context).screen)
+    student.show(name, variant, session.screen)
 
 
 def start(
-    context: typer.Context,
+    session: Session,
     name: Id,
     variant: Variant = "",
     student: Annotated[
@@ -80,117 +73,109 @@ def start(
             envvar="LABCTL_STUDENT",
         ),
     ] = "",
-    again: Annotated[
-        bool, typer.Option("--again", help="Start from the beginning again.")
-    ] = False,
+    again: Again = False,
 ) -> None:
     """Begin an exercise, or go on where you left it."""
     from labctl.classroom import student as it
     from labctl.classroom.attempt import Asked
 
-    here = session(context)
-    it.start(Asked(name, variant, student, here.lab, again), here.screen)
+    it.start(Asked(name, variant, student, session.lab, again), session.screen)
 
 
 def predict(
-    context: typer.Context,
+    session: Session,
     answer: Annotated[
         str, typer.Argument(metavar="[ANSWER]", help="2 · 1,3 · DIFF …")
     ] = "",
     question: Annotated[
         str, typer.Option(help="Which question to answer [the next].", metavar="NAME")
     ] = "",
-) -> None:
+) -> int:
     """Lock a prediction, before you do the step."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    raise typer.Exit(it.predict(answer, question, session(context).screen))
+    return student.predict(answer, question, session.screen)
 
 
-def look(context: typer.Context) -> None:
+def look(session: Session) -> None:
     """Look at the step's logs, or at its simulated run."""
-    from labctl.classroom import exhibit as it
+    from labctl.classroom import exhibit
 
-    it.look(session(context).screen)
+    exhibit.look(session.screen)
 
 
-def reveal(context: typer.Context) -> None:
+def reveal(session: Session) -> None:
     """Explain what `look` shows; predict first."""
-    from labctl.classroom import exhibit as it
+    from labctl.classroom import exhibit
 
-    it.reveal(session(context).screen)
+    exhibit.reveal(session.screen)
 
 
-def check(context: typer.Context, output: Output = "text") -> None:
+def check(session: Session, _output: Output = "text") -> int:
     """Compare what was predicted with what was recorded: exit 1 if not done."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    raise typer.Exit(it.check(here.screen))
+    return student.check(session.screen)
 
 
-def following(
-    context: typer.Context,
+def next_(
+    session: Session,
     skip: Annotated[bool, typer.Option("--skip", help="Give up this step.")] = False,
-) -> None:
+) -> int:
     """Go to the next step."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    raise typer.Exit(it.advance(session(context).screen, skip=skip))
+    return student.advance(session.screen, skip=skip)
 
 
-def hint(context: typer.Context) -> None:
+def hint(session: Session) -> None:
     """Read the next hint; it may cost points."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    it.hint(session(context).screen)
+    student.hint(session.screen)
 
 
-def retry(context: typer.Context) -> None:
+def retry(session: Session) -> None:
     """Start this step over, in a rebuilt lab; predictions stay."""
     from labctl.classroom.retry import retry as it
 
-    here = session(context)
-    it(lambda words: _unseen(context, words), here.screen, sure=here.yes)
+    it(lambda words: _unseen(session, words), session.screen, sure=session.yes)
 
 
-def _unseen(context: typer.Context, words: Sequence[str]) -> None:
+def _unseen(session: Session, words: Sequence[str]) -> None:
     """Run another verb without showing its story."""
-    from labctl.cli.simulated import inner_options
-
+    options = {"sandbox": session.obj["sandbox"]} if "sandbox" in session.obj else {}
     with redirect_stdout(io.StringIO()):
-        code = context.obj["command_line"](list(words), inner_options(context, words))
+        code = session.obj["command_line"](words, options)
     # An exercise may well include a command that is refused, but not these.
     if code == INTERRUPTED or (code and words[0] in ("up", "down")):
         raise typer.Exit(code)
 
 
-def solve(context: typer.Context) -> None:
+def solve(session: Session) -> None:
     """Show the solution of this step."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student
 
-    here = session(context)
-    it.solve(here.screen, sure=here.yes)
+    student.solve(session.screen, sure=session.yes)
 
 
 def submit(
-    context: typer.Context,
+    session: Session,
     file: Annotated[
         Path | None, typer.Option("--output", "-o", help="Where to write [here].")
     ] = None,
     student: Annotated[
         str, typer.Option(help="Your name, if you began without one.", metavar="NAME")
     ] = "",
-) -> None:
+) -> int:
     """Write what was recorded to a file that can be graded."""
     from labctl.classroom import student as it
 
-    raise typer.Exit(it.submit(file, session(context).screen, student))
+    return it.submit(file, session.screen, student)
 
 
 def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     name: Id,
     variant: Variant = "",
     folder: Annotated[
@@ -201,18 +186,10 @@ def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
             metavar="FOLDER",
         ),
     ] = None,
-    again: Annotated[
-        bool, typer.Option("--again", help="Start from the beginning again.")
-    ] = False,
-    web: Annotated[
-        bool, typer.Option("--web", help="Show it as a page in a browser.")
-    ] = False,
-    host: Annotated[
-        str, typer.Option(help="--web: the address; 0.0.0.0 lets other machines in.")
-    ] = "127.0.0.1",
-    port: Annotated[
-        int, typer.Option(help="--web: the port [8180].", min=0, max=65535)
-    ] = 0,
+    again: Again = False,
+    web: Web = False,
+    host: WebHost = "127.0.0.1",
+    port: WebPort = 0,
     file: Annotated[
         Path | None,
         typer.Option("--output", "-o", help="Write the slides as one HTML file."),
@@ -223,12 +200,12 @@ def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     from labctl.classroom.present import present as in_terminal
     from labctl.classroom.projector import show as slides
 
-    screen = session(context).screen
+    screen = session.screen
     if file:
-        if flags := typed_options(context, "web", "host", "port", "folder"):
+        if flags := session.typed_options("web", "host", "port", "folder"):
             raise LabError(Phrase("slides.file-only", {"flags": flags}), None, USAGE)
         slides.write(slides.prepare(name, variant, None), file, screen)
-    elif web or is_lesson(name) or typed_options(context, "host", "port"):
+    elif web or is_lesson(name) or session.typed_options("host", "port"):
         slides.serve(
             slides.prepare(name, variant, folder), host, port, screen, again=again
         )
@@ -237,17 +214,17 @@ def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
 
 def new(
-    context: typer.Context,
+    session: Session,
     name: Annotated[str, typer.Argument(help="my-first", metavar="NAME")],
 ) -> None:
     """Write a small exercise, to be changed into your own."""
     from labctl.classroom.template import new as it
 
-    it(name, session(context).screen)
+    it(name, session.screen)
 
 
 def lint(
-    context: typer.Context,
+    session: Session,
     names: Annotated[
         list[str] | None,
         typer.Argument(
@@ -262,22 +239,21 @@ def lint(
     real: Annotated[
         bool, typer.Option("--real", help="Solve it once on processes, too.")
     ] = False,
-) -> None:
+) -> int:
     """Prove that exercises can be solved and are marked as they say."""
     from labctl.classroom.library import path_of
     from labctl.classroom.lint import lint_all
     from labctl.classroom.load import ambiguities
 
-    here = session(context)
     for name in names or ():
         for note in ambiguities(path_of(name)):
-            here.screen.say(note)
-    if not lint_all(names or [], seeds, here.screen, real=real):
-        raise typer.Exit(ASKED_FALSE)
+            session.screen.say(note)
+    passed = lint_all(names or [], seeds, session.screen, real=real)
+    return DONE if passed else ASKED_FALSE
 
 
 def grade(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     path: Annotated[
         Path, typer.Argument(metavar="FILE|FOLDER", help="Submissions: *.sub.gz.")
     ],
@@ -290,9 +266,7 @@ def grade(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
             autocompletion=completion.fixed(*FORMATS),
         ),
     ] = "text",
-    file: Annotated[
-        Path | None, typer.Option("--output", "-o", help="Where to write [the screen].")
-    ] = None,
+    file: OutputFile = None,
     only: Annotated[
         str,
         typer.Option(
@@ -308,21 +282,20 @@ def grade(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     seed: Annotated[
         int | None, typer.Option(help="The seed of that second run [a new one].", min=0)
     ] = None,
-) -> None:
+) -> int:
     """Grade submissions by what was recorded; nothing in them is run."""
-    from labctl.classroom import teacher as it
+    from labctl.classroom import teacher
 
-    here = session(context)
     fresh = None
     if rerun or seed is not None:
         fresh = secrets.randbelow(1 << 31) if seed is None else seed
     if only:
-        raise typer.Exit(it.only(path, only, fresh, here.screen))
-    raise typer.Exit(it.grade_all(path, it.Wanted(form, file, fresh), here.screen))
+        return teacher.only(path, only, fresh, session.screen)
+    return teacher.grade_all(path, teacher.Wanted(form, file, fresh), session.screen)
 
 
 def play(
-    context: typer.Context,
+    session: Session,
     answer: Annotated[str, typer.Option(help="Your prediction.", metavar="NODE")] = "",
     base_port: Annotated[
         int | None,
@@ -332,4 +305,24 @@ def play(
     """Play for five minutes; nothing is left behind."""
     from labctl.classroom.play import play as it
 
-    it(answer, base_port, session(context).screen)
+    it(answer, base_port, session.screen)
+
+
+# The verbs below `labctl ex`: the student's, then the teacher's.
+ex = (
+    ls,
+    show,
+    start,
+    look,
+    predict,
+    reveal,
+    check,
+    hint,
+    retry,
+    next_,
+    solve,
+    submit,
+    present,
+    new,
+    lint,
+)

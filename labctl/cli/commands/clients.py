@@ -8,11 +8,12 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import Output, program_reads
-from labctl.cli.session import session
-from labctl.errors import USAGE, LabError
+from labctl.cli.commands.arguments import (
+    Output,
+)
+from labctl.cli.session import Session
+from labctl.errors import DONE, USAGE, LabError
 from labctl.lab.durations import span_ms
-from labctl.lab.lab import open_lab
 from labctl.story import clock
 from labctl.words.phrase import Phrase
 
@@ -27,30 +28,15 @@ OneNode = Annotated[
 ]
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command(name="sh")(shell)
-    app.command()(do)
-    app.command()(send)
-    app.command()(call)
-    app.command()(tree)
-    app.command()(sessions)
-    app.command()(watches)
-    app.command()(load)
-    app.command()(check)
-    app.command()(recipe)
-
-
-def shell(context: typer.Context, node: OneNode = None) -> None:
+def sh(session: Session, node: OneNode = None) -> int:
     """Open a shell on the tree."""
-    from labctl.clients import shell as it
+    from labctl.clients import shell
 
-    here = session(context)
-    raise typer.Exit(it.shell(open_lab(here.lab, here.screen), node))
+    return shell.shell(session.open_lab(), node)
 
 
 def do(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     lines: Annotated[
         list[str], typer.Argument(help='"create /a 1" · "get /a" …', metavar="COMMAND…")
     ],
@@ -73,93 +59,83 @@ def do(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
             metavar="TIME",
         ),
     ] = "",
-    output: Output = "text",
-) -> None:
+    _output: Output = "text",
+) -> int:
     """Do one thing as a client, or several in one session."""
     from labctl.clients import do as it
     from labctl.clients.grammar import as_lines
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
     for option, value in (("--later", later), ("--after", after), ("--hold", keep)):
         if value and not unanswered:
             raise LabError(Phrase("data.async.only", {"option": option}), None, USAGE)
     if later and after:
         raise LabError(Phrase("data.async.when"), None, USAGE)
-    lab = open_lab(here.lab, here.screen)
+    lab = session.open_lab()
     asked = it.Asked(as_lines(lines), node, span_ms(session_timeout))
     if unanswered:
         hold_ms = span_ms(keep) if keep else asked.timeout_ms
         after_s = math.inf if later else span_ms(after) / 1000
         it.do_async(lab, asked, hold_ms / 1000, after_s)
-        return
-    raise typer.Exit(it.do(lab, asked))
+        return DONE
+    return it.do(lab, asked)
 
 
-def send(context: typer.Context) -> None:
+def send(session: Session) -> None:
     """Send what `do --async --later` has prepared."""
     from labctl.clients import do as it
 
-    here = session(context)
-    it.send(open_lab(here.lab, here.screen))
+    it.send(session.open_lab())
 
 
 def call(
-    context: typer.Context,
+    session: Session,
     words: Annotated[
         list[str], typer.Argument(help='"get /a" · "ls /" …', metavar="COMMAND")
     ],
-    output: Output = "text",
-) -> None:
+    _output: Output = "text",
+) -> int:
     """Ask every node the same."""
     from labctl.clients import do as it
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    raise typer.Exit(it.call(open_lab(here.lab, here.screen), words))
+    return it.call(session.open_lab(), words)
 
 
 def tree(
-    context: typer.Context,
+    session: Session,
     path: Annotated[str, typer.Argument(help="The znode to start from.")] = "/",
     node: OneNode = None,
     diff: Annotated[
         tuple[str, str] | None,
         typer.Option(help="Show where two nodes' trees differ.", metavar="A B"),
     ] = None,
-    output: Output = "text",
-) -> None:
+    _output: Output = "text",
+) -> int:
     """Show a node's tree, or how two differ."""
-    from labctl.clients import tree as it
+    from labctl.clients.tree import diff_trees, show_tree
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    lab = open_lab(here.lab, here.screen)
+    lab = session.open_lab()
     if diff is not None:
-        raise typer.Exit(it.diff_trees(lab, diff, path))
-    it.show_tree(lab, path, node)
+        return diff_trees(lab, diff, path)
+    show_tree(lab, path, node)
+    return DONE
 
 
-def sessions(context: typer.Context, output: Output = "text") -> None:
+def sessions(session: Session, _output: Output = "text") -> None:
     """Show the sessions."""
-    from labctl.clients import sessions as it
+    from labctl.clients.sessions import show_sessions
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    it.show_sessions(open_lab(here.lab, here.screen))
+    show_sessions(session.open_lab())
 
 
-def watches(context: typer.Context, output: Output = "text") -> None:
+def watches(session: Session, _output: Output = "text") -> None:
     """Show the watches."""
-    from labctl.clients import sessions as it
+    from labctl.clients.sessions import show_watches
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    it.show_watches(open_lab(here.lab, here.screen))
+    show_watches(session.open_lab())
 
 
 def load(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     clients: Annotated[int, typer.Option(min=1, max=50, help="How many clients.")] = 4,
     rate: Annotated[
         float,
@@ -182,20 +158,18 @@ def load(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     stop: Annotated[
         bool, typer.Option("--stop", help="End the load in the background.")
     ] = False,
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """Write and read with many clients, and keep their history."""
-    from labctl.clients import load as it
     from labctl.clients import load_run
+    from labctl.clients.load import LoadPlan
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    lab = open_lab(here.lab, here.screen)
+    lab = session.open_lab()
     if stop:
         load_run.stop(lab)
         return
     limit = span_ms(for_time) / 1000 if for_time else math.inf if background else 10.0
-    plan = it.LoadPlan(clients, rate, reads_of(mix), seed, limit)
+    plan = LoadPlan(clients, rate, reads_of(mix), seed, limit)
     if background:
         load_run.in_background(lab, plan)
         return
@@ -203,27 +177,25 @@ def load(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
 
 def check(
-    context: typer.Context,
+    session: Session,
     what: Annotated[str, typer.Argument(help="history", metavar="history")] = "history",
     file: Annotated[
         Path | None, typer.Argument(help="A history file [the lab's newest].")
     ] = None,
-    output: Output = "text",
-) -> None:
+    _output: Output = "text",
+) -> int:
     """Check a history."""
-    from labctl.clients import check as it
+    from labctl.clients.check import check_history
 
     if what != "history":
         raise LabError(
             Phrase("data.check.what", {"what": what}), Phrase("data.check.hint"), USAGE
         )
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    raise typer.Exit(it.check_history(open_lab(here.lab, here.screen), file))
+    return check_history(session.open_lab(), file)
 
 
 def recipe(
-    context: typer.Context,
+    session: Session,
     name: Annotated[str, typer.Argument(help="lock", metavar="lock")],
     good: Annotated[
         bool,
@@ -233,19 +205,17 @@ def recipe(
         ),
     ] = True,
     clients: Annotated[int, typer.Option(min=2, max=50, help="How many clients.")] = 20,
-    output: Output = "text",
-) -> None:
+    _output: Output = "text",
+) -> int:
     """Run a recipe and count its cost."""
-    from labctl.clients import recipe as it
+    from labctl.clients.recipe import lock
 
     if name != "lock":
         facts = {"name": name}
         raise LabError(
             Phrase("data.recipe.what", facts), Phrase("data.recipe.hint"), USAGE
         )
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    raise typer.Exit(it.lock(open_lab(here.lab, here.screen), clients, good=good))
+    return lock(session.open_lab(), clients, good=good)
 
 
 def reads_of(mix: str) -> int:

@@ -2,16 +2,14 @@
 
 Each is read from a file or a table in a few milliseconds: nobody waits for a server.
 The shell's protocol is typer's; `labctl --install-completion` sets it up.
+`ctx` is the verb's `Session`.
 """
 
 import contextlib
 import json
 import os
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from pathlib import Path
+from collections.abc import Iterable, Sequence
 from typing import Any
-
-import typer
 
 ASKED = "_LABCTL_COMPLETE"  # the shell sets it when TAB is pressed
 ROLES = ("leader", "follower", "followers", "observers", "voters", "up", "down", "all")
@@ -34,7 +32,7 @@ def finished_words() -> list[str]:
 
 
 def of(words: Iterable[str], incomplete: str) -> list[str]:
-    """Return the words that begin so; after a comma, or a !, another one begins."""
+    """Return the words with this prefix; a comma or a ! starts a new word."""
     head = incomplete[: max(incomplete.rfind(","), incomplete.rfind("!")) + 1]
     typed = incomplete[:-1].split(",")
     return [
@@ -60,34 +58,34 @@ def labs(incomplete: str) -> list[str]:
     return of(lab_names(), incomplete)
 
 
-def nodes(ctx: typer.Context, incomplete: str) -> list[str]:
+def nodes(ctx: Any, incomplete: str) -> list[str]:
     """Complete an id or a role."""
     return of((*_sids(ctx), *ROLES), incomplete)
 
 
-def node_numbers(ctx: typer.Context, incomplete: str) -> list[str]:
+def node_numbers(ctx: Any, incomplete: str) -> list[str]:
     """Complete one node's number, or `explain`."""
     return of((*_sids(ctx), "explain"), incomplete)
 
 
-def roles(ctx: typer.Context, incomplete: str) -> list[str]:
-    """Complete what a member is to be."""
+def roles(ctx: Any, incomplete: str) -> list[str]:
+    """Complete a member's new role."""
     pairs = (f"{sid}={role}" for sid in _sids(ctx) for role in ("voter", "observer"))
     return of(pairs, incomplete)
 
 
-def groups(ctx: typer.Context, incomplete: str) -> list[str]:
+def groups(ctx: Any, incomplete: str) -> list[str]:
     """Complete a group of a partition."""
     return of((*_sids(ctx), *ROLES, "rest", "/"), incomplete)
 
 
-def links(ctx: typer.Context, incomplete: str) -> list[str]:
-    """Complete a link both ways; `3->1` needs quotes, which no shell puts for us."""
+def links(ctx: Any, incomplete: str) -> list[str]:
+    """Complete a link both ways; `3->1` needs quotes, which no shell adds."""
     sids = _sids(ctx)
     return of((f"{a}-{b}" for a in sids for b in sids if a < b), incomplete)
 
 
-def conditions(ctx: typer.Context, incomplete: str) -> list[str]:
+def conditions(ctx: Any, incomplete: str) -> list[str]:
     """Complete what `wait` can wait for."""
     states = ("LOOKING", "FOLLOWING", "LEADING", "OBSERVING", "DOWN")
     of_nodes = (f"n{sid}={state}" for sid in _sids(ctx) for state in states)
@@ -95,11 +93,11 @@ def conditions(ctx: typer.Context, incomplete: str) -> list[str]:
     return of((*plain, "no-sessions", "sent", *of_nodes), incomplete)
 
 
-def faults(ctx: typer.Context, incomplete: str) -> list[str]:
+def faults(ctx: Any, incomplete: str) -> list[str]:
     """Complete the name of a fault that is active."""
     from labctl.lab.fault_ledger import Ledger
 
-    active = Ledger(_folder(ctx)).active()
+    active = Ledger(ctx.folder).active()
     return of((*(entry.id for entry in active), "all"), incomplete)
 
 
@@ -146,27 +144,9 @@ def runs(incomplete: str) -> list[str]:
     return of(("latest", *lab_names(), *reversed(kept)), incomplete)
 
 
-def _sids(ctx: typer.Context) -> Sequence[str]:
-    """The ids of the lab that is meant; those of three nodes if there is none yet."""
+def _sids(ctx: Any) -> Sequence[str]:
+    """Return the lab's node ids; 1 to 3 if there is no lab yet."""
     with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-        text = (_folder(ctx) / "lab.json").read_text(encoding="utf-8")
+        text = (ctx.folder / "lab.json").read_text(encoding="utf-8")
         return [str(node["sid"]) for node in json.loads(text)["nodes"]]
     return ("1", "2", "3")
-
-
-def _folder(ctx: typer.Context) -> Path:
-    from labctl.lab.home import lab_folder
-
-    return lab_folder(_lab(ctx))
-
-
-def _lab(ctx: typer.Context) -> str:
-    options = ctx.obj if isinstance(ctx.obj, Mapping) else {}
-    named = [values["lab"] for values in (options, *_params(ctx)) if values.get("lab")]
-    return str(named[0] if named else os.environ.get("LABCTL_LAB") or "default")
-
-
-def _params(ctx: Any) -> Iterator[Mapping[str, Any]]:
-    while ctx is not None:
-        yield ctx.params
-        ctx = ctx.parent

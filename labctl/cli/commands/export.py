@@ -1,14 +1,13 @@
 """The verb that draws: export."""
 
 import re
-from pathlib import Path
 from typing import Annotated, NamedTuple
 
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import Recording
-from labctl.cli.session import session
+from labctl.cli.commands.arguments import OutputFile, Recording
+from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.lab.runs import find
 from labctl.story.recording.run import Run
@@ -17,13 +16,8 @@ from labctl.words.phrase import Phrase
 FORMATS = ("svg", "html", "mermaid", "text", "csv", "jsonl", "cast")
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(export)
-
-
 def export(  # noqa: PLR0913, PLR0917  (a verb's options)
-    context: typer.Context,
+    session: Session,
     run: Recording = "",
     form: Annotated[
         str,
@@ -34,9 +28,7 @@ def export(  # noqa: PLR0913, PLR0917  (a verb's options)
             autocompletion=completion.fixed(*FORMATS),
         ),
     ] = "text",
-    file: Annotated[
-        Path | None, typer.Option("--output", "-o", help="Where to write [the screen].")
-    ] = None,
+    file: OutputFile = None,
     first: Annotated[
         str,
         typer.Option("--from", help="Begin here: seconds or an event, as 2.5 or e118."),
@@ -57,11 +49,10 @@ def export(  # noqa: PLR0913, PLR0917  (a verb's options)
     ] = False,
 ) -> None:
     """Draw a run: svg, html, mermaid, text, csv, jsonl, cast."""
-    here = session(context)
     if form not in FORMATS:
         hint = Phrase("picture.format.hint", {"formats": tuple(FORMATS)})
         raise LabError(Phrase("picture.format", {"format": form}), hint, USAGE)
-    recording = find(run, here.lab, here.screen)
+    recording = find(run, session.lab, session.screen)
     ends = (
         _moment(recording, first, 1),
         _moment(recording, last, len(recording.records)),
@@ -74,14 +65,14 @@ def export(  # noqa: PLR0913, PLR0917  (a verb's options)
         if first or last:
             raise LabError(Phrase("picture.at-alone"), None, USAGE)
         ends = _around(recording, opens)
-    how = How(form, here.screen.page_lang, opens, real=real_time)
+    how = How(form, session.screen.page_lang, opens, real=real_time)
     drawn = _draw(recording, ends, how)
     if file is None:
-        here.screen.file(drawn)
+        session.screen.file(drawn)
         return
     from labctl.pictures.saving import save
 
-    save(file, drawn, here.screen)
+    save(file, drawn, session.screen)
 
 
 class How(NamedTuple):

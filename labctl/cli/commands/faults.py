@@ -11,17 +11,13 @@ from labctl.cli.commands.arguments import (
     Output,
     Real,
     Targets,
-    named,
-    program_reads,
-    typed_options,
 )
-from labctl.cli.session import session
+from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.faults import chaos as chaotic
 from labctl.faults import link_faults, stepping
 from labctl.faults.matrix import fault_report, net_report
 from labctl.lab.durations import span_ms
-from labctl.lab.lab import changing, open_lab
 from labctl.lab.selectors import select
 from labctl.lab.status import candidates
 from labctl.lifecycle import change
@@ -38,40 +34,27 @@ Link = Annotated[
 ]
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    for verb in (kill, pause, resume, partition, cut, hold, delay, heal, chaos, net):
-        app.command()(verb)
-    app.command()(fault)
-
-
-def kill(context: typer.Context, targets: Targets = None) -> None:
+def kill(session: Session, targets: Targets) -> None:
     """Kill nodes without warning, as a power cut would (SIGKILL)."""
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "kill", here.screen) as lab:
-        change.kill(lab, wanted)
+    with session.changing() as lab:
+        change.kill(lab, targets)
 
 
-def pause(context: typer.Context, targets: Targets = None, lasts: For = "") -> None:
+def pause(session: Session, targets: Targets, lasts: For = "") -> None:
     """Pause nodes: silent, but not gone (SIGSTOP)."""
-    wanted = named(targets)
     for_ms = span_ms(lasts)
-    here = session(context)
-    with changing(here.lab, "pause", here.screen) as lab:
-        change.pause(lab, wanted, for_ms)
+    with session.changing() as lab:
+        change.pause(lab, targets, for_ms)
 
 
-def resume(context: typer.Context, targets: Targets = None) -> None:
+def resume(session: Session, targets: Targets) -> None:
     """Resume paused nodes (SIGCONT)."""
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "resume", here.screen) as lab:
-        change.resume(lab, wanted)
+    with session.changing() as lab:
+        change.resume(lab, targets)
 
 
 def partition(
-    context: typer.Context,
+    session: Session,
     groups: Annotated[
         list[str],
         typer.Argument(
@@ -85,13 +68,12 @@ def partition(
 ) -> None:
     """Cut the network into groups; clients still reach every node."""
     for_ms = span_ms(lasts)
-    here = session(context)
-    with changing(here.lab, "partition", here.screen) as lab:
+    with session.changing() as lab:
         link_faults.partition(lab, groups, for_ms, real=real)
 
 
 def cut(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     link: Link,
     lasts: For = "",
     lose: Annotated[
@@ -108,14 +90,13 @@ def cut(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     With --real, a node alone (cut 2) loses its clients, too.
     """
     for_ms = span_ms(lasts)
-    here = session(context)
     if lose and real:
         raise LabError(Phrase("cut.lose-real"), None, USAGE)
-    if not lose and (flag := typed_options(context, "count")):
+    if not lose and (flag := session.typed_options("count")):
         raise LabError(Phrase("cut.only-lose", {"flag": flag}), None, USAGE)
     if lose and not out_of_model:
         raise link_faults.needs_leave("fifo")
-    with changing(here.lab, "cut", here.screen) as lab:
+    with session.changing() as lab:
         if lose:
             link_faults.lose(lab, link, lose, count, for_ms=for_ms)
         elif real and not any(mark in link for mark in "-→"):
@@ -125,7 +106,7 @@ def cut(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
 
 def hold(
-    context: typer.Context,
+    session: Session,
     link: Link,
     first: Annotated[
         str,
@@ -140,13 +121,12 @@ def hold(
 ) -> None:
     """Keep a link's messages back, in their order."""
     for_ms = span_ms(lasts)
-    here = session(context)
-    with changing(here.lab, "hold", here.screen) as lab:
+    with session.changing() as lab:
         link_faults.hold(lab, link, first, for_ms)
 
 
 def delay(
-    context: typer.Context,
+    session: Session,
     link: Link,
     late: Annotated[str, typer.Argument(help="300ms · 300ms±50ms", metavar="TIME")],
     lasts: For = "",
@@ -154,13 +134,12 @@ def delay(
 ) -> None:
     """Let a link's messages take longer, in their order."""
     for_ms = span_ms(lasts)
-    here = session(context)
-    with changing(here.lab, "delay", here.screen) as lab:
+    with session.changing() as lab:
         link_faults.delay(lab, link, late, for_ms, real=real)
 
 
 def heal(
-    context: typer.Context,
+    session: Session,
     what: Annotated[
         str,
         typer.Argument(
@@ -174,37 +153,32 @@ def heal(
     ] = False,
 ) -> None:
     """Take faults back: one, those on a link, or all."""
-    here = session(context)
-    with changing(here.lab, "heal", here.screen) as lab:
+    with session.changing() as lab:
         if everything and stepping.stepping(lab):
             stepping.go(lab)
         link_faults.heal_faults(
-            lab, "all" if everything or (here.yes and not what) else what
+            lab, "all" if everything or (session.yes and not what) else what
         )
 
 
-def net(context: typer.Context, output: Output = "text") -> None:
+def net(session: Session, _output: Output = "text") -> None:
     """Show who hears whom, and which faults are active."""
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    net_report(open_lab(here.lab, here.screen))
+    net_report(session.open_lab())
 
 
 def fault(
-    context: typer.Context,
+    session: Session,
     what: Annotated[str, typer.Argument(help="ls", metavar="ls")] = "ls",
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """List the faults that are active."""
     if what != "ls":
         raise typer.BadParameter("fault ls; to end one: heal f3")
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    fault_report(open_lab(here.lab, here.screen))
+    fault_report(session.open_lab())
 
 
 def chaos(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     seed: Annotated[
         int | None,
         typer.Option(help="The same seed and the same lab give the same plan.", min=0),
@@ -232,23 +206,19 @@ def chaos(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Only show the plan.")
     ] = False,
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """Break things by a plan that its seed repeats; heal all at the end."""
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    kinds, every_ms, for_ms = (
-        chaotic.kinds(faults),
-        span_ms(every),
-        span_ms(lasts),
-    )
+    kinds = chaotic.kinds(faults)
+    every_ms = span_ms(every)
+    for_ms = span_ms(lasts)
     number = chaotic.some_seed() if seed is None else seed
-    with changing(here.lab, "chaos", here.screen) as lab:
+    with session.changing() as lab:
         safe = select([spare], candidates(lab.look())) if spare else ()
         spec = chaotic.ChaosSpec(number, kinds, every_ms, for_ms, safe)
         steps = chaotic.plan(spec, lab.topology.sids)
-        if here.screen.quiet:
-            here.screen.document(chaotic.document(spec, steps))
+        if session.screen.quiet:
+            session.screen.document(chaotic.document(spec, steps))
         chaotic.say_plan(lab, spec, steps)
         if not dry_run:
             chaotic.run(lab, steps, for_ms)

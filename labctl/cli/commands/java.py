@@ -5,11 +5,12 @@ from typing import Annotated
 
 import typer
 
-from labctl.cli.commands.arguments import Output, Targets, named, program_reads
-from labctl.cli.session import session
+from labctl.cli.commands.arguments import (
+    Output,
+    Targets,
+)
+from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
-from labctl.lab.home import lab_folder
-from labctl.lab.lab import changing
 from labctl.lab.topology import SIM, load
 from labctl.lifecycle.compare import compare as compare_ensembles
 from labctl.lifecycle.swap import swap as swap_nodes
@@ -17,31 +18,23 @@ from labctl.shipped import at_hand
 from labctl.words.phrase import Phrase
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(swap)
-    app.command()(compare)
-
-
 def swap(
-    context: typer.Context,
+    session: Session,
     impl: Annotated[
         str,
         typer.Option(help="What to run: python, java, java:FOLDER or java:IMAGE."),
     ],
-    targets: Targets = None,
+    targets: Targets,
 ) -> None:
     """Restart nodes as Java or Python servers on the same data."""
-    wanted = named(targets)
-    here = session(context)
-    if (topology := load(lab_folder(here.lab))) and topology.runtime == SIM:
+    if (topology := load(session.folder)) and topology.runtime == SIM:
         raise _simulated()
-    with changing(here.lab, "swap", here.screen) as lab:
-        swap_nodes(lab, wanted, impl)
+    with session.changing() as lab:
+        swap_nodes(lab, targets, impl)
 
 
-def compare(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+def compare(
+    session: Session,
     file: Annotated[Path, typer.Argument(help="Client commands, one to a line.")],
     impl: Annotated[
         str, typer.Option(help="Which ZooKeeper: java, java:FOLDER or java:IMAGE.")
@@ -56,14 +49,14 @@ def compare(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
         int | None,
         typer.Option(help="The first client port [a free one].", min=1024, max=65000),
     ] = None,
-    output: Output = "text",
+    _output: Output = "text",
 ) -> int:
     """Compare a script on Python, Java and mixed ensembles."""
-    here = session(context)
-    if "sandbox" in context.obj:
+    if "sandbox" in session.obj:
         raise _simulated()
-    here.screen.quiet = program_reads(output)
-    return compare_ensembles(at_hand(file), impl, base_port, here.screen, strict=strict)
+    return compare_ensembles(
+        at_hand(file), impl, base_port, session.screen, strict=strict
+    )
 
 
 def _simulated() -> LabError:

@@ -8,11 +8,13 @@ import typer
 
 from labctl.cli import simulated
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import Output, Targets, named, program_reads
-from labctl.cli.session import session
+from labctl.cli.commands.arguments import (
+    Output,
+    Targets,
+)
+from labctl.cli.session import Session, asked_lab
 from labctl.errors import DONE, USAGE, LabError
-from labctl.lab.home import lab_folder, usual_runtime
-from labctl.lab.lab import changing
+from labctl.lab.home import usual_runtime
 from labctl.lab.status import document
 from labctl.lab.topology import PATIENT, SIM, LabSpec
 from labctl.lifecycle import change
@@ -23,16 +25,6 @@ from labctl.lifecycle.up import up as bring_up
 from labctl.words.phrase import Phrase
 
 RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
-
-
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(up)
-    app.command()(down)
-    app.command()(prune)
-    app.command()(start)
-    app.command()(stop)
-    app.command()(restart)
 
 
 Nodes = Annotated[int | None, typer.Option(help="How many voters [3].", min=1, max=100)]
@@ -88,7 +80,7 @@ Bug = Annotated[
 
 
 def up(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     nodes: Nodes = None,
     observers: Observers = None,
     runtime: Where = "auto",
@@ -101,14 +93,13 @@ def up(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     impl: Impl = None,
     seed: Seed = None,
     bug: Bug = None,
-    output: Output = "text",
+    _output: Output = "text",
 ) -> int:
     """Bring a lab up, or what is down of it: plan, start in order, explain."""
-    here = session(context)
-    if context.obj.get("replay"):
-        again(here.lab, here.screen, together=bool(together))
+    screen = session.screen
+    if session.obj.get("replay"):
+        again(session.lab, screen, together=bool(together))
         return DONE
-    here.screen.quiet = program_reads(output)
     where = None if runtime == "auto" else runtime
     spec = LabSpec(
         nodes, observers, where, base_port, config, dynamic, impl=impl or None
@@ -119,27 +110,26 @@ def up(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
         spec, at_once = read_lab_file(file, spec)
         if at_once and together is None:
             together = True
-            context.obj.get("words", []).append("--together")  # a replay reads no file
+            session.obj.get("words", []).append("--together")  # a replay reads no file
     if patient:
         spec = spec._replace(settings={**(spec.settings or {}), **PATIENT})
-    folder = lab_folder(here.lab)
-    new = not (folder / "lab.json").exists()
-    if "sandbox" in context.obj or (new and spec.runtime is None):
+    new = not session.has_lab
+    if "sandbox" in session.obj or (new and spec.runtime is None):
         spec = spec._replace(runtime=_usual_runtime())
 
     def act() -> int:
         lab, views = bring_up(
-            here.lab, spec, here.screen, together=bool(together), sure=here.yes
+            session.lab, spec, screen, together=bool(together), sure=session.yes
         )
-        if here.screen.quiet:
-            here.screen.document(document(lab.topology, views))
+        if screen.quiet:
+            screen.document(document(lab.topology, views))
         return DONE
 
     if new and spec.runtime == SIM:
-        return simulated.begin(context, act, seed, bug)
+        return simulated.begin(session, act, seed, bug)
     if new:  # a simulated lab that lost its lab.json must not haunt this one
-        shutil.rmtree(folder / "sim", ignore_errors=True)
-    simulated.check_same(folder, seed, bug)
+        shutil.rmtree(session.folder / "sim", ignore_errors=True)
+    simulated.check_same(session.folder, seed, bug)
     return act()
 
 
@@ -152,53 +142,43 @@ def _usual_runtime() -> str | None:
     return None if name == "auto" else name
 
 
-def down(context: typer.Context) -> None:
+def down(session: Session) -> None:
     """End a lab and delete it, data and all."""
-    here = session(context)
-    take_down(here.lab, here.screen, sure=here.yes)
+    take_down(session.lab, session.screen, sure=session.yes)
 
 
 def prune(
-    context: typer.Context,
+    session: Session,
     dry_run: Annotated[
         bool, typer.Option("--dry-run", help="Only list what would be removed.")
     ] = False,
 ) -> None:
     """Remove what ended labs left; existing labs are not touched."""
-    here = session(context)
-    only = here.lab if here.lab_named else ""
-    clear_leftovers(only, here.screen, dry_run=dry_run, sure=here.yes)
+    only = asked_lab(session.obj)
+    clear_leftovers(only, session.screen, dry_run=dry_run, sure=session.yes)
 
 
 def start(
-    context: typer.Context,
-    targets: Targets = None,
-    together: Annotated[
-        bool, typer.Option("--together/--no-together", help="Start all at once.")
-    ] = False,
+    session: Session,
+    targets: Targets,
+    together: Together = None,
 ) -> None:
     """Start nodes that are down; the story says how they catch up."""
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "start", here.screen) as lab:
-        change.start(lab, wanted, together=together)
+    with session.changing() as lab:
+        change.start(lab, targets, together=bool(together))
 
 
-def stop(context: typer.Context, targets: Targets = None) -> None:
+def stop(session: Session, targets: Targets) -> None:
     """Stop nodes in order (SIGTERM); their data stays."""
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "stop", here.screen) as lab:
-        change.stop(lab, wanted)
+    with session.changing() as lab:
+        change.stop(lab, targets)
 
 
 def restart(
-    context: typer.Context,
-    targets: Targets = None,
+    session: Session,
+    targets: Targets,
     rolling: Annotated[bool, typer.Option(help="One by one, the leader last.")] = False,
 ) -> None:
     """Stop nodes in order and start them again."""
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "restart", here.screen) as lab:
-        change.restart(lab, wanted, rolling=rolling)
+    with session.changing() as lab:
+        change.restart(lab, targets, rolling=rolling)

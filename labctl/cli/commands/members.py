@@ -5,21 +5,15 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import Targets, named
-from labctl.cli.session import session
-from labctl.lab.lab import changing, open_lab
+from labctl.cli.commands.arguments import (
+    Targets,
+)
+from labctl.cli.session import Session
 from labctl.lifecycle import members
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(add)
-    app.command()(remove)
-    app.command()(reconfig)
-
-
 def add(
-    context: typer.Context,
+    session: Session,
     ids: Annotated[
         list[str] | None,
         typer.Argument(help="4 · 4,5 [the next one]", metavar="[IDS]"),
@@ -29,21 +23,18 @@ def add(
     ] = False,
 ) -> None:
     """Start servers and let the ensemble take them in."""
-    here = session(context)
-    with changing(here.lab, "add", here.screen) as lab:
+    with session.changing() as lab:
         members.add(lab, ids or [], observer=observer)
 
 
-def remove(context: typer.Context, targets: Targets = None) -> None:
+def remove(session: Session, targets: Targets) -> None:
     """Take servers out of the ensemble, then end them."""
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "remove", here.screen) as lab:
-        members.remove(lab, wanted)
+    with session.changing() as lab:
+        members.remove(lab, targets)
 
 
 def reconfig(
-    context: typer.Context,
+    session: Session,
     changes: Annotated[
         list[str] | None,
         typer.Argument(
@@ -54,9 +45,8 @@ def reconfig(
     ] = None,
 ) -> None:
     """Say who belongs, or turn voters into observers and back."""
-    here = session(context)
     if not changes:
-        members.show_members(open_lab(here.lab, here.screen))
+        members.show_members(session.open_lab())
         return
-    with changing(here.lab, "reconfig", here.screen) as lab:
+    with session.changing() as lab:
         members.change(lab, changes)

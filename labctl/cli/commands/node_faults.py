@@ -5,8 +5,13 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import For, OutOfModel, Targets, named
-from labctl.cli.session import session
+from labctl.cli.commands.arguments import (
+    For,
+    OutOfModel,
+    Targets,
+    named,
+)
+from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
@@ -14,7 +19,7 @@ from labctl.faults.limits import limit as set_limits
 from labctl.faults.limits import limits
 from labctl.faults.outcome import by_hand, say_outcome, settle
 from labctl.lab.durations import span_ms
-from labctl.lab.lab import Lab, changing
+from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import DOWN
 from labctl.lab.selectors import select
 from labctl.lab.status import candidates, verdict
@@ -24,18 +29,9 @@ from labctl.words.phrase import Phrase
 WATCHED_S = 1.0  # a fault command has arrived within that
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(crash)
-    app.command()(wipe)
-    app.command()(disk)
-    app.command()(limit)
-    app.command()(clock)
-
-
 def crash(
-    context: typer.Context,
-    targets: Targets = None,
+    session: Session,
+    targets: Targets,
     lose_unsynced: Annotated[
         bool,
         typer.Option(
@@ -49,15 +45,13 @@ def crash(
 ) -> None:
     """Cut nodes' power: what no fsync covers is lost (kill keeps the cache)."""
     assert lose_unsynced
-    wanted = named(targets)
-    here = session(context)
-    with changing(here.lab, "crash", here.screen) as lab:
-        change.crash(lab, wanted, torn=torn_tail)
+    with session.changing() as lab:
+        change.crash(lab, targets, torn=torn_tail)
 
 
 def wipe(
-    context: typer.Context,
-    targets: Targets = None,
+    session: Session,
+    targets: Targets,
     what: Annotated[
         str,
         typer.Option(
@@ -69,13 +63,11 @@ def wipe(
     out_of_model: OutOfModel = False,
 ) -> None:
     """Empty nodes' disks; those that run are killed first."""
-    wanted = named(targets)
     kind = node_faults.wipe_kind(what)
-    here = session(context)
-    with changing(here.lab, "wipe", here.screen) as lab:
+    with session.changing() as lab:
         views = lab.look()
-        chosen = select(wanted, candidates(views))
-        lab.record_verb("wipe", wanted, chosen)
+        chosen = select(targets, candidates(views))
+        lab.record_verb("wipe", targets, chosen)
         beyond = node_faults.check_majority_remembers(
             views, chosen, out_of_model=out_of_model
         )
@@ -91,8 +83,8 @@ def wipe(
 
 
 def disk(  # noqa: PLR0913, PLR0917  (one flag per fault)
-    context: typer.Context,
-    targets: Targets = None,
+    session: Session,
+    targets: Targets,
     fsync_delay: Annotated[
         str | None,
         typer.Option(help="Make each fsync take this much longer.", metavar="800ms"),
@@ -107,40 +99,32 @@ def disk(  # noqa: PLR0913, PLR0917  (one flag per fault)
 ) -> None:
     """Make nodes' disks slow or full, or tear when the power goes."""
     asked = [fsync_delay is not None, full, torn_tail]
-    wanted = named(targets)
     if sum(asked) != 1:
         raise LabError(Phrase("disk.one"), None, USAGE)
     action = ("fsync-delay", "full", "torn-tail")[asked.index(True)]
     fault = node_faults.NodeFaultSpec(
         "disk", action, span_ms(fsync_delay), span_ms(lasts)
     )
-    here = session(context)
-    with changing(here.lab, "disk", here.screen) as lab:
-        _inject(lab, wanted, fault)
+    with session.changing() as lab:
+        _inject(lab, targets, fault)
 
 
-def clock(
-    context: typer.Context,
-    targets: Targets = None,
-    lasts: For = "",
-) -> None:
+def clock(session: Session, targets: Targets, lasts: For = "") -> None:
     """Set nodes' wall clocks wrong: +30s, -5m; Zab does not care."""
-    words = list(targets or ())
-    offsets = [word for word in words if word[:1] in "+-"]
-    wanted = named([word for word in words if word not in offsets])
+    offsets = [word for word in targets if word[:1] in "+-"]
+    targets = named([word for word in targets if word not in offsets])
     if len(offsets) != 1:
         raise LabError(Phrase("clock.none"), None, USAGE)
     fault = node_faults.NodeFaultSpec(
         "clock", "clock", span_ms(offsets[0], signed=True), span_ms(lasts)
     )
-    here = session(context)
-    with changing(here.lab, "clock", here.screen) as lab:
-        _inject(lab, wanted, fault)
+    with session.changing() as lab:
+        _inject(lab, targets, fault)
 
 
 def limit(
-    context: typer.Context,
-    targets: Targets = None,
+    session: Session,
+    targets: Targets,
     memory: Annotated[
         str, typer.Option(help="At most this much memory.", metavar="64m")
     ] = "",
@@ -155,15 +139,11 @@ def limit(
     lasts: For = "",
 ) -> None:
     """Give nodes' containers less memory or CPU time."""
-    wanted, allowed, for_ms = (
-        named(targets),
-        limits(memory, cpus),
-        span_ms(lasts),
-    )
-    here = session(context)
-    with changing(here.lab, "limit", here.screen) as lab:
-        chosen = select(wanted, candidates(lab.look()))
-        lab.record_verb("limit", [*wanted, allowed.detail], chosen)
+    allowed = limits(memory, cpus)
+    for_ms = span_ms(lasts)
+    with session.changing() as lab:
+        chosen = select(targets, candidates(lab.look()))
+        lab.record_verb("limit", [*targets, allowed.detail], chosen)
         name = set_limits(lab, chosen, allowed, for_ms)
         facts = {"nodes": chosen, "detail": allowed.detail}
         lab.screen.say(Phrase("limit.set", facts))

@@ -95,8 +95,9 @@ PANELS: Mapping[str, Mapping[str, str]] = {
         "version": "labctl version",
     },
 }
+EXAMPLES = {verb: line for panel in PANELS.values() for verb, line in panel.items()}
 _VERB_CELLS = 11
-_EXAMPLE_FROM = 124  # columns of the terminal that has room for examples
+_EXAMPLE_FROM = 124  # a terminal this wide has room for examples
 
 
 class Root(TyperGroup):

@@ -5,30 +5,24 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import Output, Recording, program_reads
-from labctl.cli.session import session
-from labctl.errors import ASKED_FALSE
+from labctl.cli.commands.arguments import (
+    Output,
+    Recording,
+)
+from labctl.cli.session import Session
+from labctl.errors import ASKED_FALSE, DONE
 from labctl.lab.runs import find
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(runs)
-    app.command()(replay)
-    app.command()(diff)
-
-
-def runs(context: typer.Context, output: Output = "text") -> None:
+def runs(session: Session, _output: Output = "text") -> None:
     """List the recordings."""
     from labctl.cli.reports.runs import show_runs
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    show_runs(here.screen)
+    show_runs(session.screen)
 
 
 def replay(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     run: Recording = "",
     speed: Annotated[
         float | None,
@@ -47,18 +41,17 @@ def replay(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     """Narrate a recorded run again."""
     from labctl.cli.reports import replay as player
 
-    here = session(context)
-    recording = find(run, here.lab, here.screen)
+    recording = find(run, session.lab, session.screen)
     part = player.Part(begin, end)
     if step:
-        player.step(recording, here.screen, part)
+        player.step(recording, session.screen, part)
         return
-    pace = speed if speed is not None else float(here.screen.out.is_terminal)
-    player.replay(recording, here.screen, part, pace)
+    pace = speed if speed is not None else float(session.screen.out.is_terminal)
+    player.replay(recording, session.screen, part, pace)
 
 
 def diff(
-    context: typer.Context,
+    session: Session,
     a: Annotated[
         str,
         typer.Argument(
@@ -71,13 +64,10 @@ def diff(
             help="The other.", metavar="RUN", autocompletion=completion.runs
         ),
     ],
-    output: Output = "text",
-) -> None:
+    _output: Output = "text",
+) -> int:
     """Say where two recordings first differ: exit 1 if they do."""
     from labctl.cli.reports.runs import show_diff
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    pair = (find(a, here.lab, here.screen), find(b, here.lab, here.screen))
-    if not show_diff(*pair, here.screen):
-        raise typer.Exit(ASKED_FALSE)
+    pair = (find(a, session.lab, session.screen), find(b, session.lab, session.screen))
+    return DONE if show_diff(*pair, session.screen) else ASKED_FALSE

@@ -7,30 +7,23 @@ import typer
 
 from labctl.cli import simulated
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import typed_options
-from labctl.cli.session import session
-from labctl.errors import USAGE, LabError
+from labctl.cli.session import Session
+from labctl.errors import DONE, USAGE, LabError
 from labctl.words.phrase import Phrase
 
 _DRAWN = ("seed", "nodes", "faults", "bug", "drills", "schedules")  # one schedule
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(sim)
-    app.command()(undo)
-
-
 def undo(
-    context: typer.Context,
+    session: Session,
     count: Annotated[int, typer.Argument(help="How many commands.", min=1)] = 1,
 ) -> None:
     """Take back the last commands in a simulated lab."""
-    simulated.undo(context, count)
+    simulated.undo(session, count)
 
 
 def sim(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     seed: Annotated[int, typer.Option(help="The same seed gives the same run.")] = 1,
     nodes: Annotated[
         int, typer.Option(help="How many voters [chosen by the seed].", min=0, max=9)
@@ -68,31 +61,30 @@ def sim(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
             help="Write the gallery's pages to this folder.", metavar="FOLDER"
         ),
     ] = None,
-) -> None:
+) -> int:
     """Run real servers in a simulated world; exit 8 if a promise is broken."""
     from labctl.cli.reports.simulation import SimRequest, list_bugs, simulate
 
-    here = session(context)
     if bugs:
-        list_bugs(here.screen)
-        return
+        list_bugs(session.screen)
+        return DONE
     if gallery is not None:
-        _write_gallery(context, gallery)
-        return
+        _write_gallery(session, gallery)
+        return DONE
     if export not in ("", "html") or bool(export) != (file is not None):
         raise LabError(Phrase("sim.export"), Phrase("sim.export.hint"), USAGE)
     if export and schedules > 1:
         raise LabError(Phrase("sim.export.one"), None, USAGE)
     wanted = SimRequest(seed, nodes, faults, bug, schedules, drills, file)
-    raise typer.Exit(simulate(wanted, here.screen))
+    return simulate(wanted, session.screen)
 
 
-def _write_gallery(context: typer.Context, folder: Path) -> None:
+def _write_gallery(session: Session, folder: Path) -> None:
     """Write the known stories; what belongs to one schedule is refused."""
     from labctl.classroom.gallery import write_gallery
 
-    if flags := typed_options(context, *_DRAWN, "export", "file"):
+    if flags := session.typed_options(*_DRAWN, "export", "file"):
         facts = {"flags": flags}
         hint = Phrase("sim.gallery.alone.hint")
         raise LabError(Phrase("sim.gallery.alone", facts), hint, USAGE)
-    write_gallery(folder, session(context).screen)
+    write_gallery(folder, session.screen)

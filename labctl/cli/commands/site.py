@@ -5,18 +5,13 @@ from typing import Annotated
 
 import typer
 
-from labctl.cli.session import session
+from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.words.phrase import Phrase
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verb."""
-    app.command()(site)
-
-
 def site(  # noqa: PLR0913, PLR0917  (a verb's options)
-    context: typer.Context,
+    session: Session,
     folder: Annotated[
         Path | None,
         typer.Argument(help="Where to write the site; NAME.html makes a single file."),
@@ -44,7 +39,7 @@ def site(  # noqa: PLR0913, PLR0917  (a verb's options)
     from labctl.tab.serve import serve
     from labctl.web.serve import Address
 
-    screen = session(context).screen
+    screen = session.screen
     if not serves and (folder is None or host or port):
         message = Phrase("site.unserved" if host or port else "site.nowhere")
         raise LabError(message, Phrase("site.nowhere.hint"), USAGE)

@@ -5,29 +5,22 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import OptionalTargets, Output, program_reads
+from labctl.cli.commands.arguments import (
+    OptionalTargets,
+    Output,
+)
 from labctl.cli.reports.status import show_logs, status_report
-from labctl.cli.session import session
-from labctl.lab.lab import open_lab
+from labctl.cli.session import Session
 from labctl.lifecycle.wait import wait as ask
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(status)
-    app.command()(wait)
-    app.command()(logs)
-
-
-def status(context: typer.Context, output: Output = "text") -> None:
+def status(session: Session, _output: Output = "text") -> None:
     """Show every node's role, phase, epoch, zxid and ports; the verdict first."""
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    status_report(open_lab(here.lab, here.screen))
+    status_report(session.open_lab())
 
 
 def wait(
-    context: typer.Context,
+    session: Session,
     condition: Annotated[
         str,
         typer.Argument(
@@ -40,12 +33,11 @@ def wait(
     ] = 60.0,
 ) -> None:
     """Wait until a condition is true: exit 0; exit 6 when time is up."""
-    here = session(context)
-    ask(open_lab(here.lab, here.screen), condition, timeout)
+    ask(session.open_lab(), condition, timeout)
 
 
 def logs(
-    context: typer.Context,
+    session: Session,
     targets: OptionalTargets = None,
     follow: Annotated[
         bool, typer.Option("--follow", "-f", help="Keep showing new lines.")
@@ -56,11 +48,4 @@ def logs(
     ] = 20,
 ) -> None:
     """Show the nodes' own logs, in ZooKeeper's wording."""
-    here = session(context)
-    lab = open_lab(here.lab, here.screen)
-    show_logs(
-        lab,
-        targets or ["all"],
-        last=lines,
-        follow=follow,
-    )
+    show_logs(session.open_lab(), targets or ["all"], last=lines, follow=follow)

@@ -1,53 +1,27 @@
 """What `labctl VERB --help` says: what the verb does, an example, and its options."""
 
 from collections.abc import Iterable, Iterator
-from functools import partial
 from pathlib import Path
 from shutil import get_terminal_size
 from typing import Any
 
 import typer
 from rich.cells import cell_len
-from typer.core import TyperCommand, TyperGroup
 
-from labctl.cli.commands.panels import PANELS, show
-from labctl.cli.commands.shared import SHARED
-from labctl.cli.parsing import Option
+from labctl.cli.commands.panels import EXAMPLES, show
+from labctl.cli.parsing import Option, SharedOption
 from labctl.screen.wrap import fold
 from labctl.words.phrase import CATALOG, Phrase, text
 
-_NAME_CELLS = 25  # a longer name has its line for itself
+_NAME_CELLS = 25  # a longer name gets a line of its own
 _WIDEST = 100  # columns; a longer line is hard to read
 
 
-def arrange(group: TyperGroup, lang: str) -> TyperGroup:
-    """Put the verbs in order, and give each its sentence and its page."""
-    order = [verb for panel in PANELS.values() for verb in panel]
-    known = {verb: group.commands[verb] for verb in order if verb in group.commands}
-    group.commands = {**known, **group.commands}
-    examples = {verb: one for panel in PANELS.values() for verb, one in panel.items()}
-    for verb, command in group.commands.items():
-        _give_page(command, verb, examples.get(verb, ""), lang)
-        for name, below in getattr(command, "commands", {}).items():
-            _give_page(below, f"{verb}.{name}", "", lang)
-    return group
-
-
-def _give_page(command: Any, key: str, example: str, lang: str) -> None:
-    """Let the command print our page; its sentence is also what a shell shows."""
-    command.help = command.short_help = text(Phrase(f"help.{key}"), lang)
-    command.format_help = partial(_print, command, example, lang)
-
-
-def _print(
-    command: TyperCommand | TyperGroup,
-    example: str,
-    lang: str,
-    context: Any,
-    _formatter: object,
-) -> None:
+def show_page(context: Any, lang: str) -> None:
+    """Print the help of the verb that was typed."""
+    example = EXAMPLES.get(context.command_path.split(maxsplit=1)[1], "")
     width = min(get_terminal_size().columns, _WIDEST)
-    show(page(command, context, example, lang, width))
+    show(page(context.command, context, example, lang, width))
 
 
 def page(command: Any, context: Any, example: str, lang: str, width: int) -> list[str]:
@@ -55,7 +29,7 @@ def page(command: Any, context: Any, example: str, lang: str, width: int) -> lis
     params = [one for one in command.get_params(context) if not one.hidden]
     arguments = [one for one in params if one.param_type_name == "argument"]
     options = [one for one in params if one.param_type_name == "option"]
-    own = [one for one in options if one.name not in (*SHARED, "help")]
+    own = [one for one in options if not isinstance(one, SharedOption)]
     verbs = getattr(command, "commands", {}).items()
     taken = [_called(one) for one in arguments] or ["VERB"] * bool(verbs)
     words = " ".join([*context.command_path.split(), *taken])
@@ -68,7 +42,7 @@ def page(command: Any, context: Any, example: str, lang: str, width: int) -> lis
         "arguments": [
             (_called(one), _meaning(one, lang))
             for one in arguments
-            if one.help != one.metavar  # a word that can be no other: fault ls
+            if one.help != one.metavar  # a fixed word: fault ls
         ],
         "options": [(_written(one), _meaning(one, lang)) for one in own],
         "shared": [
@@ -116,7 +90,7 @@ def _kind(option: Option) -> str:
 
 
 def _meaning(param: Any, lang: str) -> str:
-    """Return what it is for, and in square brackets what holds if it is left out."""
+    """Return a parameter's help, with its default in square brackets."""
     english = str(param.help or "")
     english = text(Phrase(english), lang) if english in CATALOG else english
     default = param.default

@@ -11,13 +11,12 @@ from labctl.cli.commands.arguments import (
     OfRecording,
     OptionalTargets,
     Output,
-    program_reads,
-    typed_options,
+    Web,
+    WebHost,
+    WebPort,
 )
-from labctl.cli.session import Session, session
-from labctl.errors import INTERRUPTED, NO_MATCH, USAGE, LabError
-from labctl.lab.home import lab_folder
-from labctl.lab.lab import open_lab
+from labctl.cli.session import Session
+from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.lab.runs import find
 from labctl.story.recording.timeline import Timeline
 from labctl.words.phrase import Phrase
@@ -26,56 +25,45 @@ _WHY = re.compile(r"^why\b|为什么|为何", re.IGNORECASE)
 _ASKED_MAX = 100_000  # characters of a question
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(why)
-    app.command(context_settings={"ignore_unknown_options": True})(explain)  # -112
-    app.command()(votes)
-    app.command()(log)
-    app.command()(watch)
-
-
 def why(
-    context: typer.Context,
+    session: Session,
     targets: OptionalTargets = None,
     event: Annotated[
         int, typer.Option(help="Explain event eN of the story.", min=0, metavar="N")
     ] = 0,
     run: OfRecording = "",
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """Say why a node, or the lab, is as it is."""
     from labctl.cli.reports.why import document, is_question, reasons, show_reason
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
     if targets and not event and is_question(targets):
         from labctl.cli.reports import answer
 
         question = " ".join(targets)
         targets = answer.servers_in(question)
-        if not targets or not (run or answer.has_lab(here)):
-            answer.explain(question, here)
+        if not targets or not (run or session.has_lab):
+            answer.explain(question, session)
             return
-    timeline = _timeline(context, run)
+    timeline = _timeline(session, run)
     if event > len(timeline):
         facts = {"number": event, "last": len(timeline)}
         raise LabError(Phrase("why.no-event", facts), None, NO_MATCH)
     explanations = reasons(timeline, targets or [], event)
     for reason in explanations:
-        show_reason(reason, here.screen)
-    if not run and not event and lab_folder(here.lab).joinpath("lab.json").exists():
-        lab = open_lab(here.lab, here.screen)  # who could not write could not tell
+        show_reason(reason, session.screen)
+    if not run and not event and session.has_lab:
+        lab = session.open_lab()  # a full disk cannot record its own failure
         if full := lab.full_disk(lab.look()):
-            here.screen.say(full)
-    if here.screen.quiet:
-        screen = here.screen
+            session.screen.say(full)
+    if session.screen.quiet:
+        screen = session.screen
         answers = [document(reason, screen.lang, screen.lab) for reason in explanations]
-        here.screen.document({"v": 1, "run": timeline.run.name, "answers": answers})
+        session.screen.document({"v": 1, "run": timeline.run.name, "answers": answers})
 
 
 def explain(
-    context: typer.Context,
+    session: Session,
     term: Annotated[
         list[str] | None,
         typer.Argument(
@@ -83,39 +71,34 @@ def explain(
             autocompletion=completion.terms,
         ),
     ] = None,
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """Explain a term, an error, a log line, a key, a port."""
-    from labctl.cli.reports.answer import explain as it
-    from labctl.cli.reports.answer import has_lab, servers_in
+    from labctl.cli.reports import answer
     from labctl.story.glossary import show_terms
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
     question = " ".join(term or ())
-    servers = servers_in(question) if _WHY.search(question) else []
-    if servers and has_lab(here):
-        why(context, servers, output=output)
+    servers = answer.servers_in(question) if _WHY.search(question) else []
+    if servers and session.has_lab:
+        why(session, servers)
     elif term:
-        it(sys.stdin.read(_ASKED_MAX) if term == ["-"] else question, here)
+        answer.explain(
+            sys.stdin.read(_ASKED_MAX) if term == ["-"] else question, session
+        )
     else:
-        show_terms(here.screen)
+        show_terms(session.screen)
 
 
-def votes(
-    context: typer.Context, run: OfRecording = "", output: Output = "text"
-) -> None:
+def votes(session: Session, run: OfRecording = "", _output: Output = "text") -> None:
     """Show the last election as a matrix."""
     from labctl.story.votes import show_votes
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    timeline = _timeline(context, run)
-    show_votes(timeline.at(timeline.end), here.screen)
+    timeline = _timeline(session, run)
+    show_votes(timeline.at(timeline.end), session.screen)
 
 
 def log(
-    context: typer.Context,
+    session: Session,
     targets: OptionalTargets = None,
     lines: Annotated[
         int,
@@ -124,7 +107,7 @@ def log(
         ),
     ] = 20,
     run: OfRecording = "",
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """Show each transaction: on which disks it is, and its fate."""
     from labctl.cli.reports.why import people
@@ -132,24 +115,22 @@ def log(
     from labctl.lab.selectors import select
     from labctl.story.transactions import log_rows, show_log_comparison
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    timeline = _timeline(context, run)
+    timeline = _timeline(session, run)
     world = timeline.at(timeline.end)
     sids = select(targets or ["all"], people(world))
     entries = {}
     java: tuple[int, ...] = ()
     if not run:
-        runtime = open_lab(here.lab, here.screen).runtime
+        runtime = session.open_lab().runtime
         entries = {sid: entries_in(runtime.txn_logs(sid)) for sid in world.peers}
         java = runtime.topology.java
-    show_log_comparison(log_rows(world, entries, lines), sids, here.screen)
+    show_log_comparison(log_rows(world, entries, lines), sids, session.screen)
     if java:
-        here.screen.say(Phrase("java.log", {"nodes": java}))
+        session.screen.say(Phrase("java.log", {"nodes": java}))
 
 
 def watch(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+    session: Session,
     columns: Annotated[
         bool, typer.Option("--columns", help="One column for each node.")
     ] = False,
@@ -160,15 +141,9 @@ def watch(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
             metavar="vote,phase,sync,txn,session,fault",
         ),
     ] = "",
-    web: Annotated[
-        bool, typer.Option("--web", help="Show it as a page in a browser.")
-    ] = False,
-    port: Annotated[
-        int, typer.Option(help="--web: the port [8180].", min=0, max=65535)
-    ] = 0,
-    host: Annotated[
-        str, typer.Option(help="--web: the address; 0.0.0.0 lets other machines in.")
-    ] = "127.0.0.1",
+    web: Web = False,
+    port: WebPort = 0,
+    host: WebHost = "127.0.0.1",
     read_only: Annotated[
         bool, typer.Option("--read-only", help="--web: the page cannot change the lab.")
     ] = False,
@@ -177,15 +152,16 @@ def watch(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     from labctl.cli.reports.watch import Watch
     from labctl.story.topics import PHASE, TOPICS
 
-    here = session(context)
     if web:
-        if flags := typed_options(context, "columns", "topics"):
+        if flags := session.typed_options("columns", "topics"):
             raise LabError(
                 Phrase("web.not", {"flags": flags}), Phrase("web.not.hint"), USAGE
             )
-        _serve(here, host, port, read_only=read_only)
+        from labctl.web.serve import Address, serve
+
+        serve(session.open_lab(), Address(host, port, read_only))
         return
-    if flags := typed_options(context, "port", "host", "read_only"):
+    if flags := session.typed_options("port", "host", "read_only"):
         raise LabError(
             Phrase("web.only", {"flags": flags}), Phrase("web.only.hint"), USAGE
         )
@@ -194,26 +170,11 @@ def watch(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
         if topic not in (*TOPICS, PHASE):
             facts = {"topic": topic, "topics": (*TOPICS, PHASE)}
             raise LabError(Phrase("watch.topic", facts), None, USAGE)
-    lab = open_lab(here.lab, here.screen)
-    try:
-        Watch(lab, chosen, columns=columns).run()
-    except KeyboardInterrupt:
-        raise typer.Exit(INTERRUPTED) from None
+    Watch(session.open_lab(), chosen, columns=columns).run()
 
 
-def _timeline(context: typer.Context, run: str) -> Timeline:
-    here = session(context)
-    if run or "sandbox" not in context.obj:
-        return Timeline(find(run, here.lab, here.screen))
-    timeline: Timeline = context.obj["sandbox"].timeline(here.lab, here.screen)
+def _timeline(session: Session, run: str) -> Timeline:
+    if run or "sandbox" not in session.obj:
+        return Timeline(find(run, session.lab, session.screen))
+    timeline: Timeline = session.obj["sandbox"].timeline(session.lab, session.screen)
     return timeline
-
-
-def _serve(here: Session, host: str, port: int, *, read_only: bool) -> None:
-    from labctl.web.serve import Address, serve
-
-    lab = open_lab(here.lab, here.screen)
-    try:
-        serve(lab, Address(host, port, read_only))
-    except KeyboardInterrupt:
-        raise typer.Exit(INTERRUPTED) from None

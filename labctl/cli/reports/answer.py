@@ -4,7 +4,6 @@ import re
 from typing import TYPE_CHECKING
 
 from labctl.cli.session import Session
-from labctl.lab.home import lab_folder
 from labctl.lab.runs import find
 from labctl.screen.screen import Screen
 from labctl.story.glossary import (
@@ -27,22 +26,22 @@ _SUPPOSED = re.compile(r"\b(?:if|when|would|will)\b|如果|会怎|怎么办", re
 _OF_DATA = ("stale-read", "durability", "ephemeral", "session", "client")
 
 
-def explain(question: str, here: Session) -> None:
+def explain(question: str, session: Session) -> None:
     """Answer from the glossary; what is known of logs is loaded only if needed."""
     if is_term(question):
-        show_term(find_term(question), _scene(here), here.screen)
+        show_term(find_term(question), _scene(session), session.screen)
         return
     from labctl.diagnosis.logs import ask
 
     if answer := ask.answer(question):
-        show_answer(answer, here.screen)
+        show_answer(answer, session.screen)
         return
     term = term_in(question) or find_term(question, ask.names())
-    show_term(term, _scene(here), here.screen)
+    show_term(term, _scene(session), session.screen)
     best, *others = matches(question)[:3]
     if best.score < CERTAIN:
         for other in others:
-            here.screen.say(Phrase("explain.also", suggestion(other.term)))
+            session.screen.say(Phrase("explain.also", suggestion(other.term)))
 
 
 def servers_in(question: str) -> list[str]:
@@ -53,15 +52,10 @@ def servers_in(question: str) -> list[str]:
     return _SERVER.findall(question)
 
 
-def has_lab(here: Session) -> bool:
-    """Return whether a lab is up to take the answer from."""
-    return lab_folder(here.lab).joinpath("lab.json").exists()
-
-
-def _scene(here: Session) -> Scene | None:
-    if not has_lab(here):
+def _scene(session: Session) -> Scene | None:
+    if not session.has_lab:
         return None
-    timeline = Timeline(find("", here.lab, here.screen))
+    timeline = Timeline(find("", session.lab, session.screen))
     return Scene(timeline.run, timeline.at(timeline.end))
 
 

@@ -187,6 +187,8 @@ def test_every_verb_appears_in_the_docs() -> None:
     ("words", "said"),
     [
         (("stauts",), "没有命令 stauts；你是否想输入 status"),
+        (("--yes", "stauts"), "没有命令 stauts；你是否想输入 status"),
+        (("stauts", "up"), "没有命令 stauts；你是否想输入 status"),
         (("up", "--nods", "3"), "没有选项 --nods；你是否想输入"),
         (("up", "--nodes", "three"), "--nodes 需要一个数字，而不是 three"),
         (("load", "--rate", "nan"), "--rate 需要一个数字，而不是 nan"),

@@ -75,7 +75,7 @@ def test_a_history_names_its_endpoints_in_either_way(tmp_path: Path) -> None:
 def given_to(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
     """Return how long after its session `do --async` lets the write leave."""
     asked: list[float] = []
-    monkeypatch.setattr("labctl.cli.commands.clients.open_lab", lambda *_: None)
+    monkeypatch.setattr("labctl.cli.session.Session.open_lab", lambda *_: None)
     monkeypatch.setattr(do, "do_async", lambda *them: asked.append(them[3]))
     line = ["do", "--async", *words, "create /a 1"]
     root(line).main(args=line, prog_name="labctl", standalone_mode=False, obj={})

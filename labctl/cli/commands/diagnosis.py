@@ -1,20 +1,34 @@
-"""Verbs for logs of any ZooKeeper: read."""
+"""Verbs that examine anyone's ZooKeeper: doctor, read."""
 
+from pathlib import Path
 from typing import Annotated
 
 import typer
 
-from labctl.cli.commands.arguments import Output, program_reads
-from labctl.cli.session import session
+from labctl.cli.commands.arguments import (
+    Output,
+)
+from labctl.cli.session import Session
 
 
-def add_to(app: typer.Typer) -> None:
-    """Register the verbs."""
-    app.command()(read)
+def doctor(
+    session: Session,
+    files: Annotated[
+        list[Path] | None,
+        typer.Argument(
+            help="zoo.cfg, compose, manifest, .env, data folder, - [this machine]."
+        ),
+    ] = None,
+    _output: Output = "text",
+) -> int:
+    """Examine this machine, or anyone's files."""
+    from labctl.diagnosis.doctor import report
+
+    return report.doctor(session.screen, files or [])
 
 
-def read(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
-    context: typer.Context,
+def read(
+    session: Session,
     files: Annotated[
         list[str],
         typer.Argument(metavar="FILE…", help="Log files; - is standard input."),
@@ -32,12 +46,10 @@ def read(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
             metavar="LAYOUT",
         ),
     ] = "",
-    output: Output = "text",
+    _output: Output = "text",
 ) -> None:
     """Explain any ZooKeeper's log files, line by line."""
     from labctl.diagnosis.logs.report import Shown, named_layout, read_files, show_log
 
-    here = session(context)
-    here.screen.quiet = program_reads(output)
-    reads = read_files(files, named_layout(layout), here.screen)
-    show_log(here.screen, reads, Shown(unknown, transitions))
+    reads = read_files(files, named_layout(layout), session.screen)
+    show_log(session.screen, reads, Shown(unknown, transitions))
