@@ -46,7 +46,7 @@ def rows(lab: Lab) -> list[FaultRow]:
     ledger = Ledger(lab.folder)
     parts: list[FaultRow] = []
     for sid in lab.topology.sids:
-        condition = lab.runtime.run(sid).condition
+        condition = lab.condition(sid)
         if condition == PAUSED:
             parts.append(_pause(ledger, sid))
         kinds = ledger.parts_of(sid)
@@ -75,32 +75,22 @@ def merged(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
     return tuple(sorted(joined, key=lambda fault: _age(fault.id)))
 
 
-def blocked(parts: Iterable[FaultRow]) -> frozenset[tuple[int, int]]:
-    """Return the directions in which nothing passes from the first message on."""
-    cuts = (row for row in parts if row.action == "cut" and row.in_force)
+def blocked_links(lab: Lab) -> frozenset[tuple[int, int]]:
+    """Return the directions in which no message gets through."""
+    cuts = (row for row in rows(lab) if row.action == "cut" and row.in_force)
     return frozenset(row.link for row in cuts)
 
 
-def blocked_links(lab: Lab) -> frozenset[tuple[int, int]]:
-    """Ask the nodes which directions are blocked now."""
-    return blocked(rows(lab))
-
-
 def _fault(name: str, parts: Sequence[FaultRow]) -> Fault:
-    ends = {sid for row in parts for sid in (row.sid, row.to) if sid}
-    links = sorted({"{}>{}".format(*row.link) for row in parts if row.to})
     left = [row.left_ms for row in parts]
-    longest = None if None in left else max(ms for ms in left if ms is not None)
-    first = parts[0]
-    unapplied = sorted({row.sid for row in parts if not row.in_force})
     return Fault(
-        name,
-        first.kind,
-        tuple(sorted(ends)),
-        tuple(links),
-        first.detail,
-        longest,
-        unapplied=tuple(unapplied),
+        id=name,
+        kind=parts[0].kind,
+        nodes=tuple(sorted({sid for row in parts for sid in row.link if sid})),
+        links=tuple(sorted({"{}>{}".format(*row.link) for row in parts if row.to})),
+        detail=parts[0].detail,
+        left_ms=None if None in left else max(ms for ms in left if ms is not None),
+        unapplied=tuple(sorted({row.sid for row in parts if not row.in_force})),
     )
 
 
@@ -132,19 +122,16 @@ def _row(sid: int, command: str, listed: dict[str, Any]) -> FaultRow:
     place = str(listed.get("id") or command)
     left = listed.get("left_ms", listed.get("for_ms") or None)
     inbound = listed.get("action") == "ignore"
-    if inbound:
-        listed = {**listed, "action": "cut"}
+    action = "cut" if inbound else str(listed.get("action") or "")
     return FaultRow(
         inbound=inbound,
         fault=place.partition(">")[0],
         sid=sid,
         command=command,
-        kind=str(listed.get("kind") or listed.get("action") or command),
+        kind=str(listed.get("kind") or action or command),
         detail=str(listed.get("detail") or ""),
         left_ms=left if isinstance(left, int) else None,
         place=place,
         to=int(listed.get("to") or 0),
-        action=str(listed.get("action") or "")
-        if command in ("link-faults", REAL)
-        else "",
+        action=action if command in ("link-faults", REAL) else "",
     )

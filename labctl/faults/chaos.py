@@ -1,32 +1,30 @@
 """Chaos by a plan: the same seed and the same lab give the same plan, always."""
 
 import random
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from operator import itemgetter
 from typing import Any, NamedTuple
 
 from labctl.errors import USAGE, LabError
 from labctl.faults.active import faults
-from labctl.faults.grammar import Link, apart, shown
+from labctl.faults.grammar import Link, Wait, apart, shown
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
 from labctl.faults.outcome import RIPPLE_S, SETTLE_LIMIT_S, settle
 from labctl.faults.pausing import pause_nodes
 from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
-from labctl.lab.runtime.base import DOWN, PAUSED
+from labctl.lab.runtime.base import DOWN, PAUSED, UP
 from labctl.story import clock
 from labctl.story.lab_events import NodeEnded
 from labctl.story.settled import looking
 from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase
 
-KINDS = (
-    *("kill", "crash", "pause", "partition", "cut", "hold", "delay"),
-    *("disk", "clock"),
-)
+KINDS = tuple("kill crash pause partition cut hold delay disk clock".split())
 USUAL = tuple(kind for kind in KINDS if kind != "hold")  # it ends like a cut
 _DELAYS_MS = (50, 200, 800)
-_JUMPS_MS = (30_000, -30_000, 300_000)
+_JUMPS_S = (30, -30, 300)
 
 
 class ChaosStep(NamedTuple):
@@ -38,6 +36,9 @@ class ChaosStep(NamedTuple):
     links: tuple[Link, ...]
     detail: str
     for_ms: int
+
+
+Action = Callable[[Lab, Follower, ChaosStep], None]
 
 
 class ChaosSpec(NamedTuple):
@@ -74,42 +75,27 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
     if not targets:
         raise LabError.of("chaos.nobody", USAGE, hint="chaos.hint-spare")
     steps = []
-    at = spec.every_ms // 2
-    while at < spec.for_ms:
+    for at in range(spec.every_ms // 2, spec.for_ms, spec.every_ms):
         longest = min(spec.every_ms, spec.for_ms - at)
         for_ms = max(100, round(longest * dice.uniform(0.4, 0.9)))
-        steps.append(_step(dice, at, for_ms, dice.choice(spec.kinds), targets, sids))
-        at += spec.every_ms
+        kind = dice.choice(spec.kinds)
+        nodes: tuple[int, ...] = (dice.choice(targets),)
+        links: tuple[Link, ...] = ()
+        detail = ""
+        if kind == "partition":
+            size = dice.randint(1, min(len(targets), max(1, len(sids) // 2)))
+            nodes = tuple(sorted(dice.sample(targets, size)))
+            sides = (nodes, sorted({*sids} - {*nodes}))
+            links = apart(sides)
+            detail = shown(sides)
+        elif kind in ("cut", "hold", "delay"):
+            links = ((nodes[0], dice.choice(sorted({*sids} - {*nodes}))),)
+        if kind in ("disk", "delay"):
+            detail = f"{dice.choice(_DELAYS_MS)} ms"
+        elif kind == "clock":
+            detail = f"{dice.choice(_JUMPS_S):+d} s"
+        steps.append(ChaosStep(at, kind, nodes, links, detail, for_ms))
     return tuple(steps)
-
-
-def _step(  # noqa: PLR0913, PLR0917  (one step's parts)
-    dice: random.Random,
-    at: int,
-    for_ms: int,
-    kind: str,
-    targets: Sequence[int],
-    sids: Sequence[int],
-) -> ChaosStep:
-    victim = dice.choice(targets)
-    if kind in ("kill", "crash", "pause"):
-        return ChaosStep(at, kind, (victim,), (), "", for_ms)
-    if kind == "disk":
-        return ChaosStep(
-            at, kind, (victim,), (), f"{dice.choice(_DELAYS_MS)} ms", for_ms
-        )
-    if kind == "clock":
-        jump = dice.choice(_JUMPS_MS) // 1000
-        return ChaosStep(at, kind, (victim,), (), f"{jump:+d} s", for_ms)
-    if kind == "partition":
-        size = dice.randint(1, min(len(targets), max(1, len(sids) // 2)))
-        side = tuple(sorted(dice.sample(list(targets), size)))
-        rest = tuple(sorted(set(sids) - set(side)))
-        both = (side, rest)
-        return ChaosStep(at, kind, side, apart(both), shown(both), for_ms)
-    other = dice.choice([sid for sid in sorted(sids) if sid != victim])
-    detail = f"{dice.choice(_DELAYS_MS)} ms" if kind == "delay" else ""
-    return ChaosStep(at, kind, (victim,), ((victim, other),), detail, for_ms)
 
 
 def document(spec: ChaosSpec, steps: Sequence[ChaosStep]) -> dict[str, Any]:
@@ -130,11 +116,10 @@ def say_plan(lab: Lab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
     facts = {"seed": spec.seed, "n": len(steps), "for": f"{spec.for_ms / 1000:g}"}
     lab.screen.say(Phrase("chaos.plan", facts))
     for step in steps:
-        what = step.detail if step.kind == "partition" else _where(step)
         facts = {
             "at": f"{step.at_ms / 1000:6.1f}",
             "kind": f"{step.kind:<9}",
-            "what": what,
+            "what": _where(step),
             "for": f"{step.for_ms / 1000:.1f}",
         }
         lab.screen.say(Phrase("chaos.step", facts))
@@ -152,9 +137,9 @@ def run(lab: Lab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         began = clock.monotonic()
         leaderless = Leaderless()
         try:
-            for moment, act in _moments(lab, watch, steps):
+            for moment, act, step in sorted(_moments(steps), key=itemgetter(0)):
                 _until(watch, began + moment / 1000, leaderless)
-                act()
+                act(lab, watch, step)
             _until(watch, began + for_ms / 1000, leaderless)
         finally:
             _heal_all(lab, watch)
@@ -172,6 +157,8 @@ def _all_begun(watch: Follower, world: LabWorld) -> bool:
 
 def _where(step: ChaosStep) -> str:
     """Which nodes or links a step concerns, and how."""
+    if step.kind == "partition":
+        return step.detail
     whom = [f"n{a}→n{b}" for a, b in step.links] or [f"n{sid}" for sid in step.nodes]
     return " ".join((*whom, step.detail)).strip()
 
@@ -194,28 +181,23 @@ class Leaderless:
 
 
 def _until(watch: Follower, moment: float, leaderless: Leaderless) -> None:
-    def come(world: Any) -> bool:
+    def come(world: LabWorld) -> bool:
         leaderless.look(leader=world.leader() is not None)
         return clock.monotonic() >= moment
 
     watch.until(come, max(0.0, moment - clock.monotonic()) + 1.0)
 
 
-def _moments(
-    lab: Lab, watch: Follower, steps: Sequence[ChaosStep]
-) -> list[tuple[int, Callable[[], None]]]:
-    """Return what is to be done when: each fault, and what does not end by itself."""
-    moments: list[tuple[int, Callable[[], None]]] = []
+def _moments(steps: Sequence[ChaosStep]) -> Iterator[tuple[int, Action, ChaosStep]]:
+    """Yield when each fault begins, and when it ends if that needs our attention."""
     for step in steps:
-        moments.append((step.at_ms, lambda step=step: _do(lab, watch, step)))  # type: ignore[misc]
-        if step.kind in _ENDS:
-            end = step.at_ms + step.for_ms
-            moments.append((end, lambda step=step: _ENDS[step.kind](lab, watch, step)))  # type: ignore[misc]
-    return sorted(moments, key=lambda one: one[0])
+        yield step.at_ms, _begin, step
+        if step.kind in ("kill", "crash", "pause"):
+            yield step.at_ms + step.for_ms, _end, step
 
 
-def _do(lab: Lab, watch: Follower, step: ChaosStep) -> None:
-    up = [s for s in step.nodes if lab.runtime.run(s).condition not in (DOWN, PAUSED)]
+def _begin(lab: Lab, watch: Follower, step: ChaosStep) -> None:
+    up = lab.nodes(UP, among=step.nodes)
     if step.kind == "kill":
         for sid in up:
             watch.ends(sid)
@@ -231,64 +213,36 @@ def _do(lab: Lab, watch: Follower, step: ChaosStep) -> None:
         for sid in up:
             watch.note(sid, Phrase("NodePaused"), Phrase("NodePaused.why"))
             watch.set_paused(sid, paused=True)
-    elif step.kind in ("disk", "clock"):
-        _set_node_fault(lab, watch, step, up)
-    else:
-        _set_link_fault(lab, watch, step)
+    elif up or step.kind not in ("disk", "clock"):
+        fault = _inject(lab, step, up)
+        facts = {"fault": fault, "kind": step.kind, "where": _where(step)}
+        watch.note(0, Phrase("chaos.does", facts))
 
 
-def _set_node_fault(
-    lab: Lab, watch: Follower, step: ChaosStep, up: Sequence[int]
-) -> None:
-    """Make a disk slow, or a wall clock wrong."""
-    number = int(step.detail.split()[0])
-    fault = (
-        NodeFaultSpec("disk", "fsync-delay", number, step.for_ms)
-        if step.kind == "disk"
-        else NodeFaultSpec("clock", "clock", number * 1000, step.for_ms)
-    )
-    if up:
-        _say_done(watch, set_node_fault(lab, up, fault), step, _where(step))
+def _inject(lab: Lab, step: ChaosStep, up: Sequence[int]) -> str:
+    """Set a fault on a disk, a clock or some links; return its id."""
+    amount = step.detail.partition(" ")[0]
+    if step.kind == "disk":
+        slow = NodeFaultSpec("disk", "fsync-delay", int(amount), step.for_ms)
+        return set_node_fault(lab, up, slow)
+    if step.kind == "clock":
+        wrong = NodeFaultSpec("clock", "clock", int(amount) * 1000, step.for_ms)
+        return set_node_fault(lab, up, wrong)
+    wait = Wait(int(amount) if step.kind == "delay" else 0, 0)
+    wanted = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=wait)
+    return set_links(lab, wanted)
 
 
-def _set_link_fault(lab: Lab, watch: Follower, step: ChaosStep) -> None:
-    """Cut, hold or delay links."""
-    late = int(step.detail.split()[0]) if step.kind == "delay" else 0
-    action = "cut" if step.kind == "partition" else step.kind
-    wanted = LinkFaultSpec(step.kind, step.links, action, step.detail, step.for_ms)
-    fault = set_links(lab, wanted._replace(delay_ms=late))
-    where = step.detail if step.kind == "partition" else _where(step)
-    _say_done(watch, fault.id, step, where)
-
-
-def _say_done(watch: Follower, fault: str, step: ChaosStep, where: str) -> None:
-    facts = {"fault": fault, "kind": step.kind, "where": where}
-    watch.note(0, Phrase("chaos.does", facts))
-
-
-def _restart(lab: Lab, watch: Follower, step: ChaosStep) -> None:
-    for sid in step.nodes:
-        if lab.runtime.run(sid).condition == DOWN:
-            lab.runtime.start(sid)
-            watch.starts(sid)
-
-
-def _resumed(lab: Lab, watch: Follower, step: ChaosStep) -> None:
-    end = clock.monotonic() + 2.0
-    for sid in step.nodes:
-        watch.until(
-            lambda _world, sid=sid: lab.runtime.run(sid).condition != PAUSED,  # type: ignore[misc]
-            max(0.1, end - clock.monotonic()),
-        )
+def _end(lab: Lab, watch: Follower, step: ChaosStep) -> None:
+    """Restart the node that a step killed, or wait for a paused one to resume."""
+    (sid,) = step.nodes
+    if step.kind == "pause":
+        watch.until(lambda _world: lab.condition(sid) != PAUSED, 2.0)
         watch.set_paused(sid, paused=False)
         watch.note(sid, Phrase("NodeResumed"), Phrase("NodeResumed.alone"))
-
-
-_ENDS: Mapping[str, Callable[[Lab, Follower, ChaosStep], None]] = {
-    "kill": _restart,
-    "crash": _restart,
-    "pause": _resumed,
-}
+    elif lab.condition(sid) == DOWN:
+        lab.runtime.start(sid)
+        watch.starts(sid)
 
 
 def _heal_all(lab: Lab, watch: Follower) -> None:
@@ -297,6 +251,6 @@ def _heal_all(lab: Lab, watch: Follower) -> None:
     heal(lab, [fault.id for fault in faults(lab)])
     for sid in lab.topology.sids:
         watch.set_paused(sid, paused=False)
-        if lab.runtime.run(sid).condition == DOWN:
+        if lab.condition(sid) == DOWN:
             lab.runtime.start(sid)
             watch.starts(sid)

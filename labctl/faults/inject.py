@@ -1,12 +1,12 @@
-"""Set a fault on links: write it down, send the commands, record it."""
+"""Inject and heal faults: each is written to the ledger before any node gets it."""
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
 from labctl.errors import PARTLY, USAGE, LabError
-from labctl.faults.active import Fault, rows
-from labctl.faults.grammar import Link
+from labctl.faults.active import rows
+from labctl.faults.grammar import Link, Wait
 from labctl.lab.fault_ledger import REAL, Entry, Ledger
 from labctl.lab.lab import Lab, open_lab
 from labctl.lab.processes.spawn import spawn
@@ -16,62 +16,85 @@ from labctl.shipped import python
 from labctl.story import clock
 from labctl.story.lab_events import FaultHealed, FaultSet, NodeResumed
 
+Bodies = Mapping[int, list[dict[str, Any]]]  # the commands for each node
+
 
 class LinkFaultSpec(NamedTuple):
     """A fault on links, before it has a name."""
 
-    kind: str  # partition | cut | hold | delay | lose
+    kind: str  # partition | cut | unplug | hold | delay | lose
     links: tuple[Link, ...]
-    action: str  # what each command does
     detail: str = ""
     for_ms: int = 0
     from_type: str = ""
-    delay_ms: int = 0
-    jitter_ms: int = 0
+    wait: Wait = Wait(0, 0)
     times: int = 1
     unplug: tuple[int, ...] = ()  # nodes whose cable is pulled, clients or not
-    real: bool = False  # the containers suffer it, the nodes know nothing
+    real: bool = False  # applied to the containers, without the nodes' knowledge
+
+    @property
+    def action(self) -> str:
+        """What happens to the messages on each link."""
+        return "cut" if self.kind in ("partition", "unplug") else self.kind
+
+    @property
+    def ends(self) -> tuple[int, ...]:
+        """The nodes at either end of its links."""
+        return tuple(sorted({sid for link in self.links for sid in link}))
 
 
-def set_links(lab: Lab, wanted: LinkFaultSpec) -> Fault:
-    """Set the fault in every node that sends on these links.
+def next_id(lab: Lab) -> str:
+    """Return the id for a new fault."""
+    return Ledger(lab.folder).next_id(row.fault for row in rows(lab))
 
-    A node that is down or paused gets its part when it starts or resumes.  If one
-    refuses, no node keeps its part.
+
+def inject(lab: Lab, fault: FaultSet, command: str, bodies: Bodies) -> None:
+    """Send each node its part of a fault; if one refuses, none keeps its part.
+
+    A node that is down or paused gets its part when it starts or resumes.
     """
-    wanted = feasible(lab, wanted)
+    name = fault.fault
     ledger = Ledger(lab.folder)
-    name = ledger.next_id(row.fault for row in rows(lab))
-    link_faults = _commands(name, wanted, () if wanted.real else lab.topology.java)
-    until = _until(wanted.for_ms)
-    kind = REAL if wanted.real else "link-faults"
-    per_node = {sid: {kind: bodies} for sid, bodies in link_faults.items()}
-    ledger.add(Entry(name, wanted.kind, wanted.detail, until, per_node))
-    if wanted.real and wanted.for_ms:  # first: this command may be killed any moment
+    commands = {sid: {command: own} for sid, own in bodies.items()}
+    ledger.add(Entry(name, fault.kind, fault.detail, deadline(fault.for_ms), commands))
+    if command == REAL and fault.for_ms:  # first: we may be killed at any moment
         end_in_time(lab, name)
     reached: list[int] = []
     try:
-        for sid, bodies in link_faults.items():
-            if lab.runtime.run(sid).condition == UP:
-                reached.append(sid)
-                if wanted.real:
-                    enforce(lab, [sid])
-                else:
-                    lab.admin.send(sid, kind, bodies)
+        for sid in lab.nodes(UP, among=bodies):
+            reached.append(sid)
+            if command == REAL:
+                enforce(lab, [sid])
+            else:
+                lab.admin.send(sid, command, bodies[sid])
     except LabError:
         ledger.drop(name)
-        for sid in reached[:-1]:
-            if not wanted.real:
-                lab.admin.clear(sid, kind, name)
-        if wanted.real:
-            enforce(lab, reached)
+        for sid in reached if command == REAL else reached[:-1]:
+            _lift(lab, sid, command, name)
         raise
     ledger.mark_applied(name)
-    ends = tuple(sorted({sid for link in wanted.links for sid in link}))
-    arrows = tuple(f"{a}>{b}" for a, b in wanted.links)
-    fault = Fault(name, wanted.kind, ends, arrows, wanted.detail, wanted.for_ms or None)
-    note_set(lab, fault, wanted.for_ms)
-    return fault
+
+
+def _lift(lab: Lab, sid: int, command: str, name: str) -> None:
+    """Take back a node's part of a fault that has left the ledger."""
+    if command == REAL:
+        enforce(lab, [sid])
+    elif lab.condition(sid) == UP:
+        lab.admin.clear(sid, command, name)
+
+
+def set_links(lab: Lab, wanted: LinkFaultSpec) -> str:
+    """Set the fault in every node that sends on these links; return its id."""
+    wanted = feasible(lab, wanted)
+    name = next_id(lab)
+    links = tuple(f"{a}>{b}" for a, b in wanted.links)
+    fault = FaultSet(
+        name, wanted.kind, wanted.ends, links, wanted.detail, wanted.for_ms
+    )
+    bodies = _commands(name, wanted, () if wanted.real else lab.topology.java)
+    inject(lab, fault, REAL if wanted.real else "link-faults", bodies)
+    lab.did(fault)
+    return name
 
 
 def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
@@ -91,9 +114,8 @@ def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
 def enforce(lab: Lab, sids: Iterable[int]) -> None:
     """Set the written-down faults on these nodes' containers, and no others."""
     ledger = Ledger(lab.folder)
-    for sid in sids:
-        if lab.runtime.run(sid).condition == UP:
-            lab.runtime.impair(sid, ledger.parts_of(sid).get(REAL, []))
+    for sid in lab.nodes(UP, among=sids):
+        lab.runtime.impair(sid, ledger.parts_of(sid).get(REAL, []))
 
 
 def enforce_again(lab: Lab) -> None:
@@ -102,31 +124,20 @@ def enforce_again(lab: Lab) -> None:
         enforce(lab, lab.topology.sids)
 
 
-def note_set(lab: Lab, fault: Fault, for_ms: int) -> None:
-    """Record that a fault is active."""
-    lab.did(
-        FaultSet(fault.id, fault.kind, fault.nodes, fault.links, fault.detail, for_ms)
-    )
-
-
 def heal(lab: Lab, names: Sequence[str]) -> None:
     """Heal these faults; a node that one of them paused is resumed."""
     ledger = Ledger(lab.folder)
     parts = [row for row in rows(lab) if row.fault in names]
     for name in names:
         ledger.drop(name)
-    unreached: list[
-        LabError
-    ] = []  # one that does not answer must not keep the others from being healed
+    unreached = []  # a silent node must not keep the others from being healed
     for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in parts}):
         try:
-            if not command and lab.runtime.run(sid).condition == PAUSED:
+            if command:
+                _lift(lab, sid, command, name)
+            elif lab.condition(sid) == PAUSED:
                 resume_process(lab, sid)
                 reconcile(lab, sid)
-            elif command == REAL:
-                enforce(lab, [sid])
-            elif command and lab.runtime.run(sid).condition == UP:
-                lab.admin.clear(sid, command, name)
         except LabError as error:
             unreached.append(error)
     for name in names:
@@ -142,10 +153,7 @@ def heal_links(lab: Lab, links: Iterable[Link]) -> None:
     for row in rows(lab):
         if row.link in set(links):
             ledger.drop_one(row.fault, row.sid, row.place)
-            if row.command == REAL:
-                enforce(lab, [row.sid])
-            elif lab.runtime.run(row.sid).condition == UP:
-                lab.admin.clear(row.sid, row.command, row.place)
+            _lift(lab, row.sid, row.command, row.place)
     for name in sorted(before - {row.fault for row in rows(lab)}):
         ledger.drop(name)
         lab.did(FaultHealed(name, "asked"))
@@ -172,9 +180,7 @@ def reconcile(lab: Lab, sid: int) -> None:
             lab.admin.send(sid, command, missing)
 
 
-def _commands(
-    name: str, wanted: LinkFaultSpec, java: Sequence[int]
-) -> dict[int, list[dict[str, Any]]]:
+def _commands(name: str, wanted: LinkFaultSpec, java: Sequence[int]) -> Bodies:
     commands: dict[int, list[dict[str, Any]]] = {}
     for sender, receiver in wanted.links:
         command = {
@@ -182,8 +188,8 @@ def _commands(
             "to": receiver,
             "action": wanted.action,
             "from_type": wanted.from_type,
-            "delay_ms": wanted.delay_ms,
-            "jitter_ms": wanted.jitter_ms,
+            "delay_ms": wanted.wait.ms,
+            "jitter_ms": wanted.wait.jitter_ms,
             "times": wanted.times,
             "for_ms": wanted.for_ms,
             "kind": wanted.kind,
@@ -198,7 +204,8 @@ def _commands(
     return commands
 
 
-def _until(for_ms: int) -> float:
+def deadline(for_ms: int) -> float:
+    """Return when a fault that begins now ends; 0 if it lasts until healed."""
     return clock.now_ms() + for_ms if for_ms else 0.0
 
 
@@ -214,15 +221,14 @@ def end_in_time(lab: Lab, fault: str) -> None:
 
 def _time_is_up(name: str, fault: str) -> None:
     lab = open_lab(name, Screen("en"))
-    for entry in Ledger(lab.folder):
-        if entry.id == fault:
-            with suppress(LabError):  # it is not the fault of the verb that waits now
-                expire(lab, entry)
+    if entry := Ledger(lab.folder).get(fault):
+        with suppress(LabError):  # the verb that happens to be waiting is not to blame
+            expire(lab, entry)
 
 
 def expire(lab: Lab, entry: Entry) -> None:
     """Record that a fault's time is up, and resume the nodes that it paused."""
-    paused = [s for s in entry.paused if lab.runtime.run(s).condition == PAUSED]
+    paused = lab.nodes(PAUSED, among=entry.paused)
     for sid in paused:
         resume_process(lab, sid)
     lab.recorder.record(FaultHealed(entry.id, "time-up"))

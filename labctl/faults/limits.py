@@ -5,11 +5,10 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from labctl.errors import USAGE, LabError
-from labctl.faults.active import Fault, rows
-from labctl.faults.inject import end_in_time, enforce, note_set
-from labctl.lab.fault_ledger import REAL, Entry, Ledger
+from labctl.faults.inject import inject, next_id
+from labctl.lab.fault_ledger import REAL
 from labctl.lab.lab import Lab
-from labctl.story import clock
+from labctl.story.lab_events import FaultSet
 
 _LEAST = 6 << 20  # Docker refuses less
 _UNITS = {"k": 10, "m": 20, "g": 30}
@@ -42,22 +41,10 @@ def limits(memory: str, cpus: float | None) -> Limits:
 
 def limit(lab: Lab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str:
     """Limit these nodes under one new name, which is returned."""
-    ledger = Ledger(lab.folder)
-    name = ledger.next_id(row.fault for row in rows(lab))
+    name = next_id(lab)
+    fault = FaultSet(name, "limit", tuple(sids), (), wanted.detail, for_ms)
     body = {"id": name, "to": 0, "action": "limit", **wanted._asdict()}
     body |= {"kind": "limit", "detail": wanted.detail}
-    until_ms = clock.now_ms() + for_ms if for_ms else 0.0
-    per_node = {sid: {REAL: [body]} for sid in sids}
-    ledger.add(Entry(name, "limit", wanted.detail, until_ms, per_node))
-    if for_ms:  # first: this command may be killed any moment
-        end_in_time(lab, name)
-    try:
-        enforce(lab, sids)
-    except LabError:
-        ledger.drop(name)
-        enforce(lab, sids)
-        raise
-    ledger.mark_applied(name)
-    fault = Fault(name, "limit", tuple(sids), (), wanted.detail, for_ms or None)
-    note_set(lab, fault, for_ms)
+    inject(lab, fault, REAL, {sid: [body] for sid in sids})
+    lab.did(fault)
     return name

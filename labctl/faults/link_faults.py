@@ -1,17 +1,19 @@
 """The verbs on links: partition, cut, hold, delay, heal."""
 
+import math
 import re
 from collections.abc import Sequence
 
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.faults import grammar
-from labctl.faults.active import Fault, FaultRow, blocked_links, faults, rows
+from labctl.faults.active import blocked_links, faults, rows
 from labctl.faults.inject import LinkFaultSpec, feasible, heal, heal_links, set_links
 from labctl.faults.matrix import say_faults
 from labctl.faults.outcome import (
     RIPPLE_S,
     by_hand,
     reacquaint,
+    say_end,
     say_noticed,
     say_outcome,
     say_sides,
@@ -19,7 +21,7 @@ from labctl.faults.outcome import (
 )
 from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
-from labctl.lab.runtime.base import PAUSED
+from labctl.lab.runtime.base import DOWN, UP
 from labctl.lab.selectors import Candidate, select
 from labctl.lab.status import candidates, verdict
 from labctl.story import clock
@@ -27,22 +29,18 @@ from labctl.story.settled import settled
 from labctl.words.phrase import Phrase
 
 MESSAGES = (
-    *("NOTIFICATION", "FOLLOWERINFO", "OBSERVERINFO", "LEADERINFO", "ACKEPOCH"),
-    *("DIFF", "TRUNC", "SNAP", "NEWLEADER", "UPTODATE", "PROPOSAL", "ACK", "COMMIT"),
-    *("INFORM", "PING", "REVALIDATE", "SYNC", "REQUEST"),
-)
+    "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
+    " NEWLEADER UPTODATE PROPOSAL ACK COMMIT INFORM PING REVALIDATE SYNC REQUEST"
+).split()
 
 
 def partition(
     lab: Lab, words: Sequence[str], for_ms: int, *, real: bool = False
 ) -> None:
     """Cut the network into groups, and narrate until each side has settled."""
-    nodes = _asked(lab)
-    groups = grammar.groups(words, nodes)
+    groups = grammar.groups(words, _asked(lab))
     shown = grammar.shown(groups)
-    wanted = LinkFaultSpec(
-        "partition", grammar.apart(groups), "cut", shown, for_ms=for_ms, real=real
-    )
+    wanted = LinkFaultSpec("partition", grammar.apart(groups), shown, for_ms, real=real)
     overlap = sum(map(len, groups)) > len({sid for group in groups for sid in group})
     why = Phrase("partition.overlap" if overlap else "partition.why")
     _break(lab, wanted, Phrase("partition.set", {"groups": _named(groups)}), why)
@@ -51,7 +49,7 @@ def partition(
 def cut(lab: Lab, link: str, for_ms: int, *, real: bool = False) -> None:
     """Cut links, and say who notices."""
     links = grammar.links(link, _asked(lab))
-    wanted = LinkFaultSpec("cut", links, "cut", "", for_ms=for_ms, real=real)
+    wanted = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
     facts = {"links": _arrows(links)}
     one_way = any((b, a) not in links for a, b in links)
     why = Phrase("cut.one-way" if one_way else "cut.why")
@@ -62,16 +60,9 @@ def unplug(lab: Lab, targets: Sequence[str], for_ms: int) -> None:
     """Pull the cables of whole nodes: neither peers nor clients reach them."""
     nodes = _asked(lab)
     chosen = select(targets, nodes)
-    others = [node.sid for node in nodes]
-    pairs = {(a, b) for a in chosen for b in others if a != b}
-    wanted = LinkFaultSpec(
-        "unplug",
-        tuple(sorted(pairs | {(b, a) for a, b in pairs})),
-        "cut",
-        for_ms=for_ms,
-        unplug=chosen,
-        real=True,
-    )
+    rest = [node.sid for node in nodes if node.sid not in chosen]
+    links = grammar.apart([rest, *([sid] for sid in chosen)])
+    wanted = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=chosen, real=True)
     _break(lab, wanted, Phrase("unplug.set", {"nodes": chosen}), Phrase("unplug.why"))
 
 
@@ -79,15 +70,8 @@ def lose(lab: Lab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     """Lose single messages, which TCP never does."""
     links = grammar.links(link, _asked(lab))
     kind = message(kind)
-    wanted = LinkFaultSpec(
-        "lose",
-        links,
-        "lose",
-        f"{times} × {kind}",
-        for_ms=for_ms,
-        from_type=kind,
-        times=times,
-    )
+    detail = f"{times} × {kind}"
+    wanted = LinkFaultSpec("lose", links, detail, for_ms, from_type=kind, times=times)
     facts = {"links": _arrows(links), "type": kind, "times": times}
     lab.screen.say(Phrase("model.fifo"))
     _stand(lab, wanted, Phrase("lose.set", facts), Phrase("lose.why"))
@@ -98,19 +82,15 @@ def hold(lab: Lab, link: str, kind: str, for_ms: int) -> None:
     links = grammar.links(link, _asked(lab))
     kind = message(kind) if kind else ""
     detail = f"from {kind}" if kind else ""
-    wanted = LinkFaultSpec("hold", links, "hold", detail, for_ms=for_ms, from_type=kind)
+    wanted = LinkFaultSpec("hold", links, detail, for_ms, from_type=kind)
     facts: dict[str, object] = {"links": _arrows(links), "type": kind}
     facts["limit"] = f"{lab.topology.sync_limit_s:g}"
     key = "hold.set-from" if kind else "hold.set"
     why = Phrase("hold.why-from" if kind else "hold.why", facts)
     _stand(lab, wanted, Phrase(key, facts), why)
-    receivers = tuple(sorted({b for _, b in links}))
-    lab.screen.say(
-        Phrase(
-            "hold.stale" if kind in ("COMMIT", "INFORM") else "hold.later",
-            {**facts, "nodes": receivers},
-        )
-    )
+    facts["nodes"] = tuple({receiver for _, receiver in links})
+    key = "hold.stale" if kind in ("COMMIT", "INFORM") else "hold.later"
+    lab.screen.say(Phrase(key, facts))
 
 
 def delay(
@@ -121,16 +101,7 @@ def delay(
     links = grammar.links(link, _asked(lab))
     spread = f" ± {late.jitter_ms} ms" if late.jitter_ms else ""
     detail = f"{late.ms} ms{spread}"
-    wanted = LinkFaultSpec(
-        "delay",
-        links,
-        "delay",
-        detail,
-        for_ms,
-        delay_ms=late.ms,
-        jitter_ms=late.jitter_ms,
-        real=real,
-    )
+    wanted = LinkFaultSpec("delay", links, detail, for_ms, wait=late, real=real)
     facts = {"links": _arrows(links), "late": detail}
     silent_ms = min(late.ms, for_ms or late.ms)  # it all comes when the fault ends
     patient = silent_ms < lab.topology.sync_limit_s * 1000
@@ -190,26 +161,24 @@ def _break(lab: Lab, wanted: LinkFaultSpec, what: Phrase, why: Phrase) -> None:
     with lab.watching() as watch:
         fault = _set(lab, watch, wanted, what, why)
         lab.changed()
-        end = _end_of(wanted)
+        end = clock.monotonic() + (wanted.for_ms / 1000 or math.inf)
 
         def over() -> bool:
-            return 0 < end < clock.monotonic()
+            return end < clock.monotonic()
 
-        if by_hand(lab, watch):
-            _say_end(lab, fault, end)
-            lab.conclude()
-            return
-        links = blocked_links(lab)
-        if not settle(lab, watch, links, over=over) and over():
-            watch.note(0, Phrase("fault.over", {"fault": fault.id}))
+        if not by_hand(lab, watch):
             links = blocked_links(lab)
-            settle(lab, watch, links, stable_s=RIPPLE_S)
-        say_noticed(lab, watch)
-        if not watch.losses:
-            lab.screen.say(Phrase("noticed.nobody"))
-        say_outcome(lab, watch, verdict(watch.before), always=False)
-        say_sides(lab, watch.world, links)
-        _say_end(lab, fault, end)
+            if not settle(lab, watch, links, over=over) and over():
+                watch.note(0, Phrase("fault.over", {"fault": fault}))
+                links = blocked_links(lab)
+                settle(lab, watch, links, stable_s=RIPPLE_S)
+            say_noticed(lab, watch)
+            if not watch.losses:
+                lab.screen.say(Phrase("noticed.nobody"))
+            say_outcome(lab, watch, verdict(watch.before), always=False)
+            say_sides(lab, watch.world, links)
+        if not over():
+            say_end(lab, fault, end - clock.monotonic() if wanted.for_ms else None)
     lab.conclude()
 
 
@@ -218,32 +187,26 @@ def _stand(lab: Lab, wanted: LinkFaultSpec, what: Phrase, why: Phrase) -> None:
     with lab.watching() as watch:
         fault = _set(lab, watch, wanted, what, why)
         watch.until(lambda _world: True, 0.3)
-    _say_end(lab, fault, _end_of(wanted))
-
-
-def _end_of(wanted: LinkFaultSpec) -> float:
-    """Return when a fault that is set now ends; 0: when it is healed."""
-    return clock.monotonic() + wanted.for_ms / 1000 if wanted.for_ms else 0.0
+    if wanted.kind == "lose":
+        lab.screen.say(Phrase("fault.spends", {"fault": fault, "lab": lab.suffix}))
+    else:
+        say_end(lab, fault, wanted.for_ms / 1000 or None)
 
 
 def _set(
     lab: Lab, watch: Follower, wanted: LinkFaultSpec, what: Phrase, why: Phrase
-) -> Fault:
-    ends = tuple(sorted({sid for link in wanted.links for sid in link}))
+) -> str:
     wanted = feasible(lab, wanted)  # what is refused is not recorded
-    lab.record_verb(*_typed(wanted), ends)
+    lab.record_verb(*_typed(wanted), wanted.ends)
     fault = set_links(lab, wanted)
-    watch.note(0, Phrase("fault.set", {"fault": fault.id, "what": what}), why)
+    watch.note(0, Phrase("fault.set", {"fault": fault, "what": what}), why)
     return fault
 
 
 def _typed(wanted: LinkFaultSpec) -> tuple[str, tuple[str, ...]]:
     """Return the verb and the words that ask for this fault, roles resolved."""
-    pairs = wanted.links
-    both = [f"{a}-{b}" for a, b in pairs if a < b and (b, a) in pairs]
-    single = [f"{a}->{b}" for a, b in pairs if (b, a) not in pairs]
     limit = (f"--for {wanted.for_ms / 1000:g}s",) if wanted.for_ms else ()
-    links = ",".join((*both, *single))
+    links = ",".join(_paired(wanted.links, "{}-{}", "{}->{}"))
     match wanted.kind:
         case "partition":
             return "partition", (wanted.detail, *limit)
@@ -256,18 +219,6 @@ def _typed(wanted: LinkFaultSpec) -> tuple[str, tuple[str, ...]]:
             return kind, (links, *detail, *limit)
 
 
-def _say_end(lab: Lab, fault: Fault, end: float) -> None:
-    facts: dict[str, object] = {"fault": fault.id, "lab": lab.suffix}
-    left = end - clock.monotonic()
-    if end and left <= 0:
-        return
-    facts["left"] = f"{max(0.0, left):.1f}"
-    if fault.kind == "lose":
-        lab.screen.say(Phrase("fault.spends", facts))
-    else:
-        lab.screen.say(Phrase("fault.ends" if end else "fault.active", facts))
-
-
 def _heal(
     lab: Lab,
     what: Phrase,
@@ -276,18 +227,18 @@ def _heal(
     links: Sequence[grammar.Link] = (),
 ) -> None:
     """Heal, then narrate until the ensemble has settled again."""
-    parts = rows(lab)
-    paused = [row.sid for row in parts if not row.command and row.fault in names]
+    parts = [row for row in rows(lab) if row.fault in names]
+    paused = [row.sid for row in parts if not row.command]
+    reconnects = links or paused or any(row.to for row in parts)  # not a disk or clock
     with lab.watching() as watch:
         lab.record_verb("heal", tuple(names), ())
-        watch.note(0, what, _why_healed(parts, names) if names else Phrase("heal.why"))
+        watch.note(0, what, Phrase("heal.why") if reconnects else None)
         if links:
             heal_links(lab, links)
         else:
             heal(lab, names)
-        for sid in paused:
-            if lab.runtime.run(sid).condition != PAUSED:
-                watch.set_paused(sid, paused=False)
+        for sid in lab.nodes(UP, DOWN, among=paused):
+            watch.set_paused(sid, paused=False)
         if paused:
             reacquaint(lab, watch, paused)
         lab.changed()
@@ -296,19 +247,11 @@ def _heal(
             settle(lab, watch, still_blocked, stable_s=RIPPLE_S)
         say_outcome(lab, watch, verdict(watch.before), always=False)
         say_sides(lab, watch.world, still_blocked)
-        if left := faults(lab):
-            names = [fault.id for fault in left]
-            lab.screen.say(Phrase("heal.left", {"faults": tuple(names)}))
+        if left := tuple(fault.id for fault in faults(lab)):
+            lab.screen.say(Phrase("heal.left", {"faults": left}))
         elif settled(watch.world):
             lab.screen.say(Phrase("heal.whole"))
     lab.conclude()
-
-
-def _why_healed(parts: Sequence[FaultRow], names: Sequence[str]) -> Phrase | None:
-    """Say what follows for connections; a disk or a clock had none that suffered."""
-    healed = [row for row in parts if row.fault in names]
-    silent = any(row.to or not row.command for row in healed)
-    return Phrase("heal.why") if silent else None
 
 
 def _named(groups: Sequence[Sequence[int]]) -> str:
@@ -316,8 +259,10 @@ def _named(groups: Sequence[Sequence[int]]) -> str:
 
 
 def _arrows(links: Sequence[grammar.Link]) -> str:
-    """Return links as `n3→n1`, both ways as `n1↔n3`, many of them shortened."""
-    both = [(a, b) for a, b in links if a < b and (b, a) in links]
-    single = [(a, b) for a, b in links if (b, a) not in links]
-    shown = [f"n{a}↔n{b}" for a, b in both] + [f"n{a}→n{b}" for a, b in single]
-    return ", ".join(shown)
+    return ", ".join(_paired(links, "n{}↔n{}", "n{}→n{}"))
+
+
+def _paired(links: Sequence[grammar.Link], two_way: str, one_way: str) -> list[str]:
+    """Format links, joining each pair of opposite directions into one."""
+    both = [two_way.format(a, b) for a, b in links if a < b and (b, a) in links]
+    return both + [one_way.format(a, b) for a, b in links if (b, a) not in links]

@@ -1,6 +1,7 @@
 """Who hears whom, as a matrix; and the list of faults."""
 
 from collections.abc import Mapping, Sequence
+from itertools import permutations
 from typing import Any
 
 from rich.table import Table
@@ -51,7 +52,7 @@ def say_faults(lab: Lab, active: Sequence[Fault]) -> None:
 def line(fault: Fault) -> Phrase:
     """Return a fault as one line."""
     where = " ".join(link.replace(">", "→") for link in fault.links)
-    if fault.kind == "partition":  # its groups say it shorter
+    if fault.kind == "partition" or not where:  # its groups already imply the links
         where = " ".join(f"n{sid}" for sid in fault.nodes)
     spends = fault.kind == "lose"
     left = Phrase("fault.until-spent" if spends else "fault.until-healed")
@@ -61,7 +62,7 @@ def line(fault: Fault) -> Phrase:
         "fault": f"{fault.id:<4}",
         "kind": f"{fault.kind:<9}",
         "detail": f"{fault.detail}  " if fault.detail else "",
-        "where": where or " ".join(f"n{sid}" for sid in fault.nodes),
+        "where": where,
         "left": left,
         "unapplied": fault.unapplied,
         "id": fault.id,
@@ -79,20 +80,12 @@ def net_document(
     lab: Lab, views: Sequence[NodeView], parts: Sequence[FaultRow]
 ) -> dict[str, Any]:
     """Return the matrix for programs: one object per direction."""
-    sids = lab.topology.sids
     links = []
-    for a in sids:
-        for b in sids:
-            entries = [row for row in parts if row.in_force and row.link == (a, b)]
-            if a != b:
-                links.append(
-                    {
-                        "from": a,
-                        "to": b,
-                        "state": _worst(entries) or "open",
-                        "faults": [row.fault for row in entries],
-                    }
-                )
+    for a, b in permutations(lab.topology.sids, 2):
+        between = [row for row in parts if row.in_force and row.link == (a, b)]
+        state = _worst(between) or "open"
+        names = [row.fault for row in between]
+        links.append({"from": a, "to": b, "state": state, "faults": names})
     nodes = [{"id": view.node.sid, "state": view.state} for view in views]
     faults = [document(fault) for fault in merged(parts)]
     head = {"v": 1, "lab": lab.topology.lab}

@@ -4,14 +4,12 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from labctl.errors import CONFLICT, USAGE, LabError
-from labctl.faults.active import rows
+from labctl.faults.inject import inject, next_id
 from labctl.faults.pausing import resume_node
-from labctl.lab.fault_ledger import Entry, Ledger
 from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
-from labctl.lab.runtime.base import DOWN, PAUSED, UP
+from labctl.lab.runtime.base import DOWN, PAUSED
 from labctl.lab.status import NodeView
-from labctl.story import clock
 from labctl.story.lab_events import FaultSet, NodeEnded, NodeWiped
 from labctl.words.phrase import Phrase
 
@@ -45,32 +43,10 @@ def set_node_fault(lab: Lab, sids: Sequence[int], fault: NodeFaultSpec) -> str:
     A node that is down or paused gets its part when it starts or resumes.
     """
     lab.topology.require_ours(sids, fault.kind)
-    ledger = Ledger(lab.folder)
-    name = ledger.next_id(row.fault for row in rows(lab))
-    body = {
-        "id": name,
-        "action": fault.action,
-        "ms": fault.ms,
-        "for_ms": fault.for_ms,
-        "kind": fault.kind,
-        "detail": fault.detail,
-    }
-    until_ms = clock.now_ms() + fault.for_ms if fault.for_ms else 0.0
-    per_node = {sid: {"node-faults": [body]} for sid in sids}
-    ledger.add(Entry(name, fault.kind, fault.detail, until_ms, per_node))
-    reached: list[int] = []
-    try:
-        for sid in sids:
-            if lab.runtime.run(sid).condition == UP:
-                lab.admin.send(sid, "node-faults", [body])
-                reached.append(sid)
-    except LabError:
-        for sid in reached:
-            lab.admin.clear(sid, "node-faults", name)
-        ledger.drop(name)
-        raise
-    ledger.mark_applied(name)
+    name = next_id(lab)
     event = FaultSet(name, fault.kind, tuple(sids), (), fault.detail, fault.for_ms)
+    body = {"id": name, **fault._asdict(), "detail": fault.detail}
+    inject(lab, event, "node-faults", {sid: [body] for sid in sids})
     lab.recorder.record(event)
     return name
 
@@ -80,7 +56,7 @@ def cut_power(
 ) -> list[int]:
     """Make running nodes lose their caches and end; return which nodes ran."""
     lab.topology.require_ours(sids, "crash")
-    runs = {sid: lab.runtime.run(sid).condition for sid in sids}
+    runs = {sid: lab.condition(sid) for sid in sids}
     for sid, condition in runs.items():
         if condition == PAUSED:  # its power is cut in the instant in which it resumes
             watch.note(sid, Phrase("crash.resumed"), Phrase("crash.resumed.why"))
@@ -122,11 +98,7 @@ def check_majority_remembers(
     Returns what to say when it is done all the same.
     """
     voters = {view.node.sid for view in views if view.node.voter}
-    away = {
-        view.node.sid
-        for view in views
-        if view.node.voter and not (view.answer and view.answer.serving)
-    }
+    away = voters - {view.node.sid for view in views if view.serving}
     forgot = voters & set(wiped)
     need = len(voters) // 2 + 1
     if not forgot or len(forgot | away) < need:

@@ -21,11 +21,6 @@ SETTLE_LIMIT_S = 40.0
 RIPPLE_S = 1.5  # freed connections that were given up meanwhile end first
 
 
-def never() -> bool:
-    """Return False: a fault without an end is never over."""
-    return False
-
-
 class Rest:
     """Whether a lab is at rest while some links are blocked."""
 
@@ -57,7 +52,7 @@ def say_noticed(lab: Lab, watch: Follower) -> None:
     """
     for sid, record in sorted(watch.losses.items(), key=lambda one: one[1].at_ms):
         at_once = record.event.why in ("closed", "reset")
-        if at_once or lab.runtime.run(sid).condition == DOWN:
+        if at_once or lab.condition(sid) == DOWN:
             continue
         after = max(0.0, record.at_ms - lab.screen.origin_ms) / 1000
         rule = _rule(record.event, lab.topology.sync_limit_s)
@@ -101,7 +96,7 @@ def settle(
     blocked_links: Blocked = FREE,
     *,
     stable_s: float = 0.0,
-    over: Callable[[], bool] = never,
+    over: Callable[[], bool] = lambda: False,
 ) -> bool:
     """Narrate until nothing more will happen, or the fault is over.
 
@@ -136,6 +131,12 @@ def by_hand(lab: Lab, watch: Follower) -> bool:
     stepping.calm(watch)
     lab.screen.say(Phrase("step.stands", {"lab": lab.suffix}))
     return True
+
+
+def say_end(lab: Lab, fault: str, left_s: float | None) -> None:
+    """Say when a fault will end, or how to heal one that has no time limit."""
+    facts = {"fault": fault, "lab": lab.suffix, "left": f"{max(0.0, left_s or 0):.1f}"}
+    lab.screen.say(Phrase("fault.active" if left_s is None else "fault.ends", facts))
 
 
 def say_sides(lab: Lab, world: LabWorld, blocked_links: Blocked) -> None:

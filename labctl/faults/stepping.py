@@ -5,7 +5,7 @@ makes nodes that start later hold theirs, too.
 """
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, NamedTuple
 
@@ -73,13 +73,13 @@ def step(lab: Lab, count: int | None) -> None:
     words = [] if count is None else [str(count)]
     lab.record_verb("step", words, look(lab).on)
     number = count if count is not None else (0 if fresh else 1)
-    with _narrating(lab) as (watch, narrate):
+    with _narrating(lab) as watch:
         for _ in range(number):
             held = look(lab)
             ready = [message for message in held.waiting if message.first]
             if ready:
-                _deliver(lab, watch, narrate, ready[0])
-            elif not _pass_time(lab, watch, narrate, held):
+                _deliver(lab, watch, ready[0])
+            elif not _pass_time(lab, watch, held):
                 break
     show(lab)
 
@@ -94,10 +94,7 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
     _enter(lab)
     wanted = tuple(int(part) for part in match.groups())
     waiting = look(lab).waiting
-    message = next(
-        (m for m in waiting if (m.sender, m.to, m.number) == wanted),
-        None,
-    )
+    message = next((m for m in waiting if (m.sender, m.to, m.number) == wanted), None)
     if message is None:
         raise LabError.of("deliver.gone", NO_MATCH, id=name)
     if not message.first and not out_of_model:
@@ -105,33 +102,28 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
         hint = Phrase("deliver.order.hint")
         raise LabError(Phrase("deliver.order", facts), hint, CONFLICT)
     lab.record_verb("deliver", [message.id], (message.sender, message.to))
-    with _narrating(lab) as (watch, narrate):
+    with _narrating(lab) as watch:
         if not message.first:
             lab.screen.say(Phrase("deliver.beyond"))
-        _deliver(lab, watch, narrate, message)
+        _deliver(lab, watch, message)
     show(lab)
 
 
 def go(lab: Lab) -> None:
     """Let everything flow again; no time limit has run out meanwhile."""
-    was = stepping(lab) or bool(look(lab).on)
-    waiting = len(look(lab).waiting)
-    lab.record_verb("go", [], look(lab).on)
+    held = look(lab)
+    was = stepping(lab) or bool(held.on)
+    lab.record_verb("go", [], held.on)
     with lab.watching() as watch:
-        release(lab)
+        (lab.folder / STEPPING).unlink(missing_ok=True)
+        for sid in _running(lab):
+            lab.admin.send(sid, "step", {"on": False})
         if not was:
             lab.screen.say(Phrase("step.not"))
             return
-        lab.screen.say(Phrase("step.gone", {"waiting": waiting}))
+        lab.screen.say(Phrase("step.gone", {"waiting": len(held.waiting)}))
         watch.until(settled, GO_LIMIT_S, stable_s=QUIET_S)
     lab.conclude()
-
-
-def release(lab: Lab) -> None:
-    """End step mode in every node that runs, and for those that start."""
-    (lab.folder / STEPPING).unlink(missing_ok=True)
-    for sid in _running(lab):
-        lab.admin.send(sid, "step", {"on": False})
 
 
 def show(lab: Lab) -> None:
@@ -185,26 +177,25 @@ def calm(watch: Follower) -> None:
 
 
 @contextmanager
-def _narrating(lab: Lab) -> Iterator[tuple[Follower, Callable[[Line], None]]]:
+def _narrating(lab: Lab) -> Iterator[Follower]:
     """Follow at the level of messages: in step mode they are the story."""
 
     def show(line: Line, _record: Record | None) -> None:
         if line.what.key != "MessageDelivered":  # this command has said so itself
             lab.screen.narrate(line)
 
-    level, lab.screen.level = lab.screen.level, PROTOCOL
+    level = lab.screen.level
+    lab.screen.level = PROTOCOL
     try:
         with lab.watching(show) as watch:
-            yield watch, lab.screen.narrate
+            yield watch
     finally:
         lab.screen.level = level
 
 
-def _deliver(
-    lab: Lab, watch: Follower, narrate: Callable[[Line], None], message: Message
-) -> None:
+def _deliver(lab: Lab, watch: Follower, message: Message) -> None:
     what = Phrase("step.delivers", _facts(message))
-    narrate(Line(clock.now_ms(), 0, STORY, what, content(message)))
+    lab.screen.narrate(Line(clock.now_ms(), 0, STORY, what, content(message)))
     body = {"deliver": message.number, "to": message.to}
     if not message.first:
         body["out_of_order"] = True
@@ -212,16 +203,14 @@ def _deliver(
     calm(watch)
 
 
-def _pass_time(
-    lab: Lab, watch: Follower, narrate: Callable[[Line], None], held: HeldMessages
-) -> bool:
+def _pass_time(lab: Lab, watch: Follower, held: HeldMessages) -> bool:
     """Move every clock to the next time limit; False if none waits."""
     if not held.timers:
         return False
     timer = held.timers[0]
     facts = _timer_facts(held)
     why = known_or(f"timer.{timer.name}", timer.name, facts)
-    narrate(Line(clock.now_ms(), 0, STORY, Phrase("step.time", facts), why))
+    lab.screen.narrate(Line(clock.now_ms(), 0, STORY, Phrase("step.time", facts), why))
     for sid in sorted(held.on, key=lambda sid: sid == timer.sid):
         lab.admin.send(sid, "step", {"advance_ms": timer.left_ms})
     calm(watch)
@@ -242,7 +231,7 @@ def _enter(lab: Lab) -> list[int]:
 
 def _running(lab: Lab) -> list[int]:
     ours = (sid for sid in lab.topology.sids if sid not in lab.topology.java)
-    return [sid for sid in ours if lab.runtime.run(sid).condition == UP]
+    return lab.nodes(UP, among=ours)
 
 
 def _message(sender: int, listed: Mapping[str, Any]) -> Message:

@@ -12,7 +12,7 @@ from pathlib import Path
 from labctl.errors import LabError
 from labctl.faults.inject import enforce, expire
 from labctl.lab.fault_ledger import Entry, Ledger
-from labctl.lab.lab import Lab, make_runtime
+from labctl.lab.lab import Lab
 from labctl.lab.lock import IN_TIME, locked
 from labctl.lab.topology import load
 from labctl.screen.screen import Screen
@@ -26,24 +26,16 @@ def main(folder: Path, fault: str) -> None:
     topology = load(folder)
     if topology is None:
         return
-    lab = Lab(topology, make_runtime(topology, folder), folder, Screen("en"))
+    lab = Lab.at(topology, folder, Screen("en"))
     lab.screen.quiet = True
-    while (entry := _entry(folder, fault)) is not None:
+    while entry := Ledger(folder).get(fault):
         left_s = entry.until_ms / 1000 - time.time()
         if left_s <= 0:
-            _heal(lab, entry)
+            expire(lab, entry)
+            while not _enforced(lab, entry):
+                time.sleep(_BUSY_S)
             return
         time.sleep(min(left_s, _LOOK_S))
-
-
-def _entry(folder: Path, fault: str) -> Entry | None:
-    return next((one for one in Ledger(folder) if one.id == fault), None)
-
-
-def _heal(lab: Lab, entry: Entry) -> None:
-    expire(lab, entry)
-    while not _enforced(lab, entry):
-        time.sleep(_BUSY_S)
 
 
 def _enforced(lab: Lab, entry: Entry) -> bool:

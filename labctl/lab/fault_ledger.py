@@ -7,10 +7,9 @@ gets its fault commands in its environment, so they hold before it connects.
 """
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any, NamedTuple
 
 from labctl.lab.secret import secret
@@ -21,8 +20,8 @@ FILE, TOKEN = "faults.json", "token"
 STEPPING = "stepping"  # this file exists while step mode is on
 REAL = "impairments"  # the kind of command that no node gets: its container suffers it
 
-# sid -> kind of command ("link-faults", …) -> the commands, as the node takes them
-Commands = Mapping[int, Mapping[str, list[dict[str, Any]]]]
+# One node's commands, by their kind ("link-faults", …), in the form that it accepts.
+Commands = dict[str, list[dict[str, Any]]]
 
 VERSION = 2
 # Entry fields and command kinds that had other names in version 1.
@@ -39,7 +38,7 @@ class Entry(NamedTuple):
     kind: str  # partition | cut | hold | delay | lose | pause | …
     detail: str
     until_ms: float = 0.0  # wall clock; 0: until healed
-    commands: Commands = MappingProxyType({})
+    commands: Mapping[int, Commands] = {}
     paused: tuple[int, ...] = ()  # the nodes that it paused
     applied: bool = False  # every node that could be reached has it
 
@@ -78,12 +77,16 @@ class Ledger:
     def next_id(self, taken: Iterable[str] = ()) -> str:
         """Return an id that no fault of this lab ever had."""
         used = [int(name[1:]) for name in taken if name[1:].isdecimal()]
-        self.number = max([self.number, *used]) + 1
-        return f"f{self.number}"
+        return f"f{max([self.number, *used]) + 1}"
 
     def add(self, entry: Entry) -> None:
         """Write a fault down."""
+        self.number = max(self.number, int(entry.id[1:]))
         self._write([*self.active(), entry])
+
+    def get(self, fault: str) -> Entry | None:
+        """Return the fault with this id, unless it was healed."""
+        return next((entry for entry in self if entry.id == fault), None)
 
     def drop(self, fault: str) -> None:
         """Remove a fault."""
@@ -101,15 +104,15 @@ class Ledger:
         """Return the faults whose verb ended before all nodes had it."""
         return [entry for entry in self.active() if not entry.applied]
 
-    def commands_for(self, sid: int) -> dict[str, list[dict[str, Any]]]:
+    def commands_for(self, sid: int) -> Commands:
         """Return the fault commands that this node gets, with the time that is left."""
         parts = self.parts_of(sid)
         parts.pop(REAL, None)
         return parts
 
-    def parts_of(self, sid: int) -> dict[str, list[dict[str, Any]]]:
+    def parts_of(self, sid: int) -> Commands:
         """Return a node's part in all faults: commands and container impairments."""
-        parts: dict[str, list[dict[str, Any]]] = {}
+        parts: Commands = {}
         for entry in self.active():
             for kind, commands in entry.commands.get(sid, {}).items():
                 left = entry.left_ms or 0
@@ -118,7 +121,7 @@ class Ledger:
                 )
         return parts
 
-    def __iter__(self) -> Any:
+    def __iter__(self) -> Iterator[Entry]:
         """All entries, oldest first."""
         return iter(self.entries)
 
@@ -127,7 +130,7 @@ class Ledger:
         document = {
             "v": VERSION,
             "number": self.number,
-            "faults": [_document(entry) for entry in self.entries],
+            "faults": [entry._asdict() for entry in self.entries],
         }
         self.path.parent.mkdir(parents=True, exist_ok=True)
         fresh = self.path.with_suffix(".new")
@@ -178,10 +181,6 @@ def _renamed(old: dict[str, Any]) -> dict[str, Any]:
 def _entry(fields: dict[str, Any]) -> Entry:
     commands = {int(sid): kinds for sid, kinds in fields["commands"].items()}
     return Entry(**{**fields, "commands": commands, "paused": tuple(fields["paused"])})
-
-
-def _document(entry: Entry) -> dict[str, Any]:
-    return {**entry._asdict(), "commands": dict(entry.commands)}
 
 
 def _without(entry: Entry, sid: int, place: str) -> Entry:

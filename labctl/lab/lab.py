@@ -1,10 +1,10 @@
 """One lab, opened: its description, its runtime, and the screen it is shown on."""
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from functools import cached_property
 from pathlib import Path
-from shutil import disk_usage
+from shutil import disk_usage, rmtree
 from typing import TYPE_CHECKING, Any
 
 from labctl.lab.admin import AdminClient, way_to
@@ -44,11 +44,31 @@ class Lab:
         self.verb_id = ""  # of the verb that was given last
         self.suffix = in_lab(topology.lab)
 
+    @classmethod
+    def at(cls, topology: Topology, folder: Path, screen: Screen) -> "Lab":
+        """Return the lab in this folder, on the runtime that its topology names."""
+        return cls(topology, make_runtime(topology, folder), folder, screen)
+
+    def condition(self, sid: int) -> str:
+        """Return whether a node is UP, DOWN or PAUSED."""
+        return self.runtime.run(sid).condition
+
+    def nodes(self, *conditions: str, among: Iterable[int] | None = None) -> list[int]:
+        """Return the ids of the nodes that are in one of these conditions."""
+        sids = self.topology.sids if among is None else among
+        return [sid for sid in sids if self.condition(sid) in conditions]
+
     def regroup(self, topology: Topology) -> None:
         """Have other nodes from now on; that is written down first."""
         save(topology, self.folder)
         self.topology = self.runtime.topology = topology
         vars(self).pop("admin", None)  # it knows where the old ones listen
+
+    def remove(self) -> list[str]:
+        """Delete the lab, whose nodes must be down; return what the runtime removed."""
+        removed = self.runtime.remove()
+        rmtree(self.folder, ignore_errors=True)
+        return removed
 
     def look(self) -> list[NodeView]:
         """Ask every node once."""
@@ -80,7 +100,7 @@ class Lab:
         return AdminClient(
             self.topology,
             token(self.folder),
-            lambda sid: self.runtime.run(sid).condition == UP,
+            lambda sid: self.condition(sid) == UP,
             way_to(self.runtime),
         )
 
@@ -143,7 +163,7 @@ class Lab:
 
     def full_disk(self, views: Sequence[NodeView]) -> Phrase | None:
         """Say so if a node ended or stalled and its disk has no room for a log."""
-        well = all(view.answer and view.answer.serving for view in views)
+        well = all(view.serving for view in views)
         if well or self.topology.runtime != "process":
             return None
         for view in views:
@@ -191,7 +211,7 @@ def open_lab(name: str, screen: Screen) -> Lab:
     topology = known(name, folder)
     if topology is None:
         raise no_such_lab(name)
-    return Lab(topology, make_runtime(topology, folder), folder, screen)
+    return Lab.at(topology, folder, screen)
 
 
 def make_runtime(topology: Topology, folder: Path) -> Runtime:

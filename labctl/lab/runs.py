@@ -199,7 +199,7 @@ def _unseen_ends(lab: Lab, run: Run) -> Iterator[Record]:
             case _:
                 pass
     for sid in sorted(alive):
-        if lab.runtime.run(sid).condition == DOWN:
+        if lab.condition(sid) == DOWN:
             last = run.records[-1]
             yield last._replace(
                 id=f"{LAB}.seen.{sid}",

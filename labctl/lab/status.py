@@ -30,6 +30,11 @@ class NodeView(NamedTuple):
         return self.run.condition != DOWN
 
     @property
+    def serving(self) -> bool:
+        """Whether it answers clients."""
+        return bool(self.answer and self.answer.serving)
+
+    @property
     def state(self) -> str:
         """What a person should see in the state column."""
         if self.run.condition != UP:
@@ -200,7 +205,7 @@ def _node_document(view: NodeView) -> dict[str, Any]:
         "admin": f"{view.node.host}:{view.node.admin}" if view.node.admin else None,
         "zxid": show(answer.zxid) if answer else None,
         "up": view.up,
-        "serving": bool(answer and answer.serving),
+        "serving": view.serving,
         "sessions": answer.sessions if answer else None,
         "pid": view.run.pid or None,
         "boot": view.run.boot or None,

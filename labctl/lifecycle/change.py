@@ -8,27 +8,24 @@ from labctl.faults.outcome import (
     RIPPLE_S,
     by_hand,
     reacquaint,
+    say_end,
     say_noticed,
     say_outcome,
     say_sides,
     settle,
 )
-from labctl.faults.pausing import (
-    NO_PAUSE,
-    Pause,
-    forget_pause,
-    pause_nodes,
-    resume_node,
-)
+from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
 from labctl.faults.stepping import stepping
+from labctl.lab.fault_ledger import Entry
 from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
-from labctl.lab.runtime.base import DOWN, PAUSED
+from labctl.lab.runtime.base import DOWN, PAUSED, UP
 from labctl.lab.selectors import select
 from labctl.lab.status import NodeView, candidates, verdict
 from labctl.lifecycle.start import bring
+from labctl.story import clock
 from labctl.story.lab_events import NodeEnded
-from labctl.story.settled import Blocked, islands
+from labctl.story.settled import islands
 from labctl.words.phrase import Phrase
 
 STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
@@ -61,15 +58,15 @@ def pause(lab: Lab, targets: Sequence[str], for_ms: int = 0) -> None:
         chosen = _chosen(lab, "pause", targets, watch.before)
         awake = []
         for sid in chosen:
-            if lab.runtime.run(sid).condition in (DOWN, PAUSED):
+            if lab.condition(sid) in (DOWN, PAUSED):
                 watch.note(sid, Phrase("already", {"sid": sid}))
                 continue
             awake.append(sid)
             watch.note(sid, Phrase("NodePaused"), Phrase("NodePaused.why"))
-        paused = pause_nodes(lab, awake, for_ms)
+        fault = pause_nodes(lab, awake, for_ms)
         for sid in awake:
             watch.set_paused(sid, paused=True)
-        _settle(lab, watch, paused=paused)
+        _settle(lab, watch, pause=fault)
 
 
 def resume(lab: Lab, targets: Sequence[str]) -> None:
@@ -77,14 +74,14 @@ def resume(lab: Lab, targets: Sequence[str]) -> None:
     with lab.watching() as watch:
         chosen = _chosen(lab, "resume", targets, watch.before)
         for sid in chosen:
-            if lab.runtime.run(sid).condition != PAUSED:
+            if lab.condition(sid) != PAUSED:
                 watch.note(sid, Phrase("already", {"sid": sid}))
                 continue
             watch.note(sid, Phrase("NodeResumed"), Phrase("NodeResumed.why"))
             resume_node(lab, sid)
             watch.set_paused(sid, paused=False)
         reacquaint(lab, watch, chosen)
-        _settle(lab, watch, stable_s=1.5)
+        _settle(lab, watch, stable_s=RIPPLE_S)
 
 
 def start(lab: Lab, targets: Sequence[str], *, together: bool) -> None:
@@ -146,7 +143,7 @@ def _chosen(
 def _start_down(
     lab: Lab, watch: Follower, chosen: Sequence[int], *, together: bool
 ) -> None:
-    down = [sid for sid in chosen if lab.runtime.run(sid).condition == DOWN]
+    down = lab.nodes(DOWN, among=chosen)
     for sid in chosen:
         if sid not in down:
             watch.note(sid, Phrase("already", {"sid": sid}))
@@ -158,7 +155,7 @@ def _start_down(
 
 def finish(lab: Lab, watch: Follower, chosen: Sequence[int], *, gently: bool) -> None:
     """End the processes and wait until they are gone."""
-    running = [sid for sid in chosen if lab.runtime.run(sid).condition != DOWN]
+    running = lab.nodes(UP, PAUSED, among=chosen)
     paused = [view.node.sid for view in watch.before if view.run.condition == PAUSED]
     for sid in chosen:
         if sid not in running:
@@ -171,10 +168,9 @@ def finish(lab: Lab, watch: Follower, chosen: Sequence[int], *, gently: bool) ->
         lab.did(NodeEnded(sid, "terminated" if gently else "killed"))
         (lab.runtime.terminate if gently else lab.runtime.kill)(sid)
     if not _gone(lab, watch, running):
-        for sid in running:
-            if lab.runtime.run(sid).condition != DOWN:
-                watch.note(sid, Phrase("stop.slow", {"limit": int(STOP_LIMIT_S)}))
-                lab.runtime.kill(sid)
+        for sid in lab.nodes(UP, PAUSED, among=running):
+            watch.note(sid, Phrase("stop.slow", {"limit": int(STOP_LIMIT_S)}))
+            lab.runtime.kill(sid)
         _gone(lab, watch, running)
     for sid in running:
         if sid in paused:
@@ -183,43 +179,33 @@ def finish(lab: Lab, watch: Follower, chosen: Sequence[int], *, gently: bool) ->
 
 
 def _gone(lab: Lab, watch: Follower, sids: Sequence[int]) -> bool:
-    return watch.until(
-        lambda _world: all(lab.runtime.run(sid).condition == DOWN for sid in sids),
-        STOP_LIMIT_S,
-    )
+    return watch.until(lambda _: not lab.nodes(UP, PAUSED, among=sids), STOP_LIMIT_S)
 
 
 def _settle(
-    lab: Lab,
-    watch: Follower,
-    *,
-    stable_s: float = 0.0,
-    paused: Pause = NO_PAUSE,
+    lab: Lab, watch: Follower, *, stable_s: float = 0.0, pause: Entry | None = None
 ) -> None:
-    """Narrate until nothing more will happen; then the outcome."""
+    """Narrate until the lab settles, and again if a timed pause ends; then conclude."""
+
+    def resumed() -> bool:
+        return bool(pause and pause.over and not lab.nodes(PAUSED, among=pause.paused))
+
     lab.changed()
     if by_hand(lab, watch):
         return
     links = blocked_links(lab)
-    if not settle(lab, watch, links, stable_s=stable_s, over=paused.over):
-        links = _after_the_pause(lab, watch, paused, links)
+    at_rest = settle(lab, watch, links, stable_s=stable_s, over=resumed)
+    if pause and not at_rest and resumed():
+        for sid in pause.paused:
+            watch.note(sid, Phrase("NodeResumed"), Phrase("NodeResumed.alone"))
+            watch.set_paused(sid, paused=False)
+        reacquaint(lab, watch, pause.paused)
+        links = blocked_links(lab)
+        settle(lab, watch, links, stable_s=RIPPLE_S)
     say_noticed(lab, watch)
-    paused.say(lab)
+    if pause and not resumed():
+        left_s = (pause.until_ms - clock.now_ms()) / 1000
+        say_end(lab, pause.id, left_s if pause.until_ms else None)
     say_outcome(lab, watch, verdict(watch.before), always=True)
     say_sides(lab, watch.world, links)
     lab.conclude()
-
-
-def _after_the_pause(
-    lab: Lab, watch: Follower, paused: Pause, links: Blocked
-) -> Blocked:
-    """If a timed pause is over, narrate what that leads to; return what is blocked."""
-    if not paused.over():
-        return links
-    for sid in paused.sids:
-        watch.note(sid, Phrase("NodeResumed"), Phrase("NodeResumed.alone"))
-        watch.set_paused(sid, paused=False)
-    reacquaint(lab, watch, paused.sids)
-    links = blocked_links(lab)
-    settle(lab, watch, links, stable_s=RIPPLE_S)
-    return links

@@ -1,6 +1,5 @@
 """`labctl compare`: one script against a Python, a Java and a mixed ensemble."""
 
-import shutil
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
@@ -130,9 +129,8 @@ def _temporary(spec: LabSpec) -> Iterator[Lab]:
         yield lab
     finally:
         with locked(lab.folder, "down") as lock:
-            end_all(lab, list(lab.topology.sids))
-            lab.runtime.remove()
-            shutil.rmtree(lab.folder, ignore_errors=True)
+            end_all(lab, lab.topology.sids)
+            lab.remove()
             lock.remove()
 
 

@@ -1,19 +1,16 @@
 """`labctl down`: end the lab and delete it with its data; calling it twice is safe."""
 
-import shutil
-from collections.abc import Sequence
 from pathlib import Path
 
 from labctl.clients.background import end_all as end_helpers
 from labctl.lab.belongings import Found, find
 from labctl.lab.home import lab_folder, usual_runtime
-from labctl.lab.lab import Lab, make_runtime
+from labctl.lab.lab import Lab
 from labctl.lab.lock import locked
 from labctl.lab.runs import keep, run_id
-from labctl.lab.runtime.base import DOWN
-from labctl.lab.topology import SIM, Node, Topology, load
-from labctl.lifecycle.consent import consents
-from labctl.lifecycle.prune import clear, say_all, tidy
+from labctl.lab.runtime.base import PAUSED, UP
+from labctl.lab.topology import SIM, Topology, load
+from labctl.lifecycle.prune import clear, consents, say_all, tidy
 from labctl.lifecycle.up import end_all
 from labctl.screen.screen import Screen
 from labctl.story.lab_events import NodeEnded
@@ -70,10 +67,17 @@ def _gone(topology: Topology, folder: Path, screen: Screen, *, sure: bool) -> bo
     if not consents(screen, "down", question, sure=sure):
         screen.say(Phrase("down.kept", {"lab": name}))
         return False
-    lab = Lab(topology, make_runtime(topology, folder), folder, screen)
+    lab = Lab.at(topology, folder, screen)
     lab.ending.touch()
     try:
-        running, removed, record = _end(lab)
+        end_helpers(folder)
+        running = lab.nodes(UP, PAUSED)
+        lab.record_verb("down", (), running)
+        for sid in running:
+            lab.did(NodeEnded(sid, "killed"))
+        end_all(lab, running)
+        record = keep(lab)
+        removed = lab.remove()
     except BaseException:
         lab.ending.unlink(missing_ok=True)  # the lab is still there
         raise
@@ -81,27 +85,7 @@ def _gone(topology: Topology, folder: Path, screen: Screen, *, sure: bool) -> bo
     screen.say(Phrase("down.done", facts))
     if record is not None:
         screen.say(Phrase("down.run", {"id": run_id(record), "path": record}))
-    _say_what_stays(topology.nodes, screen)
-    return True
-
-
-def _end(lab: Lab) -> tuple[list[int], list[str], Path | None]:
-    """End every node; return which ran, what was removed, and the recording."""
-    end_helpers(lab.folder)
-    running = [
-        sid for sid in lab.topology.sids if lab.runtime.run(sid).condition != DOWN
-    ]
-    lab.record_verb("down", (), running)
-    for sid in running:
-        lab.did(NodeEnded(sid, "killed"))
-    end_all(lab, running)
-    record = keep(lab)
-    removed = lab.runtime.remove()
-    shutil.rmtree(lab.folder, ignore_errors=True)
-    return running, removed, record
-
-
-def _say_what_stays(nodes: Sequence[Node], screen: Screen) -> None:
-    for node in nodes:
+    for node in topology.nodes:
         if not node.owns_data:
             screen.say(Phrase("down.stays", {"folder": node.data_dir}))
+    return True

@@ -2,10 +2,10 @@
 
 from collections.abc import Sequence
 
+from labctl.errors import USAGE, LabError
 from labctl.lab.belongings import begun, find, remove_all
 from labctl.lab.home import home
 from labctl.lab.runtime.base import Belonging
-from labctl.lifecycle.consent import consents
 from labctl.screen.screen import Screen
 from labctl.words.phrase import Phrase
 
@@ -30,6 +30,16 @@ def prune(lab: str, screen: Screen, *, dry_run: bool, sure: bool) -> None:
         clear(things, screen)
     else:
         screen.say(Phrase("prune.kept"))
+
+
+def consents(screen: Screen, verb: str, question: Phrase, *, sure: bool) -> bool:
+    """Return whether to proceed: `--yes` was passed, or the user confirms.
+
+    Without a terminal to ask on, consent is never assumed.
+    """
+    if not sure and not screen.person:
+        raise LabError.of("consent.needed", USAGE, verb=verb)
+    return sure or screen.asks(question)
 
 
 def say_all(things: Sequence[Belonging], screen: Screen) -> None:

@@ -16,6 +16,7 @@ from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
 from labctl.lab.spent_faults import full_disk
 from labctl.story.settled import looking, settled
+from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase
 
 STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
@@ -23,39 +24,26 @@ STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
 
 def bring(lab: Lab, watch: Follower, sids: Sequence[int], *, together: bool) -> None:
     """Start these nodes and narrate until all of them serve."""
-    voters = [sid for sid in sids if sid in lab.topology.voters]
-    observers = [sid for sid in sids if sid not in lab.topology.voters]
-    order = [*voters, *observers]
-    if together:
-        for sid in order:
-            _start(lab, watch, sid)
-        _await(lab, watch, order)
-        return
-    for sid in order:
-        _start(lab, watch, sid)
-        _await(lab, watch, [sid])
-
-
-def _start(lab: Lab, watch: Follower, sid: int) -> None:
-    lab.runtime.start(sid)
-    enforce_again(lab)
-    watch.starts(sid)
+    order = sorted(sids, key=lambda sid: sid not in lab.topology.voters)
+    for batch in [order] if together else [[sid] for sid in order]:
+        for sid in batch:
+            lab.runtime.start(sid)
+            enforce_again(lab)
+            watch.starts(sid)
+        _await(lab, watch, batch)
 
 
 def _await(lab: Lab, watch: Follower, sids: Sequence[int]) -> None:
     """Wait until these nodes have got as far as the running ones allow."""
     links = blocked_links(lab)
     by_hand = stepping(lab)  # in step mode nothing settles by itself
-    if not watch.until(
-        lambda world: (
-            (
-                all(looking(world, sid) for sid in sids)
-                and (by_hand or settled(world, links))
-            )
-            or any(sid not in watch.expected for sid in sids)
-        ),
-        STEP_LIMIT_S,
-    ):
+
+    def done(world: LabWorld) -> bool:
+        died = not watch.expected.issuperset(sids)
+        begun = all(looking(world, sid) for sid in sids)
+        return died or (begun and (by_hand or settled(world, links)))
+
+    if not watch.until(done, STEP_LIMIT_S):
         facts = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S)}
         hint = Phrase("start.slow.hint", {"lab": lab.suffix})
         raise LabError(Phrase("start.slow", facts), hint, TIMED_OUT)

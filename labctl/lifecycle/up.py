@@ -2,7 +2,6 @@
 
 import contextlib
 import os
-import shutil
 import signal
 import time
 from collections.abc import Sequence
@@ -14,21 +13,13 @@ from labctl.lab.adopt import adopt, matches
 from labctl.lab.ephemeral_ports import ephemeral
 from labctl.lab.home import home, lab_folder
 from labctl.lab.java.choice import choose, runtime_for
-from labctl.lab.lab import Lab, known, make_runtime, open_lab
+from labctl.lab.lab import Lab, known, open_lab
 from labctl.lab.lock import locked
 from labctl.lab.ports import holder, taken
 from labctl.lab.processes.here import find
-from labctl.lab.runtime.base import DOWN
+from labctl.lab.runtime.base import DOWN, PAUSED, UP, wait_until
 from labctl.lab.status import NodeView, connect_phrase, verdict
-from labctl.lab.topology import (
-    INIT_LIMIT,
-    MANY,
-    SIM,
-    SYNC_LIMIT,
-    TICK_MS,
-    LabSpec,
-    Topology,
-)
+from labctl.lab.topology import MANY, SIM, LabSpec, Topology
 from labctl.lifecycle.start import bring
 from labctl.screen.line import BRIEF
 from labctl.screen.screen import Screen
@@ -51,7 +42,7 @@ def up(
         here = spec.runtime in ("process", SIM)
         existing = plans.load(folder) if here else known(name, folder)
         if existing is not None:
-            lab = Lab(existing, make_runtime(existing, folder), folder, screen)
+            lab = Lab.at(existing, folder, screen)
             lab.ending.unlink(missing_ok=True)  # of a `down` that was killed
             return lab, _converge(lab, spec, together=together)
         _check_size(spec, screen, sure=sure)
@@ -59,7 +50,7 @@ def up(
         _say_plan(lab, together=together)
         warn_of_ephemeral_ports(lab.topology, screen)
         where = "port.taken.files" if lab.topology.files else "port.taken.hint"
-        probe(lab.topology, list(lab.topology.sids), where)
+        probe(lab.topology, lab.topology.sids, where)
         return lab, _bring_up(lab, fresh=True, together=together)
 
 
@@ -70,9 +61,8 @@ def _check_size(spec: LabSpec, screen: Screen, *, sure: bool) -> None:
     count = (spec.nodes or 3) + (spec.observers or 0)
     if count <= MANY or sure:
         return
-    facts = {"n": count}
-    if screen.quiet or not screen.asks(Phrase("up.many.sure", facts)):
-        raise LabError(Phrase("up.many", facts), Phrase("up.many.hint"), USAGE)
+    if screen.quiet or not screen.asks(Phrase("up.many.sure", {"n": count})):
+        raise LabError.of("up.many", USAGE, n=count)
 
 
 def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
@@ -85,7 +75,7 @@ def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
     if choose(existing, spec.impl or ()).nodes != existing.nodes:
         message = Phrase("up.conflict", {"lab": existing.lab})
         raise LabError(message, Phrase("impl.conflict.hint"), CONFLICT)
-    down = [sid for sid in existing.sids if lab.runtime.run(sid).condition == DOWN]
+    down = lab.nodes(DOWN)
     if not down:
         screen.say(Phrase("up.already", {"lab": existing.lab}))
         if together:
@@ -101,9 +91,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, screen: Screen) -> Lab:
     if spec.config is not None:
         if spec.runtime in plans.CONTAINERS:
             raise LabError.of("config.docker", USAGE)
-        from labctl.diagnosis.doctor.report import (
-            refuse_faults,  # YAML: no other lab needs it
-        )
+        from labctl.diagnosis.doctor.report import refuse_faults  # it loads YAML
 
         refuse_faults(screen, matches(spec.config))
         topology = adopt(spec, name, folder)
@@ -120,7 +108,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, screen: Screen) -> Lab:
     if topology.runtime == "process":
         find(os.getpid())  # who does not see processes could never end these
     plans.check_ports(topology)
-    return Lab(topology, make_runtime(topology, folder), folder, screen)
+    return Lab.at(topology, folder, screen)
 
 
 def _simulated(topology: Topology, folder: Path) -> Topology:
@@ -151,9 +139,8 @@ def _refuse_what_files_decide(spec: LabSpec, has: Topology, screen: Screen) -> N
     """Refuse options that ask for another lab than the files describe."""
     if others := plans.differences(spec, has):
         _say_all(others, screen)
-        facts = {"flags": ", ".join(f"--{other.facts['flag']}" for other in others)}
-        hint = Phrase("config.decides.hint")
-        raise LabError(Phrase("config.decides", facts), hint, USAGE)
+        flags = ", ".join(f"--{other.facts['flag']}" for other in others)
+        raise LabError.of("config.decides", USAGE, flags=flags)
 
 
 def _placed(topology: Topology) -> Topology:
@@ -194,7 +181,9 @@ def _runtime(spec: LabSpec, screen: Screen) -> str:
     return spec.runtime or "docker"
 
 
-def probe(topology: Topology, sids: list[int], hint: str = "port.taken.free") -> None:
+def probe(
+    topology: Topology, sids: Sequence[int], hint: str = "port.taken.free"
+) -> None:
     """Find every taken port before anything starts; a lab that exists keeps its own."""
     for sid in sids:
         for port in topology.node(sid).listens(topology.runtime):
@@ -216,9 +205,9 @@ def _say_plan(lab: Lab, *, together: bool) -> None:
         "order": ", ".join(map(str, [*topology.voters, *topology.observers])),
         "clients": _span(clients),
         "admins": _span([node.admin for node in topology.nodes if node.admin]),
-        "tick": topology.settings.get("tickTime", TICK_MS),
-        "init": topology.settings.get("initLimit", INIT_LIMIT),
-        "sync": topology.settings.get("syncLimit", SYNC_LIMIT),
+        "tick": topology.settings.get("tickTime", plans.TICK_MS),
+        "init": topology.settings.get("initLimit", plans.INIT_LIMIT),
+        "sync": topology.settings.get("syncLimit", plans.SYNC_LIMIT),
         "folder": lab.folder,
     }
     how = "plan.together" if together else "plan.order"
@@ -266,21 +255,16 @@ def _span(ports: list[int]) -> str:
 
 def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
     """Create and start; whatever fails, or Ctrl-C, undoes what was begun."""
-    missing = [
-        sid for sid in lab.topology.sids if lab.runtime.run(sid).condition == DOWN
-    ]
+    topology = lab.topology
+    missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
     new = fresh and not any(lab.folder.glob("n*/data/version-2"))
     try:
         if fresh:
-            plans.save(lab.topology, lab.folder)
-            lab.recorder.record(
-                LabOpened(
-                    lab.topology.voters, lab.topology.observers, lab.topology.runtime
-                )
-            )
-        flags = {"--together": together, "--dynamic": lab.topology.dynamic}
-        flags["--patient"] = plans.PATIENT.items() <= lab.topology.settings.items()
+            plans.save(topology, lab.folder)
+            lab.did(LabOpened(topology.voters, topology.observers, topology.runtime))
+        flags = {"--together": together, "--dynamic": topology.dynamic}
+        flags["--patient"] = plans.PATIENT.items() <= topology.settings.items()
         lab.record_verb("up", [flag for flag, on in flags.items() if on], missing)
         for step in lab.runtime.create():
             lab.screen.say(step)
@@ -298,7 +282,7 @@ def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
         finally:
             signal.signal(signal.SIGINT, handler)
         raise
-    lab.screen.say(connect_phrase(lab.topology))
+    lab.screen.say(connect_phrase(topology))
     lab.conclude()
     return views
 
@@ -311,25 +295,18 @@ def _roll_back(lab: Lab, begun: list[int], *, fresh: bool) -> None:
         end_all(lab, begun)
         lab.runtime.save_logs(evidence)
         if fresh:
-            lab.runtime.remove()
+            lab.remove()
     except LabError as error:  # the engine is gone: the folder says what to clear
         facts = {"why": error.message, "lab": lab.suffix}
         lab.screen.say(Phrase("up.half", facts))
         return
-    if fresh:
-        shutil.rmtree(lab.folder, ignore_errors=True)
     lab.screen.say(Phrase("up.rolled-back", {"folder": evidence}))
 
 
-def end_all(lab: Lab, sids: list[int]) -> None:
+def end_all(lab: Lab, sids: Sequence[int]) -> None:
     """Kill these nodes and wait until they are gone; a LabError if one stays."""
     for sid in sids:
         lab.runtime.kill(sid)
-    end = clock.monotonic() + _KILL_S
-    while stay := [s for s in sids if lab.runtime.run(s).condition != DOWN]:
-        if clock.monotonic() > end:
-            break
-        clock.sleep(0.02)
-    else:
-        return
-    raise LabError.of("node.unended", TIMED_OUT, nodes=tuple(stay), limit=int(_KILL_S))
+    if not wait_until(lambda: not lab.nodes(UP, PAUSED, among=sids), _KILL_S, 0.02):
+        alive = tuple(lab.nodes(UP, PAUSED, among=sids))
+        raise LabError.of("node.unended", TIMED_OUT, nodes=alive, limit=int(_KILL_S))

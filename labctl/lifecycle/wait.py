@@ -21,10 +21,7 @@ _QUESTIONS: dict[str, Question] = {
     "leader": lambda views: verdict(views).leader != 0,
     "no-leader": lambda views: verdict(views).leader == 0,
     "no-quorum": lambda views: not verdict(views).quorum,
-    "synced": lambda views: (
-        verdict(views).quorum
-        and all(view.answer is not None and view.answer.serving for view in views)
-    ),
+    "synced": lambda views: verdict(views).quorum and all(v.serving for v in views),
     "down": lambda views: not any(view.up for view in views),
 }
 
@@ -36,20 +33,15 @@ def wait(lab: Lab, condition: str, timeout_s: float) -> None:
         return
     question = _question(condition, lab)
     end = clock.monotonic() + timeout_s
-    while True:
-        views = lab.look()
-        if question(views):
-            lab.screen.say(Phrase("wait.yes", {"condition": condition}))
-            return
+    while not question(views := lab.look()):
         if clock.monotonic() > end:
-            down = [view.node.sid for view in views if not view.up]
-            facts: dict[str, object] = {
-                "condition": condition,
-                "limit": f"{timeout_s:g}",
-                "now": verdict_phrase(verdict(views), down),
-            }
+            now = verdict_phrase(
+                verdict(views), [v.node.sid for v in views if not v.up]
+            )
+            facts = {"condition": condition, "limit": f"{timeout_s:g}", "now": now}
             raise LabError(Phrase("wait.no", facts), None, TIMED_OUT)
         clock.sleep(_POLL_S)
+    lab.screen.say(Phrase("wait.yes", {"condition": condition}))
 
 
 def _pass_time(lab: Lab, seconds: float) -> None:

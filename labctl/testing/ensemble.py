@@ -3,7 +3,6 @@
 Each is opened with the ports and settings of `ZooKeeperLab`, and its verbs are there.
 """
 
-import shutil
 import socket
 from pathlib import Path
 from random import sample
@@ -56,9 +55,8 @@ class Ensemble:
 
     def close(self) -> None:
         """End every node, and remove whatever it had."""
-        end_all(self.lab, list(self.lab.topology.sids))
-        self.lab.runtime.remove()
-        shutil.rmtree(self.lab.folder, ignore_errors=True)
+        end_all(self.lab, self.lab.topology.sids)
+        self.lab.remove()
         self._ports.close()
 
     def child(self, sid: int) -> tuple[int, int | None]:

@@ -4,11 +4,12 @@ A runtime knows processes or containers, never ZooKeeper.  It hands out each
 node's two streams (log text, event lines) and starts, stops and pauses it.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
 from labctl.lab.topology import Topology
+from labctl.story import clock
 from labctl.words.phrase import Phrase
 
 UP, DOWN, PAUSED = "up", "down", "paused"
@@ -103,3 +104,13 @@ class Runtime(Protocol):
 
     def remove(self) -> list[str]:
         """Delete everything of this lab; return what was removed."""
+
+
+def wait_until(done: Callable[[], bool], limit_s: float, poll_s: float = 0.1) -> bool:
+    """Poll a condition; return False if the time limit passes first."""
+    end = clock.monotonic() + limit_s
+    while not done():
+        if clock.monotonic() > end:
+            return False
+        clock.sleep(poll_s)
+    return True
