@@ -25,8 +25,8 @@ from labctl.lab.runtime import cluster, forwarding, manifests, objects
 from labctl.lab.runtime.base import DOWN, PAUSED, UP, LineTail, NodeRun
 from labctl.lab.runtime.manifests import Object, name_of
 from labctl.lab.runtime.objects import marks_on
-from labctl.lab.runtime.output import Output, OutputTail
 from labctl.lab.runtime.owner import BOOT, FOLDER, TOPOLOGY, marks_of
+from labctl.lab.runtime.remote import Output, OutputTail
 from labctl.lab.topology import Topology, as_text
 from labctl.words.phrase import Phrase
 

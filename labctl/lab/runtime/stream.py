@@ -6,7 +6,7 @@ import docker.errors
 import requests.exceptions
 from docker.models.containers import Container
 
-from labctl.lab.runtime.output import Output, OutputTail
+from labctl.lab.runtime.remote import Output, OutputTail
 
 
 class ContainerTail(OutputTail):
