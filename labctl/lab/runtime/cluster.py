@@ -11,6 +11,8 @@ import socket
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import closing, contextmanager
+from functools import partial
 from http import HTTPStatus
 from typing import Any, cast
 
@@ -137,65 +139,41 @@ class Cluster:
     def _log(
         self, pod: str, query: list[tuple[str, str]], patience_s: float | None
     ) -> Iterator[bytes]:
-        limit = (_CONNECT_S, patience_s)
-        path = self.path(PODS, pod, "log")
-        answer = self._send("GET", path, query, limit_s=limit).response
-        try:
+        request = self._request("GET", self.path(PODS, pod, "log"), query)
+        with _reaching(), closing(self._send(request, patience_s).response) as answer:
             if answer.status == HTTPStatus.OK:
                 yield from answer.stream(1 << 16)
             elif answer.status not in (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST):
                 _good(answer.status, answer.read())  # a pod may not have begun to write
-        except _OURS as error:
-            raise _unheard(error) from error
-        finally:
-            answer.close()
 
     def run(self, pod: str, command: Sequence[str]) -> bytes:
         """Run a command in the pod; return what it printed, LabError if it failed."""
         query = [("command", word) for word in command]
         query += [("stdout", "true"), ("stderr", "true")]
-
-        def run() -> tuple[bytes, Any]:
-            method, url, headers, *_ = self._request(
-                "GET", self.path(PODS, pod, "exec")
-            )
-            link = ws_client.websocket_call(
-                self.client.configuration,
-                method,
-                url,
-                headers=headers,
-                query_params=query,
-                _preload_content=False,
-                binary=True,
-            )
+        with _reaching():
+            call = self._websocket(ws_client.websocket_call, pod, "exec")
+            link = call(query_params=query, _preload_content=False, binary=True)
             link.run_forever(timeout=_RUN_S)
-            reply = link.read_channel(ws_client.STDOUT_CHANNEL)
+            output: bytes = link.read_channel(ws_client.STDOUT_CHANNEL)
             errors = link.read_channel(ws_client.STDERR_CHANNEL)
             ended = json.loads(link.read_channel(_ERROR) or "{}")
             link.close()
-            return reply, ended or {"message": errors.decode()}
-
-        output, ended = cast(tuple[bytes, Object], _heard(run))
         if ended.get("status") != "Success":
-            raise _refused(str(ended.get("message") or "?"))
+            why = ended.get("message") if ended else errors.decode()
+            raise LabError.of("cluster.refused", ENVIRONMENT, why=why or "?")
         return output
 
     def connect(self, pod: str, port: int) -> socket.socket:
         """Return a connection to a port of the pod, which need not be exposed."""
+        with _reaching():
+            call = self._websocket(ws_client.portforward_call, pod, "portforward")
+            link = call(query_params=[("ports", str(port))])
+            return cast(socket.socket, link.socket(port))
 
-        def connect() -> socket.socket:
-            path = self.path(PODS, pod, "portforward")
-            method, url, headers, *_ = self._request("GET", path)
-            line = ws_client.portforward_call(
-                self.client.configuration,
-                method,
-                url,
-                headers=headers,
-                query_params=[("ports", str(port))],
-            )
-            return cast(socket.socket, line.socket(port))
-
-        return cast(socket.socket, _heard(connect))
+    def _websocket(self, call: Any, pod: str, action: str) -> Callable[..., Any]:
+        """Bind one of the library's websocket calls to a pod and our credentials."""
+        method, url, headers, *_ = self._request("GET", self.path(PODS, pod, action))
+        return partial(call, self.client.configuration, method, url, headers=headers)
 
     def _ask(
         self,
@@ -204,19 +182,13 @@ class Cluster:
         query: Iterable[tuple[str, str]] = (),
         body: Object | None = None,
     ) -> tuple[int, bytes]:
-        answer = self._send(method, path, query, body, (_CONNECT_S, _ANSWER_S))
-        return answer.status, _heard(answer.read)
-
-    def _send(
-        self,
-        method: str,
-        path: str,
-        query: Iterable[tuple[str, str]],
-        body: Object | None = None,
-        limit_s: tuple[float, float | None] = (_CONNECT_S, _ANSWER_S),
-    ) -> Any:
         request = self._request(method, path, query, body)
-        return _heard(lambda: self.client.call_api(*request, _request_timeout=limit_s))
+        with _reaching():
+            answer = self._send(request, _ANSWER_S)
+            return answer.status, answer.read()
+
+    def _send(self, request: Any, patience_s: float | None) -> Any:
+        return self.client.call_api(*request, _request_timeout=(_CONNECT_S, patience_s))
 
     def _request(
         self,
@@ -265,11 +237,14 @@ def connect(place: str = "") -> Cluster:
     return Cluster(client, place, contexts[place].get("namespace") or "default")
 
 
-def _heard(act: Callable[[], Any]) -> Any:
+@contextmanager
+def _reaching() -> Iterator[None]:
+    """Turn the library's errors about an unreachable server into a LabError."""
     try:
-        return act()
+        yield
     except _OURS as error:
-        raise _unheard(error) from error
+        why = innermost(error)
+        raise LabError.of("cluster.unheard", ENVIRONMENT, why=why) from error
 
 
 def _good(status: int, reply: bytes) -> Object:
@@ -283,15 +258,8 @@ def _good(status: int, reply: bytes) -> Object:
     why = " ".join(str(answer.get("message") or status).split())
     if status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
         raise LabError.of("cluster.forbidden", ENVIRONMENT, why=why)
-    raise _refused(why, CONFLICT if status == HTTPStatus.CONFLICT else ENVIRONMENT)
-
-
-def _refused(why: str, code: int = ENVIRONMENT) -> LabError:
-    return LabError.of("cluster.refused", code, why=why)
-
-
-def _unheard(error: BaseException) -> LabError:
-    return LabError.of("cluster.unheard", ENVIRONMENT, why=innermost(error))
+    code = CONFLICT if status == HTTPStatus.CONFLICT else ENVIRONMENT
+    raise LabError.of("cluster.refused", code, why=why)
 
 
 def _no_cluster(why: str) -> LabError:

@@ -10,12 +10,15 @@ because its boot nonce is part of the container's environment.
 import io
 import os
 import tarfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import Any
 
+from docker.errors import DockerException
 from docker.models.containers import Container
+from requests import RequestException
 
 from labctl.errors import CONFLICT, LabError
 from labctl.lab import config_files
@@ -24,11 +27,17 @@ from labctl.lab.java import container as java
 from labctl.lab.java.distribution import is_image
 from labctl.lab.ports import LOOPBACK
 from labctl.lab.runtime import impairment
-from labctl.lab.runtime.base import DOWN, PAUSED, UP, LineTail, NodeRun
+from labctl.lab.runtime.base import DOWN, PAUSED, UP, NodeRun
 from labctl.lab.runtime.engine import SOURCE, call, connect, find, ready, run_once
 from labctl.lab.runtime.labels import belongings, remove, with_labels
-from labctl.lab.runtime.owner import BOOT, FOLDER, LAB, NODE, TOPOLOGY, marks_of
-from labctl.lab.runtime.stream import ContainerTail
+from labctl.lab.runtime.owner import BOOT, FOLDER, LAB, NODE, TOPOLOGY
+from labctl.lab.runtime.remote import (
+    Output,
+    RemoteFiles,
+    lines_of,
+    logs_in,
+    wipe_command,
+)
 from labctl.lab.topology import Topology, as_text
 from labctl.words.phrase import Phrase
 
@@ -36,18 +45,15 @@ _UID = 1000  # the image's user
 _CLIENT, _ADMIN = config_files.CONTAINER_CLIENT, 8080  # inside every container
 
 
-class DockerRuntime:
+class DockerRuntime(RemoteFiles):
     """One lab's nodes as containers on a Docker engine."""
 
     name = "docker"
     driver = "bridge"  # of its network
 
     def __init__(self, topology: Topology, folder: Path) -> None:
-        self.topology = topology
-        self.folder = folder
+        super().__init__(topology, folder)
         self.client = connect(topology.engine)
-        self.prefix = f"quorumlab-{topology.lab}"
-        self.labels = marks_of(topology.lab, folder)
         self.image = ""  # "": the one that the node ran before
 
     def create(self) -> Iterator[Phrase]:
@@ -64,7 +70,7 @@ class DockerRuntime:
         """Write its zoo.cfg; the container goes that may know older members."""
         if self.topology.dynamic:
             self._replace(sid)
-        config_files.write_container(self.folder, self.topology, sid)
+        super().configure(sid)
 
     def start(self, sid: int) -> None:
         """Replace the node's container by a fresh one on the same volume."""
@@ -73,7 +79,7 @@ class DockerRuntime:
         if sid in self.topology.java:
             files = java.files() | files
         if not changed:
-            files["conf/zoo.cfg"] = self._written(sid)
+            files["conf/zoo.cfg"] = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         boot = os.urandom(4).hex()
         container = call(lambda: self._new_container(sid, boot))
         for packed in filter(None, (changed, _packed(files))):  # each costs a mount
@@ -114,20 +120,16 @@ class DockerRuntime:
                 call(lambda: network.connect(node, aliases=[f"n{sid}"]))
         impairment.set_limits(self.client, node, wanted)
         if not unplug:
-            impairment.set_rules(self, node, impairment.script(wanted, self._address))
+            impairment.set_rules(
+                self._run_once, node, impairment.script(wanted, self._address)
+            )
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete from the node's volume, in a container of the same image."""
-        tests = " -o ".join(f"-name '{pattern}'" for pattern in patterns)
-        find = rf"find /data/version-2 -type f \( {tests} \) -print -delete"
+        volumes = {f"{self.prefix}-{sid}-data": {"bind": "/data", "mode": "rw"}}
         output = call(
-            lambda: run_once(
-                self.client,
-                self.image or config_files.IMAGE,
-                entrypoint=["sh", "-c", find],
-                volumes={f"{self.prefix}-{sid}-data": {"bind": "/data", "mode": "rw"}},
-                labels=self.labels,
-                network_disabled=True,
+            lambda: self._run_once(
+                wipe_command(patterns), volumes=volumes, network_disabled=True
             )
         )
         return len(output.splitlines())
@@ -145,59 +147,22 @@ class DockerRuntime:
             return NodeRun(UP, boot, int(state["Pid"]))
         return NodeRun(DOWN, boot, exit_code=int(state.get("ExitCode", 0)))
 
-    def events(self, sid: int) -> LineTail:
-        """Follow the container's stderr, from now on and across restarts."""
-        return ContainerTail(lambda: self._container(sid), stderr=True)
-
-    def history(self, sid: int) -> list[str]:
-        """Read what earlier containers of the node wrote, then the present one."""
-        path = self.folder / f"n{sid}" / "events.jsonl"
-        text = path.read_bytes() if path.exists() else b""
-        container = self._container(sid)
-        if container is not None:
-            text += _output(container, stdout=False)
-        return text.decode("utf-8", "replace").splitlines()
-
-    def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
-        """Return the end of the container's stdout, and follow it."""
-        container = self._container(sid)
-        lines: list[str] = []
-        if container is not None and last:
-            text = _output(container, stderr=False, last=last)
-            if text.count(b"\n") < last:  # Podman counts the events among the last
-                text = _output(container, stderr=False)
-            lines = text.decode("utf-8", "replace").splitlines()[-last:]
-        return lines, ContainerTail(lambda: self._container(sid), stderr=False)
-
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""
         container = self._container(sid)
         if container is None:
             return []
         packed = find(lambda: b"".join(container.get_archive("/data/version-2")[0]))
-        if packed is None:
-            return []
-        with tarfile.open(fileobj=io.BytesIO(packed)) as tar:
-            names = sorted(name for name in tar.getnames() if "/log." in name)
-            files = [tar.extractfile(name) for name in names]
-            return [file.read() for file in files if file is not None]
+        return [] if packed is None else logs_in(packed)
 
     def last_words(self, sid: int) -> str:
         """Return the last thing that the node wrote which is no event."""
         container = self._container(sid)
         if container is None:
             return ""
-        text = _output(container, last=50)
-        lines = text.decode("utf-8", "replace").splitlines()
+        lines = lines_of(call(lambda: container.logs(tail=50)))
         plain = [line.strip() for line in lines if line and not line.startswith("{")]
         return plain[-1] if plain else ""
-
-    def save_logs(self, to: Path) -> None:
-        """Copy every container's output and configuration."""
-        for sid in self.topology.sids:
-            container = self._container(sid)
-            if container is not None:
-                self._archive(sid, container, to)
 
     def remove(self) -> list[str]:
         """Remove this lab's containers, network and volumes."""
@@ -209,25 +174,46 @@ class DockerRuntime:
             for thing in things
         ]
 
+    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+        container = self._container(sid)
+        if container is None:
+            return []
+        logs: Any = partial(container.logs, stdout=not events, stderr=events)
+        lines = lines_of(call(lambda: logs(tail=last or "all")))
+        # Podman counts the lines of both streams towards the tail.
+        return lines_of(call(logs)) if len(lines) < last else lines
+
+    def _stream(self, sid: int, *, events: bool) -> Output | None:
+        container = self._container(sid)
+        if container is None or container.status == "created":
+            return None
+        run = f"{container.id} {container.attrs['State'].get('StartedAt', '')}"
+        logs = partial(container.logs, stream=True, stdout=not events, stderr=events)
+        return Output(run, lambda since: follow(logs, since))
+
+    def _run_once(self, entrypoint: list[str], **options: Any) -> bytes:
+        """Run a command in a temporary container of our image."""
+        image = self.image or config_files.IMAGE
+        return run_once(
+            self.client, image, entrypoint=entrypoint, labels=self.labels, **options
+        )
+
     def _connect(self) -> None:
         """Make the lab's network, unless it is there; its label describes the lab."""
-        named: Any = call(lambda: self.client.networks.list(names=[self.prefix]))
+        similar: Any = call(lambda: self.client.networks.list(names=[self.prefix]))
+        named = [network for network in similar if network.name == self.prefix]
         for network in named:
             labels = network.attrs.get("Labels") or {}
-            if (
-                network.name == self.prefix
-                and not self.labels.items() <= labels.items()
-            ):
+            if not self.labels.items() <= labels.items():
                 raise _held("network", network.name, network.short_id, labels)
-        if not any(network.name == self.prefix for network in named):
-            described = {**self.labels, TOPOLOGY: as_text(self.topology)}
+        if not named:
             call(
                 lambda: self.client.networks.create(
                     self.prefix,
                     self.driver,
                     check_duplicate=True,
-                    attachable=self.driver != "bridge",  # where it is not by itself
-                    labels=described,
+                    attachable=self.driver != "bridge",  # a bridge always is
+                    labels={**self.labels, TOPOLOGY: as_text(self.topology)},
                 )
             )
 
@@ -269,9 +255,6 @@ class DockerRuntime:
         joined = node.attrs["NetworkSettings"]["Networks"] if node else {}
         return str(joined.get(self.prefix, {}).get("IPAddress") or "")
 
-    def _written(self, sid: int) -> bytes:
-        return (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
-
     def _replace(self, sid: int) -> bytes:
         """Remove the node's container; return /conf if a reconfig may have changed it.
 
@@ -287,18 +270,14 @@ class DockerRuntime:
         files = b""
         if self.topology.dynamic:
             files = call(lambda: b"".join(old.get_archive("/conf")[0]))
-        self._archive(sid, old)
+        self._archive(sid, self.folder)
         call(lambda: old.remove(force=True, v=True))
         return files
 
     def _container(self, sid: int) -> Container | None:
         """The container that has our name and our labels, freshly inspected."""
         container = self._named(sid)
-        return (
-            container
-            if container is not None and self._is_ours(container, sid)
-            else None
-        )
+        return container if container and self._is_ours(container, sid) else None
 
     def _named(self, sid: int) -> Container | None:
         """The container that has the node's name, whoever made it."""
@@ -315,39 +294,22 @@ class DockerRuntime:
             call(container.unpause)
         call(lambda: container.kill(signal=name))
 
-    def _archive(self, sid: int, container: Container, to: Path | None = None) -> None:
-        """Keep a container's output before it is removed."""
-        folder = (to or self.folder) / f"n{sid}"
-        folder.mkdir(parents=True, exist_ok=True)
-        for name, error in (("node.log", False), ("events.jsonl", True)):
-            data = _output(container, stdout=not error, stderr=error)
-            with (folder / name).open("ab") as file:
-                file.write(data)
 
-
-def _output(
-    container: Container,
-    *,
-    stdout: bool = True,
-    stderr: bool = True,
-    last: int | None = None,
-) -> bytes:
-    """Return what the container wrote, or the last lines of it."""
-    tail: Any = "all" if last is None else last
-    text: bytes = call(lambda: container.logs(stdout=stdout, stderr=stderr, tail=tail))
-    return text
+def follow(
+    logs: Callable[..., Iterator[bytes]], since: float | None
+) -> Iterator[bytes]:
+    """Yield the output of a container or service until it ends or is removed."""
+    with suppress(DockerException, RequestException):
+        yield from logs(follow=True, since=since)
 
 
 def _held(kind: str, name: str, short_id: str, labels: dict[str, str]) -> LabError:
     """Say whose container or network has the name that we need."""
     lab = labels.get(LAB, "")
-    facts = {"kind": kind, "name": name, "id": short_id, "lab": lab}
-    facts["folder"] = labels.get(FOLDER, "?")
-    if lab:
-        hint = Phrase("docker.held.hint", facts)
-        return LabError(Phrase("docker.held", facts), hint, CONFLICT)
-    hint = Phrase("docker.held.stranger.hint")
-    return LabError(Phrase("docker.held.stranger", facts), hint, CONFLICT)
+    key = "docker.held" if lab else "docker.held.stranger"
+    folder = labels.get(FOLDER, "?")
+    facts = {"kind": kind, "name": name, "id": short_id, "lab": lab, "folder": folder}
+    return LabError.of(key, CONFLICT, **facts)
 
 
 def _packed(files: Mapping[str, bytes]) -> bytes:

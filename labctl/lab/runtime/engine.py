@@ -1,6 +1,6 @@
 """The Docker engine: whether it is there, and whether it has our image.
 
-Only this module, `runtime/docker.py` and `runtime/labels.py` import the docker SDK.
+The docker SDK is slow to import, so code outside `runtime/` imports this lazily.
 """
 
 import os
@@ -56,9 +56,7 @@ def connect(url: str = "") -> DockerClient:
             client.api.trust_env = False  # else it is looked for with each request
         client.ping()
     except (docker.errors.DockerException, OSError) as error:
-        raise LabError.of(
-            "docker.no-engine", ENVIRONMENT, hint="docker.hint", why=innermost(error)
-        ) from error
+        raise _no_engine(error) from error
     return client
 
 
@@ -78,9 +76,8 @@ def endpoint() -> str:
     named = os.environ.get("DOCKER_HOST")
     if url := named or ContextAPI.kwargs_from_context().get("base_url", ""):
         return str(url)
-    facts = {"name": os.environ.get("DOCKER_CONTEXT") or get_current_context_name()}
-    hint = Phrase("docker.no-context.hint")
-    raise LabError(Phrase("docker.no-context", facts), hint, ENVIRONMENT)
+    name = os.environ.get("DOCKER_CONTEXT") or get_current_context_name()
+    raise LabError.of("docker.no-context", ENVIRONMENT, name=name)
 
 
 def _parameters(url: str) -> dict[str, Any]:
@@ -136,22 +133,21 @@ def run_once(client: DockerClient, image: str, **options: Any) -> bytes:
 
 def _refusal(error: Exception) -> LabError:
     """Report the engine's message; a conflict means that a name is taken."""
-    if isinstance(error, docker.errors.APIError):
-        explanation = " ".join(str(error.explanation or error).split())
-        facts = {"why": _FULL_ID.sub(r"\1", explanation)}  # as `docker ps` shows an id
-        for words, key in _KNOWN.items():
-            if words in explanation.lower():
-                hint = Phrase(f"{key}.hint")
-                return LabError(Phrase(key, facts), hint, ENVIRONMENT)
-        if error.status_code == _HTTP_CONFLICT:
-            hint = Phrase("docker.conflict.hint")
-            return LabError(Phrase("docker.conflict", facts), hint, CONFLICT)
-        return LabError(
-            Phrase("docker.failed", facts), Phrase("docker.failed.hint"), ENVIRONMENT
-        )
-    return LabError.of(
-        "docker.no-engine", ENVIRONMENT, hint="docker.hint", why=innermost(error)
-    )
+    if not isinstance(error, docker.errors.APIError):
+        return _no_engine(error)
+    explanation = " ".join(str(error.explanation or error).split())
+    why = _FULL_ID.sub(r"\1", explanation)  # as `docker ps` shows an id
+    for words, key in _KNOWN.items():
+        if words in explanation.lower():
+            return LabError.of(key, ENVIRONMENT, why=why)
+    if error.status_code == _HTTP_CONFLICT:
+        return LabError.of("docker.conflict", CONFLICT, why=why)
+    return LabError.of("docker.failed", ENVIRONMENT, why=why)
+
+
+def _no_engine(error: Exception) -> LabError:
+    why = innermost(error)
+    return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=why)
 
 
 def ready(client: DockerClient) -> Generator[Phrase, None, str]:

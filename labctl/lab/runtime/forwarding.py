@@ -20,6 +20,7 @@ from labctl.lab.config_files import CONTAINER_CLIENT
 from labctl.lab.ports import LOOPBACK
 from labctl.lab.processes import table
 from labctl.lab.processes.spawn import spawn
+from labctl.lab.runtime.base import wait_until
 from labctl.lab.runtime.cluster import Cluster, connect
 from labctl.lab.runtime.manifests import ADMIN, name_of
 from labctl.lab.topology import load
@@ -47,11 +48,9 @@ def ensure(folder: Path) -> None:
 
 def end(folder: Path) -> None:
     """Release the ports."""
-    until = time.monotonic() + _END_S
     if pid := _pid(folder):
         table.ask_to_end(pid)
-        while _pid(folder) and time.monotonic() < until:
-            time.sleep(_POLL_S)
+        wait_until(lambda: not _pid(folder), _END_S, _POLL_S)
 
 
 def _pid(folder: Path) -> int:

@@ -10,16 +10,14 @@ Rules go away with the namespace, that is when the node ends.
 """
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, Protocol
+from typing import Any
 
 import docker.errors
 from docker import DockerClient
 from docker.models.containers import Container
 
 from labctl.errors import ENVIRONMENT, LabError
-from labctl.lab.config_files import IMAGE
-from labctl.lab.runtime.engine import call, run_once
-from labctl.words.phrase import Phrase
+from labctl.lab.runtime.engine import call
 
 CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"
 _CHAIN = "QUORUMLAB"
@@ -32,14 +30,6 @@ _ENVIRONMENT = {
 }
 
 Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
-
-
-class Engine(Protocol):
-    """What a helper container is made with."""
-
-    client: DockerClient
-    image: str
-    labels: dict[str, str]
 
 
 def script(wanted: Impairments, address: Callable[[int], str]) -> str:
@@ -74,21 +64,18 @@ def script(wanted: Impairments, address: Callable[[int], str]) -> str:
     return "\n".join(lines)
 
 
-def set_rules(runtime: Engine, node: Container, words: str) -> None:
+def set_rules(run_once: Callable[..., bytes], node: Container, words: str) -> None:
     """Run the commands in the node's network namespace, by the engine's own tools."""
 
     def run() -> None:
         try:
             run_once(
-                runtime.client,
-                runtime.image or IMAGE,
-                entrypoint=["chroot", _ENGINES_ROOT, "/bin/sh", "-c", words],
+                ["chroot", _ENGINES_ROOT, "/bin/sh", "-c", words],
                 user="0",
                 cap_add=["NET_ADMIN", "NET_RAW"],
                 network_mode=f"container:{node.id}",
                 volumes={"/": {"bind": _ENGINES_ROOT, "mode": "ro"}},
                 environment=_ENVIRONMENT,
-                labels=runtime.labels,
             )
         except docker.errors.ContainerError as error:
             raise _impossible(error) from error
@@ -119,4 +106,4 @@ def _impossible(error: docker.errors.ContainerError) -> LabError:
     line = (stderr.strip().splitlines() or [str(error)])[-1]
     kernel = "qdisc" in stderr and ("unknown" in stderr or "not found" in stderr)
     key = "real.no-netem" if kernel else "real.refused"
-    return LabError(Phrase(key, {"why": line}), Phrase(f"{key}.hint"), ENVIRONMENT)
+    return LabError.of(key, ENVIRONMENT, why=line)

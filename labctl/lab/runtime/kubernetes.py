@@ -6,27 +6,29 @@ and cannot keep a middle one down. A pod that has exited is kept, along with its
 until the node starts again.
 """
 
-import io
 import os
 import secrets
-import shlex
-import tarfile
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from types import MappingProxyType
 from typing import Any
 
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
 from labctl.lab import config_files
 from labctl.lab.fault_ledger import environment as lab_environment
 from labctl.lab.runtime import cluster, forwarding, manifests, objects
-from labctl.lab.runtime.base import DOWN, PAUSED, UP, LineTail, NodeRun
-from labctl.lab.runtime.manifests import Object, name_of
+from labctl.lab.runtime.base import DOWN, PAUSED, UP, NodeRun, wait_until
+from labctl.lab.runtime.manifests import Object
 from labctl.lab.runtime.objects import marks_on
-from labctl.lab.runtime.owner import BOOT, FOLDER, TOPOLOGY, marks_of
-from labctl.lab.runtime.remote import Output, OutputTail
+from labctl.lab.runtime.owner import BOOT, FOLDER, TOPOLOGY
+from labctl.lab.runtime.remote import (
+    Output,
+    RemoteFiles,
+    lines_of,
+    logs_in,
+    wipe_command,
+)
 from labctl.lab.topology import Topology, as_text
 from labctl.words.phrase import Phrase
 
@@ -42,18 +44,15 @@ _SIGNAL = (
 )
 
 
-class KubernetesRuntime:
+class KubernetesRuntime(RemoteFiles):
     """One lab's nodes as pods in the namespace of a kubeconfig context."""
 
     name = "kubernetes"
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         """Manage this lab's pods; its local ports are forwarded to them."""
-        self.topology = topology
-        self.folder = folder
+        super().__init__(topology, folder)
         self.cluster = cluster.connect(topology.engine)
-        self.prefix = name_of(topology)
-        self.marks = marks_of(topology.lab, folder)
         if (folder / "lab.json").exists():
             forwarding.ensure(folder)
 
@@ -62,7 +61,7 @@ class KubernetesRuntime:
         place = {"place": self.cluster.place, "namespace": self.cluster.namespace}
         yield Phrase("cluster.at", place)
         held = self.cluster.get(cluster.CONFIGS, self.prefix)
-        if held is not None and marks_on(held).get(FOLDER) != self.marks[FOLDER]:
+        if held is not None and marks_on(held).get(FOLDER) != self.labels[FOLDER]:
             facts = {"name": self.prefix, "folder": marks_on(held).get(FOLDER, "?")}
             hint = Phrase("cluster.held.hint", {"lab": self.topology.lab})
             raise LabError(Phrase("cluster.held", facts), hint, CONFLICT)
@@ -75,23 +74,19 @@ class KubernetesRuntime:
         for make in (manifests.peers, manifests.clients, manifests.network_policy):
             self._apply(make(self.topology))
         for sid in self.topology.sids:
-            if self.cluster.get(cluster.CLAIMS, _disk_name(self.topology, sid)) is None:
-                self._apply(manifests.claim_of(self.topology, sid))
+            claim = manifests.claim_of(self.topology, sid)
+            if self.cluster.get(cluster.CLAIMS, claim["metadata"]["name"]) is None:
+                self._apply(claim)
         forwarding.ensure(self.folder)
-
-    def configure(self, sid: int) -> None:
-        """Write its zoo.cfg, of which the cluster gets a copy."""
-        config_files.write_container(self.folder, self.topology, sid)
 
     def start(self, sid: int) -> None:
         """Replace the node's pod with a new one on the same disk; wait for it."""
         old = self._pod(sid)
-        image = _container(old)["image"] if old else _image()
         if old is not None:
             self._archive(sid, self.folder)
             self._remove_pod(f"{self.prefix}-{sid}")
         boot = secrets.token_hex(4)
-        pod = _for_a_lab(manifests.pod_of(self.topology, sid), image)
+        pod = self._new_pod(sid, old)
         variables = {**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot}
         _container(pod)["env"] += [
             {"name": n, "value": v} for n, v in variables.items()
@@ -129,10 +124,8 @@ class KubernetesRuntime:
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's disk, using a temporary pod."""
-        tests = " -o ".join(f"-name {shlex.quote(pattern)}" for pattern in patterns)
-        find = rf"find /data/version-2 -type f \( {tests} \) -print -delete"
         with self._disk(sid) as pod:
-            return len(self.cluster.run(pod, ["sh", "-c", find]).splitlines())
+            return len(self.cluster.run(pod, wipe_command(patterns)).splitlines())
 
     def run(self, sid: int) -> NodeRun:
         """Return the state of the container in the node's pod."""
@@ -145,42 +138,18 @@ class KubernetesRuntime:
             return NodeRun(DOWN, boot, exit_code=(ended or {}).get("exitCode"))
         return NodeRun(PAUSED if _PAUSED in marks_on(pod) else UP, boot)
 
-    def events(self, sid: int) -> LineTail:
-        """Follow the events among what the pod writes, across restarts."""
-        return self._tail(sid, _is_event)
-
-    def history(self, sid: int) -> list[str]:
-        """Read what earlier pods of the node wrote, then the present one."""
-        path = self.folder / f"n{sid}" / "events.jsonl"
-        text = path.read_text(encoding="utf-8") if path.exists() else ""
-        return [*text.splitlines(), *filter(_is_event, self._output(sid))]
-
-    def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
-        """Return the end of what the pod wrote besides events, and follow it."""
-        tail = self._tail(sid, _is_log)
-        lines = list(filter(_is_log, self._output(sid))) if last else []
-        return lines[-last:], tail
-
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the node's disk, skipping their holes."""
         pack = "cd /data/version-2 && ls | grep ^log | tar -cSf - -T -"
         with self._disk(sid) as pod:
-            packed = self.cluster.run(pod, ["sh", "-c", pack])
-        with tarfile.open(fileobj=io.BytesIO(packed)) as tar:
-            files = [tar.extractfile(name) for name in sorted(tar.getnames())]
-            return [file.read() for file in files if file is not None]
+            return logs_in(self.cluster.run(pod, ["sh", "-c", pack]))
 
     def last_words(self, sid: int) -> str:
         """Return the last non-event line, or else why the cluster stopped it."""
-        lines = [line.strip() for line in filter(_is_log, self._output(sid)) if line]
+        lines = [line.strip() for line in self._lines(sid, events=False) if line]
         ended = _ended(self._pod(sid) or {}) or {}
         why = ended.get("message") or ended.get("reason") or ""
         return lines[-1] if lines else str(why)
-
-    def save_logs(self, to: Path) -> None:
-        """Copy what every pod wrote."""
-        for sid in self.topology.sids:
-            self._archive(sid, to)
 
     def remove(self) -> list[str]:
         """Delete everything of this lab from the cluster, disks too."""
@@ -193,10 +162,8 @@ class KubernetesRuntime:
         forwarding.end(self.folder)
         return [thing.name for thing in ours]
 
-    def _apply(
-        self, wanted: Object, marks: Mapping[str, str] = MappingProxyType({})
-    ) -> None:
-        wanted["metadata"]["annotations"] = {**self.marks, **marks}
+    def _apply(self, wanted: Object, marks: Mapping[str, str] = {}) -> None:
+        wanted["metadata"]["annotations"] = {**self.labels, **marks}
         self.cluster.apply(wanted)
 
     def _zoo_cfg(self, sid: int) -> str:
@@ -208,6 +175,18 @@ class KubernetesRuntime:
     def _pod(self, sid: int) -> Object | None:
         return self.cluster.get(cluster.PODS, f"{self.prefix}-{sid}")
 
+    def _new_pod(self, sid: int, old: Object | None) -> Object:
+        """Return a pod without restarts or probes, so it can stay killed or paused."""
+        pod = manifests.pod_of(self.topology, sid)
+        container = _container(pod)
+        del container["startupProbe"], container["livenessProbe"]
+        # The cluster's hosts may need another image: ours is only on this machine.
+        image = os.environ.get("LABCTL_IMAGE") or config_files.IMAGE
+        container["image"] = _container(old)["image"] if old else image
+        # In a namespace of its own the node would be process 1, which no signal ends.
+        pod["spec"] |= {"restartPolicy": "Never", "shareProcessNamespace": True}
+        return pod
+
     def _await(self, name: str) -> None:
         """Wait until the pod's container runs; say what keeps it from running."""
         until = time.monotonic() + _START_S
@@ -217,9 +196,8 @@ class KubernetesRuntime:
             if "running" in state or _ended(pod) is not None:
                 return
             if state.get("waiting", {}).get("reason") in _STUCK:
-                facts = {"image": _container(pod)["image"], "why": why}
-                hint = Phrase("cluster.no-image.hint", facts)
-                raise LabError(Phrase("cluster.no-image", facts), hint, ENVIRONMENT)
+                image = _container(pod)["image"]
+                raise LabError.of("cluster.no-image", ENVIRONMENT, image=image, why=why)
             if time.monotonic() > until:
                 facts = {"pod": name, "why": why, "limit": int(_START_S)}
                 hint = Phrase("cluster.refused.hint")
@@ -229,9 +207,7 @@ class KubernetesRuntime:
     def _remove_pod(self, name: str) -> None:
         """Delete it, and wait until its name is free."""
         self.cluster.delete(cluster.PODS, name)
-        until = time.monotonic() + _START_S
-        while self.cluster.get(cluster.PODS, name) and time.monotonic() < until:
-            time.sleep(_POLL_S)
+        wait_until(lambda: not self.cluster.get(cluster.PODS, name), _START_S)
 
     def _signal(self, sid: int, name: str) -> None:
         run = self.run(sid)
@@ -249,9 +225,7 @@ class KubernetesRuntime:
         if self.run(sid).condition != DOWN:
             yield f"{self.prefix}-{sid}"
             return
-        old = self._pod(sid)
-        image = _container(old)["image"] if old else _image()
-        pod = _for_a_lab(manifests.pod_of(self.topology, sid), image)
+        pod = self._new_pod(sid, self._pod(sid))
         name = pod["metadata"]["name"] = f"{self.prefix}-{sid}-disk"
         del pod["spec"]["hostname"], pod["spec"]["subdomain"]  # it is no server
         pod["spec"]["activeDeadlineSeconds"] = _DISK_S
@@ -263,84 +237,29 @@ class KubernetesRuntime:
         finally:
             self._remove_pod(name)
 
-    def _output(self, sid: int) -> list[str]:
-        """Return all that the node's present pod wrote; a pod has one stream."""
-        whole = b"".join(self.cluster.log(f"{self.prefix}-{sid}"))
-        return whole.decode("utf-8", "replace").splitlines()
+    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+        """A pod has only one stream, in which the events are the lines of JSON."""
+        lines = lines_of(b"".join(self.cluster.log(f"{self.prefix}-{sid}")))
+        return [line for line in lines if line.startswith("{") == events]
 
-    def _tail(self, sid: int, wanted: Callable[[str], bool]) -> LineTail:
-        def output() -> Output | None:
-            pod = self._pod(sid)
-            if pod is None or not _state(pod) or "waiting" in _state(pod):
-                return None
-            return Output(_uid(pod), lambda since: self._follow(sid, _uid(pod), since))
-
-        return _Tail(output, wanted)
-
-    def _follow(self, sid: int, uid: str, since: float | None) -> Iterator[bytes]:
-        """Yield what this pod writes, until it exits or is replaced."""
+    def _stream(self, sid: int, *, events: bool) -> Output | None:
+        pod = self._pod(sid)
+        if pod is None or not _state(pod) or "waiting" in _state(pod):
+            return None
 
         def runs() -> bool:
-            pod = self._pod(sid)
-            if pod is None or _uid(pod) != uid or _ended(pod) is not None:
+            now = self._pod(sid)
+            if now is None or _uid(now) != _uid(pod) or _ended(now) is not None:
                 return False
             time.sleep(_POLL_S)
             return True
 
-        with suppress(LabError):
-            yield from self.cluster.follow(f"{self.prefix}-{sid}", since, runs)
+        def chunks(since: float | None) -> Iterator[bytes]:
+            with suppress(LabError):
+                lines = self.cluster.follow(f"{self.prefix}-{sid}", since, runs)
+                yield from (line for line in lines if line.startswith(b"{") == events)
 
-    def _archive(self, sid: int, to: Path) -> None:
-        """Keep what a pod wrote, before it is removed."""
-        folder = to / f"n{sid}"
-        folder.mkdir(parents=True, exist_ok=True)
-        lines = self._output(sid)
-        for name, wanted in (("node.log", _is_log), ("events.jsonl", _is_event)):
-            with (folder / name).open("a", encoding="utf-8") as file:
-                file.writelines(f"{line}\n" for line in filter(wanted, lines))
-
-
-class _Tail(OutputTail):
-    """Selected lines from the node's current pod."""
-
-    def __init__(
-        self, find: Callable[[], Output | None], wanted: Callable[[str], bool]
-    ) -> None:
-        """Follow the present pod from now, later ones from their start."""
-        super().__init__(find)
-        self.wanted = wanted
-
-    def read(self) -> list[str]:
-        """Return the complete lines that arrived."""
-        return list(filter(self.wanted, super().read()))
-
-
-def _for_a_lab(pod: Object, image: str) -> Object:
-    """Turn off restarts and probes, so that a pod can stay killed or paused."""
-    container = _container(pod)
-    for probe in ("startupProbe", "livenessProbe"):
-        del container[probe]
-    container["image"] = image
-    # In a namespace of its own the node would be process 1, which no signal ends.
-    pod["spec"] |= {"restartPolicy": "Never", "shareProcessNamespace": True}
-    return pod
-
-
-def _image() -> str:
-    """Return the image that the cluster's hosts can get; ours is on this machine."""
-    return os.environ.get("LABCTL_IMAGE") or config_files.IMAGE
-
-
-def _disk_name(topology: Topology, sid: int) -> str:
-    return str(manifests.claim_of(topology, sid)["metadata"]["name"])
-
-
-def _is_event(line: str) -> bool:
-    return line.startswith("{")
-
-
-def _is_log(line: str) -> bool:
-    return not _is_event(line)
+        return Output(_uid(pod), chunks)
 
 
 def _uid(resource: Object) -> str:

@@ -33,19 +33,13 @@ def belongings(client: DockerClient, ours: Any) -> list[Belonging]:
     containers = call(
         lambda: client.containers.list(all=True, filters=ours, ignore_removed=True)
     )
-    containers.sort(key=_name)
-    things += [belonging("container", str(c.name), c.labels) for c in containers]
-    for network in sorted(call(lambda: client.networks.list(filters=ours)), key=_name):
-        labels = network.attrs.get("Labels") or {}
-        things.append(belonging("network", str(network.name), labels))
-    for volume in sorted(call(lambda: client.volumes.list(filters=ours)), key=_name):
-        labels = volume.attrs.get("Labels") or {}
-        things.append(belonging("volume", str(volume.name), labels))
+    things += sorted(belonging("container", str(c.name), c.labels) for c in containers)
+    for kind in ("network", "volume"):
+        listed = call(partial(getattr(client, f"{kind}s").list, filters=ours))
+        things += sorted(
+            belonging(kind, one.name, one.attrs.get("Labels") or {}) for one in listed
+        )
     return things
-
-
-def _name(thing: Any) -> str:
-    return str(thing.name)
 
 
 def _of_the_swarm(client: DockerClient, ours: Any) -> Iterator[Belonging]:
@@ -87,22 +81,14 @@ def old_images(client: DockerClient) -> Iterator[Belonging]:
 
 def remove(client: DockerClient, thing: Belonging) -> None:
     """Remove one of these from the engine."""
-    match thing.kind:
-        case "service":
-            call(call(partial(client.services.get, thing.name)).remove)
-        case "config":
-            call(call(partial(client.configs.get, thing.name)).remove)
-        case "container":
-            _remove_container(client, thing.name)
-        case "network":
-            call(call(partial(client.networks.get, thing.name)).remove)
-        case "volume":
-            volume = call(partial(client.volumes.get, thing.name))
-            call(partial(volume.remove, force=True))
-        case "image":
-            call(partial(client.images.remove, thing.name))
-        case _:
-            raise AssertionError(f"the engine has no {thing.kind}")
+    if thing.kind == "container":
+        _remove_container(client, thing.name)
+    elif thing.kind == "image":
+        call(lambda: client.images.remove(thing.name))
+    elif thing.kind == "volume":
+        call(lambda: client.volumes.get(thing.name).remove(force=True))
+    else:  # service, config, network
+        call(lambda: getattr(client, f"{thing.kind}s").get(thing.name).remove())
 
 
 def _remove_container(client: DockerClient, name: str) -> None:

@@ -24,7 +24,8 @@ class LocalFiles:
         """Write its zoo.cfg and myid, and validate them with the node's parser."""
         from labctl.lab import adopt, config_files  # who only looks needs neither
 
-        folder, member = self._folder(sid), self.topology.node(sid)
+        folder = self._folder(sid)
+        member = self.topology.node(sid)
         if self.topology.files:
             events = str(folder / "events.jsonl")
             config = adopt.adopted_cfg(self.topology, member, events)

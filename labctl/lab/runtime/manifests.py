@@ -120,10 +120,10 @@ def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
 
     It calls itself by its bare name, which a pod knows before the cluster's DNS does.
     """
-    name, me = name_of(topology), topology.node(sid)
+    name = name_of(topology)
     place = {"dataDir": "/data", "clientPort": CONTAINER_CLIENT}
     place |= {"admin.serverPort": ADMIN}
-    place |= {} if me.voter else {"peerType": "observer"}
+    place |= {} if sid in topology.voters else {"peerType": "observer"}
     lines = [f"{key}={escape(value)}" for key, value in settings.items()]
     lines += [f"{key}={value}" for key, value in place.items()]
     for node in topology.nodes:

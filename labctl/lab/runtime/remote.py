@@ -1,14 +1,20 @@
-"""Follow a remote node's output across restarts.
+"""The output and files of nodes in containers: on an engine, a swarm or a cluster."""
 
-The runtime pushes chunks and a daemon thread per run receives them, so `read` never
-blocks.
-"""
-
+import io
 import queue
+import shlex
+import tarfile
 import threading
 import time
-from collections.abc import Callable, Iterator
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Sequence
+from pathlib import Path
 from typing import NamedTuple
+
+from labctl.lab import config_files
+from labctl.lab.runtime.base import LineTail
+from labctl.lab.runtime.owner import marks_of
+from labctl.lab.topology import Topology
 
 _LOOK_S = 0.2  # asking for the present run costs milliseconds
 
@@ -22,7 +28,7 @@ class Output(NamedTuple):
 
 
 class OutputTail:
-    """Lines from the node's current run."""
+    """Follows a node's output across restarts, with one reading thread per run."""
 
     def __init__(self, find: Callable[[], Output | None]) -> None:
         """Follow the present run from now, later ones from their start."""
@@ -58,8 +64,8 @@ class OutputTail:
         output = self.find()
         if output is None or output.run == self.followed:
             return
-        first, self.followed = not self.followed, output.run
-        since = self.since if first else None
+        since = None if self.followed else self.since
+        self.followed = output.run
         self.pump = threading.Thread(
             target=self._pump, args=(output, since), daemon=True
         )
@@ -70,3 +76,71 @@ class OutputTail:
             if self.closed:
                 return
             self.arrived.put(chunk)
+
+
+class RemoteFiles(ABC):
+    """The half of a container runtime that configures and reads."""
+
+    def __init__(self, topology: Topology, folder: Path) -> None:
+        self.topology = topology
+        self.folder = folder
+        self.prefix = f"quorumlab-{topology.lab}"
+        self.labels = marks_of(topology.lab, folder)
+
+    def configure(self, sid: int) -> None:
+        """Write the zoo.cfg that is copied into the node's container."""
+        config_files.write_container(self.folder, self.topology, sid)
+
+    def events(self, sid: int) -> LineTail:
+        """Follow the node's events from now on, across restarts."""
+        return OutputTail(lambda: self._stream(sid, events=True))
+
+    def history(self, sid: int) -> list[str]:
+        """Return the events of the node's earlier containers and its current one."""
+        path = self.folder / f"n{sid}" / "events.jsonl"
+        earlier = path.read_bytes() if path.exists() else b""
+        return lines_of(earlier) + self._lines(sid, events=True)
+
+    def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
+        """Return the end of the node's log, and follow it."""
+        lines = self._lines(sid, events=False, last=last)[-last:] if last else []
+        return lines, OutputTail(lambda: self._stream(sid, events=False))
+
+    def save_logs(self, to: Path) -> None:
+        """Copy every node's output."""
+        for sid in self.topology.sids:
+            self._archive(sid, to)
+
+    def _archive(self, sid: int, to: Path) -> None:
+        """Append a container's output to the node's files below this folder."""
+        folder = to / f"n{sid}"
+        folder.mkdir(parents=True, exist_ok=True)
+        for name, events in (("node.log", False), ("events.jsonl", True)):
+            with (folder / name).open("a", encoding="utf-8", newline="") as file:
+                file.writelines(f"{line}\n" for line in self._lines(sid, events=events))
+
+    @abstractmethod
+    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+        """Return the container's events or log; only the `last` ones may be needed."""
+
+    @abstractmethod
+    def _stream(self, sid: int, *, events: bool) -> Output | None:
+        """Return the same as a stream; None until the container has started."""
+
+
+def lines_of(output: bytes) -> list[str]:
+    """Decode a container's output."""
+    return output.decode("utf-8", "replace").splitlines()
+
+
+def wipe_command(patterns: Sequence[str]) -> list[str]:
+    """Return the command that deletes these data files and prints their names."""
+    tests = " -o ".join(f"-name {shlex.quote(pattern)}" for pattern in patterns)
+    return ["sh", "-c", rf"find /data/version-2 -type f \( {tests} \) -print -delete"]
+
+
+def logs_in(archive: bytes) -> list[bytes]:
+    """Return the transaction logs in a tar archive, in the order of their names."""
+    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+        names = sorted(name for name in tar.getnames() if Path(name).match("log.*"))
+        return [file.read() for file in map(tar.extractfile, names) if file is not None]

@@ -8,13 +8,14 @@ to.
 """
 
 import hashlib
+import json
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 from itertools import cycle
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 
 from docker import DockerClient
 from docker.models.containers import Container
@@ -33,18 +34,21 @@ from labctl.errors import ENVIRONMENT, LabError
 from labctl.lab import config_files
 from labctl.lab.config_files import IMAGE
 from labctl.lab.fault_ledger import environment as lab_environment
-from labctl.lab.runtime.base import DOWN, PAUSED, UP, LineTail, NodeRun
-from labctl.lab.runtime.docker import DockerRuntime
+from labctl.lab.runtime.base import DOWN, PAUSED, UP, NodeRun, wait_until
+from labctl.lab.runtime.docker import DockerRuntime, follow
 from labctl.lab.runtime.engine import address, call, connect, find, ready
 from labctl.lab.runtime.owner import NODE
-from labctl.lab.runtime.stream import ContainerTail
-from labctl.lab.runtime.swarm_leftovers import remove_elsewhere
+from labctl.lab.runtime.remote import Output, lines_of
 from labctl.lab.topology import Topology
 from labctl.words.phrase import Phrase
 
 _AGAIN_NS = 5 * 10**9  # before the swarm starts again who died
 _BEGUN = ("new", "pending", "assigned", "accepted", "preparing", "ready", "starting")
-_TASK_S, _POLL_S = 20.0, 0.1
+_ENDED = {"complete", "failed", "rejected", "orphaned"}
+_TASK_S = 20.0
+_REMOVAL_S = 30.0
+_SOCKET = "/var/run/docker.sock"
+_NO_VOLUMES = [Mount(path, None, type="tmpfs") for path in ("/data", "/datalog")]
 
 
 def hosts_of(client: DockerClient) -> dict[str, str]:
@@ -108,7 +112,7 @@ class SwarmRuntime(DockerRuntime):
                     fetch_current_spec=True,
                 )
             )
-        _until(lambda: self.run(sid).condition == UP, _TASK_S)
+        wait_until(lambda: self.run(sid).condition == UP, _TASK_S)
 
     def terminate(self, sid: int) -> None:
         """Take its task away: SIGTERM, and the swarm starts no other."""
@@ -144,41 +148,49 @@ class SwarmRuntime(DockerRuntime):
         ]
         return NodeRun(DOWN, exit_code=codes[0] if codes else None)
 
-    def events(self, sid: int) -> LineTail:
-        """Follow what the service writes on stderr, through all of its tasks."""
-        return self._tail(sid, stderr=True)
-
-    def history(self, sid: int) -> list[str]:
-        """Return the events that the swarm still has: of the last few tasks."""
-        return self._output(sid, stderr=True)
-
-    def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
-        """Return the end of the service's stdout, and follow it."""
-        lines = self._output(sid, stderr=False)[-last:] if last else []
-        return lines, self._tail(sid, stderr=False)
-
     def last_words(self, sid: int) -> str:
         """Return why the swarm cannot run it, else the last line of its log."""
         errors = [str(task["Status"].get("Err") or "") for task in self._tasks(sid)]
-        lines = [error for error in errors if error] + self._output(sid, stderr=False)[
-            -1:
-        ]
-        return lines[0] if lines else ""
-
-    def save_logs(self, to: Path) -> None:
-        """Copy what every service wrote."""
-        for sid in self.topology.sids:
-            folder = to / f"n{sid}"
-            folder.mkdir(parents=True, exist_ok=True)
-            for name, stderr in (("node.log", False), ("events.jsonl", True)):
-                text = "\n".join(self._output(sid, stderr=stderr))
-                (folder / name).write_text(text, encoding="utf-8")
+        return next(filter(None, errors + self._lines(sid, events=False)[-1:]), "")
 
     def remove(self) -> list[str]:
         """Remove the services and what they leave, on every host of the swarm."""
-        removed = super().remove()
-        elsewhere = partial(remove_elsewhere, self.client, self._image(), self.prefix)
-        return [*removed, *elsewhere(self.labels)]
+        return super().remove() + self._remove_elsewhere()
+
+    def _remove_elsewhere(self) -> list[str]:
+        """Remove our containers and volumes from the other hosts; name the volumes.
+
+        A manager cannot reach them, so each host runs `removal.py` on its own engine.
+        """
+        own = call(self.client.info)["Swarm"]["NodeID"]
+        others = [host for host in _by_id(self.client) if host["ID"] != own]
+        if not any(host["Status"]["State"] == "ready" for host in others):
+            return []
+        script = Path(__file__).with_name("removal.py").read_text(encoding="utf-8")
+        service = call(
+            partial(
+                self.client.services.create,
+                self._image(),
+                ["python3", "-c", script, _SOCKET, json.dumps(self.labels)],
+                name=f"{self.prefix}-removal",
+                labels=self.labels,
+                user="0",
+                mounts=[Mount(_SOCKET, _SOCKET, type="bind"), *_NO_VOLUMES],
+                constraints=[f"node.id != {own}"],
+                restart_policy=RestartPolicy("none"),
+                mode=ServiceMode("global"),  # a job would leave its container behind
+            )
+        )
+
+        def finished() -> bool:
+            states = {task["Status"]["State"] for task in call(service.tasks)}
+            return bool(states) and states <= _ENDED
+
+        try:
+            wait_until(finished, _REMOVAL_S)  # a host that is cut off never finishes
+            return lines_of(call(lambda: b"".join(service.logs(stdout=True))))
+        finally:
+            call(service.remove)
 
     def _new_service(self, sid: int, environment: list[str], config: Any) -> None:
         member = self.topology.node(sid)
@@ -217,11 +229,10 @@ class SwarmRuntime(DockerRuntime):
         text = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         name = f"{self.prefix}-{sid}-{hashlib.sha256(text).hexdigest()[:8]}"
         named = call(lambda: self.client.configs.list(filters={"name": name}))
-        if named:
-            config_id = str(named[0].id)
-        else:
-            made = partial(self.client.configs.create, name=name, data=text)
-            config_id = str(call(partial(made, labels=self.labels)).id)
+        create = partial(
+            self.client.configs.create, name=name, data=text, labels=self.labels
+        )
+        config_id = str((named[0] if named else call(create)).id)
         return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
 
     def _service(self, sid: int) -> Service | None:
@@ -252,40 +263,24 @@ class SwarmRuntime(DockerRuntime):
         name = _inside(task).get("ContainerID")
         return find(lambda: self.client.containers.get(name)) if name else None
 
-    def _output(self, sid: int, *, stderr: bool) -> list[str]:
+    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
+        """The swarm keeps the output of only the last few tasks."""
         service = self._service(sid)
         if service is None:
             return []
         lost = self._lost_hosts()
         if any(task.get("NodeID") in lost for task in call(service.tasks)):
             return []  # the swarm would wait for the host that is cut off
-        chunks = call(lambda: list(service.logs(stdout=not stderr, stderr=stderr)))
-        return b"".join(chunks).decode("utf-8", "replace").splitlines()
+        chunks = call(lambda: list(service.logs(stdout=not events, stderr=events)))
+        return lines_of(b"".join(chunks))
 
-    def _tail(self, sid: int, *, stderr: bool) -> LineTail:
-        def output() -> Container | None:
-            service = self._service(sid)
-            return cast(Container, _Output(service)) if service else None
-
-        return ContainerTail(output, stderr=stderr)
-
-
-class _Output:
-    """What a service writes, as `ContainerTail` follows a container."""
-
-    status = "running"
-
-    def __init__(self, service: Service) -> None:
-        """Look like one container that never ends, through all tasks of the service."""
-        self.service = service
-        self.id = service.id
-        self.attrs: dict[str, Any] = {"State": {}}
-
-    def logs(self, *, since: float | None, **streams: Any) -> Iterator[bytes]:
-        """Yield what is written from that second on."""
-        del streams["stream"]  # a service's log always is one
-        chunks: Iterator[bytes] = self.service.logs(since=int(since or 0), **streams)
-        return chunks
+    def _stream(self, sid: int, *, events: bool) -> Output | None:
+        """A service has one stream, which lasts through all of its tasks."""
+        service = self._service(sid)
+        if service is None:
+            return None
+        logs = partial(service.logs, stdout=not events, stderr=events)
+        return Output(str(service.id), lambda since: follow(logs, int(since or 0)))
 
 
 def _by_id(client: DockerClient) -> list[dict[str, Any]]:
@@ -297,10 +292,3 @@ def _by_id(client: DockerClient) -> list[dict[str, Any]]:
 def _inside(task: dict[str, Any]) -> dict[str, Any]:
     """Return what the swarm knows of the task's container."""
     return task["Status"].get("ContainerStatus") or {}
-
-
-def _until(done: Callable[[], bool], limit_s: float) -> None:
-    """Wait for the swarm to catch up, with a timeout."""
-    end = time.monotonic() + limit_s
-    while not done() and time.monotonic() < end:
-        time.sleep(_POLL_S)

@@ -56,7 +56,8 @@ def test_a_log_cut_at_any_byte_has_each_line_once(abrupt):
         def _log(self, pod, query, patience_s):
             yield "".join(log).encode()[: self.cuts.pop()]
             if abrupt:
-                raise cluster._unheard(OSError()) from OSError()
+                with cluster._reaching():
+                    raise OSError
 
     for at in range(len("".join(log))):
         cuts = [None, at // 2, at]

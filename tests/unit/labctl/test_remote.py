@@ -1,0 +1,70 @@
+"""A node's output reads the same from a container, a service and a pod."""
+
+from types import SimpleNamespace
+
+import pytest
+
+from labctl.lab.runtime import cluster, docker
+from labctl.lab.runtime.kubernetes import KubernetesRuntime
+from labctl.lab.runtime.remote import logs_in
+from labctl.lab.runtime.swarm import SwarmRuntime
+from labctl.lab.topology import LabSpec, plan
+from tests.waiting import wait_for
+
+LOG = [b"first\n", b"second\n"]
+EVENTS = [b'{"seq":1}\n']
+
+
+def service_logs(*, stdout, stderr, **_):
+    return LOG * stdout + EVENTS * stderr
+
+
+def container_logs(*, stdout=True, stderr=True, stream=False, **_):
+    chunks = service_logs(stdout=stdout, stderr=stderr)
+    return chunks if stream else b"".join(chunks)
+
+
+@pytest.fixture(params=[docker.DockerRuntime, SwarmRuntime, KubernetesRuntime])
+def runtime(request, tmp_path, monkeypatch):
+    container = SimpleNamespace(
+        id="c", status="running", attrs={"State": {}}, logs=container_logs
+    )
+    service = SimpleNamespace(id="s", tasks=list, logs=service_logs)
+    engine = SimpleNamespace(
+        containers=SimpleNamespace(get=lambda _name: container),
+        services=SimpleNamespace(get=lambda _name: service),
+        nodes=SimpleNamespace(list=list),
+    )
+    status = {"containerStatuses": [{"state": {"running": {}}}]}
+    namespace = SimpleNamespace(
+        get=lambda *_: {"metadata": {"uid": "p"}, "status": status},
+        log=lambda _pod: LOG + EVENTS,
+        follow=lambda *_: LOG + EVENTS,
+    )
+    monkeypatch.setattr(docker, "connect", lambda _url: engine)
+    monkeypatch.setattr(cluster, "connect", lambda _place: namespace)
+    runtime = request.param(
+        plan(LabSpec(), "x", request.param.name, tmp_path), tmp_path
+    )
+    container.labels = {**runtime.labels, "quorumlab.node": "1"}
+    return runtime
+
+
+def test_log_and_events_are_kept_apart(runtime):
+    lines, tail = runtime.log(1, last=1)
+    assert lines == ["second"]
+    assert wait_for(tail.read, "the log is followed")[0] == "first"
+    assert wait_for(runtime.events(1).read, "events are followed") == ['{"seq":1}']
+    assert runtime.last_words(1) == "second"
+
+
+def test_the_history_begins_with_what_was_archived(runtime, tmp_path):
+    runtime.save_logs(tmp_path)
+    assert (tmp_path / "n1/node.log").read_bytes() == b"".join(LOG)
+    assert runtime.history(1) == ['{"seq":1}'] * 2
+
+
+@pytest.mark.parametrize("folder", ["", "version-2/"])
+def test_only_transaction_logs_are_taken_from_an_archive(folder):
+    files = {folder + name: name.encode() for name in ("log.2", "snapshot.0", "log.1")}
+    assert logs_in(docker._packed(files)) == [b"log.1", b"log.2"]
