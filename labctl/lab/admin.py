@@ -3,6 +3,7 @@
 import json
 import socket
 from collections.abc import Callable
+from dataclasses import dataclass
 from errno import ECONNRESET
 from http import HTTPStatus
 from typing import Any
@@ -13,7 +14,6 @@ from labctl.errors import CONFLICT, ENVIRONMENT, LabError
 from labctl.lab.runtime.base import Runtime
 from labctl.lab.topology import Node, Topology
 from labctl.story import clock
-from labctl.words.phrase import Phrase
 
 TIMEOUT_S = 5.0
 LOOK_TIMEOUT_S = 1.0  # who only looks does not wait long
@@ -36,11 +36,7 @@ def way_to(runtime: Runtime) -> Exchange:
 
 
 def over_tcp(
-    node: Node,
-    limit_s: float,
-    words: tuple[str, str],
-    body: bytes = b"",
-    token: str = "",
+    node: Node, limit_s: float, words: tuple[str, str], body: bytes, token: str
 ) -> tuple[int, bytes]:
     """Send one request, as `("GET", "/commands/ruok")`; return status and body.
 
@@ -95,6 +91,7 @@ def look_at(
     )
 
 
+@dataclass(repr=False)  # it holds a secret
 class AdminClient:
     """Sends fault commands over HTTP; every request carries the lab's token.
 
@@ -102,18 +99,10 @@ class AdminClient:
     A node that does not answer, or refuses, is a LabError that names it.
     """
 
-    def __init__(
-        self,
-        topology: Topology,
-        token: str,
-        lives: Callable[[int], bool] = lambda _sid: False,
-        exchange: Exchange = over_tcp,
-    ) -> None:
-        """Talk to the nodes of this lab; `lives` says whether a node's process runs."""
-        self.topology = topology
-        self.token = token
-        self.lives = lives
-        self.exchange = exchange
+    topology: Topology
+    token: str
+    lives: Callable[[int], bool] = lambda _sid: False  # whether a node's process runs
+    exchange: Exchange = over_tcp
 
     def look_at(self, sid: int, command: str) -> dict[str, Any] | None:
         """Return what a node answers to an AdminServer command, if it does."""
@@ -147,10 +136,9 @@ class AdminClient:
 
     def _request(self, sid: int, method: str, kind: str, body: object = None) -> Any:
         node = self.topology.node(sid)
-        facts: dict[str, object] = {"sid": sid}
         self.topology.require_ours([sid], kind)
         if not node.admin:
-            raise LabError(Phrase("admin.no-admin", facts), None, ENVIRONMENT)
+            raise LabError.of("admin.no-admin", ENVIRONMENT, sid=sid)
         text = b"" if body is None else json.dumps(body).encode()
         place = f"/commands/{LAB}"
         try:
@@ -161,18 +149,11 @@ class AdminClient:
             if status == HTTPStatus.OK:
                 return json.loads(reply)
         except (OSError, h11.ProtocolError, ValueError) as error:
-            facts["why"] = error
-            raise LabError(
-                Phrase("admin.unheard", facts),
-                Phrase("admin.unheard.hint", facts),
-                ENVIRONMENT,
+            raise LabError.of(
+                "admin.unheard", ENVIRONMENT, sid=sid, why=error
             ) from error
-        facts["why"] = reply.decode("utf-8", "replace").strip() or status
-        raise LabError(
-            Phrase("admin.refused", facts),
-            Phrase("admin.refused.hint", facts),
-            CONFLICT,
-        )
+        why = reply.decode("utf-8", "replace").strip() or status
+        raise LabError.of("admin.refused", CONFLICT, sid=sid, why=why)
 
     def _exchange(
         self, sid: int, words: tuple[str, str], body: bytes

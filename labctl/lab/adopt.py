@@ -44,7 +44,7 @@ def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
         absent = Phrase("config.no-file", {"nodes": tuple(missing)})
         raise _bad(files[0].path, absent)
     order = sorted(zip(nodes, files, strict=True), key=lambda pair: pair[0].sid)
-    first = files[0].settings
+    tick_ms = _number(files[0].settings, "tickTime", 3000)
     return Topology(
         lab=lab,
         runtime="process",
@@ -52,9 +52,7 @@ def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
         base_port=0,
         source=spec.config or "",
         files={node.sid: str(file.path.absolute()) for node, file in order},
-        sync_limit_s=_number(first, "tickTime", 3000)
-        * _number(first, "syncLimit", 5)
-        / 1000,
+        sync_limit_s=tick_ms * _number(files[0].settings, "syncLimit", 5) / 1000,
     )
 
 

@@ -19,7 +19,7 @@ from typing import NamedTuple
 from labctl.errors import PARTLY, LabError
 from labctl.lab.home import home
 from labctl.lab.lock import locked
-from labctl.lab.processes.here import NodeProcess, nodes
+from labctl.lab.processes.here import nodes
 from labctl.lab.runtime.base import Belonging
 from labctl.lab.topology import CONTAINERS, load
 from labctl.words.phrase import Phrase
@@ -123,23 +123,11 @@ def remove(thing: Belonging) -> None:
 
 
 def _processes() -> Iterator[Belonging]:
-    for process in nodes():
-        if (folder := _lab_folder(process)) is not None:
-            yield Belonging(
-                "process",
-                str(process.pid),
-                folder.name,
-                str(folder),
-                boot=process.boot,
-                ours=process.ours,
-            )
-
-
-def _lab_folder(process: NodeProcess) -> Path | None:
-    """Return the lab's folder if the process runs …/labs/NAME/nN/zoo.cfg."""
-    parents = Path(process.config).parents
-    below_labs = len(parents) > 2 and parents[2].name == "labs"
-    return parents[1] if below_labs else None
+    """Yield the processes that run …/labs/NAME/nN/zoo.cfg."""
+    for pid, config, boot, ours in nodes():
+        folder = Path(config).parent.parent
+        if folder.parent.name == "labs":
+            yield Belonging("process", str(pid), folder.name, str(folder), boot, ours)
 
 
 def _half_removed() -> Iterator[Belonging]:

@@ -84,7 +84,9 @@ def _compiled(schema: Path) -> Callable[[Any], Any]:
 def _explained(error: JsonSchemaValueException) -> tuple[Field, Phrase]:
     """Return which field breaks the schema, and how, in plain words."""
     field = tuple(error.path[1:])
-    rule, wanted, value = error.rule, error.rule_definition, error.value
+    rule = error.rule
+    wanted = error.rule_definition
+    value = error.value
     if rule == "required":
         missing = [name for name in wanted if name not in value]
         return (*field, missing[0]), Phrase("ex.schema.required")

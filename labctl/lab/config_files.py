@@ -25,11 +25,11 @@ IMAGE = f"quorumlab/node:{__version__}"  # what `labctl up` builds
 CONTAINER_CLIENT = 2181  # inside every container
 
 # Settings that depend on where a node runs: folders, ports and addresses.
-_OF_THE_PLACE = (
-    *("dataDir", "dataLogDir", "clientPort", "clientPortAddress", "peerType"),
-    *("admin.serverPort", "admin.serverAddress", "dynamicConfigFile"),
-)
-_MANY = ("server.", "quorumlab.")
+LOCAL_KEYS = (
+    "dataDir clientPort clientPortAddress peerType dynamicConfigFile"
+    " admin.serverPort admin.serverAddress"
+).split()
+LOCAL_PREFIXES = ("server.", "quorumlab.")
 _SECRET = "DigestAuthenticationProvider.superDigest"  # noqa: S105  (the key, the lab's)
 
 
@@ -45,15 +45,6 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
         f"admin.serverPort={node.admin}",
     ]
     return _whole(topology, lines, folder, str(folder / f"n{node.sid}/events.jsonl"))
-
-
-def container_cfg(topology: Topology, node: Node, folder: Path) -> str:
-    """Return the configuration of a node that runs in a container: fixed ports."""
-    lines = [
-        *_common(topology, "/data", CONTAINER_CLIENT, node),
-        "admin.serverPort=8080",
-    ]
-    return _whole(topology, lines, folder, "stderr")
 
 
 def ours(lab: str, events: str) -> list[str]:
@@ -117,7 +108,8 @@ def write_container(folder: Path, topology: Topology, sid: int) -> None:
     """Write the `zoo.cfg` that is sent to the node's container."""
     own = folder / f"n{sid}"
     own.mkdir(parents=True, exist_ok=True)
-    text = container_cfg(topology, topology.node(sid), folder)
+    lines = _common(topology, "/data", CONTAINER_CLIENT, topology.node(sid))
+    text = _whole(topology, [*lines, "admin.serverPort=8080"], folder, "stderr")
     (own / "zoo.cfg").write_text(text, encoding="utf-8")
 
 
@@ -133,7 +125,8 @@ def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
     return {
         one.key: one.value
         for one in properties
-        if one.key not in (*_OF_THE_PLACE, _SECRET) and not one.key.startswith(_MANY)
+        if one.key not in (*LOCAL_KEYS, "dataLogDir", _SECRET)
+        and not one.key.startswith(LOCAL_PREFIXES)
     }
 
 
@@ -158,10 +151,7 @@ def _changeable(folder: Path) -> list[str]:
     """Allow the lab to change the membership, as ZooKeeper's superuser."""
     credentials = f"super:{token(folder)}".encode("ascii")
     digest = base64.b64encode(hashlib.sha1(credentials).digest()).decode()  # noqa: S324  (ZooKeeper's)
-    return [
-        "reconfigEnabled=true",
-        f"DigestAuthenticationProvider.superDigest=super:{digest}",
-    ]
+    return ["reconfigEnabled=true", f"{_SECRET}=super:{digest}"]
 
 
 def _common(topology: Topology, data_dir: str, client: int, node: Node) -> list[str]:

@@ -4,7 +4,7 @@ Records of several nodes are merged by their time; a short hold-back lets a
 slower file catch up, so that a cause is narrated before its effect.
 """
 
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.errors import CONFLICT, LabError
@@ -145,14 +145,6 @@ class Follower:
         """Take note that the node was paused or resumed."""
         self.world = with_pause(self.world, sid, paused=paused)
 
-    def missing(self) -> list[int]:
-        """Return the nodes that should live and do not."""
-        return [
-            sid
-            for sid in sorted(self.expected)
-            if self.runtime.run(sid).condition == DOWN
-        ]
-
     def close(self) -> None:
         """Stop following."""
         for tail in self.start.tails.values():
@@ -162,15 +154,9 @@ class Follower:
         if self.hooks.tap is not None:
             self.hooks.tap.renew()
         for tail in self.start.tails.values():
-            self.hold.add(self._records(tail.read()))
-
-    def _records(self, lines: Iterable[str]) -> list[Record]:
-        records = (decode(line, LAB_EVENTS) for line in lines)
-        return [
-            r
-            for r in records
-            if r is not None and r.lab == self.lab and not self.start.holds(r)
-        ]
+            records = (decode(line, LAB_EVENTS) for line in tail.read())
+            ours = (record for record in records if record and record.lab == self.lab)
+            self.hold.add([record for record in ours if not self.start.holds(record)])
 
     def _release(self, now_ms: float) -> None:
         for record in self.hold.release(now_ms):
@@ -183,16 +169,12 @@ class Follower:
             if isinstance(record.event, LeaderLost | LearnerLost | LeadershipLost):
                 self.losses.setdefault(record.node, record)
             self.world = advance(self.world, record)
-            if isinstance(record.event, NodeAdded):
-                self._follow_too(record.event.sid)
+            tails = self.start.tails  # another command may add a node meanwhile
+            if isinstance(record.event, NodeAdded) and record.event.sid not in tails:
+                tails[record.event.sid] = self.runtime.events(record.event.sid)
             if line is not None:
                 self.hooks.show(line, record)
             self.hooks.heard(record)
-
-    def _follow_too(self, sid: int) -> None:
-        """Follow a node that came while we do; another command has added it."""
-        if sid not in self.start.tails:
-            self.start.tails[sid] = self.runtime.events(sid)
 
     def _check_lives(self) -> None:
         now = clock.monotonic()
@@ -202,9 +184,8 @@ class Follower:
         self.world = self.world._replace(
             peers={**self.world.peers, **self.hooks.mute()}
         )
-        for sid in self.missing():
-            self._read()
-            self._release(float("inf"))
+        down = [s for s in self.expected if self.runtime.run(s).condition == DOWN]
+        for sid in sorted(down):
             facts = {"why": self.runtime.last_words(sid)}
             self.note(
                 sid, Phrase("NodeEnded.unasked"), Phrase("NodeEnded.unasked.why", facts)
@@ -213,20 +194,18 @@ class Follower:
             self.fell(sid)
 
 
-def mute_peers(topology: Topology, views: Iterable[NodeView]) -> dict[int, Peer]:
+def mute_peers(topology: Topology, views: Sequence[NodeView]) -> dict[int, Peer]:
     """Return the nodes that publish nothing, as they answer; silence is LOOKING."""
-    views = list(views)
     peers = world_of(topology, views).peers
     mute = (view for view in views if view.answer is None or not view.answer.lab)
     silent = {view.node.sid: peers[view.node.sid] for view in mute}
     return {s: p._replace(state=p.state or LOOKING) for s, p in silent.items()}
 
 
-def world_of(topology: Topology, views: Iterable[NodeView]) -> LabWorld:
+def world_of(topology: Topology, views: Sequence[NodeView]) -> LabWorld:
     """Return the world as the nodes describe it, for the narrator to begin with."""
     world = new_world(topology.voters, topology.observers)
     peers = dict(world.peers)
-    views = list(views)
     following = {v.node.sid: v.answer.leader for v in views if v.answer is not None}
     for view in views:
         sid = view.node.sid

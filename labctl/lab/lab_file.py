@@ -5,13 +5,14 @@ kind: Lab
 nodes: 5            # as the flags of `up`; a flag that is typed wins
 dynamic: true
 settings:           # lines for every zoo.cfg
-tickTime: 500
+  tickTime: 500
 """
 
 from pathlib import Path
 from typing import NamedTuple
 
 from labctl.lab.checked_yaml import CheckedYaml
+from labctl.lab.config_files import LOCAL_KEYS, LOCAL_PREFIXES
 from labctl.lab.topology import LabSpec
 from labctl.shipped import at_hand
 from labctl.words.phrase import Phrase
@@ -19,10 +20,6 @@ from node.config_keys import find as known_key
 from node.config_keys import nearest
 
 SCHEMA = Path(__file__).with_name("lab_file.json")
-_OURS = (  # what the lab itself writes, for each server another value
-    *("dataDir", "clientPort", "clientPortAddress", "peerType", "dynamicConfigFile"),
-    *("admin.serverPort", "admin.serverAddress", "reconfigEnabled"),
-)
 
 
 class LabFile(NamedTuple):
@@ -53,7 +50,7 @@ def _value(value: object) -> str:
 
 def _refused(key: str) -> Phrase | None:
     """Return why a line cannot go into every zoo.cfg; None if it can."""
-    if key in _OURS or key.startswith(("server.", "quorumlab.")):
+    if key in (*LOCAL_KEYS, "reconfigEnabled") or key.startswith(LOCAL_PREFIXES):
         return Phrase("lab-file.ours")
     if known_key(key) is None:
         return Phrase("lab-file.unknown", {"near": nearest(key) or "labctl config"})

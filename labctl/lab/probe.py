@@ -14,22 +14,23 @@ from labctl.lab.topology import Node
 from node.zxid import counter_of, epoch_of
 
 _BODY_MAX = 1 << 20
+_STATES = {"leader": "LEADING", "follower": "FOLLOWING", "observer": "OBSERVING"}
 
 
 class NodeAnswer(NamedTuple):
     """What a node says about itself at /commands/quorumlab."""
 
-    lab: str
-    node: int
-    boot: str
-    pid: int
-    state: str
-    phase: str
-    leader: int  # 0: none
-    epoch: int
-    zxid: int  # of the last transaction that it applied
-    serving: bool
-    sessions: int
+    lab: str = ""  # `srvr` reveals neither this nor the next three
+    node: int = 0
+    boot: str = ""
+    pid: int = 0
+    state: str = "LOOKING"
+    phase: str = "election"
+    leader: int = 0  # 0: none
+    epoch: int = 0
+    zxid: int = 0  # of the last transaction that it applied
+    serving: bool = False
+    sessions: int = 0
     seq: int = 0  # of the last event it published before it answered
     stepping: bool = False  # its messages wait for somebody to deliver them
     groups: str = ""  # the lines group.N and weight.N, if votes count by groups
@@ -58,38 +59,18 @@ def ask_words(node: Node, limit_s: float = LOOK_TIMEOUT_S) -> NodeAnswer | None:
                 text = answer.read(_BODY_MAX).decode("utf-8", "replace")
     except OSError:
         return None
-    return _parse_words(text)
-
-
-def _parse_words(text: str) -> NodeAnswer | None:
     mode = re.search(r"^Mode: (\w+)", text, re.MULTILINE)
     zxid = re.search(r"^Zxid: 0x([0-9a-f]+)", text, re.MULTILINE)
     if mode is not None and zxid is not None:
         last = int(zxid[1], 16)
-        return _UNNAMED._replace(
+        return NodeAnswer(
             state=_STATES.get(mode[1], "LOOKING"),
             phase="broadcast",
             epoch=epoch_of(last),
             zxid=last,
             serving=True,
         )
-    return _UNNAMED if "not currently serving" in text else None
-
-
-_UNNAMED = NodeAnswer(
-    lab="",
-    node=0,
-    boot="",
-    pid=0,
-    state="LOOKING",
-    phase="election",
-    leader=0,
-    epoch=0,
-    zxid=0,
-    serving=False,
-    sessions=0,
-)
-_STATES = {"leader": "LEADING", "follower": "FOLLOWING", "observer": "OBSERVING"}
+    return NodeAnswer() if "not currently serving" in text else None
 
 
 def _parse(document: dict[str, Any]) -> NodeAnswer:

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
 KEPT = 20
 _AHEAD_S = 1000
 LATEST = "latest"
+_HINT = Phrase("run.hint")
 _ENDS = (".jsonl.gz", ".jsonl")
 
 
@@ -93,7 +94,7 @@ def find(name: str, lab: str, screen: Screen, parser: Parser | None = None) -> R
     if newest and kept():
         return load(kept()[-1])
     if newest or not name:
-        raise LabError(Phrase("run.no-lab", {"lab": lab}), _hint(), NO_MATCH)
+        raise LabError(Phrase("run.no-lab", {"lab": lab}), _HINT, NO_MATCH)
     path = Path(name).expanduser()
     if path.suffix in (".gz", ".jsonl") and path.is_file():
         return load(path)
@@ -110,12 +111,12 @@ def load(path: Path) -> Run:
         lines = text.decode("utf-8", "replace").splitlines()
     except (OSError, EOFError, zlib.error) as error:
         facts = {"path": path, "why": str(error)}
-        raise LabError(Phrase("run.unreadable", facts), _hint(), NO_MATCH) from error
+        raise LabError(Phrase("run.unreadable", facts), _HINT, NO_MATCH) from error
     if (version := _version(lines)) > SCHEMA_VERSION:
         raise newer_format(path, version, SCHEMA_VERSION)
     run = parse(run_id(path), lines)
     if not run.records:
-        raise LabError(Phrase("run.empty", {"path": path}), _hint(), NO_MATCH)
+        raise LabError(Phrase("run.empty", {"path": path}), _HINT, NO_MATCH)
     return run
 
 
@@ -198,16 +199,11 @@ def _unseen_ends(lab: Lab, run: Run) -> Iterator[Record]:
                 alive.discard(sid)
             case _:
                 pass
-    for sid in sorted(alive):
-        if lab.condition(sid) == DOWN:
-            last = run.records[-1]
-            yield last._replace(
-                id=f"{LAB}.seen.{sid}",
-                node=LAB,
-                cause=(),
-                src="",
-                event=NodeEnded(sid, "died"),
-            )
+    for sid in lab.nodes(DOWN, among=sorted(alive)):
+        end = NodeEnded(sid, "died")
+        yield run.records[-1]._replace(
+            id=f"{LAB}.seen.{sid}", node=LAB, cause=(), src="", event=end
+        )
 
 
 def _summary(run: Run, file: str) -> RunSummary:
@@ -222,11 +218,7 @@ def _by_id(name: str) -> Run:
     paths = [path for path in kept() if run_id(path).startswith(name)]
     if len(paths) > 1:
         facts = {"name": name, "ids": tuple(run_id(path) for path in paths)}
-        raise LabError(Phrase("run.several", facts), _hint(), USAGE)
+        raise LabError(Phrase("run.several", facts), _HINT, USAGE)
     if not paths:
-        raise LabError(Phrase("run.none", {"name": name}), _hint(), NO_MATCH)
+        raise LabError(Phrase("run.none", {"name": name}), _HINT, NO_MATCH)
     return load(paths[0])
-
-
-def _hint() -> Phrase:
-    return Phrase("run.hint")

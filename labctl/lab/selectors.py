@@ -62,10 +62,7 @@ def select(words: Sequence[str], nodes: Sequence[Candidate]) -> tuple[int, ...]:
 
 
 def _union(terms: Iterable[str], nodes: Sequence[Candidate]) -> set[int]:
-    chosen: set[int] = set()
-    for term in terms:
-        chosen |= _term(term.strip(), nodes)
-    return chosen
+    return {sid for term in terms for sid in _term(term.strip(), nodes)}
 
 
 def _term(term: str, nodes: Sequence[Candidate]) -> set[int]:

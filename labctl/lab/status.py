@@ -45,17 +45,25 @@ class NodeView(NamedTuple):
 class LabVerdict(NamedTuple):
     """Whether the lab serves, and under whom."""
 
-    quorum: bool
-    leader: int  # 0: none
-    epoch: int
     serving: tuple[int, ...]  # voters that serve
     voters: tuple[int, ...]
     need: int
+    leader: int = 0  # 0: none has a majority
+    epoch: int = 0
+
+    @property
+    def quorum(self) -> bool:
+        """Whether a majority serves under one leader."""
+        return bool(self.leader)
 
 
 def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     """Ask every node once."""
-    return _led([_look_at(topology, node, runtime) for node in topology.nodes])
+    views = [_look_at(topology, node, runtime) for node in topology.nodes]
+    leaders = [
+        (v.answer.epoch, v.node.sid) for v in views if v.answer and v.state == LEADING
+    ]
+    return [_named(view, *max(leaders)) for view in views] if leaders else views
 
 
 def _look_at(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
@@ -67,37 +75,22 @@ def _look_at(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     answer = probe.ask(node, way_to(runtime))
     if topology.runtime == SIM:  # it has no port that a stranger could hold
         return NodeView(node, run, answer)
-    ours = answer is not None and (answer.lab, answer.node, answer.boot) == (
-        topology.lab,
-        node.sid,
-        run.boot,
-    )
     if run.condition == DOWN:
         foreign = node.host == LOOPBACK and not topology.forwarded
         held = answer is not None or (foreign and taken(node.client))
         return NodeView(node, run, None, stranger=held)
     if answer is None:
         return NodeView(node, run, probe.ask_words(node))  # no AdminServer
+    ours = (answer.lab, answer.node, answer.boot) == (topology.lab, node.sid, run.boot)
     return NodeView(node, run, answer if ours else None, stranger=not ours)
 
 
-def _led(views: list[NodeView]) -> list[NodeView]:
-    """Fill in the leader where a node serves under one that it did not name."""
-    leaders = [
-        (view.answer.epoch, view.node.sid)
-        for view in views
-        if view.answer and view.answer.state == LEADING
-    ]
-    return [_named(view, *max(leaders)) for view in views] if leaders else views
-
-
 def _named(view: NodeView, epoch: int, leader: int) -> NodeView:
+    """Fill in the leader of a node that serves under one but did not name it."""
     answer = view.answer
     if answer is None or answer.lab or not answer.serving:
         return view
-    if (
-        answer.state == LEADING
-    ):  # an old leader that does not know yet that it was replaced
+    if answer.state == LEADING:  # it may not know yet that it was replaced
         epoch = answer.epoch
         leader = view.node.sid
     named = answer._replace(node=view.node.sid, leader=leader, epoch=epoch)
@@ -114,30 +107,14 @@ def verdict(views: Sequence[NodeView]) -> LabVerdict:
     """Judge: a leader that serves, with a majority of voters under it."""
     voters = tuple(view.node.sid for view in views if view.node.voter)
     majority = Quorum(voters, groups_of(views))
-    answers = {v.node.sid: v.answer for v in views if v.answer is not None}
-    leaders = [
-        answer
-        for answer in answers.values()
-        if answer.state == LEADING and answer.serving
-    ]
+    answers = {v.node.sid: v.answer for v in views if v.answer and v.serving}
+    leaders = [answer for answer in answers.values() if answer.state == LEADING]
     leader = max(leaders, key=lambda answer: answer.epoch, default=None)
-    serving = tuple(
-        sid
-        for sid, answer in answers.items()
-        if leader is not None
-        and sid in voters
-        and answer.serving
-        and answer.leader == leader.node
-    )
-    quorum = leader is not None and majority.agree(serving)
-    return LabVerdict(
-        quorum=quorum,
-        leader=leader.node if leader and quorum else 0,
-        epoch=leader.epoch if leader and quorum else 0,
-        serving=serving,
-        voters=voters,
-        need=majority.need,
-    )
+    led = [sid for sid in answers if leader and answers[sid].leader == leader.node]
+    serving = tuple(sid for sid in led if sid in voters)
+    if leader is None or not majority.agree(serving):
+        return LabVerdict(serving, voters, majority.need)
+    return LabVerdict(serving, voters, majority.need, leader.node, leader.epoch)
 
 
 def verdict_phrase(judged: LabVerdict, down: Iterable[int]) -> Phrase:

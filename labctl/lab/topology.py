@@ -17,11 +17,7 @@ from node.system.sharing import patiently
 FORMAT = 2
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
-CONTAINERS = (
-    "docker",
-    "swarm",
-    "kubernetes",
-)  # the runtimes that have a network of their own
+CONTAINERS = ("docker", "swarm", "kubernetes")  # runtimes with their own network
 SIM = "sim"  # the runtime in virtual time
 MANY = 9  # more nodes than this only after a question
 TICK_MS, INIT_LIMIT, SYNC_LIMIT = 2000, 10, 5  # as in ZooKeeper's own sample
@@ -224,7 +220,6 @@ def as_text(topology: Topology, indent: int | None = None) -> str:
     """Return the whole description as JSON."""
     document = topology._asdict()
     document["nodes"] = [node._asdict() for node in topology.nodes]
-    document["files"] = {str(sid): name for sid, name in topology.files.items()}
     if any(node.distribution for node in topology.nodes):
         return json.dumps({"v": FORMAT, **document}, indent=indent)
     del document["blind"]
@@ -244,11 +239,6 @@ def from_text(text: str) -> Topology:
     return Topology(**document)
 
 
-def _reason(error: Exception) -> object:
-    """Return what is wrong with a text: its own words, unless they are a bare name."""
-    return error if isinstance(error, ValueError) else repr(error)
-
-
 def save(topology: Topology, folder: Path) -> None:
     """Write `lab.json`, whole or not at all."""
     folder.mkdir(parents=True, exist_ok=True)
@@ -265,7 +255,8 @@ def load(folder: Path) -> Topology | None:
     except FileNotFoundError:
         return None
     except (ValueError, KeyError, TypeError, AttributeError) as error:
-        facts = {"path": path, "folder": folder, "why": _reason(error)}
+        why = error if isinstance(error, ValueError) else repr(error)  # not a bare key
+        facts = {"path": path, "folder": folder, "why": why}
         processes = any(folder.glob("n*/run.json"))
         hint = "lab.unreadable.files" if processes else "lab.unreadable.engine"
         raise LabError(

@@ -1,7 +1,7 @@
-"""A lab as docker-compose.yml: one service per server, using the image's variables."""
+"""A lab as a compose file or a Swarm stack: one service for each server."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 
 from labctl.lab.config_files import IMAGE
 from labctl.lab.topology import Node
@@ -18,8 +18,12 @@ VARIABLES: Mapping[str, str] = {
 
 
 def files(plan: Blueprint) -> Files:
-    """Return the one file; docker-compose 1.29 reads it as well as v2."""
-    nodes = plan.topology.nodes
+    """Return the compose file; docker-compose 1.29 reads it as well as v2."""
+
+    def ports(node: Node) -> list[str]:
+        pairs = [f"127.0.0.1:{node.client}:2181", f"127.0.0.1:{node.admin}:8080"]
+        return [f"    ports: {json.dumps(pairs)}"]
+
     lines = [
         *plan.comment("compose", lab=plan.topology.lab),
         *plan.comment("compose.image", image=IMAGE),
@@ -27,38 +31,68 @@ def files(plan: Blueprint) -> Files:
         "x-server: &server",
         f"  image: {IMAGE}",
         '  restart: "no"',
-        "",
-        *ensemble(plan),
-        "",
-        "services:",
-        *(line for node in nodes for line in _service(plan, node)),
-        "",
-        *plan.comment("compose.volumes"),
-        "volumes:",
-        *(f"  n{node.sid}:" for node in nodes),
+        *_services(plan, ports, plan.comment("compose.volumes")),
     ]
     return {"docker-compose.yml": "\n".join(lines) + "\n"}
 
 
-def ensemble(plan: Blueprint) -> list[str]:
-    """Return the variables that all servers share, for `<<: *ensemble`."""
-    return [
+def stack(plan: Blueprint) -> Files:
+    """Return the file for `docker stack deploy`."""
+
+    def ports(node: Node) -> list[str]:
+        return [
+            "    ports:",
+            f"      - {{ published: {node.client}, target: 2181, mode: host }}",
+            f"      - {{ published: {node.admin}, target: 8080, mode: host }}",
+        ]
+
+    lines = [
+        *plan.comment("swarm", lab=plan.topology.lab, image=IMAGE),
+        'version: "3.8"',
+        "",
+        *plan.comment("swarm.server"),
+        "x-server: &server",
+        f"  image: {IMAGE}",
+        "  healthcheck: { disable: true }",
+        "  deploy:",
+        "    endpoint_mode: dnsrr",
+        "    restart_policy: { condition: any, delay: 5s }",
+        *_services(plan, ports, plan.comment("swarm.volumes")),
+    ]
+    return {"stack.yml": "\n".join(lines) + "\n"}
+
+
+def _services(
+    plan: Blueprint, ports: Callable[[Node], list[str]], about_volumes: list[str]
+) -> list[str]:
+    """Return the shared variables, the services and their volumes."""
+    nodes = plan.topology.nodes
+    shared = variables(plan.shared)
+    lines = [
+        "",
         *plan.comment("compose.ensemble"),
         "x-ensemble: &ensemble",
         "  ZOO_SERVERS: >-",
-        *(f"    {server_line(node)}" for node in plan.topology.nodes),
-        *_entries("  ", {**variables(plan.shared), "ZOO_DATA_LOG_DIR": "/data"}),
+        *(f"    {server_line(node)}" for node in nodes),
+        *_entries("  ", {**shared, "ZOO_DATA_LOG_DIR": "/data"}),
+        "",
+        "services:",
     ]
-
-
-def environment(plan: Blueprint, node: Node) -> list[str]:
-    """Return one server's variables: its id, and any settings of its own."""
-    shared = variables(plan.shared)
-    own = variables(plan.settings[node.sid]).items()
-    specific = {"ZOO_MY_ID": str(node.sid)}
-    specific |= {name: text for name, text in own if shared.get(name) != text}
-    lines = ["    environment:", "      <<: *ensemble"]
-    return [*lines, *_entries("      ", specific)]
+    for node in nodes:
+        own = variables(plan.settings[node.sid]).items()
+        specific = {name: text for name, text in own if shared.get(name) != text}
+        lines += [
+            f"  n{node.sid}:",
+            "    <<: *server",
+            f"    hostname: n{node.sid}",
+            *ports(node),
+            f'    volumes: ["n{node.sid}:/data"]',
+            "    environment:",
+            "      <<: *ensemble",
+            *_entries("      ", {"ZOO_MY_ID": str(node.sid), **specific}),
+        ]
+    volumes = [f"  n{node.sid}:" for node in nodes]
+    return [*lines, "", *about_volumes, "volumes:", *volumes]
 
 
 def variables(settings: Mapping[str, str]) -> dict[str, str]:
@@ -74,18 +108,6 @@ def server_line(node: Node) -> str:
     """Return a server's line as ZOO_SERVERS has it; inside, all ports are alike."""
     role = "" if node.voter else ":observer"
     return f"server.{node.sid}=n{node.sid}:2888:3888{role};2181"
-
-
-def _service(plan: Blueprint, node: Node) -> list[str]:
-    ports = [f"127.0.0.1:{node.client}:2181", f"127.0.0.1:{node.admin}:8080"]
-    return [
-        f"  n{node.sid}:",
-        "    <<: *server",
-        f"    hostname: n{node.sid}",
-        f'    ports: ["{ports[0]}", "{ports[1]}"]',
-        f'    volumes: ["n{node.sid}:/data"]',
-        *environment(plan, node),
-    ]
 
 
 def _entries(margin: str, entries: Mapping[str, str]) -> list[str]:

@@ -1,11 +1,11 @@
-"""The output formats; each is a module with a `files` function."""
+"""The output formats; each is a function from a blueprint to files."""
 
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError
 from labctl.lab.lab import Lab
-from labctl.render import compose, kubernetes, procfile, swarm, systemd
+from labctl.render import compose, kubernetes, procfile, systemd
 from labctl.render.blueprint import Blueprint, Files, blueprint
 from labctl.words.phrase import Phrase
 
@@ -13,7 +13,7 @@ FORMATS: Mapping[str, Callable[[Blueprint], Files]] = {
     "compose": compose.files,
     "kubernetes": kubernetes.files,
     "procfile": procfile.files,
-    "swarm": swarm.files,
+    "swarm": compose.stack,
     "systemd": systemd.files,
 }
 

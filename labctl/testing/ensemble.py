@@ -4,6 +4,8 @@ Each is opened with the ports and settings of `ZooKeeperLab`, and its verbs are 
 """
 
 import socket
+from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from random import sample
 from secrets import token_hex
@@ -59,70 +61,36 @@ class Ensemble:
         self.lab.remove()
         self._ports.close()
 
-    def child(self, sid: int) -> tuple[int, int | None]:
-        """Return the pid and exit code of a node that is a process."""
-        assert isinstance(self.lab.runtime, ProcessRuntime)
-        child = self.lab.runtime.children[sid]
-        return child.pid, child.poll()
 
-    def connection(self) -> str:
-        """Return what a client is given for all nodes."""
-        return self.lab.topology.connection
-
-    def network(self) -> str:
-        """Return the name of the containers' network."""
-        from labctl.lab.runtime.docker import DockerRuntime
-
-        assert isinstance(self.lab.runtime, DockerRuntime)
-        return self.lab.runtime.prefix
-
-    def leader(self) -> int:
-        """Return who leads a majority; 0: nobody."""
-        return verdict(self.lab.look()).leader
-
-    def connection_to(self, *nodes: int | str) -> str:
-        """Return what a client is given for these."""
-        chosen = select(_words(nodes), candidates(self.lab.look()))
-        ports = [self.lab.topology.node(sid).client for sid in chosen]
-        return ",".join(f"{LOOPBACK}:{port}" for port in ports)
-
-    def kill(self, *nodes: int | str) -> None:
-        """End nodes with SIGKILL."""
-        change.kill(self.lab, _words(nodes))
-
-    def stop(self, *nodes: int | str) -> None:
-        """End nodes with SIGTERM."""
-        change.stop(self.lab, _words(nodes))
-
-    def start(self, *nodes: int | str) -> None:
-        """Start nodes again; without a word, those that are down."""
-        change.start(self.lab, _words(nodes or ("down",)), together=True)
-
-    def pause(self, *nodes: int | str) -> None:
-        """Pause nodes."""
-        change.pause(self.lab, _words(nodes))
-
-    def resume(self, *nodes: int | str) -> None:
-        """Let paused nodes go on."""
-        change.resume(self.lab, _words(nodes))
-
-    def partition(self, groups: str) -> None:
-        """Cut the network into groups."""
-        link_faults.partition(self.lab, [groups], 0)
-
-    def cut(self, links: str) -> None:
-        """Cut links."""
-        link_faults.cut(self.lab, links, 0)
-
-    def heal(self) -> None:
-        """Undo every partition, cut and pause."""
-        link_faults.heal_faults(self.lab, "all")
-
-    def wait(self, condition: str, timeout_s: float) -> None:
-        """Wait until this is so."""
-        wait(self.lab, condition, timeout_s)
+def _child(lab: Lab, sid: int) -> tuple[int, int | None]:
+    """Return the pid and exit code of a node that is a process."""
+    assert isinstance(lab.runtime, ProcessRuntime)
+    child = lab.runtime.children[sid]
+    return child.pid, child.poll()
 
 
+def _connection_to(lab: Lab, nodes: list[str]) -> str:
+    chosen = select(nodes, candidates(lab.look()))
+    return ",".join(f"{LOOPBACK}:{lab.topology.node(sid).client}" for sid in chosen)
+
+
+# What `ZooKeeperLab` asks for; its methods document them.
+_VERBS: dict[str, Callable[..., object]] = {
+    "child": _child,
+    "connection": lambda lab: lab.topology.connection,
+    "connection_to": _connection_to,
+    "network": lambda lab: lab.runtime.prefix,
+    "leader": lambda lab: verdict(lab.look()).leader,
+    "kill": change.kill,
+    "stop": change.stop,
+    "start": partial(change.start, together=True),
+    "pause": change.pause,
+    "resume": change.resume,
+    "partition": partial(link_faults.partition, for_ms=0),
+    "cut": partial(link_faults.cut, for_ms=0),
+    "heal": partial(link_faults.heal_faults, what="all"),
+    "wait": wait,
+}
 _ensembles: dict[str, Ensemble] = {}  # by the lab's folder
 
 
@@ -136,7 +104,7 @@ def ask(folder: str, verb: str, words: tuple[Any, ...]) -> Any:
         return str(opened.lab.folder)
     if verb == "close":
         return _ensembles.pop(folder).close()
-    return getattr(_ensembles[folder], verb)(*words)
+    return _VERBS[verb](_ensembles[folder].lab, *words)
 
 
 def _planned(spec: LabSpec, folder: Path) -> tuple[socket.socket, Topology]:
@@ -163,12 +131,17 @@ def _planned(spec: LabSpec, folder: Path) -> tuple[socket.socket, Topology]:
 
 
 def _runtime(topology: Topology, folder: Path) -> Runtime:
+    """Return a runtime whose nodes end with the test run, even if that is killed."""
     if topology.runtime == "process":
         return ProcessRuntime(topology, folder, launcher())
-    from labctl.testing.containers import reaped
+    from testcontainers.core.config import testcontainers_config
+    from testcontainers.core.container import Reaper
+    from testcontainers.core.labels import create_labels
 
-    return reaped(topology, folder)
+    from labctl.lab.runtime.docker import DockerRuntime
 
-
-def _words(nodes: tuple[int | str, ...]) -> list[str]:
-    return [str(node) for node in nodes]
+    if not testcontainers_config.ryuk_disabled:
+        Reaper.get_instance()
+    runtime = DockerRuntime(topology, folder)
+    runtime.labels = create_labels("", runtime.labels)
+    return runtime

@@ -94,31 +94,31 @@ class ZooKeeperLab:
 
     def connection_to(self, *nodes: int | str) -> str:
         """Return what a client is given to reach only these."""
-        return str(self._ask("connection_to", *nodes))
+        return str(self._ask("connection_to", _words(nodes)))
 
     def kill(self, *nodes: int | str) -> None:
         """End nodes with SIGKILL: `2`, `"leader"`, `"follower:1"`, `"all"`."""
-        self._ask("kill", *nodes)
+        self._ask("kill", _words(nodes))
 
     def stop(self, *nodes: int | str) -> None:
         """End nodes with SIGTERM."""
-        self._ask("stop", *nodes)
+        self._ask("stop", _words(nodes))
 
     def start(self, *nodes: int | str) -> None:
         """Start nodes again; without a word, those that are down."""
-        self._ask("start", *nodes)
+        self._ask("start", _words(nodes) or ["down"])
 
     def pause(self, *nodes: int | str) -> None:
         """Pause nodes: they are silent, their connections stay open."""
-        self._ask("pause", *nodes)
+        self._ask("pause", _words(nodes))
 
     def resume(self, *nodes: int | str) -> None:
         """Let paused nodes go on."""
-        self._ask("resume", *nodes)
+        self._ask("resume", _words(nodes))
 
     def partition(self, groups: str) -> None:
         """Cut the network into groups: `"leader / rest"`, `"1,2 / 3"`."""
-        self._ask("partition", groups)
+        self._ask("partition", [groups])
 
     def cut(self, links: str) -> None:
         """Cut links: `"1-2"`, or one direction, `"leader->*"`."""
@@ -136,7 +136,7 @@ class ZooKeeperLab:
         assert self._folder, "a ZooKeeperLab stands inside its `with` only"
         return self._folder
 
-    def _ask(self, verb: str, *words: int | str | float) -> Any:
+    def _ask(self, verb: str, *words: object) -> Any:
         return keeper().ask(self._opened(), verb, *words)
 
 
@@ -153,3 +153,7 @@ def _check_node() -> None:
 
 def _language() -> str:
     return CHINESE if os.environ.get("LABCTL_LANG") == CHINESE else ENGLISH
+
+
+def _words(nodes: tuple[int | str, ...]) -> list[str]:
+    return [str(node) for node in nodes]

@@ -12,7 +12,6 @@ from labctl.lab.java.distribution import is_image, locate
 from labctl.lab.ports import LOOPBACK
 from labctl.lab.selectors import Candidate, select
 from labctl.lab.topology import JAVA, PYTHON, Node, Topology
-from labctl.words.phrase import Phrase
 
 RANDOM = "random"
 _FORM = re.compile(r"(?:([\w,-]+)=)?(?:python|(java)(?::(.+))?)")
@@ -75,16 +74,14 @@ def assign(topology: Topology, sids: Sequence[int], choice: Choice) -> Topology:
 
 def _check(topology: Topology, name: str) -> None:
     """Refuse a distribution that this lab's runtime cannot start."""
-    facts = {"name": name}
     if topology.runtime == "process":
         if is_image(name):
-            raise LabError(Phrase("impl.no-folder", facts), None, USAGE)
+            raise LabError.of("impl.no-folder", USAGE, name=name)
     elif is_image(name):
         from labctl.lab.runtime import engine  # the docker SDK: 270 ms
 
         with closing(engine.connect(topology.engine)) as client:
             if engine.find(lambda: client.images.get(name)) is None:
-                hint = Phrase("impl.no-image.hint", facts)
-                raise LabError(Phrase("impl.no-image", facts), hint, ENVIRONMENT)
+                raise LabError.of("impl.no-image", ENVIRONMENT, name=name)
     elif topology.nodes[0].host != LOOPBACK or sys.platform != "linux":
-        raise LabError(Phrase("impl.no-mount", facts), None, ENVIRONMENT)
+        raise LabError.of("impl.no-mount", ENVIRONMENT, name=name)
