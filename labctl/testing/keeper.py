@@ -8,6 +8,7 @@ There `node` is ours, whatever the tests import under that name.
 Its input ends when the test run does, killed or not; then it ends, and its nodes too.
 """
 
+import atexit
 import sys
 import threading
 import traceback
@@ -16,7 +17,7 @@ from functools import cache
 from io import TextIOBase
 from multiprocessing.connection import Client, Connection, Listener
 from secrets import token_bytes
-from subprocess import PIPE
+from subprocess import PIPE, TimeoutExpired
 from typing import Any
 
 from labctl.errors import LabError
@@ -25,6 +26,7 @@ from labctl.shipped import python
 from labctl.words.phrase import ENGLISH, Phrase, text
 
 _KEY_BYTES = 32
+_EXIT_S = 10
 _TOLD, _ANSWER, _REFUSED, _FAILED = range(4)
 
 
@@ -42,6 +44,12 @@ class Keeper:
         self.process.stdin.write(self.key)
         self.process.stdin.flush()
         self.address = self.process.stdout.readline().decode().rstrip()
+        atexit.register(self.close)
+
+    def close(self) -> None:
+        """Close the pipes, which ends the process and its nodes."""
+        with suppress(TimeoutExpired):  # a fork of the test run may hold them open
+            self.process.communicate(timeout=_EXIT_S)
 
     def ask(self, lab: str, verb: str, *words: object) -> Any:
         """Print what the lab tells while it does this, and return its answer."""

@@ -72,6 +72,14 @@ def test_the_plugin_costs_one_small_module_until_it_is_used():
     assert done.stdout == "['labctl', 'labctl.testing', 'labctl.testing.plugin']\n"
 
 
+def test_a_test_run_ends_without_resource_warnings():
+    code = "from labctl.testing.keeper import keeper; keeper()"
+    done = subprocess.run(
+        [sys.executable, "-W", "error", "-c", code], capture_output=True, check=True
+    )
+    assert done.stderr == b""
+
+
 @pytest.mark.parametrize(
     "runtime",
     [
