@@ -12,6 +12,7 @@ from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
 from labctl.faults.outcome import RIPPLE_S, SETTLE_LIMIT_S, settle
 from labctl.faults.pausing import pause_nodes
+from labctl.lab.durations import no_span
 from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import DOWN, PAUSED, UP
@@ -70,6 +71,8 @@ def some_seed() -> int:
 
 def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
     """Return the faults, in order; nothing but the spec and the ids decides."""
+    if not spec.every_ms:
+        raise no_span("", "800ms, 8s, 2m")
     dice = random.Random(f"{spec}|{sorted(sids)}")
     targets = [sid for sid in sorted(sids) if sid not in spec.spare]
     if not targets:

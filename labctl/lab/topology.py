@@ -151,8 +151,11 @@ def plan(spec: LabSpec, lab: str, runtime: str, folder: Path) -> Topology:
 
 
 def _patience_s(settings: Mapping[str, str]) -> float:
-    tick_ms = int(settings.get("tickTime", TICK_MS))
-    return tick_ms * int(settings.get("syncLimit", SYNC_LIMIT)) / 1000
+    try:
+        tick_ms = int(settings.get("tickTime", TICK_MS))
+        return tick_ms * int(settings.get("syncLimit", SYNC_LIMIT)) / 1000
+    except ValueError:  # the server's own parser will refuse it, and say why
+        return _patience_s({})
 
 
 def with_roles(topology: Topology, roles: Mapping[int, str], folder: Path) -> Topology:

@@ -48,6 +48,8 @@ def _walk(node: yaml.Node, path: Path, lines: Lines, met: set[int]) -> None:
     if isinstance(node, yaml.MappingNode):
         seen = set()
         for key, value in node.value:
+            if not isinstance(key, yaml.ScalarNode):  # as in an unfilled {{ template }}
+                raise Unreadable("a key that is not text", key.start_mark.line + 1)
             if key.value in seen:
                 raise Unreadable(f"{key.value} is given twice", key.start_mark.line + 1)
             seen.add(key.value)

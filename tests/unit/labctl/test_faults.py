@@ -115,7 +115,9 @@ def test_parts_of_a_fault_are_one_fault() -> None:
     ]
     two, ten = merged(rows)
     assert (two.id, two.nodes, two.links, two.left_ms) == (
-        *("f2", (1, 2), ("1>2", "2>1")),
+        "f2",
+        (1, 2),
+        ("1>2", "2>1"),
         500,
     )
     assert (ten.id, ten.left_ms) == ("f10", None)
@@ -169,3 +171,9 @@ def test_a_fault_that_is_over_is_no_link(monkeypatch: pytest.MonkeyPatch) -> Non
     with pytest.raises(LabError) as refused:
         link_faults.heal_faults(lab, "f1")
     assert (refused.value.code, refused.value.message.key) == (NO_MATCH, "heal.gone")
+
+
+def test_chaos_needs_an_interval() -> None:
+    with pytest.raises(LabError) as refused:
+        chaos.plan(chaos.ChaosSpec(7, chaos.KINDS, 0, 1000, ()), (1, 2, 3))
+    assert refused.value.message.key == "span.unknown"

@@ -7,6 +7,7 @@ import pytest
 from labctl.errors import LabError
 from labctl.lab.config_files import zoo_cfg
 from labctl.lab.lab_file import read_lab_file
+from labctl.lab.sandbox import Sandbox
 from labctl.lab.topology import LabSpec, plan
 from labctl.words.phrase import text
 
@@ -48,6 +49,7 @@ def test_a_setting_may_have_the_name_of_javas_command_line(tmp_path: Path) -> No
         ("settings:\n  tickTim: 5", "lab.yaml:4: settings.tickTim: zoo.cfg has no"),
         ("settings:\n  clientPort: 5", "lab.yaml:4: settings.clientPort: this key"),
         ("settings:\n  snapCount: [1]", "lab.yaml:4: settings.snapCount: must"),
+        ("nodes: {{ count }}", "a key that is not text"),
         ("nodes: &a 3\nobservers: *a", "lab.yaml:3: is no YAML that is read here"),
     ],
 )
@@ -60,3 +62,13 @@ def test_a_mistake_is_named_with_its_line(
         read_lab_file(path, LabSpec())
     assert refused.value.code == 2
     assert blamed in text(refused.value.message, "en")
+
+
+@pytest.mark.parametrize("key", ["tickTime", "syncLimit"])
+def test_a_time_that_is_not_a_number_is_refused(key: str, tmp_path: Path) -> None:
+    path = tmp_path / "lab.yaml"
+    path.write_text(f"{HEAD}settings:\n  {key}: 2s")
+    with Sandbox() as box:
+        result = box.run(["up", "-f", str(path)])
+    assert result.code == 2
+    assert key in result.err
