@@ -14,6 +14,7 @@ from node.faults.link_faults import LinkFaults
 from node.members import parse_server
 from node.shell.admin_port import AdminPort
 from node.shell.http import Exchange
+from tests.unit.faults.wire import Wire
 
 CUT = b'[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
@@ -46,30 +47,6 @@ class Owner:
 
     def publish(self, _published: Note) -> None:
         pass
-
-
-class Wire:
-    """A caller's connection."""
-
-    def __init__(self, host: str) -> None:
-        self.host = host
-        self.sent = b""
-        self.closed = False
-
-    def get_extra_info(self, _name: str) -> tuple[str, int]:
-        return self.host, 1
-
-    def write(self, data: bytes) -> None:
-        self.sent += data
-
-    def close(self) -> None:
-        self.closed = True
-
-    def is_closing(self) -> bool:
-        return self.closed
-
-    def abort(self) -> None:
-        self.closed = True
 
 
 def ask(

@@ -10,42 +10,10 @@ from node.faults.commands import CommandRefused
 from node.faults.link_faults import LinkFaults, one_notification, packets_in
 from node.wire.quorum import PacketType, pack_bare, pack_data
 from tests.unit import leaping
+from tests.unit.faults.wire import Wire
 
 COMMIT = pack_bare(PacketType.COMMIT, 7)
 PROPOSAL = pack_data(PacketType.PROPOSAL, 8, b"x" * 40)
-
-
-class Wire:
-    """A transport that keeps what it was given."""
-
-    def __init__(self) -> None:
-        self.sent = b""
-        self.closed = False
-        self.reading = True
-
-    def write(self, data: bytes) -> None:
-        self.sent += data
-
-    def close(self) -> None:
-        self.closed = True
-
-    def abort(self) -> None:
-        self.closed = True
-
-    def get_extra_info(self, name: str) -> Any:
-        return None
-
-    def is_closing(self) -> bool:
-        return self.closed
-
-    def pause_reading(self) -> None:
-        self.reading = False
-
-    def resume_reading(self) -> None:
-        self.reading = True
-
-    def get_write_buffer_size(self) -> int:
-        return 0
 
 
 def in_a_loop(test: Callable[[], Coroutine[Any, Any, None]]) -> Callable[[], None]:

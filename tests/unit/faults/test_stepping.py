@@ -12,38 +12,10 @@ from node.faults.link_faults import LinkFaults, packets_in
 from node.faults.stepping import SteppedTransport, Stepping
 from node.shell.timers import Timers
 from node.wire.quorum import PacketType, pack_bare
+from tests.unit.faults.wire import Wire
 
 PROPOSAL = pack_bare(PacketType.PROPOSAL, 1)
 COMMIT = pack_bare(PacketType.COMMIT, 1)
-
-
-class Wire:
-    """A transport that only remembers."""
-
-    def __init__(self) -> None:
-        self.sent: list[bytes] = []
-        self.closed = self.unheard = False
-
-    def write(self, data: bytes) -> None:
-        self.sent.append(data)
-
-    def close(self) -> None:
-        self.closed = True
-
-    def abort(self) -> None:
-        self.closed = True
-
-    def get_extra_info(self, name: str) -> Any:
-        return None
-
-    def is_closing(self) -> bool:
-        return self.closed
-
-    def pause_reading(self) -> None:
-        self.unheard = True
-
-    def get_write_buffer_size(self) -> int:
-        return 0
 
 
 @contextmanager
@@ -77,14 +49,14 @@ def test_messages_wait_one_by_one_and_are_shown() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
         waiting = node.listed()["waiting"]
-        assert wire.sent == []
+        assert wire.sent == b""
         assert [(m["number"], m["kind"], m["first"]) for m in waiting] == [
             (1, "PROPOSAL", True),
             (2, "COMMIT", False),
         ]
         assert bytes.fromhex(waiting[0]["data"]) == PROPOSAL
         ask(node, deliver=1, to=2)
-        assert wire.sent == [PROPOSAL]
+        assert wire.sent == PROPOSAL
         assert [m["number"] for m in node.listed()["waiting"]] == [2]
 
 
@@ -93,34 +65,34 @@ def test_a_message_overtakes_another_only_when_that_is_wanted() -> None:
         line.write(PROPOSAL + COMMIT)
         with pytest.raises(CommandRefused, match="#1"):
             ask(node, deliver=2, to=2)
-        assert wire.sent == []
+        assert wire.sent == b""
         ask(node, deliver=2, to=2, out_of_order=True)
-        assert wire.sent == [COMMIT]
+        assert wire.sent == COMMIT
 
 
 def test_at_the_end_everything_goes_in_order() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
         ask(node, on=False)
-        assert wire.sent == [PROPOSAL, COMMIT]
+        assert wire.sent == PROPOSAL + COMMIT
         line.write(PROPOSAL)
-        assert wire.sent[2:] == [PROPOSAL]
+        assert wire.sent == PROPOSAL + COMMIT + PROPOSAL
         assert node.listed() == {"on": False, "waiting": [], "timers": {}}
 
 
 def test_a_greeting_never_waits() -> None:
     with stepping() as (node, line, wire):
         line.write(b"\xff\xff\xff\xff")
-        assert (len(wire.sent), node.listed()["waiting"]) == (1, [])
+        assert (wire.sent, node.listed()["waiting"]) == (b"\xff\xff\xff\xff", [])
 
 
 def test_a_connection_that_is_given_up_closes_behind_its_last_message() -> None:
     with stepping() as (node, line, wire):
         line.write(COMMIT)
         line.close()
-        assert (wire.closed, wire.unheard, line.is_closing()) == (False, True, True)
+        assert (wire.closed, wire.reading, line.is_closing()) == (False, False, True)
         ask(node, deliver=1, to=2)
-        assert (wire.sent, wire.closed) == ([COMMIT], True)
+        assert (wire.sent, wire.closed) == (COMMIT, True)
 
 
 def test_what_waits_on_a_connection_that_broke_is_gone() -> None:
@@ -146,7 +118,7 @@ def test_an_order_that_makes_no_sense_changes_nothing(body: bytes) -> None:
     with stepping() as (node, _line, wire):
         with pytest.raises(CommandRefused):
             node.handle(body)
-        assert (node.on, wire.sent) == (True, [])
+        assert (node.on, wire.sent) == (True, b"")
 
 
 def test_the_clock_is_moved_only_while_it_stands() -> None:
