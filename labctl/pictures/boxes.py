@@ -1,4 +1,4 @@
-"""Boxes that words stand in, so that no two words lie on one another."""
+"""Bounding boxes, so that no two labels overlap."""
 
 from typing import NamedTuple
 from unicodedata import east_asian_width
@@ -32,7 +32,7 @@ class Boxes:
         self.rows: dict[int, list[Box]] = {}
 
     def free(self, box: Box) -> bool:
-        """Return whether nothing stands there yet."""
+        """Return whether it overlaps no box that is taken."""
         return not any(
             box.meets(other) for row in _rows(box) for other in self.rows.get(row, ())
         )

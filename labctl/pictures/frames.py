@@ -9,15 +9,7 @@ comes later, so a lab that is up gives the same frames as its recording.
 from typing import Any
 
 from labctl.story.lab_events import FaultSet
-from labctl.story.log_comparison import (
-    HeldLog,
-    Spans,
-    count,
-    doomed,
-    joined,
-    up_to,
-    without,
-)
+from labctl.story.log_comparison import Spans, count, doomed, joined, up_to, without
 from labctl.story.world import LabWorld, Peer
 from node.zxid import show
 
@@ -28,24 +20,21 @@ class Frames:
     """Makes the frame of each world from the one before."""
 
     def __init__(self) -> None:
-        self.last: LabWorld | None = None
+        self.last = LabWorld({})
         self.shown: dict[str, Any] = {}
 
     def take(self, world: LabWorld) -> dict[str, Any]:
         """Return what this world changes in what is shown."""
         now = _ensemble(world)
         last = self.last
+        same = world.agreed == last.agreed and world.epoch == last.epoch
         for sid, peer in world.peers.items():
-            before = last.peers.get(sid) if last else None
-            same = last is not None and (world.agreed, world.epoch) == (
-                last.agreed,
-                last.epoch,
-            )
+            before = last.peers.get(sid)
             if peer is not before:
                 now[f"n{sid}"] = _node(peer, world.agreed)
                 now[f"v{sid}"] = _ballots(peer)
             if before is None or peer.log is not before.log or not same:
-                now[f"l{sid}"] = fates(peer.log, world.agreed, world.epoch)
+                now[f"l{sid}"] = _fates(peer, world)
         self.last = world
         change = {k: v for k, v in now.items() if self.shown.get(k) != v}
         self.shown.update(change)
@@ -113,15 +102,16 @@ def _ballots(peer: Peer) -> dict[str, str]:
     }
 
 
-def fates(held: HeldLog, agreed: Spans, epoch: int) -> dict[str, Any]:
+def _fates(peer: Peer, world: LabWorld) -> dict[str, Any]:
     """Return the spans of zxids in this log by their fate; under B the snapshot's."""
-    open_ = without(held.logged, held.committed)
-    lost = doomed(held, agreed, epoch)
+    held = peer.log
+    pending = without(held.logged, held.committed)
+    lost = doomed(held, world.agreed, world.epoch)
     spans = {
-        COMMITTED: without(held.logged, open_),
+        COMMITTED: without(held.logged, pending),
         DOOMED: lost,
-        LOGGED: without(open_, lost),
+        LOGGED: without(pending, lost),
         CUT: without(held.cut, held.logged),
+        BEFORE: held.base,
     }
-    held_spans: dict[str, Any] = {fate: value for fate, value in spans.items() if value}
-    return {**held_spans, BEFORE: held.base} if held.base else held_spans
+    return {fate: value for fate, value in spans.items() if value}

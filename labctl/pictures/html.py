@@ -143,7 +143,7 @@ def _packed(drawing: Mapping[str, Any]) -> str:
 
 
 def _embedded(document: Mapping[str, Any]) -> str:
-    """Return JSON that cannot end the element it stands in."""
+    """Return JSON that cannot close the element around it."""
     dense = json.dumps(document, ensure_ascii=False, separators=(",", ":"))
     return dense.replace("<", "\\u003c")
 

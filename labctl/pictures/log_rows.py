@@ -1,20 +1,18 @@
-"""The rows of the log comparison: each transaction, or some that shared every fate."""
+"""The rows of the log comparison: single transactions, or runs with the same fate."""
 
 import itertools
 from typing import NamedTuple
 
-from labctl.story.recording.run import Run
-from labctl.story.recording.timeline import fold
 from labctl.story.world import LabWorld
 from node.zxid import counter_of, epoch_of
 
 ROWS_MAX = 120  # the newest
-SINGLE_MAX = 60  # so many have a row each
+SINGLE_MAX = 60  # up to this many get a row each
 _SPANS_MAX = 400
 
 
 class LogSpan(NamedTuple):
-    """One row: a transaction, or some that shared every fate."""
+    """One row: a transaction, or several with the same fate on every node."""
 
     first: int  # zxids
     last: int
@@ -35,7 +33,7 @@ class LogRows:
         self.last: LabWorld | None = None
 
     def take(self, world: LabWorld) -> None:
-        """Take note of every span that this world's logs have and the last had not."""
+        """Note the spans of every log that changed since the last world."""
         for sid, peer in world.peers.items():
             before = self.last.peers.get(sid) if self.last else None
             if before is None or peer.log is not before.log:
@@ -62,11 +60,3 @@ class LogRows:
                 for zxid in range(row.first, row.last + 1)
             ]
         return tuple(pieces[-ROWS_MAX:])
-
-
-def log_spans(run: Run) -> tuple[LogSpan, ...]:
-    """Return the rows of the run's log comparison, the oldest first."""
-    rows = LogRows()
-    for _, world in fold(run):
-        rows.take(world)
-    return rows.rows()

@@ -21,7 +21,9 @@ from node.zxid import counter_of, epoch_of, make_zxid, show
 
 ELECTION, SYNC, BROADCAST = "election", "sync", "broadcast"
 NOTIFICATION = "NOTIFICATION"
-_OPEN_MAX = 4_000  # messages on their way; what is older never arrives
+_OPEN_MAX = 4_000  # messages on their way; older ones never arrive
+_ENDS = (events.NodeStopped, lab_events.NodeEnded)
+_LEAVINGS = (events.LeaderLost, events.LeadershipLost, events.NodeStarted)
 _last_zxid = attrgetter("last")  # of a group commit
 
 
@@ -101,7 +103,7 @@ class Messages:
             yield number, arrow._replace(lost=at)
 
     def _covered(self, first: int, last: int) -> list["_Batch"]:
-        """Return the group commits up to there: who has the last has all before it.
+        """Return the group commits up to there: the last implies all before it.
 
         Those of older epochs were another leader's.
         """
@@ -111,15 +113,11 @@ class Messages:
         return self.batches[begin:end]
 
     def _propose(self, at: int, record: Record, world: LabWorld) -> Iterator[Numbered]:
-        first, last = record.event.first, record.event.last
-        label = show(last) if first == last else f"{show(first)}…{counter_of(last):x}"
-        learners = world.peers[record.node].learners
-        voters = {sid for sid in learners if world.peers[sid].voter}
-        batch = _Batch(record.node, last, label, voters, set(learners) - voters)
+        batch = _Batch(record, world)
         insort(self.batches, batch, key=_last_zxid)
         if len(self.batches) > _OPEN_MAX:
             del self.batches[0]
-        for learner in sorted(voters):
+        for learner in sorted(batch.voters):
             yield self._send("PROPOSAL", batch, (record.node, learner), at)
 
     def _send(
@@ -160,23 +158,19 @@ class Messages:
 
     def _broken(self, at: int, record: Record) -> Iterator[Numbered]:
         """Lose what was under way from or to a node that has left its leader."""
-        match record.event:
-            case events.LeaderLost() | events.LeadershipLost() | events.NodeStarted():
-                sid, ended = record.node, False
-            case events.NodeStopped():
-                sid, ended = record.node, True
-            case lab_events.NodeEnded(sid=sid):
-                ended = True
-            case _:
-                return
+        event = record.event
+        ended = isinstance(event, _ENDS)
+        if not ended and not isinstance(event, _LEAVINGS):
+            return
+        sid = event.sid if isinstance(event, lab_events.NodeEnded) else record.node
         for name, (number, arrow) in list(self.recorded.items()):
             hit = sid in (arrow.source, arrow.target)
             if hit and (ended or arrow.purpose != ELECTION):
                 self._pop(name)
                 yield number, arrow._replace(lost=at)
         for batch in list(self.batches):
-            for numbered in batch.drop(sid):
-                yield numbered[0], numbered[1]._replace(lost=at)
+            for number, arrow in batch.drop(sid):
+                yield number, arrow._replace(lost=at)
             if sid == batch.leader or not (batch.voters | batch.observers):
                 self.batches.remove(batch)
 
@@ -184,20 +178,16 @@ class Messages:
 class _Batch:
     """One group commit that a leader proposed, and which messages carry it now."""
 
-    def __init__(
-        self,
-        leader: int,
-        last: int,
-        label: str,
-        voters: set[int],
-        observers: set[int],
-    ) -> None:
-        self.leader = leader
-        self.last = last  # zxid
-        self.label = label
-        self.voters = voters
-        self.observers = observers
-        self.waiting = set(voters)  # who has not logged it
+    def __init__(self, record: Record, world: LabWorld) -> None:
+        self.leader = record.node
+        self.last = record.event.last  # zxid
+        self.label = show(record.event.first)
+        if record.event.first != self.last:
+            self.label += f"…{counter_of(self.last):x}"
+        learners = world.peers[self.leader].learners
+        self.voters = {sid for sid in learners if world.peers[sid].voter}
+        self.observers = set(learners) - self.voters
+        self.waiting = set(self.voters)  # who has not logged it
         self.committed = False  # the leader said so
         self.ahead = set[int]()  # learners that said so before
         self.open: dict[tuple[str, int, int], Numbered] = {}
@@ -220,9 +210,11 @@ def _sent(at: int, record: Record) -> Arrow:
     event = record.event
     if isinstance(event, events.NotificationSent):
         label = f"{NOTIFICATION} {_vote(event)}"
-        kind, purpose = NOTIFICATION, ELECTION
+        kind = NOTIFICATION
+        purpose = ELECTION
     else:
-        kind, purpose = event.type, SYNC
+        kind = event.type
+        purpose = SYNC
         label = f"{kind} {show(event.zxid)}" if event.zxid > 0 else kind
     return Arrow(kind, purpose, record.node, max(event.to, 0), at, 0, label, (at,))
 
@@ -244,36 +236,29 @@ def _vote(event: events.NotificationSent) -> str:
 def arrows(run: Run) -> tuple[Arrow, ...]:
     """Return all messages of a run in the order in which they were sent.
 
-    An ACK or a COMMIT that nobody took note of is left out: it may never have been.
+    An ACK or a COMMIT that nobody received is left out: it may never have been sent.
     """
     messages = Messages()
     by_number: dict[int, Arrow] = {}
     for at, (record, world) in enumerate(fold(run), start=1):
         by_number.update(messages.take(at, record, world))
-    sure = [
-        a
-        for a in by_number.values()
-        if a.got or a.kind not in ("ACK", "COMMIT", "INFORM")
-    ]
+    inferred = ("ACK", "COMMIT", "INFORM")
+    sure = [one for one in by_number.values() if one.got or one.kind not in inferred]
     return tuple(sorted(sure, key=lambda arrow: (arrow.sent, arrow.got)))
 
 
 def folded(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
-    """Return the messages with repetitions in one another's place.
+    """Return the messages with repeated votes folded into one.
 
     A vote that is sent again to the same peer, with the same contents, adds
     nothing to a picture: the first that arrived stands for all, with a count.
     """
-    first: dict[tuple[object, ...], int] = {}
-    out: list[Arrow] = []
-    for arrow in messages:
-        key = (arrow.kind, arrow.source, arrow.target, arrow.label, not arrow.got)
-        at = first.get(key)
-        if arrow.kind == NOTIFICATION and at is not None:
-            same = out[at]
-            ids = (*same.ids, *arrow.ids)
-            out[at] = same._replace(times=same.times + 1, ids=ids)
-            continue
-        first[key] = len(out)
-        out.append(arrow)
-    return tuple(out)
+    kept: dict[object, Arrow] = {}
+    for number, arrow in enumerate(messages):
+        vote = (arrow.source, arrow.target, arrow.label, not arrow.got)
+        key = vote if arrow.kind == NOTIFICATION else number
+        if first := kept.get(key):
+            kept[key] = first._replace(times=first.times + 1, ids=first.ids + arrow.ids)
+        else:
+            kept[key] = arrow
+    return tuple(kept.values())

@@ -58,7 +58,7 @@ def _line(at: dict[int, int], piece: tuple[int, str]) -> str:
 
 def _shaft(ends: tuple[int, int], label: str, *, lost: bool) -> tuple[int, str]:
     """Return where an arrow's text begins, and the text."""
-    left, right = min(ends), max(ends)
+    left, right = sorted(ends)
     room = right - left - 1
     body = f" {label} "[: room - 2].center(room - 1, "─")
     forward = ends[1] > ends[0]
@@ -121,7 +121,8 @@ def cast(run: Run, scope: Scope, lang: str) -> str:
     """Return the story as an asciinema v2 recording; long silences are cut."""
     header = {"version": 2, "width": 100, "height": 30, "title": run.name}
     out = [json.dumps(header)]
-    clock, before, began = 0.0, 0.0, run.records[0].at_ms
+    clock = before = 0.0
+    began = run.records[0].at_ms
     for number, record, line in narrated(run):
         if line.level != STORY or not scope.first <= number <= scope.last:
             continue

@@ -18,7 +18,7 @@ def save(file: Path, drawn: str, screen: Screen) -> None:
 
 @contextmanager
 def blamed(path: Path) -> Iterator[None]:
-    """Turn what the system says against this path into a LabError."""
+    """Turn an OSError into a LabError that names this path."""
     try:
         yield
     except OSError as error:

@@ -1,4 +1,4 @@
-"""Where everything stands in a space-time diagram: lanes, arrows, bands, ribbons.
+"""The layout of a space-time diagram: lanes, arrows, bands, ribbons.
 
 Time runs downwards.  It is ordinal unless asked otherwise: a row is taken when a
 node does something after what it did before, or after what it received, so every
@@ -91,13 +91,12 @@ def layout(run: Run, scope: Scope, *, real: bool = False) -> Layout:
         arrow for arrow in folded(arrows(run)) if scope.first <= arrow.sent <= last
     ]
     messages = [a if a.got <= last else a._replace(got=0) for a in messages]
-    worlds = [beginning(run)]
-    worlds += [world for _, world in fold(run)]
-    y_of = _rows(run, Scope(scope.first, last), (messages, worlds), real=real)
+    worlds = [beginning(run), *(world for _, world in fold(run))]
+    span = Scope(scope.first, last)
+    y_of = _rows(run, span, messages, worlds, real=real)
     sids = sorted((*run.voters, *run.observers))
     lanes = {sid: LEFT + LANE // 2 + at * LANE for at, sid in enumerate(sids)}
     bottom = y_of[last] + 2 * ROW
-    span = Scope(scope.first, last)
     return Layout(
         width=LEFT + LANE * len(sids) + 20,
         height=bottom + ROW,
@@ -131,14 +130,9 @@ def narrowed(wide: Layout) -> Layout | None:
 
 
 def _rows(
-    run: Run,
-    scope: Scope,
-    drawn: tuple[Sequence[Arrow], Sequence[LabWorld]],
-    *,
-    real: bool,
+    run: Run, scope: Scope, messages: list[Arrow], worlds: list[LabWorld], *, real: bool
 ) -> list[int]:
     """Return the y of every record; what is not drawn shares its neighbour's."""
-    messages, worlds = drawn
     shown = {end for a in messages for end in (a.sent, a.got) if end}
     sender: dict[int, list[int]] = {}
     for arrow in messages:
@@ -166,7 +160,7 @@ def _rows(
 
 
 def _changed(before: LabWorld, after: LabWorld) -> int:
-    """Return the node whose state is another now; 0 if none."""
+    """Return the node whose state changed; 0 if none."""
     for sid, peer in after.peers.items():
         if peer is not before.peers[sid] and peer.word != before.peers[sid].word:
             return sid
@@ -174,7 +168,8 @@ def _changed(before: LabWorld, after: LabWorld) -> int:
 
 
 def _drawn(arrow: Arrow, lanes: Mapping[int, int], y_of: Sequence[int]) -> Drawn:
-    x1, y1 = lanes[arrow.source], y_of[arrow.sent]
+    x1 = lanes[arrow.source]
+    y1 = y_of[arrow.sent]
     x2 = lanes.get(arrow.target, x1 + LANE // 2)
     if arrow.got:
         return Drawn(arrow, x1, y1, x2, y_of[arrow.got])
@@ -183,14 +178,11 @@ def _drawn(arrow: Arrow, lanes: Mapping[int, int], y_of: Sequence[int]) -> Drawn
 
 
 def _marks(worlds: Sequence[LabWorld], y_of: Sequence[int], scope: Scope) -> list[Mark]:
-    out = []
-    for number in range(scope.first, scope.last + 1):
-        before, after = worlds[number - 1], worlds[number]
-        sid = _changed(before, after)
-        if sid:
-            state = after.peers[sid].word
-            out.append(Mark(number, sid, y_of[number], state))
-    return out
+    return [
+        Mark(number, sid, y_of[number], worlds[number].peers[sid].word)
+        for number in range(scope.first, scope.last + 1)
+        if (sid := _changed(worlds[number - 1], worlds[number]))
+    ]
 
 
 def _bands(
@@ -232,7 +224,7 @@ def _active(world: LabWorld) -> list[tuple[str, int, str]]:
 
 
 def _falls(drawn: Drawn) -> bool:
-    """A sum of writes may stand for so many that its messages make a circle."""
+    """Whether an arrow points down; those of a large batch may form a cycle."""
     return not drawn.arrow.got or drawn.y2 > drawn.y1
 
 

@@ -1,11 +1,11 @@
 """The space-time diagram as SVG: for slides, a README, and, in pieces, the page.
 
-Every word has a box of its own, so no two lie on one another, and stands on a plate,
+Every word has a box of its own, so no two overlap, and is drawn on a plate,
 so no arrow strikes through it.  A label that finds no room is shortened, then left
 out; its arrow keeps its title.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from html import escape
 from pathlib import Path
 from typing import NamedTuple
@@ -31,7 +31,7 @@ class Piece(NamedTuple):
 
 
 class Label(NamedTuple):
-    """Words in their place; an empty text is one that found no room."""
+    """Words and their position; the text is empty if there was no room."""
 
     text: str
     box: Box
@@ -83,7 +83,7 @@ def _lanes(layout: Layout) -> Iterator[str]:
 
 
 def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Piece]:
-    """Yield everything but the lanes, each part with the rows it stands in.
+    """Yield everything but the lanes, each part with the rows that it covers.
 
     `described` arrows say in a sentence what they mean; in the page the story does.
     """
@@ -91,8 +91,8 @@ def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Pi
     for band, label in zip(layout.bands, labels.bands, strict=True):
         yield Piece(0, band.top, band.bottom, _band(band, label, layout, lang))
     for y, passed in layout.times:
-        words_ = f'<text class="time" x="14" y="{y + 4}">t+{passed:.2f}</text>'
-        yield Piece(0, y - ROW, y + ROW, words_)
+        markup = f'<text class="time" x="14" y="{y + 4}">t+{passed:.2f}</text>'
+        yield Piece(0, y - ROW, y + ROW, markup)
     for drawn, label in zip(layout.arrows, labels.arrows, strict=True):
         top, bottom = sorted((drawn.y1, drawn.y2))
         numbers = " ".join(map(str, drawn.arrow.ids))
@@ -109,8 +109,8 @@ def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Pi
         facts = {"count": layout.left_out}
         notice = text(Phrase("picture.left-out", facts), lang)
         y = layout.height
-        words_ = f'<text class="notice" x="14" y="{y - 6}">{notice}</text>'
-        yield Piece(3, y - ROW, y, words_)
+        markup = f'<text class="notice" x="14" y="{y - 6}">{notice}</text>'
+        yield Piece(3, y - ROW, y, markup)
 
 
 def words(layout: Layout, lang: str) -> Words:
@@ -132,17 +132,18 @@ def words(layout: Layout, lang: str) -> Words:
 
 def _beside(mark: Mark, x: int, taken: Boxes) -> Label:
     wide = width_of(mark.state)
-    places = [(mark.state, x + 14 + wide / 2), (mark.state, x - 14 - wide / 2)]
-    return _first_free(places, mark.y, taken)
+    sides = (x + 14 + wide / 2, x - 14 - wide / 2)
+    return _first_free([(mark.state, side, mark.y) for side in sides], taken)
 
 
-def _first_free(places: list[tuple[str, float]], middle: float, taken: Boxes) -> Label:
-    for words_, x in places:
-        half = width_of(words_) / 2
-        box = Box(x - half, middle - _LINE / 2, x + half, middle + _LINE / 2)
+def _first_free(places: Iterable[tuple[str, float, float]], taken: Boxes) -> Label:
+    """Take the first place that is free; each is a text and its centre."""
+    for caption, x, y in places:
+        half = width_of(caption) / 2
+        box = Box(x - half, y - _LINE / 2, x + half, y + _LINE / 2)
         if taken.free(box):
             taken.take(box)
-            return Label(words_, box)
+            return Label(caption, box)
     return Label("", Box(0, 0, 0, 0))
 
 
@@ -151,27 +152,23 @@ def _of_band(band: Band, left: int, taken: Boxes, lang: str) -> Label:
     if band.kind != "fault":
         return Label("", Box(0, 0, 0, 0))
     name = band_name(band, lang)
-    for middle in (band.top + 12, band.top + 12 + _LINE, band.top + 12 + 2 * _LINE):
-        label = _first_free([(name, left + 8 + width_of(name) / 2)], middle, taken)
-        if label.text:
-            return label
-    return Label("", Box(0, 0, 0, 0))
+    x = left + 8 + width_of(name) / 2
+    places = [(name, x, band.top + 12 + row * _LINE) for row in range(3)]
+    return _first_free(places, taken)
 
 
 def _of_arrow(drawn: Drawn, lane: int, taken: Boxes) -> Label:
-    arrow = drawn.arrow
+    arrow, x1, y1, x2, y2 = drawn
     times = f" ×{arrow.times}" if arrow.times > 1 else ""
-    span = abs(drawn.x2 - drawn.x1) / lane or 1
+    span = abs(x2 - x1) / lane or 1
     near = (0.5 / span, 1 - 0.5 / span)  # in the first gap, in the last
     narrow = lane < LANE  # there a label would hide its arrow: short, and above it
-    for words_ in (arrow.label + times, arrow.kind + times)[narrow:]:
-        for part in (*near, *_PARTS) if span > 1 else _PARTS:
-            x = drawn.x1 + (drawn.x2 - drawn.x1) * part
-            y = drawn.y1 + (drawn.y2 - drawn.y1) * part
-            label = _first_free([(words_, x)], y - 12 * narrow, taken)
-            if label.text:
-                return label
-    return Label("", Box(0, 0, 0, 0))
+    places = (
+        (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * narrow)
+        for caption in (arrow.label, arrow.kind)[narrow:]
+        for part in ((*near, *_PARTS) if span > 1 else _PARTS)
+    )
+    return _first_free(places, taken)
 
 
 def band_name(band: Band, lang: str) -> str:
@@ -192,7 +189,8 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
     name = band_name(band, lang)
     inside = _plate(label, "why") if label.text else ""
     if band.kind == "epoch":
-        x, width = layout.left - 24, 18
+        x = layout.left - 24
+        width = 18
         turn = f'transform="translate({x + 13},{band.top + height / 2})rotate(-90)"'
         if height > width_of(name):
             inside = f'<text class="ribbon" {turn}>{escape(name)}</text>'
@@ -200,7 +198,8 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
         width = _COLUMN * layout.lane // LANE
         x = layout.lanes[band.sid] - width // 2
     else:
-        x, width = layout.left, layout.lane * len(layout.lanes)
+        x = layout.left
+        width = layout.lane * len(layout.lanes)
     rect = f'x="{x}" y="{band.top}" width="{width}" height="{height}" rx="3"'
     return (
         f'<g class="band {band.kind}"><title>{escape(name)}</title>'
@@ -221,7 +220,8 @@ def _mark(mark: Mark, x: int, label: Label) -> str:
 
 def _plate(label: Label, kind: str, more: str = "") -> str:
     """Draw words exactly as wide as their box, whatever the reader's font."""
-    box, wide = label.box, label.box.right - label.box.left
+    box = label.box
+    wide = box.right - box.left
     size = f'width="{wide:.0f}" height="{_LINE}"'
     return (
         f'<g class="plate {kind}"{more}>'
@@ -243,17 +243,13 @@ def _meaning(drawn: Drawn, lang: str) -> str:
 def _arrow(drawn: Drawn, numbers: str, meaning: str) -> str:
     arrow = drawn.arrow
     lost = "" if arrow.got else " lost"
+    tip = drawn.x2 - (2 if drawn.x2 > drawn.x1 else -2)  # short of the lane's line
     cross = ""
     if lost:
         cross = f'<text class="cross" x="{drawn.x2}" y="{drawn.y2 + 4}">✕</text>'
     return (
         f'<g class="arrow {arrow.purpose}{lost}" data-n="{numbers}">'
         f"<title>{escape(arrow.label)}</title>{meaning}"
-        f'<path d="M{drawn.x1} {drawn.y1}L{_short(drawn)} {drawn.y2}"'
+        f'<path d="M{drawn.x1} {drawn.y1}L{tip} {drawn.y2}"'
         f' marker-end="url(#to-{arrow.purpose})"/>{cross}</g>'
     )
-
-
-def _short(drawn: Drawn) -> int:
-    """Stop before the other lane's line, so that the head can be seen."""
-    return drawn.x2 - (2 if drawn.x2 > drawn.x1 else -2)
