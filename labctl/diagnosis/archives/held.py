@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from io import BytesIO
 from pathlib import Path, PurePosixPath
 
 from labctl.diagnosis.archives.members import Refused, members, refused
@@ -56,10 +57,10 @@ class Inside:
         for path in sorted(self._archive.folders.get(self._path, ())):
             yield Inside(self._archive, path)
 
-    def read_bytes(self) -> bytes:
+    def open(self, _mode: str) -> BytesIO:
         """What is kept of it; FileNotFoundError if it is not there."""
         try:
-            return self._archive.files[self._path]
+            return BytesIO(self._archive.files[self._path])
         except KeyError:
             raise FileNotFoundError(2, "no such file", str(self)) from None
 
@@ -90,6 +91,7 @@ class Held:
         self.name = str(archive)
         self.files: dict[PurePosixPath, bytes] = {}
         self.folders: dict[PurePosixPath, set[PurePosixPath]] = {PurePosixPath(): set()}
+        self.root = Inside(self, PurePosixPath())
         held = 0
         for path, file in members(archive):
             self.files[path] = data = file.read(keep(path))
@@ -100,8 +102,3 @@ class Held:
             for above in path.parents:
                 self.folders.setdefault(above, set()).add(below)
                 below = above
-
-    @property
-    def root(self) -> Inside:
-        """The archive's top folder."""
-        return Inside(self, PurePosixPath())

@@ -1,10 +1,11 @@
 """What can be wrong in a server's data folder; nothing is written to it."""
 
 from collections.abc import Iterator
-from pathlib import Path
+from contextlib import suppress
 
 from labctl.diagnosis.archives.held import Place, below
-from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
+from labctl.diagnosis.doctor.finding import FINE, FIX, Finding, consider, fix
+from node.zxid import epoch_of
 
 _LOG_MAGIC, _SNAPSHOT_MAGIC = b"ZKLG", b"ZKSN"
 _HEADER = 16  # bytes: magic, version, database id
@@ -24,13 +25,14 @@ def examine(folder: Place) -> list[Finding]:
     top = folder.parent if folder.name == "version-2" else folder
     inside = top / "version-2"
     names = below(inside)[:_FILES_MAX] if inside.is_dir() else []
-    logs = sorted((p for p in names if _zxid(p, "log") is not None), key=_of_log)
-    snapshots = [p for p in names if _zxid(p, "snapshot") is not None]
+    logs = _zxids(names, "log")
+    snapshots = _zxids(names, "snapshot")
+    newest = max((*logs.values(), *snapshots.values()), default=0)
     findings = [
         *my_id(top),
-        *_logs(logs, snapshots, inside),
-        *_snapshots(snapshots),
-        *_epochs(inside, logs, snapshots),
+        *_logs(sorted(logs, key=logs.__getitem__), [*snapshots], inside),
+        *_snapshots([*snapshots]),
+        *_epochs(inside, epoch_of(newest)),
     ]
     if not any(one.severity == FIX for one in findings):
         facts = {"logs": len(logs), "snapshots": len(snapshots)}
@@ -38,32 +40,26 @@ def examine(folder: Place) -> list[Finding]:
     return findings
 
 
-def _zxid(path: Place, kind: str) -> int | None:
-    """The zxid in a file's name: log.100000001, snapshot.1c.gz."""
-    parts = path.name.split(".")
-    if len(parts) < 2 or parts[0] != kind:
-        return None
-    try:
-        return int(parts[1], 16)
-    except ValueError:
-        return None
-
-
-def _of_log(path: Place) -> int:
-    return _zxid(path, "log") or 0
+def _zxids(paths: list[Place], kind: str) -> dict[Place, int]:
+    """The files of a kind, with the zxid in each name: log.1a, snapshot.1c.gz."""
+    zxids = {}
+    for path in paths:
+        if path.name.startswith(f"{kind}."):
+            with suppress(ValueError):
+                zxids[path] = int(path.name.split(".")[1], 16)
+    return zxids
 
 
 def my_id(top: Place) -> Iterator[Finding]:
     """Yield what is wrong with this server's id."""
     place = top / "myid"
-    try:
-        text = place.read_bytes()[:100].decode("utf-8", "replace")
-    except OSError:
-        yield Finding(CONSIDER, "data-no-my-id", str(place))
+    if (head := _head(place)) is None:
+        yield consider("data-no-my-id", str(place))
         return
+    text = head.decode("utf-8", "replace")
     if not text.strip().isdecimal() or text.splitlines()[0] != text.strip():
         facts = {"text": repr(text.strip("\n")), "holder": "myid"}
-        yield Finding(FIX, "my-id-text", str(place), facts)
+        yield fix("my-id-text", str(place), **facts)
 
 
 def _logs(
@@ -72,14 +68,14 @@ def _logs(
     for path in logs:
         head = _head(path)
         if head is None:
-            yield Finding(FIX, "data-unreadable", str(path))
+            yield fix("data-unreadable", str(path))
         elif len(head) < _HEADER:
             key = "data-log-empty" if path == logs[-1] else "data-log-short"
-            yield Finding(FIX, key, str(path), {"size": len(head)})
+            yield fix(key, str(path), size=len(head))
         elif not head.startswith(_LOG_MAGIC):
-            yield Finding(FIX, "data-magic", str(path))
+            yield fix("data-magic", str(path))
     if logs and not snapshots:
-        yield Finding(FIX, "data-no-snapshot", str(inside), {"logs": len(logs)})
+        yield fix("data-no-snapshot", str(inside), logs=len(logs))
 
 
 def _snapshots(snapshots: list[Place]) -> Iterator[Finding]:
@@ -87,51 +83,39 @@ def _snapshots(snapshots: list[Place]) -> Iterator[Finding]:
         head = _head(path)
         packed = path.suffix in (".gz", ".snappy")
         if head is None:
-            yield Finding(FIX, "data-unreadable", str(path))
+            yield fix("data-unreadable", str(path))
         elif not packed and not head.startswith(_SNAPSHOT_MAGIC):
-            yield Finding(CONSIDER, "data-snapshot-bad", str(path))
+            yield consider("data-snapshot-bad", str(path))
     if len(snapshots) > _PLENTY:
-        where = str(snapshots[0].parent)
-        yield Finding(CONSIDER, "data-many", where, {"n": len(snapshots)})
+        yield consider("data-many", str(snapshots[0].parent), n=len(snapshots))
 
 
-def _epochs(
-    inside: Place, logs: list[Place], snapshots: list[Place]
-) -> Iterator[Finding]:
+def _epochs(inside: Place, newest: int) -> Iterator[Finding]:
     accepted = _number(inside / "acceptedEpoch")
     current = _number(inside / "currentEpoch")
     for name, value in (("acceptedEpoch", accepted), ("currentEpoch", current)):
         if value == -1:
-            yield Finding(FIX, "data-epoch-text", str(inside / name))
+            yield fix("data-epoch-text", str(inside / name))
     if current is None or current < 0:
         return
-    facts: dict[str, object] = {"accepted": accepted, "current": current}
+    facts = {"accepted": accepted, "current": current}
     if accepted is not None and 0 <= accepted < current:
-        yield Finding(FIX, "data-epoch-order", str(inside), facts)
-    newest = max(
-        [(_zxid(path, "log") or 0) >> 32 for path in logs]
-        + [(_zxid(path, "snapshot") or 0) >> 32 for path in snapshots],
-        default=0,
-    )
+        yield fix("data-epoch-order", str(inside), **facts)
     if newest > current:
-        facts["newest"] = newest
-        yield Finding(FIX, "data-epoch-behind", str(inside), facts)
+        yield fix("data-epoch-behind", str(inside), **facts, newest=newest)
 
 
 def _number(path: Place) -> int | None:
     """Read an epoch file; None if it is missing, -1 if it is not a number."""
-    try:
-        text = path.read_bytes()[:40].decode("ascii", "replace").strip()
-    except OSError:
+    if (head := _head(path)) is None:
         return None
+    text = head[:40].decode("ascii", "replace").strip()
     return int(text) if text.isdecimal() else -1
 
 
 def _head(path: Place) -> bytes | None:
     try:
-        if not isinstance(path, Path):
-            return path.read_bytes()[:_HEADER]
         with path.open("rb") as file:
-            return file.read(_HEADER)
+            return file.read(HEAD)
     except OSError:
         return None

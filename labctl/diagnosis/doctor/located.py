@@ -7,7 +7,6 @@ more than a machine holds.  Every visit is counted, and too many are refused.
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass
-from pathlib import Path
 
 import yaml
 
@@ -81,11 +80,9 @@ def read_file(path: Place) -> Located:
     try:
         if str(path) == "-":
             data = sys.stdin.buffer.read(SIZE_MAX + 1)
-        elif isinstance(path, Path):
+        else:
             with path.open("rb") as file:
                 data = file.read(SIZE_MAX + 1)
-        else:
-            data = path.read_bytes()
         if len(data) <= SIZE_MAX:
             return Located(data.decode("utf-8", "replace"), str(path))
     except OSError as error:

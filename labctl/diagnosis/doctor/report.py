@@ -38,7 +38,7 @@ def doctor(screen: Screen, files: Sequence[Path]) -> int:
             {"v": 1, "must_fix": must, **older, "findings": rows, "not_read": unread}
         )
     else:
-        show_findings(screen, findings)
+        _show_all(screen, findings)
         if unread:
             screen.say(Phrase("doctor.sum.unread", {"names": unread}))
         total = {"fix": must, "rest": len(findings) - must}
@@ -52,7 +52,7 @@ def refuse_faults(screen: Screen, files: Sequence[Path]) -> None:
     findings = of_files(files, addresses.addresses_of)
     faults = [finding for finding in findings if finding.severity == FIX]
     if faults:
-        show_findings(screen, faults)
+        _show_all(screen, faults)
         facts = {"n": len(faults), "files": tuple(map(str, files))}
         hint = Phrase("doctor.refused-to-run.hint", facts)
         raise LabError(Phrase("doctor.refused-to-run", facts), hint, USAGE)
@@ -66,7 +66,7 @@ def refuse_faults(screen: Screen, files: Sequence[Path]) -> None:
         _show(finding, screen, again=True)
 
 
-def show_findings(screen: Screen, findings: Sequence[Finding]) -> None:
+def _show_all(screen: Screen, findings: Sequence[Finding]) -> None:
     """Print findings; the cause and the repair of a kind only the first time."""
     shown: set[str] = set()
     for finding in findings:

@@ -23,7 +23,7 @@ _TOO_COMMON = frozenset({"ending", "audit", "setting"})
 class Rule(NamedTuple):
     """A pattern that may occur in a line."""
 
-    rank: int  # the smallest that stands in a line wins
+    rank: int  # the lowest that matches wins
     key: str
     pattern: re.Pattern[str]
 
@@ -31,23 +31,23 @@ class Rule(NamedTuple):
 def alternatives(pattern: str) -> list[str]:
     """Return a pattern's top-level alternatives."""
     depth = 0
-    cuts = [-1]
-    for at, char in enumerate(pattern):
+    parts = [""]
+    for char in pattern:
         depth += (char == "(") - (char == ")")
         if char == "|" and depth == 0:
-            cuts.append(at)
-    ends = [*cuts[1:], len(pattern)]
-    return [pattern[cut + 1 : end] for cut, end in zip(cuts, ends, strict=True)]
+            parts.append("")
+        else:
+            parts[-1] += char
+    return parts
 
 
-Rules = Mapping[str, tuple[Rule, ...]]  # by each word that one of them needs
+Rules = Mapping[str, list[Rule]]  # by each word that one of them needs
 
 
 def rules(table: Iterable[tuple[str, str]]) -> Rules:
     """Return the rules that are specific enough to search for in mid-line."""
     index: dict[str, list[Rule]] = {}
-    rank = 0
-    for key, text in table:
+    for rank, (key, text) in enumerate(table):
         if len(re.sub(r"\(\?P<\w+>|[^A-Za-z ]", "", text)) < _OWN_MIN:
             continue
         own = [_OWN.findall(_GROUP.sub(")", one)) for one in alternatives(text)]
@@ -56,8 +56,7 @@ def rules(table: Iterable[tuple[str, str]]) -> Rules:
             pattern = text.removeprefix(".*").replace(" ?", r"\s*").replace(" ", r"\s+")
             for word in words:
                 index.setdefault(word, []).append(Rule(rank, key, re.compile(pattern)))
-            rank += 1
-    return {word: tuple(those) for word, those in index.items()}
+    return index
 
 
 def search(among: Rules, text: str) -> tuple[str, re.Match[str]] | None:
@@ -69,7 +68,7 @@ def search(among: Rules, text: str) -> tuple[str, re.Match[str]] | None:
     return None
 
 
-def standing_in(text: str) -> str | None:
+def theme_in(text: str) -> str | None:
     """Return the theme of the first template found in the text, if any."""
     index = _index()
     words = _words(text)
@@ -88,7 +87,7 @@ def _words(text: str) -> list[str]:
 
 
 @cache
-def _index() -> Mapping[str, tuple[tuple[re.Pattern[str], str], ...]]:
+def _index() -> Mapping[str, list[tuple[re.Pattern[str], str]]]:
     index: dict[str, list[tuple[re.Pattern[str], str]]] = {}
     for _, text, theme in sorted(templates(), key=lambda t: -len(t.text)):
         own = text.replace("<>", "")
@@ -99,4 +98,4 @@ def _index() -> Mapping[str, tuple[tuple[re.Pattern[str], str], ...]]:
             continue
         pattern = compiled(text.rstrip("<>"), ".{0,200}?", before="(?<![A-Za-z])")
         index.setdefault(first[0], []).append((pattern, theme))
-    return {word: tuple(patterns) for word, patterns in index.items()}
+    return index

@@ -1,24 +1,23 @@
 """`labctl explain` for what people have: errors, log lines, keys, words, ports.
 
 Terms of the glossary come first; this is for everything else.  Each answer says
-by what it was found.
+how it was found.
 """
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import NOT_SAID, cause_of
+from labctl.diagnosis.logs.causes import Cause, cause_of, length_cause
 from labctl.diagnosis.logs.harmless import clean
 from labctl.diagnosis.logs.layout import parse
-from labctl.diagnosis.logs.numbers import size, spell
 from labctl.diagnosis.logs.templates import recognise
 from labctl.words.phrase import CATALOG, Phrase
 from node.config_keys import KEYS, find
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 
 _PORT = re.compile(r"(?:port\s*|:)?(\d{2,5})", re.IGNORECASE)
-_QUESTION_MAX = 200  # characters: a longer text is no question
+_QUESTION_MAX = 200  # characters: a longer text is not a question
 # Also names of an error or a metric, but not in a sentence.
 _EVERYDAY = ("system", "followers", "learners", "version")
 _ABOUT_A_STATE = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
@@ -64,7 +63,7 @@ CODES: Mapping[str, str] = {
 
 
 class Answer(NamedTuple):
-    """What something is, what to do, and by what it was found."""
+    """What something is, what to do, and how it was found."""
 
     title: Phrase
     what: Phrase
@@ -76,10 +75,9 @@ class Answer(NamedTuple):
 def answer(text: str) -> Answer | None:
     """Return what the text means; None if nothing fits."""
     asked = "\n".join(clean(line) for line in text.strip().splitlines())
-    looks: tuple[Callable[[str], Answer | None], ...]
-    looks = (_error, _keeper, _key, _variable, _property, _word, _metric, _port)
-    looks = (*looks, _line, _refused, _inside, _number, _ports)
-    return next((reply for look in looks if (reply := look(asked))), None)
+    by_name = (_error, _keeper, _key, _variable, _property, _word, _metric, _port)
+    by_content = (_line, _refused, _inside, _number, _ports)
+    return next(filter(None, (look(asked) for look in by_name + by_content)), None)
 
 
 def names() -> Iterator[str]:
@@ -99,9 +97,6 @@ def _plain(name: str) -> str:
 _PLAIN_ERRORS = {_plain(name) or "ok": name for name in CATALOG.below("ask.error.")}
 _PLAIN_ERRORS |= {
     "systemerror": "SystemError",
-    "system": "SystemError",
-    "marshalling": "MarshallingError",
-    "api": "APIError",
     "noauthexception": "NoAuth",
     "notemptyerror": "NotEmpty",
     "connectionclosed": "ConnectionLoss",
@@ -182,10 +177,8 @@ def _refused(asked: str) -> Answer | None:
     if match is None:
         return None
     title = Phrase("ask.cause", {"what": asked.splitlines()[0][:200]})
-    because, repair = (
-        Phrase("ask.inside", {"word": match[0]}),
-        Phrase("ask.refused.repair"),
-    )
+    because = Phrase("ask.inside", {"word": match[0]})
+    repair = Phrase("ask.refused.repair")
     return Answer(title, Phrase("ask.refused"), because, None, repair)
 
 
@@ -234,32 +227,30 @@ def _line(asked: str) -> Answer | None:
     line = parse(first)._replace(more=tuple(more))
     if not line.level and _ABOUT_A_STATE.fullmatch(asked):
         return None
-    known, cause = recognise(line), cause_of(line)
+    known = recognise(line)
+    cause = cause_of(line)
     title = Phrase("ask.cause", {"what": first[:200]})
     if known is not None and known.key != "exception":
         title = Phrase("ask.line")
     if cause is not None and not (line.level == "INFO" and title.key == "ask.line"):
-        keep, repair = f"{cause.how.key}.keep", f"{cause.how.key}.repair"
-        kept = Phrase(keep, cause.how.facts) if keep in CATALOG else None
-        cure = Phrase(repair, cause.how.facts)
-        return Answer(title, cause.how, Phrase("ask.template"), kept, cure)
+        return _of_cause(cause, title, Phrase("ask.template"))
     if known is None or known.key == "exception":
         return None
     advice = [f"{kind}.{known.key}" for kind in ("act", "depends", "expected")]
     verdict = next((key for key in advice if key in CATALOG), "")
-    repair_ = Phrase(verdict, known.facts) if verdict else None
+    repair = Phrase(verdict, known.facts) if verdict else None
     what = Phrase(f"log.{known.key}", known.facts)
-    return Answer(title, what, Phrase("ask.template"), None, repair_)
+    return Answer(title, what, Phrase("ask.template"), None, repair)
 
 
 def _inside(asked: str) -> Answer | None:
     """A longer text that contains an error's or a key's name."""
-    for word in re.findall(r"[A-Za-z][\w.]{4,80}", asked):
-        if word.lower() not in _EVERYDAY and (reply := _error(word)):
+    words = re.findall(r"[A-Za-z][\w.]{4,80}", asked)
+    words = [word for word in words if word.lower() not in _EVERYDAY]
+    for word in words:
+        if reply := _error(word):
             return reply._replace(because=Phrase("ask.inside", {"word": word}))
-    for word in re.findall(r"[A-Za-z][\w.]{4,80}", asked):
-        if word.lower() in _EVERYDAY:
-            continue
+    for word in words:
         if len(asked.split()) < 8 and (reply := _metric(word) or _key(word)):
             return reply._replace(because=Phrase("ask.inside", {"word": word}))
     return None
@@ -269,19 +260,11 @@ def _number(asked: str) -> Answer | None:
     """A length that is text: 1195725856."""
     if not _LONG.fullmatch(asked):
         return None
-    number = int(asked)
-    facts = {
-        "number": number,
-        "text": spell(number).text,
-        "size": size(number),
-        "who": NOT_SAID,
-    }
-    key = f"cause.length.{spell(number).kind}"
     title = Phrase("ask.number", {"name": asked})
-    return Answer(
-        title,
-        Phrase(key, facts),
-        Phrase("ask.bytes"),
-        None,
-        Phrase(f"{key}.repair", facts),
-    )
+    return _of_cause(length_cause(int(asked)), title, Phrase("ask.bytes"))
+
+
+def _of_cause(cause: Cause, title: Phrase, because: Phrase) -> Answer:
+    key, facts = cause.how
+    keep = Phrase(f"{key}.keep", facts) if f"{key}.keep" in CATALOG else None
+    return Answer(title, cause.how, because, keep, Phrase(f"{key}.repair", facts))

@@ -1,15 +1,16 @@
 """The cause that a line or its stack trace names, by the records of causes.txt."""
 
 import re
+from collections.abc import Mapping
 from functools import cache, lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.diagnosis.logs.numbers import size, spell
 from labctl.words.phrase import Phrase
 
 ACT, DEPENDS = "act", "depends"
+NOT_SAID = Phrase("cause.address-not-said")
 
 
 class Cause(NamedTuple):
@@ -17,7 +18,12 @@ class Cause(NamedTuple):
 
     key: str  # its words are cause.KEY
     kind: str  # act | depends
-    how: Phrase
+    facts: Mapping[str, object]
+
+    @property
+    def how(self) -> Phrase:
+        """What was seen."""
+        return Phrase(f"cause.{self.key}", self.facts)
 
 
 _RECORDS = Path(__file__).parents[1] / "words" / "causes.txt"
@@ -34,6 +40,13 @@ _LENGTH = re.compile(
     r"(?=[ =:]*-?\d))[ =:]*(?P<number>-?\d{1,20})"
 )
 _CALLER = re.compile(r"/(?:[\d.]{7,15}|\[?[0-9a-f]*:[0-9a-f:%]{1,45}\]?):\d{1,5}\b")
+_HTTP = ("GET ", "POST", "HEAD", "PUT ", "OPTI", "DELE", "PATC", "CONN", "HTTP", "PRI ")
+_WORDS = """
+    ruok stat srvr mntr conf cons dump envi isro wchs wchc wchp crst srst dirs gtmk stmk
+    hash lead sync
+""".split()
+_MB = 1 << 20
+_PACKET_MAX = 1 << 30  # no packet of ZooKeeper's is longer
 _SNAPSHOT = re.compile(
     r"FileTxnLog|FileSnap|FileTxnSnapLog|loadDataBase|SerializeUtils"
 )
@@ -71,7 +84,7 @@ def cause_of(line: LogLine) -> Cause | None:
 @lru_cache(maxsize=128)  # a log says the same again and again
 def _of_text(trace: str) -> Cause | None:
     if match := _LENGTH.search(trace):
-        return _length(int(match["number"]), trace)
+        return length_cause(int(match["number"]), trace)
     for key, kind, pattern in patterns():
         if match := pattern.search(trace):
             return _cause(key, kind, match.groupdict("?"), caller_in(trace))
@@ -80,7 +93,7 @@ def _of_text(trace: str) -> Cause | None:
 
 def _cause(key: str, kind: str, facts: dict[str, str], caller: str) -> Cause:
     if key == "not-tls":
-        facts["text"] = spell(int(facts["hex"], 16)).text or "0x" + facts["hex"]
+        facts["text"] = _as_text(int(facts["hex"], 16)) or "0x" + facts["hex"]
     if key == "chroot-each":
         hosts = [one.partition("/")[0] for one in facts["string"].split(",")]
         facts = {"value": facts["string"], "right": ",".join(hosts) + facts["root"]}
@@ -91,29 +104,42 @@ def _cause(key: str, kind: str, facts: dict[str, str], caller: str) -> Cause:
         ours = int(facts["ours"], 16)
         lagging = ours >> 32 and int(facts["theirs"], 16) - ours < _LAG_MAX
         kind = DEPENDS if lagging else kind
-    return Cause(
-        key,
-        kind,
-        Phrase(f"cause.{key}", {"who": caller or NOT_SAID, **_UNNAMED, **facts}),
-    )
+    return Cause(key, kind, {"who": caller or NOT_SAID, **_UNNAMED, **facts})
 
 
-NOT_SAID = Phrase("cause.address-not-said")
-
-
-def _length(number: int, trace: str) -> Cause:
+def length_cause(number: int, trace: str = "") -> Cause:
     """Explain an impossible length: from the disk, a client, or another protocol."""
-    spelled = spell(number)
-    facts: dict[str, object] = {
-        "number": number,
-        "text": spelled.text,
-        "size": size(number),
-        "who": caller_in(trace) or NOT_SAID,
-    }
-    if spelled.kind in ("large", "odd", "negative") and _SNAPSHOT.search(trace):
-        return Cause("length.disk", ACT, Phrase("cause.length.disk", facts))
-    kind = DEPENDS if spelled.kind in ("large", "odd", "negative") else ACT
-    if spelled.kind == "large" and "Packet len" in trace:
-        return Cause("length.answer", ACT, Phrase("cause.length.answer", facts))
-    key = f"length.{spelled.kind}"
-    return Cause(key, kind, Phrase(f"cause.{key}", facts))
+    size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
+    who = caller_in(trace) or NOT_SAID
+    facts = {"number": number, "text": _as_text(number), "size": size, "who": who}
+    if protocol := _protocol(number):
+        return Cause(f"length.{protocol}", ACT, facts)
+    if _SNAPSHOT.search(trace):
+        return Cause("length.disk", ACT, facts)
+    kind = "negative" if number < 0 else "large" if number < _PACKET_MAX else "odd"
+    if kind == "large" and "Packet len" in trace:
+        return Cause("length.answer", ACT, facts)
+    return Cause(f"length.{kind}", DEPENDS, facts)
+
+
+def _protocol(length: int) -> str:
+    """Return the protocol that begins with these four bytes, if any.
+
+    ZooKeeper reads four bytes as the length of a packet.  Another protocol therefore
+    shows up as an absurd number, and the number says which protocol it was.
+    """
+    text = _as_text(length)
+    if text in _HTTP:
+        return "http"
+    if text in _WORDS:
+        return "word"
+    if text:
+        return "ssh" if text == "SSH-" else "text"
+    record, major, minor, _ = (length & 0xFFFFFFFF).to_bytes(4, "big")
+    return "tls" if 0x14 <= record <= 0x17 and major == 3 and minor <= 4 else ""
+
+
+def _as_text(length: int) -> str:
+    """Return its four bytes as text, if they are printable."""
+    data = (length & 0xFFFFFFFF).to_bytes(4, "big")
+    return data.decode() if all(31 < byte < 127 for byte in data) else ""

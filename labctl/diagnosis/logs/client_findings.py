@@ -26,7 +26,7 @@ def _strings(reads: Sequence[Read]) -> Iterator[LogFinding]:
         if read.key == "cl.begins":
             cause = cause_of(read.line)
             if cause is not None and cause.key == "chroot-each":
-                yield finding_of(cause.key, read, cause.how.facts)
+                yield finding_of(cause.key, read, cause.facts)
 
 
 def _bounded(reads: Sequence[Read]) -> Iterator[LogFinding]:

@@ -2,7 +2,7 @@
 
 import re
 
-from labctl.diagnosis.logs.anywhere import rules, search
+from labctl.diagnosis.logs.anywhere import rules
 
 _ID = r"(?P<id>0x\w+)"
 _KAFKA_NAME = re.compile(r"^\[ZooKeeperClient [^\]]*\] ")
@@ -179,20 +179,12 @@ CLASSES = {
 KEYS = frozenset(key for rules in CLASSES.values() for key, _ in rules)
 
 
-_ANYWHERE = rules(
+CLIENT_RULES = rules(
     (key, text)
     for key, text in (*_JAVA, *_KAFKA, *_CURATOR, *_HBASE)
     if key not in ("setting", "cl.auth-ok", "cl.ended", "cl.left")
     or text.startswith("SASL configuration")
 )
-
-
-def client_standing_in(text: str) -> tuple[str, dict[str, str]] | None:
-    """Return the client message found anywhere in a text, if any."""
-    if (standing := search(_ANYWHERE, text)) is None:
-        return None
-    key, match = standing
-    return key, match.groupdict("?")
 
 
 def recognise_client(cls: str, message: str) -> tuple[str, dict[str, str]] | None:

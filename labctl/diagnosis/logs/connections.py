@@ -5,7 +5,7 @@ system's language.  So this goes by the text alone, not by templates or levels.
 """
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 
 from labctl.diagnosis.logs.merge import Spoken
@@ -86,13 +86,11 @@ Line = tuple[Spoken, Known | None]
 
 def failures(lines: Sequence[Line]) -> dict[int, Phrase]:
     """Return a verdict by index: the cause on each client's first failure."""
-    clients: dict[tuple[str, str], _Client] = {}
+    clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
     for at, (spoken, known) in enumerate(lines):
         key = known.key if known else "cl."
         if key.startswith(("cl.", "exception")) or not spoken.line.cls:
-            who = (spoken.file, spoken.line.source)
-            client = clients.get(who) or clients.setdefault(who, _Client())
-            client.read(at, spoken, key)
+            clients[spoken.file, spoken.line.source].read(at, spoken, key)
     return {at: how for client in clients.values() for at, how in client.verdicts()}
 
 

@@ -8,11 +8,11 @@ Each record becomes one line of JSON; a newest-first export is reversed.
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from itertools import islice
 
 from labctl.diagnosis.logs.outer import NAME_KEYS, TEXT_KEYS
-from labctl.diagnosis.logs.structured import time_of
+from labctl.diagnosis.logs.structured import Fields, time_of
 
 DOCUMENT_MAX = 16 << 20  # bytes: a longer document is read as lines
 _BEGINS = re.compile(
@@ -20,7 +20,6 @@ _BEGINS = re.compile(
 )
 _DEEP = 12
 _RECORDS_MAX = 200_000
-Fields = Mapping[str, object]
 
 
 def may_begin(start: bytes) -> bool:

@@ -1,5 +1,6 @@
 """Folds a log's lines into each node's state, with its start time and cause."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
@@ -54,6 +55,13 @@ class Read(NamedTuple):
         return self.known.facts if self.known else {}
 
     @property
+    def who(self) -> str:
+        """Who wrote the line: n1, a host's name, a client, or nobody."""
+        if self.key.startswith("cl."):
+            return "cl"
+        return self.host or (f"n{self.node}" if self.node else "")
+
+    @property
     def transition(self) -> bool:
         """Whether the node's state or its way of catching up changed here."""
         return self.key in (*_STATES, *_SYNCS)
@@ -64,7 +72,7 @@ class _Node:
 
     def __init__(self) -> None:
         self.state = ""
-        self.begun = False  # its start stands in the log
+        self.begun = False  # the log shows its start
         self.cause = Phrase("logwhy.start")
         self.votes: set[HeardVote] = set()
         self.leader = 0
@@ -79,16 +87,14 @@ def explain_log(log: Iterable[Spoken]) -> list[Read]:
     """Return every line with its meaning, its cause and its verdict."""
     lines = [(spoken, recognise(spoken.line)) for spoken in log]
     judge = LogJudge(lines)
-    nodes: dict[tuple[int, str], _Node] = {}
+    nodes: dict[tuple[int, str], _Node] = defaultdict(_Node)
     explained = []
     for at, (spoken, known) in enumerate(lines):
         why = None
         if known and known.key in _NARRATED:
-            node = nodes.get(spoken.who) or nodes.setdefault(spoken.who, _Node())
-            why = _advance(node, spoken, known)
+            why = _advance(nodes[spoken.who], spoken, known)
         elif known and known.key == "plan":
-            peer = nodes.setdefault((int(known.facts["sid"]), ""), _Node())
-            peer.zxid = known.facts["peer"]
+            nodes[int(known.facts["sid"]), ""].zxid = known.facts["peer"]
         verdict = judge.judge(at, spoken, known)
         node_id, line, file, host = spoken
         key = known.key if known else ""

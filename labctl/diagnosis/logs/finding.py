@@ -35,15 +35,8 @@ class LogFinding(NamedTuple):
         return Phrase(f"cause.{self.key}.repair", self.facts)
 
 
-def name_of(read: Read) -> str:
-    """Return who said a line: n1, a host's name, a client, or nobody."""
-    if read.key.startswith("cl."):
-        return "cl"
-    return read.host or (f"n{read.node}" if read.node else "")
-
-
 def finding_of(
     key: str, read: Read, facts: Mapping[str, object], *, act: bool = True
 ) -> LogFinding:
     """Return what this line shows."""
-    return LogFinding(key, facts, name_of(read), read.line.number, act, read.line.at_ms)
+    return LogFinding(key, facts, read.who, read.line.number, act, read.line.at_ms)

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from labctl.diagnosis.logs.client_findings import KEYS as CLIENT_KEYS
 from labctl.diagnosis.logs.client_findings import of_clients
 from labctl.diagnosis.logs.explain import Read
-from labctl.diagnosis.logs.finding import LogFinding, finding_of, name_of
+from labctl.diagnosis.logs.finding import LogFinding, finding_of
 from labctl.diagnosis.logs.probes import KEYS as PROBE_KEYS
 from labctl.diagnosis.logs.probes import probes
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
@@ -49,7 +49,8 @@ _APART_MS = 1000.0  # less is the network's, or the order of two threads
 
 def find(reads: Sequence[Read]) -> list[LogFinding]:
     """Return what the log shows, each thing once, causes before their consequences."""
-    some = [read for read in reads if _matters(read)]
+    # Most lines cannot contribute to a finding.
+    some = [one for one in reads if one.verdict or one.host or one.key in _LOOKED_AT]
     parts = (_one_myid, _addresses, _causes, _stalls, _alone, _full_epochs)
     findings = [one for part in parts for one in part(some)]
     findings += [*of_clients(some), *_elections(some), *_clocks(some), *probes(some)]
@@ -82,23 +83,16 @@ def _root(one: LogFinding, roots: Sequence[LogFinding]) -> LogFinding | None:
     return None
 
 
-def _matters(read: Read) -> bool:
-    """Whether a line can contribute to a finding; most cannot."""
-    if read.verdict is not None or read.host:
-        return True
-    return read.key in _LOOKED_AT
-
-
 def _causes(reads: Sequence[Read]) -> Iterator[LogFinding]:
     """The causes that single lines name: once for each speaker and address."""
     seen: dict[tuple[str, str], set[str]] = {}
-    clients = {read.line.source or read.file for read in reads if name_of(read) == "cl"}
+    clients = {read.line.source or read.file for read in reads if read.who == "cl"}
     for read in reads:
         if read.verdict is None or not read.verdict.how.key.startswith("cause."):
             continue
         kind, (key, facts) = read.verdict
         key = key.removeprefix("cause.")
-        who = name_of(read)
+        who = read.who
         if who == "cl" and len(clients) > 1:
             who = read.line.source or read.file
         caller = str(facts.get("who")).rpartition(":")[0]
@@ -121,8 +115,8 @@ def _no_purge(reads: Sequence[Read]) -> Iterator[LogFinding]:
     """Servers that keep every snapshot and log for ever, by their own account."""
     seen = set()
     for read in reads:
-        if name_of(read) not in seen and _NO_PURGE.search(read.line.message):
-            seen.add(name_of(read))
+        if read.who not in seen and _NO_PURGE.search(read.line.message):
+            seen.add(read.who)
             yield finding_of("no-purge", read, {})
 
 
@@ -140,19 +134,13 @@ def _one_myid(reads: Sequence[Read]) -> Iterator[LogFinding]:
 def _addresses(reads: Sequence[Read]) -> Iterator[LogFinding]:
     seen = set()
     for read in reads:
-        if read.node in seen:
-            continue
-        if read.key != "open":
+        if read.node in seen or read.key != "open":
             continue
         facts = read.facts
         if (match := _ADDRESS.search(facts["addr"])) and int(facts["sid"]) != read.node:
-            any_ = match["ip"] in ("0.0.0.0", "::")
-            key = "own-address" if any_ else "loopback-address"
-            details = {
-                "who": read.node or "?",
-                "addr": match["ip"],
-                "sid": facts["sid"],
-            }
+            wildcard = match["ip"] in ("0.0.0.0", "::")
+            key = "own-address" if wildcard else "loopback-address"
+            details = {**facts, "who": read.node or "?", "addr": match["ip"]}
             seen.add(read.node)
             yield finding_of(key, read, details)
 
@@ -169,7 +157,7 @@ def _alone(reads: Sequence[Read]) -> Iterator[LogFinding]:
             asked.setdefault(read.node, read)
         if key == "yields" and (pair := _PAIR.search(read.line.message)):
             larger.setdefault(read.node, set()).add(int(pair[1]))
-        elif key in _SERVES or (key == "vote" and _heard_another(read)):
+        elif key in _SERVES or (key == "vote" and int(read.facts["sid"]) != read.node):
             gone_on.add(read.node)
     elected = {read.node for read in reads if read.key == "asks"}
     for node, read in asked.items():
@@ -197,7 +185,7 @@ def _stalls(reads: Sequence[Read]) -> Iterator[LogFinding]:
     worst: dict[tuple[str, str], tuple[bool, int, Read]] = {}
     for read in reads:
         if read.key in STALLS:
-            latest[name_of(read), read.key] = read
+            latest[read.who, read.key] = read
         elif read.key not in _TROUBLE:
             continue
         for kind, stall in latest.items():
@@ -218,10 +206,6 @@ def _full_epochs(reads: Sequence[Read]) -> Iterator[LogFinding]:
             yield finding_of("epoch-full", read, {}, act=False)
 
 
-def _heard_another(read: Read) -> bool:
-    return int(read.facts["sid"]) != read.node
-
-
 def _elections(reads: Sequence[Read]) -> Iterator[LogFinding]:
     looked: dict[int, list[Read]] = {}
     for read in reads:
@@ -236,17 +220,15 @@ def _elections(reads: Sequence[Read]) -> Iterator[LogFinding]:
 
 def _clocks(reads: Sequence[Read]) -> Iterator[LogFinding]:
     """A vote that was heard before its sender says that it sent it."""
-    sent: dict[tuple[object, ...], float] = {}
-    heard: dict[tuple[int, tuple[object, ...]], Read] = {}
+    sent: dict[tuple[str, ...], float] = {}
+    heard: dict[tuple[int, tuple[str, ...]], Read] = {}
     for read in reads:
         if read.key != "vote" or read.line.at_ms is None:
             continue
         facts = read.facts
-        if facts["state"] != "LOOKING":  # who has decided repeats itself unlogged
+        if facts["state"] != "LOOKING":  # later votes are sent without being logged
             continue
-        what: tuple[object, ...] = tuple(
-            facts[k] for k in ("sid", "leader", "zxid", "round", "epoch")
-        )
+        what = tuple(facts[k] for k in ("sid", "leader", "zxid", "round", "epoch"))
         if read.node == int(facts["sid"]):
             sent.setdefault(what, read.line.at_ms)
         else:
@@ -254,7 +236,7 @@ def _clocks(reads: Sequence[Read]) -> Iterator[LogFinding]:
     worst: dict[tuple[int, int], tuple[float, Read]] = {}
     for (node, what), read in heard.items():
         early_ms = sent.get(what, 0.0) - (read.line.at_ms or 0.0)
-        pair = (node, int(str(what[0])))
+        pair = (node, int(what[0]))
         if early_ms > max(_APART_MS, worst.get(pair, (0.0, read))[0]):
             worst[pair] = early_ms, read
     for (node, other), (early_ms, read) in worst.items():

@@ -172,22 +172,20 @@ def _taken_apart(
                 known.append(fitting)
                 fits.append(_fitting(fitting))
                 line = fits[-1](text, number)
-        if line is None:
-            line = _bare(text, number, known[0].outers if known else ())
-        yield line
+        yield line or _bare(text, number, known[0].outers if known else ())
 
 
 def parse(text: str, number: int = 1) -> LogLine:
     """Parse one line."""
     layout = find_layout(text)
-    line = _fit(text, number, layout) if layout else None
+    line = _fitting(layout)(text, number) if layout else None
     return line or _bare(text, number, ("compose",))
 
 
 def find_layout(text: str) -> Layout | None:
     """Return the first layout that this line fits: a known one, or an inferred one."""
     insides = []
-    for outers, rest in _insides(text, _DEEP):  # most often the first is it
+    for outers, rest in _insides(text, _DEEP):  # usually the first one fits
         insides.append((outers, rest))
         if (fields := entry(rest)) is not None and event(fields):
             return Layout(outers, "json")
@@ -195,8 +193,8 @@ def find_layout(text: str) -> Layout | None:
             if not name.startswith(_UNNAMED) and pattern.fullmatch(rest):
                 return Layout(outers, name)
     for outers, rest in insides:
-        if pattern_ := inferred(rest):
-            return Layout(outers, pattern_)
+        if guessed := inferred(rest):
+            return Layout(outers, guessed)
     for outers, rest in insides:
         for name, pattern in inners().items():
             if name.startswith(_UNNAMED) and pattern.fullmatch(rest):
@@ -225,11 +223,6 @@ def _peeled(text: str, outers: tuple[str, ...]) -> Peeled | None:
             inside.rest, inside.source or whole.source, inside.at or whole.at
         )
     return whole
-
-
-def _fit(text: str, number: int, layout: Layout) -> LogLine | None:
-    """Parse the line with this layout; None if it does not fit."""
-    return _fitting(layout)(text, number)
 
 
 @cache
@@ -297,10 +290,9 @@ def _fit_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | None
 
 
 def _bare(text: str, number: int, outers: tuple[str, ...]) -> LogLine:
-    inside = _peeled(text, outers) or Peeled(text)
-    rest, source, _ = inside
+    rest, source, _ = _peeled(text, outers) or Peeled(text)
     rest, _, below = rest.partition("\n")
-    if dated := _DATED_TRACE.match(rest):  # by who collected it, on every line
+    if dated := _DATED_TRACE.match(rest):  # a collector dated every line
         rest = rest[dated.end() :]
     more = _shortened(below)
     stamp = _STAMP_INSIDE.search(text, 0, _PREFIX_MAX)

@@ -61,11 +61,10 @@ def _of_one_source(kept: list[LogLine], guess: int, file: str) -> list[Spoken]:
     if len(known) < 2:
         node = next(iter(known), guess)
         return [Spoken(node, line, file) for line in kept]
-    following = 0
-    ahead = [0] * len(kept)
-    for at in range(len(kept) - 1, -1, -1):
-        following = named[at] or following
-        ahead[at] = following
+    # For each line, the next id that the log names.
+    ahead = named.copy()
+    for at in reversed(range(len(kept) - 1)):
+        ahead[at] = named[at] or ahead[at + 1]
     current = 0
     joined = []
     for at, line in enumerate(kept):
@@ -86,15 +85,11 @@ def _numbers(sources: list[str]) -> dict[str, int]:
     return ids if len(set(ids.values())) == len(ids) else {}
 
 
-def with_hosts(
-    files: Sequence[list[Spoken]], names: Sequence[str] = ()
-) -> list[list[Spoken]]:
+def _with_hosts(files: list[list[Spoken]], names: Sequence[str]) -> list[list[Spoken]]:
     """Return the lines with their host where hosts use one id at the same time."""
     if len(files) == 1 and not any(entry.line.source for entry in files[0]):
-        return list(files)  # one host's
-    called = [
-        names[at] if at < len(names) else f"#{at + 1}" for at in range(len(files))
-    ]
+        return files  # one host's
+    called = names or [f"#{at + 1}" for at in range(len(files))]
     spans: dict[tuple[int, str], tuple[float, float]] = {}
     for at, file in enumerate(files):
         for entry in file:
@@ -111,7 +106,7 @@ def with_hosts(
         if sid == other_sid and a != b and _overlap(one, other, named="#" not in a + b)
     }
     if not shared:
-        return list(files)
+        return files
     return [
         [
             entry._replace(host=entry.line.source or called[at])
@@ -133,18 +128,16 @@ def _overlap(
 
 def merged(files: Iterable[list[Spoken]], names: Sequence[str] = ()) -> list[Spoken]:
     """Return all lines by time, or file by file if one has no timestamps."""
+    logs = [file for file in _with_hosts(list(files), names) if file]
     timed: list[tuple[float, Spoken]] = []
-    every: list[Spoken] = []
-    whole = True
-    for file in with_hosts(list(files), names):
-        times = [entry.line.at_ms for entry in file]
-        last = next((at for at in times if at is not None), None)
-        whole = whole and (last is not None or not file)
+    for file in logs:
+        last = next((e.line.at_ms for e in file if e.line.at_ms is not None), None)
+        if last is None:
+            return [entry for log in logs for entry in log]
         for entry in file:
             last = entry.line.at_ms if entry.line.at_ms is not None else last
-            timed.append((last or 0.0, entry))
-        every += file
-    return [s for _, s in sorted(timed, key=lambda pair: pair[0])] if whole else every
+            timed.append((last, entry))
+    return [entry for _, entry in sorted(timed, key=lambda pair: pair[0])]
 
 
 def _named(line: LogLine) -> int:

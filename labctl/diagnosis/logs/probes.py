@@ -6,7 +6,7 @@ from statistics import median
 
 from labctl.diagnosis.logs.causes import caller_in
 from labctl.diagnosis.logs.explain import Read
-from labctl.diagnosis.logs.finding import LogFinding, finding_of, name_of
+from labctl.diagnosis.logs.finding import LogFinding, finding_of
 
 KEYS = frozenset({"client", "client-left", "client.io", "word", "caller"})
 _SILENT = re.compile(r"no session established|session(?:id| =) 0x0\b|writing challenge")
@@ -23,7 +23,7 @@ def probes(reads: Sequence[Read]) -> Iterator[LogFinding]:
     for read in reads:
         if read.key.startswith("cl.") or not (read.key in KEYS or read.verdict):
             continue
-        who = name_of(read)
+        who = read.who
         text = "\n".join((read.line.message, *read.line.more[:1]))
         latest[who] = caller_in(text) or latest.get(who, "")
         cause = read.verdict.how if read.verdict else None

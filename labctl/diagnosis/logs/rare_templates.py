@@ -58,12 +58,12 @@ _OTHERS = """
 
 
 @cache
-def _by_class() -> Mapping[str, tuple[Template, ...]]:
+def _by_class() -> Mapping[str, list[Template]]:
     """The templates by class, the most specific first."""
     classes: dict[str, list[Template]] = {}
     for template in sorted(templates(), key=lambda t: -len(t.text)):
         classes.setdefault(template.cls, []).append(template)
-    return {cls: tuple(those) for cls, those in classes.items()}
+    return classes
 
 
 @lru_cache(maxsize=4096)

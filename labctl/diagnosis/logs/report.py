@@ -7,10 +7,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from functools import cache, lru_cache
 from itertools import groupby, islice
+from operator import attrgetter
 from typing import Any, NamedTuple
 
 from labctl.diagnosis.logs.explain import Read, explain_log
-from labctl.diagnosis.logs.finding import LogFinding, name_of
+from labctl.diagnosis.logs.finding import LogFinding
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.inner import guess, inners
 from labctl.diagnosis.logs.layout import Layout, clock, layout_of, read_lines
@@ -36,7 +37,7 @@ _ADDRESS = re.compile(
 _addresses = lru_cache(maxsize=1024)(_ADDRESS.findall)
 _CONNECTIONS = ("cl", "caller", "word", "port", "goodbye", "auth", "sasl", "nio", "cnx")
 _AT_ONCE = 200  # lines that are written
-_FEW = 0.1  # of the lines: fewer known ones are no ground for an answer
+_FEW = 0.1  # of the lines: with fewer known ones there is no verdict
 
 
 class Shown(NamedTuple):
@@ -100,6 +101,7 @@ def show_log(screen: Screen, reads: list[Read], shown: Shown) -> None:
     chosen = [one for one in reads if _wanted(one, shown)]
     findings = find(reads)
     images = _images(reads)
+    totals = summary(reads)
     if screen.quiet:
         screen.document(
             {
@@ -107,13 +109,17 @@ def show_log(screen: Screen, reads: list[Read], shown: Shown) -> None:
                 "layout": dict(_layouts(reads)),
                 "lines": (_entry(screen, one) for one in chosen),
                 "findings": [_finding(screen, one, images) for one in findings],
-                "summary": summary(reads),
+                "summary": totals,
             }
         )
     else:
         screen.say(_layout(reads))
-        _show_lines(screen, chosen)
-        _show_sums(screen, summary(reads))
+        lines = _narrated(screen, chosen)
+        while batch := list(islice(lines, _AT_ONCE)):
+            screen.raw("\n".join(batch))
+        screen.say(Phrase("read.summary", totals))
+        if any(totals["verdicts"].values()):
+            screen.say(Phrase("read.verdicts", totals["verdicts"]))
         for finding in findings:
             _show_finding(screen, finding, images, first=finding is findings[0])
     _refuse_the_unreadable(reads, findings)
@@ -136,16 +142,10 @@ def _refuse_the_unreadable(reads: list[Read], findings: list[LogFinding]) -> Non
         raise LabError(Phrase("read.few", facts), hint, INCONCLUSIVE)
 
 
-def _show_lines(screen: Screen, chosen: list[Read]) -> None:
-    lines = _narrated(screen, chosen)
-    while some := list(islice(lines, _AT_ONCE)):
-        screen.raw("\n".join(some))
-
-
 def _narrated(screen: Screen, chosen: list[Read]) -> Iterator[str]:
     """Yield a line for each entry, collapsing runs of unimportant ones."""
     fold = screen.level == STORY
-    for (_, _, key), group in groupby(chosen, _run):
+    for (_, _, key), group in groupby(chosen, attrgetter("node", "host", "key")):
         lines = list(group)
         if fold and key in FOLDED and len(lines) > 1:
             what = Phrase(f"log.{key}", lines[0].facts)
@@ -155,12 +155,6 @@ def _narrated(screen: Screen, chosen: list[Read]) -> Iterator[str]:
         else:
             for one in lines:
                 yield _sentence(screen, one)
-
-
-def _show_sums(screen: Screen, counted: dict[str, Any]) -> None:
-    screen.say(Phrase("read.summary", counted))
-    if any(counted["verdicts"].values()):
-        screen.say(Phrase("read.verdicts", counted["verdicts"]))
 
 
 def _images(reads: list[Read]) -> list[Dialect]:
@@ -239,25 +233,17 @@ def summary(reads: list[Read]) -> dict[str, Any]:
 
 
 def _wanted(one: Read, shown: Shown) -> bool:
-    if one.line.level in ("ERROR", "FATAL") and (
-        one.known is None or (one.verdict is not None and one.verdict.kind == "act")
-    ):
+    if not any(shown) or (shown.transitions and one.transition):
         return True
-    if shown.unknown or shown.transitions:
-        return (shown.unknown and one.known is None) or (
-            shown.transitions and one.transition
-        )
-    return True
-
-
-def _run(one: Read) -> tuple[int, str, str]:
-    return one.node, one.host, one.key
+    error = one.line.level in ("ERROR", "FATAL")  # shown whatever was asked for
+    if one.known is None:
+        return shown.unknown or error
+    return error and one.verdict is not None and one.verdict.kind == "act"
 
 
 def _head(one: Read) -> str:
-    who = name_of(one)
     mark = _MARKS[one.verdict.kind] if one.verdict else " "
-    return f" {clock(one.line.at_ms):<12} {who:<4} {mark} "
+    return f" {clock(one.line.at_ms):<12} {one.who:<4} {mark} "
 
 
 def _meaning(one: Read) -> Phrase:

@@ -130,8 +130,7 @@ def split(file: IO[bytes], most: int = 0, start: bytes = b"") -> Iterator[str]:
     decoder = io.IncrementalNewlineDecoder(
         codecs.getincrementaldecoder(encoding)("replace"), translate=True
     )
-    pieces: list[str] = []
-    held = 0
+    line = ""
     seen = 0
     block = start
     while block:
@@ -139,16 +138,12 @@ def split(file: IO[bytes], most: int = 0, start: bytes = b"") -> Iterator[str]:
         if most and seen > most:
             raise EOFError(f"unfolds to more than {most >> 20} MB")
         first, *others = decoder.decode(block).split("\n")
-        if held < LINE_MAX:
-            pieces.append(first[: LINE_MAX - held])
-            held += len(pieces[-1])
+        line = (line + first)[:LINE_MAX]
         for other in others:
-            yield "".join(pieces)
-            pieces = [other[:LINE_MAX]]
-            held = min(len(other), LINE_MAX)
+            yield line
+            line = other[:LINE_MAX]
         block = file.read(_BLOCK)
-    pieces.append(decoder.decode(b"", final=True)[: LINE_MAX - held])
-    if last := "".join(pieces):
+    if last := (line + decoder.decode(b"", final=True))[:LINE_MAX]:
         yield last
 
 

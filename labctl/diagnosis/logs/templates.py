@@ -9,19 +9,16 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.anywhere import rules, search, standing_in
+from labctl.diagnosis.logs.anywhere import rules, search, theme_in
 from labctl.diagnosis.logs.causes import cause_of
 from labctl.diagnosis.logs.client_templates import (
     CLASSES,
-    client_standing_in,
+    CLIENT_RULES,
     recognise_client,
 )
 from labctl.diagnosis.logs.client_templates import KEYS as CLIENT_KEYS
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.diagnosis.logs.rare_templates import (
-    is_zookeeper,
-    theme_of,
-)
+from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
 
 _HEX = r"(?:0x)?[0-9a-f-]+"
 _TABLE: tuple[tuple[str, str], ...] = (
@@ -197,12 +194,9 @@ def recognise(line: LogLine) -> Known | None:
         return known
     ours = is_zookeeper(cls) or cls in CLASSES
     if ours and (glued := _GLUED.search(line.message)):
-        return recognise(
-            line._replace(
-                message=line.message[: glued.start()],
-                more=(line.message[glued.end() :], *line.more),
-            )
-        )
+        message = line.message[: glued.start()]
+        trace = (line.message[glued.end() :], *line.more)
+        return recognise(line._replace(message=message, more=trace))
     # An inferred layout may have left a part of the prefix in the message.
     if ours and not line.message[:1].isupper() and (known := _without_a_class(line)):
         return known
@@ -235,11 +229,11 @@ def _without_a_class(line: LogLine) -> Known | None:
     ends = text.rstrip().endswith(_STATES)
     if ends and (match := _STATE_AT_END.fullmatch(text)):
         return Known(match["state"].lower(), {})
-    if standing := search(_ANYWHERE, text):
-        return Known(standing[0], _facts(standing[1]))
-    if client := client_standing_in(text):
-        return Known(*client)
-    if theme := standing_in(text):
+    if server := search(_ANYWHERE, text):
+        return Known(server[0], _facts(server[1]))
+    if client := search(CLIENT_RULES, text):
+        return Known(client[0], client[1].groupdict("?"))
+    if theme := theme_in(text):
         return Known(theme, {})
     fails = "xception" in text or "rror" in text or _FAILS.search(text)
     ours = not line.placed or "==>" in text  # so Bitnami's start script logs

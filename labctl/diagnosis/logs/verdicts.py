@@ -18,9 +18,9 @@ from labctl.diagnosis.logs.templates import Known
 from labctl.words.phrase import CATALOG, Phrase
 
 KINDS = ("expected", "act", "depends")
-_HEARD = ("vote", "joins", "plan")  # a line that shows: that peer lives
+_HEARD = ("vote", "joins", "plan")  # lines that show that a peer is up
 _REACHED = ("connected", "diff", "snap", "trunc", "newleader")
-_OFTEN = 3  # times: from then on it is no single hiccup
+_OFTEN = 3  # times: more than a hiccup
 _PEER = ("open", "broken")
 _HICCUPS = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
 _LATER = ("lost", "retry", "no-leader", "handler")  # judged by what follows them
@@ -52,7 +52,7 @@ _NO_SESSION = re.compile(r"additional data from client.*session(?:id| =) 0x0\b")
 _ALWAYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
 STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
 STALL_MS = 2000  # the usual tick
-_FIRST = "0x1"  # what a learner expects that has heard no proposal yet
+_FIRST = "0x1"  # what a learner expects before its first proposal
 
 Who = tuple[int, str]  # id and host, as in Spoken.who
 
@@ -85,14 +85,11 @@ def _serious(line: LogLine, key: str) -> bool:
     """Whether a line needs a verdict; without a layout, its text has to tell."""
     if line.level or not key:
         return line.level in _SERIOUS or key in _ALWAYS
-    level = _LEVEL.search(line.raw)
     if key == "exception" or key in _ALWAYS or f"act.{key}" in _advice():
         return True
-    return (
-        level[0] in _SERIOUS
-        if level
-        else f"depends.{key}" in _advice() or key == "lost"
-    )
+    if level := _LEVEL.search(line.raw):
+        return level[0] in _SERIOUS
+    return f"depends.{key}" in _advice() or key == "lost"
 
 
 @cache
@@ -130,9 +127,8 @@ class LogJudge:
         line = spoken.line
         key = known.key if known else ""
         serious = _serious(line, key)
-        if not serious and (
-            not key or (key not in _PEER and (line.level or not line.more))
-        ):
+        bare_trace = key and line.more and not line.level
+        if not (serious or key in _PEER or bare_trace):
             return None
         cause = cause_of(line)
         if cause and not key and not cause.key.startswith(_CLIENTS):

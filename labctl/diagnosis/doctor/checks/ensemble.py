@@ -201,9 +201,8 @@ def _rivals(one: Server, other: Server) -> Iterator[Finding]:
         yield fix("my-id-twice", other.where, my_id=min(same), other=one.where)
     for sid, (line, where) in config.members.items() if not other.ids else ():
         theirs = one.config.members.get(sid)
-        if theirs and {line.host, theirs.line.host} <= {
-            *ANY_ADDRESS
-        }:  # not both own it
+        # They cannot both own it.
+        if theirs and line.host in ANY_ADDRESS and theirs.line.host in ANY_ADDRESS:
             yield fix("any-address-other", where, sid=sid, host=line.host)
     published = {port.outer: port.address for port in one.ports or ()}
     for address, port, _, where in other.ports or ():
