@@ -236,3 +236,9 @@ def nested(depth: int) -> Iterator[str]:
 def test_deeply_nested_lines_end() -> None:
     lines = list(nested(4000))
     assert len(list(read_lines(lines))) == len(lines)
+
+
+def test_a_question_may_begin_with_a_brace() -> None:
+    assert answer("{}") is None
+    line = '{"level": "INFO", "logger": "QuorumPeer", "message": "LOOKING"}'
+    assert answer(line).what.key == "log.looking"

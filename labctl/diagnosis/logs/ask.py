@@ -187,7 +187,7 @@ def _word(asked: str) -> Answer | None:
 
 
 def _metric(asked: str) -> Answer | None:
-    name = asked.lower().split("{")[0].split()[0] if asked else ""
+    name = re.split(r"[{\s]", asked.lower(), maxsplit=1)[0]
     if name in _EVERYDAY and re.search(r"\s[^\W\d]", asked):  # a sentence begins so
         return None
     name = "zk_" + name.removeprefix("zookeeper_").removeprefix("zk_")
