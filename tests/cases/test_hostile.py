@@ -242,3 +242,19 @@ def test_a_question_may_begin_with_a_brace() -> None:
     assert answer("{}") is None
     line = '{"level": "INFO", "logger": "QuorumPeer", "message": "LOOKING"}'
     assert answer(line).what.key == "log.looking"
+
+
+@pytest.mark.parametrize("masked", ["0xa1", "0xb2", "0xc3"])
+@pytest.mark.parametrize(
+    "vote",
+    [
+        "my state:LOOKING; n.sid:2, n.state:LOOKING, n.leader:2, n.round:0xa1,"
+        " n.peerEpoch:0xb2, n.zxid:0xc3, message format version:0x2",
+        "2 (n.leader), 0xc3 (n.zxid), 0xa1 (n.round), LOOKING (n.state), 2 (n.sid),"
+        " 0xb2 (n.peerEpoch) LOOKING (my state)",
+    ],
+)
+def test_a_vote_with_a_masked_number_is_not_counted(vote: str, masked: str) -> None:
+    line = f"[myid:1] - INFO  [main:FastLeaderElection@1] - Notification: {vote}"
+    reads = explain_log(spoken(read_lines([line, line.replace(masked, "0xXXXX")])))
+    assert [one.key == "vote" for one in reads] == [True, False]

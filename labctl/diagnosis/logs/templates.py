@@ -35,15 +35,18 @@ _TABLE: tuple[tuple[str, str], ...] = (
         "vote",
         r"Notification: my state:(?P<mine>\w+); n\.sid:(?P<sid>\d+),"
         r" n\.state:(?P<state>\w+), n\.leader:(?P<leader>-?\d+),"
-        r" n\.round:0x(?P<round>\w+),"
-        r" n\.peerEpoch:0x(?P<epoch>\w+), n\.zxid:0x(?P<zxid>\w+),.*",
+        r" n\.round:0x(?P<round>[0-9a-fA-F]+),"
+        r" n\.peerEpoch:0x(?P<epoch>[0-9a-fA-F]+),"
+        r" n\.zxid:0x(?P<zxid>[0-9a-fA-F]+),.*",
     ),
     (
         "vote",
         r"Notification: (?:\w+ \(message format version\), )?"
         r"(?P<leader>-?\d+) \(n\.leader\),"
-        r" 0x(?P<zxid>\w+) \(n\.zxid\), 0x(?P<round>\w+) \(n\.round\), (?P<state>\w+)"
-        r" \(n\.state\), (?P<sid>\d+) \(n\.sid\), 0x(?P<epoch>\w+)"
+        r" 0x(?P<zxid>[0-9a-fA-F]+) \(n\.zxid\),"
+        r" 0x(?P<round>[0-9a-fA-F]+) \(n\.round\),"
+        r" (?P<state>\w+) \(n\.state\), (?P<sid>\d+) \(n\.sid\),"
+        r" 0x(?P<epoch>[0-9a-fA-F]+)"
         r" \(n\.peerE[Pp]och\),?(?: \w+ \(message format version\),)? (?P<mine>\w+)"
         r" \(my state\).*",
     ),
