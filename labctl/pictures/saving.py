@@ -23,6 +23,4 @@ def blamed(path: Path) -> Iterator[None]:
         yield
     except OSError as error:
         facts = {"path": str(path), "why": error.strerror or str(error)}
-        raise LabError(
-            Phrase("picture.unwritable", facts), None, ENVIRONMENT
-        ) from error
+        raise LabError.of("picture.unwritable", ENVIRONMENT, **facts) from error

@@ -99,9 +99,7 @@ class Refused(Exception):
 
 def refused(archive: Path, why: Phrase) -> LabError:
     """Return the error that names the archive and the cause."""
-    facts = {"archive": str(archive), "why": why}
-    hint = Phrase("archive.refused.hint")
-    return LabError(Phrase("archive.refused", facts), hint, NO_MATCH)
+    return LabError.of("archive.refused", NO_MATCH, archive=str(archive), why=why)
 
 
 def _inside(name: str) -> PurePosixPath:

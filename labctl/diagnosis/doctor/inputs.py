@@ -65,12 +65,13 @@ class Inputs:
             if realpath(str(place)) not in self.used:
                 self._read(place, files[place])
         self.servers += kubernetes.servers(self.objects)
-        facts = {"path": ", ".join(map(str, paths)), "most": _SERVERS_MAX}
+        names = ", ".join(map(str, paths))
         if len(self.servers) > _SERVERS_MAX:
-            raise LabError(Phrase("doctor.too-many", facts), None, NO_MATCH)
+            raise LabError.of(
+                "doctor.too-many", NO_MATCH, path=names, most=_SERVERS_MAX
+            )
         if not self.servers and not self.understood:
-            hint = Phrase("doctor.nothing.hint")
-            raise LabError(Phrase("doctor.nothing", facts), hint, NO_MATCH)
+            raise LabError.of("doctor.nothing", NO_MATCH, path=names)
 
     def _note(self, findings: Sequence[Finding]) -> None:
         self.findings += findings
@@ -110,9 +111,7 @@ class Inputs:
                 server.unread.append(Phrase("doctor.unread.container"))
                 self.servers.append(start(server))
         elif named and _LOG_LINE.search(file.text[:20_000]):
-            facts = {"path": file.path}
-            hint = Phrase("doctor.is-log.hint", facts)
-            raise LabError(Phrase("doctor.is-log", facts), hint, NO_MATCH)
+            raise LabError.of("doctor.is-log", NO_MATCH, path=file.path)
         elif ".dynamic" in path.name:
             if named and not self.servers:
                 self.servers.append(Server(file.path, file.path, zoo_cfg.parse(file)))

@@ -13,7 +13,6 @@ import yaml
 from labctl.diagnosis.archives.held import Place
 from labctl.errors import NO_MATCH, LabError
 from labctl.lab.yaml_lines import Unreadable
-from labctl.words.phrase import Phrase
 
 SIZE_MAX = 4 << 20  # bytes: no configuration is larger
 _VISITS_MAX = 20_000
@@ -87,8 +86,7 @@ def read_file(path: Place) -> Located:
             return Located(data.decode("utf-8", "replace"), str(path))
     except OSError as error:
         why = error.strerror or str(error)
-    facts = {"path": path, "why": why}
-    raise LabError(Phrase("doctor.unreadable", facts), None, NO_MATCH)
+    raise LabError.of("doctor.unreadable", NO_MATCH, path=path, why=why)
 
 
 def first_file(*paths: Place | None) -> Located:

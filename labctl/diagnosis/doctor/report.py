@@ -53,9 +53,9 @@ def refuse_faults(screen: Screen, files: Sequence[Path]) -> None:
     faults = [finding for finding in findings if finding.severity == FIX]
     if faults:
         _show_all(screen, faults)
-        facts = {"n": len(faults), "files": tuple(map(str, files))}
-        hint = Phrase("doctor.refused-to-run.hint", facts)
-        raise LabError(Phrase("doctor.refused-to-run", facts), hint, USAGE)
+        raise LabError.of(
+            "doctor.refused-to-run", USAGE, n=len(faults), files=tuple(map(str, files))
+        )
     if screen.level == BRIEF:  # advice for real servers is not for a first look
         return
     by_key: dict[str, Finding] = {}

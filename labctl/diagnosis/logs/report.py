@@ -92,8 +92,7 @@ def named_layout(words: str) -> Layout | None:
         return layout_of(words) if words else None
     except ValueError as error:
         facts = {"word": str(error), "names": ", ".join((*OUTERS, *inners()))}
-        hint = Phrase("read.layout-unknown.hint", facts)
-        raise LabError(Phrase("read.layout-unknown", facts), hint, USAGE) from None
+        raise LabError.of("read.layout-unknown", USAGE, **facts) from None
 
 
 def show_log(screen: Screen, reads: list[Read], shown: Shown) -> None:
@@ -128,18 +127,15 @@ def show_log(screen: Screen, reads: list[Read], shown: Shown) -> None:
 def _refuse_the_unreadable(reads: list[Read], findings: list[LogFinding]) -> None:
     """Refuse a log that was not understood, so that it does not look healthy."""
     known = sum(one.known is not None for one in reads)
-    facts: dict[str, object] = {"known": known, "lines": len(reads)}
+    facts: dict[str, Any] = {"known": known, "lines": len(reads)}
     if not known and not findings:
         odd = next((one.line.raw for one in reads), "")
         if odd.startswith("zk_"):
-            hint = Phrase("read.mntr.hint")
-            raise LabError(Phrase("read.mntr"), hint, INCONCLUSIVE)
-        could = {"text": odd[:120], "layout": guess(odd)}
-        hint = Phrase("read.stranger.hint", could)
-        raise LabError(Phrase("read.stranger", facts), hint, INCONCLUSIVE)
+            raise LabError.of("read.mntr", INCONCLUSIVE)
+        facts |= {"text": odd[:120], "layout": guess(odd)}
+        raise LabError.of("read.stranger", INCONCLUSIVE, **facts)
     if known < _FEW * len(reads) and not any(one.act for one in findings):
-        hint = Phrase("read.few.hint")
-        raise LabError(Phrase("read.few", facts), hint, INCONCLUSIVE)
+        raise LabError.of("read.few", INCONCLUSIVE, **facts)
 
 
 def _narrated(screen: Screen, chosen: list[Read]) -> Iterator[str]:

@@ -20,7 +20,6 @@ from typing import IO, NamedTuple, cast
 from labctl.diagnosis.archives.members import is_archive, members
 from labctl.diagnosis.logs import documents
 from labctl.errors import NO_MATCH, LabError
-from labctl.words.phrase import Phrase
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept
@@ -55,8 +54,7 @@ def read_sources(names: Sequence[str]) -> Iterator[Source]:
             some = True
             yield source
         if not some:
-            hint = Phrase("read.no-logs.hint")
-            raise LabError(Phrase("read.no-logs", {"file": name}), hint, NO_MATCH)
+            raise LabError.of("read.no-logs", NO_MATCH, file=name)
 
 
 def _of_folder(folder: Path) -> Iterator[Source]:
@@ -84,9 +82,7 @@ def read_source(name: str) -> Source:
             return _kept(name, file)
     except (OSError, EOFError, zlib.error) as error:
         why = getattr(error, "strerror", None) or str(error)
-        facts = {"file": name, "why": why}
-        hint = Phrase("read.no-file.hint")
-        raise LabError(Phrase("read.no-file", facts), hint, NO_MATCH) from error
+        raise LabError.of("read.no-file", NO_MATCH, file=name, why=why) from error
 
 
 def _kept(name: str, file: IO[bytes]) -> Source:
