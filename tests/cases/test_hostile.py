@@ -256,5 +256,5 @@ def test_a_question_may_begin_with_a_brace() -> None:
 )
 def test_a_vote_with_a_masked_number_is_not_counted(vote: str, masked: str) -> None:
     line = f"[myid:1] - INFO  [main:FastLeaderElection@1] - Notification: {vote}"
-    reads = explain_log(spoken(read_lines([line, line.replace(masked, "0xXXXX")])))
+    reads = explain_log(spoken(read_lines([line, line.replace(masked, "0xNNNN")])))
     assert [one.key == "vote" for one in reads] == [True, False]
