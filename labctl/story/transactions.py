@@ -7,8 +7,6 @@ the transactions were.
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from rich.table import Table
-
 from labctl.screen.screen import Screen
 from labctl.story.log_comparison import Spans, fate, inside, joined
 from labctl.story.world import LabWorld
@@ -109,9 +107,8 @@ def show_log_comparison(
         screen.say(Phrase("log.none"))
         return
     known = any(row.what for row in rows)  # a kept run has no disks
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    for column in ("zxid", "txn", "path") if known else ("zxid",):
-        table.add_column(screen.text(Phrase(f"column.{column}")), no_wrap=True)
+    columns = ("zxid", "txn", "path") if known else ("zxid",)
+    table = screen.table(*columns, no_wrap=True)
     for sid in sids:
         table.add_column(f"n{sid}", no_wrap=True)
     for row in rows:

@@ -2,8 +2,6 @@
 
 from typing import Any, NamedTuple
 
-from rich.table import Table
-
 from labctl.screen.screen import Screen
 from labctl.story.ballots import VoteChange
 from labctl.story.counting import counted
@@ -50,9 +48,7 @@ def show_votes(world: LabWorld, screen: Screen) -> None:
         screen.say(Phrase("votes.none"))
         return
     voters = [sid for sid in world.voters if any(sid in row.votes for row in rows)]
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    table.add_column(screen.text(Phrase("column.time")), no_wrap=True)
-    table.add_column(screen.text(Phrase("column.round")), no_wrap=True)
+    table = screen.table("time", "round", no_wrap=True)
     for sid in voters:
         table.add_column(f"n{sid}", no_wrap=True)
     table.add_column(screen.text(Phrase("column.why")))
