@@ -62,6 +62,7 @@ def pytest_configure(config: pytest.Config) -> None:
     every process that a test starts and interrupts.
     """
     signal.signal(signal.SIGINT, signal.default_int_handler)
+    pytest.register_assert_rewrite("tests.goldens")
     if config.getoption("--rewrite"):
         os.environ["QUORUMLAB_REWRITE"] = "1"
 

@@ -5,7 +5,6 @@
 
 import base64
 import json
-import os
 import re
 from urllib.parse import urlencode
 from urllib.request import ProxyHandler, build_opener
@@ -15,6 +14,7 @@ import pytest
 from tests.browser.axe import load_axe, serious
 from tests.browser.chromium import Page
 from tests.e2e.labs import ROOT, labs
+from tests.goldens import rewriting
 from tests.unit.classroom.handing_in import hand_in, solved
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
@@ -101,7 +101,7 @@ def test_thirty_submissions_make_a_class_page(cli, tmp_path):
 @pytest.mark.stories
 def test_the_slides_are_current_and_fit_in_large_type(browser, cli, tmp_path):
     shipped = COURSE / "slides.html"
-    file = shipped if os.environ.get("QUORUMLAB_REWRITE") else tmp_path / shipped.name
+    file = shipped if rewriting() else tmp_path / shipped.name
     cli.ok("ex", "present", "lesson", "-o", str(file))
     story = re.compile(r'<section class="story".*?</section>\n', re.DOTALL)
     assert story.sub("", file.read_text()) == story.sub("", shipped.read_text())
@@ -125,7 +125,7 @@ def test_the_handout_is_one_page(browser, name):
     pdf = base64.b64decode(
         browser.ask("Page.printToPDF", preferCSSPageSize=True)["data"]
     )
-    if os.environ.get("QUORUMLAB_REWRITE"):
+    if rewriting():
         (COURSE / f"{name}.pdf").write_bytes(pdf)
     for printed in (pdf, (COURSE / f"{name}.pdf").read_bytes()):
         assert len(re.findall(rb"/Type /Page\b", printed)) == 1

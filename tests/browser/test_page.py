@@ -1,6 +1,5 @@
 """The exported page in a real browser: it plays, goes back, speaks, and is calm."""
 
-import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,6 +10,7 @@ from labctl.lab.runs import load
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import whole
 from tests.browser.chromium import Page
+from tests.goldens import rewriting
 from tests.unit.pictures.generated import big_run
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
@@ -269,8 +269,7 @@ _SHAPES = """(() => {
 
 def shown_in(tmp_path: Path) -> Path:
     """Where pictures go: into the docs when these are written again."""
-    rewrite = os.environ.get("QUORUMLAB_REWRITE")
-    folder = ROOT / "docs" / "pictures" if rewrite else tmp_path
+    folder = ROOT / "docs" / "pictures" if rewriting() else tmp_path
     folder.mkdir(exist_ok=True)
     return folder
 

@@ -8,7 +8,6 @@ was really said below every command that shows anything, and keeps what a page l
 out; the course's pictures are drawn again, too.
 """
 
-import os
 import re
 import shlex
 from pathlib import Path
@@ -18,6 +17,7 @@ from typing import NamedTuple
 import pytest
 
 from tests.e2e.labs import ROOT, Cli, article_files
+from tests.goldens import rewriting
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
@@ -102,7 +102,7 @@ def tell(page: str, cli: Cli, tmp_path: Path, runtime: str) -> None:
         told.append(renewed(command.shown, said))
         alike, total = alike + len(shown) - len(missed), total + len(shown)
     assert not list(cli.home.glob("labs/*/lab.json")), "a page takes its lab down"
-    if os.environ.get("QUORUMLAB_REWRITE") and page not in STRICT:
+    if rewriting() and page not in STRICT:
         rewrite(page, told)
         redraw(page, tmp_path)
         return

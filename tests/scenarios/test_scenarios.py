@@ -4,21 +4,15 @@ from pathlib import Path
 
 import pytest
 
+from tests.goldens import approve
 from tests.scenarios.player import rewrite
 
 SCENES = sorted(Path(__file__).parent.glob("*.txt"))
 
 
 @pytest.mark.parametrize("path", SCENES, ids=lambda path: path.stem)
-def test_the_machines_answer_as_written(
-    path: Path, request: pytest.FixtureRequest
-) -> None:
-    text = path.read_text(encoding="utf-8")
-    played = rewrite(text)
-    if request.config.getoption("--rewrite"):
-        path.write_text(played, encoding="utf-8")
-    else:
-        assert played == text, f"{path.name} has changed; see pytest --rewrite"
+def test_the_machines_answer_as_written(path: Path) -> None:
+    approve(path, rewrite(path.read_text(encoding="utf-8")))
 
 
 def test_there_are_scenes() -> None:

@@ -10,6 +10,8 @@ from typing import NamedTuple
 
 import pytest
 
+from tests.goldens import approve
+
 TESTS = Path(__file__).parents[1]
 DOCS = TESTS.parent / "docs"
 ROWS = 198
@@ -95,14 +97,8 @@ def page(language: int) -> Iterator[str]:
 @pytest.mark.parametrize(
     ("name", "language"), [("features.md", 0), ("features.zh.md", 1)]
 )
-def test_the_page_of_features_is_made_from_the_table(
-    name: str, language: int, request: pytest.FixtureRequest
-) -> None:
-    path = DOCS / name
-    text = "\n".join(page(language)) + "\n"
-    if request.config.getoption("--rewrite"):
-        path.write_text(text, encoding="utf-8")
-    assert path.read_text(encoding="utf-8") == text
+def test_the_page_of_features_is_made_from_the_table(name: str, language: int) -> None:
+    approve(DOCS / name, "\n".join(page(language)) + "\n")
 
 
 def test_every_feature_has_its_row_in_order() -> None:

@@ -10,6 +10,7 @@ import pytest
 from node.admin.metrics import Metrics, listed
 from node.clients.state import COUNTERS, SUMMARIES
 from tests.cases.java_metrics import OURS, page, unexplained
+from tests.goldens import approve
 
 DOCS = Path(__file__).parents[2] / "docs"
 
@@ -17,14 +18,8 @@ DOCS = Path(__file__).parents[2] / "docs"
 @pytest.mark.parametrize(
     ("name", "language"), [("metrics.md", 0), ("metrics.zh.md", 1)]
 )
-def test_the_page_of_metrics_is_made_from_the_table(
-    name: str, language: int, request: pytest.FixtureRequest
-) -> None:
-    path = DOCS / name
-    text = "\n".join(page(language)) + "\n"
-    if request.config.getoption("--rewrite"):
-        path.write_text(text, encoding="utf-8")
-    assert path.read_text(encoding="utf-8") == text
+def test_the_page_of_metrics_is_made_from_the_table(name: str, language: int) -> None:
+    approve(DOCS / name, "\n".join(page(language)) + "\n")
 
 
 def test_what_is_counted_is_in_the_table() -> None:

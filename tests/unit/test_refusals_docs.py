@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.goldens import approve
 from tests.interop.refusals import IN_CONFIG, IN_DATA, STARTS, Row
 
 DOCS = Path(__file__).parents[2] / "docs"
@@ -51,7 +52,7 @@ def table(title: str, rows: tuple[Row, ...], language: int) -> str:
     ],
 )
 def test_the_page_says_what_the_servers_say(
-    name: str, language: int, titles: tuple[str, str], request: pytest.FixtureRequest
+    name: str, language: int, titles: tuple[str, str]
 ) -> None:
     path = DOCS / name
     tables = [
@@ -59,8 +60,5 @@ def test_the_page_says_what_the_servers_say(
         for title, rows in zip(titles, (IN_CONFIG, IN_DATA), strict=True)
     ]
     text = path.read_text(encoding="utf-8")
-    if request.config.getoption("--rewrite"):
-        left = iter(tables)
-        text = TABLE.sub(lambda _: next(left), text)
-        path.write_text(text, encoding="utf-8")
-    assert TABLE.findall(text) == tables
+    assert len(TABLE.findall(text)) == len(tables)
+    approve(path, TABLE.sub(lambda _: tables.pop(0), text))

@@ -10,6 +10,7 @@ import pytest
 
 from labctl.words.phrase import CATALOG
 from node.config_keys import FATES, KEYS
+from tests.goldens import approve
 
 DOCS = Path(__file__).parents[2] / "docs"
 TITLE = ("# zoo.cfg settings", "# zoo.cfg 的设置")
@@ -46,11 +47,5 @@ def page(language: int) -> Iterator[str]:
 @pytest.mark.parametrize(
     ("name", "language"), [("settings.md", 0), ("settings.zh.md", 1)]
 )
-def test_the_page_of_settings_is_made_from_the_table(
-    name: str, language: int, request: pytest.FixtureRequest
-) -> None:
-    path = DOCS / name
-    text = "\n".join(page(language)) + "\n"
-    if request.config.getoption("--rewrite"):
-        path.write_text(text, encoding="utf-8")
-    assert path.read_text(encoding="utf-8") == text
+def test_the_page_of_settings_is_made_from_the_table(name: str, language: int) -> None:
+    approve(DOCS / name, "\n".join(page(language)) + "\n")

@@ -6,15 +6,14 @@ import pytest
 
 from bench import speed
 from bench.model import Point, error, fit
+from tests.goldens import approve
 
 
-def test_pages_quote_what_was_measured(request: pytest.FixtureRequest) -> None:
+def test_pages_quote_what_was_measured() -> None:
     pages = speed.pages(json.loads(speed.RESULTS.read_text()))
     assert len(pages) == 4
     for path, text in pages.items():
-        if request.config.getoption("--rewrite"):
-            path.write_text(text, encoding="utf-8")
-        assert path.read_text(encoding="utf-8") == text, f"{path}: run with --rewrite"
+        approve(path, text)
         assert "| --- | ---: |" in text
 
 

@@ -13,6 +13,7 @@ import yaml
 
 from labctl.classroom.load import load
 from labctl.lab.sandbox import Sandbox
+from tests.goldens import approve
 from tests.unit.classroom.handing_in import hand_in, solved
 
 ROOT = Path(__file__).parents[3]
@@ -45,18 +46,14 @@ def table(lang: str) -> Iterator[str]:
 
 
 @every_language
-def test_the_teachers_table_is_what_the_exercises_say(
-    ending: str, request: pytest.FixtureRequest
-) -> None:
+def test_the_teachers_table_is_what_the_exercises_say(ending: str) -> None:
     page = COURSE / f"teaching{ending}"
     before, head, _ = page.read_text(encoding="utf-8").partition(
         HEAD[LANGUAGES[ending]]
     )
     assert head
     text = before + "\n".join(table(LANGUAGES[ending])) + "\n"
-    if request.config.getoption("--rewrite"):
-        page.write_text(text, encoding="utf-8")
-    assert page.read_text(encoding="utf-8") == text
+    approve(page, text)
 
 
 @every_language

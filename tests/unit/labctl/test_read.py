@@ -1,7 +1,6 @@
 """Reading logs: Java's, the article's, old wordings, and noise."""
 
 import gzip
-import os
 import sys
 from pathlib import Path
 from types import FrameType
@@ -18,6 +17,7 @@ from labctl.diagnosis.logs.templates import KEYS, recognise
 from labctl.errors import INCONCLUSIVE, NO_MATCH, LabError
 from labctl.screen.screen import Screen
 from labctl.words.phrase import CATALOG, LANGUAGES
+from tests.goldens import approve
 
 VECTORS = Path(__file__).parents[2] / "vectors" / "logs"
 JAVA = [str(VECTORS / f"java-3.8.0-{sid}.log.gz") for sid in (1, 2, 3, 4)]
@@ -148,11 +148,7 @@ def test_what_is_told_is_what_was_judged_right(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     show_log(Screen(lang), read_files(READ[name]), Shown())
-    told = capsys.readouterr().out
-    golden = EXPLAINED / f"{name}.{lang}.txt"
-    if os.environ.get("QUORUMLAB_REWRITE"):
-        golden.write_text(told, encoding="utf-8")
-    assert told == golden.read_text(encoding="utf-8")
+    approve(EXPLAINED / f"{name}.{lang}.txt", capsys.readouterr().out)
 
 
 # --- verdicts ---------------------------------------------------------------------

@@ -1,7 +1,6 @@
 """The narrator: every event is told, in two languages, with its reason."""
 
 import ast
-import os
 import re
 from pathlib import Path
 from typing import Any, get_type_hints
@@ -17,6 +16,7 @@ from labctl.story.world import LabWorld, Peer, advance, new_world, with_peer
 from labctl.words.catalog import phrases
 from labctl.words.phrase import CATALOG, CHINESE, ENGLISH, LANGUAGES, Phrase, text
 from node import events
+from tests.goldens import approve
 from tests.unit.labctl.streams import (
     EPOCH_1,
     Stream,
@@ -188,10 +188,7 @@ def test_the_death_of_a_leader_is_told_as_approved(lang: str) -> None:
 
 
 def _approve(name: str, story: list[str]) -> None:
-    path = GOLDEN / name
-    if os.environ.get("QUORUMLAB_REWRITE"):
-        path.write_text("\n".join(story) + "\n", encoding="utf-8")
-    assert path.read_text(encoding="utf-8").splitlines() == story
+    approve(GOLDEN / name, "\n".join(story) + "\n")
 
 
 def test_a_changed_vote_names_the_rule_that_fired() -> None:
