@@ -1,6 +1,6 @@
 """`labctl doctor`: examine, show, and say whether something must be fixed."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path
 
@@ -21,6 +21,12 @@ from labctl.screen.line import BRIEF
 from labctl.screen.screen import Screen
 from labctl.words.phrase import Phrase, text
 
+_OLDER_KEYS = {  # by today's key and, for what is left over, its kind
+    ("ports-ephemeral", ""): "ports-lent",
+    ("left-over", "kind.process"): "orphan-process",
+    ("left-over", "kind.container"): "orphan-containers",
+}
+
 
 def doctor(screen: Screen, files: Sequence[Path]) -> int:
     """Examine the files, or else this machine; exit 1 if something must be fixed."""
@@ -33,6 +39,7 @@ def doctor(screen: Screen, files: Sequence[Path]) -> int:
     must = sum(finding.severity == FIX for finding in findings)
     if screen.quiet:
         rows = [_row(finding, screen.lang) for finding in findings]
+        rows += _aliases(findings, screen.lang)
         older = {"must_mend": must}  # the older name of must_fix
         screen.document(
             {"v": 1, "must_fix": must, **older, "findings": rows, "not_read": unread}
@@ -104,6 +111,14 @@ def _show(finding: Finding, screen: Screen, *, again: bool) -> None:
     for part in ("why", "repair"):
         if row[part]:
             screen.say(Phrase(f"doctor.part.{part}", {"text": row[part]}))
+
+
+def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:
+    """Repeat each finding that an earlier release reported under another key."""
+    for finding in findings:
+        kind = getattr(finding.facts.get("kind"), "key", "")
+        if older := _OLDER_KEYS.get((finding.key, kind)):
+            yield _row(finding, lang) | {"key": older, "alias_of": finding.key}
 
 
 def _row(finding: Finding, lang: str) -> dict[str, object]:

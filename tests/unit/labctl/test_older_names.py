@@ -15,8 +15,10 @@ from labctl.clients import check, do
 from labctl.clients.background import ASKED, SENT, advance, registered
 from labctl.clients.history import History
 from labctl.clients.history import load as read_history
-from labctl.diagnosis.doctor import report
+from labctl.diagnosis.doctor import machine, report
 from labctl.errors import USAGE, LabError
+from labctl.lab.ephemeral_ports import EphemeralRange
+from labctl.lab.runtime.base import Belonging
 from labctl.lifecycle.wait import wait
 from labctl.screen.screen import Screen
 from labctl.story.why import Reason
@@ -41,6 +43,28 @@ def test_doctor_says_what_to_do_under_both_names(
     assert said["must_mend"] == said["must_fix"] > 0
     assert any(one["mend"] for one in said["findings"])
     assert all(one["mend"] == one["repair"] for one in said["findings"])
+
+
+def test_doctor_repeats_renamed_findings_under_their_older_keys(
+    tmp_path, monkeypatch, capsys
+):
+    kinds = ("container", "process", "volume")
+    things = [Belonging(kind, "7", "gone", str(tmp_path / "gone")) for kind in kinds]
+    kernel = EphemeralRange(1024, 65535)
+    monkeypatch.setattr(machine, "find", lambda: SimpleNamespace(things=things))
+    monkeypatch.setattr(machine, "ephemeral", lambda: kernel)
+    findings = [*machine._ephemeral(), *machine._leftovers()]
+    monkeypatch.setattr(machine, "examine", lambda: findings)
+    screen = Screen("en")
+    screen.quiet = True
+    assert report.doctor(screen, []) == 0
+    rows = documented(capsys)["findings"]
+    assert [row["key"] for row in rows[:4]] == ["ports-ephemeral", *["left-over"] * 3]
+    assert rows[4:] == [
+        rows[0] | {"key": "ports-lent", "alias_of": "ports-ephemeral"},
+        rows[1] | {"key": "orphan-containers", "alias_of": "left-over"},
+        rows[2] | {"key": "orphan-process", "alias_of": "left-over"},
+    ]
 
 
 def test_why_names_the_repair_of_a_quorum_under_both_names() -> None:
