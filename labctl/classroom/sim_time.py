@@ -12,7 +12,7 @@ from labctl.classroom.attempt import Attempt
 from labctl.classroom.attempt_clock import NOTE_MS, QUIET_MS, AttemptClock
 from labctl.classroom.journal import PredictionLocked, StepBegan, StepDone
 from labctl.errors import CONFLICT, LabError
-from labctl.lab.script import write_whole
+from labctl.lab.atomic import write_whole
 from labctl.story.recording.recorder import FILE
 from labctl.words.phrase import Phrase
 from node.events import encode

@@ -23,7 +23,7 @@ from labctl.errors import (
     LabError,
 )
 from labctl.lab import runs
-from labctl.lab.lab import Lab, make_runtime, open_lab
+from labctl.lab.lab import Lab, open_lab
 from labctl.lab.ports import taken
 from labctl.lab.sandbox import Result, Sandbox
 from labctl.lab.script import ACTING, Script
@@ -181,7 +181,7 @@ class RealStage(Stage):
         folder = self.box.folder
         if (topology := load(folder)) is None:
             return ()
-        lab = Lab(topology, make_runtime(topology, folder), folder, Screen("en"))
+        lab = Lab.at(topology, folder, Screen("en"))
         return runs.present(lab).records
 
     def _free(self, base_port: int) -> bool:

@@ -12,9 +12,9 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
+from labctl.lab.atomic import write_whole
 from labctl.lab.processes.here import alive, started
 from labctl.lab.processes.spawn import spawn
-from labctl.lab.script import write_whole
 from labctl.shipped import python
 from labctl.story import clock
 from node.system.sharing import patiently

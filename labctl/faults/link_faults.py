@@ -143,11 +143,6 @@ def message(word: str) -> str:
     return name
 
 
-def needs_leave(kind: str) -> LabError:
-    """Return the error for a fault outside the model that was not allowed by a flag."""
-    return LabError(Phrase(f"model.{kind}"), Phrase("model.hint"), USAGE)
-
-
 def _asked(lab: Lab) -> list[Candidate]:
     """Ask who is who, and say who leads: roles are resolved once."""
     views = lab.look()
@@ -175,7 +170,7 @@ def _break(lab: Lab, wanted: LinkFaultSpec, what: Phrase, why: Phrase) -> None:
             say_noticed(lab, watch)
             if not watch.losses:
                 lab.screen.say(Phrase("noticed.nobody"))
-            say_outcome(lab, watch, verdict(watch.before), always=False)
+            say_outcome(lab, watch, always=False)
             say_sides(lab, watch.world, links)
         if not over():
             say_end(lab, fault, end - clock.monotonic() if wanted.for_ms else None)
@@ -245,7 +240,7 @@ def _heal(
         still_blocked = blocked_links(lab)
         if not by_hand(lab, watch):
             settle(lab, watch, still_blocked, stable_s=RIPPLE_S)
-        say_outcome(lab, watch, verdict(watch.before), always=False)
+        say_outcome(lab, watch, always=False)
         say_sides(lab, watch.world, still_blocked)
         if left := tuple(fault.id for fault in faults(lab)):
             lab.screen.say(Phrase("heal.left", {"faults": left}))

@@ -1,11 +1,13 @@
-"""Faults inside one node: its disk, its clock, its power, what its disk holds."""
+"""Faults inside one node: its disk, data, clock, power, memory and CPU time."""
 
+import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.faults.inject import inject, next_id
 from labctl.faults.pausing import resume_node
+from labctl.lab.fault_ledger import REAL
 from labctl.lab.follower import Follower
 from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import DOWN, PAUSED
@@ -19,6 +21,8 @@ WIPES = {
     "epochs": ("acceptedEpoch", "currentEpoch"),
     "all": ("log.*", "snapshot.*", "acceptedEpoch", "currentEpoch"),
 }
+_MEMORY_MIN = 6 << 20  # Docker refuses less
+_UNITS = {"k": 10, "m": 20, "g": 30}
 
 
 class NodeFaultSpec(NamedTuple):
@@ -114,3 +118,39 @@ def check_majority_remembers(
             Phrase("wipe.majority", facts), Phrase("wipe.majority.hint"), CONFLICT
         )
     return Phrase("wipe.beyond", facts)
+
+
+class Limits(NamedTuple):
+    """A node's resource limits; 0 means unlimited."""
+
+    memory: int  # bytes
+    cpus: float  # 0.5: half of one
+
+    @property
+    def detail(self) -> str:
+        """Its description in the list of faults."""
+        memory = f"{self.memory >> 20} MB" if self.memory else ""
+        cpus = f"{self.cpus:g} CPU" if self.cpus else ""
+        return " · ".join(filter(None, (memory, cpus)))
+
+
+def limits(memory: str, cpus: float | None) -> Limits:
+    """Return what was asked for: `64m` or `1g`, and a share of the CPUs."""
+    match = re.fullmatch(r"(\d+)([kmg])b?", memory.lower())
+    if (memory and not match) or not (memory or cpus):
+        raise LabError.of("limit.none", USAGE, hint="limit.hint")
+    size = int(match[1]) << _UNITS[match[2]] if match else 0
+    if memory and size < _MEMORY_MIN:
+        raise LabError.of("limit.low", USAGE, memory=memory)
+    return Limits(size, cpus or 0.0)
+
+
+def limit(lab: Lab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str:
+    """Limit these nodes under one new name, which is returned."""
+    name = next_id(lab)
+    fault = FaultSet(name, "limit", tuple(sids), (), wanted.detail, for_ms)
+    body = {"id": name, "to": 0, "action": "limit", **wanted._asdict()}
+    body |= {"kind": "limit", "detail": wanted.detail}
+    inject(lab, fault, REAL, {sid: [body] for sid in sids})
+    lab.did(fault)
+    return name

@@ -9,7 +9,7 @@ from labctl.faults import stepping
 from labctl.lab.follower import Follower, world_of
 from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import DOWN
-from labctl.lab.status import LabVerdict
+from labctl.lab.status import LabVerdict, verdict
 from labctl.story import clock
 from labctl.story.settled import FREE, Blocked, fingerprint, islands, leader_of, settled
 from labctl.story.states import LEADING
@@ -159,11 +159,12 @@ def say_sides(lab: Lab, world: LabWorld, blocked_links: Blocked) -> None:
         lab.screen.say(Phrase("side.leads" if leader else "side.mute", facts))
 
 
-def say_outcome(lab: Lab, watch: Follower, before: LabVerdict, *, always: bool) -> None:
+def say_outcome(lab: Lab, watch: Follower, *, always: bool = True) -> None:
     """Say who leads now: another, none, or the same and why there was no election.
 
     Without `always` only a change from one leader to another is worth a line.
     """
+    before = verdict(watch.before)
     now = watch.world.leader()
     changed = now is not None and (before.leader, before.epoch) != (now.sid, now.epoch)
     if not always and not (changed and before.leader):

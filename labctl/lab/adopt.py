@@ -119,7 +119,7 @@ def _read(path: Path) -> _File:
         lines = tuple(decoded(path.read_bytes()).splitlines())
     except (OSError, UnicodeDecodeError) as error:
         raise _bad(path, Phrase("as-is", {"text": str(error)})) from error
-    settings = _settings(lines)
+    settings = {match[1]: match[2] for match in map(_SETTING.match, lines) if match}
     if dynamic := settings.pop("dynamicConfigFile", ""):
         members = _read(_dynamic(path, dynamic))
         is_it = re.compile(r"\s*dynamicConfigFile\b")
@@ -135,11 +135,6 @@ def _dynamic(path: Path, name: str) -> Path:
         if place.is_file():
             return place
     raise _bad(path, Phrase("doctor.dynamic-missing", {"path": name}))
-
-
-def _settings(lines: tuple[str, ...]) -> dict[str, str]:
-    entries = (_SETTING.match(line) for line in lines)
-    return {match[1]: match[2] for match in entries if match}
 
 
 def _node(file: _File, folder: Path) -> Node:

@@ -28,7 +28,7 @@ from node.system.sharing import patiently
 OF_A_LAB, LEFT_OVER, ELSEWHERE = "lab", "left-over", "elsewhere"
 
 
-class Found(NamedTuple):
+class Inventory(NamedTuple):
     """Everything that was found, and who could not be asked."""
 
     things: tuple[Belonging, ...]
@@ -43,10 +43,10 @@ class Found(NamedTuple):
         )
 
 
-def find(lab: str = "", *, engine: bool = True) -> Found:
+def find(lab: str = "", *, engine: bool = True) -> Inventory:
     """Look here, and in engine and clusters; `lab`: only what is of that lab."""
     if sys.platform == "emscripten":  # a browser tab has no processes and no engine
-        return Found((), ())
+        return Inventory((), ())
     belongings = []
     unasked = []
     try:
@@ -60,7 +60,7 @@ def find(lab: str = "", *, engine: bool = True) -> Found:
         except LabError as error:
             unasked.append(Phrase(f"unasked.{place}", {"why": error.message}))
     things = tuple(thing for thing in belongings if lab in ("", thing.lab))
-    return Found(things, tuple(unasked))
+    return Inventory(things, tuple(unasked))
 
 
 def whose(thing: Belonging) -> str:

@@ -3,7 +3,7 @@
 import difflib
 import json
 import re
-from collections.abc import Callable, Container, Mapping
+from collections.abc import Container, Mapping
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -74,11 +74,8 @@ class CheckedYaml:
 
 
 @cache
-def _compiled(schema: Path) -> Callable[[Any], Any]:
-    compiled: Callable[[Any], Any] = fastjsonschema.compile(
-        json.loads(schema.read_text(encoding="utf-8"))
-    )
-    return compiled
+def _compiled(schema: Path) -> Any:
+    return fastjsonschema.compile(json.loads(schema.read_bytes()))
 
 
 def _explained(error: JsonSchemaValueException) -> tuple[Field, Phrase]:
@@ -100,12 +97,9 @@ def _explained(error: JsonSchemaValueException) -> tuple[Field, Phrase]:
     key = rule if rule in ("type", "enum", "pattern") else "other"
     if rule == "type" and wanted == "string" and isinstance(value, int | float):
         key = "unquoted"
-    elif (
-        rule == "type"
-        and wanted in ("integer", "number", "boolean")
-        and isinstance(value, str)
-    ):
-        key = "quoted" if re.fullmatch(r"-?[\d.]+|true|false", value) else key
+    elif rule == "type" and wanted in ("integer", "number", "boolean"):
+        quoted = isinstance(value, str) and re.fullmatch(r"-?[\d.]+|true|false", value)
+        key = "quoted" if quoted else key
     details: dict[str, object] = {"value": _short(value), "rule": rule, "wanted": shown}
     return field, Phrase(f"ex.schema.{key}", details)
 

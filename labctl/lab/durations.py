@@ -6,7 +6,6 @@ from labctl.errors import USAGE, LabError
 
 _UNITS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
 _LONGEST_MS = 24 * 3_600_000
-_PLAIN, _SIGNED = "800ms, 8s, 2m", "+30s, -5m"
 
 
 def span_ms(words: str | None, *, signed: bool = False) -> int:
@@ -18,7 +17,7 @@ def span_ms(words: str | None, *, signed: bool = False) -> int:
         ms = round(float(match[2]) * _UNITS[match[3]])
         if 1 <= ms <= _LONGEST_MS:
             return -ms if match[1] == "-" else ms
-    raise no_span(words, _SIGNED if signed else _PLAIN)
+    raise no_span(words, "+30s, -5m" if signed else "800ms, 8s, 2m")
 
 
 def no_span(words: str, example: str) -> LabError:

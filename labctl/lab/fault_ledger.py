@@ -12,9 +12,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from labctl.lab.secret import secret
+from labctl.lab.atomic import secret, write_whole
 from labctl.story import clock
-from node.system.sharing import patiently
 
 FILE, TOKEN = "faults.json", "token"
 STEPPING = "stepping"  # this file exists while step mode is on
@@ -133,9 +132,7 @@ class Ledger:
             "faults": [entry._asdict() for entry in self.entries],
         }
         self.path.parent.mkdir(parents=True, exist_ok=True)
-        fresh = self.path.with_suffix(".new")
-        fresh.write_text(json.dumps(document, indent=1), encoding="utf-8")
-        patiently(lambda: fresh.replace(self.path))
+        write_whole(self.path, json.dumps(document, indent=1).encode())
 
 
 def watched(folder: Path, *, now: bool = False) -> bool:
@@ -143,9 +140,7 @@ def watched(folder: Path, *, now: bool = False) -> bool:
     mark = folder / "wire"
     with suppress(OSError, ValueError):
         if now:
-            draft = mark.with_suffix(".new")
-            draft.write_text(str(clock.now_ms()), encoding="ascii")
-            draft.replace(mark)
+            write_whole(mark, str(clock.now_ms()).encode())
         return clock.now_ms() - float(mark.read_bytes()) < TAP_MS
     return False
 

@@ -9,10 +9,10 @@ from pathlib import Path
 
 from labctl.errors import LabError
 from labctl.lab import config_files
+from labctl.lab.atomic import keep
 from labctl.lab.fault_ledger import TOKEN
 from labctl.lab.home import home
 from labctl.lab.runtime.owner import marks_of
-from labctl.lab.secret import keep
 from labctl.lab.topology import Topology, from_text, save
 
 

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.errors import ENVIRONMENT, LabError, newer_format
+from labctl.lab.atomic import write_whole
 from labctl.story.clock import Clock
-from node.system.sharing import patiently
 
 SCRIPT = "sim/script.json"
 STILL = "sim/still.json"
@@ -107,10 +107,3 @@ def read_still(folder: Path) -> Still:
         return Still(**json.loads((folder / STILL).read_bytes()))
     except (OSError, ValueError, TypeError):
         return Still()
-
-
-def write_whole(path: Path, data: bytes) -> None:
-    """Write a file atomically."""
-    draft = path.with_suffix(".new")
-    draft.write_bytes(data)
-    patiently(lambda: draft.replace(path))

@@ -28,9 +28,10 @@ from typing import TextIO
 from labctl import __version__
 from labctl.errors import INTERRUPTED, USAGE, LabError
 from labctl.lab import runs, snapshot
+from labctl.lab.atomic import write_whole
 from labctl.lab.lock import locked
 from labctl.lab.runtime.sim import CONFIGS, still_of, texts
-from labctl.lab.script import STILL, Script, Verb, read_still, write_script, write_whole
+from labctl.lab.script import STILL, Script, Verb, read_still, write_script
 from labctl.screen.screen import Screen
 from labctl.story import clock
 from labctl.story.recording.run import parse

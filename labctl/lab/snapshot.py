@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 import simulator
 from labctl import __version__
-from labctl.lab.script import Script, write_whole
-from labctl.lab.secret import secret
+from labctl.lab.atomic import secret, write_whole
+from labctl.lab.script import Script
 from simulator.lab.world import World
 
 KEPT = 4  # the newest ones, so that `undo` is quick too

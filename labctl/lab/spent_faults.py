@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from labctl.lab.admin import AdminClient
 from labctl.lab.fault_ledger import Entry, Ledger
 
-_LOSE, _LINKS = "lose", "link-faults"
+_LINKS = "link-faults"
 
 
 def unspent(ledger: Ledger, admin: AdminClient) -> list[Entry]:
@@ -32,7 +32,7 @@ def full_disk(entries: Iterable[Entry], sid: int) -> str:
 
 def _spent(entry: Entry, admin: AdminClient) -> bool:
     """Whether no node has any of it left; one that does not answer may have."""
-    if entry.kind != _LOSE or not entry.applied:
+    if entry.kind != "lose" or not entry.applied:
         return False
     for sid, kinds in entry.commands.items():
         has = admin.active_faults(sid)

@@ -6,9 +6,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format
+from labctl.lab.atomic import write_whole
 from labctl.lab.ports import LOOPBACK
 from labctl.words.phrase import Phrase
-from node.system.sharing import patiently
 
 # Rises whenever something is added to `lab.json`, or changed: what is older has a
 # default for what it lacks, what is newer is refused.
@@ -245,9 +245,7 @@ def from_text(text: str) -> Topology:
 def save(topology: Topology, folder: Path) -> None:
     """Write `lab.json`, whole or not at all."""
     folder.mkdir(parents=True, exist_ok=True)
-    fresh = folder / "lab.json.new"
-    fresh.write_text(as_text(topology, indent=1), encoding="utf-8")
-    patiently(lambda: fresh.replace(folder / "lab.json"))
+    write_whole(folder / "lab.json", as_text(topology, indent=1).encode())
 
 
 def load(folder: Path) -> Topology | None:

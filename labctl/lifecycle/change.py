@@ -91,30 +91,26 @@ def start(lab: Lab, targets: Sequence[str], *, together: bool) -> None:
         chosen = _chosen(lab, "start", targets, watch.before, words)
         _start_down(lab, watch, chosen, together=together)
         lab.changed()
-        say_outcome(lab, watch, verdict(watch.before), always=True)
+        say_outcome(lab, watch)
     lab.conclude()
 
 
 def restart(lab: Lab, targets: Sequence[str], *, rolling: bool = False) -> None:
     """Stop nodes cleanly, then start them again; `rolling`: one at a time."""
     with lab.watching() as watch:
-        for words in _one_by_one(targets, watch.before) if rolling else [targets]:
+        batches = [targets]
+        if rolling:  # the leader goes last, so there is only one election
+            leader = verdict(watch.before).leader
+            sids = select(targets, candidates(watch.before))
+            batches = [[str(s)] for s in sorted(sids, key=lambda sid: sid == leader)]
+        for words in batches:
             chosen = _chosen(lab, "restart", words, watch.before)
             finish(lab, watch, chosen, gently=True)
             if not by_hand(lab, watch):
                 settle(lab, watch, blocked_links(lab))
             _start_down(lab, watch, chosen, together=False)
-        say_outcome(lab, watch, verdict(watch.before), always=True)
+        say_outcome(lab, watch)
     lab.conclude()
-
-
-def _one_by_one(
-    targets: Sequence[str], views: Sequence[NodeView]
-) -> list[Sequence[str]]:
-    """Return the nodes one by one, leader last, so there is only one election."""
-    leader = verdict(views).leader
-    chosen = select(targets, candidates(views))
-    return [[str(sid)] for sid in sorted(chosen, key=lambda sid: sid == leader)]
 
 
 def _end(lab: Lab, targets: Sequence[str], *, gently: bool) -> None:
@@ -206,6 +202,6 @@ def _settle(
     if pause and not resumed():
         left_s = (pause.until_ms - clock.now_ms()) / 1000
         say_end(lab, pause.id, left_s if pause.until_ms else None)
-    say_outcome(lab, watch, verdict(watch.before), always=True)
+    say_outcome(lab, watch)
     say_sides(lab, watch.world, links)
     lab.conclude()

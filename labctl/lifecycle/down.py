@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from labctl.clients.background import end_all as end_helpers
-from labctl.lab.belongings import Found, find
+from labctl.lab.belongings import Inventory, find
 from labctl.lab.home import lab_folder, usual_runtime
 from labctl.lab.lab import Lab
 from labctl.lab.lock import locked
@@ -37,7 +37,7 @@ def down(name: str, screen: Screen, *, sure: bool) -> None:
 
 def _without_folder(name: str, screen: Screen, *, sure: bool) -> None:
     """Remove resources that carry the lab's name but have lost their folder."""
-    inventory = Found(()) if usual_runtime() == SIM else find(name)
+    inventory = Inventory(()) if usual_runtime() == SIM else find(name)
     for unasked in inventory.unasked:
         screen.say(unasked)
     things = inventory.left_over(name)

@@ -118,7 +118,7 @@ def _agree(lab: Lab, watch: Follower, wanted: Topology) -> None:
         watch.world = world_of(wanted, lab.look())._replace(config=now.version)
     watch.until(lambda world: world.config >= now.version, reconfig.LIMIT_S)
     settle(lab, watch, stable_s=0.3)
-    say_outcome(lab, watch, verdict(watch.before), always=True)
+    say_outcome(lab, watch)
 
 
 def _check_dynamic(lab: Lab) -> None:

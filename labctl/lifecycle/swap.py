@@ -41,5 +41,5 @@ def swap(lab: Lab, targets: Sequence[str], impl: str) -> None:
             lab.regroup(assign(lab.topology, [sid], choice)._replace(blind=False))
             watch.note(sid, Phrase("swap.now", facts), Phrase("swap.now.why"))
             bring(lab, watch, [sid], together=False)
-        say_outcome(lab, watch, before, always=True)
+        say_outcome(lab, watch)
     lab.conclude()

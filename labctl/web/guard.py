@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 from urllib.parse import parse_qs
 
-from labctl.lab.secret import secret
+from labctl.lab.atomic import secret
 
 _PORT_DIGITS = 5
 FILE = "web-token"  # in the lab's folder: a link outlives a restart of `watch --web`

@@ -95,7 +95,7 @@ def cut(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     if not lose and (flag := session.typed_options("count")):
         raise LabError(Phrase("cut.only-lose", {"flag": flag}), None, USAGE)
     if lose and not out_of_model:
-        raise link_faults.needs_leave("fifo")
+        raise LabError.of("model.fifo", USAGE, hint="model.hint")
     with session.changing() as lab:
         if lose:
             link_faults.lose(lab, link, lose, count, for_ms=for_ms)

@@ -15,14 +15,14 @@ from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
-from labctl.faults.limits import limit as set_limits
-from labctl.faults.limits import limits
+from labctl.faults.node_faults import limit as set_limits
+from labctl.faults.node_faults import limits
 from labctl.faults.outcome import by_hand, say_outcome, settle
 from labctl.lab.durations import span_ms
 from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import DOWN
 from labctl.lab.selectors import select
-from labctl.lab.status import candidates, verdict
+from labctl.lab.status import candidates
 from labctl.lifecycle import change
 from labctl.words.phrase import Phrase
 
@@ -167,7 +167,7 @@ def _inject(lab: Lab, targets: list[str], fault: node_faults.NodeFaultSpec) -> N
         if struck:  # it had to write at once: what follows is a story of its own
             if not by_hand(lab, watch):
                 settle(lab, watch, blocked_links(lab))
-            say_outcome(lab, watch, verdict(watch.before), always=True)
+            say_outcome(lab, watch)
     facts = {"fault": name, "lab": lab.suffix, "s": f"{fault.for_ms / 1000:g}"}
     if struck:
         lab.screen.say(Phrase("fault.struck", {**facts, "nodes": struck}))

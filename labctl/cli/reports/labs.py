@@ -6,9 +6,9 @@ from typing import Any
 from rich.table import Table
 
 from labctl.errors import LabError
-from labctl.lab.belongings import LEFT_OVER, Found, find, of_home, whose
+from labctl.lab.belongings import LEFT_OVER, Inventory, find, of_home, whose
 from labctl.lab.home import lab_folder, lab_names
-from labctl.lab.lab import Lab, make_runtime
+from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import Belonging
 from labctl.lab.status import document
 from labctl.lab.topology import load
@@ -20,7 +20,7 @@ from labctl.words.phrase import Phrase
 def list_report(screen: Screen, *, everything: bool) -> None:
     """One row per lab, then one per thing of no lab; or one JSON document."""
     labs, unread = _labs(screen)
-    inventory = find() if everything else Found(())
+    inventory = find() if everything else Inventory(())
     others = [thing for thing in inventory.things if not of_home(thing)]
     if screen.quiet:
         listed = {"others": [_row(thing) for thing in others]} if everything else {}
@@ -50,7 +50,7 @@ def _labs(screen: Screen) -> tuple[list[dict[str, Any]], list[dict[str, str]]]:
         try:
             if (topology := load(folder)) is None:
                 continue
-            lab = Lab(topology, make_runtime(topology, folder), folder, screen)
+            lab = Lab.at(topology, folder, screen)
             documents.append(document(topology, lab.look()))
         except LabError as error:  # its file is damaged, or its engine does not answer
             screen.say(Phrase("ls.unseen", {"lab": name, "why": error.message}))

@@ -6,7 +6,6 @@ numbered like the servers, so pod `quorumlab-default-2` is n2.
 """
 
 from collections.abc import Mapping
-from functools import partial
 from typing import Any
 
 from labctl.lab.config_files import CONTAINER_CLIENT, IMAGE, escape
@@ -159,16 +158,15 @@ def _container() -> Object:
     ports = {"client": CONTAINER_CLIENT, "quorum": _QUORUM, "election": _ELECTION}
     index = f"metadata.labels['{_INDEX}']"
     config = {"name": "config", "mountPath": "/conf/zoo.cfg", "readOnly": True}
-    alive = partial(_probe, *_HEALTH, "alive")
     return {
         "name": "zookeeper",
         "image": IMAGE,
         "env": [{"name": "ZOO_MY_ID", "valueFrom": {"fieldRef": {"fieldPath": index}}}],
         "ports": [{"name": n, "containerPort": port} for n, port in ports.items()],
         # Allow time to read the disk; waiting for a quorum is live but not ready.
-        "startupProbe": alive(every_s=2, failures=300),
-        "livenessProbe": alive(every_s=10, failures=6),
-        "readinessProbe": _probe(*_HEALTH, every_s=5, failures=2),
+        "startupProbe": _probe("alive", every_s=2, failures=300),
+        "livenessProbe": _probe("alive", every_s=10, failures=6),
+        "readinessProbe": _probe(every_s=5, failures=2),
         "resources": {
             "requests": {"cpu": "50m", "memory": "64Mi"},
             "limits": {"memory": "512Mi"},
@@ -185,9 +183,9 @@ def _container() -> Object:
     }
 
 
-def _probe(*command: str, every_s: int, failures: int) -> Object:
+def _probe(*arguments: str, every_s: int, failures: int) -> Object:
     return {
-        "exec": {"command": list(command)},
+        "exec": {"command": [*_HEALTH, *arguments]},
         "periodSeconds": every_s,
         "timeoutSeconds": 5,
         "failureThreshold": failures,

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from labctl.errors import ENVIRONMENT, USAGE, LabError
+from labctl.lab.atomic import write_whole
 from labctl.lab.fault_ledger import environment as lab_environment
 from labctl.lab.processes import table
 from labctl.lab.processes.here import BOOT, nodes
@@ -23,14 +24,12 @@ from labctl.lab.runtime.local import LocalFiles
 from labctl.lab.topology import Topology
 from labctl.shipped import our_environment, python
 from labctl.words.phrase import Phrase
-from node.system.sharing import patiently
 
 
 class Child(Protocol):
     """A process that we started, as `subprocess.Popen` describes it."""
 
     pid: int
-    returncode: int | None
 
     def poll(self) -> int | None:
         """Return its exit code, None while it runs."""
@@ -125,8 +124,8 @@ class ProcessRuntime(LocalFiles):
         """Return the state of the process that `run.json` names, if it is ours."""
         pid, boot = self._recorded(sid)
         child = self.child(sid)
-        if child is not None and child.poll() is not None:
-            return NodeRun(DOWN, boot, exit_code=child.returncode)
+        if child is not None and (code := child.poll()) is not None:
+            return NodeRun(DOWN, boot, exit_code=code)
         if not pid or not self._ours(pid, sid):
             return NodeRun(DOWN, boot)
         return NodeRun(PAUSED if table.is_paused(pid) else UP, boot, pid)
@@ -151,9 +150,8 @@ class ProcessRuntime(LocalFiles):
         return pid or self._pid_of(sid, boot), boot
 
     def _record(self, sid: int, pid: int, boot: str) -> None:
-        run = self._folder(sid) / "run.json.new"
-        run.write_text(json.dumps({"pid": pid, "boot": boot}), encoding="ascii")
-        patiently(lambda: run.replace(run.with_name("run.json")))
+        run = json.dumps({"pid": pid, "boot": boot})
+        write_whole(self._folder(sid) / "run.json", run.encode())
 
     def _pid_of(self, sid: int, boot: str) -> int:
         """Find a process by its nonce: who started it was killed before the pid.

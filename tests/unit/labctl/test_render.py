@@ -9,7 +9,7 @@ import yaml
 
 from labctl.errors import LabError
 from labctl.lab import config_files
-from labctl.lab.lab import Lab, make_runtime
+from labctl.lab.lab import Lab
 from labctl.lab.topology import LabSpec, plan
 from labctl.render.formats import FORMATS, show, write
 from labctl.screen.screen import Screen
@@ -26,7 +26,7 @@ def lab(tmp_path: Path) -> Lab:
         config = config_files.zoo_cfg(topology, node, folder)
         config += "snapCount=500\n" if node.sid == 2 else ""
         config_files.write_node(folder / f"n{node.sid}", node, config)
-    return Lab(topology, make_runtime(topology, folder), folder, Screen("en"))
+    return Lab.at(topology, folder, Screen("en"))
 
 
 def test_compose_gives_the_image_what_the_lab_s_servers_have(

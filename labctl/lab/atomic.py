@@ -1,9 +1,16 @@
-"""A secret in a file of its own, which only its owner can read."""
+"""Files that appear whole or not at all."""
 
 import os
 from pathlib import Path
 
 from node.system.sharing import patiently
+
+
+def write_whole(path: Path, data: bytes) -> None:
+    """Write a file atomically."""
+    draft = path.with_suffix(".new")
+    draft.write_bytes(data)
+    patiently(lambda: draft.replace(path))
 
 
 def secret(path: Path) -> str:
@@ -17,7 +24,7 @@ def secret(path: Path) -> str:
 
 
 def keep(path: Path, known: str) -> None:
-    """Write a secret that is known already."""
+    """Write a secret to a file that only its owner can read."""
     path.parent.mkdir(parents=True, exist_ok=True)
     draft = path.with_name(f"{path.name}.{os.getpid()}")
     made = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
