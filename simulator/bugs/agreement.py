@@ -14,10 +14,14 @@ from node.events import EpochAcked
 from node.quorum import Majority
 from node.wire.notification import PeerState
 from node.wire.quorum import Run
-from simulator.bugs.bug import Bug, Swap
+from simulator.bugs.bug import Bugs, Swap
+
+BUGS = Bugs()
 
 
+@BUGS.add("stale-timer-elects", "our own draft")
 def _stale_timer() -> list[Swap]:
+    """An election ends on a stale timer, without counting again."""
     handle = Election.handle
     count = Election._count
 
@@ -35,7 +39,9 @@ def _stale_timer() -> list[Swap]:
     return [(Election, "handle", believe), (Election, "_count", never_stop)]
 
 
+@BUGS.add("half-is-enough", "classic")
 def _half() -> list[Swap]:
+    """A quorum is half of the voters, not more than half."""
     remember = Majority.__init__
 
     def init(self: Majority, voters: Iterable[int]) -> None:
@@ -45,7 +51,9 @@ def _half() -> list[Swap]:
     return [(Majority, "__init__", init)]
 
 
+@BUGS.add("leads-too-early", "Zab, phase 2")
 def _commit_early() -> list[Swap]:
+    """The leader serves before a quorum acknowledged NEWLEADER."""
     in_step = Leader._in_step
 
     def generous(self: Leader) -> set[int]:
@@ -55,7 +63,9 @@ def _commit_early() -> list[Swap]:
     return [(Leader, "_in_step", generous)]
 
 
+@BUGS.add("old-ballots-count", "FastLeaderElection")
 def _old_ballots() -> list[Swap]:
+    """Ballots of an older round are counted in a newer one."""
     compare = Election._compare
 
     def count_all(self: Election, heard: Heard) -> list[Any]:
@@ -67,7 +77,10 @@ def _old_ballots() -> list[Swap]:
     return [(Election, "_compare", count_all)]
 
 
+@BUGS.add("leader-behind-follower", "Zab, phase 1")
 def _behind_its_follower() -> list[Swap]:
+    """A leader leads although a follower has a newer history."""
+
     def tolerate(self: Leader, learner: LearnerHandler, packet: Run) -> list[do.Effect]:
         current = int.from_bytes(packet.data or b"", "big", signed=True)
         learner.last_zxid = packet.zxid
@@ -82,53 +95,16 @@ def _behind_its_follower() -> list[Swap]:
     return [(Leader, "_epoch_acked", tolerate)]
 
 
+@BUGS.add("outstanding-left-out", "Zab, phase 2")
 def _outstanding_left_out() -> list[Swap]:
+    """A learner that joins does not get the proposals on their way."""
     synchronize = Leader._synchronize
 
     def send_less(self: Leader, learner: LearnerHandler) -> list[do.Effect]:
-        kept, self.agreement.outstanding = self.agreement.outstanding, deque()
+        kept = self.agreement.outstanding
+        self.agreement.outstanding = deque()
         effects = synchronize(self, learner)
         self.agreement.outstanding = kept
         return effects
 
     return [(Leader, "_synchronize", send_less)]
-
-
-BUGS = (
-    Bug(
-        "stale-timer-elects",
-        "An election ends on a stale timer, without counting again.",
-        "our own draft",
-        _stale_timer,
-    ),
-    Bug(
-        "half-is-enough",
-        "A quorum is half of the voters, not more than half.",
-        "classic",
-        _half,
-    ),
-    Bug(
-        "leads-too-early",
-        "The leader serves before a quorum acknowledged NEWLEADER.",
-        "Zab, phase 2",
-        _commit_early,
-    ),
-    Bug(
-        "old-ballots-count",
-        "Ballots of an older round are counted in a newer one.",
-        "FastLeaderElection",
-        _old_ballots,
-    ),
-    Bug(
-        "leader-behind-follower",
-        "A leader leads although a follower has a newer history.",
-        "Zab, phase 1",
-        _behind_its_follower,
-    ),
-    Bug(
-        "outstanding-left-out",
-        "A learner that joins does not get the proposals on their way.",
-        "Zab, phase 2",
-        _outstanding_left_out,
-    ),
-)

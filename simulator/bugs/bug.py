@@ -1,9 +1,10 @@
 """A planted bug: a name, a description, and the code that it replaces."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any, NamedTuple
 
-Swap = tuple[Any, str, Any]  # owner, attribute, what stands there instead
+Swap = tuple[Any, str, Any]  # owner, attribute, replacement
+Swaps = Callable[[], list[Swap]]
 
 
 class Bug(NamedTuple):
@@ -12,4 +13,17 @@ class Bug(NamedTuple):
     name: str
     sentence: str
     source: str
-    swaps: Callable[[], Iterable[Swap]]
+    swaps: Swaps
+
+
+class Bugs(list[Bug]):
+    """The bugs of one subject, in the order of their definitions."""
+
+    def add(self, name: str, source: str) -> Callable[[Swaps], Swaps]:
+        """Register the decorated function as a bug; users are shown its docstring."""
+
+        def register(swaps: Swaps) -> Swaps:
+            self.append(Bug(name, swaps.__doc__ or "", source, swaps))
+            return swaps
+
+        return register

@@ -14,10 +14,14 @@ from node.tree.apply import Applied, Trigger
 from node.tree.watches import CHILD, DATA, Watches
 from node.tree.znodes import Tree, parent_of
 from node.wire.client import ConnectRequest, EventType, Op
-from simulator.bugs.bug import Bug, Swap
+from simulator.bugs.bug import Bugs, Swap
+
+BUGS = Bugs()
 
 
+@BUGS.add("follower-expires", "ZOOKEEPER-5010")
 def _own_expiry() -> list[Swap]:
+    """A server removes ephemerals by itself when a connection ends."""
     disconnect = Service.disconnect
 
     def expire(self: Service, conn: Connection) -> None:
@@ -28,7 +32,9 @@ def _own_expiry() -> list[Swap]:
     return [(Service, "disconnect", expire)]
 
 
+@BUGS.add("time-runs-back", "classic")
 def _time_runs_back() -> list[Swap]:
+    """A server takes in a client that has seen newer writes elsewhere."""
     open_session = Greeter._open_session
 
     def open_any(
@@ -39,7 +45,9 @@ def _time_runs_back() -> list[Swap]:
     return [(Greeter, "_open_session", open_any)]
 
 
+@BUGS.add("read-overtakes-write", "classic")
 def _read_overtakes() -> list[Swap]:
+    """A read is answered before the same session's earlier write."""
     ask = Service._request
 
     def hasty(self: Service, conn: Connection, request: Pending) -> None:
@@ -51,7 +59,9 @@ def _read_overtakes() -> list[Swap]:
     return [(Service, "_request", hasty)]
 
 
+@BUGS.add("sync-at-once", "ZOOKEEPER-2136")
 def _sync_at_once() -> list[Swap]:
+    """A server answers a sync by itself, however far it lags."""
     ask = Service._request
 
     def hasty(self: Service, conn: Connection, request: Pending) -> None:
@@ -66,7 +76,9 @@ def _sync_at_once() -> list[Swap]:
     return [(Service, "_request", hasty)]
 
 
+@BUGS.add("event-after-answer", "classic")
 def _event_late() -> list[Swap]:
+    """The answer to a write comes before the event of the change."""
     notify = Finisher._notify
     deliver = Finisher.deliver
 
@@ -84,7 +96,10 @@ def _event_late() -> list[Swap]:
     ]
 
 
+@BUGS.add("watch-fires-again", "classic")
 def _watch_stays() -> list[Swap]:
+    """A watch that has fired stays."""
+
     def fire(self: Watches[Any], event_type: int, path: str) -> list[Any]:
         kinds = CHILD if event_type == EventType.NODE_CHILDREN_CHANGED else DATA
         return list(self.tables[kinds].get(path, ()))
@@ -92,14 +107,25 @@ def _watch_stays() -> list[Swap]:
     return [(Watches, "fire", fire)]
 
 
+@BUGS.add("watch-lost-in-move", "classic")
+def _watch_lost_in_move() -> list[Swap]:
+    """A client that sets its watches again hears nothing of what it missed."""
+    return [(reads, "_missed", lambda _list_index, _node, _since_zxid: 0)]
+
+
+@BUGS.add("refused-multi-stays", "ZOOKEEPER-1624")
 def _refused_multi_stays() -> list[Swap]:
+    """A refused multi leaves its first changes for later requests."""
+
     def forget_nothing(self: OutstandingChanges) -> None:
         self._undo = []
 
     return [(OutstandingChanges, "undo", forget_nothing)]
 
 
+@BUGS.add("sequence-number-again", "classic")
 def _number_again() -> list[Swap]:
+    """A deletion takes the parent's counter back: a number is given twice."""
     remove = OutstandingChanges.remove
 
     def take_back(self: OutstandingChanges, path: str, zxid: int) -> None:
@@ -109,14 +135,19 @@ def _number_again() -> list[Swap]:
     return [(OutstandingChanges, "remove", take_back)]
 
 
+@BUGS.add("ephemerals-on-their-way", "classic")
 def _ephemerals_unnamed() -> list[Swap]:
+    """A session's end does not name ephemerals that are not yet committed."""
+
     def in_the_tree(self: OutstandingChanges, session: int) -> list[str]:
         return [p for p in self.tree.ephemerals.get(session, ()) if self.at(p)]
 
     return [(OutstandingChanges, "ephemerals_of", in_the_tree)]
 
 
+@BUGS.add("ephemerals-stay", "classic")
 def _ephemerals_stay() -> list[Swap]:
+    """No server deletes the ephemerals of a session that has ended."""
     take_out = application._take_out
 
     def keep(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
@@ -126,73 +157,3 @@ def _ephemerals_stay() -> list[Swap]:
         return take_out(tree, path, zxid)
 
     return [(application, "_take_out", keep)]
-
-
-BUGS = (
-    Bug(
-        "follower-expires",
-        "A server removes ephemerals by itself when a connection ends.",
-        "ZOOKEEPER-5010",
-        _own_expiry,
-    ),
-    Bug(
-        "time-runs-back",
-        "A server takes in a client that has seen newer writes elsewhere.",
-        "classic",
-        _time_runs_back,
-    ),
-    Bug(
-        "read-overtakes-write",
-        "A read is answered before the same session's earlier write.",
-        "classic",
-        _read_overtakes,
-    ),
-    Bug(
-        "sync-at-once",
-        "A server answers a sync by itself, however far it lags.",
-        "ZOOKEEPER-2136",
-        _sync_at_once,
-    ),
-    Bug(
-        "event-after-answer",
-        "The answer to a write comes before the event of the change.",
-        "classic",
-        _event_late,
-    ),
-    Bug(
-        "watch-fires-again",
-        "A watch that has fired stays.",
-        "classic",
-        _watch_stays,
-    ),
-    Bug(
-        "watch-lost-in-move",
-        "A client that sets its watches again hears nothing of what it missed.",
-        "classic",
-        lambda: [(reads, "_missed", lambda _list_index, _node, _since_zxid: 0)],
-    ),
-    Bug(
-        "refused-multi-stays",
-        "A refused multi leaves its first changes for later requests.",
-        "ZOOKEEPER-1624",
-        _refused_multi_stays,
-    ),
-    Bug(
-        "sequence-number-again",
-        "A deletion takes the parent's counter back: a number is given twice.",
-        "classic",
-        _number_again,
-    ),
-    Bug(
-        "ephemerals-on-their-way",
-        "A session's end does not name ephemerals that are not yet committed.",
-        "classic",
-        _ephemerals_unnamed,
-    ),
-    Bug(
-        "ephemerals-stay",
-        "No server deletes the ephemerals of a session that has ended.",
-        "classic",
-        _ephemerals_stay,
-    ),
-)

@@ -5,10 +5,15 @@ from collections.abc import Iterator
 from node.storage import txnlog
 from node.storage.store import Store
 from node.storage.txnlog import TxnLog
-from simulator.bugs.bug import Bug, Swap
+from simulator.bugs.bug import Bugs, Swap
+
+BUGS = Bugs()
 
 
+@BUGS.add("log-ends-at-a-tear", "storage")
 def _log_ends_early() -> list[Swap]:
+    """Recovery stops silently at a torn record, though the log goes on."""
+
     def read(
         self: TxnLog, after: int, up_to: int | None = None
     ) -> Iterator[tuple[int, bytes]]:
@@ -25,24 +30,11 @@ def _log_ends_early() -> list[Swap]:
     return [(TxnLog, "read", read)]
 
 
+@BUGS.add("snapshot-outlives-trunc", "ZOOKEEPER-1549")
 def _snapshot_outlives_cut() -> list[Swap]:
+    """A TRUNC cuts the log and leaves a snapshot that is newer."""
+
     def cut_log_only(self: Store, zxid: int) -> None:
         self.log.truncate(zxid)
 
     return [(Store, "_forget_after", cut_log_only)]
-
-
-BUGS = (
-    Bug(
-        "log-ends-at-a-tear",
-        "Recovery stops silently at a torn record, though the log goes on.",
-        "storage",
-        _log_ends_early,
-    ),
-    Bug(
-        "snapshot-outlives-trunc",
-        "A TRUNC cuts the log and leaves a snapshot that is newer.",
-        "ZOOKEEPER-1549",
-        _snapshot_outlives_cut,
-    ),
-)

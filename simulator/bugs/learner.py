@@ -1,18 +1,29 @@
 """Bugs in how a learner adopts a history and makes promises."""
 
-from collections.abc import Callable
 from typing import Any
 
 from node.broadcast import effects as do
 from node.broadcast.history import History, Proposal
 from node.broadcast.learner import Learner
 from node.wire.quorum import Run
-from simulator.bugs.bug import Bug, Swap
+from simulator.bugs.bug import Bugs, Swap
 
+BUGS = Bugs()
 _accept_history = Learner._accept_history
 
 
+def _without(kind: type[Any]) -> list[Swap]:
+    def accept(self: Learner, packet: Run) -> list[do.Effect]:
+        effects = _accept_history(self, packet)
+        return [effect for effect in effects if not isinstance(effect, kind)]
+
+    return [(Learner, "_accept_history", accept)]
+
+
+@BUGS.add("epoch-before-history", "ZOOKEEPER-4643")
 def _epoch_before_history() -> list[Swap]:
+    """currentEpoch is written before the history it dates is durable."""  # noqa: D403
+
     def accept(self: Learner, packet: Run) -> list[do.Effect]:
         effects = _accept_history(self, packet)
         return sorted(effects, key=lambda effect: not isinstance(effect, do.SaveEpoch))
@@ -20,15 +31,21 @@ def _epoch_before_history() -> list[Swap]:
     return [(Learner, "_accept_history", accept)]
 
 
-def _without(kind: type[Any]) -> Callable[[], list[Swap]]:
-    def accept(self: Learner, packet: Run) -> list[do.Effect]:
-        effects = _accept_history(self, packet)
-        return [effect for effect in effects if not isinstance(effect, kind)]
-
-    return lambda: [(Learner, "_accept_history", accept)]
+@BUGS.add("ack-before-history", "ZOOKEEPER-4646, ZOOKEEPER-3911")
+def _ack_before_history() -> list[Swap]:
+    """NEWLEADER is acknowledged before the history is durable."""
+    return _without(do.Flush)
 
 
+@BUGS.add("diff-never-logged", "ZOOKEEPER-4785, ZOOKEEPER-3911")
+def _diff_never_logged() -> list[Swap]:
+    """Transactions of a DIFF are applied in memory and never logged."""
+    return _without(do.Append)
+
+
+@BUGS.add("commit-lost-in-sync", "ZOOKEEPER-4394")
 def _commit_lost() -> list[Swap]:
+    """A COMMIT between the ACK of NEWLEADER and UPTODATE finds no proposal."""
     commit = Learner._commit_in_sync
 
     def commit_in_sync(self: Learner, run: Run) -> list[do.Effect]:
@@ -38,7 +55,10 @@ def _commit_lost() -> list[Swap]:
     return [(Learner, "_commit_in_sync", commit_in_sync)]
 
 
+@BUGS.add("hole-in-window", "ZOOKEEPER-4925")
 def _hole_in_window() -> list[Swap]:
+    """What was committed during synchronization is missing from the window."""
+
     def accept(self: Learner, packet: Run) -> list[do.Effect]:
         known = list(self.history.recent)
         effects = _accept_history(self, packet)
@@ -49,7 +69,9 @@ def _hole_in_window() -> list[Swap]:
     return [(Learner, "_accept_history", accept)]
 
 
+@BUGS.add("memory-ahead-of-disk", "ZOOKEEPER-5094")
 def _memory_ahead() -> list[Swap]:
+    """After a TRUNC memory still claims what the disk has lost."""
     cut = History.cut
 
     def cut_disk_only(self: History, zxid: int) -> None:
@@ -60,7 +82,9 @@ def _memory_ahead() -> list[Swap]:
     return [(History, "cut", cut_disk_only)]
 
 
+@BUGS.add("bare-epoch-hides-tail", "ZOOKEEPER-2832")
 def _bare_epoch() -> list[Swap]:
+    """A zxid that is only a new epoch hides an uncommitted tail: no TRUNC."""
     accept = Learner._accept_epoch
 
     def accept_epoch(self: Learner, packet: Run) -> list[do.Effect]:
@@ -74,7 +98,9 @@ def _bare_epoch() -> list[Swap]:
     return [(Learner, "_accept_epoch", accept_epoch)]
 
 
+@BUGS.add("ack-before-sync", "classic")
 def _ack_before_sync() -> list[Swap]:
+    """A follower acknowledges a proposal before its disk holds it."""
     log = Learner._log
 
     def log_later(self: Learner, proposals: list[Proposal]) -> list[do.Effect]:
@@ -84,7 +110,9 @@ def _ack_before_sync() -> list[Swap]:
     return [(Learner, "_log", log_later)]
 
 
+@BUGS.add("epoch-not-promised", "Zab, phase 1")
 def _epoch_unsaved() -> list[Swap]:
+    """A follower accepts an epoch in memory only, and forgets its promise."""
     accept = Learner._accept_epoch
 
     def forgetful(self: Learner, packet: Run) -> list[do.Effect]:
@@ -92,61 +120,3 @@ def _epoch_unsaved() -> list[Swap]:
         return [e for e in effects if not isinstance(e, do.SaveEpoch)]
 
     return [(Learner, "_accept_epoch", forgetful)]
-
-
-BUGS = (
-    Bug(
-        "epoch-before-history",
-        "currentEpoch is written before the history it dates is durable.",
-        "ZOOKEEPER-4643",
-        _epoch_before_history,
-    ),
-    Bug(
-        "ack-before-history",
-        "NEWLEADER is acknowledged before the history is durable.",
-        "ZOOKEEPER-4646, ZOOKEEPER-3911",
-        _without(do.Flush),
-    ),
-    Bug(
-        "diff-never-logged",
-        "Transactions of a DIFF are applied in memory and never logged.",
-        "ZOOKEEPER-4785, ZOOKEEPER-3911",
-        _without(do.Append),
-    ),
-    Bug(
-        "commit-lost-in-sync",
-        "A COMMIT between the ACK of NEWLEADER and UPTODATE finds no proposal.",
-        "ZOOKEEPER-4394",
-        _commit_lost,
-    ),
-    Bug(
-        "hole-in-window",
-        "What was committed during synchronization is missing from the window.",
-        "ZOOKEEPER-4925",
-        _hole_in_window,
-    ),
-    Bug(
-        "memory-ahead-of-disk",
-        "After a TRUNC memory still claims what the disk has lost.",
-        "ZOOKEEPER-5094",
-        _memory_ahead,
-    ),
-    Bug(
-        "bare-epoch-hides-tail",
-        "A zxid that is only a new epoch hides an uncommitted tail: no TRUNC.",
-        "ZOOKEEPER-2832",
-        _bare_epoch,
-    ),
-    Bug(
-        "ack-before-sync",
-        "A follower acknowledges a proposal before its disk holds it.",
-        "classic",
-        _ack_before_sync,
-    ),
-    Bug(
-        "epoch-not-promised",
-        "A follower accepts an epoch in memory only, and forgets its promise.",
-        "Zab, phase 1",
-        _epoch_unsaved,
-    ),
-)

@@ -4,19 +4,37 @@ from node.broadcast import effects as do
 from node.clients.session import SessionTracker
 from node.requests import Requests
 from node.wire.client import Err
-from simulator.bugs.bug import Bug, Swap
+from simulator.bugs.bug import Bugs, Swap
 
-_touch, _check, _alive = SessionTracker.touch, SessionTracker.check, Requests._alive
+BUGS = Bugs()
+_touch = SessionTracker.touch
+_check = SessionTracker.check
+_alive = Requests._alive
 
 
+def _overlooking(error: int) -> list[Swap]:
+    def check(
+        self: SessionTracker, session: int, owner: object, *, local_too: bool = True
+    ) -> int:
+        err = _check(self, session, owner, local_too=local_too)
+        return Err.OK if err == error else err
+
+    return [(SessionTracker, "check", check)]
+
+
+@BUGS.add("session-expires-early", "classic")
 def _rounded_down() -> list[Swap]:
+    """A session's end is rounded down to a tick, not up."""
+
     def touch(self: SessionTracker, session: int, timeout_ms: int, now_ms: int) -> bool:
         return _touch(self, session, timeout_ms, now_ms - self.tick_ms)
 
     return [(SessionTracker, "touch", touch)]
 
 
+@BUGS.add("touches-lost", "classic")
 def _touches_lost() -> list[Swap]:
+    """A follower does not name the sessions that it has heard of."""
     pong = Requests.pong
 
     def say_nothing(self: Requests, effect: do.Pong) -> None:
@@ -26,7 +44,9 @@ def _touches_lost() -> list[Swap]:
     return [(Requests, "pong", say_nothing)]
 
 
+@BUGS.add("no-time-under-a-new-leader", "classic")
 def _no_new_time() -> list[Swap]:
+    """A new leader gives sessions only a part of their time-out."""
     lead = Requests.lead
 
     def count_on(self: Requests) -> None:
@@ -38,11 +58,16 @@ def _no_new_time() -> list[Swap]:
     return [(Requests, "lead", count_on)]
 
 
+@BUGS.add("clock-of-the-last-look", "our own")
 def _old_clock() -> list[Swap]:
+    """A new session's time-out counts from when its leader last looked."""
     return [(SessionTracker, "advance", lambda _self, _now_ms: None)]
 
 
+@BUGS.add("dead-session-revalidated", "classic")
 def _dead_revalidated() -> list[Swap]:
+    """A leader goes on with a session that has ended."""
+
     def revive(self: Requests, session: int, timeout_ms: int, owner: object) -> bool:
         _alive(self, session, timeout_ms, owner)
         return True
@@ -50,27 +75,22 @@ def _dead_revalidated() -> list[Swap]:
     return [(Requests, "_alive", revive)]
 
 
+@BUGS.add("dead-session-writes", "ZOOKEEPER-1208")
 def _dead_writes() -> list[Swap]:
-    def let_in(
-        self: SessionTracker, session: int, owner: object, *, local_too: bool = True
-    ) -> int:
-        err = _check(self, session, owner, local_too=local_too)
-        return Err.OK if err == Err.SESSION_EXPIRED else err
-
-    return [(SessionTracker, "check", let_in)]
+    """A write is accepted from a session that has ended."""
+    return _overlooking(Err.SESSION_EXPIRED)
 
 
+@BUGS.add("session-moved-unchecked", "ZOOKEEPER-710")
 def _moved_unchecked() -> list[Swap]:
-    def anybody(
-        self: SessionTracker, session: int, owner: object, *, local_too: bool = True
-    ) -> int:
-        err = _check(self, session, owner, local_too=local_too)
-        return Err.OK if err == Err.SESSION_MOVED else err
-
-    return [(SessionTracker, "check", anybody)]
+    """A server may speak for a session that has moved to another."""
+    return _overlooking(Err.SESSION_MOVED)
 
 
+@BUGS.add("session-may-not-move", "classic")
 def _stays_where_it_was() -> list[Swap]:
+    """A session that another server served is refused."""
+
     def refuse(self: Requests, session: int, timeout_ms: int, owner: object) -> bool:
         known = self.tracker._sessions.get(session)
         if known is not None and known.owner not in (None, owner):
@@ -78,55 +98,3 @@ def _stays_where_it_was() -> list[Swap]:
         return _alive(self, session, timeout_ms, owner)
 
     return [(Requests, "_alive", refuse)]
-
-
-BUGS = (
-    Bug(
-        "session-expires-early",
-        "A session's end is rounded down to a tick, not up.",
-        "classic",
-        _rounded_down,
-    ),
-    Bug(
-        "touches-lost",
-        "A follower does not name the sessions that it has heard of.",
-        "classic",
-        _touches_lost,
-    ),
-    Bug(
-        "no-time-under-a-new-leader",
-        "A new leader gives sessions only a part of their time-out.",
-        "classic",
-        _no_new_time,
-    ),
-    Bug(
-        "clock-of-the-last-look",
-        "A new session's time-out counts from when its leader last looked.",
-        "our own",
-        _old_clock,
-    ),
-    Bug(
-        "dead-session-revalidated",
-        "A leader goes on with a session that has ended.",
-        "classic",
-        _dead_revalidated,
-    ),
-    Bug(
-        "dead-session-writes",
-        "A write is accepted from a session that has ended.",
-        "ZOOKEEPER-1208",
-        _dead_writes,
-    ),
-    Bug(
-        "session-moved-unchecked",
-        "A server may speak for a session that has moved to another.",
-        "ZOOKEEPER-710",
-        _moved_unchecked,
-    ),
-    Bug(
-        "session-may-not-move",
-        "A session that another server served is refused.",
-        "classic",
-        _stays_where_it_was,
-    ),
-)
