@@ -1,11 +1,12 @@
 """Zab's promises as code, checked against the servers after every step.
 
 Names are those of the Zab paper and of ZooKeeper's TLA+ specifications.  What
-clients see is checked in `simulator.clients`, published events in
+clients see is checked in `simulator.judge`, published events in
 `simulator.spec`.
 """
 
 from collections.abc import Iterable, Mapping
+from itertools import takewhile
 from typing import Protocol
 
 from node.broadcast.leader import Leader
@@ -85,15 +86,8 @@ class Checker:
         self.epochs: dict[int, dict[str, int]] = {}
         self.dated: dict[int, set[int]] = {}  # epoch: whose disks ever bore it
         self.epoch_files: dict[int, tuple[object, object]] = {}
-        self.acked_zxid = 0  # the newest write that a client knows of
-        self.seen: dict[int, int] = {}  # epoch: the newest zxid a client was shown
         self.elections = 0
         self.operations = 0  # that clients got an answer to
-
-    @property
-    def commits(self) -> int:
-        """How many transactions were agreed on."""
-        return len(self.past.agreed)
 
     def reconfigured(self, voters: frozenset[int]) -> None:
         """Switch to these voters; what was established before still holds."""
@@ -148,10 +142,6 @@ class Checker:
     def notified(self, sid: int, n: Notification) -> None:
         """A server sent its vote."""
         self.votes.add((sid, n.round, n.leader, n.zxid, n.peer_epoch))
-
-    def heard(self, host: Watched, notification: Notification) -> None:
-        """A server got a vote."""
-        self.coverage.heard(host.server.peer, notification)
 
     def received(self, host: Watched, link: int, run: Run) -> None:
         """A server got packets, which may tell a leader about sessions."""
@@ -226,12 +216,9 @@ class Checker:
             self.served.pop(host.sid, None)
             return
         served = self.served.get(host.sid)
-        if (
-            served is None
-            or served.life != host.life
-            or served.epoch != peer.history.current_epoch
-        ):
-            served = Served(host.life, peer.history.current_epoch)
+        epoch = peer.history.current_epoch
+        if served is None or served.life != host.life or served.epoch != epoch:
+            served = Served(host.life, epoch)
             self.served[host.sid] = served
             self._serves(host, served, dying=dying)
         elif served.zxid != peer.history.committed_zxid:
@@ -279,11 +266,8 @@ class Checker:
         """Check a delivery: it is the next agreed transaction, or a new one."""
         past = self.past
         history = host.server.peer.history
-        fresh = []
-        for proposal in reversed(history.recent):
-            if proposal[0] <= served.zxid:
-                break
-            fresh.append(proposal)
+        newest_first = reversed(history.recent)
+        fresh = list(takewhile(lambda txn: txn[0] > served.zxid, newest_first))
         for proposal in reversed(fresh):
             served.index += 1
             if served.index == len(past.agreed):
@@ -354,20 +338,20 @@ class Checker:
         Each disk is read as the next start would read it: what memory holds is
         worth nothing to a server that loses power now.
         """
+        acked = self.past.acked_zxid
         holding = set()
         for host in hosts:
             self.compare(host)
             end = host.server.peer.history.committed_zxid
-            if end < self.acked_zxid:
+            if end < acked:
                 raise Violation(
-                    f"Durability: n{host.sid} ends at {end:#x},"
-                    f" {self.acked_zxid:#x} was acked"
+                    f"Durability: n{host.sid} ends at {end:#x}, {acked:#x} was acked"
                 )
-            if self._on_disk(host) >= self.acked_zxid:
+            if self._on_disk(host) >= acked:
                 holding.add(host.sid)
         if too_few(holding, self.voters, self.groups):
             raise Violation(
-                f"Durability: {self.acked_zxid:#x} was acked, only the disks of"
+                f"Durability: {acked:#x} was acked, only the disks of"
                 f" {sorted(holding)} hold it"
             )
         self.spec.finish(self.sessions.newest)

@@ -8,6 +8,7 @@ and checks every reply against the agreed history.
 from collections import deque
 from collections.abc import Callable
 from random import Random
+from typing import Any
 
 from node.wire.client import (
     ACL,
@@ -16,6 +17,7 @@ from node.wire.client import (
     CheckVersionRequest,
     ConnectRequest,
     CreateRequest,
+    CreateTTLRequest,
     DeleteRequest,
     Err,
     Id,
@@ -31,13 +33,17 @@ from node.wire.client import (
 from node.wire.jute import INT, pack, read_ustring, ustring_bytes
 from simulator.host import Host, HostWorld
 from simulator.judge import Judge, Sent
-from simulator.network import Channel, Down
+from simulator.network import Channel, Down, Frames
 from simulator.sessions import Hello
 
 TIMEOUTS_MS = (1200, 2400, 6000)
 IN_FLIGHT_MAX = 4
 SHARED = tuple(f"/k{number}" for number in range(6))
 SIZES = (8, 8, 40, 40, 700)  # of data: some records must span sectors
+BOXES = ("/box0", "/box1")
+PASSING = ("/ttl0", "/ttl1")
+TTLS_MS = (1, 200, 1500, 60_000)
+EPHEMERAL, CONTAINER, TTL = 1, 4, 5
 ANYBODY = (ACL(31, Id("world", "anyone")),)
 DOWN, CONNECTING, OPEN = "down", "connecting", "open"
 
@@ -58,7 +64,7 @@ class Client:
         self.number = number
         self.chance = chance
         self.rare = rare
-        self.judge = Judge(world.checker)
+        self.judge = Judge(world.checker.past)
         self.state = DOWN
         self.tries = 0  # connections so far; what is of an older one is ignored
         self.host: Host
@@ -70,12 +76,12 @@ class Client:
         self.xid = 0
         self.waiting: deque[Sent] = deque()
         self.heard_ms = 0
-        self.buffer = b""
+        self.frames = Frames()
         self.busy = True  # asks things of its own accord
         self.away = False  # says nothing until it is sent somewhere
         self.acked = 0  # writes that were acknowledged
         self.mine: list[str] = []  # nodes that it made, to be removed again
-        self.also: Callable[[], bool] | None = None  # what may ask in our place
+        self.passing: Random | None = None  # draws requests for short-lived znodes
 
     # --- the connection -------------------------------------------------------------
 
@@ -131,7 +137,8 @@ class Client:
             if tries == self.tries:
                 self._arrived(item)
 
-        conn = host.accept(self, Channel(network, (host.sid, self.number), answers))
+        address = f"10.0.0.{-self.number}:{tries}"
+        conn = host.accept(address, Channel(network, (host.sid, self.number), answers))
         if conn is None:
             self.lost()
             return
@@ -148,7 +155,7 @@ class Client:
             host.run(life, reaches, item)
 
         self.out = Channel(network, (self.number, host.sid), asks)
-        self.buffer = b""
+        self.frames = Frames()
         self.heard_ms = self.world.now_ms
         self.hello = self.world.checker.sessions.hello(self.session)
         hello = ConnectRequest(
@@ -189,7 +196,7 @@ class Client:
         self.password = b""
         self.xid = 0
         self.mine.clear()
-        self.judge = Judge(self.world.checker)
+        self.judge = Judge(self.world.checker.past)
 
     def _mind(self) -> None:
         """Ping, and give up on a silent server."""
@@ -215,21 +222,14 @@ class Client:
         if not isinstance(item, bytes):
             self.lost()
             return
-        data = self.buffer + item
-        at = 0
         tries = self.tries
-        while tries == self.tries and len(data) - at >= 4:
-            (length,) = INT.unpack_from(data, at)
-            end = at + 4 + length
-            if end > len(data):
+        for body in self.frames.feed(item):
+            if tries != self.tries:
                 break
-            body = data[at + 4 : end]
-            at = end
             if self.state == CONNECTING:
                 self._welcomed(body)
             else:
                 self._answered(body)
-        self.buffer = data[at:]
 
     def _welcomed(self, body: bytes) -> None:
         answer = unpack_connect_response(body)
@@ -278,16 +278,20 @@ class Client:
         if self.state != OPEN or not self.busy:
             return
         while self.state == OPEN and len(self.waiting) < IN_FLIGHT_MAX:
-            if self.also is None or not self.also():
-                self._ask()
+            self._ask()
             if self.chance.random() < 0.7:
                 break
         self.later(self.chance.randint(1, 40), self._work)
 
     def _ask(self) -> None:
-        if self.rare is not None and self.rare.random() < 0.2:
+        if self.passing and self.passing.random() <= 0.25:
+            self._ask_passing(self.passing)
+        elif self.rare and self.rare.random() < 0.2:
             self._ask_rarely(self.rare)
-            return
+        else:
+            self._ask_commonly()
+
+    def _ask_commonly(self) -> None:
         dice = self.chance.random()
         path = self.chance.choice(SHARED)
         data = b"%d" % self.chance.randint(0, 999) * (self.chance.choice(SIZES) // 3)
@@ -300,16 +304,16 @@ class Client:
             own = self.chance.choice(("/e", "/s")) + str(-self.number)
             self.create(own, data, flags=1 if own[1] == "e" else 2)
         elif dice < 0.56:
-            path = self.mine.pop() if self.mine else path
-            self.request(Op.DELETE, path, pack(DeleteRequest(path, -1)))
+            self.delete(self.mine.pop() if self.mine else path)
         elif dice < 0.80:
-            body = ustring_bytes(path) + bytes([watch])
-            kind = Op.GET_DATA if dice < 0.74 else Op.EXISTS
-            self.request(kind, path, body, watch=watch)
+            self.read(Op.GET_DATA if dice < 0.74 else Op.EXISTS, path, watch=watch)
         elif dice < 0.86:
-            self.request(Op.GET_CHILDREN, "/", ustring_bytes("/") + b"\0")
+            self.read(Op.GET_CHILDREN, "/")
         elif dice < 0.93:
-            self._multi(path, data)
+            other = self.chance.choice(SHARED)
+            delete = Op.DELETE, DeleteRequest(other, -1)
+            create = Op.CREATE, CreateRequest(other, data, ANYBODY, 0)
+            self._multi(path, data, delete, create)
         elif dice < 0.945:
             self.request(Op.SYNC, path, pack(PathRequest(path)))
         elif dice < 0.985:
@@ -327,28 +331,43 @@ class Client:
         if dice < 0.25:
             self.sync_and_get(path)
         elif dice < 0.45:
-            body = ustring_bytes("/") + b"\1"
-            self.request(Op.GET_CHILDREN, "/", body, watch=True)
+            self.read(Op.GET_CHILDREN, "/", watch=True)
         elif dice < 0.65:
             self.create("/q-", data, flags=3)
         elif dice < 0.80:
             self.set(path, data, version=rare.randint(0, 4))
         else:
-            self._multi_checked(path, data, rare.randint(0, 4))
+            check = Op.CHECK, CheckVersionRequest(path, rare.randint(0, 4))
+            self._multi(path, data, check)
+
+    def _ask_passing(self, chance: Random) -> None:
+        """Use containers and TTL nodes; the model checks what the cleaner deletes."""
+        box = chance.choice(BOXES)
+        passing = chance.choice(PASSING)
+        child = f"{chance.choice((box, passing))}/{-self.number}"
+        data = b"passing %d" % chance.randint(0, 999)
+        dice = chance.random()
+        if dice < 0.15:
+            body = pack(CreateRequest(box, data, ANYBODY, CONTAINER))
+            self.request(Op.CREATE_CONTAINER, box, body, data=data)
+        elif dice < 0.35:
+            ttl_ms = chance.choice(TTLS_MS)
+            body = pack(CreateTTLRequest(passing, data, ANYBODY, TTL, ttl_ms))
+            self.request(Op.CREATE_TTL, passing, body, data=data)
+        elif dice < 0.55:
+            self.create(child, data, flags=chance.choice((0, EPHEMERAL)))
+        elif dice < 0.75:
+            self.delete(child)
+        elif dice < 0.88:
+            self.set(passing, data)
+        else:
+            path = chance.choice((box, passing))
+            self.read(Op.GET_DATA, path, watch=chance.random() < 0.5)
 
     def sync_and_get(self, path: str) -> None:
         """Sync, then read."""
         self.request(Op.SYNC, path, pack(PathRequest(path)))
-        self.request(Op.GET_DATA, path, ustring_bytes(path) + b"\0")
-
-    def _multi_checked(self, path: str, data: bytes, version: int) -> None:
-        """Ask for a write that must not happen unless a version is as expected."""
-        parts = (
-            (Op.SET_DATA, pack(SetDataRequest(path, data, -1))),
-            (Op.CHECK, pack(CheckVersionRequest(path, version))),
-        )
-        body = b"".join(MULTI_HEADER.pack(op, 0, -1) + part for op, part in parts)
-        self.request(Op.MULTI, path, body + MULTI_END)
+        self.read(Op.GET_DATA, path)
 
     def set(self, path: str, data: bytes, version: int = -1) -> None:
         """Ask for a setData."""
@@ -360,14 +379,18 @@ class Client:
         body = pack(CreateRequest(path, data, ANYBODY, flags))
         self.request(Op.CREATE, path, body, data=data)
 
-    def _multi(self, path: str, data: bytes) -> None:
-        other = self.chance.choice(SHARED)
-        parts = (
-            (Op.SET_DATA, pack(SetDataRequest(path, data, -1))),
-            (Op.DELETE, pack(DeleteRequest(other, -1))),
-            (Op.CREATE, pack(CreateRequest(other, data, ANYBODY, 0))),
-        )
-        body = b"".join(MULTI_HEADER.pack(op, 0, -1) + part for op, part in parts)
+    def delete(self, path: str) -> None:
+        """Send a delete."""
+        self.request(Op.DELETE, path, pack(DeleteRequest(path, -1)))
+
+    def read(self, op: int, path: str, *, watch: bool = False) -> None:
+        """Send a getData, an exists or a getChildren."""
+        self.request(op, path, ustring_bytes(path) + bytes([watch]), watch=watch)
+
+    def _multi(self, path: str, data: bytes, *more: tuple[int, Any]) -> None:
+        """Send a setData and more operations as one transaction."""
+        parts = (Op.SET_DATA, SetDataRequest(path, data, -1)), *more
+        body = b"".join(MULTI_HEADER.pack(op, 0, -1) + pack(one) for op, one in parts)
         self.request(Op.MULTI, path, body + MULTI_END)
 
     def request(
@@ -381,9 +404,9 @@ class Client:
     ) -> None:
         """Send one request of our own; `data` is what it wants to store."""
         self.xid += 1
-        checker = self.world.checker
-        seen = dict(checker.seen) if op == Op.SYNC else {}
-        sent = Sent(self.xid, op, path, watch, data, checker.acked_zxid, seen)
+        past = self.world.checker.past
+        seen = dict(past.seen) if op == Op.SYNC else {}
+        sent = Sent(self.xid, op, path, watch, data, past.acked_zxid, seen)
         self.waiting.append(sent)
         self._send(self.xid, op, body)
 

@@ -4,6 +4,8 @@ These are measured counts: `tests/torture` prints the required pairs that a whol
 never reached.
 """
 
+from collections import Counter
+
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.events import SyncPlanned
@@ -12,14 +14,8 @@ from node.wire.notification import Notification, PeerState
 from node.wire.quorum import PacketType, Run
 
 
-class Coverage:
+class Coverage(Counter[str]):
     """How often each pair occurred in one world."""
-
-    def __init__(self) -> None:
-        self.reached: dict[str, int] = {}
-
-    def _count(self, pair: str) -> None:
-        self.reached[pair] = self.reached.get(pair, 0) + 1
 
     def heard(self, peer: Peer, n: Notification) -> None:
         """Count a vote by its receiver, its sender and its round."""
@@ -27,7 +23,7 @@ class Coverage:
         theirs = PeerState(n.state).name
         own = peer.election.round
         age = "older" if n.round < own else "newer" if n.round > own else "same"
-        self._count(f"{mine} <- {theirs}, {age} round")
+        self[f"{mine} <- {theirs}, {age} round"] += 1
 
     def received(self, peer: Peer, link: int, run: Run) -> None:
         """Count packets by the receiver's role and phase."""
@@ -38,19 +34,18 @@ class Coverage:
             if learner is not None:
                 who = "observer" if learner.observer else "learner"
                 stage = learner.stage
-                self._count(f"leader in {role.phase.value}, {who} {stage} <- {kind}")
+                self[f"leader in {role.phase.value}, {who} {stage} <- {kind}"] += 1
         elif isinstance(role, Learner) and link in role.observers.handlers:
             stage = role.observers.handlers[link].stage
-            self._count(f"observer master, observer {stage} <- {kind}")
+            self[f"observer master, observer {stage} <- {kind}"] += 1
         elif isinstance(role, Learner):
             who = "observer" if role.observer else "follower"
-            phase = role.phase.value
-            if phase == "synchronization":
-                phase = "NEWLEADER acked" if role.accepted else "synchronization"
-            self._count(f"{who} in {phase} <- {kind}")
+            acked = role.phase.value == "synchronization" and role.accepted
+            phase = "NEWLEADER acked" if acked else role.phase.value
+            self[f"{who} in {phase} <- {kind}"] += 1
 
     def planned(self, peer: Peer, event: SyncPlanned) -> None:
         """A leader chose how to synchronize a learner."""
         flying = isinstance(peer.role, Leader) and peer.role.agreement.outstanding
         plan = f"sync {event.mode} {event.because}"
-        self._count(plan + (" + outstanding" if flying else ""))
+        self[plan + (" + outstanding" if flying else "")] += 1

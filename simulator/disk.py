@@ -12,6 +12,8 @@ runs on it.  `burn` is called before each step, and may end the process there.
 from collections.abc import Callable
 from random import Random
 
+from node.storage.store import Done, Job
+
 SECTOR = 512
 
 
@@ -20,9 +22,9 @@ class File:
 
     __slots__ = ("data", "dirty", "platter")
 
-    def __init__(self) -> None:
-        self.data = bytearray()
-        self.platter = bytearray()
+    def __init__(self, synced: bytes | bytearray = b"") -> None:
+        self.data = bytearray(synced)
+        self.platter = bytearray(synced)
         self.dirty: list[tuple[int, int]] = []  # from, to: written since the sync
 
     def write(self, offset: int, data: bytes) -> None:
@@ -76,7 +78,6 @@ class SimDisk:
         self.journaled: dict[str, File] = {}  # the names that a power cut leaves
         self.journal: list[dict[str, File]] = []  # the names after each change since
         self.failing_syncs = 0  # so many syncs from now on raise
-        self.syncs = 0
         self.synced_only: dict[str, bytes] = {}  # what a cut would at least leave
 
     # --- the protocol -----------------------------------------------------------
@@ -112,7 +113,6 @@ class SimDisk:
             self.failing_syncs -= 1
             raise OSError(5, "Input/output error")
         self.files[name].sync()
-        self.syncs += 1
         if self.journal:
             self.burn()
             self._sync_names()
@@ -154,8 +154,7 @@ class SimDisk:
         """Forget the cache: keep what was synced, and any part of the rest."""
         kept = chance.randint(0, len(self.journal))
         self.files = dict(self.journal[kept - 1] if kept else self.journaled)
-        self.journaled = dict(self.files)
-        self.journal = []
+        self._sync_names()
         self.synced_only = {
             name: bytes(file.platter) for name, file in self.files.items()
         }
@@ -166,9 +165,7 @@ class SimDisk:
         """Return a new disk with only what is sure to survive a power cut."""
         left = SimDisk(lambda: None)
         for name, file in self.journaled.items():
-            left.files[name] = kept = File()
-            kept.data = bytearray(file.platter)
-            kept.platter = bytearray(file.platter)
+            left.files[name] = File(file.platter)
         left.journaled = dict(left.files)
         return left
 
@@ -178,6 +175,7 @@ class SimDisk:
             if name in self.files:
                 self.files[name].data = bytearray(data)
                 self.files[name].platter = bytearray(data)
+        self.synced_only = {}
 
     def _changed(self) -> None:
         self.journal.append(dict(self.files))
@@ -185,3 +183,37 @@ class SimDisk:
     def _sync_names(self) -> None:
         self.journaled = dict(self.files)
         self.journal = []
+
+
+class SimWorker:
+    """The disk's thread: does a job all at once, at the end of the time it takes."""
+
+    def __init__(self, later: Callable[..., None]) -> None:
+        """`later(act, *args)` lets time pass before it acts."""
+        self.later = later
+        self.job: Job | None = None
+
+    def start(self, job: Job, done: Done) -> None:
+        """Begin a job."""
+        self.later(self._end, job, done)
+        self.job = job
+
+    def finish(self) -> None:
+        """Do it now."""
+        job = self.job
+        self.job = None
+        if job is not None:
+            job()
+
+    def close(self) -> None:
+        """Do nothing: there is no thread to end."""
+
+    def _end(self, job: Job, done: Done) -> None:
+        if self.job is not job:
+            return  # done by `finish`
+        try:
+            self.finish()
+        except OSError as error:
+            done(error)
+        else:
+            done(None)

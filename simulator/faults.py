@@ -12,20 +12,6 @@ from typing import NamedTuple
 from simulator.host import EIO, KILL, POWER, Host
 from simulator.world import World
 
-KINDS = (
-    "kill",  # the process ends, between any two effects; its writes survive
-    "power",  # the same, and what was not synced may be lost
-    "ambush",  # a kill or power cut a few effects after a certain event
-    "partition",  # one way or both; partitions overlap
-    "reset",  # a server's quorum connections break
-    "delay",  # messages take long, votes get lost
-    "pause",  # a server stands still, and goes on
-    "clock",  # a server's wall clock jumps
-    "fsync",  # a sync fails: the server ends and recovers
-    "slow",  # a disk takes its time
-    "client",  # a client loses its connection, or its way to a server
-)
-
 QUIET = (KILL, POWER, "ambush", EIO)  # reported when the process dies, not when planned
 
 MARKS = (  # an ambush crashes a server at one of these events
@@ -68,10 +54,8 @@ def draw_plan(
     for kind in wanted:
         least = {"kill": 3, "power": 3, "ambush": 4, "partition": 2}.get(kind, 1)
         for _ in range(chance.randint(least, 2 * least + 2)):
-            fault = PlannedFault(
-                chance.randint(300, for_ms), kind, chance.getrandbits(32)
-            )
-            plan.append(fault)
+            at_ms = chance.randint(300, for_ms)
+            plan.append(PlannedFault(at_ms, kind, chance.getrandbits(32)))
     return sorted(plan)
 
 
@@ -81,21 +65,7 @@ class Faults:
     def __init__(self, world: World, plan: list[PlannedFault]) -> None:
         """Schedule the plan's faults."""
         self.world = world
-        self.plan = plan
         self.injected: dict[str, int] = {}
-        self.acts: Mapping[str, Callable[[Host, Random], bool]] = {
-            "kill": self._kill,
-            "power": self._power,
-            "ambush": self._ambush,
-            "partition": self._partition,
-            "reset": self._reset,
-            "delay": self._delay,
-            "pause": self._pause,
-            "clock": self._clock,
-            "fsync": self._fsync,
-            "slow": self._slow,
-            "client": self._client,
-        }
         for fault in plan:
             world.later(fault.at_ms, self._inject, fault)
 
@@ -120,7 +90,7 @@ class Faults:
             return
         chance = Random(fault.dice)
         host = self._victim(chance)
-        if self.acts[fault.kind](host, chance):
+        if _INJECTORS[fault.kind](self, host, chance):
             self.injected[fault.kind] = self.injected.get(fault.kind, 0) + 1
             if fault.kind not in QUIET:
                 self.world.report(fault.kind, host.sid)
@@ -134,18 +104,15 @@ class Faults:
 
     def _kill(self, host: Host, chance: Random, how: str = KILL) -> bool:
         """Kill one server, or several at once, after some more effects."""
-        victims = {host.sid: host}
+        victims = [host]
         if chance.random() < 0.3:
             hosts = list(self.world.hosts.values())
-            for other in chance.sample(hosts, chance.randint(1, len(hosts))):
-                victims[other.sid] = other
-        fell = False
-        for victim in victims.values():
-            if victim.up:
-                victim.fuse = chance.randint(0, 40)
-                victim.fuse_how = how
-                fell = True
-        return fell
+            victims += chance.sample(hosts, chance.randint(1, len(hosts)))
+        running = [victim for victim in dict.fromkeys(victims) if victim.up]
+        for victim in running:
+            victim.fuse = chance.randint(0, 40)
+            victim.fuse_how = how
+        return bool(running)
 
     def _power(self, host: Host, chance: Random) -> bool:
         return self._kill(host, chance, POWER)
@@ -227,3 +194,19 @@ class Faults:
         later_ms = chance.randint(300, 4000)
         self.world.later(later_ms, self.world.network.close_cut, cut)
         return True
+
+
+_INJECTORS: Mapping[str, Callable[[Faults, Host, Random], bool]] = {
+    "kill": Faults._kill,  # the process ends between two effects; its writes survive
+    "power": Faults._power,  # the same, and what was not synced may be lost
+    "ambush": Faults._ambush,  # a kill or power cut soon after a certain event
+    "partition": Faults._partition,  # one way or both; partitions overlap
+    "reset": Faults._reset,  # a server's quorum connections break
+    "delay": Faults._delay,  # messages take long, votes get lost
+    "pause": Faults._pause,  # a server stands still, and goes on
+    "clock": Faults._clock,  # a server's wall clock jumps
+    "fsync": Faults._fsync,  # a sync fails: the server ends and recovers
+    "slow": Faults._slow,  # a disk takes its time
+    "client": Faults._client,  # a client is disconnected or cut off
+}
+KINDS = tuple(_INJECTORS)

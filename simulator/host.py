@@ -1,4 +1,4 @@
-"""One simulated machine: a real `Server`, and the world as it sees it.
+"""One simulated machine: a real `Server`, its links, and the world as it sees it.
 
 A fuse is a countdown to a crash. If one is set, each call from the server to its world
 decrements it; at zero the process dies on the spot, between two effects of one list or
@@ -9,29 +9,32 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from random import Random
-from typing import Protocol
+from typing import Any, Protocol
 
+from node import events, members
 from node.broadcast.effects import UPSTREAM
 from node.clients.connection import OPEN, Connection
 from node.config import Config
 from node.effects import Note, note
-from node.events import LeaderDialed, NodeStopped, NotificationSent
 from node.quorum import Ensemble
 from node.server import Server
 from node.settings import started
+from node.storage.snapshot import StreamReader
 from node.storage.store import Store, StoreEnvironment
 from node.wire.notification import Notification, PeerState
-from node.wire.quorum import Run
+from node.wire.quorum import ORDINARY, PacketType, Run
 from simulator.checkers import Checker
-from simulator.disk import SimDisk
-from simulator.frames import Frames
-from simulator.members import configured
-from simulator.network import Caller, Channel, Down, Link, LinkWorld, connect
-from simulator.worker import SimWorker
+from simulator.disk import SimDisk, SimWorker
+from simulator.network import Channel, Down, Frames, Network
 
 KILL, POWER = "kill", "power"  # how a process ends: does the cache survive?
 EIO = "fsync"
 Entry = tuple[int, Callable[..., None], tuple[object, ...]]  # life, act, arguments
+
+
+def member(sid: int, role: str = members.PARTICIPANT) -> members.Server:
+    """Return a server's line in every configuration."""
+    return members.Server(sid, f"n{sid}", 2888 + sid, 3888 + sid, role, "", 2181)
 
 
 class Died(Exception):
@@ -43,18 +46,18 @@ class Died(Exception):
         self.how = how
 
 
-class HostWorld(LinkWorld, Protocol):
+class HostWorld(Protocol):
     """The world as a simulated server or client sees it."""
 
+    now_ms: int
     chance: Random
+    network: Network
+    checker: Checker
+    hosts: "dict[int, Host]"
+    narrated: bool  # whether somebody reads events
 
-    @property
-    def checker(self) -> Checker:
-        """Return the checkers of this world."""
-
-    @property
-    def hosts(self) -> "Mapping[int, Host]":
-        """Return every server, by sid."""
+    def later(self, after_ms: int, act: Callable[..., None], *args: Any) -> None:
+        """Schedule an action."""
 
     def published(self, host: "Host", published: Note, name: str) -> None:
         """Show an event to the checkers, and to the narrator if there is one."""
@@ -74,26 +77,15 @@ class Host:
         self.nonce = lambda: f"{world.chance.getrandbits(64):x}"  # for logins
         self.up = False
         self.life = 0  # what is meant for an older life is lost
-        self.seq = 0  # events of this life
         self.inbox: deque[Entry] | None = None  # what a paused server will find
         self.skew_ms = 0  # of the wall clock
         self.slow_ms = 3  # how much longer a disk job may take
         self.fuse = -1  # so many calls until the process dies; -1: no countdown
         self.fuse_how = KILL
         self.ambush: tuple[str, int, str] | None = None  # starts the countdown
-        self.server: Server
-        self.store: Store
-        self.workers: tuple[SimWorker, SimWorker]
-        self.links: dict[int, Link] = {}
-        self.link_count = UPSTREAM
-        self.listening = ""  # a leader for "learners", a follower for "observers"
         self.port_taken = False  # by somebody outside the ensemble
-        self.timers: dict[str, int] = {}
         self.token = 0  # of the latest timer that was set
-        self.settling = False
-        self.clients: dict[Connection, tuple[Caller, Channel]] = {}
-        self.frames: defaultdict[Connection, Frames] = defaultdict(Frames)
-        self.because_ids: tuple[str, ...] = ()
+        self.workers: tuple[SimWorker, ...] = ()
 
     @property
     def disks(self) -> Mapping[int, SimDisk]:
@@ -104,19 +96,19 @@ class Host:
 
     def boot(self) -> None:
         """Start a process on what the disk holds; StorageError if it refuses."""
-        self.life = self.life + 1
+        self.life += 1
         self.up = True
-        self.seq = 0
-        self.because_ids = ()
-        self.links = {}
+        self.seq = 0  # events of this life
+        self.because_ids: tuple[str, ...] = ()
+        self.links: dict[int, Link] = {}
         self.link_count = UPSTREAM
-        self.listening = ""
-        self.timers = {}
+        self.listening = ""  # a leader for "learners", a follower for "observers"
+        self.timers: dict[str, int] = {}
         self.settling = False
-        self.clients = {}
-        self.frames.clear()
+        self.clients: dict[Connection, Channel] = {}  # the way back to each
+        self.frames: defaultdict[Connection, Frames] = defaultdict(Frames)
         self.publish(note(started(self.config, self.life)))
-        self.workers = self._worker(), self._worker()
+        self.workers = SimWorker(self._disk_job), SimWorker(self._disk_job)
         env = StoreEnvironment(
             snap_disk=self.disk,
             log_disk=self.disk,
@@ -134,19 +126,16 @@ class Host:
         self.server.boot()
         self.later(self.config.tick_ms // 2, self._half_tick)
 
-    def _worker(self) -> SimWorker:
-        def start(act: Callable[..., None], *args: object) -> None:
-            self.burn()
-            self.later(1 + self.world.chance.randint(0, self.slow_ms), act, *args)
-
-        return SimWorker(start)
+    def _disk_job(self, act: Callable[..., None], *args: object) -> None:
+        self.burn()
+        self.later(1 + self.world.chance.randint(0, self.slow_ms), act, *args)
 
     def die(self, how: str, steps: int = -1) -> None:
         """End the process this many steps into a disk job; -1 picks at random."""
         chance = self.world.chance
         self.fuse = -1
         self.ambush = None
-        for worker in self.workers if hasattr(self, "workers") else ():
+        for worker in self.workers:
             if worker.job is not None and how != EIO:
                 self._interrupt(worker, chance.randint(0, 6) if steps < 0 else steps)
         self.up = False
@@ -157,7 +146,7 @@ class Host:
         late_ms = chance.randint(0, 1500) if how == POWER else 0
         for link in list(self.links.values()):
             link.break_off("closed", losing=how == POWER, after_ms=late_ms)
-        for _, channel in self.clients.values():
+        for channel in self.clients.values():
             channel.end(Down("closed"), losing=how == POWER, after_ms=late_ms)
 
     def _interrupt(self, worker: SimWorker, steps: int) -> None:
@@ -189,13 +178,14 @@ class Host:
 
     def resume(self) -> None:
         """Resume, and handle the backlog in order."""
-        waiting, self.inbox = self.inbox, None
+        waiting = self.inbox
+        self.inbox = None
         for life, act, args in waiting or ():
             self.run(life, act, *args)
 
-    def later(self, after_ms: int, act: Callable[..., None], *args: object) -> int:
+    def later(self, after_ms: int, act: Callable[..., None], *args: object) -> None:
         """Schedule an action, to run only if this process is still alive."""
-        return self.world.later(after_ms, self.run, self.life, act, *args)
+        self.world.later(after_ms, self.run, self.life, act, *args)
 
     def burn(self) -> None:
         """Count the fuse down by one step."""
@@ -212,7 +202,7 @@ class Host:
         self.server.logged(first, last, txns)
 
     def _disk_failed(self, error: OSError) -> None:
-        self.publish(note(NodeStopped(f"disk: {error}", 10)))
+        self.publish(note(events.NodeStopped(f"disk: {error}", 10)))
         raise Died(EIO)
 
     # --- the environment, as `node.environment` names it ----------------------------
@@ -278,7 +268,12 @@ class Host:
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
         """Save the membership, which outlives the process."""
         self.burn()
-        self.config = configured(self.config, committed, last_seen)
+        self.config = self.config._replace(
+            servers={one.sid: one for one in committed.servers},
+            version=committed.version,
+            groups=committed.quorum.groups,
+            next_ensemble=last_seen if last_seen != committed else None,
+        )
 
     def tell(self, to: int, notification: Notification) -> None:
         """Send a vote."""
@@ -289,8 +284,11 @@ class Host:
         self.world.checker.notified(self.sid, notification)
         name = ""
         if self.world.narrated:
-            n, state = notification, PeerState(notification.state).name
-            sent = NotificationSent(to, state, n.round, n.leader, n.zxid, n.peer_epoch)
+            n = notification
+            state = PeerState(n.state).name
+            sent = events.NotificationSent(
+                to, state, n.round, n.leader, n.zxid, n.peer_epoch
+            )
             name = self.mention(note(sent))
 
         def hear() -> None:
@@ -300,13 +298,8 @@ class Host:
 
     def hear(self, sid: int, notification: Notification, message: str) -> None:
         """Receive a vote."""
-        self.world.checker.heard(self, notification)
+        self.world.checker.coverage.heard(self.server.peer, notification)
         self.server.heard(sid, notification, message)
-
-    def received(self, link: int, run: Run, event_id: str) -> None:
-        """Receive a run of packets."""
-        self.world.checker.received(self, link, run)
-        self.server.received(link, run, event_id)
 
     def send(self, links: tuple[int, ...], runs: Sequence[Run]) -> None:
         """Queue packets."""
@@ -332,8 +325,9 @@ class Host:
 
     def dial(self, sid: int, *, follower: bool) -> None:
         """Call a leader or a follower; it takes a moment, and may fail."""
-        called = self.world.hosts[sid], "observers" if follower else "learners"
-        self.later(1 + 2 * self.world.network.delay_ms(), self._dialed, *called)
+        peer = self.world.hosts[sid]
+        listening = "observers" if follower else "learners"
+        self.later(1 + 2 * self.world.network.delay_ms(), self._dialed, peer, listening)
 
     def _dialed(self, peer: "Host", listening: str) -> None:
         if self.server.peer.called != peer.sid or UPSTREAM in self.links:
@@ -343,7 +337,7 @@ class Host:
         if away or not peer.up or peer.listening != listening:
             self.server.dial_failed(f"n{peer.sid}", 2888, "Connection refused")
             return
-        self.publish(note(LeaderDialed(peer.sid, f"n{peer.sid}", 2888)))
+        self.publish(note(events.LeaderDialed(peer.sid, f"n{peer.sid}", 2888)))
         connect(self, peer)
 
     def hang_up(self, link: int) -> None:
@@ -370,12 +364,11 @@ class Host:
 
     # --- clients ----------------------------------------------------------------
 
-    def accept(self, client: Caller, answers: Channel) -> Connection | None:
+    def accept(self, address: str, answers: Channel) -> Connection | None:
         """Accept a client's connection."""
-        address = f"10.0.0.{-client.number}:{client.tries}"
         conn = self.server.service.connect(address, self.world.now_ms)
         if conn is not None:
-            self.clients[conn] = client, answers
+            self.clients[conn] = answers
         return conn
 
     def feed(self, conn: Connection, chunk: bytes | Down) -> None:
@@ -386,7 +379,7 @@ class Host:
             del self.clients[conn]
             self.server.service.disconnect(conn)
         else:
-            whole = self.frames[conn].complete(chunk)
+            whole = self.frames[conn].feed(chunk)
             if whole and conn.state == OPEN and not conn.closing:
                 self.world.checker.client_heard(self, conn.session)
             self.server.service.feed(conn, chunk, self.world.now_ms)
@@ -395,7 +388,7 @@ class Host:
     def _flush_client(self, conn: Connection) -> None:
         if conn not in self.clients:
             return
-        channel = self.clients[conn][1]
+        channel = self.clients[conn]
         if conn.out:
             channel.send(b"".join(conn.out))
             conn.out.clear()
@@ -403,3 +396,123 @@ class Host:
             del self.clients[conn]
             channel.end(Down("closed"), losing=False)
             self.later(0, self.server.service.disconnect, conn)
+
+
+class Link:
+    """One server's end of a quorum connection, as `node.shell.quorum_port` has it."""
+
+    def __init__(self, host: Host, number: int, peer: int) -> None:
+        """Link UPSTREAM (0) is ours to the leader; others are learners'."""
+        self.host = host
+        self.number = number
+        self.peer = peer
+        self.channel: Channel
+        self.out: list[Run] = []
+        self.chunks: Iterator[bytes] | None = None  # of a tree that is being sent
+        self.reader: StreamReader | None = None
+        self.tree_zxid = 0
+
+    def put(self, runs: Sequence[Run]) -> None:
+        """Queue packets."""
+        self.out += runs
+        for packet in runs if self.host.world.narrated else ():
+            if packet.type not in ORDINARY:
+                sent = events.PacketSent(
+                    self.peer, PacketType(packet.type).name, packet.zxid
+                )
+                self.host.mention(note(sent))
+
+    def flush(self) -> None:
+        """Send what is queued, unless a tree has to go first."""
+        if self.out and self.chunks is None:
+            passing = self.host.world.network.begins(self.channel.ends, self.out)
+            for part in (self.out[:passing], self.out[passing:]):
+                if part:
+                    self.channel.send(part)
+            self.out = []
+
+    def send_tree(self, chunks: Iterator[bytes]) -> None:
+        """Stream a tree in chunks; queued packets wait behind it."""
+        self.flush()
+        self.chunks = chunks
+        self.stream()
+
+    def stream(self) -> None:
+        """Send one more piece."""
+        if self.chunks is None:
+            return
+        chunk = next(self.chunks, None)
+        if chunk is None:
+            self.chunks = None
+            self.flush()
+        else:
+            self.channel.send(chunk)
+            self.host.server.tree_moved(self.number)
+            self.host.later(1, self.stream)
+
+    def hang_up(self) -> None:
+        """End the connection; our owner knows."""
+        if self.chunks is None:
+            self.flush()
+        self.break_off("closed", losing=False)
+
+    def break_off(self, why: str, *, losing: bool, after_ms: int = 0) -> None:
+        """End it at our end; the peer will hear."""
+        self.host.links.pop(self.number, None)
+        self.chunks = None
+        self.channel.end(Down(why), losing=losing, after_ms=after_ms)
+
+    def arrived(self, item: Any) -> None:
+        """Deliver an item, unless it was meant for an earlier incarnation."""
+        self.host.run(self.host.life, self._take, item)
+
+    def _take(self, item: Any) -> None:
+        if self.host.links.get(self.number) is not self:
+            return
+        if isinstance(item, Down):
+            self.break_off("closed", losing=False)
+            self.host.server.link_down(self.number, item.why)
+        elif isinstance(item, bytes):
+            self._read_tree(item)
+        else:
+            self._read_packets(item)
+        self.host.settle_soon()
+
+    def _read_packets(self, sent: list[Run]) -> None:
+        for run in self.host.world.network.parted(sent):
+            if self.host.links.get(self.number) is not self:
+                return  # an earlier packet made us hang up
+            cause = ""
+            if self.host.world.narrated and run.type not in ORDINARY:
+                kind = PacketType(run.type).name
+                cause = self.host.mention(
+                    note(events.PacketReceived(self.peer, kind, run.zxid))
+                )
+            if run.type == PacketType.SNAP:
+                self.reader = StreamReader()
+                self.tree_zxid = run.zxid
+            self.host.world.checker.received(self.host, self.number, run)
+            self.host.server.received(self.number, run, cause)
+
+    def _read_tree(self, chunk: bytes) -> None:
+        assert self.reader is not None, "a tree without SNAP"
+        rest = self.reader.feed(chunk)
+        self.host.server.tree_moved(self.number)
+        if rest is not None:
+            tree = self.reader.tree
+            self.reader = None
+            self.host.server.tree_received(self.number, self.tree_zxid, tree)
+
+
+def connect(learner: Host, leader: Host) -> None:
+    """Join two servers by a quorum connection."""
+    network = learner.world.network
+    leader.link_count += 1
+    here = Link(learner, UPSTREAM, leader.sid)
+    there = Link(leader, leader.link_count, learner.sid)
+    here.channel = Channel(network, (learner.sid, leader.sid), there.arrived)
+    there.channel = Channel(network, (leader.sid, learner.sid), here.arrived)
+    learner.links[UPSTREAM] = here
+    leader.links[there.number] = there
+    leader.run(leader.life, leader.server.link_up, there.number)
+    learner.run(learner.life, learner.server.link_up, UPSTREAM)

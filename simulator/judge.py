@@ -7,7 +7,7 @@ everything that any client had seen before it was sent.
 """
 
 from collections.abc import Mapping
-from typing import NamedTuple, Protocol
+from typing import NamedTuple
 
 from node.wire.client import MULTI_HEADER, STAT, Err, Op
 from node.wire.jute import INT, read_buffer, read_ustring
@@ -41,20 +41,11 @@ class Sent(NamedTuple):
     seen: Mapping[int, int]  # of a sync: epoch -> the newest zxid anybody was shown
 
 
-class Known(Protocol):
-    """What all sessions share: the agreed past, and how much of it clients know."""
-
-    past: Past
-    acked_zxid: int
-    seen: dict[int, int]
-
-
 class Judge:
     """What one session has seen so far."""
 
-    def __init__(self, checker: Known) -> None:
-        self.checker = checker
-        self.past = checker.past
+    def __init__(self, past: Past) -> None:
+        self.past = past
         self.last_zxid = 0
         self.epoch = 0  # of the leader under which our server serves us
         self.watching = Watching(self.past)
@@ -72,7 +63,7 @@ class Judge:
             )
         self.watching.shown(zxid)
         self.last_zxid = zxid
-        seen = self.checker.seen
+        seen = self.past.seen
         epoch = epoch_of(zxid)
         if counter_of(zxid) and zxid > seen.get(epoch, 0):
             seen[epoch] = zxid
@@ -134,7 +125,7 @@ class Judge:
             there = self.past.at(sent.path, zxid) is not None
             if there != CLAIMS[sent.op, err]:
                 raise Violation(f"Refusal: {sent.path} at {zxid:#x}: error {err}")
-        self.checker.acked_zxid = max(self.checker.acked_zxid, zxid)
+        self.past.acked_zxid = max(self.past.acked_zxid, zxid)
 
     def _stored(self, sent: Sent, zxid: int, body: bytes) -> None:
         """The znode must be as the client asked, and as the answer says."""

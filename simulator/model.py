@@ -7,6 +7,7 @@ Server trees are compared with it by fingerprint.
 """
 
 import re
+from operator import attrgetter
 from typing import NamedTuple
 
 from node.tree.znodes import CONFIG_PATH, CONTAINER_OWNER, TTL_MARK, Tree
@@ -47,6 +48,7 @@ class Node(NamedTuple):
     mtime: int
 
 
+_FIELDS = attrgetter(*Node._fields)
 _SYSTEM = Node(b"", 0, 0, 0, 0, 0, 0, 0, 0)
 
 
@@ -141,12 +143,8 @@ class Model:
     def _multi(self, header: TxnHeader, record: bytes) -> None:
         """Apply all operations or none: one failure fails them all."""
         operations = read(MultiTxn, record, 0)[0].operations
-        if any(operation.type == Op.ERROR for operation in operations):
-            errors = [
-                read(ErrorTxn, one.record or b"", 0)[0].err
-                for one in operations
-                if one.type == Op.ERROR
-            ]
+        failed = [one for one in operations if one.type == Op.ERROR]
+        if errors := [read(ErrorTxn, one.record or b"", 0)[0].err for one in failed]:
             if errors[0] == Err.OK or set(errors[1:]) - {Err.RUNTIME_INCONSISTENCY}:
                 raise Violation(f"Multi: {header.zxid:#x} is refused by {errors}")
             return
@@ -182,7 +180,8 @@ class Model:
         txn: CreateTxn | CreateContainerTxn | CreateTTLTxn,
         owner: int,
     ) -> None:
-        path, above = txn.path, parent_of(txn.path)
+        path = txn.path
+        above = parent_of(path)
         if path in self.nodes:
             raise Violation(f"{header.zxid:#x} creates {path}, which is there")
         parent = self._node(header, above)
@@ -190,7 +189,8 @@ class Model:
             raise Violation(f"{header.zxid:#x} creates {path} below an ephemeral")
         self._expect(header, above, txn.parent_cversion, parent.cversion + 1)
         if _NUMBERED.search(path):
-            number, last = int(path[-10:]), self.numbers.get(above, -1)
+            number = int(path[-10:])
+            last = self.numbers.get(above, -1)
             if number <= last:
                 raise Violation(f"Sequence: {path} of {header.zxid:#x} after {last}")
             self.numbers[above] = number
@@ -299,17 +299,7 @@ def difference(tree: Tree, model: Model) -> str:
 
 
 def _as_model(node: TreeNode) -> Node:
-    return Node(
-        node.data,
-        node.owner,
-        node.version,
-        node.cversion,
-        node.czxid,
-        node.mzxid,
-        node.pzxid,
-        node.ctime,
-        node.mtime,
-    )
+    return Node(*_FIELDS(node))
 
 
 def parent_of(path: str) -> str:

@@ -4,15 +4,11 @@ Servers join, leave, and turn into observers and back, amid crashes and partitio
 Often the leader itself is removed. No change waits for the previous one.
 """
 
-from random import Random
-
 from node.wire.client import Op, ReconfigRequest
 from node.wire.jute import pack
 from simulator.clients import Client
-from simulator.host import HostWorld
-from simulator.members import member
+from simulator.host import member
 
-NUMBER = -90
 ASKS_EVERY = 60  # of its turns, on the average
 VOTERS_MIN = 2
 
@@ -22,31 +18,23 @@ class Operator(Client):
 
     is_superuser = True
 
-    def __init__(self, world: HostWorld, chance: Random) -> None:
-        super().__init__(world, NUMBER, chance)
-        self.also = self._reconfigure
-
-    def _reconfigure(self) -> bool:
+    def _ask(self) -> None:
         chance = self.chance
         if chance.randrange(ASKS_EVERY):
-            return True
+            return
         sids = sorted(self.world.hosts)
         voters = chance.sample(sids, chance.randint(VOTERS_MIN, len(sids)))
         rest = [sid for sid in sids if sid not in voters]
         observers = chance.sample(rest, chance.randint(0, len(rest)))
         lines = [_line(sid, "participant") for sid in voters]
         lines += [_line(sid, "observer") for sid in observers]
-        joining = None
-        leaving = None
-        whole = None
         if chance.random() < 0.4:
-            whole = ",".join(lines)
+            change = ReconfigRequest(None, None, ",".join(lines), -1)
         else:
             joining = ",".join(chance.sample(lines, chance.randint(0, 2)))
             leaving = ",".join(map(str, chance.sample(sids, chance.randint(0, 2))))
-        body = pack(ReconfigRequest(joining, leaving, whole, -1))
-        self.request(Op.RECONFIG, "/zookeeper/config", body)
-        return True
+            change = ReconfigRequest(joining, leaving, None, -1)
+        self.request(Op.RECONFIG, "/zookeeper/config", pack(change))
 
 
 def _line(sid: int, role: str) -> str:

@@ -36,6 +36,8 @@ class Past:
         self.znodes: dict[str, list[tuple[int, Znode | None]]] = {}
         self.listed: dict[str, list[int]] = {}  # parent -> when a child came or went
         self.requests: dict[tuple[int, int], int] = {}  # (session, cxid) -> zxid
+        self.acked_zxid = 0  # the newest write that a client knows of
+        self.seen: dict[int, int] = {}  # epoch: the newest zxid a client was shown
 
     @property
     def last_zxid(self) -> int:
@@ -96,10 +98,5 @@ class Past:
 
     def children(self, path: str, zxid: int) -> set[str]:
         """Return the names below a path as they were then."""
-        top = path.rstrip("/") + "/"
-        below = [p for p in self.znodes if p.startswith(top) and p != top]
-        return {
-            p[len(top) :]
-            for p in below
-            if "/" not in p[len(top) :] and self.at(p, zxid) is not None
-        }
+        below = (p for p in self.znodes if p != "/" and parent_of(p) == path)
+        return {p.rpartition("/")[2] for p in below if self.at(p, zxid) is not None}

@@ -15,7 +15,6 @@ from simulator.drills.play import VOTERS, Drills
 from simulator.faults import Faults, PlannedFault, draw_plan
 from simulator.host import KILL
 from simulator.operator import Operator
-from simulator.passing import asks
 from simulator.violation import Violation
 from simulator.world import Audience, Shape, World
 
@@ -74,14 +73,16 @@ def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
     shape = Shape.drawn(chance, voters)._replace(purging=purging, passing=passing)
     if reconfiguring:
         shape = Shape(5, 0, shape.snap_count, reconfiguring=True)
-    elif grouped or relaying:
-        shape = _special(shape.snap_count, grouped=grouped)
+    elif grouped:
+        shape = Shape(5, 0, shape.snap_count, groups=GROUPS)
+    elif relaying:
+        shape = Shape(3, 3, shape.snap_count, relaying=True)
     world = World(seed, shape, audience)
     steer = Random(f"steer {seed}") if steered and kinds is None else None
     faults = Faults(world, _plan(world, chance, kinds, steer, drill))
     broken = ""
     try:
-        _storm(world, chance, rarely=steer is not None, passing=passing)
+        _storm(world, chance, rarely=steer is not None)
         faults.heal()
         _peace(world)
     except Violation as violation:
@@ -93,13 +94,13 @@ def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
         seed,
         broken,
         faults.injected,
-        sum(world.deaths.values()),
+        world.deaths,
         checker.elections,
-        checker.commits,
+        len(checker.past.agreed),
         checker.operations,
         world.steps,
         world.now_ms,
-        checker.coverage.reached,
+        dict(checker.coverage),
         checker.past.model.cleaned,
     )
 
@@ -123,23 +124,17 @@ def _plan(
     return plan
 
 
-def _special(snap_count: int, *, grouped: bool) -> Shape:
-    if grouped:
-        return Shape(5, 0, snap_count, groups=GROUPS)
-    return Shape(3, 3, snap_count, relaying=True)
-
-
-def _storm(world: World, chance: Random, *, rarely: bool, passing: bool) -> None:
+def _storm(world: World, chance: Random, *, rarely: bool) -> None:
     world.boot_all()
     for number in range(1, chance.choice((3, 4, 5)) + 1):
         rare = Random(f"client {world.seed} {number}") if rarely else None
         client = Client(world, -number, Random(world.seed * 100 + number), rare)
-        if passing:
-            client.also = asks(client, Random(f"passing {world.seed} {number}"))
+        if world.shape.passing:
+            client.passing = Random(f"passing {world.seed} {number}")
         world.clients.append(client)
         world.later(chance.randint(0, 500), client.connect)
     if world.shape.reconfiguring:
-        operator = Operator(world, Random(f"operator {world.seed}"))
+        operator = Operator(world, -90, Random(f"operator {world.seed}"))
         world.clients.append(operator)
         world.later(1500, operator.connect)
     world.run(STORM_MS)

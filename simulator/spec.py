@@ -30,10 +30,7 @@ class Server:
         self.proposed = 0  # the last that this server proposed in its epoch
         self.uncut = 0  # the end of its log before a TRUNC
         self.tree_zxid = -1  # of a tree that came and is not yet on disk
-        self.sync_target = (
-            0,
-            0,
-        )  # epoch, and where its leader's history ends
+        self.sync_target = 0, 0  # epoch, and where its leader's history ends
 
 
 Grouping = tuple[frozenset[int], ...]  # of voters; empty: heads are counted

@@ -5,10 +5,9 @@ live in it, from election to client service, with the node's own log and recover
 code on simulated disks; faults and clients are drawn from the seed as well.
 """
 
-import heapq
 from collections.abc import Callable
 from random import Random
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from node.config import Config
 from node.effects import Note
@@ -18,9 +17,8 @@ from node.storage.disk import StorageError
 from node.wire.notification import PeerState
 from simulator.checkers import Checker
 from simulator.clients import Client
-from simulator.host import EIO, KILL, Died, Host
-from simulator.members import member
-from simulator.network import Heard, Network
+from simulator.host import EIO, KILL, Died, Host, member
+from simulator.network import Clock, Heard, Network
 from simulator.spec import Grouping
 from simulator.violation import Violation
 
@@ -59,68 +57,46 @@ class Audience(NamedTuple):
     link: Heard = lambda _what, _pairs: None  # a cut that begins or ends
 
 
-class World:
+class World(Clock):
     """Servers, network, disks, clock and chance, all from one seed."""
 
     def __init__(
         self, seed: int, shape: Shape, audience: Audience | None = None
     ) -> None:
         """Build the world; no server is up before `boot_all`."""
+        super().__init__()
         self.seed = seed
         self.shape = shape
         self.chance = Random(seed)
-        self.now_ms = 0
-        self.order = 0
-        self.future: list[tuple[int, int, Callable[..., None], tuple[Any, ...]]] = []
         self.audience = audience
         self.narrated = audience is not None
         self.network = Network(self, Random(seed + 1))
         if audience is not None:
             self.network.heard = audience.link
-        configs = [_config(sid, shape) for sid in _sids(shape)]
-        self.hosts = {config.my_id: Host(self, config) for config in configs}
+        self.hosts = {sid: Host(self, _config(sid, shape)) for sid in _sids(shape)}
         self.voters = frozenset(range(1, shape.voters + 1))
         self.checker = Checker(self.voters, shape.groups)
         if shape.reconfiguring:
             first = frozenset(range(1, shape.voters - JOINERS + 1))
             self.checker.reconfigured(first)
         self.clients: list[Client] = []
-        self.deaths: dict[str, int] = {}  # how -> how often
-        self.repaired = 0  # disks that a power cut left unreadable
-        self.steps = 0
+        self.deaths = 0
         self.peace = False
-
-    # --- running ------------------------------------------------------------------
-
-    def run(self, for_ms: int) -> None:
-        """Let simulated time pass."""
-        until = self.now_ms + for_ms
-        future = self.future
-        while future and future[0][0] <= until:
-            self.now_ms, _, act, args = heapq.heappop(future)
-            self.steps += 1
-            act(*args)
-        self.now_ms = until
-
-    def later(self, after_ms: int, act: Callable[..., None], *args: Any) -> int:
-        """Schedule an action; ties keep their order."""
-        self.order += 1
-        heapq.heappush(self.future, (self.now_ms + after_ms, self.order, act, args))
-        return self.order
 
     # --- servers ------------------------------------------------------------------
 
     def boot_all(self) -> None:
         """Start every server."""
         for host in self.hosts.values():
-            if not host.up:
-                self.boot(host)
+            self.boot(host)
 
     def boot(self, host: Host) -> None:
-        """Start a process, repairing power-cut damage as an operator would.
+        """Start a process unless one runs; repair power-cut damage like an operator.
 
         A removed server also gets a member list that includes it, so it can rejoin.
         """
+        if host.up:
+            return
         if host.sid not in host.config.servers:
             servers = {**host.config.servers, host.sid: member(host.sid)}
             config = host.config._replace(servers=servers, version=0)
@@ -132,42 +108,29 @@ class World:
         except OSError:
             self.died(host, EIO)
         except StorageError as error:
-            if not self._repair(host):
+            if not host.disk.synced_only:
                 raise Violation(
                     f"n{host.sid} refuses its synced disk: {error}"
                 ) from error
+            host.disk.repair()
+            self.report("repaired", host.sid)
             host.die(KILL)
             self.boot(host)
         else:
             self.checker.look(host)
 
-    def _repair(self, host: Host) -> bool:
-        """Cut off what was never synced; False if there is nothing to cut off."""
-        if not host.disk.synced_only:
-            return False
-        host.disk.repair()
-        host.disk.synced_only = {}
-        self.repaired += 1
-        self.report("repaired", host.sid)
-        return True
-
     def died(self, host: Host, how: str) -> None:
         """End a process whose fuse has run out, and restart it soon."""
         self.end(host, how)
         down_ms = self.chance.randint(10, self.chance.choice((200, 2500)))
-        self.later(down_ms, self.revive, host)
+        self.later(down_ms, self.boot, host)
 
     def end(self, host: Host, how: str, steps: int = -1) -> None:
         """End a process this many steps into its current disk job."""
         if host.up:
-            self.deaths[how] = self.deaths.get(how, 0) + 1
+            self.deaths += 1
             self.report(how, host.sid)
             host.die(how, steps)
-
-    def revive(self, host: Host) -> None:
-        """Start a process unless one runs."""
-        if not host.up:
-            self.boot(host)
 
     def published(self, host: Host, published: Note, name: str) -> None:
         """Show an event to the checkers, and to the narrator if there is one."""

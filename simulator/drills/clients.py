@@ -92,4 +92,4 @@ def reads_under_a_new_leader(world: World, chance: Random) -> Iterator[Wait]:
             client.hang_up()  # it asks again once it is back
             for one in world.clients:
                 one.come_back()
-            world.revive(old)
+            world.boot(old)

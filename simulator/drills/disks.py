@@ -30,9 +30,9 @@ def acked_on_slow_disks(world: World, chance: Random) -> Iterator[Wait]:
         world.end(host, POWER)
     yield chance.randint(5, 50)
     for host in rest:
-        world.revive(host)
+        world.boot(host)
     yield lambda: any(leads(host, phase="broadcast") for host in rest)
-    world.revive(leader)
+    world.boot(leader)
 
 
 def log_torn_and_continued(world: World, chance: Random) -> Iterator[Wait]:
@@ -52,10 +52,10 @@ def log_torn_and_continued(world: World, chance: Random) -> Iterator[Wait]:
         yield lambda: torn.up and torn.workers[0].job is not None
         world.end(torn, POWER, steps=1)  # between a write and its sync
         yield chance.randint(2, 10)
-        world.revive(torn)
+        world.boot(torn)
         yield lambda: serving(torn)
     write(client, chance, 2)
     yield chance.randint(10, 30)
     world.end(torn, KILL)
     yield chance.randint(2, 10)
-    world.revive(torn)
+    world.boot(torn)

@@ -1,6 +1,7 @@
 """Drills with diverging histories: tails that no quorum has, and late votes."""
 
 from collections.abc import Generator, Iterator
+from itertools import permutations
 from random import Random
 
 from simulator.clients import Client
@@ -10,10 +11,9 @@ from simulator.drills.parts import (
     all_serve,
     at,
     held,
-    kept_waiting,
+    held_from,
     leads,
     logs_a_tail,
-    nobody_joins,
     others,
     serving,
     slow_links,
@@ -38,11 +38,11 @@ def joins_in_flight(world: World, chance: Random) -> Iterator[Wait]:
     with held(world, *[(host.sid, leader.sid) for host in rest]):
         write(client, chance, chance.randint(1, 3))
         yield chance.randint(5, 20)
-        world.revive(joins)
+        world.boot(joins)
         began_ms = world.now_ms
         yield lambda: serving(joins) or world.now_ms - began_ms > HOLD_MAX_MS
         yield chance.randint(0, 20)
-    world.revive(joins)
+    world.boot(joins)
 
 
 def ahead_of_the_leader(world: World, chance: Random) -> Iterator[Wait]:
@@ -61,12 +61,12 @@ def ahead_of_the_leader(world: World, chance: Random) -> Iterator[Wait]:
         for host in (*rest, ahead):  # what was on its way finds nobody
             world.end(host, KILL)
     for host in rest:
-        world.revive(host)
-    with nobody_joins(world, rest):
+        world.boot(host)
+    with held_from(world, "FOLLOWERINFO", *permutations(rest, 2)):  # nobody joins
         yield lambda: any(leads(host, phase="discovery") for host in rest)
-        world.revive(ahead)
+        world.boot(ahead)
         yield chance.randint(60, 350)
-    world.revive(ahead)
+    world.boot(ahead)
 
 
 def snapshot_beyond_the_cut(world: World, chance: Random) -> Iterator[Wait]:
@@ -78,14 +78,14 @@ def snapshot_beyond_the_cut(world: World, chance: Random) -> Iterator[Wait]:
     crashes, first = yield from _two_tails(world, chance)
     last = others(world, crashes, first)[0]
     how = chance.choice((KILL, POWER))
-    world.revive(first)
-    world.revive(crashes)
+    world.boot(first)
+    world.boot(crashes)
     crashes.ambush = "NewLeaderReceived", chance.randint(3, 9), how
     yield lambda: not crashes.up
     world.end(first, KILL)
-    world.revive(last)
+    world.boot(last)
     yield lambda: serving(last) and serving(crashes)
-    world.revive(first)
+    world.boot(first)
     for one in world.clients:
         one.come_back()
 
@@ -98,20 +98,20 @@ def cut_below_a_snapshot(world: World, chance: Random) -> Iterator[Wait]:
     adopts, first = yield from _two_tails(world, chance)
     rest = others(world, adopts, first)
     third = chance.choice(rest)
-    with kept_waiting(world, first, third):
+    with held_from(world, "NEWLEADER", (first, third)):
         for host in (first, adopts, third):
-            world.revive(host)
+            world.boot(host)
         adopts.ambush = "NewLeaderReceived", chance.randint(5, 7), KILL
         yield lambda: not adopts.up
         world.end(first, KILL)
         world.end(third, KILL)
     with held(world, *[(adopts.sid, host.sid) for host in rest]):  # it may be back
         for host in rest:
-            world.revive(host)
+            world.boot(host)
         yield lambda: all(serving(host) for host in rest)
-    world.revive(adopts)
+    world.boot(adopts)
     yield lambda: serving(adopts)
-    world.revive(first)
+    world.boot(first)
     for one in world.clients:
         one.come_back()
 
@@ -162,8 +162,8 @@ def better_vote_comes_late(world: World, chance: Random) -> Iterator[Wait]:
     rest = others(world, late)
     with slow_links(world, 60):
         for host in rest:
-            world.revive(host)
+            world.boot(host)
         yield lambda: any(host.server.peer.election.agreed for host in rest)
         yield chance.randint(60, 200)
-        world.revive(late)
+        world.boot(late)
         yield chance.randint(200, 400)

@@ -2,7 +2,6 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from itertools import permutations
 from random import Random
 
 from node.broadcast.leader import Leader
@@ -30,21 +29,10 @@ def held(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
 
 
 @contextmanager
-def nobody_joins(world: World, hosts: list[Host]) -> Iterator[None]:
-    """Let some servers elect a leader, but keep them from joining it."""
-    pairs = [(one.sid, other.sid) for one, other in permutations(hosts, 2)]
-    world.network.hold(pairs, "FOLLOWERINFO")
-    try:
-        yield
-    finally:
-        world.network.release(pairs)
-
-
-@contextmanager
-def kept_waiting(world: World, leader: Host, learner: Host) -> Iterator[None]:
-    """Let a learner count for the new epoch, but keep the history from it."""
-    pairs = [(leader.sid, learner.sid)]
-    world.network.hold(pairs, "NEWLEADER")
+def held_from(world: World, packet: str, *links: tuple[Host, Host]) -> Iterator[None]:
+    """Hold back what some servers send to others, from a packet of this type on."""
+    pairs = [(one.sid, other.sid) for one, other in links]
+    world.network.hold(pairs, packet)
     try:
         yield
     finally:
@@ -54,7 +42,8 @@ def kept_waiting(world: World, leader: Host, learner: Host) -> Iterator[None]:
 @contextmanager
 def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
     """Let every message take longer."""
-    before, world.network.delay_max_ms = world.network.delay_max_ms, delay_max_ms
+    before = world.network.delay_max_ms
+    world.network.delay_max_ms = delay_max_ms
     try:
         yield
     finally:
@@ -64,7 +53,8 @@ def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
 
 def others(world: World, *hosts: Host) -> list[Host]:
     """Return all voters except these."""
-    return [world.hosts[sid] for sid in sorted(world.voters) if sid not in _sids(hosts)]
+    voters = (world.hosts[sid] for sid in sorted(world.voters))
+    return [host for host in voters if host not in hosts]
 
 
 def serving(host: Host) -> bool:
@@ -87,10 +77,6 @@ def leads(host: Host, *, phase: str = "") -> bool:
     if not host.up or host.server.peer.state is not PeerState.LEADING:
         return False
     return phase in ("", host.server.peer.phase)
-
-
-def _sids(hosts: tuple[Host, ...]) -> set[int]:
-    return {host.sid for host in hosts}
 
 
 def write(client: Client, chance: Random, writes: int, times: int = 1) -> None:

@@ -60,7 +60,6 @@ class Drills:
             return
         wait = next(self.steps, None)
         if wait is None:
-            self._end()
             self.steps = self.chance.choice(self.drills)(self.world, self.chance)
             wait = self.chance.randint(20, 300)
         if isinstance(wait, int):
@@ -78,6 +77,5 @@ class Drills:
 
     def _end(self) -> None:
         """Abandon a drill and release whatever it holds back."""
-        steps, self.steps = self.steps, iter(())
-        if hasattr(steps, "close"):
-            steps.close()
+        if hasattr(self.steps, "close"):
+            self.steps.close()

@@ -86,15 +86,11 @@ def take(*entries: bytes) -> Model:
     return model
 
 
-class Known:
-    """What sessions share, without a world."""
-
-    def __init__(self, *entries: bytes) -> None:
-        self.past = Past()
-        self.acked_zxid = 0
-        self.seen: dict[int, int] = {}
-        for number, one in enumerate(entries, 1):
-            self.past.extend((BASE + number, one))
+def past_of(*entries: bytes) -> Past:
+    past = Past()
+    for number, one in enumerate(entries, 1):
+        past.extend((BASE + number, one))
+    return past
 
 
 # --- the model ----------------------------------------------------------------------
@@ -194,15 +190,15 @@ def answered(counter: int, body: bytes = b"", err: int = 0, xid: int = 5) -> byt
 
 
 def test_a_sync_that_brings_less_than_was_shown_is_refused() -> None:
-    judge = Judge(Known(begins()))
+    judge = Judge(past_of(begins()))
     judge.epoch = 1
     sent = asked(Op.SYNC, seen={1: BASE + 3})
     judge.answer(S, sent, answered(3, ustring_bytes("/a")))
-    late = Judge(Known(begins()))
+    late = Judge(past_of(begins()))
     late.epoch = 1
     with pytest.raises(Violation, match="Sync"):
         late.answer(S, sent, answered(2, ustring_bytes("/a")))
-    deposed = Judge(Known(begins()))  # its leader cannot know what came after it
+    deposed = Judge(past_of(begins()))  # its leader cannot know what came after it
     deposed.answer(S, asked(Op.SYNC, seen={7: 7 << 32 | 3}), answered(2))
 
 
@@ -211,19 +207,19 @@ def stat(version: int) -> bytes:
 
 
 def test_a_write_that_stored_something_else_is_refused() -> None:
-    known = Known(begins(), made(2, "/a", 1), changed(3, "/a", 1, cxid=5))
-    Judge(known).answer(S, asked(Op.SET_DATA, data=b"y"), answered(3, stat(1)))
+    past = past_of(begins(), made(2, "/a", 1), changed(3, "/a", 1, cxid=5))
+    Judge(past).answer(S, asked(Op.SET_DATA, data=b"y"), answered(3, stat(1)))
     with pytest.raises(Violation, match="not as acked"):
-        Judge(known).answer(S, asked(Op.SET_DATA, data=b"z"), answered(3, stat(1)))
+        Judge(past).answer(S, asked(Op.SET_DATA, data=b"z"), answered(3, stat(1)))
 
 
 def test_a_refusal_that_is_not_true_is_refused() -> None:
     error = entry(3, Op.ERROR, ErrorTxn(Err.NODE_EXISTS), cxid=5)
-    known = Known(begins(), made(2, "/a", 1), error)
+    past = past_of(begins(), made(2, "/a", 1), error)
     body = answered(3, err=Err.NODE_EXISTS)
-    Judge(known).answer(S, asked(Op.CREATE), body)
+    Judge(past).answer(S, asked(Op.CREATE), body)
     with pytest.raises(Violation, match="Refusal"):
-        Judge(known).answer(S, asked(Op.CREATE, "/b"), body)
+        Judge(past).answer(S, asked(Op.CREATE, "/b"), body)
 
 
 def test_a_multi_that_was_refused_in_part_is_refused() -> None:
@@ -231,13 +227,13 @@ def test_a_multi_that_was_refused_in_part_is_refused() -> None:
     multi = entry(3, Op.MULTI, MultiTxn((done, done._replace(
         record=pack(SetDataTxn("/a", b"y", 2)))),
     ), cxid=5)  # fmt: skip
-    known = Known(begins(), made(2, "/a", 1), multi)
+    past = past_of(begins(), made(2, "/a", 1), multi)
     one = Op.SET_DATA.to_bytes(4, "big") + b"\0" + bytes(4) + stat(1)
     error = b"\xff\xff\xff\xff\0" + bytes(4) + (-101).to_bytes(4, "big", signed=True)
     end = b"\xff\xff\xff\xff\1" + b"\xff" * 4
-    Judge(known).answer(S, asked(Op.MULTI), answered(3, one + one + end))
+    Judge(past).answer(S, asked(Op.MULTI), answered(3, one + one + end))
     with pytest.raises(Violation, match="Multi"):
-        Judge(known).answer(S, asked(Op.MULTI), answered(3, one + error + end))
+        Judge(past).answer(S, asked(Op.MULTI), answered(3, one + error + end))
 
 
 # --- watches ------------------------------------------------------------------------
@@ -245,8 +241,8 @@ def test_a_multi_that_was_refused_in_part_is_refused() -> None:
 
 def watching() -> Judge:
     """Return who has watched /a since 2; it changed at 3 and at 4."""
-    known = Known(begins(), made(2, "/a", 1), changed(3, "/a", 1), changed(4, "/a", 2))
-    judge = Judge(known)
+    past = past_of(begins(), made(2, "/a", 1), changed(3, "/a", 1), changed(4, "/a", 2))
+    judge = Judge(past)
     judge.watching.leave("data", "/a", BASE + 2, there=True)
     return judge
 
@@ -282,7 +278,7 @@ def test_a_watch_that_a_reconnect_loses_is_refused() -> None:
 
 
 def test_a_watch_of_children_hears_of_them() -> None:
-    judge = Judge(Known(begins(), made(2, "/a", 1)))
+    judge = Judge(past_of(begins(), made(2, "/a", 1)))
     judge.watching.leave("child", "/", BASE + 1, there=True)
     with pytest.raises(Violation, match="was shown before the event of /,"):
         judge.saw(answered(2))
