@@ -7,15 +7,17 @@ LABCTL_HOME/classroom/ID/files/         the student's copy of the exercise's fil
 LABCTL_HOME/classroom/current           the exercise that was begun or resumed last
 """
 
+import heapq
 import json
 import shutil
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.classroom import library
-from labctl.classroom.attempt_clock import AttemptClock, runs_since
 from labctl.classroom.exercise import ANYBODY, Exercise, Question, Step, fill, seed_of
 from labctl.classroom.folders import is_file_name
 from labctl.classroom.journal import (
@@ -24,24 +26,34 @@ from labctl.classroom.journal import (
     StepBegan,
     StepDone,
     StudentNamed,
-    last_seal,
+    events_of,
+    is_note,
     later_name,
     read_records,
     sealed,
 )
 from labctl.classroom.marking import Marks, mark
 from labctl.errors import CONFLICT, NO_MATCH, LabError
-from labctl.lab.home import home, lab_folder
+from labctl.lab.home import home, lab_folder, usual_runtime
 from labctl.lab.lab import open_lab
-from labctl.lab.runs import load, present, write
+from labctl.lab.runs import kept, load, present, run_id, write
+from labctl.lab.script import read_still, simulated
+from labctl.lab.topology import SIM
 from labctl.screen.screen import Screen
 from labctl.story import clock
+from labctl.story.clock import Clock
+from labctl.story.lab_events import LabOpened
 from labctl.story.recording.order import causal
 from labctl.story.recording.recorder import FILE, Recorder
+from labctl.story.recording.run import Run
 from labctl.words.phrase import Phrase
 from node.events import Record
+from simulator.lab import EPOCH_MS
 
 DONE = "done.jsonl.gz"
+QUIET_MS = 0.9  # so long before a simulated verb is over, its last event has passed
+NOTE_MS = 0.002  # between two notes while time stands still
+_STAMP = len("20260101-120000")  # what a run's id begins with, see `labctl.lab.runs`
 
 
 class Asked(NamedTuple):
@@ -218,11 +230,10 @@ def _damaged(folder: Path) -> LabError:
 
 def note(attempt: Attempt, event: Any) -> None:
     """Record and seal a student's action."""
-    before = last_seal(attempt.journal)
-    with clock.using(AttemptClock(attempt.lab, attempt.began_ms, attempt.journal)):
-        Recorder(attempt.lab, attempt.folder).record(
-            sealed(event, before, attempt.seed)
-        )
+    seals = [record.event.seal for record in attempt.journal if is_note(record)]
+    event = sealed(event, seals[-1] if seals else "", attempt.seed)
+    with clock.using(AttemptClock(attempt)):
+        Recorder(attempt.lab, attempt.folder).record(event)
     attempt.journal[:] = _journal(attempt.folder)
 
 
@@ -244,19 +255,18 @@ def in_step(attempt: Attempt) -> list[Record]:
 
 def hints_taken(attempt: Attempt) -> int:
     """Return how many hints of this step were given."""
-    return sum(isinstance(r.event, HintTaken) for r in in_step(attempt))
+    return len(events_of(HintTaken, in_step(attempt)))
 
 
 def unanswered(attempt: Attempt, step: Step) -> list[Question]:
     """Return the step's questions that have no prediction yet."""
-    events = [record.event for record in in_step(attempt)]
-    locked = {e.question for e in events if isinstance(e, PredictionLocked)}
+    locked = {event.question for event in events_of(PredictionLocked, in_step(attempt))}
     return [question for question in step.questions if question.id not in locked]
 
 
 def step_of(attempt: Attempt) -> Step:
     """Return the step that the student is at."""
-    steps = [r.event.step for r in attempt.journal if isinstance(r.event, StepBegan)]
+    steps = [event.step for event in events_of(StepBegan, attempt.journal)]
     if not steps or steps[-1] not in {step.id for step in attempt.exercise.steps}:
         raise _damaged(attempt.folder)
     return attempt.exercise.step(steps[-1])
@@ -269,7 +279,8 @@ def records(attempt: Attempt, screen: Screen) -> list[Record]:
     deleted and the lab gets reused.
     """
     own = attempt.journal
-    done = _done_records(attempt)
+    path = attempt.folder / DONE
+    done = load(path).records if path.exists() else ()
     if is_finished(own):
         return merged(done, own)
     known = {record.id for record in done}
@@ -292,36 +303,20 @@ def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:
 
 def keep(attempt: Attempt, recording: Sequence[Record]) -> None:
     """Keep the lab's events with the attempt."""
-    own = {record.id for record in attempt.journal}
-    if shown := tuple(record for record in recording if record.id not in own):
+    if shown := tuple(record for record in recording if not is_note(record)):
         write(attempt.folder / DONE, shown)
 
 
-def _done_records(attempt: Attempt) -> list[Record]:
-    path = attempt.folder / DONE
-    return list(load(path).records) if path.exists() else []
-
-
 def _recorded(attempt: Attempt, screen: Screen) -> list[Record]:
-    recording = [
-        r for run in runs_since(attempt.lab, attempt.began_ms) for r in run.records
-    ]
-    if lab_folder(attempt.lab).joinpath("lab.json").exists():
+    recording = [r for run in _saved_runs(attempt) for r in run.records]
+    if attempt.lab_is_up:
         recording += present(open_lab(attempt.lab, screen)).records
     return recording
 
 
 def merged(lab: Sequence[Record], own: Sequence[Record]) -> list[Record]:
     """Merge both by time; the exercise's own notes keep their place."""
-    placed = causal(lab)
-    out: list[Record] = []
-    at = 0  # of what the exercise noted
-    for record in placed:
-        while at < len(own) and own[at].at_ms <= record.at_ms:
-            out.append(own[at])
-            at += 1
-        out.append(record)
-    return [*out, *own[at:]]
+    return list(heapq.merge(own, causal(lab), key=lambda record: record.at_ms))
 
 
 def marks(attempt: Attempt, screen: Screen) -> tuple[Marks, list[Record]]:
@@ -329,3 +324,48 @@ def marks(attempt: Attempt, screen: Screen) -> tuple[Marks, list[Record]]:
     recording = records(attempt, screen)
     marks = mark(attempt.exercise, recording, attempt.seed, str(attempt.files))
     return marks, recording
+
+
+def standing(screen: Screen) -> tuple[Attempt, Step, Marks, list[Record]]:
+    """Return the current attempt, its step, its marks and its records."""
+    attempt = current()
+    return attempt, step_of(attempt), *marks(attempt, screen)
+
+
+class AttemptClock(Clock):
+    """The moment of an attempt's next note: after all that it has recorded."""
+
+    def __init__(self, attempt: Attempt) -> None:
+        folder = lab_folder(attempt.lab)
+        moments = [record.at_ms + NOTE_MS for record in attempt.journal[-1:]]
+        if simulated(folder):
+            moments.append(read_still(folder).now_ms - QUIET_MS)
+        elif folder.exists():
+            moments.append(super().now_ms())
+        else:
+            moments.append(EPOCH_MS if usual_runtime() == SIM else super().now_ms())
+            moments += [run.records[-1].at_ms + 1 for run in _saved_runs(attempt)]
+        self.at_ms = max(moments)
+        self.notes = len(attempt.journal)
+
+    def now_ms(self) -> float:
+        """Return that moment."""
+        return self.at_ms
+
+    def token(self, size: int) -> str:
+        """Return a name that no other note has."""
+        return sha256(f"{self.at_ms} {self.notes}".encode()).hexdigest()[: 2 * size]
+
+
+def _saved_runs(attempt: Attempt) -> Iterator[Run]:
+    """Yield its lab's saved runs that ended after the attempt began."""
+    for path in kept():
+        if run_id(path)[_STAMP:] == f"-{attempt.lab}":
+            with suppress(LabError):  # a damaged one hides no other
+                run = load(path)
+                first = run.records[0].event
+                ended_ms = run.records[-1].at_ms
+                if isinstance(first, LabOpened) and first.runtime == SIM:
+                    ended_ms = path.stat().st_mtime * 1000
+                if ended_ms >= attempt.began_ms:
+                    yield run

@@ -7,8 +7,8 @@ number of events.
 
 from collections.abc import Iterable
 
-from labctl.classroom.marking import moved
-from labctl.story.world import LabWorld, new_world
+from labctl.classroom.marking import replayed
+from labctl.story.world import LabWorld
 from node.events import Record
 
 GAPS_MAX = 100  # spans of transactions on one disk: an honest log has one each epoch
@@ -21,9 +21,7 @@ class PilesUp(Exception):
 
 def check(records: Iterable[Record]) -> None:
     """Fold the records once; PilesUp where more is open than a lab can have."""
-    world = new_world((), ())
-    for record in records:
-        world = moved(world, record)
+    for _, record, world in replayed(records):
         if _piles_up(world, record.node):
             raise PilesUp(record.id)
 

@@ -11,6 +11,7 @@ from labctl.words.phrase import ENGLISH, LANGUAGES
 
 ANYBODY = "student"  # who gave no name
 Facts = Mapping[str, Any]  # what was drawn for this student, and what was captured
+Form = Mapping[str, Any]  # one entry: eventually, never, … -> what to look for
 _NAME = re.compile(r"\{([a-z][a-z0-9_]*)\}")
 _COUNTED = re.compile(r"--(nodes|observers)[ =](\S+)")
 _SMALL = re.compile(r"\d{1,2}", re.ASCII)
@@ -51,13 +52,6 @@ class Question(NamedTuple):
         return ", ".join(
             names[part].put(lang, {}) if part in names else part for part in parts
         )
-
-
-class Form(NamedTuple):
-    """What a check looks for: eventually, never, sequence, … and in what."""
-
-    kind: str
-    spec: Any
 
 
 class Check(NamedTuple):
@@ -122,11 +116,7 @@ class Step(NamedTuple):
         """The ids of the servers that the step's `labctl up` starts, if it has one."""
         for line in self.do:
             if line.startswith("labctl up") and "--config" not in line:
-                counts = {
-                    "nodes": "3",
-                    "observers": "0",
-                    **dict(_COUNTED.findall(line)),
-                }
+                counts = {"nodes": "3", "observers": "0"} | dict(_COUNTED.findall(line))
                 if all(_SMALL.fullmatch(count) for count in counts.values()):
                     return tuple(range(1, sum(map(int, counts.values())) + 1))
         return ()
@@ -177,6 +167,16 @@ class Exercise(NamedTuple):
     variants: tuple[Variant, ...]
     folder: Path  # where its file is
     files: str  # a folder beside it, of which each student gets a copy; may be empty
+
+    @property
+    def name(self) -> str:
+        """The id, and the variant if it is one."""
+        return f"{self.id}/{self.variant}" if self.variant else self.id
+
+    def misconceptions_of(self, step: Step, question: Question) -> list[Misconception]:
+        """Return the common wrong answers to one question."""
+        asked = step.id, question.id
+        return [one for one in self.misconceptions if (one.step, one.question) == asked]
 
     def step(self, name: str) -> Step:
         """Return the step of this name."""

@@ -6,6 +6,7 @@ revealing counts as an action, so a prediction must come before it.
 """
 
 from collections.abc import Sequence
+from itertools import islice
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -14,7 +15,7 @@ from labctl.classroom.attempt import Attempt
 from labctl.classroom.exercise import Exercise, Facts, Simulated, Step, fill, words_of
 from labctl.classroom.feedback import hint_offer
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
-from labctl.classroom.marking import moved
+from labctl.classroom.marking import replayed
 from labctl.classroom.stage import Stage
 from labctl.diagnosis.logs.report import Shown, read_files, show_log
 from labctl.errors import NO_MATCH, LabError
@@ -22,7 +23,6 @@ from labctl.lab import runs
 from labctl.screen.screen import Screen
 from labctl.story.lab_events import ClientDid, VerbGiven
 from labctl.story.narrator.narrate import narrate
-from labctl.story.world import new_world
 from labctl.words.phrase import Phrase
 from labctl.words.typed import retyped
 from node.events import Record
@@ -33,9 +33,7 @@ _RUN = "run.jsonl.gz"
 
 def look(screen: Screen) -> None:
     """Show the step's logs as they were written, or its run without a verdict."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
-    facts = _facts(mine, step, screen)
+    mine, step, facts = _exhibiting(screen)
     for path in log_files(mine.exercise, step, facts):
         screen.say(Phrase("ex.look.log", {"file": path.name}))
         lines = path.read_text(encoding="utf-8").splitlines()
@@ -52,9 +50,7 @@ def look(screen: Screen) -> None:
 
 def reveal(screen: Screen) -> None:
     """Explain what the step shows, and record that it was explained."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
-    facts = _facts(mine, step, screen)
+    mine, step, facts = _exhibiting(screen)
     events = revealed(mine.exercise, step, facts, mine.seed)
     files = log_files(mine.exercise, step, facts)
     if files:
@@ -128,20 +124,20 @@ def _chosen(step: Step, facts: Facts) -> Simulated:
     return next(run for run in step.simulated if run.bug == facts["bug"])
 
 
-def _facts(mine: Attempt, step: Step, screen: Screen) -> Facts:
+def _exhibiting(screen: Screen) -> tuple[Attempt, Step, Facts]:
+    mine, step, marks, _ = attempt.standing(screen)
     if not step.exhibits:
         raise LabError(Phrase("ex.look.none"), Phrase("ex.look.none.hint"), NO_MATCH)
-    marks, _ = attempt.marks(mine, screen)
-    return marks.facts
+    return mine, step, marks.facts
 
 
 def _show_parts(parts: Sequence[Part], screen: Screen) -> None:
     """Print the commands, the story, and the replies that clients got."""
-    world = new_world((), ())
+    story = replayed(record for part in parts for record in part.records)
     screen.origin_ms = EPOCH_MS
     for part in parts:
         screen.say(Phrase("ex.look.command", {"command": retyped(part.command)}))
-        for record in part.records:
+        for world, record, _ in islice(story, len(part.records)):
             event = record.event
             if isinstance(event, ClientDid):
                 good = event.result.startswith("ok")
@@ -151,4 +147,3 @@ def _show_parts(parts: Sequence[Part], screen: Screen) -> None:
                 screen.say(Phrase("ex.look.answer", facts))
             elif not isinstance(event, VerbGiven) and (line := narrate(world, record)):
                 screen.narrate(line)
-            world = moved(world, record)

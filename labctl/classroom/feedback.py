@@ -1,24 +1,24 @@
 """What the student reads: the step, the marks, and the event behind each mark."""
 
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.classroom.attempt import Attempt, hints_taken, is_finished, unanswered
 from labctl.classroom.exercise import Exercise, Facts, Question, Step, Text, words_of
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
-from labctl.classroom.marking import PREDICTION, Mark, Marks, moved
+from labctl.classroom.marking import Mark, Marks, replayed
 from labctl.classroom.moments import Moment
 from labctl.classroom.obstacles import Obstacle
 from labctl.classroom.progress import Command
 from labctl.screen.screen import Screen
 from labctl.story.narrator.narrate import narrate
-from labctl.story.world import LabWorld, new_world
+from labctl.story.world import LabWorld
 from labctl.words.phrase import CATALOG, Phrase, known_or
 from labctl.words.typed import in_lab, typed
 from node.events import Record
 
-_EXHIBITS = LogRead | LogChange | RunJudged  # no run has them: they have no number
+SIGNS = {True: "✓", False: "✗", None: "·"}
 _STATES = ("looking", "following", "leading", "observing")  # of a log's server
 _SYNCS = ("diff", "snap", "trunc")  # how it catches up
 _SHOWN = 3  # events behind one mark
@@ -37,6 +37,12 @@ def say_text(screen: Screen, text: Text, facts: Facts, key: str = "ex.text") -> 
         screen.say(Phrase(key, {"text": line}))
 
 
+def say_commands(screen: Screen, key: str, lines: Sequence[str]) -> None:
+    """Print commands below one another; `key` introduces the first."""
+    for at, command in enumerate(lines):
+        screen.say(Phrase("ex.do.more" if at else key, {"command": command}))
+
+
 def show_step(attempt: Attempt, step: Step, facts: Facts, screen: Screen) -> None:
     """Print a step: what it is about, what to predict, what to type."""
     show_head(attempt.exercise, screen, step)
@@ -52,20 +58,15 @@ def show_commands(attempt: Attempt, step: Step, facts: Facts, screen: Screen) ->
     """Print what to type in this step."""
     if step.limit:
         say_text(screen, step.limit, facts, "ex.limit")
-    key = "ex.do" if step.questions else "ex.do.now"
-    for command in commands(attempt.exercise, step, facts, attempt.lab):
-        screen.say(Phrase(key, {"command": command}))
-        key = "ex.do.more"
+    lines = commands(attempt.exercise, step, facts, attempt.lab)
+    say_commands(screen, "ex.do" if step.questions else "ex.do.now", lines)
     screen.say(Phrase("ex.then", {"hint": hint_offer(attempt, step)}))
 
 
 def show_obstacle(attempt: Attempt, obstacle: Obstacle, screen: Screen) -> None:
     """Print what blocks the step, and how to proceed."""
     screen.say(Phrase("ex.blocked", {"cause": obstacle.cause}))
-    key = "ex.repair"
-    for command in repair_of(attempt, obstacle):
-        screen.say(Phrase(key, {"command": command}))
-        key = "ex.do.more"
+    say_commands(screen, "ex.repair", repair_of(attempt, obstacle))
     screen.say(Phrase("ex.or-retry" if obstacle.repair else "ex.retry.means"))
 
 
@@ -97,12 +98,17 @@ def show_head(exercise: Exercise, screen: Screen, step: Step | None = None) -> N
 
 def show_question(step: Step, question: Question, facts: Facts, screen: Screen) -> None:
     """Print a question, and how to answer it."""
+    pose(question, facts, screen)
+    screen.say(Phrase("ex.answer", {"form": answer_form(step, question)}))
+
+
+def pose(question: Question, facts: Facts, screen: Screen) -> None:
+    """Print a question with its options."""
     ask = question.ask.put(screen.lang, facts)
     screen.say(Phrase("ex.ask", {"ask": ask}))
     for number, option in enumerate(question.names, start=1):
         named = option.put(screen.lang, facts)
         screen.say(Phrase("ex.option", {"number": number, "option": named}))
-    screen.say(Phrase("ex.answer", {"form": answer_form(step, question)}))
 
 
 def answer_form(step: Step, question: Question) -> str:
@@ -140,8 +146,10 @@ def show_marks(
     """Print each mark with what was predicted, what happened, and why."""
     for mark in lines:
         out.say(_headline(mark, marks.facts, out))
-        if mark.kind == PREDICTION:
-            _show_prediction(mark, marks.facts, out)
+        for phrase in outcome(mark, out.lang):
+            out.say(phrase)
+        if mark.reply is not None:
+            say_text(out, mark.reply, marks.facts, "ex.reply")
         for name in mark.evidence[:_SHOWN]:
             if name in evidence and (shown := evidence[name]).words:
                 out.say(Phrase("ex.evidence", shown._asdict()))
@@ -157,24 +165,20 @@ def show_marks(
 
 
 def _headline(mark: Mark, facts: Facts, screen: Screen) -> Phrase:
-    sign = {True: "✓", False: "✗", None: "·"}[mark.passed]
     title = mark.title.put(screen.lang, facts)
     key = "ex.unreached" if mark.passed is None else "ex.mark"
     points = f"{mark.score:g}/{mark.most:g}"
-    return Phrase(key, {"sign": sign, "title": title, "points": points})
+    return Phrase(key, {"sign": SIGNS[mark.passed], "title": title, "points": points})
 
 
-def _show_prediction(mark: Mark, facts: Facts, screen: Screen) -> None:
-    outcome = {
-        "said": mark.shown(mark.predicted, screen.lang),
-        "true": mark.shown(mark.true, screen.lang),
-    }
+def outcome(mark: Mark, lang: str) -> Iterator[Phrase]:
+    """Yield what was predicted and what happened; nothing for a check."""
+    prediction = mark.shown(mark.predicted, lang)
+    facts = {"said": prediction, "true": mark.shown(mark.true, lang)}
     if mark.timing:
-        screen.say(Phrase(f"ex.said.{mark.timing}", outcome))
+        yield Phrase(f"ex.said.{mark.timing}", facts)
     if mark.true and mark.predicted:
-        screen.say(Phrase("ex.was", outcome))
-    if mark.reply is not None:
-        say_text(screen, mark.reply, facts, "ex.reply")
+        yield Phrase("ex.was", facts)
 
 
 def compared(mark: Mark) -> Phrase:
@@ -204,13 +208,10 @@ def evidence_of(
     """Return the events that marks name, in the narrator's words."""
     wanted = {name for mark in marks for name in mark.evidence}
     evidence: dict[str, Evidence] = {}
-    world = new_world((), ())
-    for record in records:
+    for world, record, _ in replayed(records):
         if record.id in wanted:
             name = f"e{numbers[record.id]}" if record.id in numbers else ""
-            name = "" if isinstance(record.event, _EXHIBITS) else name
             evidence[record.id] = Evidence(name, _words(world, record, screen))
-        world = moved(world, record)
     return evidence
 
 

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 import yaml
 
+from labctl.classroom.journal import events_of
 from labctl.classroom.stage import Stage
 from labctl.pictures.html import Names, html
 from labctl.pictures.saving import blamed, save
@@ -41,7 +42,7 @@ def perform(scene: Scene) -> Run:
         for command in scene.commands:
             stage.perform(command)
         records = stage.records
-    opened = next(r.event for r in records if isinstance(r.event, LabOpened))
+    opened = events_of(LabOpened, records)[0]
     return Run(scene.id, tuple(records), opened.voters, opened.observers)
 
 

@@ -4,12 +4,13 @@ import contextlib
 import os
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from labctl.classroom import bounds, library
 from labctl.classroom.attempt import merged
+from labctl.classroom.exercise import Facts
 from labctl.classroom.feedback import Evidence, evidence_of
-from labctl.classroom.journal import EXERCISE_EVENTS
+from labctl.classroom.journal import is_note
 from labctl.classroom.marking import Mark, Marks, mark
 from labctl.classroom.moments import Moment, moments, numbers
 from labctl.classroom.rerun import confirmed, repeatable, rerun
@@ -17,7 +18,7 @@ from labctl.classroom.submission import Refused, Submission, read
 from labctl.errors import NO_MATCH, LabError
 from labctl.lab.processes.cpu_alarm import cpu_alarm
 from labctl.screen.screen import Screen
-from labctl.words.phrase import Phrase
+from labctl.words.phrase import Phrase, text
 
 _NO_MOMENTS: Mapping[str, Moment] = {}
 CPU_LIMIT_S = 20.0  # of one submission; an honest one takes far less than a second
@@ -60,6 +61,15 @@ class Graded(NamedTuple):
             return [one._replace(score=0.0, passed=None) for one in marks]
         return marks
 
+    @property
+    def facts(self) -> Facts:
+        """What was drawn for this student, and what was captured."""
+        return self.marks.facts if self.marks else {}
+
+    def notes(self, lang: str) -> list[str]:
+        """Return why it was refused and how its rerun went, where they apply."""
+        return [text(note, lang) for note in (self.why, self.remark) if note]
+
 
 def submissions(path: Path) -> list[Path]:
     """Return the submissions that are meant: one file, or those in a folder."""
@@ -95,14 +105,12 @@ def grade(
     except LabError:
         name = handed_in.exercise if handed_in else "?"
         why = Phrase("sub.no-exercise", {"name": name})
-    except TooSlow:
+    except (TooSlow, MemoryError, RecursionError):
         why = Phrase("sub.slow")
     except bounds.PilesUp:
         why = Phrase("sub.piles-up")
     except (ArithmeticError, LookupError, TypeError, ValueError, AttributeError):
         why = Phrase("sub.breaks")
-    except (MemoryError, RecursionError):
-        why = Phrase("sub.slow")
     student = handed_in.student if handed_in else ""
     exercise = handed_in.exercise if handed_in else ""
     return Graded(path.name, student, exercise, None, why, {})
@@ -112,7 +120,8 @@ def _graded(
     path: Path, handed_in: Submission, screen: Screen, fresh: int | None
 ) -> Graded:
     exercise = library.find(handed_in.exercise, handed_in.variant)
-    own, lab = _parted(handed_in.records)
+    own = [record for record in handed_in.records if is_note(record)]
+    lab = [record for record in handed_in.records if not is_note(record)]
     records = merged(lab, own)
     bounds.check(records)
     marks = mark(exercise, records, handed_in.seed)
@@ -127,17 +136,16 @@ def _graded(
         remark = Phrase("rerun.stopped" if again.stopped else "rerun.seed", facts)
     evidence = evidence_of(marks.marks, records, numbers(records), screen)
     lost = moments(marks.marks, records, str(path))
-    who = handed_in.student, handed_in.exercise
-    return Graded(path.name, *who, marks, why, evidence, lost, remark)
-
-
-def _parted(records: Sequence[Any]) -> tuple[list[Any], list[Any]]:
-    own = list[Any]()
-    lab = list[Any]()
-    for record in records:
-        named = type(record.event).__name__ in EXERCISE_EVENTS
-        (own if named else lab).append(record)
-    return own, lab
+    return Graded(
+        path.name,
+        handed_in.student,
+        handed_in.exercise,
+        marks,
+        why,
+        evidence,
+        lost,
+        remark,
+    )
 
 
 class TooSlow(Exception):

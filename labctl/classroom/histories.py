@@ -2,23 +2,14 @@
 
 from bisect import bisect_right, insort
 from collections.abc import Iterable
-from typing import NamedTuple
 
 from labctl.story.lab_events import ClientDid
 from node.events import Record
 
 
-class Finding(NamedTuple):
-    """A promise that was not kept, and the events that show it."""
-
-    path: str
-    evidence: tuple[str, ...]
-
-
-def lost_acks(records: Iterable[Record]) -> list[Finding]:
-    """Return each acknowledged create that a later read did not find."""
+def lost_ack(records: Iterable[Record]) -> tuple[str, ...]:
+    """Return the ids of an acknowledged create and the first read that missed it."""
     made: dict[str, Record] = {}
-    findings = []
     for record, did in _answers(records):
         if did.op == "create" and _ok(did):
             made[did.path] = record
@@ -27,8 +18,8 @@ def lost_acks(records: Iterable[Record]) -> list[Finding]:
         elif (
             did.op in ("get", "exists") and did.result == "NO_NODE" and did.path in made
         ):
-            findings.append(Finding(did.path, (made[did.path].id, record.id)))
-    return findings
+            return made[did.path].id, record.id
+    return ()
 
 
 class _Writes:
@@ -49,10 +40,9 @@ class _Writes:
         return bisect_right(self.done_ms, at_ms)
 
 
-def stale_reads(records: Iterable[Record]) -> list[Finding]:
-    """Return each read that began after a write was acknowledged and missed it."""
+def stale_read(records: Iterable[Record]) -> tuple[str, ...]:
+    """Return the ids of an acknowledged write and the first later read without it."""
     written: dict[str, _Writes] = {}
-    findings = []
     for record, did in _answers(records):
         if did.op in ("create", "set") and _ok(did):
             written.setdefault(did.path, _Writes()).add(record, did)
@@ -62,10 +52,8 @@ def stale_reads(records: Iterable[Record]) -> list[Finding]:
             writes = written[did.path]
             due = writes.due(did.began_ms)
             if due and not (_ok(did) and writes.newest.get(did.value, 0) >= due):
-                findings.append(
-                    Finding(did.path, (writes.records[due - 1].id, record.id))
-                )
-    return findings
+                return writes.records[due - 1].id, record.id
+    return ()
 
 
 def _answers(records: Iterable[Record]) -> list[tuple[Record, ClientDid]]:

@@ -8,7 +8,7 @@ who can write the file can rewrite the whole chain.
 import json
 from collections.abc import Iterable
 from hashlib import sha256
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from labctl.story.lab_events import LAB_EVENTS
 from node.events import Record, decode
@@ -112,6 +112,17 @@ EXERCISE_EVENTS: dict[str, Any] = {
     )
 }
 KNOWN = {**LAB_EVENTS, **EXERCISE_EVENTS}
+Event = TypeVar("Event")
+
+
+def is_note(record: Record) -> bool:
+    """Return whether this event is the exercise's own, not the lab's."""
+    return type(record.event).__name__ in EXERCISE_EVENTS
+
+
+def events_of(kind: type[Event], records: Iterable[Record]) -> list[Event]:
+    """Return the events of one kind, in order."""
+    return [record.event for record in records if isinstance(record.event, kind)]
 
 
 def sealed(event: Any, before: str, seed: int) -> Any:
@@ -123,25 +134,16 @@ def sealed(event: Any, before: str, seed: int) -> Any:
 def unbroken(records: Iterable[Record], seed: int) -> bool:
     """Return whether every seal is valid."""
     before = ""
-    for record in records:
-        if type(record.event).__name__ in EXERCISE_EVENTS:
-            if sealed(record.event, before, seed) != record.event:
-                return False
-            before = record.event.seal
+    for record in filter(is_note, records):
+        if sealed(record.event, before, seed) != record.event:
+            return False
+        before = record.event.seal
     return True
 
 
 def later_name(records: Iterable[Record]) -> str:
     """Return the name that was given after the start; empty if none was."""
-    return next(
-        (r.event.name for r in records if isinstance(r.event, StudentNamed)), ""
-    )
-
-
-def last_seal(records: Iterable[Record]) -> str:
-    """Return the newest seal; empty before the first."""
-    seals = [r.event.seal for r in records if type(r.event).__name__ in EXERCISE_EVENTS]
-    return seals[-1] if seals else ""
+    return next((event.name for event in events_of(StudentNamed, records)), "")
 
 
 def read_records(lines: Iterable[str]) -> list[Record]:

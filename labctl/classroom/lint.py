@@ -10,18 +10,24 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom import answers, library
-from labctl.classroom.exercise import Exercise, Facts, Step, Text, fill, names_in
+from labctl.classroom.exercise import (
+    Exercise,
+    Facts,
+    Question,
+    Text,
+    fill,
+    names_in,
+)
 from labctl.classroom.exhibit import revealed
 from labctl.classroom.journal import PredictionLocked, StepBegan
 from labctl.classroom.load import load
-from labctl.classroom.marking import Marks, mark, moved
+from labctl.classroom.marking import Marks, mark, replayed
 from labctl.classroom.matching import Unresolved
 from labctl.classroom.stage import RealStage, Stage
 from labctl.errors import LabError
 from labctl.screen.screen import Screen
 from labctl.story.glossary import find_term
 from labctl.story.lab_events import VerbGiven
-from labctl.story.world import new_world
 from labctl.words.phrase import Phrase
 from node.events import LeaderEstablished, Record
 
@@ -41,18 +47,12 @@ class Problem(NamedTuple):
         return self.what.key.startswith("lint.doubt.")
 
 
-def lint(path: Path, seeds: int) -> Iterator[Problem]:
-    """Yield every problem of an exercise and its variants."""
-    return (one for one in review(path, seeds, real=False) if not one.warning)
-
-
-def review(path: Path, seeds: int, *, real: bool) -> Iterator[Problem]:
+def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
     """Yield problems and warnings; `real`: solve it once on processes, too."""
     for variant in ("", *(one.id for one in load(path).variants)):
         exercise = load(path, variant)
-        name = f"{exercise.id}/{variant}" if variant else exercise.id
         for what in (*_words(exercise), *_solved(exercise, seeds, real=real)):
-            yield Problem(name, what)
+            yield Problem(exercise.name, what)
 
 
 def perform(exercise: Exercise, seed: int, where: type[Stage] = Stage) -> list[Record]:
@@ -88,7 +88,7 @@ def predicted(
         if isinstance(record.event, StepBegan):
             step = exercise.step(record.event.step)
             for question in step.questions:
-                prediction = _answer(step, question.id, facts)
+                prediction = _answer(question, facts)
                 if (step.id, question.id) == instead[:2]:
                     prediction = answers.understood(question, fill(instead[2], facts))
                 event = PredictionLocked(step.id, question.id, prediction, "")
@@ -97,8 +97,7 @@ def predicted(
     return out
 
 
-def _answer(step: Step, name: str, facts: Facts) -> str:
-    question = next(one for one in step.questions if one.id == name)
+def _answer(question: Question, facts: Facts) -> str:
     if question.answer is None:
         return "-"
     return answers.understood(question, answers.truth(question, facts))
@@ -171,11 +170,9 @@ def _stated_answers(exercise: Exercise) -> Iterator[str]:
 
 def _races(records: Sequence[Record]) -> Iterator[Phrase]:
     """Yield each simultaneous start in which a quorum could form without the leader."""
-    world = new_world((), ())
     step = ""
     starting: tuple[int, ...] = ()
-    for record in records:
-        world = moved(world, record)
+    for _, record, world in replayed(records):
         match record.event:
             case StepBegan(step=step):
                 starting = ()
@@ -227,12 +224,12 @@ def lint_all(
     """Lint these exercises, or all; print what is found, return whether all is well."""
     good = True
     for path in [library.path_of(name) for name in names] or library.files():
-        remarks = list(review(path, seeds, real=real))
+        remarks = list(lint(path, seeds, real=real))
         for remark in remarks:
             facts = {"name": remark.exercise, "what": remark.what}
             screen.say(Phrase("lint.problem", facts))
-        problems = [remark for remark in remarks if not remark.warning]
-        if not problems:
+        if all(remark.warning for remark in remarks):
             screen.say(Phrase("lint.ok", {"name": path.stem}))
-        good = good and not problems
+        else:
+            good = False
     return good

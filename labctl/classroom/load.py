@@ -3,7 +3,7 @@
 import difflib
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
 
 from labctl.classroom.exercise import (
     Capture,
@@ -21,211 +21,163 @@ from labctl.classroom.exercise import (
 )
 from labctl.classroom.journal import KNOWN
 from labctl.errors import NO_MATCH, LabError
-from labctl.lab.checked_yaml import CheckedYaml
+from labctl.lab.checked_yaml import CheckedYaml, Field
 from labctl.words.phrase import Phrase
 from node.events import EVENTS
 
 KINDS = "eventually never sequence count before state history all any not".split()
 SCHEMA = Path(__file__).with_name("schema.json")
+_EVENTS: dict[str, Any] = {**KNOWN, **EVENTS}
 _ENVELOPE = ("event", "node")
 
 
 def load(path: Path, variant: str = "") -> Exercise:
     """Return the exercise in this file, or one variant of it."""
-    file = CheckedYaml(path, SCHEMA, Phrase("ex.file.hint"))
-    data = file.data
-    for field, why in _mistakes(data):
-        raise file.wrong(field, why)
-    return _exercise(_with(data, variant, path), path.parent)
+    return _exercise(_with(_ExerciseFile(path).data, variant, path), path.parent)
 
 
-def ambiguities(path: Path) -> Iterator[Phrase]:
-    """Yield what is valid but easily misread: `votes: 5` is not five votes."""
-    file = CheckedYaml(path, SCHEMA, Phrase("ex.file.hint"))
-    for place in file.lines:
-        if place[-1:] != ("event",):
-            continue
-        pattern = file.data
-        for part in place[:-1]:
-            pattern = (
-                pattern[int(part)]
-                if isinstance(pattern, list)
-                else pattern.get(part, {})
-            )
-        kind = _kind(str(pattern.get("event")))
-        for name in _lists(kind) if kind else ():
-            if isinstance(pattern.get(name), int):
-                why = Phrase("ex.means", {"name": name, "number": pattern[name]})
-                yield file.wrong((*place[:-1], name), why).message
+def ambiguities(path: Path) -> list[Phrase]:
+    """Return what is valid but easily misread: `votes: 5` is not five votes."""
+    return _ExerciseFile(path).ambiguities
 
 
-def names(data: Any) -> tuple[str, ...]:
-    """Return the variants that an exercise's data names."""
-    return tuple(one["id"] for one in data.get("variants", ()))
+class _ExerciseFile(CheckedYaml):
+    """An exercise's data, also checked for what a schema cannot express."""
 
+    def __init__(self, path: Path) -> None:
+        super().__init__(path, SCHEMA, Phrase("ex.file.hint"))
+        data = self.data
+        self.ambiguities: list[Phrase] = []
+        self.facts = {*data.get("vars", ()), *(["files"] if "files" in data else [])}
+        self._steps((), data)
+        for at, variant in _each((), data, "variants"):
+            if variant.get("from") and variant["from"] not in _ids(data["steps"]):
+                self._refuse((*at, "from"), "ex.no-step", name=variant["from"])
+            self._steps(at, variant)
+        asked = {step["id"]: _ids(step.get("predict", ())) for step in data["steps"]}
+        for at, wrong in _each((), data, "misconceptions"):
+            if wrong["question"] not in asked.get(wrong["step"], ()):
+                name = f"{wrong['step']}/{wrong['question']}"
+                self._refuse((*at, "question"), "ex.no-question", name=name)
 
-# --- what a schema cannot say -----------------------------------------------------
+    def _refuse(self, where: Field, key: str, **facts: object) -> NoReturn:
+        raise self.wrong(where, Phrase(key, facts))
 
-Mistake = tuple[tuple[str, ...], Phrase]
+    def _unique(self, where: Field, data: Any, key: str) -> None:
+        ids = set()
+        for at, entry in _each(where, data, key):
+            if entry["id"] in ids:
+                self._refuse((*at, "id"), "ex.twice", name=entry["id"])
+            ids.add(entry["id"])
 
+    def _steps(self, where: Field, data: Any) -> None:
+        self._unique(where, data, "steps")
+        for at, step in _each(where, data, "steps"):
+            self._exhibits(at, step)
+            self._unique(at, step, "expect")
+            self._unique(at, step, "predict")
+            self._captures(at, step)
+            self._questions(at, step)
+            self._checks(at, step)
 
-def _mistakes(data: Mapping[str, Any]) -> Iterator[Mistake]:
-    parts: list[tuple[tuple[str, ...], Any]] = [(("steps",), data["steps"])]
-    for at, variant in enumerate(data.get("variants", ())):
-        parts.append((("variants", str(at), "steps"), variant["steps"]))
-        if variant.get("from") and variant["from"] not in _ids(data["steps"]):
-            facts = {"name": variant["from"]}
-            yield ("variants", str(at), "from"), Phrase("ex.no-step", facts)
-    known = {*data.get("vars", ()), *(["files"] if "files" in data else [])}
-    for where, steps in parts:
-        yield from _twice(where, _ids(steps))
-        for at, step in enumerate(steps):
-            yield from _in_step((*where, str(at)), step, known)
-    for at, wrong in enumerate(data["misconceptions"]):
-        asked = [
-            question["id"]
-            for step in data["steps"]
-            if step["id"] == wrong["step"]
-            for question in step.get("predict", ())
-        ]
-        if wrong["question"] not in asked:
-            facts = {"name": f"{wrong['step']}/{wrong['question']}"}
-            field = ("misconceptions", str(at), "question")
-            yield field, Phrase("ex.no-question", facts)
+    def _exhibits(self, where: Field, step: Any) -> None:
+        for at, name in _each(where, step, "logs"):
+            self._names(at, name)
+        for bug in step.get("simulated", {}):
+            from simulator.bugs.plant import BUGS
 
+            if bug not in BUGS:
+                at = (*where, "simulated", bug)
+                self._refuse(at, "ex.no-bug", name=bug, known=tuple(BUGS))
 
-def _ids(things: Any) -> list[str]:
-    return [thing["id"] for thing in things]
+    def _captures(self, where: Field, step: Any) -> None:
+        for name, capture in step.get("capture", {}).items():
+            at = (*where, "capture", name)
+            self._patterns(at, capture, "match", "after")
+            fields = _EVENTS[capture["match"]["event"]]._fields
+            if (take := capture["take"]) not in (*_ENVELOPE, *fields):
+                self._refuse((*at, "take"), "ex.no-field", name=take, known=fields)
+            self.facts.add(name)
 
+    def _questions(self, where: Field, step: Any) -> None:
+        for at, question in _each(where, step, "predict"):
+            if question["type"] in ("choice", "order") and "options" not in question:
+                self._refuse((*at, "options"), "ex.schema.required")
+            if question["type"] != "text" and "answer" not in question:
+                self._refuse((*at, "answer"), "ex.schema.required")
+            self._names((*at, "answer"), question.get("answer"))
 
-def _twice(where: tuple[str, ...], ids: list[str]) -> Iterator[Mistake]:
-    for at, name in enumerate(ids):
-        if name in ids[:at]:
-            yield (*where, str(at), "id"), Phrase("ex.twice", {"name": name})
+    def _checks(self, where: Field, step: Any) -> None:
+        for at, check in _each(where, step, "expect"):
+            if len(_form_of(check)) != 1:
+                self._refuse(at, "ex.one-form", known=tuple(KINDS))
+            for need in check.get("needs", ()):
+                if need not in _ids(step["expect"]):
+                    self._refuse((*at, "needs"), "ex.no-check", name=need)
+            self._form(at, _form_of(check))
 
-
-def _in_step(
-    where: tuple[str, ...], step: Mapping[str, Any], known: set[str]
-) -> Iterator[Mistake]:
-    yield from _shown(where, step, known)
-    yield from _twice((*where, "expect"), _ids(step["expect"]))
-    yield from _twice((*where, "predict"), _ids(step.get("predict", ())))
-    for name, capture in step.get("capture", {}).items():
-        place = (*where, "capture", name)
-        yield from _pattern((*place, "match"), capture["match"], known)
-        if "after" in capture:
-            yield from _pattern((*place, "after"), capture["after"], known)
-        kind = _kind(capture["match"]["event"])
-        if kind and capture["take"] not in (*_ENVELOPE, *kind._fields):
-            facts = {"name": capture["take"], "known": kind._fields}
-            yield (*place, "take"), Phrase("ex.no-field", facts)
-        known.add(name)
-    for at, question in enumerate(step.get("predict", ())):
-        yield from _question((*where, "predict", str(at)), question, known)
-    for at, check in enumerate(step["expect"]):
-        yield from _check((*where, "expect", str(at)), check, step, known)
-
-
-def _shown(
-    where: tuple[str, ...], step: Mapping[str, Any], known: set[str]
-) -> Iterator[Mistake]:
-    """What is shown before the prediction: logs by their names, runs by their bugs."""
-    for at, name in enumerate(step.get("logs", ())):
-        yield from _names((*where, "logs", str(at)), name, known)
-    for bug in step.get("simulated", {}):
-        from simulator.bugs.plant import BUGS
-
-        if bug not in BUGS:
-            facts = {"name": bug, "known": tuple(BUGS)}
-            yield (*where, "simulated", bug), Phrase("ex.no-bug", facts)
-
-
-def _question(
-    where: tuple[str, ...], question: Mapping[str, Any], known: set[str]
-) -> Iterator[Mistake]:
-    if question["type"] in ("choice", "order") and "options" not in question:
-        yield (*where, "options"), Phrase("ex.schema.required")
-    if question["type"] != "text" and "answer" not in question:
-        yield (*where, "answer"), Phrase("ex.schema.required")
-    yield from _names((*where, "answer"), question.get("answer"), known)
-
-
-def _check(
-    where: tuple[str, ...],
-    check: Mapping[str, Any],
-    step: Mapping[str, Any],
-    known: set[str],
-) -> Iterator[Mistake]:
-    kinds = [kind for kind in KINDS if kind in check]
-    if len(kinds) != 1:
-        yield where, Phrase("ex.one-form", {"known": tuple(KINDS)})
-        return
-    for need in check.get("needs", ()):
-        if need not in _ids(step["expect"]):
-            yield (*where, "needs"), Phrase("ex.no-check", {"name": need})
-    yield from _form((*where, kinds[0]), kinds[0], check[kinds[0]], known)
-
-
-def _form(
-    where: tuple[str, ...], kind: str, spec: Any, known: set[str]
-) -> Iterator[Mistake]:
-    match kind:
-        case "eventually" | "never":
-            yield from _pattern(where, spec, known)
-        case "sequence":
-            for at, pattern in enumerate(spec):
-                yield from _pattern((*where, str(at)), pattern, known)
-        case "count":
-            yield from _pattern((*where, "match"), spec["match"], known)
-        case "before":
-            yield from _pattern((*where, "first"), spec["first"], known)
-            yield from _pattern((*where, "then"), spec["then"], known)
-        case "state":
+    def _form(self, where: Field, form: Form) -> None:
+        ((kind, spec),) = form.items()
+        if kind in ("eventually", "never"):
+            self._pattern((*where, kind), spec)
+        elif kind == "sequence":
+            for at, pattern in _each(where, form, kind):
+                self._pattern(at, pattern)
+        elif kind in ("count", "before"):
+            self._patterns((*where, kind), spec, "match", "first", "then")
+        elif kind == "state":
             for name, value in spec.items():
-                yield from _names((*where, name), value, known)
-        case "not":
-            ((inner, value),) = spec.items()
-            yield from _form((*where, inner), inner, value, known)
-        case "all" | "any":
-            for at, one in enumerate(spec):
-                ((inner, value),) = one.items()
-                yield from _form((*where, str(at), inner), inner, value, known)
-        case _:  # a history names nothing
-            return
+                self._names((*where, kind, name), value)
+        elif kind == "not":
+            self._form((*where, kind), spec)
+        elif kind in ("all", "any"):
+            for at, inner in _each(where, form, kind):
+                self._form(at, inner)
+
+    def _patterns(self, where: Field, data: Any, *keys: str) -> None:
+        for key in keys:
+            if key in data:
+                self._pattern((*where, key), data[key])
+
+    def _pattern(self, where: Field, pattern: Any) -> None:
+        if (event := pattern["event"]) not in _EVENTS:
+            near = tuple(difflib.get_close_matches(event, _EVENTS, 3))
+            self._refuse((*where, "event"), "ex.no-event", name=event, known=near)
+        fields = _EVENTS[event]._fields
+        lists = _lists(_EVENTS[event])
+        for name, value in pattern.items():
+            at = (*where, name)
+            if name not in (*_ENVELOPE, *fields, *(f"{one}.count" for one in lists)):
+                self._refuse(at, "ex.no-field", name=name, known=fields)
+            if name in lists and isinstance(value, int):
+                why = Phrase("ex.means", {"name": name, "number": value})
+                self.ambiguities.append(self.wrong(at, why).message)
+            self._names(at, value)
+
+    def _names(self, where: Field, value: Any) -> None:
+        for name in names_in(str(value)):
+            if name not in self.facts:
+                known = tuple(sorted(self.facts))
+                self._refuse(where, "ex.no-name", name=name, known=known)
 
 
-def _pattern(
-    where: tuple[str, ...], pattern: Mapping[str, Any], known: set[str]
-) -> Iterator[Mistake]:
-    kind = _kind(pattern["event"])
-    if kind is None:
-        near = difflib.get_close_matches(pattern["event"], [*EVENTS, *KNOWN], 3)
-        facts = {"name": pattern["event"], "known": tuple(near)}
-        yield (*where, "event"), Phrase("ex.no-event", facts)
-        return
-    for name, value in pattern.items():
-        counts = [f"{field}.count" for field in _lists(kind)]
-        if name not in (*_ENVELOPE, *kind._fields, *counts):
-            facts = {"name": name, "known": kind._fields}
-            yield (*where, name), Phrase("ex.no-field", facts)
-        yield from _names((*where, name), value, known)
+def _each(where: Field, data: Any, key: str) -> Iterator[tuple[Field, Any]]:
+    """Yield the entries of an optional list, each with its place in the file."""
+    for index, entry in enumerate(data.get(key, ())):
+        yield (*where, key, str(index)), entry
+
+
+def _ids(entries: Any) -> list[str]:
+    return [entry["id"] for entry in entries]
+
+
+def _form_of(check: Any) -> Form:
+    return {kind: check[kind] for kind in KINDS if kind in check}
 
 
 def _lists(kind: Any) -> list[str]:
     """Return the fields of an event that list servers."""
     return [name for name, of in kind.__annotations__.items() if of == tuple[int, ...]]
-
-
-def _kind(name: str) -> Any:
-    return EVENTS.get(name) or KNOWN.get(name)
-
-
-def _names(where: tuple[str, ...], value: Any, known: set[str]) -> Iterator[Mistake]:
-    for text in value if isinstance(value, list) else [value]:
-        for name in names_in(str(text)):
-            if name not in known:
-                facts = {"name": name, "known": tuple(sorted(known))}
-                yield where, Phrase("ex.no-name", facts)
 
 
 # --- building -------------------------------------------------------------------------
@@ -243,7 +195,8 @@ def _with(data: Mapping[str, Any], variant: str, path: Path) -> dict[str, Any]:
             wrong += one.get("misconceptions", ())
             more = {"steps": steps, "misconceptions": wrong, "variant": variant}
             return {**data, **more, "title": one["title"]}
-    facts = {"name": variant, "file": path, "known": tuple(names(data)) or "-"}
+    known = tuple(_ids(data.get("variants", ())))
+    facts = {"name": variant, "file": path, "known": known or "-"}
     raise LabError(Phrase("ex.no-variant", facts), Phrase("ex.none.hint"), NO_MATCH)
 
 
@@ -305,7 +258,7 @@ def _step(data: Mapping[str, Any]) -> Step:
                 rule=_text(one["rule"]),
                 points=one.get("points", 1),
                 needs=tuple(one.get("needs", ())),
-                form=next(Form(kind, one[kind]) for kind in KINDS if kind in one),
+                form=_form_of(one),
             )
             for one in data["expect"]
         ),

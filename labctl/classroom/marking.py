@@ -4,7 +4,7 @@ A pure function of an exercise and a recording; the student's terminal, `grade` 
 `ex lint` all ask it.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from labctl.classroom import answers
@@ -18,13 +18,14 @@ from labctl.classroom.exercise import (
     names_in,
 )
 from labctl.classroom.journal import (
-    EXERCISE_EVENTS,
     HintTaken,
     PredictionLocked,
     SolutionShown,
     StepBegan,
     StepDone,
     StepRetried,
+    events_of,
+    is_note,
 )
 from labctl.classroom.matching import Unresolved, field, matching
 from labctl.classroom.verdicts import Scene, is_act, judge
@@ -68,7 +69,6 @@ class Marks(NamedTuple):
     facts: Mapping[str, Any]
     marks: tuple[Mark, ...]
     hints: float  # points that hints cost
-    reached: int  # steps that were begun
 
     @property
     def most(self) -> float:
@@ -117,17 +117,18 @@ def mark(
     for step in exercise.steps:
         window = windows.get(step.id)
         if window is None:
-            marks += _unreached(step)
+            marks += [_blank(step, item) for item in step.questions + step.checks]
             continue
         scene = Scene(window.records, window.world, facts)
         _capture(step, scene, facts, sources)
         hints += _paid(step, window.tries)
         for question in step.questions:
             prediction = _predicted(exercise, step, question, scene, window.tries)
-            shown = [sources[name] for name in _asked(question) if name in sources]
+            names = names_in(str(question.answer))
+            shown = [sources[name] for name in names if name in sources]
             marks.append(prediction._replace(evidence=(*prediction.evidence, *shown)))
         marks += _checked(step, scene)
-    return Marks(exercise, facts, tuple(marks), hints, len(windows))
+    return Marks(exercise, facts, tuple(marks), hints)
 
 
 def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
@@ -138,21 +139,22 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     name = ""
     inside: list[Record] = []
     life: list[Record] = []
-    began_ms, exhibits = 0.0, False
-    for record in records:
+    began_ms = 0.0
+    exhibits = False
+    for before, record, world in replayed(records):
         event = record.event
         if isinstance(event, StepBegan) and event.step in known - {name, *windows}:
             if name:
-                windows[name] = _window(inside, world, life)
-            name, inside, began_ms = event.step, [], record.at_ms
+                windows[name] = _window(inside, before, life)
+            name = event.step
+            inside = []
+            began_ms = record.at_ms
             exhibits = exercise.step(name).exhibits
-        world = moved(world, record)
         if isinstance(event, LabOpened):
             life = []
         life.append(record)
-        own = type(event).__name__ in EXERCISE_EVENTS
         # An event that was reordered to follow its cause predates the step.
-        if record.at_ms >= began_ms and (own or not exhibits):
+        if record.at_ms >= began_ms and (is_note(record) or not exhibits):
             inside.append(record)
         if isinstance(event, StepDone) and event.step == name:
             windows[name] = _window(inside, world, life)
@@ -167,44 +169,43 @@ def _window(
 ) -> Window:
     """What rebuilt the lab for a retry was not the student's doing: leave it out."""
     tries: list[Record] = []
-    latest, rebuilding = 0, False
+    latest = 0
+    rebuilding = False
     for record in records:
         if isinstance(record.event, StepRetried):
             latest = len(tries)
             rebuilding = not record.event.ready
-        elif not rebuilding or type(record.event).__name__ in EXERCISE_EVENTS:
+        elif not rebuilding or is_note(record):
             tries.append(record)
     return Window(tuple(tries[latest:]), world, tuple(tries), tuple(life), rebuilding)
 
 
-def moved(world: LabWorld, record: Record) -> LabWorld:
-    """Return the world after this record; a new lab is a new world."""
-    if isinstance(record.event, LabOpened):
-        return new_world(record.event.voters, record.event.observers)
-    return advance(world, record)
+def replayed(records: Iterable[Record]) -> Iterator[tuple[LabWorld, Record, LabWorld]]:
+    """Yield each record between the worlds before and after it; a lab starts afresh."""
+    world = new_world((), ())
+    for record in records:
+        before = world
+        if isinstance(record.event, LabOpened):
+            world = new_world(record.event.voters, record.event.observers)
+        else:
+            world = advance(world, record)
+        yield before, record, world
 
 
-def _unreached(step: Step) -> list[Mark]:
-    marks = [
-        Mark(f"{step.id}/{q.id}", PREDICTION, q.ask, None, 0, q.points)
-        for q in step.questions
-    ]
-    return marks + [
-        Mark(f"{step.id}/{c.id}", CHECK, c.say, None, 0, c.points, rule=c.rule)
-        for c in step.checks
-    ]
+def _blank(step: Step, item: Question | Check) -> Mark:
+    """Return the mark of a question or a check that was not reached."""
+    name = f"{step.id}/{item.id}"
+    if isinstance(item, Check):
+        return Mark(name, CHECK, item.say, None, 0, item.points, rule=item.rule)
+    return Mark(name, PREDICTION, item.ask, None, 0, item.points, question=item)
 
 
 def _paid(step: Step, records: Sequence[Record]) -> float:
     """Return the cost of hints; prices come from the exercise, not the events."""
-    taken = {r.event.number for r in records if isinstance(r.event, HintTaken)}
+    taken = {hint.number for hint in events_of(HintTaken, records)}
     return sum(
         hint.cost for number, hint in enumerate(step.hints, 1) if number in taken
     )
-
-
-def _asked(question: Question) -> list[str]:
-    return names_in(str(question.answer))
 
 
 def _capture(
@@ -225,16 +226,13 @@ def _capture(
 
 
 def _behind(
-    mark_of: Mapping[str, Any] | None, records: Sequence[Record], facts: Facts
+    pattern: Mapping[str, Any] | None, records: Sequence[Record], facts: Facts
 ) -> Sequence[Record]:
     """Return the records after the last match; all of them without a pattern."""
-    if mark_of is None:
+    if pattern is None:
         return records
-    marks = list(matching(mark_of, records, facts))
-    if not marks:
-        return ()
-    at = next(at for at, record in enumerate(records) if record is marks[-1])
-    return records[at + 1 :]
+    last = next(matching(pattern, reversed(records), facts), None)
+    return records[records.index(last) + 1 :] if last else ()
 
 
 def _predicted(
@@ -244,42 +242,28 @@ def _predicted(
     scene: Scene,
     tries: Sequence[Record],
 ) -> Mark:
-    name = f"{step.id}/{question.id}"
     prediction, timing, evidence = _first_prediction(question, tries)
-    blank = Mark(name, PREDICTION, question.ask, None, 0, question.points)
-    blank = blank._replace(question=question)
+    blank = _blank(step, question)._replace(timing=timing, true=_truth(question, scene))
     if timing == UNSAID:
-        passed = False if scene.acted else None
-        return blank._replace(
-            passed=passed, timing=timing, true=_truth(question, scene)
-        )
+        return blank._replace(passed=False if scene.acted else None)
     good = answers.right(question, prediction, scene.facts)
     earned = timing == ON_TIME and (good is True or not exercise.correct_only)
     if timing == ON_TIME and good is None and question.answer is not None:
         earned = False  # it has not happened yet
-    reply = next(
-        (
-            wrong.text
-            for wrong in exercise.misconceptions
-            if (wrong.step, wrong.question) == (step.id, question.id)
-            and good is False
-            and _same(question, wrong.answer, prediction, scene.facts)
-        ),
-        None,
+    replies = (
+        wrong.text
+        for wrong in exercise.misconceptions_of(step, question)
+        if answers.right(
+            question._replace(answer=wrong.answer), prediction, scene.facts
+        )
     )
     return blank._replace(
         passed=good if question.answer is not None else timing == ON_TIME,
         score=question.points if earned else 0.0,
         evidence=evidence,
         predicted=prediction,
-        true=_truth(question, scene),
-        timing=timing,
-        reply=reply,
+        reply=next(replies, None) if good is False else None,
     )
-
-
-def _same(question: Question, wrong: str, prediction: str, facts: Facts) -> bool:
-    return answers.right(question._replace(answer=wrong), prediction, facts) is True
 
 
 def _truth(question: Question, scene: Scene) -> str:
@@ -306,26 +290,14 @@ def _first_prediction(
     return "", UNSAID, ()
 
 
-def _checked(step: Step, scene: Scene) -> list[Mark]:
+def _checked(step: Step, scene: Scene) -> Iterator[Mark]:
+    """Yield each check's mark; it is not reached until its prerequisites pass."""
     verdicts = {check.id: judge(check.form, scene) for check in step.checks}
-    passed = {name: verdict.passed for name, verdict in verdicts.items()}
-    return [
-        Mark(
-            f"{step.id}/{check.id}",
-            CHECK,
-            check.say,
-            _with_needs(check, passed),
-            check.points if _with_needs(check, passed) else 0.0,
-            check.points,
-            verdicts[check.id].evidence,
-            check.rule,
+    for check in step.checks:
+        passed, evidence = verdicts[check.id]
+        if not all(verdicts[need].passed for need in check.needs):
+            passed = None
+        score = check.points if passed else 0.0
+        yield _blank(step, check)._replace(
+            passed=passed, score=score, evidence=evidence
         )
-        for check in step.checks
-    ]
-
-
-def _with_needs(check: Check, passed: Mapping[str, bool | None]) -> bool | None:
-    """Mark a check as not reached if its prerequisite was not."""
-    if any(passed[need] is not True for need in check.needs):
-        return None
-    return passed[check.id]

@@ -71,24 +71,17 @@ def fits(wanted: Any, value: Any) -> bool:
         return any(fits(one, value) for one in wanted)
     if isinstance(wanted, str) and (order := _ORDER.fullmatch(wanted)):
         return compares(order[1], value, order[2])
-    return same(wanted, value)
+    return compares("==", value, wanted)
 
 
 def compares(order: str, value: Any, limit: Any) -> bool:
     """Return whether the comparison of a value with the limit holds."""
     compare = _ORDERS[order]
-    left, right = _number(value), _number(limit)
+    left = _number(value)
+    right = _number(limit)
     if left is None or right is None:
         return bool(order in ("!=", "==") and compare(str(value), str(limit)))
     return bool(compare(left, right))
-
-
-def same(wanted: Any, value: Any) -> bool:
-    """Return whether both are the same number, or the same text."""
-    left, right = _number(wanted), _number(value)
-    if left is not None and right is not None:
-        return left == right
-    return str(wanted) == str(value)
 
 
 def _number(value: Any) -> float | None:

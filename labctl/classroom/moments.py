@@ -4,10 +4,11 @@ An event of a submission is called eN, as `labctl why --run FILE --event N` and
 `labctl export FILE --at eN` call it: the N-th of its lab's events.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
 from typing import NamedTuple
 
-from labctl.classroom.journal import EXERCISE_EVENTS
+from labctl.classroom.journal import is_note
 from labctl.classroom.marking import Mark
 from labctl.pictures.plain import columns
 from labctl.pictures.spacetime import EVENTS_MAX, Scope, around, layout
@@ -67,46 +68,38 @@ def moments(
 ) -> dict[str, Moment]:
     """Return the moment of each mark that was lost, by the mark's id."""
     lost: dict[str, Moment] = {}
-    known, runs = numbers(records), _runs(records)
+    known = numbers(records)
+    runs = list(_runs(_of_lab(records)))
     ends = _ends(records)
     for mark in marks:
-        if mark.passed is not False:
-            continue
-        shown = [known[name] for name in mark.evidence if name in known]
-        number = shown[-1] if shown else ends.get(mark.id.partition("/")[0], 0)
-        for first, run in runs:
-            if first <= number < first + len(run.records):
-                lost[mark.id] = Moment(
-                    f"e{number}", file, not shown, run, number - first + 1
-                )
+        if mark.passed is False:
+            shown = [known[name] for name in mark.evidence if name in known]
+            number = shown[-1] if shown else ends.get(mark.id.partition("/")[0], 0)
+            for before, run in runs:
+                if 0 < (within := number - before) <= len(run.records):
+                    lost[mark.id] = Moment(f"e{number}", file, not shown, run, within)
     return lost
 
 
+def _runs(records: Sequence[Record]) -> Iterator[tuple[int, Run]]:
+    """Yield each lab's run, with the number of events before it."""
+    starts = [at for at, r in enumerate(records) if isinstance(r.event, LabOpened)]
+    for start, end in pairwise([*starts, len(records)]):
+        opened = records[start].event
+        yield start, Run("", tuple(records[start:end]), opened.voters, opened.observers)
+
+
 def _of_lab(records: Sequence[Record]) -> list[Record]:
-    return [r for r in records if type(r.event).__name__ not in EXERCISE_EVENTS]
-
-
-def _runs(records: Sequence[Record]) -> list[tuple[int, Run]]:
-    """Return each lab's run, and the number of its first event."""
-    parts: list[tuple[int, list[Record]]] = []
-    for number, record in enumerate(_of_lab(records), start=1):
-        if isinstance(record.event, LabOpened) or not parts:
-            parts.append((number, []))
-        parts[-1][1].append(record)
-    runs = []
-    for first, part in parts:
-        opened = part[0].event
-        if isinstance(opened, LabOpened):
-            members = opened.voters, opened.observers
-            runs.append((first, Run("", tuple(part), *members)))
-    return runs
+    return [r for r in records if not is_note(r)]
 
 
 def _ends(records: Sequence[Record]) -> dict[str, int]:
     """Return, for each step, the number of the last event in it."""
-    step, number, ends = "", 0, dict[str, int]()
+    step = ""
+    number = 0
+    ends = {}
     for record in records:
-        if type(record.event).__name__ in EXERCISE_EVENTS:
+        if is_note(record):
             step = getattr(record.event, "step", step)  # not all of them name it
         else:
             number += 1

@@ -3,8 +3,9 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from labctl.classroom.exercise import Exercise, Facts, Step, words_of
-from labctl.classroom.journal import StepBegan, StepDone
+from labctl.classroom.attempt import Attempt
+from labctl.classroom.exercise import Facts, Step, words_of
+from labctl.classroom.journal import StepBegan, StepDone, events_of
 from labctl.classroom.marking import Window
 from labctl.classroom.progress import Command, Progress, acts_of, progress
 from labctl.classroom.verdicts import is_act
@@ -31,20 +32,16 @@ class Obstacle(NamedTuple):
     repair: Sequence[Command] = ()
 
 
-def obstacle(
-    exercise: Exercise, step: Step, window: Window, facts: Facts, *, lab_is_up: bool
-) -> Obstacle:
+def obstacle(mine: Attempt, step: Step, window: Window, facts: Facts) -> Obstacle:
     """Return the first thing that stands in the way of a step that is not done."""
     commands = [words_of(line, facts) for line in step.do]
     if step.exhibits:
         return Obstacle(Phrase("blocked.remaining"), commands)
     if window.rebuilding:
         return Obstacle(Phrase("blocked.interrupted"))
-    if step.starts_lab and not any(
-        isinstance(r.event, LabOpened) for r in window.records
-    ):
-        return _not_started(commands, window, lab_is_up=lab_is_up)
-    if not lab_is_up:
+    if step.starts_lab and not events_of(LabOpened, window.records):
+        return _not_started(commands, window, lab_is_up=mine.lab_is_up)
+    if not mine.lab_is_up:
         return Obstacle(Phrase("blocked.no-lab"))
     if step.limit and _timed_out(window.life) and any(map(is_act, window.records)):
         return Obstacle(Phrase("blocked.time"))
@@ -52,7 +49,7 @@ def obstacle(
         sizes = {"has": len(window.world.peers), "needs": len(step.brings_up)}
         return Obstacle(Phrase("blocked.size", sizes))
     followed = progress(commands, window.records)
-    earlier = [words_of(line, facts) for line in exercise.preparation(step)]
+    earlier = [words_of(line, facts) for line in mine.exercise.preparation(step)]
     if down := _down(window, [*earlier, *commands]):
         start = ("labctl", "start", *map(str, down))
         untouched = all(act.verb in _ENDS for act in followed.stray)

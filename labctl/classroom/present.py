@@ -22,12 +22,19 @@ from rich.cells import cell_len
 from labctl.classroom import answers, library, submission
 from labctl.classroom.attempt import classroom
 from labctl.classroom.exercise import ANYBODY, Exercise, Question, Step, fill
-from labctl.classroom.feedback import answer_form, say_text, show_head
+from labctl.classroom.feedback import (
+    answer_form,
+    pose,
+    say_commands,
+    say_text,
+    show_head,
+)
 from labctl.classroom.grading import CPU_LIMIT_S, TooSlow, limited, submissions
 from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.matching import Unresolved
 from labctl.classroom.talk import Talk, performed
 from labctl.errors import LabError
+from labctl.lab.script import write_whole
 from labctl.screen.line import BRIEF
 from labctl.screen.screen import Screen
 from labctl.words.phrase import Phrase
@@ -42,7 +49,8 @@ REVEAL = "reveal"
 EXPLAIN = "explain"
 LINES_MAX = 7  # of the story on one page: 24 rows hold them and what stands around
 BARS_MAX = 8
-_BAR_CELLS, _ANSWER_CELLS = 36, 26
+_BAR_CELLS = 36
+_ANSWER_CELLS = 26
 _COUNTED = re.compile(r"(.+?)[ =:]+(\d{1,4})")
 
 
@@ -79,7 +87,7 @@ def present(
             screen.say(remark)
         facts = {"page": place.page + 1, "pages": len(pages)}
         screen.say(Phrase("present.prompt", facts))
-        entry = _asked()
+        entry = (sys.stdin.readline() or "q").strip()
         if entry == "q":
             _keep(exercise, place)
             screen.say(Phrase("present.left", {"id": name}))
@@ -122,8 +130,7 @@ def _show(talk: Talk, page: Page, place: Place, screen: Screen) -> None:
         case "ask":
             _ask(talk, step, step.questions[page.part], screen)
         case "count" | "reveal":
-            question = step.questions[page.part]
-            _histogram(talk, step, question, (place, page.kind == REVEAL), screen)
+            _histogram(talk, page, place, screen)
         case "do":
             _do(talk, step, screen)
         case "story":
@@ -140,11 +147,7 @@ def _show(talk: Talk, page: Page, place: Place, screen: Screen) -> None:
 
 
 def _ask(talk: Talk, step: Step, question: Question, screen: Screen) -> None:
-    ask = question.ask.put(screen.lang, talk.facts)
-    screen.say(Phrase("ex.ask", {"ask": ask}))
-    for number, option in enumerate(question.names, start=1):
-        named = option.put(screen.lang, talk.facts)
-        screen.say(Phrase("ex.option", {"number": number, "option": named}))
+    pose(question, talk.facts, screen)
     if talk.folder:
         form = answer_form(step, question)
         screen.say(Phrase("present.class", {"form": form, "folder": talk.folder}))
@@ -152,23 +155,17 @@ def _ask(talk: Talk, step: Step, question: Question, screen: Screen) -> None:
 
 
 def _do(talk: Talk, step: Step, screen: Screen) -> None:
-    key = "ex.do.now"
-    for command in step.solution:
-        screen.say(Phrase(key, {"command": retyped(fill(command, talk.facts))}))
-        key = "ex.do.more"
+    lines = [retyped(fill(command, talk.facts)) for command in step.solution]
+    say_commands(screen, "ex.do.now", lines)
     if not talk.stories.get(step.id):
         screen.say(Phrase("present.no-story"))
 
 
-def _histogram(
-    talk: Talk,
-    step: Step,
-    question: Question,
-    how: tuple[Place, bool],
-    screen: Screen,
-) -> None:
+def _histogram(talk: Talk, page: Page, place: Place, screen: Screen) -> None:
     """Print how many predicted what; and, at the reveal, what was right."""
-    place, reveal = how
+    step = talk.exercise.steps[page.step]
+    question = step.questions[page.part]
+    reveal = page.kind == REVEAL
     counts = Counter(place.counted.get(f"{step.id}/{question.id}", {}))
     counts.update(predicted(talk, step, question))
     ask = question.ask.put(screen.lang, talk.facts)
@@ -198,9 +195,7 @@ def _reveal(
         return
     if question.answer is not None:
         screen.say(Phrase("ex.was", {"true": true}))
-    for wrong in talk.exercise.misconceptions:
-        if (wrong.step, wrong.question) != (step.id, question.id):
-            continue
+    for wrong in talk.exercise.misconceptions_of(step, question):
         meant = question._replace(answer=wrong.answer)
         if any(answers.right(meant, answer, talk.facts) for answer in counts):
             facts = {"said": question.shown(wrong.answer, screen.lang)}
@@ -268,11 +263,6 @@ def _after(talk: Talk, page: Page, place: Place, entry: str) -> Place | Phrase:
     return place._replace(counted={**place.counted, name: kept})
 
 
-def _asked() -> str:
-    line = sys.stdin.readline()
-    return line.strip() if line else "q"
-
-
 # --- where the presenter is -------------------------------------------------------
 
 
@@ -283,9 +273,7 @@ def _path(exercise: Exercise) -> Path:
 def _keep(exercise: Exercise, place: Place) -> None:
     path = _path(exercise)
     path.parent.mkdir(parents=True, exist_ok=True)
-    fresh = path.with_suffix(".new")
-    fresh.write_text(json.dumps(place._asdict()), encoding="utf-8")
-    fresh.replace(path)
+    write_whole(path, json.dumps(place._asdict()).encode())
 
 
 def _kept(exercise: Exercise, variant: str) -> Place:

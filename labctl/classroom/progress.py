@@ -41,7 +41,8 @@ def progress(commands: Sequence[Command], records: Sequence[Record]) -> Progress
     """Follow the commands through the records, in their order."""
     wanted = [(at, act) for at, words in enumerate(commands) for act in acts_of(words)]
     stray: list[Act] = []
-    last, done = None, 0
+    last = None
+    done = 0
     for act in _recorded(records):
         if wanted and act.fulfils(wanted[0][1]):
             done = wanted.pop(0)[0] + 1

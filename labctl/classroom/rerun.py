@@ -8,11 +8,12 @@ system.
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from typing import Any, NamedTuple
 
 from labctl.classroom.exercise import Exercise
-from labctl.classroom.journal import EXERCISE_EVENTS
-from labctl.classroom.marking import Marks, mark, moved
+from labctl.classroom.journal import is_note
+from labctl.classroom.marking import Marks, mark, replayed
 from labctl.classroom.stage import Stage
 from labctl.clients.grammar import understand
 from labctl.errors import LabError
@@ -26,7 +27,7 @@ from labctl.story.lab_events import (
     NodeWiped,
     VerbGiven,
 )
-from labctl.story.world import LabWorld, new_world
+from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase
 from node.events import NodeStarted, Record
 
@@ -38,16 +39,9 @@ _TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond what it is asked f
 _MOVES = ("kill", "stop", "start", "restart", "pause", "resume", "crash", "remove")
 _FLAGS = ("--together", "--dynamic", "--observer", "--patient")
 _LINKS = ("partition", "cut", "hold", "delay")
-_SAID_ELSEWHERE = (
-    "chaos",
-    "wipe",
-    "disk",
-    "clock",
-)  # by the verbs and events that follow
-_AS_TYPED = {"children": "ls", "exists": "exists"}
+_IMPLIED = ("chaos", "wipe", "disk", "clock")  # by the verbs and events that follow
 _UNREPEATABLE = ("ex", "recipe")
 _SPOILT_VERSION = 2**31 - 2  # no node is as old: what was refused is refused again
-PASSED, FAILED, UNREACHED = "passed", "failed", "unreached"
 
 
 class Act(NamedTuple):
@@ -94,36 +88,25 @@ def rerun(
     takes none. A result from either run counts.
     """
     runs = []
-    pace = _pace(records)
     for gap_ms_max in (GAP_MS_MAX, 0):
-        how = Pace(pace, gap_ms_max)
+        pace = Pace(_pace(records), gap_ms_max)
+        stopped = None
         with Stage(fresh) as lab:
-            runs.append(_once(exercise, records, seed, lab, how))
+            try:
+                _perform(lab, list(commands_in(records)), pace)
+            except LabError as error:
+                stopped = error.message
+            except (ArithmeticError, LookupError, TypeError, ValueError):
+                stopped = Phrase("rerun.senseless")
+            runs.append(Rerun(mark(exercise, lab.records, seed), stopped))
         if runs[-1].marks.score == runs[-1].marks.most:
             break
     return max(runs, key=lambda run: run.marks.score)
 
 
-def _once(
-    exercise: Exercise,
-    records: Sequence[Record],
-    seed: int,
-    lab: Stage,
-    how: Pace,
-) -> Rerun:
-    stopped = None
-    try:
-        _perform(lab, list(commands_in(records)), how)
-    except LabError as error:
-        stopped = error.message
-    except (ArithmeticError, LookupError, TypeError, ValueError):
-        stopped = Phrase("rerun.senseless")
-    return Rerun(mark(exercise, lab.records, seed), stopped)
-
-
 def confirmed(first: Marks, second: Marks) -> Marks:
     """Return the recording's marks, each worth no more than the rerun shows."""
-    words = {True: PASSED, False: FAILED, None: UNREACHED}
+    words = {True: "passed", False: "failed", None: "unreached"}
     both = tuple(
         one._replace(
             passed=again.passed if one.passed else one.passed,
@@ -138,14 +121,13 @@ def confirmed(first: Marks, second: Marks) -> Marks:
 
 def commands_in(records: Sequence[Record]) -> Iterator[Act]:
     """Yield the recorded actions in order, as lab commands."""
-    world = new_world((), ())
     typed: list[tuple[str, str]] = []  # what `do` was told, its answer outstanding
     asked: set[int] = set()  # nodes that one `call` has asked
     before: tuple[str, ...] = ()
-    for record in records:
+    for world, record, _ in replayed(records):
         event = record.event
         blank = Act(record.at_ms, (), (), world)
-        if type(event).__name__ in EXERCISE_EVENTS:
+        if is_note(record):
             yield blank._replace(event=event)
         elif isinstance(event, ClientDid):
             if event.client == "call":
@@ -166,12 +148,8 @@ def commands_in(records: Sequence[Record]) -> Iterator[Act]:
                 typed.append((command.kind, command.path))
             nodes = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
             yield blank._replace(words=words, nodes=tuple(n for n in nodes if n))
-        if not isinstance(event, ClientDid):
-            before = before if type(event).__name__ not in _ACTS else ()
-        world = moved(world, record)
-
-
-_ACTS = ("VerbGiven", *EXERCISE_EVENTS)
+        if is_note(record) or isinstance(event, VerbGiven):
+            before = ()
 
 
 def _words(event: Any, world: LabWorld) -> tuple[str, ...]:
@@ -203,7 +181,7 @@ def _words(event: Any, world: LabWorld) -> tuple[str, ...]:
             return (kind, f"--{how}" if kind == "disk" else how, *limit)
         case NodeWiped(_, what):
             return ("wipe", "--what", what, "--out-of-model")
-        case VerbGiven(verb=verb) if verb not in _SAID_ELSEWHERE:
+        case VerbGiven(verb=verb) if verb not in _IMPLIED:
             return (verb,)
         case _:
             return ()
@@ -215,7 +193,7 @@ def _flags(words: Sequence[str]) -> tuple[str, ...]:
 
 def _line(did: ClientDid) -> str:
     """Reconstruct a client's command from what it did."""
-    verb = _AS_TYPED.get(did.op, did.op)
+    verb = "ls" if did.op == "children" else did.op
     if did.op not in ("create", "set"):
         return f"{verb} {_quoted(did.path)}"
     version = f" {_SPOILT_VERSION}" if did.result == "BAD_VERSION" else ""
@@ -263,13 +241,11 @@ def _pace(records: Sequence[Record]) -> float:
 
 def _scaled(words: Sequence[str], scale: float) -> list[str]:
     """Return the words with the durations of a `do` scaled to this pace."""
-    scaled = list[str]()
-    before = ""
-    for word in words:
-        span = before in ("--session-timeout", "--hold", "--for")
-        scaled.append(f"{span_ms(word) * scale:.0f}ms" if span else word)
-        before = word
-    return scaled
+    spans = ("--session-timeout", "--hold", "--for")
+    return [
+        f"{span_ms(word) * scale:.0f}ms" if option in spans else word
+        for option, word in pairwise(["", *words])
+    ]
 
 
 def _translated(one: Act, lab: Stage) -> list[str]:

@@ -21,12 +21,10 @@ _FIRST_PORT = 2181  # of a lab without --base-port
 
 def retry(perform: Callable[[Command], None], screen: Screen, *, sure: bool) -> None:
     """End the lab, repeat the earlier steps in a new one, and show the step again."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
+    mine, step, marks, records = attempt.standing(screen)
     if attempt.is_finished(mine.journal):
         hint = Phrase("ex.retry.done.hint", {"id": mine.path or mine.exercise.id})
         raise LabError(Phrase("ex.retry.done"), hint, CONFLICT)
-    marks, records = attempt.marks(mine, screen)
     commands = [words_of(line, marks.facts) for line in mine.exercise.preparation(step)]
     if commands and "--config" not in commands[0]:
         commands[0] += _placement(mine, records, screen)
@@ -46,7 +44,8 @@ def retry(perform: Callable[[Command], None], screen: Screen, *, sure: bool) -> 
 
 def _placement(mine: Attempt, records: list[Record], screen: Screen) -> list[str]:
     """Return the options that put the new lab where the last one was."""
-    runtime, port = "auto", _FIRST_PORT
+    runtime = "auto"
+    port = _FIRST_PORT
     for record in records:
         if isinstance(record.event, LabOpened):
             runtime = record.event.runtime

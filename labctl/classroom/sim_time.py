@@ -2,15 +2,18 @@
 
 Marks depend on the order of the student's notes and the lab's events.  So a lab that
 comes up during an attempt begins after all that the attempt has recorded, and the
-attempt dates its notes by the lab (`labctl.classroom.attempt_clock`).
+attempt dates its notes by the lab (`AttemptClock`).
 """
 
 from contextlib import suppress
 
 from labctl.classroom import attempt
-from labctl.classroom.attempt import Attempt
-from labctl.classroom.attempt_clock import NOTE_MS, QUIET_MS, AttemptClock
-from labctl.classroom.journal import PredictionLocked, StepBegan, StepDone
+from labctl.classroom.attempt import NOTE_MS, QUIET_MS, Attempt, AttemptClock
+from labctl.classroom.journal import (
+    PredictionLocked,
+    StepBegan,
+    StepDone,
+)
 from labctl.errors import CONFLICT, LabError
 from labctl.lab.atomic import write_whole
 from labctl.story.recording.recorder import FILE
@@ -21,9 +24,7 @@ from node.events import encode
 def origin_of_next_lab(lab: str) -> float:
     """Return the start time for a new simulated lab of this name; 0: the default."""
     mine = _under_way(lab)
-    if mine is None:
-        return 0
-    return AttemptClock(lab, mine.began_ms, mine.journal).now_ms() + 1000
+    return AttemptClock(mine).now_ms() + 1000 if mine else 0
 
 
 def go_back(lab: str, at_ms: float) -> None:

@@ -10,8 +10,8 @@ import subprocess
 from collections.abc import Sequence
 from typing import Any, Self
 
-from labctl.classroom.attempt import merged
-from labctl.classroom.attempt_clock import NOTE_MS, QUIET_MS
+from labctl.classroom.attempt import NOTE_MS, QUIET_MS, merged
+from labctl.classroom.journal import events_of
 from labctl.errors import (
     ASKED_FALSE,
     BUG,
@@ -97,11 +97,12 @@ class Stage:
         try:
             program, *words = shlex.split(line)
         except ValueError:
-            program, words = "", []
+            program = ""
+            words = []
         if program != "labctl":
             raise LabError(Phrase("stage.no-verb", {"command": line}), None, USAGE)
         if words[:1] == ["heal"]:  # with nothing to heal, a lab lets any name pass
-            faults = {r.event[0] for r in self.records if isinstance(r.event, FaultSet)}
+            faults = {event.fault for event in events_of(FaultSet, self.records)}
             for name in set(re.findall(r"\bf\d+\b", line)) - faults:
                 raise LabError(
                     Phrase("stage.no-fault", {"fault": name}), None, NO_MATCH
@@ -117,9 +118,8 @@ class Stage:
         verb = next((word for word in words if not word.startswith("-")), "")
         if verb in _SKIPPED:
             return Result(0, "", "")
-        foreign = any(
-            re.search(r"^--lab|(^|=)java:", word) for word in words
-        )  # or jars
+        # Another lab, or a stranger's jars.
+        foreign = any(re.search(r"^--lab|(^|=)java:", word) for word in words)
         if verb not in _PERFORMED | {"swap"} or foreign:
             command = shlex.join(words)
             raise LabError(Phrase("stage.no-verb", {"command": command}), None, USAGE)

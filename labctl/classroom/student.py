@@ -23,14 +23,16 @@ from labctl.classroom.feedback import (
     show_sum,
 )
 from labctl.classroom.journal import (
-    EXERCISE_EVENTS,
     HintTaken,
     PredictionLocked,
     SolutionShown,
     StepBegan,
+    events_of,
+    is_note,
 )
 from labctl.classroom.marking import Marks, split
-from labctl.classroom.obstacles import Obstacle, obstacle
+from labctl.classroom.moments import numbers
+from labctl.classroom.obstacles import obstacle
 from labctl.classroom.verdicts import is_act
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, NO_MATCH, USAGE, LabError
 from labctl.lab.lab import open_lab
@@ -64,9 +66,8 @@ def ls(screen: Screen) -> None:
 def show(name: str, variant: str, screen: Screen) -> None:
     """Say what an exercise is about, or where the student is."""
     if not name:
-        mine = attempt.current()
-        marks, _ = attempt.marks(mine, screen)
-        show_step(mine, attempt.step_of(mine), marks.facts, screen)
+        mine, step, marks, _ = attempt.standing(screen)
+        show_step(mine, step, marks.facts, screen)
         return
     exercise = library.find(name, variant)
     show_head(exercise, screen)
@@ -94,19 +95,14 @@ def start(asked: Asked, screen: Screen) -> None:
 
 def predict(entry: str, name: str, screen: Screen) -> int:
     """Lock a prediction: it counts if nothing was done in this step before."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
+    mine, step, marks, records = attempt.standing(screen)
     question = _asked(mine, step, name)
-    marks, records = attempt.marks(mine, screen)
     facts: dict[str, object] = {"ask": question.ask.put(screen.lang, marks.facts)}
-    for one in attempt.in_step(mine):
-        if (
-            isinstance(one.event, PredictionLocked)
-            and one.event.question == question.id
-        ):
-            facts |= {"said": question.shown(one.event.answer, screen.lang)}
+    for locked in events_of(PredictionLocked, attempt.in_step(mine)):
+        if locked.question == question.id:
+            facts |= {"said": question.shown(locked.answer, screen.lang)}
             screen.say(Phrase("ex.locked.already", facts))
-            return DONE if one.event.answer == entry.strip() else ASKED_FALSE
+            return DONE if locked.answer == entry.strip() else ASKED_FALSE
     sids = step.brings_up or _sids(records)
     try:
         answer = answers.understood(question, entry, sids)
@@ -133,11 +129,10 @@ def predict(entry: str, name: str, screen: Screen) -> int:
 
 def check(screen: Screen) -> int:
     """Report the step's progress from the recording; exit 1 if it is not done."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
-    marks, records = attempt.marks(mine, screen)
+    mine, step, marks, records = attempt.standing(screen)
     step_marks = marks.of(step.id)
-    blocked = None if _done(step, marks) else _obstacle(mine, step, marks, records)
+    window = split(mine.exercise, records)[step.id]
+    blocked = None if _done(step, marks) else obstacle(mine, step, window, marks.facts)
     if screen.quiet:
         from labctl.classroom.reports.documents import document
 
@@ -163,7 +158,7 @@ def check(screen: Screen) -> int:
         here["most"] = f"{sum(mark.most for mark in step_marks):g}"
         screen.say(Phrase("ex.sum.step", here))
     if blocked:
-        if not any(map(is_act, split(mine.exercise, records)[step.id].tries)):
+        if not any(map(is_act, window.tries)):
             for question in attempt.unanswered(mine, step):
                 show_question(step, question, marks.facts, screen)
         show_obstacle(mine, blocked, screen)
@@ -176,9 +171,7 @@ def check(screen: Screen) -> int:
 
 def advance(screen: Screen, *, skip: bool) -> int:
     """Go to the next step, once this one is done or skipped."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
-    marks, records = attempt.marks(mine, screen)
+    mine, step, marks, records = attempt.standing(screen)
     if _done(step, marks):
         attempt.finish(mine, step, records)
     elif not skip:
@@ -197,10 +190,8 @@ def advance(screen: Screen, *, skip: bool) -> int:
 
 def hint(screen: Screen) -> None:
     """Show this step's next hint, and charge for it."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
+    mine, step, marks, _ = attempt.standing(screen)
     taken = attempt.hints_taken(mine)
-    marks, _ = attempt.marks(mine, screen)
     if taken == len(step.hints):
         screen.say(Phrase("ex.hint.none"))
         return
@@ -214,10 +205,8 @@ def hint(screen: Screen) -> None:
 
 def solve(screen: Screen, *, sure: bool) -> None:
     """Show the step's solution; a prediction after that scores nothing."""
-    mine = attempt.current()
-    step = attempt.step_of(mine)
-    marks, _ = attempt.marks(mine, screen)
-    shown = any(isinstance(r.event, SolutionShown) for r in attempt.in_step(mine))
+    mine, step, marks, _ = attempt.standing(screen)
+    shown = events_of(SolutionShown, attempt.in_step(mine))
     costs = not shown and attempt.unanswered(mine, step)
     if costs and not sure and not screen.asks(Phrase("ex.solve.sure")):
         hint = Phrase("ex.solve.hint")
@@ -259,20 +248,13 @@ def _done(step: Step, marks: Marks) -> bool:
     return all(mark.passed is True for mark in marks.marks if mark.id in names)
 
 
-def _obstacle(
-    mine: Attempt, step: Step, marks: Marks, records: list[Record]
-) -> Obstacle:
-    window = split(mine.exercise, records)[step.id]
-    return obstacle(mine.exercise, step, window, marks.facts, lab_is_up=mine.lab_is_up)
-
-
 def _free_name(path: Path, mine: Attempt) -> Path:
     """In a shared folder, leave alone what another attempt of that name handed in."""
     stem, number = path.name.removesuffix(submission.SUFFIX), 1
     while path.exists():
         with suppress(submission.Refused):
             records = submission.read(path).records
-            notes = [r for r in records if type(r.event).__name__ in EXERCISE_EVENTS]
+            notes = [r for r in records if is_note(r)]
             if notes == mine.journal[: len(notes)]:
                 break
         number += 1
@@ -299,7 +281,7 @@ def _asked(mine: Attempt, step: Step, name: str) -> Question:
 
 
 def _sids(records: list[Record]) -> tuple[int, ...]:
-    opened = [r.event for r in records if isinstance(r.event, LabOpened)]
+    opened = events_of(LabOpened, records)
     return opened[-1].voters + opened[-1].observers if opened else ()
 
 
@@ -307,5 +289,4 @@ def _numbers(mine: Attempt, screen: Screen) -> dict[str, int]:
     """Return the numbers that `labctl why --event` knows, while the lab is up."""
     if not mine.lab_is_up:
         return {}
-    run = present(open_lab(mine.lab, screen))
-    return {record.id: n for n, record in enumerate(run.records, start=1)}
+    return numbers(present(open_lab(mine.lab, screen)).records)

@@ -7,19 +7,23 @@ is ever run.
 
 import gzip
 import json
-import math
 import os
 import re
 import stat
 import zlib
 from collections.abc import Sequence
+from functools import cache
 from hashlib import sha256
 from pathlib import Path
 from types import UnionType
 from typing import Any, NamedTuple, get_args, get_origin, get_type_hints
 
 from labctl.classroom.exercise import ANYBODY, seed_of
-from labctl.classroom.journal import later_name, read_records, unbroken
+from labctl.classroom.journal import (
+    later_name,
+    read_records,
+    unbroken,
+)
 from labctl.words.phrase import Phrase
 from node.events import Record, encode
 
@@ -157,8 +161,7 @@ def _head(line: str) -> dict[str, str]:
     version = head.get("submission") if isinstance(head, dict) else None
     if isinstance(version, int) and version > FORMAT:
         raise Refused("newer", has=version, known=FORMAT)
-    good = isinstance(head, dict) and version == FORMAT
-    if not good or not all(
+    if version != FORMAT or not all(
         isinstance(head.get(name), str) and len(head[name]) <= TEXT_MAX
         for name in names
     ):
@@ -176,23 +179,20 @@ def _digest(lines: Sequence[str]) -> str:
 
 # --- types ------------------------------------------------------------------------
 
-_HINTS: dict[type, dict[str, Any]] = {}
+_hints = cache(get_type_hints)
 
 
 def well_typed(record: Record) -> bool:
     """Return whether every field of the record has its declared type."""
-    kind = type(record.event)
-    if kind not in _HINTS:
-        _HINTS[kind] = get_type_hints(kind)
+    kind: type = type(record.event)
     envelope = (
-        math.isfinite(record.at_ms)
-        and 0 <= record.at_ms < 1e14
+        0 <= record.at_ms < 1e14  # false for NaN, too
         and 0 <= record.node <= _SIDS_MAX
         and 0 <= record.seq < _INT_MAX
         and len(record.cause) <= ITEMS_MAX
     )
     return envelope and all(
-        _is(getattr(record.event, name), hint) for name, hint in _HINTS[kind].items()
+        _is(getattr(record.event, name), hint) for name, hint in _hints(kind).items()
     )
 
 
@@ -206,11 +206,9 @@ def _is(value: Any, hint: Any) -> bool:
     if hint is bool:
         return isinstance(value, bool)
     if hint is int:
-        plain = isinstance(value, int) and not isinstance(value, bool)
-        return plain and -_INT_MAX <= value < _INT_MAX
+        return type(value) is int and -_INT_MAX <= value < _INT_MAX
     if hint is float:
-        number = isinstance(value, int | float) and not isinstance(value, bool)
-        return number and abs(value) < 1e15
+        return type(value) in (int, float) and abs(value) < 1e15
     if hint is str:
         return isinstance(value, str) and len(value) <= TEXT_MAX
     return value is None

@@ -6,12 +6,12 @@ from typing import NamedTuple
 
 from labctl.classroom.exercise import ANYBODY, Exercise, Facts, seed_of
 from labctl.classroom.lint import perform
-from labctl.classroom.marking import mark, moved, split
+from labctl.classroom.marking import mark, replayed, split
 from labctl.errors import LabError
 from labctl.screen.line import BRIEF, Line
 from labctl.story.lab_events import ClientDid, VerbGiven
 from labctl.story.narrator.narrate import narrate
-from labctl.story.world import LabWorld, new_world
+from labctl.story.world import LabWorld
 from labctl.words.phrase import Phrase
 from node.events import Record
 
@@ -53,20 +53,17 @@ def performed(exercise: Exercise, folder: Path | None) -> Talk:
 
 
 def _stories(exercise: Exercise, records: Sequence[Record]) -> dict[str, list[Beat]]:
-    world = new_world((), ())
     beats: dict[str, Beat] = {}
-    command, last = None, ""
-    for record in records:
-        line = narrate(world, record)
+    command = None
+    last = ""
+    for before, record, world in replayed(records):
+        line = narrate(before, record)
         if line and isinstance(did := record.event, ClientDid):
-            line = line._replace(
-                what=Phrase("slides.client", did._asdict()),
-                why=_reply(did),
-                turning=True,
-            )
-        world = moved(world, record)
+            what = Phrase("slides.client", did._asdict())
+            line = line._replace(what=what, why=_reply(did), turning=True)
         if isinstance(record.event, VerbGiven):
-            command, last = record.event, ""
+            command = record.event
+            last = ""
         elif command and command.verb == "down":
             continue
         elif line is not None and line.shows(BRIEF):

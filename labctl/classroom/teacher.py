@@ -1,25 +1,26 @@
 """`labctl grade`: one submission or a folder of them, in the format asked for."""
 
 from collections.abc import Sequence
-from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 
+from labctl.classroom.feedback import show_marks
 from labctl.classroom.grading import Graded, grade, submissions
+from labctl.classroom.reports import documents, formats, page
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, NO_MATCH, USAGE, LabError
 from labctl.screen.screen import Screen
 from labctl.words.phrase import Phrase
 
-# What `--format` says -> the file of labctl/classroom/reports.
+# What `--format` says -> what renders it.
 FORMATS = {
-    "json": "documents",
-    "junit": "junit",
-    "csv": "tables",
-    "html": "page",
-    "markdown": "markdown",
-    "gradescope": "gradescope",
-    "github": "github",
-    "nbgrader": "notebook",
+    "json": documents.render,
+    "junit": formats.as_junit,
+    "csv": formats.as_csv,
+    "html": page.render,
+    "markdown": formats.as_markdown,
+    "gradescope": formats.as_gradescope,
+    "github": formats.as_github,
+    "nbgrader": formats.as_nbgrader,
 }
 ONE_ONLY = ("gradescope", "github", "nbgrader")
 TEXT = "text"
@@ -36,7 +37,9 @@ class Wanted(NamedTuple):
 def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:
     """Grade and report; exit 9 if a submission was refused."""
     form, output, fresh = wanted
-    check_format(form)
+    if form != TEXT and form not in FORMATS:
+        hint = Phrase("grade.format.hint", {"known": (TEXT, *FORMATS)})
+        raise LabError(Phrase("grade.format", {"name": form}), hint, USAGE)
     paths = submissions(path)
     if form in ONE_ONLY and len(paths) != 1:
         facts = {"name": f"{form} ({len(paths)})"}
@@ -49,8 +52,7 @@ def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:
             say(one, file, screen, full=len(graded) == 1)
         _say_namesakes(graded, screen)
     else:
-        report = import_module(f"labctl.classroom.reports.{FORMATS[form]}")
-        shown: str = report.render(graded, screen.page_lang)
+        shown = FORMATS[form](graded, screen.page_lang)
         if output is None:
             screen.file(shown)
         else:
@@ -69,13 +71,6 @@ def _say_namesakes(graded: Sequence[Graded], screen: Screen) -> None:
             )
 
 
-def check_format(form: str) -> None:
-    """Refuse an unknown format."""
-    if form != TEXT and form not in FORMATS:
-        hint = Phrase("grade.format.hint", {"known": (TEXT, *FORMATS)})
-        raise LabError(Phrase("grade.format", {"name": form}), hint, USAGE)
-
-
 def say(one: Graded, path: Path, screen: Screen, *, full: bool) -> None:
     """Print one row, and its marks if it is the only one."""
     if one.marks is None:
@@ -92,8 +87,6 @@ def say(one: Graded, path: Path, screen: Screen, *, full: bool) -> None:
     }
     screen.say(Phrase("grade.row", facts))
     if full:
-        from labctl.classroom.feedback import show_marks
-
         show_marks(one.lines, one.marks, one.evidence, screen, one.moments)
         if one.evidence:
             screen.say(Phrase("grade.why", {"file": path}))
@@ -103,18 +96,13 @@ def only(path: Path, name: str, fresh: int | None, screen: Screen) -> int:
     """Say whether one check passed: exit 0 or 1; 9 if it was not reached."""
     one = grade(path, screen, fresh=fresh)
     if one.marks is None:
-        raise LabError(
-            Phrase("grade.refused", {"file": one.file, "why": one.why}),
-            Phrase("grade.none.hint"),
-            INCONCLUSIVE,
-        )
+        refusal = Phrase("grade.refused", {"file": one.file, "why": one.why})
+        raise LabError(refusal, Phrase("grade.none.hint"), INCONCLUSIVE)
     lines: Sequence[str] = [line.id for line in one.lines]
     if name not in lines:
         facts = {"name": name, "exercise": one.exercise}
         hint = Phrase("grade.no-check.hint", {"known": tuple(lines)})
         raise LabError(Phrase("grade.no-check", facts), hint, NO_MATCH)
-    from labctl.classroom.feedback import show_marks
-
     line = one.lines[lines.index(name)]
     show_marks([line], one.marks, one.evidence, screen, one.moments)
     if line.passed is None:

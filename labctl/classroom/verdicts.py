@@ -7,15 +7,9 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from labctl.classroom.exercise import Facts, Form
-from labctl.classroom.histories import lost_acks, stale_reads
+from labctl.classroom.histories import lost_ack, stale_read
 from labctl.classroom.journal import LogRead, RunJudged
-from labctl.classroom.matching import (
-    Unresolved,
-    fits,
-    matching,
-    resolved,
-    same,
-)
+from labctl.classroom.matching import Unresolved, compares, fits, matching, resolved
 from labctl.story.lab_events import ClientDid, NodeEnded, RecipeDone, VerbGiven
 from labctl.story.world import LabWorld
 from node.events import ElectionStarted, LeaderEstablished, Record, UpToDate
@@ -62,12 +56,13 @@ def judge(form: Form, scene: Scene) -> Verdict:
     if not scene.acted:
         return Verdict(None)
     try:
-        return _judge(form.kind, form.spec, scene)
+        return _judge(form, scene)
     except Unresolved:
         return Verdict(None)
 
 
-def _judge(kind: str, spec: Any, scene: Scene) -> Verdict:
+def _judge(form: Form, scene: Scene) -> Verdict:
+    ((kind, spec),) = form.items()
     match kind:
         case "eventually":
             record = _first(spec, scene)
@@ -84,12 +79,11 @@ def _judge(kind: str, spec: Any, scene: Scene) -> Verdict:
         case "state":
             return _state(spec, scene)
         case "history":
-            judged = lost_acks if spec == "no-lost-acks" else stale_reads
-            findings = judged(scene.records)
-            return Verdict(not findings, findings[0].evidence if findings else ())
+            search = lost_ack if spec == "no-lost-acks" else stale_read
+            evidence = search(scene.records)
+            return Verdict(not evidence, evidence)
         case "not":
-            ((inner, value),) = spec.items()
-            verdict = _judge(inner, value, scene)
+            verdict = _judge(spec, scene)
             passed = None if verdict.passed is None else not verdict.passed
             return Verdict(passed, verdict.evidence)
         case _:
@@ -101,21 +95,19 @@ def _first(pattern: Any, scene: Scene) -> Record | None:
 
 
 def _sequence(patterns: Any, scene: Scene) -> Verdict:
-    left, evidence = list(scene.records), list[str]()
+    left = iter(scene.records)  # each search resumes after the last match
+    evidence: list[str] = []
     for pattern in patterns:
-        step_record = next(matching(pattern, left, scene.facts), None)
-        if step_record is None:
+        record = next(matching(pattern, left, scene.facts), None)
+        if record is None:
             return Verdict(passed=False, evidence=tuple(evidence))
-        evidence.append(step_record.id)
-        at = next(at for at, record in enumerate(left) if record is step_record)
-        left = left[at + 1 :]
+        evidence.append(record.id)
     return Verdict(passed=True, evidence=tuple(evidence))
 
 
 def _count(spec: Any, scene: Scene) -> Verdict:
     hits = list(matching(spec["match"], scene.records, scene.facts))
-    wanted = spec["is"]
-    good = fits(wanted, len(hits))
+    good = fits(spec["is"], len(hits))
     return Verdict(good, tuple(record.id for record in hits[:_SHOWN]))
 
 
@@ -123,13 +115,11 @@ def _before(spec: Any, scene: Scene) -> Verdict:
     then = _first(spec["then"], scene)
     if then is None:
         return Verdict(None)
-    for record in matching(spec["first"], scene.records, scene.facts):
-        for other in scene.records:
-            if other is record:
-                return Verdict(passed=True, evidence=(record.id, then.id))
-            if other is then:
-                return Verdict(passed=False, evidence=(then.id, record.id))
-    return Verdict(passed=False, evidence=(then.id,))
+    first = _first(spec["first"], scene)
+    if first is None:
+        return Verdict(passed=False, evidence=(then.id,))
+    earlier, later = sorted((first, then), key=scene.records.index)
+    return Verdict(earlier is first, (earlier.id, later.id))
 
 
 def _state(spec: Any, scene: Scene) -> Verdict:
@@ -144,7 +134,7 @@ def _state(spec: Any, scene: Scene) -> Verdict:
         "servers": sum(1 for peer in world.alive() if peer.serving),
     }
     if "node" in wanted:
-        sids = [sid for sid in world.peers if same(wanted["node"], sid)]
+        sids = [sid for sid in world.peers if compares("==", wanted["node"], sid)]
         if not sids:
             return Verdict(None)
         peer = world.peers[sids[0]]
@@ -161,10 +151,7 @@ def _state(spec: Any, scene: Scene) -> Verdict:
 
 def _joined(kind: str, forms: Any, scene: Scene) -> Verdict:
     """Combine verdicts with all or any, in three-valued logic."""
-    verdicts = []
-    for form in forms:
-        ((inner, value),) = form.items()
-        verdicts.append(_judge(inner, value, scene))
+    verdicts = [_judge(form, scene) for form in forms]
     decisive = kind == "any"  # one of these decides
     named = dict.fromkeys(one for v in verdicts for one in v.evidence)
     evidence = tuple(named)[:_SHOWN]

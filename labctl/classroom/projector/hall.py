@@ -16,6 +16,7 @@ from urllib.parse import parse_qsl
 import segno
 
 from labctl.classroom.projector.slides import OTHER, Part, deck, page, words
+from labctl.lab.script import write_whole
 from labctl.web.http import Answer, HttpRequest, plain
 
 PHONES_MAX = 2000
@@ -103,7 +104,5 @@ class Hall:
             return words("slides.phone.full")
         votes[phone] = form["answer"]
         self.file.parent.mkdir(parents=True, exist_ok=True)
-        fresh = self.file.with_suffix(".new")
-        fresh.write_text(json.dumps(self.votes), encoding="utf-8")
-        fresh.replace(self.file)
+        write_whole(self.file, json.dumps(self.votes).encode())
         return ""

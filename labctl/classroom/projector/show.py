@@ -10,8 +10,7 @@ from labctl.classroom.attempt import classroom
 from labctl.classroom.folders import is_lesson
 from labctl.classroom.present import predicted
 from labctl.classroom.projector.hall import Hall
-from labctl.classroom.projector.lesson import EXERCISES, lesson
-from labctl.classroom.projector.slides import Part, deck, part_of
+from labctl.classroom.projector.slides import EXERCISES, Part, deck, lesson, part_of
 from labctl.classroom.talk import Talk, performed
 from labctl.screen.screen import Screen
 from labctl.web.http import HttpServer

@@ -86,7 +86,7 @@ def part_of(talk: Talk) -> Part:
     return Part(_told(talk, talk.exercise.title), slides)
 
 
-def asking(poll: Poll, notes: str, situation: str = "") -> list[Slide]:
+def _asking(poll: Poll, notes: str, situation: str = "") -> list[Slide]:
     """Return a question, and the histogram that does not tell the answer yet."""
     choices = "".join(f"<li>{label}</li>" for label in poll.choices.values())
     return [
@@ -100,7 +100,7 @@ def asking(poll: Poll, notes: str, situation: str = "") -> list[Slide]:
     ]
 
 
-def revealing(poll: Poll, right: Sequence[str], notes: str) -> Slide:
+def _revealing(poll: Poll, right: Sequence[str], notes: str) -> Slide:
     """Return the histogram with the right answers marked."""
     return Slide(
         "reveal", _bars(poll, right), words("slides.note.reveal") + notes, poll
@@ -118,8 +118,7 @@ def _step(talk: Talk, step: Step) -> Iterator[Slide]:
             continue
         wrong = {
             fill(one.answer, talk.facts): _told(talk, one.text)
-            for one in talk.exercise.misconceptions
-            if (one.step, one.question) == (step.id, question.id)
+            for one in talk.exercise.misconceptions_of(step, question)
         }
         choices = _choices(talk, step, question, list(wrong))
         labels = {choice: _label(talk, question, choice) for choice in choices}
@@ -128,9 +127,9 @@ def _step(talk: Talk, step: Step) -> Iterator[Slide]:
             f"<p>✗ <b>{_label(talk, question, one)}</b> — {reply}</p>"
             for one, reply in wrong.items()
         )
-        yield from asking(poll, notes, _told(talk, step.say))
+        yield from _asking(poll, notes, _told(talk, step.say))
         right = [one for one in choices if answers.right(question, one, talk.facts)]
-        reveals.append(revealing(poll, right, notes))
+        reveals.append(_revealing(poll, right, notes))
     beats = talk.stories.get(step.id, ())
     picture = _servers(beats[-1].world) if beats else ""
     yield from _story(beats)
@@ -218,3 +217,34 @@ def _told(talk: Talk, wording: Text) -> str:
 
 def _phrase(phrase: Phrase | None) -> str:
     return both(lambda lang: text(phrase, lang)) if phrase else ""
+
+
+# --- the ninety minutes of docs/course/teaching.md ------------------------------
+
+EXERCISES = ("first-quorum", "even-numbers", "split-brain-impossible")
+
+
+def lesson(talks: Sequence[Talk]) -> list[Part]:
+    """Return the lesson around its three exercises."""
+    first, even, split = map(part_of, talks)
+    opening = [_slide("title"), *_poll("copies", "123", "2"), _slide("majority")]
+    return [
+        Part(words("lesson.title"), opening),
+        first,
+        Part(words("lesson.turn"), [_slide("turn"), _slide("rule")]),
+        even,
+        split,
+        Part(words("lesson.end"), [*_poll("six", "12345", "2"), _slide("end")]),
+    ]
+
+
+def _slide(name: str) -> Slide:
+    key = f"lesson.{name}"
+    body = f"<h1>{words(key)}</h1><p>{words(f'{key}.body')}</p>"
+    return Slide("text", body, words(f"{key}.note"))
+
+
+def _poll(name: str, choices: str, right: str) -> list[Slide]:
+    poll = Poll(name, words(f"lesson.{name}"), {one: one for one in choices})
+    notes = f"<p>{words(f'lesson.{name}.note')}</p>"
+    return [*_asking(poll, notes), _revealing(poll, [right], notes)]

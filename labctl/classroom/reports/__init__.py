@@ -1,1 +1,1 @@
-"""Grades for the programs that read them: one file for each format."""
+"""Grades for the programs that read them."""

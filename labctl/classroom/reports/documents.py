@@ -4,10 +4,11 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from labctl.classroom.feedback import Evidence, compared
+from labctl.classroom.exercise import Facts
+from labctl.classroom.feedback import Evidence, compared, outcome
 from labctl.classroom.grading import Graded
 from labctl.classroom.marking import Mark, Marks
-from labctl.words.phrase import Phrase, text
+from labctl.words.phrase import text
 
 VERSION = 1
 
@@ -45,14 +46,13 @@ def document(marks: Marks, student: str, lang: str = "en") -> dict[str, Any]:
         "score": marks.score,
         "max_score": marks.most,
         "percent": marks.percent,
-        "results": [_mark(m, marks, {}, lang) for m in marks.marks],
+        "results": [_mark(m, marks.facts, lang) for m in marks.marks],
     }
 
 
 def _graded(mark: Mark, one: Graded, lang: str) -> dict[str, Any]:
     """One mark of a submission: the event that shows it, and where to see it."""
-    assert one.marks is not None
-    entry = _mark(mark, one.marks, one.evidence, lang)
+    entry = _mark(mark, one.facts, lang)
     entry["rationale"] = reasons(mark, one, lang)
     entry["events"] = [
         {"event": shown.name, "words": shown.words}
@@ -66,17 +66,15 @@ def _graded(mark: Mark, one: Graded, lang: str) -> dict[str, Any]:
     return entry
 
 
-def _mark(
-    mark: Mark, marks: Marks, evidence: Mapping[str, Evidence], lang: str
-) -> dict[str, Any]:
+def _mark(mark: Mark, facts: Facts, lang: str) -> dict[str, Any]:
     entry = {
         "id": mark.id,
         "kind": mark.kind,
-        "title": mark.title.put(lang, marks.facts),
+        "title": mark.title.put(lang, facts),
         "passed": mark.passed,
         "score": mark.score,
         "max_score": mark.most,
-        "rationale": rationale(mark, marks, evidence, lang),
+        "rationale": rationale(mark, facts, {}, lang),
         "evidence": list(mark.evidence),
     }
     if mark.timing:
@@ -89,8 +87,7 @@ def reasons(mark: Mark, one: Graded, lang: str, *, picture: bool = False) -> str
 
     With `picture`, the moment is drawn as text, for programs without images.
     """
-    assert one.marks is not None
-    parts = [rationale(mark, one.marks, one.evidence, lang)]
+    parts = [rationale(mark, one.facts, one.evidence, lang)]
     if mark.rerun:
         parts.append(text(compared(mark), lang))
     if moment := one.moments.get(mark.id):
@@ -101,24 +98,14 @@ def reasons(mark: Mark, one: Graded, lang: str, *, picture: bool = False) -> str
 
 
 def rationale(
-    mark: Mark, marks: Marks, evidence: Mapping[str, Evidence], lang: str
+    mark: Mark, facts: Facts, evidence: Mapping[str, Evidence], lang: str
 ) -> str:
     """Explain a mark: the prediction, the observation and the rule."""
-    parts = []
-    if mark.timing:
-        prediction = mark.shown(mark.predicted, lang)
-        true = mark.shown(mark.true, lang)
-        facts = {"said": prediction, "true": true}
-        parts.append(text(Phrase(f"ex.said.{mark.timing}", facts), lang).strip())
-        if mark.predicted and mark.true:
-            parts.append(text(Phrase("ex.was", facts), lang).strip())
+    parts = [text(phrase, lang).strip() for phrase in outcome(mark, lang)]
     parts += [
         ": ".join(filter(None, shown))  # a log that was read has no number
         for name in mark.evidence
         if (shown := evidence.get(name)) and shown.words
     ]
-    if mark.reply is not None:
-        parts.append(mark.reply.put(lang, marks.facts).strip())
-    if mark.rule is not None:
-        parts.append(mark.rule.put(lang, marks.facts).strip())
+    parts += [one.put(lang, facts).strip() for one in (mark.reply, mark.rule) if one]
     return "\n".join(parts)

@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from html import escape
 
-from labctl.classroom.exercise import Exercise
+from labctl.classroom.feedback import SIGNS
 from labctl.classroom.grading import Graded
 from labctl.classroom.marking import ON_TIME, PREDICTION, Mark
 from labctl.classroom.moments import Moment
@@ -30,7 +30,6 @@ pre{white-space:pre-wrap;margin:.2rem 0 .8rem 1.5rem}
 @media (prefers-color-scheme:dark){body{background:#121212;color:#eee}
 th,td{border-color:#444}}
 """
-_SIGNS = {True: "✓", False: "✗", None: "·"}
 _WORDS = {True: "true", False: "false", None: "none"}
 _BAR_PERCENT = 85  # of its cell: the number stands behind it
 
@@ -62,8 +61,7 @@ def _row(one: Graded, lang: str) -> str:
     """Return two rows: who has how many points; below, what was lost and why."""
     points = f"{one.score:g}/{one.most:g} ({one.percent:g} %)" if one.most else "-"
     who = escape(one.student or one.file)
-    whys = [text(why, lang) for why in (one.why, one.remark) if why]
-    more = escape(" · ".join([*_sum(one, lang), *whys]))
+    more = escape(" · ".join([*_sum(one, lang), *one.notes(lang)]))
     if details := "".join(_line(one, line, lang) for line in one.lines):
         more = f"<details><summary>{more}</summary>{details}</details>"
     return (
@@ -77,22 +75,20 @@ def _sum(one: Graded, lang: str) -> list[str]:
     """Return what was lost, and how much was not reached; or that all passed."""
     if one.marks is None:
         return []
-    facts = one.marks.facts
     lost = [line for line in one.lines if line.passed is False]
-    parts = [f"✗ {line.title.put(lang, facts)}" for line in lost]
+    parts = [f"✗ {line.title.put(lang, one.facts)}" for line in lost]
     if unreached := sum(line.passed is None for line in one.lines):
         parts.append(text(Phrase("grade.page.unreached", {"count": unreached}), lang))
     return parts or [text(Phrase("grade.page.passed"), lang)]
 
 
 def _line(one: Graded, line: Mark, lang: str) -> str:
-    assert one.marks is not None
-    title = escape(line.title.put(lang, one.marks.facts))
+    title = escape(line.title.put(lang, one.facts))
     word = escape(text(Phrase(f"grade.word.{_WORDS[line.passed]}"), lang))
     why = escape(reasons(line, one, lang))
     picture = _picture(one.moments.get(line.id), lang)
     points = f"{line.score:g}/{line.most:g}"
-    head = f"{_SIGNS[line.passed]} {word} · {points} · {title}"
+    head = f"{SIGNS[line.passed]} {word} · {points} · {title}"
     return f"<div>{head}<pre>{why}</pre>{picture}</div>"
 
 
@@ -112,18 +108,14 @@ def _histograms(graded: Sequence[Graded], lang: str) -> str:
         for line in one.lines:
             if one.marks is None or line.kind != PREDICTION or line.timing != ON_TIME:
                 continue
-            key = (_name(one.marks.exercise), line.id)
-            titles[key] = line.title.put(lang, one.marks.facts)
+            key = (one.marks.exercise.name, line.id)
+            titles[key] = line.title.put(lang, one.facts)
             counts = counted.setdefault(key, Counter())
             counts[line.shown(line.predicted, lang), line.passed is True] += 1
     return "".join(
         f"<h3>{escape(name)} · {escape(titles[name, ident])}</h3>{_bars(counts, lang)}"
         for (name, ident), counts in sorted(counted.items())
     )
-
-
-def _name(exercise: Exercise) -> str:
-    return f"{exercise.id}/{exercise.variant}" if exercise.variant else exercise.id
 
 
 def _bars(counts: Counter[tuple[str, bool]], lang: str) -> str:

@@ -8,7 +8,7 @@ import pytest
 
 from labctl.classroom import attempt, library, student
 from labctl.classroom.attempt import Asked
-from labctl.classroom.journal import HintTaken, last_seal, unbroken
+from labctl.classroom.journal import HintTaken, unbroken
 from labctl.classroom.stage import Stage
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.lab.runs import write
@@ -43,7 +43,6 @@ def test_what_was_begun_is_taken_up_with_its_seals() -> None:
     assert [type(r.event).__name__ for r in records] == ["StepBegan", "HintTaken"]
     assert unbroken(records, mine.seed)
     assert not unbroken(records[1:], mine.seed)
-    assert last_seal(records) == records[-1].event.seal
     assert attempt.step_of(again).id == "in-order"
 
 

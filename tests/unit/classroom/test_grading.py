@@ -19,15 +19,7 @@ from rich.console import Console
 from labctl.classroom import bounds, library
 from labctl.classroom.grading import Graded, grade, submissions
 from labctl.classroom.journal import StepBegan
-from labctl.classroom.reports import (
-    documents,
-    github,
-    gradescope,
-    junit,
-    notebook,
-    page,
-    tables,
-)
+from labctl.classroom.reports import documents, formats, page
 from labctl.classroom.teacher import FORMATS, Wanted, grade_all, only, say
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, LabError
 from labctl.screen.screen import Screen
@@ -157,12 +149,12 @@ def test_a_lost_mark_names_its_event_and_draws_its_moment(
         found = next(r for r in row["results"] if r["id"] == lost.id)
         assert found["moment"] == {"event": event, "command": command}
         assert event in [shown["event"] for shown in found["events"]]
-        for render in (junit.render, gradescope.render, notebook.render):
+        for render in (formats.as_junit, formats.as_gradescope, formats.as_nbgrader):
             told = html.unescape(render([one], lang))
             assert event in told
             assert command in told
             assert "NEWLEADER" in told
-        (cells,) = csv.DictReader(io.StringIO(tables.render([one], lang)))
+        (cells,) = csv.DictReader(io.StringIO(formats.as_csv([one], lang)))
         assert (cells["lost"], cells["events"]) == (lost.id, event)
         assert command in page.render([one], lang)
         (drawn,) = re.findall(r"svg\+xml;base64,([\w+/=]+)", page.render([one], lang))
@@ -217,7 +209,7 @@ def test_json_says_all_that_is_known(graded: list[Graded], lang: str) -> None:
 
 
 def test_a_spreadsheet_gets_a_row_each_and_no_formula(graded: list[Graded]) -> None:
-    rows = list(csv.DictReader(io.StringIO(tables.render(graded, "en"))))
+    rows = list(csv.DictReader(io.StringIO(formats.as_csv(graded, "en"))))
     assert len(rows) == 30
     assert {row["percent"] for row in rows if row["student"] == "right"} == {"100"}
     (strange,) = [row for row in rows if "cmd" in row["student"]]
@@ -231,7 +223,7 @@ def test_a_spreadsheet_gets_a_row_each_and_no_formula(graded: list[Graded]) -> N
 
 
 def test_junit_counts_passed_failed_and_skipped(graded: list[Graded]) -> None:
-    root = ET.fromstring(junit.render(graded, "en"))
+    root = ET.fromstring(formats.as_junit(graded, "en"))
     is_junit(root)
     suites = root.findall("testsuite")
     assert len(suites) == 30
@@ -283,8 +275,8 @@ def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
     one = of(graded, "kill-leader", "half")
     accepts = fastjsonschema.compile(GRADESCOPE)
     for other in graded:
-        accepts(json.loads(gradescope.render([other], "zh")))
-    result = json.loads(gradescope.render([one], "en"))
+        accepts(json.loads(formats.as_gradescope([other], "zh")))
+    result = json.loads(formats.as_gradescope([one], "en"))
     assert result["score"] == one.score
     assert sum(test["max_score"] for test in result["tests"]) == one.most
     for test in result["tests"]:
@@ -297,7 +289,7 @@ def test_github_classroom_gets_a_command_for_each_mark(
     graded: list[Graded], folder: Path
 ) -> None:
     one = of(graded, "kill-leader", "half")
-    document = json.loads(github.render([one], "en"))
+    document = json.loads(formats.as_github([one], "en"))
     fastjsonschema.compile(GITHUB)(document)
     tests = document["tests"]
     assert [test["points"] for test in tests] == [line.most for line in one.lines]
@@ -315,11 +307,11 @@ def test_github_classroom_gets_a_command_for_each_mark(
 
 def test_nbgrader_gets_a_bare_number_last(graded: list[Graded]) -> None:
     one = of(graded, "kill-leader", "wrong0")
-    *reasons, last = notebook.render([one], "en").splitlines()
+    *reasons, last = formats.as_nbgrader([one], "en").splitlines()
     assert float(last) == one.score
     assert any("lowest id" in line for line in reasons)
     for other in graded:
-        last = notebook.render([other], "zh").splitlines()[-1]
+        last = formats.as_nbgrader([other], "zh").splitlines()[-1]
         assert float(last) == other.score
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from labctl.classroom import library
-from labctl.classroom.lint import lint, review
+from labctl.classroom.lint import lint
 from labctl.words.phrase import LANGUAGES, text
 
 SEEDS = 1  # `labctl ex lint --seeds 20` takes minutes
@@ -13,7 +13,7 @@ SEEDS = 1  # `labctl ex lint --seeds 20` takes minutes
 
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_a_shipped_exercise_is_as_it_says(path: Path) -> None:
-    assert [text(problem.what, "en") for problem in lint(path, SEEDS)] == []
+    assert [text(one.what, "en") for one in lint(path, SEEDS) if not one.warning] == []
 
 
 @pytest.mark.parametrize(
@@ -58,6 +58,6 @@ def test_a_planted_mistake_is_found(
     ],
 )
 def test_what_seeds_cannot_promise_is_a_warning(name: str, doubts: set[str]) -> None:
-    remarks = list(review(library.path_of(name), 1, real=False))
+    remarks = list(lint(library.path_of(name), 1, real=False))
     assert {remark.what.key for remark in remarks} == doubts
     assert all(remark.warning for remark in remarks)

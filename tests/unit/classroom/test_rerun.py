@@ -10,7 +10,7 @@ from labctl.classroom import library, rerun
 from labctl.classroom.exercise import seed_of
 from labctl.classroom.grading import Graded, grade
 from labctl.classroom.load import load
-from labctl.classroom.marking import moved
+from labctl.classroom.marking import replayed
 from labctl.classroom.rerun import Act, commands_in
 from labctl.classroom.stage import Stage
 from labctl.lab.sandbox import Result
@@ -144,9 +144,7 @@ def test_what_was_done_to_the_leader_is_done_to_the_leader() -> None:
     """n3 led the recorded lab; in the one of the rerun it is n2."""
     before = Stage(1)
     before.perform("labctl up --together")
-    recorded = [*commands_in(before.records)][-1].world
-    for record in before.records:
-        recorded = moved(recorded, record)
+    _, _, recorded = list(replayed(before.records))[-1]
     now = Stage(1)
     now.perform("labctl up")
     assert (before.leader, now.leader) == (3, 2)

@@ -4,7 +4,6 @@ from typing import Any
 
 import pytest
 
-from labctl.classroom.exercise import Form
 from labctl.classroom.verdicts import Scene, is_act, judge
 from labctl.story.lab_events import ClientDid, NodeEnded, VerbGiven
 from labctl.story.world import new_world
@@ -33,7 +32,7 @@ NOTHING = {"event": "LeadershipLost"}
 def judged(
     kind: str, spec: Any, records: tuple[Record, ...] = STORY, **facts: Any
 ) -> bool | None:
-    return judge(Form(kind, spec), Scene(records, new_world((1, 2, 3), ()), facts))[0]
+    return judge({kind: spec}, Scene(records, new_world((1, 2, 3), ()), facts))[0]
 
 
 @pytest.mark.parametrize(
@@ -94,8 +93,8 @@ def test_nothing_is_judged_where_nobody_did_anything(kind: str) -> None:
 
 def test_the_evidence_is_the_events_that_show_it() -> None:
     scene = Scene(STORY, new_world((1, 2, 3), ()), {})
-    assert judge(Form("sequence", [LEADER, COMMIT]), scene).evidence == ("r2", "r3")
-    assert judge(Form("never", LEADER), scene).evidence == ("r2",)
+    assert judge({"sequence": [LEADER, COMMIT]}, scene).evidence == ("r2", "r3")
+    assert judge({"never": LEADER}, scene).evidence == ("r2",)
 
 
 @pytest.mark.parametrize(
