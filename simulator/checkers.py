@@ -32,7 +32,7 @@ from simulator.disk import SimDisk
 from simulator.model import difference, fingerprint
 from simulator.past import Past
 from simulator.sessions import Sessions
-from simulator.spec import Grouping, Spec, too_few
+from simulator.spec import Grouping, Spec
 from simulator.violation import Violation
 
 COMPARE_EVERY = 16  # deliveries between two comparisons of whole trees
@@ -71,8 +71,6 @@ class Checker:
     """Checks the promises in one world."""
 
     def __init__(self, voters: frozenset[int], groups: Grouping = ()) -> None:
-        self.voters = voters
-        self.groups = groups
         self.version = 0  # of the newest configuration that is in force anywhere
         self.past = Past()
         self.sessions = Sessions(self.past.model)
@@ -89,10 +87,6 @@ class Checker:
         self.elections = 0
         self.operations = 0  # that clients got an answer to
 
-    def reconfigured(self, voters: frozenset[int]) -> None:
-        """Switch to these voters; what was established before still holds."""
-        self.voters = self.spec.voters = voters
-
     # --- what servers say -----------------------------------------------------------
 
     def noted(self, host: Watched, record: Record) -> None:
@@ -103,7 +97,7 @@ class Checker:
                 self._decided(host, event)
             case ConfigActivated(version, voters) if version > self.version:
                 self.version = version
-                self.reconfigured(frozenset(voters))
+                self.spec.voters = frozenset(voters)
             case ServingClients(state, epoch):
                 leading = state == "LEADING"
                 now_ms = host.now_ms()
@@ -134,9 +128,10 @@ class Checker:
         another was elected still handles the old ACKs when it resumes.
         """
         disks = host.disks
-        now = {s for s in self.voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
-        dated = sorted(now | self.dated.get(epoch, set()) & set(self.voters))
-        if too_few(dated, self.voters, self.groups):
+        voters = self.spec.voters
+        now = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
+        dated = sorted(now | self.dated.get(epoch, set()) & voters)
+        if self.spec.too_few(dated, voters):
             raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {dated}")
 
     def notified(self, sid: int, n: Notification) -> None:
@@ -188,7 +183,7 @@ class Checker:
         sid = host.sid
         known = host.server.membership
         both = (known.committed, *([known.last_seen] if event.how == "vote" else []))
-        if any(too_few(event.votes, one.quorum.voters, self.groups) for one in both):
+        if any(self.spec.too_few(event.votes, one.quorum.voters) for one in both):
             raise Violation(f"n{sid} was elected by {event.votes} of {event.voters}")
         vote = (event.round, event.leader, event.zxid, event.peer_epoch)
         if event.how == "vote":
@@ -349,7 +344,7 @@ class Checker:
                 )
             if self._on_disk(host) >= acked:
                 holding.add(host.sid)
-        if too_few(holding, self.voters, self.groups):
+        if self.spec.too_few(holding, self.spec.voters):
             raise Violation(
                 f"Durability: {acked:#x} was acked, only the disks of"
                 f" {sorted(holding)} hold it"

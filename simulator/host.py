@@ -168,8 +168,8 @@ class Host:
         except Died as died:
             self.world.checker.look(self, dying=True)
             self.world.died(self, died.how)
-            return
-        self.world.checker.look(self)
+        else:
+            self.world.checker.look(self)
 
     def pause(self) -> None:
         """Pause the process; everything waits."""

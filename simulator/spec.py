@@ -36,15 +36,6 @@ class Server:
 Grouping = tuple[frozenset[int], ...]  # of voters; empty: heads are counted
 
 
-def too_few(sids: Iterable[int], voters: frozenset[int], groups: Grouping = ()) -> bool:
-    """Return whether these fall short of a quorum."""
-    there = voters.intersection(sids)
-    if groups:
-        won = [group for group in groups if 2 * len(group & there) > len(group)]
-        return 2 * len(won) <= len(groups)
-    return 2 * len(there) <= len(voters)
-
-
 class Spec:
     """One ensemble's run."""
 
@@ -60,6 +51,14 @@ class Spec:
         self.saved: set[tuple[int, int]] = set()  # (sid, epoch)
         self.ended: set[int] = set()  # epochs whose leader ended in an orderly way
         self.fed = 0
+
+    def too_few(self, sids: Iterable[int], voters: frozenset[int]) -> bool:
+        """Return whether these fall short of a quorum."""
+        there = voters.intersection(sids)
+        if groups := self.groups:
+            won = [group for group in groups if 2 * len(group & there) > len(group)]
+            return 2 * len(won) <= len(groups)
+        return 2 * len(there) <= len(voters)
 
     def feed(self, record: events.Record) -> None:
         """Take the next event of one server; Violation if it is illegal there."""
@@ -85,16 +84,15 @@ class Spec:
                 raise Violation(f"n{sid} committed {last:#x}, never proposed")
             if leader and self.led.get(epoch) != leader:
                 raise Violation(f"n{leader} proposed in epoch {epoch}, not its own")
-            later = [e for e in self.first_end if e > epoch]
-            for successor in later:
-                if self.first_end[successor] < last:
+            for successor, first_end in self.first_end.items():
+                if successor > epoch and first_end < last:
                     raise Violation(
                         f"PrimaryIntegrity: n{self.led[successor]} led epoch"
                         f" {successor} without {last:#x}"
                     )
         for epoch, voters in self.voters_of.items():
             savers = {sid for sid, saved in self.saved if saved == epoch}
-            if too_few(savers, voters, self.groups):
+            if self.too_few(savers, voters):
                 raise Violation(f"epoch {epoch} is on the disks of {sorted(savers)}")
 
     # --- one server's transitions ---------------------------------------------------
@@ -195,7 +193,7 @@ class Spec:
     ) -> None:
         if self.led.setdefault(e.epoch, sid) != sid:
             raise Violation(f"Leadership: n{self.led[e.epoch]} and n{sid}: {e.epoch}")
-        if too_few(e.sids, self.voters, self.groups):
+        if self.too_few(e.sids, self.voters):
             names = ", ".join(f"n{sid}" for sid in sorted(e.sids))
             raise Violation(f"epoch {e.epoch} was established by {names}: no majority")
         self.voters_of[e.epoch] = self.voters

@@ -75,10 +75,8 @@ class World(Clock):
             self.network.heard = audience.link
         self.hosts = {sid: Host(self, _config(sid, shape)) for sid in _sids(shape)}
         self.voters = frozenset(range(1, shape.voters + 1))
-        self.checker = Checker(self.voters, shape.groups)
-        if shape.reconfiguring:
-            first = frozenset(range(1, shape.voters - JOINERS + 1))
-            self.checker.reconfigured(first)
+        founders = shape.voters - (JOINERS if shape.reconfiguring else 0)
+        self.checker = Checker(frozenset(range(1, founders + 1)), shape.groups)
         self.clients: list[Client] = []
         self.deaths = 0
         self.peace = False

@@ -36,7 +36,7 @@ class Graded(NamedTuple):
     why: Phrase | None  # it was refused, or changed afterwards
     evidence: dict[str, Evidence]
     moments: Mapping[str, Moment] = _NO_MOMENTS  # of lost marks, by the mark's id
-    remark: Phrase | None = None  # what came of doing it again
+    remark: Phrase | None = None  # the outcome of a rerun
 
     @property
     def score(self) -> float:
@@ -50,12 +50,12 @@ class Graded(NamedTuple):
 
     @property
     def percent(self) -> float:
-        """The points of a hundred."""
+        """The score as a percentage."""
         return self.marks.percent if self.marks and not self.why else 0.0
 
     @property
     def lines(self) -> Sequence[Mark]:
-        """The marks one by one; of a changed submission none counts."""
+        """The individual marks; none counts if the submission was changed."""
         marks = self.marks.marks if self.marks else ()
         if self.why:
             return [one._replace(score=0.0, passed=None) for one in marks]
@@ -78,9 +78,8 @@ def submissions(path: Path) -> list[Path]:
     else:
         paths = [path] if os.path.lexists(path) else []
     if not paths:
-        facts = {"path": path}
         hint = Phrase("grade.none.hint")
-        raise LabError(Phrase("grade.none", facts), hint, NO_MATCH)
+        raise LabError(Phrase("grade.none", {"path": path}), hint, NO_MATCH)
     return paths[:FILES_MAX]
 
 
@@ -92,8 +91,8 @@ def grade(
 ) -> Graded:
     """Return the marks of one submission; whatever is in it, this returns.
 
-    With a `fresh` seed, what was done is done again, and only what shows then, too,
-    scores.
+    With a `fresh` seed the commands are rerun, and a mark counts only if the rerun
+    earns it too.
     """
     handed_in: Submission | None = None
     try:
@@ -154,7 +153,7 @@ class TooSlow(Exception):
 
 @contextlib.contextmanager
 def limited(cpu_s: float) -> Iterator[None]:
-    """Raise TooSlow after so much time of the processor, where the system can."""
+    """Raise TooSlow after this much CPU time, on systems that can measure it."""
     struck = False
 
     def strike() -> None:

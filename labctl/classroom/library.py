@@ -39,8 +39,7 @@ def path_of(name: str) -> Path:
     if Path(name).is_file():
         raise LabError(Phrase("ex.suffix", {"name": name}), None, NO_MATCH)
     near = difflib.get_close_matches(name, ids(), 1, 0.6)
-    facts = {"name": name}
     hint = Phrase("ex.none.hint")
     if near:
         hint = Phrase("ex.none.near", {"name": near[0]})
-    raise LabError(Phrase("ex.none", facts), hint, NO_MATCH)
+    raise LabError(Phrase("ex.none", {"name": name}), hint, NO_MATCH)

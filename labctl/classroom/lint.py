@@ -32,7 +32,7 @@ from labctl.words.phrase import Phrase
 from node.events import LeaderEstablished, Record
 
 REVEAL = "labctl ex reveal"
-SLACK = 0.06  # of a hundred: marks are rounded to one place
+SLACK = 0.06  # percent: marks are rounded to one place
 
 
 class Problem(NamedTuple):
@@ -209,8 +209,7 @@ def scores(
         if abs(marks.percent - wrong.scores) > SLACK:
             due = {"name": name, "due": f"{wrong.scores:g}"}
             yield Phrase("lint.misconception", _facts(marks, seed) | due)
-        replied = [one for one in marks.marks if one.reply == wrong.text]
-        if not replied:
+        if not any(one.reply == wrong.text for one in marks.marks):
             yield Phrase("lint.no-reply", {"name": name, "seed": seed})
 
 

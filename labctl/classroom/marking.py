@@ -55,7 +55,7 @@ class Mark(NamedTuple):
     reply: Text | None = None  # to a known misconception
     question: Question | None = None
     recorded: str = ""  # what the recording shows: passed | failed | unreached
-    rerun: str = ""  # what came of it when it was done again
+    rerun: str = ""  # what the rerun shows
 
     def shown(self, answer: str, lang: str) -> str:
         """Return an answer as it is displayed in this language."""
@@ -97,7 +97,7 @@ class Window(NamedTuple):
     world: LabWorld  # at its end
     tries: tuple[Record, ...]  # of all tries: predictions and hints outlast a retry
     life: tuple[Record, ...]  # of its last lab, from the beginning
-    rebuilding: bool  # a retry has not come to its end
+    rebuilding: bool  # a retry has not finished
 
 
 def mark(

@@ -26,7 +26,7 @@ _BLOCKS = range(21_000, 31_000, 400)  # below the ports that systems hand out
 
 
 def play(prediction: str, base_port: int | None, screen: Screen) -> None:
-    """Play: what was begun is ended, whatever happens."""
+    """Play one game, and take its lab down whatever happens."""
     if prediction and _sid(prediction) not in _SERVERS:
         raise LabError(Phrase("play.no-server", {"said": prediction}), None, USAGE)
     lab = f"play-{secrets.token_hex(3)}"
@@ -59,7 +59,7 @@ def play(prediction: str, base_port: int | None, screen: Screen) -> None:
 
 
 def _guess(prediction: str, leader: int, screen: Screen) -> str:
-    """Ask a person, once more if the answer is none of the two that are left."""
+    """Ask for a prediction; ask once more if it names neither survivor."""
     one, other = (sid for sid in (1, 2, 3) if sid != leader)
     facts = {"leader": leader, "one": one, "other": other}
     screen.say(Phrase("play.ask", facts))
@@ -91,9 +91,8 @@ def _answer(guess: str, leader: int, screen: Screen) -> None:
 def _free_block() -> int:
     """Return the first block of ports that nobody uses."""
     for base in _BLOCKS:
-        topology = plan(
-            LabSpec(3, 0, "process", base), "play", "process", lab_folder("play")
-        )
+        spec = LabSpec(3, 0, "process", base)
+        topology = plan(spec, "play", "process", lab_folder("play"))
         if not any(taken(port) for port in topology.ports):
             return base
     raise LabError(Phrase("play.no-ports"), Phrase("port.taken.hint"), ENVIRONMENT)

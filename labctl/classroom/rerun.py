@@ -49,7 +49,7 @@ class Act(NamedTuple):
 
     at_ms: float
     words: tuple[str, ...]  # () if the student did not act on the lab
-    nodes: tuple[int, ...]  # whom it meant
+    nodes: tuple[int, ...]  # its targets
     world: LabWorld  # as it was recorded then
     event: Any = None  # of the exercise
 
@@ -89,7 +89,7 @@ def rerun(
     """
     runs = []
     for gap_ms_max in (GAP_MS_MAX, 0):
-        pace = Pace(_pace(records), gap_ms_max)
+        pace = Pace(_scale(records), gap_ms_max)
         stopped = None
         with Stage(fresh) as lab:
             try:
@@ -207,7 +207,7 @@ def _quoted(word: str) -> str:
 # --- doing it again -----------------------------------------------------------------
 
 
-def _perform(lab: Stage, script: Sequence[Act], how: Pace) -> None:
+def _perform(lab: Stage, script: Sequence[Act], pace: Pace) -> None:
     left_ms = WHOLE_MS_MAX
     then_ms = began_ms = 0.0  # when the last command was given: recorded, and now
     acts = 0
@@ -219,19 +219,19 @@ def _perform(lab: Stage, script: Sequence[Act], how: Pace) -> None:
         if acts > COMMANDS_MAX:
             raise ValueError(acts)
         if acts > 1:
-            gap_ms = (one.at_ms - then_ms) * how.scale
-            due_ms = began_ms + min(gap_ms, how.gap_ms_max)
+            gap_ms = (one.at_ms - then_ms) * pace.scale
+            due_ms = began_ms + min(gap_ms, pace.gap_ms_max)
             if (wait_ms := min(int(due_ms - lab.now_ms), left_ms)) > _TYPING_MS:
                 lab.act(["wait", f"{wait_ms - _TYPING_MS}ms"])
                 left_ms -= wait_ms
         then_ms = one.at_ms
         began_ms = lab.now_ms
-        error = lab.act(_scaled(_translated(one, lab), how.scale)).error
+        error = lab.act(_scaled(_translated(one, lab), pace.scale)).error
         if error and error.message.key == "target.unknown-id":
             raise error
 
 
-def _pace(records: Sequence[Record]) -> float:
+def _scale(records: Sequence[Record]) -> float:
     """Return how long a recorded millisecond lasts in the rerun, by their ticks."""
     for record in records:
         if isinstance(record.event, NodeStarted):
@@ -261,7 +261,7 @@ def _translated(one: Act, lab: Stage) -> list[str]:
     nodes = [str(swap.get(sid, sid)) for sid in one.nodes]
     if verb in (*_MOVES, "wipe", "disk", "clock"):
         return [verb, *nodes, *words]
-    if verb == "add":  # who comes was nobody yet
+    if verb == "add":  # a newcomer had no role
         return [verb, *map(str, one.nodes), *words]
     if verb in (*_LINKS, "reconfig"):
         return [verb, *(_swapped(word, swap) for word in words)]
@@ -269,7 +269,7 @@ def _translated(one: Act, lab: Stage) -> list[str]:
         *options, line = words
         while "--node" in options:
             at = options.index("--node")
-            options = options[:at] + options[at + 2 :]
+            del options[at : at + 2]
         return [verb, *(("--node", nodes[0]) if nodes else ()), *options, line]
     return [verb, *words]
 

@@ -8,7 +8,8 @@ import re
 import shlex
 import subprocess
 from collections.abc import Sequence
-from typing import Any, Self
+from contextlib import AbstractContextManager
+from typing import Any
 
 from labctl.classroom.attempt import NOTE_MS, QUIET_MS, merged
 from labctl.classroom.journal import events_of
@@ -44,7 +45,7 @@ _ANSWERS = (DONE, ASKED_FALSE, PARTLY)  # a write is refused, a node does not se
 _BLOCKS = range(21_000, 31_000, 400)  # of ports, below those that systems hand out
 
 
-class Stage:
+class Stage(AbstractContextManager["Stage"]):
     """Simulated labs from one seed, one after another, and all that they recorded."""
 
     def __init__(self, seed: int, bug: str = "", *, judged: bool = False) -> None:
@@ -54,10 +55,6 @@ class Stage:
         self.box.judged = judged
         self.past: list[Record] = []  # of labs that are down
         self.notes: list[Record] = []
-
-    def __enter__(self) -> Self:
-        """Return the stage."""
-        return self
 
     def __exit__(self, *_: object) -> None:
         """Leave nothing behind."""

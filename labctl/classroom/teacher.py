@@ -31,7 +31,7 @@ class Wanted(NamedTuple):
 
     form: str
     output: Path | None = None
-    fresh: int | None = None  # do again what was done, from this seed
+    fresh: int | None = None  # rerun the commands from this seed
 
 
 def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:

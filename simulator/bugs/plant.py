@@ -7,10 +7,10 @@ The simulator must find every one; `labctl sim --bug NAME` shows what it breaks.
 """
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 
 from simulator.bugs import agreement, clients, disk, learner, sessions
-from simulator.bugs.bug import Bug, Swap
+from simulator.bugs.bug import Bug
 
 BUGS = {
     bug.name: bug
@@ -23,12 +23,8 @@ BUGS = {
 def planted(name: str) -> Iterator[Bug]:
     """Plant this bug temporarily; KeyError if there is no such bug."""
     bug = BUGS[name]
-    kept: list[Swap] = []
-    try:
+    with ExitStack() as undo:
         for owner, attribute, wrong in bug.swaps():
-            kept.append((owner, attribute, getattr(owner, attribute)))
+            undo.callback(setattr, owner, attribute, getattr(owner, attribute))
             setattr(owner, attribute, wrong)
         yield bug
-    finally:
-        for owner, attribute, right in reversed(kept):
-            setattr(owner, attribute, right)

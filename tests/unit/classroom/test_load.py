@@ -106,7 +106,7 @@ def test_the_good_file_is_good(tmp_path: Path) -> None:
     path = tmp_path / "small.yaml"
     path.write_text(GOOD, encoding="utf-8")
     exercise = load(path)
-    assert exercise.steps[0].checks[0].form.spec == {
+    assert exercise.steps[0].checks[0].form["eventually"] == {
         "event": "LeaderEstablished",
         "epoch": 1,
     }
