@@ -17,6 +17,7 @@ CATALOG = Catalog()
 
 _COMMA = (", ", "、")
 _NOBODY = ("none", "无")
+_PLAIN = (str, int)  # most facts: they are shown as they are
 
 
 _NO_FACTS: Mapping[str, object] = {}
@@ -47,7 +48,7 @@ def text(phrase: Phrase, lang: str, lab: str = "") -> str:
         return _bare(key, lang, lab)
     facts: dict[str, object] = {"lab": lab}
     facts |= {
-        name: fact if isinstance(fact, str) else _show(fact, lang, lab)
+        name: fact if isinstance(fact, _PLAIN) else _show(fact, lang, lab)
         for name, fact in values.items()
     }
     sentence = _sentence(key, lang)
