@@ -16,34 +16,36 @@ steps:
   - id: same-id
     say:
       en: |
-        Somebody set up three servers and copied one thing too often. Read zoo1.cfg,
-        zoo2.cfg, zoo3.cfg and the myid files in data1, data2, data3; predict; only then
-        start them. The files are in:
+        Somebody set up three servers and made a copy-and-paste mistake. Read zoo1.cfg,
+        zoo2.cfg, zoo3.cfg and the myid files in data1, data2, data3, and predict before
+        you start them. The files are in:
 
         {files}/same-id
 
-        Repair it with any editor, and prove it: a quorum of three, and a new leader after
-        the leader is killed. `labctl doctor zoo1.cfg zoo2.cfg zoo3.cfg`, run there, helps.
+        Fix it in any editor, then show that it works: all three serve, and a new leader
+        is elected when you kill the old one. For help, run
+        `labctl doctor zoo1.cfg zoo2.cfg zoo3.cfg` in that folder.
       zh: |
-        有人搭了三台服务器，有一样东西多复制了一次。请读 zoo1.cfg、zoo2.cfg、zoo3.cfg 和 data1、
-        data2、data3 里的 myid；先预测，再启动。文件在：
+        有人搭了三台服务器，复制配置时漏改了一处。
+        请读 zoo1.cfg、zoo2.cfg、zoo3.cfg 和 data1、data2、data3 里的 myid；先预测，
+        再启动。文件在：
 
         {files}/same-id
 
-        用任何编辑器修好，并证明：三台组成法定人数，杀掉 leader 后有新的 leader。
+        用编辑器修好后请验证：三台都能服务，杀掉 leader 后能选出新的 leader。
         可以在该目录运行 `labctl doctor zoo1.cfg zoo2.cfg zoo3.cfg` 帮你检查。
     predict:
       - id: twin
         type: node
-        ask: {en: "Which number do two of them have?", zh: "哪个编号被两台同时使用？"}
+        ask: {en: "Which id do two of them share?", zh: "哪个编号被两台同时使用？"}
         answer: "{twin}"
         points: 2
       - id: symptom
         type: choice
-        ask: {en: "What would ZooKeeper do with two servers of one number?", zh: "ZooKeeper 会怎样对待编号相同的两台服务器？"}
+        ask: {en: "What would ZooKeeper do if two servers had the same id?", zh: "两台服务器编号相同时，ZooKeeper 会怎样？"}
         options:
-          - {id: cut, en: "each cuts the other's connections, both would vote", zh: "互相切断连接，而且都会投票"}
-          - {id: renumber, en: "the second one gets another number", zh: "第二台得到另一个编号"}
+          - {id: cut, en: "both vote, and each displaces the other's connections", zh: "两台都投票，并互相挤掉对方的连接"}
+          - {id: renumber, en: "the second one gets a different id", zh: "第二台会分到另一个编号"}
           - {id: spare, en: "the second one is a spare for the first", zh: "第二台是第一台的备用"}
         answer: cut
         points: 1
@@ -57,9 +59,9 @@ steps:
     expect:
       - id: up
         points: 1
-        say: {en: "Three servers of these files serve", zh: "这些文件的三台服务器都在服务"}
+        say: {en: "All three servers are serving with these files", zh: "用这组配置启动的三台服务器都在服务"}
         rule:
-          en: "An ensemble is in order when every member serves, not when a majority does."
+          en: "An ensemble is healthy only when every member serves; a majority is not enough."
           zh: "每个成员都在服务，集群才算正常；多数派在服务还不够。"
         all:
           - eventually: {event: NodeStarted, client_port: "24{block}1"}
@@ -69,10 +71,10 @@ steps:
       - id: fail-over
         needs: [up]
         points: 2
-        say: {en: "After the leader's death another one led", zh: "leader 宕机后另一台当了 leader"}
+        say: {en: "A new leader took over after the old one was killed", zh: "leader 宕机后另一台当了 leader"}
         rule:
-          en: "Only a fail-over proves a configuration: until then one good direction is enough."
-          zh: "只有故障转移才能证明配置正确：在那之前，一个方向通就够了。"
+          en: "Only a failover really tests a configuration: until then, connections need to work in just one direction."
+          zh: "经过故障切换才能确认配置正确：在此之前，连接只要一个方向能通就不会暴露问题。"
         sequence:
           - {event: LeaderEstablished}
           - {event: NodeEnded}
@@ -95,33 +97,34 @@ steps:
       en: |
         The next three: {files}/swapped
 
-        Read zoo1.cfg, zoo2.cfg and zoo3.cfg side by side, and predict. End the lab that
-        runs, then try to start these: labctl refuses them and names the line, ZooKeeper
-        would not. Repair that line, start them again, and prove it as before: all three
-        serve, and after the leader is killed another one leads.
+        Read zoo1.cfg, zoo2.cfg and zoo3.cfg side by side, and predict. Shut down the
+        running lab, then try to start these. Unlike ZooKeeper, labctl refuses them and
+        points to the line. Fix it, start them, and test as before: all three serve, and
+        a new leader is elected when you kill the old one.
       zh: |
         下面三台：{files}/swapped
 
-        请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。结束正在运行的实验，再试着启动这三台：
-        labctl 会拒绝并指出是哪一行，ZooKeeper 自己则不会。改好那一行，重新启动，并照前面那样
-        证明：三台都在服务，杀掉 leader 后有另一台领导。
+        请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。结束正在运行的实验，
+        再试着启动这三台：labctl 会拒绝并指出是哪一行，ZooKeeper 自己则不会。
+        改好那一行，重新启动，再像刚才那样验证：三台都能服务，
+        杀掉 leader 后能选出新的 leader。
     predict:
       - id: wrong
         type: choice
         ask: {en: "server.N=host:A:B. What is wrong in one of the files?", zh: "server.N=host:A:B。其中一个文件错在哪里？"}
         options:
-          - {id: swapped, en: "A and B of one server are exchanged", zh: "某台服务器的 A 和 B 交换了"}
+          - {id: swapped, en: "one server's A and B are swapped", zh: "某台服务器的 A 和 B 写反了"}
           - {id: missing, en: "a server is missing", zh: "缺了一台服务器"}
           - {id: client, en: "a clientPort is used twice", zh: "有 clientPort 用了两次"}
         answer: swapped
         points: 2
       - id: symptom
         type: choice
-        ask: {en: "How does that show?", zh: "表现如何？"}
+        ask: {en: "What is the symptom?", zh: "会出现什么现象？"}
         options:
-          - {id: elected-not-served, en: "a leader is elected and nobody can join it", zh: "选出了 leader，却没有谁能加入它"}
-          - {id: no-votes, en: "no vote reaches anybody", zh: "任何选票都送不到"}
-          - {id: slow, en: "all works, only more slowly", zh: "一切正常，只是慢一些"}
+          - {id: elected-not-served, en: "a leader is elected, but nobody can join it", zh: "选出了 leader，其他服务器却连不上它"}
+          - {id: no-votes, en: "no votes get through", zh: "任何选票都送不到"}
+          - {id: slow, en: "everything works, but more slowly", zh: "一切正常，只是慢一些"}
         answer: elected-not-served
         points: 2
     do:
@@ -136,9 +139,9 @@ steps:
     expect:
       - id: up
         points: 1
-        say: {en: "Three servers of these files serve", zh: "这些文件的三台服务器都在服务"}
+        say: {en: "All three servers are serving with these files", zh: "用这组配置启动的三台服务器都在服务"}
         rule:
-          en: "An ensemble is in order when every member serves, not when a majority does."
+          en: "An ensemble is healthy only when every member serves; a majority is not enough."
           zh: "每个成员都在服务，集群才算正常；多数派在服务还不够。"
         all:
           - eventually: {event: NodeStarted, client_port: "24{block}1"}
@@ -148,10 +151,10 @@ steps:
       - id: fail-over
         needs: [up]
         points: 2
-        say: {en: "After the leader's death another one led", zh: "leader 宕机后另一台当了 leader"}
+        say: {en: "A new leader took over after the old one was killed", zh: "leader 宕机后另一台当了 leader"}
         rule:
-          en: "Only a fail-over proves a configuration: until then one good direction is enough."
-          zh: "只有故障转移才能证明配置正确：在那之前，一个方向通就够了。"
+          en: "Only a failover really tests a configuration: until then, connections need to work in just one direction."
+          zh: "经过故障切换才能确认配置正确：在此之前，连接只要一个方向能通就不会暴露问题。"
         sequence:
           - {event: LeaderEstablished}
           - {event: NodeEnded}
@@ -176,25 +179,25 @@ steps:
 
         ZooKeeper would start these, and on one machine they would even work. On three
         machines n1 and n2 would never reach n3: if n3 were elected, nobody could follow
-        it. Find the line and predict; labctl doctor explains it, labctl up refuses it.
-        Write 127.0.0.1 there, in all three files, and prove it: kill the leader, which
-        is n2, so that n3 must lead.
+        it. Find the line and predict; labctl doctor explains it and labctl up refuses
+        it. Write 127.0.0.1 there, in all three files, and test it: kill the leader, n2,
+        so that n3 has to take over.
       zh: |
         {files}/own-line
 
-        ZooKeeper 会启动这三台，在一台机器上它们甚至能工作。在三台机器上，n1 和 n2 永远连不到
-        n3：即使选出 n3，也没有谁能跟随它。找到那一行，先预测；labctl doctor 会解释，
-        labctl up 会拒绝。在三个文件里都把它改成 127.0.0.1，并证明：杀掉 leader（即 n2），
-        n3 就必须领导。
+        ZooKeeper 会启动这三台，在一台机器上它们甚至能工作。但分别部署到三台机器后，
+        n1 和 n2 永远连不到 n3：即使选出 n3，也没有谁能跟随它。找到那一行，先预测；
+        labctl doctor 会解释，labctl up 会拒绝。在三个文件里都把它改成 127.0.0.1，
+        然后验证：杀掉 leader（即 n2），让 n3 接任。
     predict:
       - id: line
         type: node
-        ask: {en: "Which server's address can the others not reach?", zh: "谁的地址是别人无法呼叫的？"}
+        ask: {en: "Which server's address can the others not reach?", zh: "哪台服务器的地址是其他服务器连不上的？"}
         answer: 3
         points: 2
       - id: means
         type: choice
-        ask: {en: "What does n1 reach when it calls 0.0.0.0?", zh: "n1 呼叫 0.0.0.0 时连到哪里？"}
+        ask: {en: "Where does n1 end up when it connects to 0.0.0.0?", zh: "n1 连接 0.0.0.0 时，实际连到哪里？"}
         options:
           - {id: itself, en: "its own machine", zh: "自己的机器"}
           - {id: all, en: "all servers", zh: "所有服务器"}
@@ -214,17 +217,17 @@ steps:
     expect:
       - id: up
         points: 1
-        say: {en: "Three servers of these files serve", zh: "这些文件的三台服务器都在服务"}
+        say: {en: "All three servers are serving with these files", zh: "用这组配置启动的三台服务器都在服务"}
         rule:
-          en: "0.0.0.0 means: listen everywhere. It names no place that can be called."
-          zh: "0.0.0.0 的意思是到处监听。它不是可以呼叫的地方。"
+          en: "0.0.0.0 means listen on all interfaces. It is not an address that others can connect to."
+          zh: "0.0.0.0 表示监听所有网卡，不能当作连接的目标地址。"
         all:
           - eventually: {event: NodeStarted, client_port: "24{block}1"}
           - eventually: {event: ServingClients, node: 3}
       - id: called
         needs: [up]
         points: 1
-        say: {en: "n3 was called at a real address", zh: "n3 被用真实地址呼叫"}
+        say: {en: "n3 was contacted at a real address", zh: "其他服务器通过真实地址连接 n3"}
         rule:
           en: "The same list is in every file, so each line must be right for everybody."
           zh: "每个文件里是同一份列表，所以每一行必须对所有服务器都正确。"
@@ -232,18 +235,18 @@ steps:
       - id: fail-over
         needs: [up]
         points: 2
-        say: {en: "After the leader's death another one led", zh: "leader 宕机后另一台当了 leader"}
+        say: {en: "A new leader took over after the old one was killed", zh: "leader 宕机后另一台当了 leader"}
         rule:
-          en: "Only a fail-over proves a configuration: here n3 must be reached as leader."
-          zh: "只有故障转移才能证明配置正确：这里必须能连到当了 leader 的 n3。"
+          en: "Only a failover really tests a configuration: here the others must reach n3 as their leader."
+          zh: "经过故障切换才能确认配置正确：n3 当上 leader 后，其他服务器必须连得上它。"
         sequence:
           - {event: LeaderEstablished}
           - {event: NodeEnded}
           - {event: LeaderEstablished, node: 3}
     hints:
       - cost: 0.5
-        en: "The leader is n2 at first. Kill it, and n1 must call n3."
-        zh: "起初 leader 是 n2。杀掉它，n1 就必须呼叫 n3。"
+        en: "The leader is n2 at first. Kill it, and n1 has to connect to n3."
+        zh: "起初 leader 是 n2。杀掉它，n1 就必须连接 n3。"
     explain:
       en: |
         Somebody wanted n3 to listen on all interfaces, but wrote that where the others
@@ -258,14 +261,16 @@ steps:
       en: |
         {files}/one-admin
 
-        The last three share something that each needs for itself. Read the files and
-        predict; labctl up refuses these, too. Give each one its own, whatever is free,
-        and prove it as before: all three serve, and one leads after the leader is killed.
+        The last three share something that cannot be shared. Read the files and
+        predict; labctl up refuses these, too. Give each server its own (any free one
+        will do), and test as before: all three serve, and a new leader is elected when
+        you kill the old one.
       zh: |
         {files}/one-admin
 
-        最后三台共用了一样各自都需要的东西。读文件，先预测；labctl up 也会拒绝它们。给每台各
-        自的一份（空闲的即可），并照前面那样证明：三台都在服务，杀掉 leader 后有一台领导。
+        最后三台共用了一样不能共用的东西。读文件，先预测；labctl up 也会拒绝它们。
+        给每台单独分配一个（未被占用即可），再像刚才那样验证：三台都能服务，
+        杀掉 leader 后能选出新的 leader。
     predict:
       - id: shared
         type: choice
@@ -280,8 +285,8 @@ steps:
         type: choice
         ask: {en: "What would ZooKeeper itself do?", zh: "ZooKeeper 自己会怎样？"}
         options:
-          - {id: warns, en: "form a quorum; two servers warn and go on without it", zh: "组成法定人数；两台发出警告，没有它也继续"}
-          - {id: ends, en: "only the first server lives", zh: "只有第一台活下来"}
+          - {id: warns, en: "form a quorum; two servers warn and carry on without it", zh: "达到法定人数；其中两台发出警告后照常运行"}
+          - {id: ends, en: "only the first server keeps running", zh: "只有第一台能继续运行"}
           - {id: no-quorum, en: "run, without a quorum", zh: "运行，但没有法定人数"}
         answer: warns
         points: 2
@@ -298,9 +303,9 @@ steps:
     expect:
       - id: up
         points: 1
-        say: {en: "Three servers of these files serve", zh: "这些文件的三台服务器都在服务"}
+        say: {en: "All three servers are serving with these files", zh: "用这组配置启动的三台服务器都在服务"}
         rule:
-          en: "An ensemble is in order when every member serves, not when a majority does."
+          en: "An ensemble is healthy only when every member serves; a majority is not enough."
           zh: "每个成员都在服务，集群才算正常；多数派在服务还不够。"
         all:
           - eventually: {event: NodeStarted, client_port: "24{block}1"}
@@ -310,10 +315,10 @@ steps:
       - id: fail-over
         needs: [up]
         points: 2
-        say: {en: "After the leader's death another one led", zh: "leader 宕机后另一台当了 leader"}
+        say: {en: "A new leader took over after the old one was killed", zh: "leader 宕机后另一台当了 leader"}
         rule:
-          en: "Only a fail-over proves a configuration: until then one good direction is enough."
-          zh: "只有故障转移才能证明配置正确：在那之前，一个方向通就够了。"
+          en: "Only a failover really tests a configuration: until then, connections need to work in just one direction."
+          zh: "经过故障切换才能确认配置正确：在此之前，连接只要一个方向能通就不会暴露问题。"
         sequence:
           - {event: LeaderEstablished}
           - {event: NodeEnded}
@@ -324,31 +329,33 @@ steps:
         zh: "请比较三个文件里的端口。"
     explain:
       en: |
-        The AdminServer is for people, not for the quorum: a server whose port is taken
-        goes on without one, with a WARN that looks like the cause of everything. labctl refuses
-        such files all the same: it looks at every server through that port.
+        The quorum does not depend on the AdminServer. If its port is taken, the server
+        carries on without it, and logs a WARN that is easily blamed for other problems.
+        labctl refuses such files anyway, because it monitors each server through that
+        port.
       zh: |
-        AdminServer 是给人用的，与法定人数无关：得不到端口的服务器没有它也继续，只是有一条看似
-        万恶之源的 WARN。labctl 仍然拒绝这样的文件，因为它通过这个端口观察每台服务器。
+        AdminServer 只用于管理，与法定人数无关。端口被占用时服务器照常运行，
+        只会记一条 WARN，很容易被误当成其他故障的起因。labctl 仍会拒绝这样的配置，
+        因为它要通过这个端口观察每台服务器。
 misconceptions:
   - step: same-id
     question: twin
     answer: 3
     scores: 92.9
-    en: "3 is the number that is missing: look into the myid files, not at their folders' names."
-    zh: "3 是缺少的编号：请看 myid 文件里写的，而不是目录的名字。"
+    en: "3 is the missing id. Look inside the myid files, not at the folder names."
+    zh: "3 恰恰是缺少的编号。请看 myid 文件的内容，不要看目录名。"
   - step: same-id
     question: symptom
     answer: spare
     scores: 96.4
-    en: "ZooKeeper has no spare under one number: each number is one voter."
-    zh: "ZooKeeper 没有同号的备用：每个编号就是一个投票节点。"
+    en: "ZooKeeper has no standby servers that share an id: each id is one voter."
+    zh: "ZooKeeper 不支持同编号的备用服务器：一个编号就是一个投票节点。"
   - step: swapped
     question: wrong
     answer: client
     scores: 92.9
-    en: "The client ports differ. Compare what the files say of one and the same server."
-    zh: "客户端端口各不相同。请比较各文件对同一台服务器的说法。"
+    en: "The client ports differ. Compare what the files say about the same server."
+    zh: "客户端端口各不相同。请比较同一台服务器在各文件中的配置。"
   - step: swapped
     question: symptom
     answer: no-votes
@@ -365,17 +372,17 @@ misconceptions:
     question: means
     answer: n3
     scores: 92.9
-    en: "0.0.0.0 names nobody: a server that calls it reaches its own machine."
-    zh: "0.0.0.0 不指任何谁：呼叫它会连到自己所在的机器。"
+    en: "0.0.0.0 is not a particular host: connecting to it reaches your own machine."
+    zh: "0.0.0.0 不代表某台主机，连接它只会连到本机。"
   - step: one-admin
     question: shared
     answer: client
     scores: 92.9
-    en: "The client ports differ; see the line above or below them."
-    zh: "客户端端口各不相同；请看它们上下的行。"
+    en: "The client ports differ; look at the lines next to them."
+    zh: "客户端端口各不相同，请看相邻的几行。"
   - step: one-admin
     question: symptom
     answer: ends
     scores: 92.9
-    en: "No server ends for want of an AdminServer: the quorum does not need it."
-    zh: "没有哪台服务器因缺 AdminServer 而结束：法定人数不需要它。"
+    en: "A server does not exit just because its AdminServer fails: the quorum does not need it."
+    zh: "AdminServer 启动失败不会让服务器退出，它与法定人数无关。"

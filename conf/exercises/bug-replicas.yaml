@@ -15,13 +15,13 @@ steps:
     say:
       en: |
         Again a few lines of the server were changed, and three such servers ran in the
-        simulator. A server is killed, others go on, clients are answered: `labctl ex
-        look`. Something does not fit, before or after the last kill. What each server
-        knows when it starts, and what each answers, tells you what.
+        simulator. One is killed, and the others keep serving clients: `labctl ex look`.
+        Something is wrong, either before or after the last kill. To find it, look at
+        what each server recovers at startup and how it answers.
       zh: |
-        服务器又被改了几行，三台这样的服务器在模拟器里运行。一台被杀，其他继续，客户端得到
-        回答：`labctl ex look`。在最后一次 kill 之前或之后，有什么对不上。每台服务器启动时
-        知道什么、各自回答什么，会告诉你是什么。
+        服务器又被改了几行，三台这样的服务器在模拟器里运行。一台被杀掉后，
+        其余的继续服务：`labctl ex look`。在最后一次 kill 前后，有个地方不对劲。
+        线索是每台服务器启动时恢复了什么，以及各自返回了什么。
     simulated:
       diff-never-logged:
         breaks: durable
@@ -46,11 +46,11 @@ steps:
     predict:
       - id: rule
         type: choice
-        ask: {en: "Which rule is broken?", zh: "哪条规则被打破？"}
+        ask: {en: "Which rule is broken?", zh: "违反了哪条规则？"}
         options:
-          - {id: durable, en: "what a server acknowledged is on its disk", zh: "服务器确认过的在它的磁盘上"}
+          - {id: durable, en: "what a server acknowledged is on its disk", zh: "服务器确认过的数据必须已经落盘"}
           - {id: agreement, en: "servers at the same zxid hold the same tree", zh: "zxid 相同的服务器有相同的树"}
-          - {id: fresh, en: "a read shows the newest write", zh: "读显示最新的写"}
+          - {id: fresh, en: "a read returns the latest write", zh: "总能读到最新的写入"}
           - {id: no-majority, en: "without a majority nothing is committed", zh: "没有多数派就没有提交"}
         answer: "{rule}"
         points: 3
@@ -60,18 +60,18 @@ steps:
     expect:
       - id: judged
         points: 1
-        say: {en: "A checker found a broken promise", zh: "检查器发现有承诺被打破"}
+        say: {en: "A checker found a broken guarantee", zh: "检查器发现有保证被违反"}
         rule:
-          en: "Each promise is held against every step of every server, while the run goes on."
-          zh: "运行中，每个承诺都与每台服务器的每一步对照。"
+          en: "During the run, every guarantee is checked after each step of each server."
+          zh: "运行期间，服务器每走一步，都会检查所有保证。"
         eventually: {event: RunJudged, step: found}
     hints:
       - cost: 1
-        en: "Compare the two lines `recovers … from disk`, if there are two."
-        zh: "如果有两行 `recovers … from disk`，请比较它们。"
+        en: "Compare the two `recovers … from disk` lines, if there are two."
+        zh: "如果有两行“从磁盘恢复”的记录，请比较一下。"
       - cost: 1
-        en: "Compare the answers of one `call`: the same question, at the same time."
-        zh: "比较一次 `call` 的各个回答：同一问题，同一时刻。"
+        en: "Compare the answers to a single `call`: it asks every server the same thing at once."
+        zh: "比较同一次 `call` 的各个结果：它在同一时刻向每台服务器发出同样的请求。"
     explain:
       en: |
         Being in sync means having the data on disk. A server that applies a DIFF only
@@ -87,11 +87,11 @@ misconceptions:
     question: rule
     answer: fresh
     scores: 25
-    en: "No such promise exists: a read may be old. Look at what does not heal by waiting."
-    zh: "没有这样的承诺：读可以是旧的。请看等待也不能弥补的东西。"
+    en: "There is no such guarantee: reads may be stale. Look for something that waiting would not fix."
+    zh: "没有这项保证，旧读是允许的。请找等多久都不会恢复的问题。"
   - step: found
     question: rule
     answer: no-majority
     scores: 25
-    en: "Two of three were there all the time: a majority."
-    zh: "三台中的两台一直都在：是多数派。"
+    en: "Two of the three were up the whole time, and that is a majority."
+    zh: "三台中始终有两台在线，已经是多数派。"

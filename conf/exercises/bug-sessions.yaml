@@ -1,7 +1,7 @@
 apiVersion: labctl/v1
 kind: Exercise
 id: bug-sessions
-title: {en: "What happened to the ephemeral?", zh: "临时节点的命运"}
+title: {en: "What happened to the ephemeral?", zh: "临时节点怎么了？"}
 level: 4
 minutes: 20
 concepts: [session, ephemeral]
@@ -14,15 +14,16 @@ steps:
   - id: found
     say:
       en: |
-        The last changed server. A client creates an ephemeral znode at n1. In one kind
-        of run it is `do`, which closes its session cleanly when it has its answer; in the
-        other it is `do --async --hold 60s`, which stays for a minute and pings n1 all
-        the time. `labctl ex look` shows yours. Is the znode there when it should be,
+        One last modified server. A client creates an ephemeral znode through n1. In
+        some runs the client is `do`, which closes its session as soon as it has its
+        answer; in others it is `do --async --hold 60s`, which keeps pinging n1 for a
+        minute. `labctl ex look` shows your run. Is the znode there when it should be,
         and gone when it should be?
       zh: |
-        最后一个被改动的服务器。一个客户端在 n1 创建临时节点。一种运行里是 `do`，得到回答后
-        正常结束会话；另一种是 `do --async --hold 60s`，它留一分钟，一直
-        ping n1。`labctl ex look` 显示你的那一种。该在时节点在吗？该消失时消失了吗？
+        这是最后一个被改过的版本。客户端通过 n1 创建临时节点。它可能是 `do`，
+        收到应答就正常关闭会话；也可能是 `do --async --hold 60s`，
+        会持续向 n1 发送心跳一分钟。用 `labctl ex look` 查看你分到的运行。
+        节点该在的时候在吗？该消失的时候消失了吗？
     simulated:
       touches-lost:
         breaks: alive
@@ -41,12 +42,12 @@ steps:
     predict:
       - id: rule
         type: choice
-        ask: {en: "Which rule is broken?", zh: "哪条规则被打破？"}
+        ask: {en: "Which rule is broken?", zh: "违反了哪条规则？"}
         options:
-          - {id: alive, en: "a session that is heard of does not expire", zh: "有动静的会话不会过期"}
-          - {id: ended, en: "a session's end takes its ephemerals along", zh: "会话结束会带走它的临时节点"}
-          - {id: moves, en: "a session survives the death of its server", zh: "会话在其服务器宕机后仍存活"}
-          - {id: majority, en: "a session begins and ends by a committed transaction", zh: "会话以已提交的事务开始和结束"}
+          - {id: alive, en: "a session does not expire while its client is active", zh: "仍有心跳的会话不会过期"}
+          - {id: ended, en: "ending a session deletes its ephemerals", zh: "会话结束时会删除它的临时节点"}
+          - {id: moves, en: "a session survives a crash of its server", zh: "所连的服务器宕机后，会话仍然有效"}
+          - {id: majority, en: "opening and closing a session are committed transactions", zh: "会话的建立和结束都要作为事务提交"}
         answer: "{rule}"
         points: 3
     do: ["labctl ex reveal"]
@@ -55,18 +56,18 @@ steps:
     expect:
       - id: judged
         points: 1
-        say: {en: "A checker found a broken promise", zh: "检查器发现有承诺被打破"}
+        say: {en: "A checker found a broken guarantee", zh: "检查器发现有保证被违反"}
         rule:
-          en: "Each promise is held against every step of every server, while the run goes on."
-          zh: "运行中，每个承诺都与每台服务器的每一步对照。"
+          en: "During the run, every guarantee is checked after each step of each server."
+          zh: "运行期间，服务器每走一步，都会检查所有保证。"
         eventually: {event: RunJudged, step: found}
     hints:
       - cost: 1
-        en: "Which line tells of the session's end, and who says so?"
-        zh: "哪一行说会话结束，是谁说的？"
+        en: "Which line reports the end of the session, and which server is it from?"
+        zh: "哪一行报告了会话结束？来自哪台服务器？"
       - cost: 1
-        en: "Was anybody silent? Was anybody asked to leave?"
-        zh: "有谁沉默过吗？有谁被请走吗？"
+        en: "Did the client go silent? Did it ask to close its session?"
+        zh: "客户端失联过吗？它请求过关闭会话吗？"
     explain:
       en: |
         Only the leader times sessions, and followers report their active clients with
@@ -81,11 +82,11 @@ misconceptions:
     question: rule
     answer: moves
     scores: 25
-    en: "No server died in this run, so nothing had to move."
-    zh: "这次运行中没有服务器宕机，所以没有什么需要移动。"
+    en: "No server died in this run, so no session had to move."
+    zh: "这次运行中没有服务器宕机，所以会话无需迁移。"
   - step: found
     question: rule
     answer: majority
     scores: 25
-    en: "The session's beginning and end have their zxids, with all three servers there."
+    en: "The session's start and end each have a zxid, and all three servers were up."
     zh: "会话的开始和结束都有 zxid，三台服务器都在。"

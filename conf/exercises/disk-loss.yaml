@@ -1,7 +1,7 @@
 apiVersion: labctl/v1
 kind: Exercise
 id: disk-loss
-title: {en: "Lost disks", zh: "丢失的磁盘"}
+title: {en: "Lost disks", zh: "磁盘数据丢失"}
 level: 4
 minutes: 20
 concepts: [quorum, SNAP, zxid]
@@ -39,24 +39,24 @@ steps:
       - id: wiped
         say: {en: "n3's disk was emptied", zh: "n3 的磁盘被清空"}
         rule:
-          en: "A server without a disk knows neither its data nor what it promised."
-          zh: "没有磁盘的服务器既不知道数据，也不知道自己承诺过什么。"
+          en: "A server that loses its disk forgets both its data and its promises."
+          zh: "磁盘清空后，服务器的数据和它作过的承诺就都丢了。"
         eventually: {event: NodeWiped, sid: 3}
       - id: refilled
         needs: [wiped]
         points: 2
-        say: {en: "The leader gave n3 all data again", zh: "leader 把全部数据又给了 n3"}
+        say: {en: "The leader sent n3 all the data again", zh: "leader 向 n3 重新发送了全部数据"}
         rule:
           en: "A server that is behind the leader's window of recent writes gets the whole tree."
-          zh: "落在 leader 近期写入窗口之后的，会得到整棵树。"
+          zh: "落后太多、超出 leader 近期写入窗口的服务器，会收到整棵树。"
         sequence:
           - {event: NodeWiped, sid: 3}
           - {event: SyncPlanned, sid: 3, mode: [SNAP, DIFF]}
           - {event: ClientDid, op: get, path: "{early}", node: 3, value: "1"}
     hints:
       - cost: 0.5
-        en: "n3 ends at zxid 0x0. What does the leader have to send?"
-        zh: "n3 止于 zxid 0x0。leader 必须发送什么？"
+        en: "n3's last zxid is 0x0. What does the leader have to send?"
+        zh: "n3 最后的 zxid 是 0x0。leader 必须发送什么？"
     explain:
       en: |
         Two of three disks still held everything, so nothing was lost: n3 was sent the
@@ -103,10 +103,10 @@ steps:
         eventually: {event: ClientDid, op: create, path: "{acked}"}
       - id: emptied
         needs: [promised]
-        say: {en: "Both disks that had it were emptied", zh: "拥有它的两块磁盘都被清空"}
+        say: {en: "Both disks that had it were emptied", zh: "存有它的两块磁盘都被清空"}
         rule:
-          en: "ZooKeeper promises to keep what a majority of disks holds, and no more."
-          zh: "ZooKeeper 承诺保留多数磁盘上的内容，仅此而已。"
+          en: "ZooKeeper keeps a write only as long as a majority of disks survives."
+          zh: "只有多数派的磁盘完好，ZooKeeper 才能保证数据不丢。"
         all:
           - eventually: {event: NodeWiped, sid: 1}
           - eventually: {event: NodeWiped, sid: 2}
@@ -115,12 +115,12 @@ steps:
         points: 2
         say: {en: "An acknowledged write was lost", zh: "一次已确认的写入丢失了"}
         rule:
-          en: "The best history that is left becomes the history of all."
-          zh: "剩下的最好的历史成为所有人的历史。"
+          en: "The newest surviving history becomes everyone's history."
+          zh: "幸存的历史中最新的一份，会成为整个集群的历史。"
         not: {history: no-lost-acks}
       - id: old-kept
         needs: [emptied]
-        say: {en: "{early} came back from n3", zh: "{early} 从 n3 回来了"}
+        say: {en: "{early} was recovered from n3", zh: "{early} 从 n3 恢复了"}
         rule:
           en: "n3 had it on its disk, and n3's history won."
           zh: "n3 的磁盘上有它，而 n3 的历史获胜。"
@@ -143,17 +143,17 @@ misconceptions:
     question: mode
     answer: TRUNC
     scores: 84.6
-    en: "TRUNC takes away what is too much. n3 has nothing at all."
-    zh: "TRUNC 去掉多余的。n3 什么都没有。"
+    en: "TRUNC removes extra transactions, but n3 has none at all."
+    zh: "TRUNC 用来截掉多余的事务，而 n3 是空的。"
   - step: two-disks
     question: kept
     answer: "yes"
     scores: 84.6
-    en: "Acknowledged means on a majority of disks, not safe from losing that majority."
-    zh: "已确认意味着在多数磁盘上，而不是不怕失去这个多数派。"
+    en: "An acknowledged write is on a majority of disks. It is not safe if those disks are lost."
+    zh: "已确认只说明写入了多数派的磁盘；这些磁盘都丢了，数据也就没了。"
   - step: two-disks
     question: early
     answer: "no"
     scores: 92.3
-    en: "n3's disk was never emptied again: it held {early} and gave it to the others."
-    zh: "n3 的磁盘没有再被清空：它有 {early}，并给了其他服务器。"
+    en: "n3's disk was not wiped this time: it still had {early} and passed it on."
+    zh: "这次 n3 的磁盘没有被清空，它还存有 {early}，并同步给了其他服务器。"

@@ -43,22 +43,22 @@ steps:
           - {event: LeaderEstablished}
       - id: joined
         needs: [quorum]
-        say: {en: "The server that came last found a leader and followed it", zh: "最后到的发现已有 leader，便跟随它"}
+        say: {en: "The last server to start found a leader and followed it", zh: "最后启动的服务器发现已有 leader，便跟随它"}
         rule:
           en: "Once a majority follows a leader, a higher id does not overthrow it."
           zh: "多数派已跟随一个 leader 之后，编号更大的也不能推翻它。"
         eventually: {event: ElectionDecided, how: join, state: FOLLOWING, leader: "{leader}"}
     hints:
       - cost: 0.5
-        en: "How many servers ran when the first majority was possible?"
-        zh: "第一次可能形成多数派时，有几台服务器在运行？"
+        en: "How many servers were running when a majority first became possible?"
+        zh: "刚好能凑成多数派时，有几台服务器在运行？"
     explain:
       en: |
         When n2 arrived, n1 and n2 were two of three: a majority. They agreed on the
         higher of their two ids. n3 came later and found a leader.
       zh: |
-        n2 到来时，n1 和 n2 已是三台中的两台：多数派。它们选了两者中编号大的。
-        n3 来得晚，发现已有 leader。
+        n2 启动后，n1 和 n2 就构成了多数派。它们选了两者中编号大的。n3 来得晚，
+        发现已有 leader。
   - id: together
     say:
       en: |
@@ -80,7 +80,7 @@ steps:
         which: first
     expect:
       - id: anew
-        say: {en: "A lab without data came up", zh: "没有数据的实验启动了"}
+        say: {en: "A fresh lab was started", zh: "启动了一个全新的实验"}
         rule:
           en: "down deletes the data, and with it everything that was agreed before."
           zh: "down 会删除数据；之前达成的一致也随之消失。"
@@ -91,15 +91,15 @@ steps:
         say: {en: "A majority chose a leader, and n3 voted in time", zh: "多数派选出了一个 leader，n3 也及时投了票"}
         rule:
           en: "Among those who vote in time, the highest id wins if their data is the same. If n3 came too late on your machine, start once more: labctl down, labctl up --together."
-          zh: "数据相同时，及时投票节点中编号最大者获胜。如果在你的机器上 n3 来晚了，请再启动一次：labctl down，labctl up --together。"
+          zh: "数据相同时，赶上投票的服务器中编号最大的获胜。如果在你的机器上 n3 来晚了，请再启动一次：labctl down，labctl up --together。"
         sequence:
           - {event: LabOpened}
           - {event: ElectionDecided, state: LEADING, votes: [3], peer_epoch: 0}
           - {event: LeaderEstablished}
     hints:
       - cost: 0.5
-        en: "A server waits 200 ms for a better vote before it believes its majority."
-        zh: "服务器得到多数派后，还会等 200 毫秒，看有没有更好的选票。"
+        en: "Even with a majority, a server waits 200 ms for a better vote."
+        zh: "服务器发现票数过半后，还会等 200 毫秒，看有没有更好的选票。"
     explain:
       en: |
         A majority waits 200 ms for a better vote, and this time n3's arrived in time.
@@ -118,11 +118,11 @@ misconceptions:
     question: leader
     answer: 1
     scores: 80
-    en: "Being first is no advantage: alone, n1 is no majority, and then n2's vote is better."
-    zh: "先到没有优势：n1 独自不是多数派，之后 n2 的选票更好。"
+    en: "Starting first is no advantage: n1 alone is not a majority, and n2 then beats it."
+    zh: "先启动没有优势：n1 一台凑不成多数派，而随后启动的 n2 编号更大。"
   - step: together
     question: leader
     answer: 2
     scores: 80
-    en: "There is no fixed leader: with n3 voting in time, n3's id is the better one."
-    zh: "没有固定的 leader：n3 及时投票时，n3 的编号更好。"
+    en: "There is no fixed leader: if n3 votes in time, its higher id wins."
+    zh: "leader 不是固定的：只要 n3 赶上投票，编号最大的就是它。"

@@ -34,7 +34,7 @@ steps:
         say: {en: "{path} was written and acknowledged", zh: "{path} 已写入并得到确认"}
         rule:
           en: "A write is acknowledged once a majority has it on disk."
-          zh: "多数的磁盘上有了这次写入，它才会得到确认。"
+          zh: "写入保存到多数派的磁盘后，才会得到确认。"
         eventually: {event: ClientDid, op: create, path: "{path}"}
       - id: killed
         say: {en: "The leader was killed", zh: "leader 被杀掉了"}
@@ -95,22 +95,22 @@ steps:
       - id: newer-wins
         needs: [written]
         points: 2
-        say: {en: "n1, with the newer data, leads n3", zh: "数据较新的 n1 领导 n3"}
+        say: {en: "n1, with the newer data, leads n3", zh: "数据较新的 n1 当选，n3 跟随"}
         rule:
           en: "Newer data beats a higher id, so nothing acknowledged is lost: first the epoch is compared, then the zxid, and only then the id."
           zh: "较新的数据胜过较大的编号，所以已确认的写入不会丢失：先比 epoch，再比 zxid，最后才比编号。"
         eventually: {event: LeaderEstablished, node: 1, sids: [3]}
       - id: caught-up
         needs: [newer-wins]
-        say: {en: "n3 was given what it had missed", zh: "n3 得到了它错过的内容"}
+        say: {en: "n3 received what it had missed", zh: "n3 补齐了错过的数据"}
         rule:
           en: "The leader sends a server that is behind only what it missed; the word for this is DIFF."
           zh: "对落后的服务器，leader 只发送它错过的内容；这叫 DIFF。"
         eventually: {event: SyncPlanned, node: 1, sid: 3, mode: DIFF}
     hints:
       - cost: 0.5
-        en: "n3 was dead when the second write was made. Which of the two knows of it?"
-        zh: "第二次写入时 n3 已经宕机了。两台中哪一台知道这次写入？"
+        en: "n3 was down during the second write. Which of the two has it?"
+        zh: "第二次写入时 n3 已经宕机了。两台中哪一台持有这次写入？"
     explain:
       en: |
         n3 switched its vote to n1. The write it missed was made under a later leader,

@@ -14,10 +14,10 @@ steps:
   - id: two-dead
     say:
       en: |
-        Three servers, one write. Then two of them are killed: a follower first, and
-        after that another. One server is left, with all data on its disk.
+        Start three servers and write once. Then kill a follower, and then a second
+        server. The one that is left has all the data on its disk.
       zh: |
-        三台服务器，一次写入。然后杀掉两台：先杀一个 follower，再杀一台。
+        启动三台服务器并写入一次。然后杀掉两台：先杀一个 follower，再杀一台。
         剩下一台服务器，磁盘上有全部数据。
     predict:
       - id: after-one
@@ -25,7 +25,7 @@ steps:
         ask: {en: "What does the first crash cause?", zh: "第一台宕机后会怎样？"}
         options:
           - {id: nothing, en: "nothing", zh: "什么也不会发生"}
-          - {id: election, en: "an election", zh: "一次选举"}
+          - {id: election, en: "an election", zh: "重新选举"}
         answer: nothing
         points: 1
       - id: after-two
@@ -45,40 +45,41 @@ steps:
         say: {en: "The first crash started no election", zh: "第一台宕机后没有选举"}
         rule:
           en: "A leader that keeps a majority stays leader: 2 of 3 is enough."
-          zh: "仍有多数的 leader 继续领导：3 台中的 2 台就够了。"
+          zh: "只要还有多数派支持，leader 就不变：3 台中有 2 台就够了。"
         before:
           first: {event: LearnerLost, have: ">=2"}
           then: {event: LeadershipLost}
       - id: gave-up
         points: 2
-        say: {en: "The last one gave up leading", zh: "最后一台放弃了 leader"}
+        say: {en: "The last server stepped down", zh: "最后一台不再担任 leader"}
         rule:
-          en: "A leader without a majority steps down: it cannot know what the others do."
-          zh: "没有多数的 leader 会退下：它无法知道其他服务器在做什么。"
+          en: "A leader without a majority steps down: it cannot know what the others are doing."
+          zh: "失去多数派的 leader 必须退位：它无法知道其他服务器在做什么。"
         eventually: {event: LeadershipLost, why: no-quorum}
       - id: silent
         needs: [gave-up]
-        say: {en: "It serves nobody", zh: "它不再为任何人服务"}
+        say: {en: "It no longer serves clients", zh: "它不再提供服务"}
         rule:
           en: "Without a leader no server answers, not even a read."
           zh: "没有 leader，任何服务器都不应答，读也不行。"
         state: {servers: 0, serving: false}
     hints:
       - cost: 0.5
-        en: "`labctl why 2` says what n2 does and why."
+        en: "`labctl why 2` says what n2 is doing and why."
         zh: "`labctl why 2` 说明 n2 在做什么、为什么。"
     explain:
       en: |
         With n1 gone, n2 and n3 were still two of three. With n3 gone as well, n2 had
-        one vote of three: it stepped down and looks for a leader. The data is safe on
-        its disk, but nobody may read it.
+        one vote of three: it stepped down and is looking for a leader. The data is safe
+        on its disk, but nobody may read it.
       zh: |
-        n1 宕机后，n2 和 n3 仍是三台中的两台。n3 也宕机后，n2 只有三票中的一票：
-        它退下并寻找 leader。数据在它的磁盘上很安全，但谁也不能读。
+        n1 宕机后，n2 和 n3 仍是三台中的两台。n3 也宕机后，
+        n2 只有三票中的一票：它只好退位，重新寻找 leader。数据仍完好地保存在磁盘上，
+        只是暂时无法读取。
   - id: back
     say:
       en: |
-        Start one of the two again, no matter which.
+        Restart either of the two.
       zh: |
         重新启动两台中的任意一台。
     predict:
@@ -96,41 +97,42 @@ steps:
         points: 2
         say: {en: "There is a leader again", zh: "又有了 leader"}
         rule:
-          en: "Two of three are a majority again, whichever two they are."
-          zh: "三台中的两台又是多数派，不论是哪两台。"
+          en: "Any two of the three are a majority."
+          zh: "三台中的任意两台都能构成多数派。"
         eventually: {event: LeaderEstablished, epoch: ">1"}
       - id: kept
         needs: [quorum]
         points: 1
         say: {en: "{path} is still there", zh: "{path} 还在"}
         rule:
-          en: "Any two majorities share a server, so what one agreed on the other knows."
-          zh: "任意两个多数派都有共同的服务器，所以一方同意过的，另一方知道。"
+          en: "Any two majorities share a server, so each knows what earlier ones agreed on."
+          zh: "任意两个多数派必有交集，所以已提交的写入，新的多数派中至少有一台持有。"
         all:
           - eventually: {event: ClientDid, op: get, path: "{path}", value: "1"}
           - history: no-lost-acks
     hints:
       - cost: 0.5
-        en: "`labctl status` counts who serves."
-        zh: "`labctl status` 会数出谁在服务。"
+        en: "`labctl status` shows how many servers are serving."
+        zh: "`labctl status` 会显示有几台在服务。"
     explain:
       en: |
-        Two servers voted, one leads a new epoch, and the acknowledged write is there.
+        The two servers elected a leader for a new epoch, and the acknowledged write is
+        still there.
       zh: |
-        两台服务器投票，其中一台领导新的 epoch，已确认的写入还在。
+        两台服务器选出了 leader，开启新的 epoch，已确认的写入还在。
 misconceptions:
   - step: two-dead
     question: after-one
     answer: election
     scores: 90.9
-    en: "A follower's death causes no election: the leader still has a majority."
+    en: "Losing a follower does not cause an election: the leader still has a majority."
     zh: "follower 宕机不会引起选举：leader 仍有多数派。"
   - step: two-dead
     question: after-two
     answer: "yes"
     scores: 81.8
-    en: "A server alone cannot know whether the others agree on something newer."
-    zh: "单独一台服务器无法知道其他服务器是否已同意了更新的内容。"
+    en: "A lone server cannot know whether the others have agreed on something newer."
+    zh: "单独一台服务器无法知道其他服务器是否已提交了新的写入。"
   - step: back
     question: enough
     answer: "no"

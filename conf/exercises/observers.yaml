@@ -30,16 +30,16 @@ steps:
         say: {en: "Both observers serve", zh: "两个 observer 都在服务"}
         rule:
           en: "An observer gets every commit and answers reads, but has no vote."
-          zh: "observer 收到每次提交并应答读，但没有投票权。"
+          zh: "observer 接收所有已提交的事务，也处理读请求，但没有投票权。"
         all:
           - eventually: {event: ElectionDecided, node: 4, state: OBSERVING}
           - eventually: {event: ElectionDecided, node: 5, state: OBSERVING}
       - id: majority
         points: 2
-        say: {en: "A majority of the voters was 2 of 3", zh: "投票节点的多数派是 3 中的 2"}
+        say: {en: "A majority of the voters was 2 of 3", zh: "多数派是 3 个投票节点中的 2 个"}
         rule:
-          en: "Only voters are counted: observers make no majority larger."
-          zh: "只数投票节点：observer 不会让多数派变大。"
+          en: "Only voters are counted: observers do not raise the majority."
+          zh: "只有投票节点算数：observer 不会让多数派变大。"
         eventually: {event: LeaderEstablished, need: 2, voters: 3}
       - id: written
         needs: [observing]
@@ -51,7 +51,7 @@ steps:
     hints:
       - cost: 0.5
         en: "Who is counted: all five, or those that vote?"
-        zh: "数的是谁：全部五台，还是有投票权的？"
+        zh: "多数派按全部五台算，还是只按有投票权的算？"
     explain:
       en: |
         Five servers are running, but only three vote, so two disks are enough to commit
@@ -68,10 +68,10 @@ steps:
     predict:
       - id: what
         type: choice
-        ask: {en: "What does that cause?", zh: "会怎样？"}
+        ask: {en: "What happens?", zh: "会怎样？"}
         options:
-          - {id: nothing, en: "nothing for the voters", zh: "对投票节点没有影响"}
-          - {id: election, en: "an election", zh: "一次选举"}
+          - {id: nothing, en: "the voters are unaffected", zh: "对投票节点没有影响"}
+          - {id: election, en: "an election", zh: "重新选举"}
           - {id: no-quorum, en: "no quorum", zh: "失去法定人数"}
         answer: nothing
         points: 2
@@ -80,45 +80,45 @@ steps:
       - id: killed
         say: {en: "Both observers died", zh: "两个 observer 都宕机了"}
         rule:
-          en: "To lose an observer is to lose its clients' nearest server, no more."
-          zh: "失去 observer 只是失去了其客户端最近的服务器。"
+          en: "Losing an observer only costs its clients their nearest server."
+          zh: "observer 宕机，只是让它的客户端少了一台就近的服务器。"
         count: {match: {event: NodeEnded, sid: [4, 5]}, is: ">= 2"}
       - id: calm
         needs: [killed]
         points: 2
         say: {en: "No voter looked for a leader", zh: "没有投票节点寻找 leader"}
         rule:
-          en: "An observer's death starts no election, not even the death of all of them."
+          en: "Losing observers never starts an election, even if all of them fail."
           zh: "observer 宕机不会引起选举，全部宕机也不会。"
         never: {event: ElectionStarted, node: [1, 2, 3]}
       - id: written
         needs: [killed]
         say: {en: "The next write was acknowledged", zh: "下一次写入得到确认"}
         rule:
-          en: "All three voters are there."
+          en: "All three voters are up."
           zh: "三个投票节点都在。"
         eventually: {event: ClientDid, op: set, path: "{path}", value: "2"}
     hints:
       - cost: 0.5
-        en: "`labctl status` counts voters, and names observers apart."
-        zh: "`labctl status` 只数投票节点，observer 另列。"
+        en: "`labctl status` counts voters, and lists observers separately."
+        zh: "`labctl status` 只统计投票节点，observer 另列。"
     explain:
       en: |
-        The leader lost two learners and no vote. That is why observers can be added far
-        away, for reads, without making writes slower or the ensemble weaker.
+        The leader lost two learners but no votes. That is why observers can be added
+        far away, for reads, without making writes slower or the ensemble weaker.
       zh: |
-        leader 失去了两个 learner，但没有失去选票。所以可以在远处添加 observer 供读取，
-        而不会使写入变慢或使集群变弱。
+        leader 失去了两个 learner，但没有失去选票。
+        所以可以在远端添加 observer 分担读请求，既不拖慢写入，也不降低集群的容错能力。
 misconceptions:
   - step: up
     question: need
     answer: 3
     scores: 83.3
     en: "Three of five would be right for five voters. Observers are not counted."
-    zh: "五个投票节点才需要五中之三。observer 不计入。"
+    zh: "五台都是投票节点时才需要三台，observer 不计入。"
   - step: dead
     question: what
     answer: no-quorum
     scores: 83.3
-    en: "Three of three voters remain: observers are no part of the quorum."
-    zh: "三个投票节点都在：observer 不属于法定人数。"
+    en: "All three voters are still up, and observers are not part of the quorum."
+    zh: "三个投票节点都在：observer 不计入法定人数。"

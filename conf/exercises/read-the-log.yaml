@@ -14,31 +14,31 @@ steps:
   - id: started
     say:
       en: |
-        Three servers were started one after another, and this is what an article
-        printed of their logs: Java's own lines, without the time. `labctl ex look`
-        shows them with their numbers. myid= says whose line it is.
+        Three servers were started one after another. These excerpts from their logs
+        come from an article: Java's own output, without timestamps. `labctl ex look`
+        shows them with line numbers, and myid= tells you which server wrote each line.
       zh: |
-        三台服务器依次启动，这是一篇文章里印出的日志：Java 版的原始输出，不带时间戳。
-        `labctl ex look` 带行号显示它们。myid= 说明是哪台的行。
+        三台服务器依次启动，下面的日志摘自一篇文章，是 Java 版的原始输出，不带时间戳。
+        `labctl ex look` 会带行号显示，myid= 表示该行来自哪台服务器。
     logs: [logs/article.log]
     predict:
       - id: majority
         type: number
-        ask: {en: "On which line does a server say that a majority made it the leader?", zh: "哪一行里有服务器说多数派让它当了 leader？"}
+        ask: {en: "On which line does a server say that a majority made it the leader?", zh: "哪一行表明某台服务器得票过半，当上了 leader？"}
         answer: "{majority}"
         points: 2
       - id: warning
         type: choice
-        ask: {en: "Line 8: n1 cannot open a channel to 3. Why?", zh: "第 8 行：n1 打不开到 3 的通道。为什么？"}
+        ask: {en: "Line 8: n1 cannot open a channel to 3. Why?", zh: "第 8 行：n1 连不上 3 号服务器。为什么？"}
         options:
           - {id: not-started, en: "n3 has not been started yet", zh: "n3 还没有启动"}
-          - {id: wrong-port, en: "n1's file names a wrong port", zh: "n1 的文件写错了端口"}
+          - {id: wrong-port, en: "n1's file has the wrong port", zh: "n1 的文件写错了端口"}
           - {id: no-quorum, en: "without n3 there is no quorum", zh: "没有 n3 就没有法定人数"}
         answer: not-started
         points: 2
       - id: way
         type: choice
-        ask: {en: "How did n3 get what it lacked?", zh: "n3 缺的内容是怎样得到的？"}
+        ask: {en: "How did n3 catch up?", zh: "n3 是怎样补齐数据的？"}
         options: [DIFF, SNAP, TRUNC]
         answer: "{way}"
         points: 1
@@ -48,17 +48,17 @@ steps:
       way: {match: {event: LogChange, node: 3, key: [diff, snap, trunc]}, take: key}
     expect:
       - id: read
-        say: {en: "The log was explained", zh: "日志得到了解释"}
+        say: {en: "The log was explained", zh: "已查看日志的解释"}
         rule:
           en: "A server logs LEADING once it has counted a majority of votes for itself."
-          zh: "服务器数到投给自己的多数派选票后，日志里才出现 LEADING。"
+          zh: "服务器确认自己得票过半后，才会在日志里记下 LEADING。"
         eventually: {event: LogRead, files: article.log}
       - id: joined
         needs: [read]
-        say: {en: "One server led, one followed", zh: "一台领导，一台跟随"}
+        say: {en: "One server led, one followed", zh: "一台成为 leader，一台成为 follower"}
         rule:
-          en: "Votes on their way are notifications; the state changes when a majority holds one vote."
-          zh: "途中的选票是通知；多数派持有同一选票时，状态才改变。"
+          en: "Notifications carry votes; a server changes state once a majority agrees on a vote."
+          zh: "选票通过通知传递；多数派投给同一台后，状态才会改变。"
         sequence:
           - {event: LogChange, key: leading}
           - {event: LogChange, key: following}
@@ -78,25 +78,25 @@ steps:
   - id: returned
     say:
       en: |
-        Now one Apache ZooKeeper 3.8 server comes back to an ensemble that went on
-        without it. Its whole log is one screen or two: `labctl ex look`. Compare where
-        its own history ends with where the leader's does.
+        Now an Apache ZooKeeper 3.8 server rejoins an ensemble that carried on without
+        it. Its log is only a screen or two long: `labctl ex look`. Compare its last
+        zxid with the leader's.
       zh: |
-        现在一台 Apache ZooKeeper 3.8 服务器回到一个没有它也继续运行的集群。它的日志
-        只有一两屏：`labctl ex look`。请比较它自己的历史和 leader 的历史各到哪里。
+        一台 Apache ZooKeeper 3.8 服务器重新加入集群，它离线期间集群一直在运行。
+        日志只有一两屏：`labctl ex look`。请比较它和 leader 各自最后的 zxid。
     logs: ["logs/{log}-n2.log"]
     predict:
       - id: mode
         type: choice
-        ask: {en: "How is it synchronized?", zh: "它是怎样被同步的？"}
+        ask: {en: "How is it synchronized?", zh: "它用哪种方式同步？"}
         options: [DIFF, SNAP, TRUNC]
         answer: "{mode}"
         points: 2
       - id: vote
         type: choice
-        ask: {en: "It voted for itself first, and then did not lead. Why?", zh: "它先投了自己，后来却没有当 leader。为什么？"}
+        ask: {en: "It first voted for itself, but did not become the leader. Why?", zh: "它先投了自己，后来却没有当 leader。为什么？"}
         options:
-          - {id: led, en: "others follow a leader already", zh: "其他服务器已在跟随一个 leader"}
+          - {id: led, en: "the others already have a leader", zh: "其他服务器已在跟随一个 leader"}
           - {id: older, en: "its zxid is too old", zh: "它的 zxid 太旧"}
           - {id: id, en: "its id is lower than the other's", zh: "它的编号比对方小"}
         answer: led
@@ -106,22 +106,22 @@ steps:
       mode: {match: {event: LogChange, key: [diff, snap, trunc]}, take: key}
     expect:
       - id: read
-        say: {en: "The log was explained", zh: "日志得到了解释"}
+        say: {en: "The log was explained", zh: "已查看日志的解释"}
         rule:
-          en: "The leader compares a learner's last zxid with its own history, and chooses."
+          en: "The leader picks the method by comparing the learner's last zxid with its own history."
           zh: "leader 把 learner 的最后 zxid 与自己的历史比较，然后选择方式。"
         eventually: {event: LogRead, step: returned}
       - id: joined
         needs: [read]
         say: {en: "It found a leader and followed it", zh: "它发现已有 leader，便跟随它"}
         rule:
-          en: "A server that hears a majority follow a leader joins it, whatever its own zxid and id."
-          zh: "听到多数派在跟随某个 leader 时就加入，无论自己的 zxid 和编号如何。"
+          en: "If a majority already follows a leader, a server joins it, whatever its own zxid and id."
+          zh: "只要多数派已有 leader，服务器就直接加入，不论自己的 zxid 和编号多大。"
         eventually: {event: LogChange, key: following, why: joined}
     hints:
       - cost: 0.5
-        en: "The word after `synchronization -` in the log is the way."
-        zh: "日志里 `synchronization -` 后面的词就是方式。"
+        en: "The word after `synchronization -` in the log names the method."
+        zh: "日志里 `synchronization -` 后面的词就是同步方式。"
       - cost: 0.5
         en: "Some notifications have n.state:LEADING or n.state:FOLLOWING."
         zh: "有些通知带着 n.state:LEADING 或 n.state:FOLLOWING。"
@@ -139,35 +139,35 @@ misconceptions:
     question: majority
     answer: 13
     scores: 84.6
-    en: "A vote is not a majority: line 13 is n2's first vote, for itself, heard by itself."
-    zh: "一张选票不是多数派：第 13 行是 n2 投给自己、由自己听到的第一票。"
+    en: "One vote is not a majority: line 13 is just n2 receiving its own first vote."
+    zh: "一票不算多数派：第 13 行只是 n2 收到了自己投给自己的第一票。"
   - step: started
     question: majority
     answer: 19
     scores: 84.6
-    en: "FOLLOWING is what the other one says. The leader says it of itself, on an earlier line."
-    zh: "FOLLOWING 是另一台说的。leader 自己说的在更早的一行。"
+    en: "FOLLOWING comes from the other server. The leader's own line is earlier."
+    zh: "FOLLOWING 是另一台记下的，leader 自己的那一行在前面。"
   - step: started
     question: warning
     answer: no-quorum
     scores: 84.6
-    en: "Two of three are a quorum. The line only says that nobody listens at n3's port yet."
-    zh: "三台中的两台就是法定人数。这一行只说明 n3 的端口还没有谁在听。"
+    en: "Two of three are a quorum. The line only says that nothing is listening on n3's port yet."
+    zh: "三台中的两台就是法定人数。这一行只说明 n3 的端口还没有开始监听。"
   - step: started
     question: way
     answer: TRUNC
     scores: 92.3
-    en: "TRUNC cuts what a server has too much. n3 was empty: it had too little."
-    zh: "TRUNC 剪掉多余的内容。n3 是空的：它缺少内容。"
+    en: "TRUNC removes extra transactions, but n3 was empty."
+    zh: "TRUNC 用来截掉多余的事务，而 n3 是空的。"
   - step: returned
     question: mode
     answer: DIFF
     scores: 84.6
-    en: "DIFF sends single transactions, if the leader still has all that are missing and nothing must go."
-    zh: "DIFF 逐条发送事务：前提是 leader 还有全部所缺的，且没有要去掉的。"
+    en: "DIFF works only if the leader still has every missing transaction and nothing has to be removed."
+    zh: "DIFF 逐条补发事务，前提是 leader 还保留着所有缺少的事务，而且无需截断。"
   - step: returned
     question: vote
     answer: id
     scores: 84.6
-    en: "Ids are compared between those who look. Here a leader was there already."
-    zh: "编号只在寻找 leader 的服务器之间比较。这里已经有 leader 了。"
+    en: "Ids matter only in an election. Here there was already a leader."
+    zh: "只有选举时才比较编号，而这里已经有 leader 了。"

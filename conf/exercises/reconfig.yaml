@@ -14,20 +14,20 @@ steps:
   - id: grow
     say:
       en: |
-        Three servers run. `--dynamic` lets their list of members change later; without
-        it the list is fixed. One write, {path}. Then n4 and n5 are to join, both at
-        once. The change of the list is itself a write that must be agreed on.
+        Start three servers with `--dynamic`, which lets you change the list of members
+        later. Write {path}, then add n4 and n5 at the same time. Changing the list is
+        itself a write that must be agreed on.
       zh: |
         三台服务器在运行。`--dynamic` 允许以后改变成员名单；没有它，名单是固定的。
         写入一次 {path}，然后 n4 和 n5 同时加入。改变名单本身也是一次需要达成一致的写入。
     predict:
       - id: who
         type: choice
-        ask: {en: "Who must have the new list on disk before it holds?", zh: "新名单生效之前，谁必须已把它写盘？"}
+        ask: {en: "Who must have the new list on disk before it takes effect?", zh: "新名单要写入哪些节点的磁盘才能生效？"}
         options:
           - {id: old, en: "2 of the 3 old voters", zh: "3 个旧投票节点中的 2 个"}
           - {id: new, en: "3 of the 5 new voters", zh: "5 个新投票节点中的 3 个"}
-          - {id: both, en: "2 of the 3 old and 3 of the 5 new", zh: "3 个旧的中的 2 个，以及 5 个新的中的 3 个"}
+          - {id: both, en: "2 of the 3 old and 3 of the 5 new", zh: "两者都要：旧名单中的 2 个和新名单中的 3 个"}
         answer: both
         points: 2
       - id: need
@@ -47,24 +47,24 @@ steps:
         points: 2
         say: {en: "Two majorities had to agree", zh: "需要两个多数派同意"}
         rule:
-          en: "Until a new list holds, a majority of the old voters and one of the new must both agree."
+          en: "A new list takes effect only when majorities of both the old and the new voters agree."
           zh: "新名单生效之前，旧投票节点的多数派和新投票节点的多数派都必须同意。"
         eventually: {event: ConfigProposed, old_need: 2, need: 3}
       - id: in-force
         needs: [joint]
-        say: {en: "Five vote now", zh: "现在有五个投票节点"}
+        say: {en: "There are five voters now", zh: "现在有五个投票节点"}
         rule:
-          en: "From the moment of its commit only the new list counts: 3 of 5."
+          en: "Once it is committed, only the new list counts: 3 of 5."
           zh: "提交之后只有新名单算数：5 个中的 3 个。"
         all:
           - eventually: {event: ConfigActivated, voters: 4}
           - eventually: {event: ConfigActivated, voters: 5}
       - id: has-data
         needs: [in-force]
-        say: {en: "n5 has {path}, written before it came", zh: "n5 有它到来之前写入的 {path}"}
+        say: {en: "n5 has {path}, written before it joined", zh: "n5 拥有它加入之前写入的 {path}"}
         rule:
-          en: "A server that joins first gets all data, without a vote; only then is it a member."
-          zh: "新来者先不带投票权地取得全部数据，然后才被接纳。"
+          en: "A new server first catches up without a vote, and only then becomes a member."
+          zh: "新服务器先同步全部数据，此时还不能投票，之后才成为正式成员。"
         eventually: {event: ClientDid, op: get, path: "{path}", node: 5, value: "1"}
     hints:
       - cost: 0.5
@@ -88,7 +88,7 @@ steps:
     predict:
       - id: how
         type: choice
-        ask: {en: "How is the next leader found?", zh: "下一个 leader 怎样产生？"}
+        ask: {en: "How is the next leader chosen?", zh: "下一个 leader 怎样产生？"}
         options:
           - {id: vote, en: "the others vote", zh: "其余服务器投票"}
           - {id: named, en: "the old leader names it", zh: "由旧 leader 指定"}
@@ -97,7 +97,7 @@ steps:
         points: 2
       - id: need
         type: number
-        ask: {en: "Four voters stay. How many of them does a write need?", zh: "留下四个投票节点。一次写入需要其中几个？"}
+        ask: {en: "Four voters remain. How many of them does a write need?", zh: "还剩四个投票节点。一次写入需要其中几个？"}
         answer: "{left}"
         points: 1
     do: ["labctl remove leader", 'labctl do "set {path} 2"']
@@ -108,8 +108,8 @@ steps:
         points: 2
         say: {en: "The leader named the next one", zh: "leader 指定了继任者"}
         rule:
-          en: "A leader that leaves hands over to the new voter whose disk holds most: no election, no pause of a time limit."
-          zh: "离开的 leader 把职位交给磁盘上历史最多的新投票节点：不选举，也不等超时。"
+          en: "A departing leader hands over to the most up-to-date voter on the new list, with no election and no timeout."
+          zh: "leader 退出时，由新名单中数据最新的投票节点接任，既不用选举，也不用等超时。"
         sequence:
           - {event: VerbGiven, verb: remove}
           - {event: LeaderDesignated, leader: ">0"}
@@ -118,13 +118,13 @@ steps:
         needs: [handed-over]
         say: {en: "The next write was acknowledged", zh: "下一次写入得到确认"}
         rule:
-          en: "Clients move to a server that stays, with their sessions."
-          zh: "客户端带着会话转到留下的服务器。"
+          en: "Clients move to a remaining server and keep their sessions."
+          zh: "客户端改连其余的服务器，会话保持不变。"
         eventually: {event: ClientDid, op: set, path: "{path}", value: "2", result: "!=unknown"}
     hints:
       - cost: 0.5
         en: "The leader knows how much each follower has on disk. What would a vote add to that?"
-        zh: "leader 知道每个 follower 的磁盘上有多少。投票还能增加什么信息？"
+        zh: "leader 已经知道每个 follower 的进度，还有必要投票吗？"
     explain:
       en: |
         The commit of the new list named the next leader, and everybody switched to it
@@ -146,7 +146,7 @@ steps:
         ask: {en: "Can the two survivors do that?", zh: "剩下的两台能做到吗？"}
         options:
           - {id: "yes", en: "yes: they are all that is left", zh: "能：只剩它们了"}
-          - {id: "no", en: "no: somebody must come back first", zh: "不能：必须先有人回来"}
+          - {id: "no", en: "no: somebody must come back first", zh: "不能：必须先恢复一台"}
         answer: "no"
         points: 2
     do: ["labctl kill 1,3", "labctl remove 1,3", "labctl start 1,3"]
@@ -154,7 +154,7 @@ steps:
       - id: dead
         say: {en: "Two of four were killed", zh: "四个中有两个宕机"}
         rule:
-          en: "Two of four are half, and half is no majority."
+          en: "Two out of four is only half, which is not a majority."
           zh: "四个中的两个是一半，一半不是多数派。"
         eventually: {event: LeadershipLost, why: no-quorum}
       - id: refused
@@ -178,8 +178,8 @@ steps:
           - {event: LeaderEstablished}
     hints:
       - cost: 0.5
-        en: "What if the two \"dead\" ones live behind a cut cable, and think the same of these two?"
-        zh: "如果那两台其实活在断开的网线另一头，也这样看待这两台呢？"
+        en: "What if the two \"dead\" servers are running behind a cut cable, and think these two are dead?"
+        zh: "如果那两台其实还在运行，只是网络断了，而且也以为这两台宕机了呢？"
     explain:
       en: |
         The two survivors cannot know whether the others are dead or only out of reach.
@@ -193,8 +193,8 @@ misconceptions:
     question: who
     answer: old
     scores: 89.5
-    en: "The old voters alone could agree while the new ones already decide something else."
-    zh: "只由旧投票节点同意，新的那一边可能同时已在作别的决定。"
+    en: "The old voters could then decide one thing while the new ones decide another."
+    zh: "如果只需旧投票节点同意，新名单的多数派就可能同时作出别的决定。"
   - step: grow
     question: who
     answer: new
@@ -205,23 +205,23 @@ misconceptions:
     question: need
     answer: 2
     scores: 94.7
-    en: "That was the majority of three. Five vote now, and more than half of five is three."
-    zh: "那是三个中的多数派。现在有五个投票节点，超过五的一半是三。"
+    en: "That was the majority of three. There are five voters now, and more than half of five is three."
+    zh: "那是三个投票节点时的多数派。现在有五个，过半需要三个。"
   - step: leader-leaves
     question: how
     answer: vote
     scores: 89.5
-    en: "A vote is for a leader that nobody can ask any more. This one is there, and knows who has most."
-    zh: "投票是为了应对再也问不到的 leader。这一个还在，而且知道谁的历史最多。"
+    en: "An election is needed when the leader is gone. This one is still running and knows who is most up to date."
+    zh: "leader 失联时才需要选举。现在它还在运行，而且知道谁的数据最新。"
   - step: leader-leaves
     question: need
     answer: 2
     scores: 94.7
-    en: "Two of four are half. More than half is needed, so it is three."
+    en: "Two out of four is only half. It takes more than half, so three."
     zh: "四个中的两个只是一半。需要超过一半，所以是三个。"
   - step: too-late
     question: may
     answer: "yes"
     scores: 89.5
-    en: "A dead voter stays a voter until a majority has agreed otherwise, and that majority counts the dead."
-    zh: "宕机的投票节点仍是投票节点，除非多数派同意改变；而数这个多数派时，宕机的服务器也算在内。"
+    en: "A crashed voter remains a voter until a majority removes it, and that means a majority of all four."
+    zh: "宕机的投票节点仍在名单上，移除它需要多数派同意，而多数派要按全部四台来算。"

@@ -14,11 +14,11 @@ steps:
   - id: leader-last
     say:
       en: |
-        All three servers get a new version, so each must be restarted, one after
-        another. n2 leads. Write {path}, then restart n1, n3 and last n2.
+        All three servers are being upgraded, so each must be restarted, one after
+        another. n2 leads. Write {path}, then restart n1, n3 and finally n2.
       zh: |
-        三台服务器都要换新版本，所以每台都要依次重启。n2 是 leader。
-        先写入 {path}，然后重启 n1、n3，最后重启 n2。
+        三台服务器都要升级，需要依次重启。n2 是 leader。先写入 {path}，然后重启 n1、n3，
+        最后重启 n2。
     predict:
       - id: changes
         type: number
@@ -41,10 +41,10 @@ steps:
     expect:
       - id: all
         points: 1
-        say: {en: "All three were ended and started", zh: "三台都结束并重新启动了"}
+        say: {en: "All three were restarted", zh: "三台都已重启"}
         rule:
-          en: "One at a time leaves a majority of three running."
-          zh: "一次一台，三台中总有多数派在运行。"
+          en: "Restarting one at a time keeps a majority running."
+          zh: "每次只重启一台，多数派就始终在线。"
         all:
           - eventually: {event: NodeEnded, sid: 1}
           - eventually: {event: NodeEnded, sid: 2}
@@ -55,7 +55,7 @@ steps:
         points: 2
         say: {en: "The leader changed once", zh: "leader 只换了一次"}
         rule:
-          en: "A follower's restart changes no leader; the leader's own does, once."
+          en: "Only restarting the leader causes a change of leader."
           zh: "follower 重启不会换 leader；leader 自己重启才会换一次。"
         count: {match: {event: LeaderEstablished, epoch: ">1"}, is: 1}
       - id: whole
@@ -63,7 +63,7 @@ steps:
         say: {en: "All three serve again", zh: "三台又都在服务"}
         rule:
           en: "A server that comes back is synchronized before it serves."
-          zh: "回来的服务器先对齐，然后才服务。"
+          zh: "重启的服务器先同步数据，再提供服务。"
         state: {servers: 3, serving: true}
     hints:
       - cost: 0.5
@@ -81,7 +81,7 @@ steps:
       en: |
         Now the careless way: restart whoever leads, three times. Then read {path}.
       zh: |
-        现在用粗心的办法：重启当时的 leader，共三次。然后读 {path}。
+        再试试不讲究顺序的做法：每次都重启当时的 leader，共三次。然后读 {path}。
     predict:
       - id: changes
         type: number
@@ -98,15 +98,15 @@ steps:
         points: 2
         say: {en: "Each restart changed the leader", zh: "每次重启都换了 leader"}
         rule:
-          en: "While a leader is chosen nobody is served: each change is a pause."
-          zh: "选举期间不服务任何人：每次更换都是一次停顿。"
+          en: "No clients are served during an election, so each change of leader is an outage."
+          zh: "选举期间无法提供服务，每换一次 leader 就中断一次。"
         count: {match: {event: LeaderEstablished}, is: ">= 3"}
       - id: kept
         points: 1
-        say: {en: "{path} was kept all the while", zh: "{path} 始终保留"}
+        say: {en: "{path} survived every restart", zh: "{path} 始终没有丢失"}
         rule:
           en: "What was acknowledged is on a majority of disks, whoever leads."
-          zh: "已确认的内容在多数磁盘上，不论谁是 leader。"
+          zh: "不论谁是 leader，已确认的写入都在多数派的磁盘上。"
         all:
           - eventually: {event: ClientDid, op: get, path: "{path}", value: "1"}
           - history: no-lost-acks
@@ -131,11 +131,11 @@ misconceptions:
     question: last
     answer: 2
     scores: 91.7
-    en: "A leader that comes back finds another and follows it: it has no old rights."
-    zh: "回来的 leader 发现已有别的 leader，便跟随它：它没有旧权利。"
+    en: "A former leader has no special rights: it finds the new leader and follows it."
+    zh: "当过 leader 并没有特权：它回来后发现已有新 leader，就会跟随。"
   - step: leader-first
     question: changes
     answer: 1
     scores: 83.3
-    en: "Each time the one that leads is restarted, so each time the others must vote."
+    en: "Every restart hits the current leader, so every restart causes an election."
     zh: "每次重启的都是当时的 leader，所以每次其他服务器都要投票。"

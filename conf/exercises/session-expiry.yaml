@@ -16,22 +16,22 @@ steps:
   - id: server-dies
     say:
       en: |
-        A client of n1 creates the ephemeral {path} and goes on pinging for an hour:
-        that is what `--async --hold 60m` does. Then n1 is killed. n2 stays leader.
+        A client of n1 creates the ephemeral {path} and keeps pinging for an hour: that
+        is what `--async --hold 60m` does. Then n1 is killed. n2 stays leader.
       zh: |
-        n1 的一个客户端创建临时节点 {path}，并继续 ping 一小时：这就是 `--async --hold 60m`。
-        然后 n1 被杀。n2 继续领导。
+        n1 的一个客户端创建临时节点 {path}，
+        并持续发送心跳一小时（`--async --hold 60m`）。然后杀掉 n1，leader 仍是 n2。
     limit:
       en: "The background client stays for an hour."
       zh: "后台客户端会保持一小时。"
     predict:
       - id: fate
         type: choice
-        ask: {en: "What becomes of {path}?", zh: "{path} 会怎样？"}
+        ask: {en: "What happens to {path}?", zh: "{path} 会怎样？"}
         options:
-          - {id: stays, en: "it stays", zh: "它留下"}
-          - {id: at-once, en: "it goes at once", zh: "它立刻消失"}
-          - {id: later, en: "it goes when the timeout is over", zh: "超时后它消失"}
+          - {id: stays, en: "it stays", zh: "仍然存在"}
+          - {id: at-once, en: "it disappears at once", zh: "立即消失"}
+          - {id: later, en: "it disappears after the timeout", zh: "超时后消失"}
         answer: stays
         points: 2
     do:
@@ -42,7 +42,7 @@ steps:
       - "labctl start 1"
     expect:
       - id: killed
-        say: {en: "The server of the session was killed", zh: "会话所在的服务器被杀"}
+        say: {en: "The client's server was killed", zh: "客户端所连的服务器被杀掉了"}
         rule:
           en: "A session belongs to the ensemble, not to the server it is connected to."
           zh: "会话属于集群，而不属于它所连接的服务器。"
@@ -52,10 +52,10 @@ steps:
       - id: moved
         needs: [killed]
         points: 2
-        say: {en: "The client brought its session to another server", zh: "客户端把会话带到另一台服务器"}
+        say: {en: "The client resumed its session on another server", zh: "客户端在另一台服务器上恢复了会话"}
         rule:
           en: "A client that finds a server within its timeout keeps its session."
-          zh: "在超时之内找到服务器的客户端保住它的会话。"
+          zh: "客户端只要在超时前连上任意一台服务器，会话就仍然有效。"
         sequence:
           - {event: NodeEnded, sid: 1}
           - {event: SessionOpened, node: [2, 3], reattached: true}
@@ -64,7 +64,7 @@ steps:
         say: {en: "{path} was still there", zh: "{path} 仍然在"}
         rule:
           en: "An ephemeral lives as long as its session."
-          zh: "临时节点与它的会话同寿。"
+          zh: "只要会话还在，临时节点就在。"
         sequence:
           - {event: NodeEnded, sid: 1}
           - {event: ClientDid, op: get, path: "{path}", node: [2, 3], value: "1"}
@@ -82,25 +82,25 @@ steps:
   - id: client-falls-silent
     say:
       en: |
-        A fresh lab. A client asks for a session of one second, creates the ephemeral
-        {other}, and falls silent after two more seconds, without saying goodbye: it was
-        killed, so to speak. Its server sees the connection close.
+        In a fresh lab, a client asks for a one-second session timeout and creates the
+        ephemeral {other}. Two seconds later it exits without closing its session, as if
+        it had been killed. Its server sees the connection close.
       zh: |
-        新的实验。一个客户端要求一秒的会话，创建临时节点 {other}，两秒后不辞而别：可以说它
-        被杀了。它的服务器看到连接关闭。
+        重新启动一个实验。客户端申请一秒的会话超时，并创建临时节点 {other}。
+        两秒后它直接退出，不关闭会话，就像被杀掉一样。服务器只看到连接断开。
     predict:
       - id: granted
         type: number
-        ask: {en: "It asks for a timeout of 1000 ms. How many does it get? A tick is 2000 ms.", zh: "它要求 1000 毫秒的超时。得到多少毫秒？一个 tick 是 2000 毫秒。"}
+        ask: {en: "It asks for a timeout of 1000 ms. How many ms does it get? A tick is 2000 ms.", zh: "它申请的超时是 1000 毫秒，实际得到多少毫秒？一个 tick 是 2000 毫秒。"}
         answer: 4000
         points: 2
       - id: when
         type: choice
-        ask: {en: "When does {other} go?", zh: "{other} 何时消失？"}
+        ask: {en: "When does {other} disappear?", zh: "{other} 何时消失？"}
         options:
           - {id: at-once, en: "when the connection closes", zh: "连接关闭时"}
-          - {id: later, en: "when the leader has heard nothing for the timeout", zh: "leader 在超时之内什么都没听到时"}
-          - {id: never, en: "never: nobody said goodbye", zh: "永不：没有谁告别"}
+          - {id: later, en: "when the leader has heard nothing for the whole timeout", zh: "leader 直到超时都没收到心跳时"}
+          - {id: never, en: "never: the session was not closed", zh: "永不消失，因为会话没有关闭"}
         answer: later
         points: 2
     do:
@@ -114,8 +114,8 @@ steps:
         points: 2
         say: {en: "The connection closed, and later the leader let the session expire", zh: "连接关闭，之后 leader 让会话过期"}
         rule:
-          en: "The leader alone counts; a closed connection only stops the pings."
-          zh: "只有 leader 计时；连接关闭只是不再有 ping。"
+          en: "Only the leader times sessions; a closed connection just stops the pings."
+          zh: "会话只由 leader 计时；连接关闭只意味着心跳停止。"
         sequence:
           - {event: ClientLost}
           - {event: SessionExpired}
@@ -135,31 +135,33 @@ steps:
         zh: "minSessionTimeout 是两个 tick，maxSessionTimeout 是二十个。"
     explain:
       en: |
-        A server grants between two ticks and twenty. When the connection closed, nobody
-        knew whether the client was dead or on its way to another server; so the leader
-        waited for the whole timeout, and up to a tick more.
+        A server grants a timeout of two to twenty ticks. When the connection closed,
+        nobody knew whether the client was dead or on its way to another server; so the
+        leader waited for the whole timeout, and up to a tick more.
       zh: |
-        服务器只给二到二十个 tick。连接关闭时，谁也不知道客户端是退出了还是正去往另一台服务器；
-        所以 leader 等满整个超时，最多再加一个 tick。
+        服务器会把超时限制在 2 到 20 个 tick 之间。连接关闭时，
+        无法判断客户端是退出了还是在改连别的服务器，所以 leader 要等满超时时间，
+        最多再多等一个 tick。
   - id: cut-off
     say:
       en: |
-        A client of n1 creates {last}, with a session of 4 s. It lives and pings n1. Then
-        n1 is cut off from n2 and n3: syncLimit lets n1 wait 10 s for its leader.
+        A client of n1 creates {last} with a session timeout of 4 s, and keeps pinging
+        n1. Then n1 is cut off from n2 and n3: syncLimit lets n1 wait 10 s for its
+        leader.
       zh: |
-        n1 的一个客户端创建 {last}，会话为 4 秒。它一直在 ping n1。然后 n1 与 n2、n3 断开：
-        syncLimit 让 n1 等它的 leader 10 秒。
+        n1 的一个客户端创建 {last}，会话超时为 4 秒，并持续向 n1 发送心跳。
+        随后 n1 与 n2、n3 之间断网；按 syncLimit，n1 会等待 leader 10 秒。
     limit:
       en: "The background client stays for an hour."
       zh: "后台客户端会保持一小时。"
     predict:
       - id: fate
         type: choice
-        ask: {en: "The client is alive and connected to n1. Its session …", zh: "客户端活着并连在 n1 上。它的会话……"}
+        ask: {en: "The client is alive and connected to n1. Its session …", zh: "客户端仍在运行，也还连着 n1。它的会话……"}
         options:
-          - {id: lives, en: "lives: n1 hears it", zh: "活着：n1 听得到它"}
-          - {id: expires, en: "expires at n2, before n1 knows that it is cut off", zh: "在 n2 过期，而 n1 还不知道自己被断开"}
-          - {id: moves, en: "moves to n2 in time", zh: "及时移到 n2"}
+          - {id: lives, en: "survives: n1 still gets its pings", zh: "仍然有效，因为 n1 收得到心跳"}
+          - {id: expires, en: "expires at n2, before n1 knows that it is cut off", zh: "在 n1 发现断网之前，就被 n2 判定过期"}
+          - {id: moves, en: "moves to n2 in time", zh: "及时迁移到 n2"}
         answer: expires
         points: 2
     do:
@@ -171,8 +173,8 @@ steps:
       - id: cut
         say: {en: "n1 was cut off while it served the session", zh: "n1 在为会话服务时被断开"}
         rule:
-          en: "A follower passes on whom it heard with each PING of its leader: cut off, it cannot."
-          zh: "follower 借 leader 的每次 PING 转告它听到了谁：断开后就不能了。"
+          en: "A follower reports its active sessions in reply to the leader's PING. Once cut off, it cannot."
+          zh: "follower 在回复 leader 的 PING 时上报活跃的会话，断网后就无法上报了。"
         sequence:
           - {event: SessionOpened, node: 1}
           - {event: FaultSet, kind: [partition, cut]}
@@ -181,8 +183,8 @@ steps:
         points: 2
         say: {en: "The session expired before n1 had lost its leader", zh: "n1 失去 leader 之前会话就过期了"}
         rule:
-          en: "What counts is what the leader has heard, not whether the client lives."
-          zh: "算数的是 leader 听到了什么，而不是客户端是否活着。"
+          en: "What counts is what the leader has heard, not whether the client is alive."
+          zh: "会话是否过期，取决于 leader 有没有收到消息，而不是客户端是否还在运行。"
         before:
           first: {event: SessionExpired, node: [2, 3]}
           then: {event: LeaderLost, node: 1}
@@ -190,14 +192,14 @@ steps:
         needs: [cut]
         say: {en: "{last} was gone on the majority's side", zh: "{last} 在多数派一侧消失了"}
         rule:
-          en: "A lock on this ephemeral is free now, though its owner lives: it must ask before it acts."
-          zh: "以此临时节点为锁，现在锁已释放，而主人还活着：它行动之前必须再问。"
+          en: "A lock based on this ephemeral is now free although its owner is still running, so the owner must check before it acts."
+          zh: "如果这个临时节点是一把锁，那么锁已经释放，原持有者却还在运行，所以操作前必须重新确认。"
         sequence:
           - {event: SessionExpired}
           - {event: ClientDid, op: get, path: "{last}", node: [2, 3], result: NO_NODE}
     hints:
       - cost: 0.5
-        en: "Compare 4 s with 10 s: who is impatient first?"
+        en: "Compare 4 s with 10 s: which runs out first?"
         zh: "比较 4 秒和 10 秒：哪个先超时？"
     explain:
       en: |
@@ -214,40 +216,40 @@ misconceptions:
     answer: at-once
     scores: 89.5
     en: "A session is not a connection: it outlives the server that it was connected to."
-    zh: "会话不是连接：它比所连接的服务器活得久。"
+    zh: "会话不等于连接：所连的服务器宕机后，会话仍然有效。"
   - step: server-dies
     question: fate
     answer: later
     scores: 89.5
-    en: "The timeout counts from when the client was last heard, by any server; it was heard again at once."
-    zh: "超时从最后一次听到客户端算起，无论哪台服务器听到；它马上又被听到了。"
+    en: "The timeout restarts whenever any server hears from the client, and it reconnected at once."
+    zh: "任何一台服务器收到客户端的消息，超时都会重新计算，而客户端马上就重连了。"
   - step: client-falls-silent
     question: granted
     answer: 1000
     scores: 89.5
-    en: "The client asks, the server decides: never less than two ticks."
-    zh: "客户端提出，服务器决定：不少于两个 tick。"
+    en: "The server decides the timeout, and never grants less than two ticks."
+    zh: "超时时间最终由服务器决定，至少是两个 tick。"
   - step: client-falls-silent
     question: when
     answer: at-once
     scores: 89.5
-    en: "A closed connection may be a client on its way to another server: nothing ends yet."
-    zh: "连接关闭，也许是客户端正去往另一台服务器：什么都还没结束。"
+    en: "The client may just be moving to another server, so the session does not end yet."
+    zh: "连接关闭可能只是客户端在换服务器，所以会话不会马上结束。"
   - step: client-falls-silent
     question: when
     answer: never
     scores: 89.5
-    en: "Goodbye is a courtesy. Silence for the whole timeout ends a session as well."
-    zh: "告别只是礼貌。整个超时内的沉默同样结束会话。"
+    en: "A session also ends if its client stays silent for the whole timeout."
+    zh: "即使不主动关闭，超时时间内一直没有心跳，会话也会结束。"
   - step: cut-off
     question: fate
     answer: lives
     scores: 89.5
-    en: "n1 hears it, but the leader decides, and n1 can no longer tell it."
-    zh: "n1 听得到它，但由 leader 决定，而 n1 再也不能告诉 leader。"
+    en: "n1 gets the pings, but the leader decides, and n1 can no longer reach the leader."
+    zh: "n1 收得到心跳，但是否过期由 leader 判定，而 n1 已经联系不上 leader。"
   - step: cut-off
     question: fate
     answer: moves
     scores: 89.5
     en: "The client has no reason to move: n1 answers its pings until n1 itself gives up."
-    zh: "客户端没有理由移动：n1 一直应答它的 ping，直到 n1 自己放弃。"
+    zh: "客户端没有理由换服务器：n1 在自己超时之前，一直正常回应心跳。"

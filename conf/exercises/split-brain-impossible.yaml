@@ -1,7 +1,7 @@
 apiVersion: labctl/v1
 kind: Exercise
 id: split-brain-impossible
-title: {en: "Can the brain split?", zh: "会脑裂吗？"}
+title: {en: "Is split brain possible?", zh: "会脑裂吗？"}
 level: 3
 minutes: 20
 concepts: [quorum, partition, epoch]
@@ -24,7 +24,7 @@ steps:
         ask: {en: "Which side goes on?", zh: "哪一边继续工作？"}
         options:
           - {id: old-leader, en: "the old leader's", zh: "旧 leader 的一边"}
-          - {id: three, en: "the side of three", zh: "三台的一边"}
+          - {id: three, en: "the side with three", zh: "三台的一边"}
           - {id: both, en: "both", zh: "两边都继续"}
         answer: three
         points: 2
@@ -37,25 +37,25 @@ steps:
       new: {match: {event: LeaderEstablished, epoch: ">1"}, take: node}
     expect:
       - id: apart
-        say: {en: "The network was cut in two", zh: "网络被切成两半"}
+        say: {en: "The network was cut in two", zh: "网络被分成两部分"}
         rule:
           en: "A server that cannot hear a majority cannot know what the majority decides."
-          zh: "听不到多数的，无法知道多数的决定。"
+          zh: "联系不上多数派的服务器，无法得知多数派的决定。"
         eventually: {event: FaultSet, kind: [partition, cut]}
       - id: stepped-down
         needs: [apart]
         points: 2
-        say: {en: "The old leader stepped down", zh: "旧 leader 退下了"}
+        say: {en: "The old leader stepped down", zh: "旧 leader 退位了"}
         rule:
-          en: "A leader that hears no majority for syncLimit gives up."
-          zh: "在 syncLimit 内听不到多数的 leader 会放弃。"
+          en: "A leader steps down if it has not heard from a majority within syncLimit."
+          zh: "leader 在 syncLimit 内收不到多数派的消息，就会退位。"
         eventually: {event: LeadershipLost, node: "{old}"}
       - id: elected
         needs: [apart]
         points: 2
         say: {en: "Three of five elected a leader", zh: "五台中的三台选出了 leader"}
         rule:
-          en: "Two majorities of five always share a server, so there is only one leader an epoch."
+          en: "Two majorities of five always share a server, so there is only one leader per epoch."
           zh: "五台中的任意两个多数派总有共同的服务器，所以每个 epoch 只有一个 leader。"
         eventually: {event: LeaderEstablished, epoch: ">1", node: [3, 4, 5], need: 3}
       - id: written
@@ -68,9 +68,9 @@ steps:
       - id: no-commit
         needs: [apart]
         points: 2
-        say: {en: "The minority committed nothing of a newer epoch", zh: "少数一方没有提交新 epoch 的内容"}
+        say: {en: "The minority committed nothing in a newer epoch", zh: "少数派一方没有提交新 epoch 的内容"}
         rule:
-          en: "Two of five are no majority: neither elects nor commits."
+          en: "Two out of five is not a majority: they can neither elect nor commit."
           zh: "五台中的两台不是多数派：既不能选举，也不能提交。"
         never: {event: TxnsCommitted, node: [1, "{old}"], first: ">=0x200000000"}
     hints:
@@ -100,9 +100,9 @@ steps:
     do: ["labctl heal --all", 'labctl call "get {path}"']
     expect:
       - id: healed
-        say: {en: "The partition is healed", zh: "分区已撤销"}
+        say: {en: "The partition is healed", zh: "网络已恢复"}
         rule:
-          en: "Servers that look for a leader ask all others again and again."
+          en: "A server without a leader keeps asking all the others."
           zh: "寻找 leader 的服务器会反复询问其他服务器。"
         eventually: {event: FaultHealed}
       - id: follows
@@ -115,15 +115,15 @@ steps:
         state: {node: "{old}", word: FOLLOWING, leader: "{new}"}
       - id: kept
         needs: [healed]
-        say: {en: "The old leader knows {path} now", zh: "旧 leader 现在知道 {path}"}
+        say: {en: "The old leader now has {path}", zh: "旧 leader 现在也有了 {path}"}
         rule:
-          en: "It was sent what it had missed before it may serve."
-          zh: "在可以服务之前，它已收到错过的内容。"
+          en: "It has to catch up before it can serve."
+          zh: "它必须先补齐数据，才能提供服务。"
         eventually: {event: ClientDid, op: get, path: "{path}", node: "{old}", value: "1"}
     hints:
       - cost: 0.5
-        en: "Does anybody have a reason to elect again?"
-        zh: "有谁有理由重新选举吗？"
+        en: "Is there any reason for a new election?"
+        zh: "有必要重新选举吗？"
     explain:
       en: |
         n{new} still has a majority, so it stays the leader. The two that came back
@@ -136,17 +136,17 @@ misconceptions:
     question: side
     answer: both
     scores: 87.5
-    en: "Both sides would need a majority of five, and five has only one at a time."
-    zh: "两边都需要五台的多数派，而五台同时只有一个多数派。"
+    en: "Each side would need three of the five, and only one side can have that many."
+    zh: "每一边都需要五台中的三台，而两边不可能同时凑够。"
   - step: cut
     question: side
     answer: old-leader
     scores: 87.5
-    en: "To be leader is not enough: it has two of five, and must step down."
-    zh: "身为 leader 还不够：它只有五台中的两台，必须退下。"
+    en: "Being the leader is not enough: with two out of five, it must step down."
+    zh: "身为 leader 还不够：它只有五台中的两台，必须退位。"
   - step: heal
     question: leader
     answer: 1
     scores: 87.5
     en: "Nothing gives n1 an advantage: an established leader stays leader."
-    zh: "n1 没有任何优势：已确立的 leader 继续领导。"
+    zh: "n1 没有任何优势：已确立的 leader 不会被取代。"

@@ -34,7 +34,7 @@ steps:
         points: 1
       - id: shown
         type: number
-        ask: {en: "What does n1 answer for {path}?", zh: "n1 对 {path} 回答什么？"}
+        ask: {en: "What does n1 return for {path}?", zh: "从 n1 读 {path}，会得到什么？"}
         answer: "{old}"
         points: 2
     do:
@@ -46,10 +46,10 @@ steps:
     expect:
       - id: agreed
         points: 1
-        say: {en: "{path} was set to {new} behind the held COMMIT", zh: "扣住 COMMIT 后，{path} 被改为 {new}"}
+        say: {en: "{path} was set to {new} while the COMMIT was held", zh: "扣住 COMMIT 后，{path} 被改为 {new}"}
         rule:
-          en: "A write needs a majority of disks; n1's answer to it is not needed."
-          zh: "写入只需多数磁盘；不需要 n1 的应答。"
+          en: "A write needs only a majority of disks, so it does not wait for n1."
+          zh: "写入只需多数派落盘，不必等 n1。"
         sequence:
           - {event: FaultSet, kind: hold}
           - {event: ClientDid, op: set, path: "{path}", value: "{new}"}
@@ -58,8 +58,8 @@ steps:
         points: 2
         say: {en: "n1 still showed {old}", zh: "n1 仍显示 {old}"}
         rule:
-          en: "A read is answered by the server it reaches, from what that one has applied."
-          zh: "读由收到它的服务器回答，依据是它已应用的内容。"
+          en: "Each server answers reads from the transactions it has applied."
+          zh: "每台服务器都用自己已应用的数据应答读请求。"
         sequence:
           - {event: ClientDid, op: set, path: "{path}", value: "{new}"}
           - {event: ClientDid, op: get, path: "{path}", node: 1, value: "{old}"}
@@ -72,8 +72,8 @@ steps:
         eventually: {event: ClientDid, op: get, path: "{path}", node: [2, 3], value: "{new}"}
     hints:
       - cost: 0.5
-        en: "n1 has the proposal on its disk, but nobody told it that it is committed."
-        zh: "n1 的磁盘上有提案，但没有人告诉它已提交。"
+        en: "n1 has the proposal on its disk, but has not been told that it is committed."
+        zh: "n1 的磁盘上有提案，但还不知道它已提交。"
     explain:
       en: |
         A majority had the write, so it was acknowledged. n1 had logged it but not seen
@@ -86,14 +86,14 @@ steps:
   - id: released
     say:
       en: |
-        Take the hold back and ask n1 once more. If n1 has left meanwhile, it comes back
-        first.
+        Release the held messages and ask n1 again. If n1 has dropped out in the
+        meantime, it rejoins first.
       zh: |
-        撤销扣留，再问一次 n1。如果 n1 此时已离开，它会先回来。
+        放行被扣住的消息，再从 n1 读一次。如果 n1 已经掉线，它会先重新加入。
     predict:
       - id: now
         type: number
-        ask: {en: "What does n1 answer now?", zh: "现在 n1 回答什么？"}
+        ask: {en: "What does n1 return now?", zh: "现在从 n1 会读到什么？"}
         answer: "{new}"
         points: 1
     do: ["labctl heal --all", 'labctl do --node 1 "sync {path}" "get {path}"']
@@ -102,14 +102,14 @@ steps:
       - id: synced
         say: {en: "n1 was asked to sync", zh: "要求 n1 执行 sync"}
         rule:
-          en: "sync waits until the server has all that the leader had when it was asked."
-          zh: "sync 会等到该服务器拥有 leader 被问到时的全部内容。"
+          en: "sync waits until the server has everything the leader had at the time of the call."
+          zh: "sync 会等待该服务器追上 leader 收到请求时的进度。"
         eventually: {event: ClientDid, op: sync, node: 1}
       - id: caught-up
         points: 2
         say: {en: "n1 shows {new}", zh: "n1 显示 {new}"}
         rule:
-          en: "The held COMMIT arrived in its order; nothing was lost."
+          en: "The held COMMIT arrived in order; nothing was lost."
           zh: "被扣住的 COMMIT 按顺序到达；什么都没有丢失。"
         eventually: {event: ClientDid, op: get, path: "{path}", node: 1, value: "{new}"}
     hints:
@@ -118,23 +118,23 @@ steps:
         zh: "`labctl net` 显示哪些故障还在。"
     explain:
       en: |
-        The messages were late, not lost. A client that must not read an old value asks
-        for sync first.
+        The messages were late, not lost. A client that must not read an old value calls
+        sync first.
       zh: |
-        消息只是迟到，并没有丢失。不能读旧值的客户端要先请求 sync。
+        消息只是迟到，并没有丢失。要避免旧读，客户端应先执行 sync。
 misconceptions:
   - step: held
     question: acked
     answer: "no"
     scores: 90.9
     en: "Committed does not mean on every server: a majority is enough."
-    zh: "已提交并不意味着在每台服务器上：多数派就够了。"
+    zh: "已提交不代表每台服务器都有，多数派有就够了。"
   - step: held
     question: shown
     answer: "{new}"
     scores: 81.8
-    en: "A read is not always fresh: n1 answers alone, without asking the leader."
-    zh: "读并不总是最新的：n1 独自回答，不问 leader。"
+    en: "Reads can be stale: n1 answers from its own copy, without asking the leader."
+    zh: "读到的不一定是最新值：n1 用本地数据应答，不会询问 leader。"
   - step: released
     question: now
     answer: "{old}"

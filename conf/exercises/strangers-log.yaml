@@ -19,9 +19,10 @@ steps:
         `labctl ex look` shows the three files; pipe it into less, or search it. Find
         out who led, who leads now, and why.
       zh: |
-        有人把三台 Apache ZooKeeper 3.8 服务器的日志发给你：“昨晚 leader 换了，谁也没
-        动过什么。”别的你都不知道。`labctl ex look` 显示三个文件；可接 less，也可搜索。
-        请查出谁曾领导，现在谁领导，以及原因。
+        有人把三台 Apache ZooKeeper 3.8 服务器的日志发给你：“昨晚 leader 换了，
+        可谁也没动过。”此外没有别的线索。`labctl ex look` 会显示这三个文件，
+        可以通过管道交给 less 查看或搜索。请查出原来和现在的 leader 各是谁，
+        以及更换的原因。
     logs: ["logs/{log}-n1.log", "logs/{log}-n2.log", "logs/{log}-n3.log"]
     predict:
       - id: first
@@ -36,10 +37,10 @@ steps:
         points: 1
       - id: why
         type: choice
-        ask: {en: "What did the followers see of the old leader?", zh: "follower 看到旧 leader 怎样了？"}
+        ask: {en: "From the followers' point of view, what happened to the old leader?", zh: "在 follower 看来，旧 leader 出了什么事？"}
         options:
-          - {id: eof, en: "its connection closed: it ended", zh: "连接关闭：它结束了"}
-          - {id: silent, en: "nothing for longer than syncLimit", zh: "超过 syncLimit 没有任何消息"}
+          - {id: eof, en: "its connection closed: it had exited", zh: "连接关闭：进程退出了"}
+          - {id: silent, en: "it was silent for longer than syncLimit", zh: "超过 syncLimit 没有任何消息"}
           - {id: outvoted, en: "a better candidate overthrew it", zh: "更好的候选者推翻了它"}
         answer: "{why}"
         points: 2
@@ -50,19 +51,19 @@ steps:
       why: {match: {event: LogChange, key: looking, node: 1}, take: why, which: last}
     expect:
       - id: read
-        say: {en: "The three logs were explained together", zh: "三份日志一起得到了解释"}
+        say: {en: "The three logs were explained together", zh: "已查看三份日志的综合解释"}
         rule:
-          en: "A log tells of one server; only together do they tell of the ensemble."
-          zh: "一份日志只讲一台服务器；合在一起才讲整个集群。"
+          en: "Each log covers one server; you need all of them to understand the ensemble."
+          zh: "一份日志只反映一台服务器，合起来才能看清整个集群。"
         all:
           - eventually: {event: LogRead, files: "{log}-n1.log"}
           - eventually: {event: LogRead, files: "{log}-n3.log"}
       - id: changed
         needs: [read]
-        say: {en: "n{first} led, then n{then}", zh: "先是 n{first} 领导，后是 n{then}"}
+        say: {en: "n{first} led, then n{then}", zh: "leader 先是 n{first}，后是 n{then}"}
         rule:
           en: "Followers look for a leader when theirs is gone or silent, and for no other reason."
-          zh: "follower 只在 leader 消失或沉默时才寻找 leader，没有别的原因。"
+          zh: "只有 leader 断开或长时间没有响应，follower 才会重新选举。"
         sequence:
           - {event: LogChange, key: leading, node: "{first}"}
           - {event: LogChange, key: looking, why: "{why}"}
@@ -73,7 +74,7 @@ steps:
         zh: "谁写了 `Peer state changed: leading`，何时？`labctl ex look` 会打印每一行。"
       - cost: 1
         en: "Below `Exception when following the leader`: EOFException is a closed connection, SocketTimeoutException is silence."
-        zh: "看 `Exception when following the leader` 下面：EOFException 是连接关闭，SocketTimeoutException 是沉默。"
+        zh: "看 `Exception when following the leader` 下面：EOFException 是连接关闭，SocketTimeoutException 是超时无响应。"
     explain:
       en: |
         A crash and a stall both end in a new leader. The followers' exceptions tell
@@ -85,15 +86,15 @@ steps:
   - id: back
     say:
       en: |
-        The same three logs. The old leader came back. How, and what did its return do
-        to the new one?
+        The same three logs. The old leader came back. How, and how did that affect the
+        new one?
       zh: |
-        还是那三份日志。旧 leader 回来了。怎样回来的？它的归来对新 leader 有何影响？
+        还是那三份日志。旧 leader 回来了。它是怎样重新加入的？这对新 leader 有何影响？
     logs: ["logs/{log}-n1.log", "logs/{log}-n2.log", "logs/{log}-n3.log"]
     predict:
       - id: mode
         type: choice
-        ask: {en: "How was it synchronized?", zh: "它是怎样被同步的？"}
+        ask: {en: "How was it synchronized?", zh: "它是用哪种方式同步的？"}
         options: [DIFF, SNAP, TRUNC]
         answer: "{mode}"
         points: 2
@@ -101,8 +102,8 @@ steps:
         type: choice
         ask: {en: "What did the others do when it came back?", zh: "它回来时其他服务器做了什么？"}
         options:
-          - {id: nothing, en: "nothing: it followed", zh: "什么都没做：它跟随了"}
-          - {id: election, en: "an election of all three", zh: "三台一起选举"}
+          - {id: nothing, en: "nothing: it became a follower", zh: "什么都没做，它直接成了 follower"}
+          - {id: election, en: "all three held an election", zh: "三台一起选举"}
           - {id: yielded, en: "the new leader gave way to it", zh: "新 leader 让位给它"}
         answer: nothing
         points: 2
@@ -111,21 +112,21 @@ steps:
       mode: {match: {event: LogChange, key: [diff, snap, trunc], node: "{first}"}, take: key}
     expect:
       - id: read
-        say: {en: "The logs were explained", zh: "日志得到了解释"}
+        say: {en: "The logs were explained", zh: "已查看日志的解释"}
         rule:
-          en: "An old leader comes back as any server does: it looks, and finds a leader."
-          zh: "旧 leader 像任何服务器一样回来：先寻找，再发现 leader。"
+          en: "A former leader rejoins like any other server: it looks for a leader and finds one."
+          zh: "旧 leader 重新加入时与其他服务器一样：先寻找 leader，找到后就跟随。"
         eventually: {event: LogRead, step: back}
       - id: followed
         needs: [read]
         say: {en: "n{first} followed the leader that it found", zh: "n{first} 跟随了它发现的 leader"}
         rule:
-          en: "An established leader is not overthrown, not even by the one before it."
+          en: "An established leader is not overthrown, not even by its predecessor."
           zh: "已确立的 leader 不会被推翻，前任也不行。"
         eventually: {event: LogChange, key: following, node: "{first}", why: joined}
     hints:
       - cost: 0.5
-        en: "Look at n{first}'s file from its last LOOKING on."
+        en: "Read n{first}'s log, starting at its last LOOKING."
         zh: "看 n{first} 的文件，从最后一个 LOOKING 开始。"
     explain:
       en: |
@@ -141,29 +142,29 @@ misconceptions:
     question: first
     answer: 1
     scores: 91.7
-    en: "n1 started first and voted for itself; that made it no leader."
-    zh: "n1 最先启动并投了自己；这没有让它成为 leader。"
+    en: "n1 started first and voted for itself, but that did not make it the leader."
+    zh: "n1 最先启动并投了自己，但一票不足以当选。"
   - step: change
     question: why
     answer: outvoted
     scores: 83.3
-    en: "Nobody is overthrown: the followers looked only after the leader was lost to them."
-    zh: "没有谁被推翻：follower 失去 leader 之后才开始寻找。"
+    en: "It was not overthrown: the followers started an election only after losing contact with it."
+    zh: "它不是被推翻的：follower 与它失去联系后才开始选举。"
   - step: change
     question: then
     answer: 1
     scores: 91.7
-    en: "n1 looked for a leader and followed one: compare which file says `leading`."
-    zh: "n1 寻找 leader 并跟随了一个：请比较哪个文件写着 `leading`。"
+    en: "n1 ended up as a follower. Check which file says `leading`."
+    zh: "n1 最后成了 follower。请看哪个文件里有 `leading`。"
   - step: back
     question: mode
     answer: TRUNC
     scores: 83.3
-    en: "TRUNC cuts what no quorum has. The old leader had nothing of its own, only too little."
-    zh: "TRUNC 剪掉未经法定人数同意的内容。旧 leader 没有独有的内容，只是缺少。"
+    en: "TRUNC removes uncommitted transactions. The old leader had none; it was just behind."
+    zh: "TRUNC 截掉的是未提交的事务。旧 leader 没有多余的事务，只是落后了。"
   - step: back
     question: again
     answer: election
     scores: 83.3
-    en: "Only the old leader was LOOKING: one server that looks is no election of all."
-    zh: "只有旧 leader 在 LOOKING：一台在寻找不等于全体选举。"
+    en: "Only the old leader was LOOKING, and that does not start a new election."
+    zh: "只有旧 leader 处于 LOOKING，这不代表集群在重新选举。"

@@ -14,23 +14,24 @@ steps:
   - id: silence
     say:
       en: |
-        The leader's proposals are held before they leave it, and a client asks it for
-        {ghost}. So the leader logs a write that nobody else hears of. The client's
-        session is opened first, since opening one is a write, too; `labctl send` sends
-        its write when the proposals are held. Then the leader dies.
+        The leader's proposals are held before they are sent, and a client asks it to
+        create {ghost}. So the leader logs a write that nobody else hears of. The
+        client's session is opened first, since opening one is a write, too;
+        `labctl send` sends its write when the proposals are held. Then the leader dies.
       zh: |
-        leader 的提案在发出前被扣住，客户端请求它创建 {ghost}。于是 leader 记下了一次
-        别人都没听说的写入。客户端的会话要先打开，因为打开会话也是写入；扣住提案之后，
-        labctl send 才发出它的写入。然后 leader 宕机。
+        leader 的提案在发出前被扣住，客户端请求它创建 {ghost}。
+        于是 leader 记下了一次其他服务器都没收到的写入。客户端的会话要先打开，
+        因为打开会话也是写入；扣住提案之后，labctl send 才发出它的写入。
+        然后 leader 宕机。
     limit:
       en: "The servers (--patient) and the client wait an hour for you."
       zh: "服务器（--patient）和客户端会等你一小时。"
     predict:
       - id: ack
         type: choice
-        ask: {en: "What has the client heard of its write?", zh: "客户端听到了关于这次写入的什么？"}
+        ask: {en: "What has the client been told about its write?", zh: "客户端收到了什么答复？"}
         options:
-          - {id: ok, en: "that it is done", zh: "已完成"}
+          - {id: ok, en: "that it succeeded", zh: "写入成功"}
           - {id: error, en: "an error", zh: "一个错误"}
           - {id: nothing, en: "nothing", zh: "什么也没有"}
         answer: nothing
@@ -54,23 +55,23 @@ steps:
       - id: held
         say: {en: "Proposals were held at the leader", zh: "提案被扣在 leader 处"}
         rule:
-          en: "A leader logs a proposal itself, and sends it to all; here it does not leave."
-          zh: "leader 自己记下提案并发给所有人；这里它发不出去。"
+          en: "A leader logs each proposal and sends it to the followers; here it never gets out."
+          zh: "leader 会记下提案并发给所有 follower，但这次没能发出去。"
         eventually: {event: FaultSet, kind: hold, detail: "from PROPOSAL"}
       - id: died
         needs: [held]
         say: {en: "The leader that logged it crashed", zh: "发起写入的 leader 宕机了"}
         rule:
-          en: "What only one disk holds is not agreed."
-          zh: "只在一块磁盘上的，不算达成一致。"
+          en: "A write that is on only one disk is not committed."
+          zh: "只写入一块磁盘，不算达成一致。"
         eventually: {event: NodeEnded, sid: "{author}"}
       - id: elected
         needs: [died]
         points: 2
         say: {en: "The others elected a leader", zh: "其余服务器选出了 leader"}
         rule:
-          en: "n1 and n3 end at the same zxid, so the higher id wins."
-          zh: "n1 和 n3 止于同一 zxid，所以编号大的获胜。"
+          en: "n1 and n3 have the same last zxid, so the higher id wins."
+          zh: "n1 和 n3 最后的 zxid 相同，所以编号大的获胜。"
         eventually: {event: LeaderEstablished, epoch: ">1", node: "!={author}"}
     hints:
       - cost: 0.5
@@ -78,25 +79,26 @@ steps:
         zh: "多少块磁盘上有这次写入？需要多少块？"
     explain:
       en: |
-        One disk of three had it. The client was promised nothing, so nothing was
-        broken, whatever becomes of the write.
+        Only one of the three disks had the write. It was never acknowledged, so no
+        guarantee is broken, whatever happens to it.
       zh: |
-        三块磁盘中只有一块有它。客户端没有得到任何承诺，所以不论这次写入结果如何，
-        都没有违背什么。
+        三块磁盘中只有一块存有这次写入。它从未向客户端确认过，所以无论最终是否保留，
+        都不违反任何保证。
   - id: return
     say:
       en: |
         Heal the hold and start n2 again. Its log is longer than its leader's. Then ask
         every server for {ghost}.
       zh: |
-        撤销扣留，重新启动 n2。它的日志比 leader 的还长。然后向每台服务器读 {ghost}。
+        解除 hold 故障，重新启动 n2。它的日志比 leader 的还长。
+        然后向每台服务器读 {ghost}。
     limit:
-      en: "The client of step 1 stays for an hour; its leaving would be a new write."
+      en: "The client from step 1 stays for an hour; closing its session would be a new write."
       zh: "第 1 步的客户端会保持一小时；它一离开就会产生新的写入。"
     predict:
       - id: sync
         type: choice
-        ask: {en: "How is n2 synchronized?", zh: "n2 如何与 leader 对齐？"}
+        ask: {en: "How is n2 synchronized?", zh: "n2 如何与 leader 同步？"}
         options: ["DIFF", "SNAP", "TRUNC"]
         answer: TRUNC
         points: 2
@@ -106,16 +108,16 @@ steps:
         points: 3
         say: {en: "n2's log was cut back by TRUNC", zh: "n2 的日志被 TRUNC 截短"}
         rule:
-          en: "A learner that is ahead of all that was agreed is cut back to it."
-          zh: "超出已达成一致内容的 learner 会被截回。"
+          en: "If a learner's log goes beyond the agreed history, the extra part is removed."
+          zh: "learner 的日志超出已提交历史的部分会被截掉。"
         eventually: {event: SyncPlanned, sid: "{author}", mode: TRUNC}
       - id: gone
         needs: [trunc]
         points: 2
-        say: {en: "{ghost} is nowhere", zh: "{ghost} 不在任何地方"}
+        say: {en: "No server has {ghost}", zh: "所有服务器上都没有 {ghost}"}
         rule:
-          en: "The new leader's history is the history of all."
-          zh: "新 leader 的历史就是所有人的历史。"
+          en: "The new leader's history becomes everyone's history."
+          zh: "新 leader 的历史就是整个集群的历史。"
         all:
           - eventually: {event: ClientDid, op: get, path: "{ghost}", node: "{author}", result: NO_NODE}
           - never: {event: ClientDid, op: get, path: "{ghost}", value: "1"}
@@ -124,15 +126,15 @@ steps:
         en: "`labctl log` marks each zxid: committed, pending or cut."
         zh: "`labctl log` 标出每个 zxid：已提交、待定或被截。"
       - cost: 1
-        en: "n2 ends beyond everything that n3 knows, and n3's epoch has no write yet."
-        zh: "n2 止于 n3 所知的一切之后，而 n3 的 epoch 还没有写入。"
+        en: "n2's log goes further than n3's, and nothing has been written in n3's epoch yet."
+        zh: "n2 的日志比 n3 的长，而 n3 的 epoch 里还没有写入。"
     explain:
       en: |
-        n3 never heard of {ghost}. n2 had it alone, so n2 must give it up before it may
-        follow. Had the new epoch had a write of its own, the branch would have been in
-        the way of TRUNC, and n2 would have got the whole tree: SNAP.
+        n3 never received {ghost}. Only n2 had it, so n2 must drop it before it can
+        follow. If the new epoch had already had a write, TRUNC would not have worked,
+        and n2 would have received the whole tree by SNAP.
       zh: |
-        n3 从未听说 {ghost}。只有 n2 有它，所以 n2 必须先放弃它才能跟随。
+        n3 从未收到 {ghost}。只有 n2 存有它，所以 n2 必须先丢弃它才能跟随。
         如果新的 epoch 已有自己的写入，分叉会使 TRUNC 行不通，n2 就会得到整棵树：SNAP。
 variants:
   - id: after-a-new-write
@@ -145,12 +147,12 @@ variants:
             Heal the hold. Before n2 comes back, the new epoch gets a write of its own:
             /after. Only then start n2.
           zh: |
-            撤销扣留。在 n2 回来之前，新的 epoch 有了自己的写入：/after。
+            解除 hold 故障。在 n2 回来之前，新的 epoch 有了自己的写入：/after。
             之后才启动 n2。
         predict:
           - id: sync
             type: choice
-            ask: {en: "How is n2 synchronized now?", zh: "现在 n2 如何与 leader 对齐？"}
+            ask: {en: "How is n2 synchronized now?", zh: "现在 n2 如何与 leader 同步？"}
             options: ["DIFF", "SNAP", "TRUNC"]
             answer: SNAP
             points: 2
@@ -174,8 +176,8 @@ variants:
             eventually: {event: SyncPlanned, sid: "{author}", mode: SNAP}
         explain:
           en: |
-            The histories parted: n2 has {ghost}, n3 has /after. Where they parted is not
-            in n3's window, so the whole tree is sent.
+            The histories have diverged: n2 has {ghost} and n3 has /after. The point
+            where they split is not in n3's window, so n3 sends the whole tree.
           zh: |
             历史已经分叉：n2 有 {ghost}，n3 有 /after。分叉点不在 n3 的窗口内，
             所以发送整棵树。
@@ -184,24 +186,24 @@ variants:
         question: sync
         answer: TRUNC
         scores: 84.6
-        en: "TRUNC would leave n2 without /after, and its log in another epoch's way."
-        zh: "TRUNC 之后 n2 仍没有 /after，而且它的日志与另一个 epoch 冲突。"
+        en: "TRUNC would leave n2 without /after, and it cannot cross into another epoch."
+        zh: "TRUNC 之后 n2 仍没有 /after，而且 TRUNC 不能跨越 epoch。"
 misconceptions:
   - step: silence
     question: ack
     answer: ok
     scores: 92.3
-    en: "The leader's own disk is one of three: that is no majority, so no answer."
-    zh: "leader 自己的磁盘只是三块之一：不是多数派，所以没有应答。"
+    en: "The leader's disk is only one of three. Without a majority, the client gets no answer."
+    zh: "只有 leader 自己落了盘，不够多数派，所以不会答复客户端。"
   - step: silence
     question: next
     answer: 2
     scores: 92.3
-    en: "A dead server leads nobody: n1 and n3 vote."
-    zh: "宕机的服务器不能领导：n1 和 n3 投票。"
+    en: "n2 is down, so n1 and n3 choose between themselves."
+    zh: "n2 已经宕机，leader 只能从 n1 和 n3 中选出。"
   - step: return
     question: sync
     answer: DIFF
     scores: 84.6
-    en: "DIFF only adds. n2 has something that must go."
-    zh: "DIFF 只会增加。n2 有必须去掉的内容。"
+    en: "DIFF only adds transactions, but n2 has one that must be removed."
+    zh: "DIFF 只能补发事务，而 n2 有必须截掉的事务。"

@@ -12,15 +12,15 @@ steps:
   - id: paused
     say:
       en: |
-        A leader is paused, as a long garbage collection would do it. Its connections
-        stay open; it is only silent. The others notice after syncLimit ticks.
+        The leader is paused, as if by a long garbage collection. Its connections stay
+        open, but it sends nothing. The others notice after syncLimit ticks.
       zh: |
-        leader 被暂停，就像一次很长的垃圾回收。它的连接还在，只是沉默。
+        leader 被暂停，就像一次很长的垃圾回收。它的连接还在，只是不再响应。
         其他服务器要过 syncLimit 个 tick 才察觉。
     predict:
       - id: slower
         type: choice
-        ask: {en: "Is the fail-over faster or slower than after a kill?", zh: "与杀掉相比，切换更快还是更慢？"}
+        ask: {en: "Is the failover faster or slower than after a kill?", zh: "与杀掉 leader 相比，故障切换更快还是更慢？"}
         options:
           - {id: faster, en: "faster", zh: "更快"}
           - {id: slower, en: "slower", zh: "更慢"}
@@ -34,20 +34,20 @@ steps:
     expect:
       - id: silent
         points: 2
-        say: {en: "The followers gave up a silent leader", zh: "follower 放弃了沉默的 leader"}
+        say: {en: "The followers gave up on the silent leader", zh: "follower 与没有响应的 leader 断开"}
         rule:
           en: "A closed connection is noticed at once, silence only after syncLimit."
-          zh: "连接关闭会立刻察觉，沉默要到 syncLimit 之后。"
+          zh: "连接关闭能立刻发现；没有响应则要等 syncLimit 超时。"
         sequence:
           - {event: NodePaused, sid: "{old}"}
           - {event: LeaderLost, leader: "{old}", why: silent}
       - id: elected
         needs: [silent]
         points: 1
-        say: {en: "They elected another, and it commits", zh: "它们另选了一个，并能提交"}
+        say: {en: "They elected a new leader, which can commit", zh: "它们选出了新 leader，并能提交写入"}
         rule:
           en: "Two of three are a majority without the one that is paused."
-          zh: "没有被暂停的那台，三台中的两台也是多数派。"
+          zh: "除去被暂停的那台，剩下的两台仍是多数派。"
         sequence:
           - {event: LeaderEstablished, epoch: ">1"}
           - {event: ClientDid, op: create, path: /agreed}
@@ -71,7 +71,7 @@ steps:
     predict:
       - id: two-say
         type: choice
-        ask: {en: "Can two servers say for a moment that they lead?", zh: "会有一瞬间两台服务器都说自己是 leader 吗？"}
+        ask: {en: "Can two servers briefly both claim to be the leader?", zh: "会不会有两台服务器短暂地同时自称 leader？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "yes"
         points: 1
@@ -84,9 +84,9 @@ steps:
     do: ["labctl resume {old}", 'labctl call "get /agreed"']
     expect:
       - id: resumed
-        say: {en: "The old leader was resumed", zh: "旧 leader 被恢复"}
+        say: {en: "The old leader was resumed", zh: "旧 leader 恢复了运行"}
         rule:
-          en: "A resumed server goes on where it stopped."
+          en: "A resumed server picks up where it left off."
           zh: "恢复的服务器从停下的地方继续。"
         eventually: {event: NodeResumed, sid: "{old}"}
       - id: no-commit
@@ -100,10 +100,10 @@ steps:
       - id: follows
         needs: [resumed]
         points: 2
-        say: {en: "It stepped down and follows n{new}", zh: "它退下并跟随 n{new}"}
+        say: {en: "It stepped down and follows n{new}", zh: "它退位并跟随 n{new}"}
         rule:
-          en: "A leader that hears no majority for syncLimit steps down."
-          zh: "在 syncLimit 内听不到多数的 leader 会退下。"
+          en: "A leader steps down if it has not heard from a majority within syncLimit."
+          zh: "leader 在 syncLimit 内收不到多数派的消息，就会退位。"
         state: {node: "{old}", word: FOLLOWING, leader: "{new}"}
     hints:
       - cost: 0.5
@@ -127,11 +127,11 @@ misconceptions:
     question: two-say
     answer: "no"
     scores: 91.7
-    en: "A server knows only what it heard: the old one has heard of no newer leader yet."
-    zh: "服务器只知道它听到的：旧的还没有听说新的 leader。"
+    en: "A server knows only what it has been told, and the old leader has not heard of the new one yet."
+    zh: "服务器只能根据收到的消息来判断，而旧 leader 还不知道已经有了新 leader。"
   - step: resumed
     question: two-commit
     answer: "yes"
     scores: 83.3
-    en: "Saying leader is not leading: a commit needs a majority, and there is only one."
-    zh: "自称 leader 不等于领导：提交需要多数派，而多数派只有一个。"
+    en: "Claiming to lead is not enough: a commit needs a majority, and there is only one."
+    zh: "光自称 leader 没有用：提交需要多数派，而多数派只有一个。"

@@ -120,7 +120,7 @@ def test_pictures_of_a_busy_lab_keep_the_order(shared: Cli) -> None:
 def test_a_life_is_recorded_explained_kept_and_told_again(cli: Cli) -> None:
     cli.up()
     assert "rule    over n1: n2's vote is better" in cli.ok("why", "leader")
-    assert "who comes late joins" in cli.ok("why", "3")
+    assert "a latecomer joins" in cli.ok("why", "3")
     cli.ok("kill", "leader")
     why = json.loads(cli.ok("why", "leader", "-o", "json"))
     (answer,) = why["answers"]

@@ -99,7 +99,7 @@ def test_a_locked_answer_names_what_this_student_was_asked(
     mine, _ = attempt.begin(ASKED._replace(name="stale-read"))
     student.predict("22", "shown", Screen("en"))
     path = attempt.marks(mine, Screen("en"))[0].facts["path"]
-    assert f"What does n1 answer for {path}? 22" in capsys.readouterr().out
+    assert f"What does n1 return for {path}? 22" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("done", [False, True])

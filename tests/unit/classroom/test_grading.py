@@ -173,7 +173,7 @@ def test_what_never_happened_shows_the_end_of_its_step(tmp_path: Path) -> None:
     one = grade(hand_in(tmp_path, "kill-leader", "never", records), Screen("en"))
     moment = one.moments["equal/killed"]
     assert moment.never
-    assert moment.title("en") == f"Nothing of the kind happened until {moment.name}"
+    assert moment.title("en") == f"Nothing like this had happened by {moment.name}"
     assert moment.svg("en").startswith("<svg")
 
 

@@ -58,7 +58,7 @@ def broken(tmp_path: Path, old: str, new: str) -> LabError:
         ("zh: 小", "cn: 小", 4, "title.zh", "is missing"),
         ("level: 1", "lvel: 1\nlevel: 1", 5, "lvel", "known: level"),
         ("kind: Exercise", "kind: Quiz", 2, "kind", "one of Exercise"),
-        ("id: small", "id: Not Small", 3, "id", "must be like"),
+        ("id: small", "id: Not Small", 3, "id", "must look like"),
         ("runtimes: [sim]", "runtimes: sim", 8, "runtimes", "type array"),
         ("epoch: 1", "epcoh: 1", 23, "steps.0.expect.0.eventually.epcoh", "no field"),
         (
@@ -66,7 +66,7 @@ def broken(tmp_path: Path, old: str, new: str) -> LabError:
             "eventually: {event: LeadrE",
             23,
             "steps.0.expect.0.eventually.event",
-            "near: LeaderEstablished",
+            "closest: LeaderEstablished",
         ),
         ("take: node", "take: nod", 18, "steps.0.capture.leader.take", "no field nod"),
         (
@@ -84,7 +84,7 @@ def broken(tmp_path: Path, old: str, new: str) -> LabError:
             "exactly one of",
         ),
         ("question: who", "question: whom", 26, "misconceptions.0.question", "up/whom"),
-        ("do: [", "do: [rm, ", 16, "steps.0.do.0", "must be like ^labctl"),
+        ("do: [", "do: [rm, ", 16, "steps.0.do.0", "must look like ^labctl"),
         ("  - id: up", "  - id: up\n    id: up", 13, "", "id is given twice"),
         ("level: 1\nminutes: 5", "level: &a 1\nminutes: *a", 5, "", "an alias"),
         ("level: 1", "level: [1", 6, "", "expected"),

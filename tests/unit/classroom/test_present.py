@@ -110,14 +110,14 @@ def test_a_closed_terminal_loses_neither_the_page_nor_the_count(
 ) -> None:
     presented(monkeypatch, ["", "2 14"])  # and the terminal is closed
     shown = presented(monkeypatch, ["", "b", "nonsense", "q"])
-    assert "goes on at page 2" in shown
+    assert "resuming at page 2" in shown
     assert "█ 14" in shown
     assert 'not counted: "nonsense"' in shown.split("\x1b[2J")[-1]
     assert 'not counted: "14 2"' in presented(monkeypatch, ["14 2"])  # there is no n14
     assert "page 3 of 14" in shown
     ended = presented(monkeypatch, [""] * 15)
     assert "labctl ex start first-quorum" in ended
-    assert "where you left" not in presented(monkeypatch, ["q"])
+    assert "resuming at page" not in presented(monkeypatch, ["q"])
 
 
 @pytest.mark.parametrize("kept", ["", "[]", '{"page": "x"}', '{"counted": 3}'])

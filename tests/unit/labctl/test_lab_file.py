@@ -50,7 +50,7 @@ def test_a_setting_may_have_the_name_of_javas_command_line(tmp_path: Path) -> No
         ("settings:\n  clientPort: 5", "lab.yaml:4: settings.clientPort: this key"),
         ("settings:\n  snapCount: [1]", "lab.yaml:4: settings.snapCount: must"),
         ("nodes: {{ count }}", "a key that is not text"),
-        ("nodes: &a 3\nobservers: *a", "lab.yaml:3: is no YAML that is read here"),
+        ("nodes: &a 3\nobservers: *a", "lab.yaml:3: cannot be read as YAML"),
     ],
 )
 def test_a_mistake_is_named_with_its_line(

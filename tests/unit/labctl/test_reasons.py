@@ -128,7 +128,7 @@ def test_why_a_leader_leads_names_votes_count_and_rule() -> None:
 def test_why_a_late_starter_with_the_highest_id_only_follows() -> None:
     reason = of_node(timeline("first-quorum"), 3)
     (rule,) = reason.rules
-    assert "who comes late joins, whatever its id" in said(rule)
+    assert "a latecomer joins, whatever its id" in said(rule)
 
 
 def test_why_the_lab_serves_is_why_its_leader_leads() -> None:
@@ -145,7 +145,7 @@ def test_why_nobody_leads_says_what_would_repair_it() -> None:
     ]
     records = played.run.records[: played.end] + tuple(ended)
     reason = of_lab(Timeline(played.run._replace(records=records)))
-    assert "1 of 3 voters live, need 2: nobody may lead" in said(reason.state)
+    assert "1 of 3 voters live, need 2: no leader, no service" in said(reason.state)
     assert "1 more must run, for example: labctl start 1" in said(reason.repair)
 
 
