@@ -2,7 +2,7 @@
 
 
 def __getattr__(name: str) -> str:
-    """Return `__version__`, the node's: whoever asks for no version imports no node."""
+    """Look up `__version__` lazily, since that imports `node`."""
     if name != "__version__":
         raise AttributeError(name)
     from node import VERSION

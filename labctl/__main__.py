@@ -1,10 +1,10 @@
-"""`labctl`: Ctrl-C ends it in silence also while its parts are still being imported."""
+"""`labctl`: Ctrl-C ends it silently, even during its imports."""
 
 import gc
 import sys
 from typing import NoReturn
 
-_INTERRUPTED = 130  # as in `labctl.errors`, which is one of these parts
+_INTERRUPTED = 130  # as in `labctl.errors`, which is not imported yet
 
 
 def main() -> NoReturn:

@@ -1,8 +1,8 @@
 """What comes with `labctl`: `node/`, `simulator/`, `conf/` and the Dockerfile.
 
-In a checkout they stand beside it.  Installed they stand inside it: under a name like
+In a checkout they are next to it. Installed, they are inside it: under a name like
 `node` anybody's module may be imported, and another distribution may overwrite a file.
-Processes of our own find ours first, wherever they are started.
+Our own processes find ours first, wherever they are started.
 """
 
 import os

@@ -4,6 +4,7 @@ Only the file of the verb that was typed is imported: `labctl status` must not w
 for what `labctl load` needs.  `labctl --help` needs none of them, because names and
 sentences are in `panels` and in the catalogue of phrases.
 """
+# ruff: noqa: FBT001, FBT002  (typer declares flags as booleans)
 
 from collections.abc import Mapping, Sequence
 from functools import cache

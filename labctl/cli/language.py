@@ -1,4 +1,4 @@
-"""In which language labctl speaks: known before anything else is understood."""
+"""The language of labctl's output, chosen before the command line is parsed."""
 
 import itertools
 import locale
@@ -11,7 +11,7 @@ from labctl.words.phrase import CHINESE, ENGLISH, LANGUAGES
 
 
 def early(words: Sequence[str]) -> dict[str, object]:
-    """Return the language that was asked for, before anything else is understood."""
+    """Return the `--lang` option, without parsing the other words."""
     pairs = itertools.pairwise(words)
     languages = [value for word, value in pairs if word == "--lang"]
     languages += [

@@ -24,7 +24,6 @@ from labctl.errors import (
 )
 from labctl.lab.home import home
 from labctl.screen.streams import settle
-from labctl.words.phrase import Phrase
 
 # typer.BadParameter is public; the class above it covers all errors of usage.
 UsageError: type[Exception] = typer.BadParameter.__mro__[1]
@@ -64,9 +63,8 @@ def execute(line: Sequence[str] | None, options: dict[str, object]) -> int:
     except (KeyboardInterrupt, typer.Abort):
         code = INTERRUPTED
     except OSError as error:
-        facts = {"why": str(error)}
-        hint = Phrase("disk.hint", {"folder": home()})
-        code = _fail(options, LabError(Phrase("disk", facts), hint, ENVIRONMENT))
+        failure = LabError.of("disk", ENVIRONMENT, why=str(error), folder=home())
+        code = _fail(options, failure)
     except SystemExit as done:
         code = done.code if isinstance(done.code, int) else int(bool(done.code))
     except Exception as error:  # noqa: BLE001  (the last resort: no traceback)
@@ -80,7 +78,7 @@ def _takes_files(words: list[str]) -> bool:
 
 
 def _complete() -> NoReturn:
-    """Answer a shell's TAB; whatever goes wrong, nothing is said of it."""
+    """Answer a shell's TAB; errors are never shown."""
     options: dict[str, object] = {}
     with (
         Path(os.devnull).open("w", encoding="utf-8") as nowhere,
@@ -95,7 +93,7 @@ def _complete() -> NoReturn:
 
 def _fail(options: dict[str, object], error: LabError) -> int:
     """Say what went wrong; return the exit code."""
-    from labctl.cli.session import asked_lab  # it brings rich: only if there is a need
+    from labctl.cli.session import asked_lab  # it imports rich
     from labctl.screen.screen import Screen
     from labctl.words.typed import in_lab
 
@@ -115,13 +113,12 @@ def _report(error: Exception, options: dict[str, object]) -> int:
         about = f"labctl {__version__}, Python {python}, {sys.platform}\n"
         lines = [about, *traceback.format_exception(error)]
         path.write_text("".join(lines), encoding="utf-8")
-    facts = {"why": f"{type(error).__name__}: {error}"}
-    hint = Phrase("bug.hint", {"path": path})
-    return _fail(options, LabError(Phrase("bug", facts), hint, BUG))
+    why = f"{type(error).__name__}: {error}"
+    return _fail(options, LabError.of("bug", BUG, why=why, path=path))
 
 
 def _leave(code: int) -> NoReturn:
-    """Exit without a complaint about a reader who left first."""
+    """Exit quietly, even if the output pipe was closed."""
     for stream in (sys.stdout, sys.stderr):
         try:
             stream.flush()

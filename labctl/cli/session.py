@@ -74,12 +74,12 @@ class Session(typer.Context):
             raise typer.BadParameter(f"--level is one of {', '.join(LEVELS)}")
         lang = asked_language(options)
         if lang not in LANGUAGES:
-            unknown = Phrase("lang.unknown", {"lang": lang})
-            raise LabError(unknown, Phrase("lang.hint"), USAGE)
+            raise LabError.of("lang.unknown", USAGE, hint="lang.hint", lang=lang)
         output = self.params.get("_output", "text")
         if output not in ("text", "json"):
-            unknown = Phrase("output.unknown", {"output": output})
-            raise LabError(unknown, Phrase("output.hint"), USAGE)
+            raise LabError.of(
+                "output.unknown", USAGE, hint="output.hint", output=output
+            )
         kind = Mute if options.get("mute") else Screen
         screen = kind(lang, level, plain="plain" in options, bare="ascii" in options)
         screen.release = _release(options)

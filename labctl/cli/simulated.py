@@ -49,7 +49,7 @@ class _Following(StillClock):
         super().sleep(seconds)
         if 0 < self.now_ms() < self.latest_ms:
             self.rewound = True
-            raise LabError(Phrase("undo.followed"), None, CONFLICT)
+            raise LabError.of("undo.followed", CONFLICT)
 
 
 def _look(session: Session, verb: Callable[[], Any]) -> Any:
@@ -119,7 +119,7 @@ def begin(
     """Let `up` make a new simulated lab."""
     folder = session.folder
     if any(folder.glob("n*/data/version-2")):  # of a lab that has lost its lab.json
-        raise LabError(Phrase("sim.data", {"folder": folder}), None, CONFLICT)
+        raise LabError.of("sim.data", CONFLICT, folder=folder)
     sandbox = session.obj.get("sandbox")
     usual: Script = sandbox.script if sandbox else Script(seed=1)
     origin_ms = usual.origin_ms
@@ -136,25 +136,23 @@ def check_same(folder: Path, seed: int | None, bug: str | None) -> None:
     if seed is None and bug is None:
         return
     if not simulated(folder):
-        raise LabError(Phrase("sim.only"), Phrase("sim.only.hint"), USAGE)
+        raise LabError.of("sim.only", USAGE)
     script = read_script(folder)
     if seed not in (None, script.seed) or bug not in (None, script.bug):
-        other = Phrase("sim.other", {"seed": script.seed})
-        raise LabError(other, Phrase("sim.anew"), CONFLICT)
+        raise LabError.of("sim.other", CONFLICT, hint="sim.anew", seed=script.seed)
 
 
 def undo(session: Session, count: int) -> None:
     """Return to the state before the last verbs."""
     folder = session.open_lab().folder
     if not simulated(folder):
-        raise LabError(Phrase("undo.real"), Phrase("sim.only.hint"), USAGE)
+        raise LabError.of("undo.real", USAGE, hint="sim.only.hint")
     simulation = simulation_of(session)
     with simulation.locked("undo"):
         script = read_script(folder)
         kept = script.verbs[:-count]
         if not kept:
-            too_far = Phrase("undo.too-far", {"most": len(script.verbs) - 1})
-            raise LabError(too_far, None, NO_MATCH)
+            raise LabError.of("undo.too-far", NO_MATCH, most=len(script.verbs) - 1)
         if (home() / "classroom" / "current").exists():
             from labctl.classroom.sim_time import go_back
 

@@ -22,7 +22,9 @@ from node.system.sharing import patiently
 _GONE_S = 3.0
 _POLL_S = 0.05
 # The stages of an unawaited write: session open, told to send, sent.
-OPEN, ASKED, SENT = "open", "asked", "sent"
+OPEN = "open"
+ASKED = "asked"
+SENT = "sent"
 
 
 class Helper(NamedTuple):

@@ -5,7 +5,6 @@ logs.  The other checker knows no zxids and looks for any order that explains th
 answers.  Stale reads are allowed; they are counted and one is shown.
 """
 
-import json
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Sequence
@@ -73,15 +72,11 @@ class Judgement(NamedTuple):
 def newest(lab: Lab) -> Path:
     """Return the lab's newest history, ignoring loads that are still running."""
     if any(helper.what == "load" for helper in running(lab.folder)):
-        raise LabError(
-            Phrase("data.check.running"), Phrase("data.check.running.hint"), CONFLICT
-        )
+        raise LabError.of("data.check.running", CONFLICT)
     paths = (lab.folder / "histories").glob("*.jsonl")
     latest = max(paths, key=lambda path: path.stat().st_mtime, default=None)
     if latest is None:
-        raise LabError(
-            Phrase("data.check.none"), Phrase("data.check.none.hint"), NO_MATCH
-        )
+        raise LabError.of("data.check.none", NO_MATCH)
     return latest
 
 
@@ -89,41 +84,31 @@ def judge(path: Path, servers: Sequence[Entries]) -> Judgement:
     """Judge a history file against what the servers' logs hold."""
     try:
         history = read_history(path)
-        marks = _marks(path)
     except (OSError, ValueError, KeyError, TypeError) as error:
-        facts = {"path": path, "why": error}
-        raise LabError(Phrase("data.check.unreadable", facts), None, USAGE) from None
-    doubts = [] if "end" in marks else [Phrase("data.doubt.cut")]
+        raise LabError.of(
+            "data.check.unreadable", USAGE, path=path, why=error
+        ) from None
+    doubts = [] if "end" in history.marks else [Phrase("data.doubt.cut")]
     sessions = {call.session for call in history.calls}
     by_zxid: list[str] | None = None
     try:
         final = final_history(servers)
     except Contradiction as error:
         by_zxid = [str(error)]
-        final = []
-    if by_zxid is None:
+    else:
         doubt = _cannot_judge(history, final)
         if doubt is None:
             ours = [txn for txn in final if txn.session in sessions]
             by_zxid = zxid_order.check(history, ours)
         else:
             doubts.append(doubt)
-    load = marks.get("load", {})
+    load = history.marks.get("load", {})
     if _strangers(servers, str(load.get("root", "")), sessions):
         doubts.append(Phrase("data.doubt.strangers", {"root": load["root"]}))
     stale, synced = stale_reads(history)
     return Judgement(
         history, by_zxid, linearizability.check(history), stale, synced, doubts
     )
-
-
-def _marks(path: Path) -> dict[str, dict[str, object]]:
-    """The lines of a history file that are neither call nor event."""
-    marks: dict[str, dict[str, object]] = {}
-    for line in path.read_text(encoding="utf-8").splitlines():
-        if not line.startswith(('{"call"', '{"event"')):
-            marks.update(json.loads(line))
-    return marks
 
 
 def _cannot_judge(history: History, final: Sequence[Txn]) -> Phrase | None:

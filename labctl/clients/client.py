@@ -7,8 +7,9 @@ import asyncio
 import contextlib
 import struct
 from collections.abc import Callable, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
+from labctl.clients.grammar import Command
 from labctl.clients.history import WRITES, Call, Event, History, Seen
 from labctl.story import clock
 from node.wire import client as wire
@@ -17,7 +18,7 @@ from node.wire.jute import INT, pack, read, read_buffer, read_ustring
 
 OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
 DATA, EXIST, CHILD = range(3)  # the lists of SetWatches
-_MIND_S = 0.25  # between looks at whether our server's process still lives
+_MIND_S = 0.25  # between checks that our server's process is alive
 _REPLY_HEAD = struct.Struct(">iqi")
 _OPS = {
     "create": Op.CREATE2,
@@ -79,7 +80,6 @@ class Client:
         self.dead = dead
         self.session = 0
         self.password = bytes(16)
-        self.sessions = 0  # how many we have had
         self.link = 0
         self.last_zxid = 0
         self.cxid = 0
@@ -102,14 +102,17 @@ class Client:
         """Send one request, connecting first if need be; its answer comes later."""
         await self.join()
         self.cxid += 1
-        call = Call(
-            self.number, self.session, self.cxid, kind, path, clock.monotonic(), None
-        )
-        call = call._replace(link=self.link, endpoint=self.endpoint, **how)  # type: ignore[arg-type]  # by name
+        call = self.new_call(kind, path, **how)
         answer: asyncio.Future[Call] = asyncio.get_running_loop().create_future()
         self.waiting[self.cxid] = PendingRequest(call, answer)
-        self._write(call.cxid, _OPS[kind], _body(call))
+        self._write(call.cxid, _OPS[kind], request_body(call))
         return answer
+
+    def new_call(self, kind: str, path: str, **fields: Any) -> Call:
+        """Return the record of a call made now, in this session and connection."""
+        now = clock.monotonic()
+        call = Call(self.number, self.session, self.cxid, kind, path, now, None)
+        return call._replace(link=self.link, endpoint=self.endpoint)._replace(**fields)
 
     async def join(self) -> None:
         """Wait for a connection and a session, however long it takes.
@@ -201,7 +204,6 @@ class Client:
         self.session = answer.session
         self.password = answer.password or b""
         self.timeout_ms = answer.timeout_ms
-        self.sessions += self.link == 0 or not self.cxid
         self._joined(reader, writer)
 
     def _begin_anew(self) -> None:
@@ -270,18 +272,15 @@ class Client:
         if self.writer is not None:
             self.writer.close()
             self.writer = None
-        waiting, self.waiting = self.waiting, {}
-        for call, answer in waiting.values():
-            if call.kind in WRITES:
-                self.history.calls.append(call)
+        calls = (request.call for request in self.waiting.values())
+        self.history.calls.extend(call for call in calls if call.kind in WRITES)
+        answers: list[asyncio.Future[Any]] = [r.answer for r in self.waiting.values()]
+        for answer in (*answers, *self.asked.values()):
             if not answer.done():
                 answer.set_exception(Lost())
                 answer.exception()  # so that asyncio does not warn
-        asked, self.asked = self.asked, {}
-        for reply in asked.values():
-            if not reply.done():
-                reply.set_exception(Lost())
-                reply.exception()
+        self.waiting.clear()
+        self.asked.clear()
 
     # --- hearing ----------------------------------------------------------------
 
@@ -293,21 +292,11 @@ class Client:
             self._event(zxid, body[_REPLY_HEAD.size :])
             return
         self.last_zxid = max(self.last_zxid, zxid)
+        outcome: dict[str, Any] = {"returned": self.heard, "order": self.order}
+        outcome |= {"err": err, "zxid": zxid}
         if xid in (wire.Xid.PING, wire.Xid.SET_WATCHES):
-            ping = Call(
-                self.number,
-                self.session,
-                xid,
-                "ping",
-                "",
-                self.heard,
-                self.heard,
-                self.link,
-                self.order,
-                err,
-                zxid,
-            )
-            self.history.calls.append(ping)
+            ping = self.new_call("ping", "", cxid=xid, called=self.heard, endpoint=0)
+            self.history.calls.append(ping._replace(**outcome))
             return
         if xid in self.asked:
             reply = self.asked.pop(xid)
@@ -315,7 +304,7 @@ class Client:
                 reply.set_result(Reply(zxid, err, body[_REPLY_HEAD.size :]))
             return
         call, answer = self.waiting.pop(xid)
-        call = call._replace(returned=self.heard, order=self.order, err=err, zxid=zxid)
+        call = call._replace(**outcome)
         if not err:
             call = _with_answer(call, body)
         if call.watch:
@@ -350,7 +339,7 @@ class Client:
             self.watched[DATA].add(call.path)
 
 
-def _body(call: Call) -> bytes:
+def request_body(call: Call | Command) -> bytes:
     """Return a request's record."""
     data = call.data.encode()
     match call.kind:
@@ -360,6 +349,8 @@ def _body(call: Call) -> bytes:
             return pack(wire.SetDataRequest(call.path, data, call.version))
         case "delete":
             return pack(wire.DeleteRequest(call.path, call.version))
+        case "check":
+            return pack(wire.CheckVersionRequest(call.path, call.version))
         case "sync":
             return pack(wire.PathRequest(call.path))
         case _:
@@ -392,12 +383,4 @@ def _with_answer(call: Call, body: bytes) -> Call:
 
 def _seen(body: bytes, at: int) -> Seen:
     stat = wire.Stat(*wire.STAT.unpack_from(body, at))
-    return Seen(
-        stat.czxid,
-        stat.mzxid,
-        stat.version,
-        stat.cversion,
-        stat.ephemeral_owner,
-        stat.num_children,
-        stat.pzxid,
-    )
+    return Seen.of(stat._asdict())

@@ -44,6 +44,7 @@ from labctl.words.phrase import Phrase
 from node.zxid import show
 
 _POLL_S = 0.02
+Replies = dict[int, CommandAnswer | None]  # by node
 
 
 class Asked(NamedTuple):
@@ -100,7 +101,7 @@ def do_async(lab: Lab, asked: Asked, hold_s: float, after_s: float = 0) -> None:
     It is sent at once, or after a delay; `inf` waits for `send`.
     """
     if len(asked.lines) != 1:
-        raise LabError(Phrase("data.async.one"), None, USAGE)
+        raise LabError.of("data.async.one", USAGE)
     (line,) = asked.lines
     understand(line)
     node = chosen(lab, asked.node or "leader")[0]
@@ -122,10 +123,7 @@ def do_async(lab: Lab, asked: Asked, hold_s: float, after_s: float = 0) -> None:
     if later:
         lab.screen.say(Phrase("data.async.soon", facts))
         return
-    if after_s:
-        lab.screen.say(Phrase("data.async.after", facts))
-    else:
-        lab.screen.say(Phrase("data.async.sent", facts))
+    lab.screen.say(Phrase("data.async.after" if after_s else "data.async.sent", facts))
     lab.screen.say(Phrase("data.async.held" if helper.pid else "sim.held", facts))
 
 
@@ -133,9 +131,7 @@ def send(lab: Lab) -> None:
     """Send what `do --async --later` has prepared; return once it is sent."""
     prepared = [helper for helper in running(lab.folder) if helper.stage == OPEN]
     if not prepared:
-        raise LabError(
-            Phrase("data.send.none"), Phrase("data.send.none.hint"), NO_MATCH
-        )
+        raise LabError.of("data.send.none", NO_MATCH)
     lab.record_verb("send", (), ())
     end = clock.monotonic() + LIMIT_S
     for helper in prepared:
@@ -147,8 +143,7 @@ def send(lab: Lab) -> None:
                 raise LabError(Phrase("data.send.late", facts), None, TIMED_OUT)
             clock.sleep(_POLL_S)
         if stage != SENT:
-            ended = Phrase("data.send.ended", {"line": helper.detail})
-            raise LabError(ended, Phrase("data.send.ended.hint"), ASKED_FALSE)
+            raise LabError.of("data.send.ended", ASKED_FALSE, line=helper.detail)
         lab.screen.say(Phrase("data.send.sent", {"line": helper.detail}))
 
 
@@ -158,10 +153,9 @@ def _session_of(helper: Started, path: Path, stages: Sequence[str], node: int) -
     while (entry := entry_of(path)).get("stage") not in stages:
         if clock.monotonic() > end:
             helper.kill()
-            none = Phrase(
-                "data.async.none", {"nodes": (node,), "limit": f"{LIMIT_S:g}"}
+            raise LabError.of(
+                "data.async.none", TIMED_OUT, nodes=(node,), limit=f"{LIMIT_S:g}"
             )
-            raise LabError(none, Phrase("data.async.none.hint"), TIMED_OUT)
         clock.sleep(_POLL_S)
     return str(entry["session"])
 
@@ -170,30 +164,24 @@ def call(lab: Lab, words: Sequence[str]) -> int:
     """Ask every node directly, and say where and why they differ."""
     line, *more = as_lines(words)
     if more:
-        facts = {"word": more[0], "line": line}
-        raise LabError(Phrase("data.too-much", facts), Phrase("data.grammar"), USAGE)
+        raise LabError.of(
+            "data.too-much", USAGE, hint="data.grammar", word=more[0], line=line
+        )
     command = understand(line)
     if command.writes:
-        raise LabError(Phrase("data.call.reads"), Phrase("data.call.reads.hint"), USAGE)
+        raise LabError.of("data.call.reads", USAGE)
     replies = _everywhere(lab, command)
+    same = len({_key(answer) for answer in replies.values() if answer}) <= 1
     if lab.screen.quiet:
-        lab.screen.document(
-            {
-                "v": 1,
-                "nodes": {
-                    str(sid): document(answer) if answer else None
-                    for sid, answer in replies.items()
-                },
-                "same": len(_shown_set(replies)) <= 1,
-            }
-        )
+        nodes = {str(sid): one and document(one) for sid, one in replies.items()}
+        lab.screen.document({"v": 1, "nodes": nodes, "same": same})
     else:
-        _show_table(lab, replies)
+        _show_table(lab, replies, same=same)
     return DONE if all(replies.values()) else PARTLY
 
 
-def _everywhere(lab: Lab, command: Command) -> dict[int, CommandAnswer | None]:
-    replies: dict[int, CommandAnswer | None] = {}
+def _everywhere(lab: Lab, command: Command) -> Replies:
+    replies: Replies = {}
     for view in lab.look():
         serving = view.answer is not None and view.answer.serving
         replies[view.node.sid] = read(lab, view.node.sid, command) if serving else None
@@ -203,14 +191,10 @@ def _everywhere(lab: Lab, command: Command) -> dict[int, CommandAnswer | None]:
     return replies
 
 
-def _show_table(lab: Lab, replies: dict[int, CommandAnswer | None]) -> None:
-    from rich.table import Table
-
+def _show_table(lab: Lab, replies: Replies, *, same: bool) -> None:
     screen = lab.screen
     views = {view.node.sid: view for view in lab.look()}
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    for column in ("node", "state", "zxid", "answer"):
-        table.add_column(screen.text(Phrase(f"column.{column}")))
+    table = screen.table("node", "state", "zxid", "answer")
     newest = max((a.call.zxid for a in replies.values() if a), default=0)
     usual = _usual(replies)
     for sid, answer in replies.items():
@@ -220,7 +204,7 @@ def _show_table(lab: Lab, replies: dict[int, CommandAnswer | None]) -> None:
         zxid = show(answer.call.zxid) if answer else "-"
         table.add_row(f"n{sid}", screen.fit(views[sid].state), zxid, shown + mark)
     screen.show(table)
-    if len(_shown_set(replies)) <= 1:
+    if same:
         screen.say(Phrase("data.call.same"))
         return
     behind = tuple(s for s, a in replies.items() if a and a.call.zxid < newest)
@@ -232,16 +216,9 @@ def _key(answer: CommandAnswer) -> tuple[object, ...]:
     return call.err, call.value, call.names, call.stat
 
 
-def _shown_set(replies: dict[int, CommandAnswer | None]) -> set[tuple[object, ...]]:
-    return {_key(answer) for answer in replies.values() if answer}
-
-
-def _usual(replies: dict[int, CommandAnswer | None]) -> tuple[object, ...]:
+def _usual(replies: Replies) -> tuple[object, ...]:
     """Return the most common answer; the newest zxid breaks a tie."""
-    answers = sorted(
-        (answer for answer in replies.values() if answer),
-        key=lambda answer: -answer.call.zxid,
-    )
+    answers = sorted(filter(None, replies.values()), key=lambda one: -one.call.zxid)
     keys = [_key(answer) for answer in answers]
     return max(keys, key=keys.count, default=())
 

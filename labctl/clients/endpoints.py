@@ -3,7 +3,7 @@
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from labctl.clients.client import Client, Gone, Lost
 from labctl.clients.execute import CommandAnswer, carry_out
@@ -42,11 +42,8 @@ def chosen(lab: Lab, target: str | None) -> tuple[int, ...]:
     serving = tuple(view.node.sid for view in views if _serves(view))
     if not serving:
         down = [view.node.sid for view in views if not view.up]
-        raise LabError(
-            Phrase("data.nobody", {"now": verdict_phrase(verdict(views), down)}),
-            Phrase("data.nobody.hint", {"lab": lab.suffix}),
-            NO_MATCH,
-        )
+        now = verdict_phrase(verdict(views), down)
+        raise LabError.of("data.nobody", NO_MATCH, now=now, lab=lab.suffix)
     return serving
 
 
@@ -129,20 +126,16 @@ async def in_time(
     answer: Awaitable[T], sids: Sequence[int], limit_s: float = LIMIT_S
 ) -> T:
     """Return the answer, or say (exit 6) that none came and what that means."""
-    facts = {"nodes": tuple(sids), "limit": f"{limit_s:g}"}
+    facts: dict[str, Any] = {"nodes": tuple(sids), "limit": f"{limit_s:g}"}
     try:
         async with asyncio.timeout(limit_s):
             return await answer
     except TimeoutError:
-        problem = "data.silent"
-        hint = "data.silent.hint"
+        raise LabError.of("data.silent", TIMED_OUT, **facts) from None
     except Lost:
-        problem = "data.lost"
-        hint = "data.silent.hint"
+        raise LabError.of("data.lost", TIMED_OUT, "data.silent.hint", **facts) from None
     except Gone:
-        problem = "data.gone"
-        hint = "data.gone.hint"
-    raise LabError(Phrase(problem, facts), Phrase(hint), TIMED_OUT)
+        raise LabError.of("data.gone", TIMED_OUT, **facts) from None
 
 
 def note(lab: Lab, answer: CommandAnswer, client: str) -> None:
@@ -163,5 +156,7 @@ def note(lab: Lab, answer: CommandAnswer, client: str) -> None:
 def note_unknown(lab: Lab, command: Command, node: int, client: str) -> None:
     """Record a request that got no answer."""
     now_ms = clock.now_ms()
-    did = (client, node, command.kind, command.path, command.data)
-    lab.recorder.record(ClientDid(*did, "unknown", now_ms, 0.0))
+    event = ClientDid(
+        client, node, command.kind, command.path, command.data, "unknown", now_ms, 0.0
+    )
+    lab.recorder.record(event)

@@ -2,16 +2,17 @@
 
 from typing import NamedTuple
 
-from labctl.clients.client import OPEN_ACL, Client
-from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
+from labctl.clients.client import Client, request_body
+from labctl.clients.grammar import Command
 from labctl.clients.history import Call
 from labctl.story import clock
 from labctl.words.phrase import Phrase, known_or
 from node.wire import client as wire
 from node.wire.client import Err, Op
-from node.wire.jute import INT, pack, read_ustring
+from node.wire.jute import INT, read_ustring
 from node.zxid import counter_of, epoch_of, show
 
+_MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
 NAMES = {code: name for name, code in vars(Err).items() if isinstance(code, int)}
 
 
@@ -72,39 +73,13 @@ async def _multi(client: Client, command: Command) -> Call:
     value = ""
     if not err:
         err, value = _multi_outcome(command, reply.body)
-    return Call(
-        client.number,
-        client.session,
-        client.cxid,
-        "multi",
-        command.path,
-        clock.monotonic(),
-        clock.monotonic(),
-        client.link,
-        client.order,
-        err,
-        reply.zxid,
-        value=value,
-        endpoint=client.endpoint,
-    )
+    return client.new_call("multi", command.path, err=err, zxid=reply.zxid, value=value)
 
 
 def _part(part: Command) -> bytes:
-    data = part.data.encode()
-    match part.kind:
-        case "create":
-            op = Op.CREATE
-            body = pack(wire.CreateRequest(part.path, data, OPEN_ACL, part.flags))
-        case "set":
-            op = Op.SET_DATA
-            body = pack(wire.SetDataRequest(part.path, data, part.version))
-        case "delete":
-            op = Op.DELETE
-            body = pack(wire.DeleteRequest(part.path, part.version))
-        case _:
-            op = Op.CHECK
-            body = pack(wire.CheckVersionRequest(part.path, part.version))
-    return wire.MULTI_HEADER.pack(op, False, -1) + body  # noqa: FBT003 (a wire value)
+    op = {"create": Op.CREATE, "set": Op.SET_DATA, "delete": Op.DELETE}
+    header = wire.MULTI_HEADER.pack(op.get(part.kind, Op.CHECK), 0, -1)  # 0: not done
+    return header + request_body(part)
 
 
 def _multi_outcome(command: Command, body: bytes) -> tuple[int, str]:
@@ -141,7 +116,7 @@ def sentence(answer: CommandAnswer) -> Phrase:
         "names": "  ".join(sorted(call.names)),
         "count": len(call.names),
         "version": call.stat.version if call.stat else 0,
-        "kind": Phrase(_mode(command.flags)),
+        "kind": Phrase(f"data.mode.{_MODES[command.flags]}"),
         "parts": len(command.parts),
         "stat": _stat(call),
     }
@@ -176,14 +151,6 @@ def place(answer: CommandAnswer) -> Phrase:
     if answer.command.writes:
         return Phrase("data.place.write" if answer.ok else "data.place.refused", facts)
     return Phrase("data.place.read", facts)
-
-
-def _mode(flags: int) -> str:
-    return {
-        0: "data.mode.plain",
-        EPHEMERAL: "data.mode.ephemeral",
-        SEQUENTIAL: "data.mode.sequential",
-    }.get(flags, "data.mode.both")
 
 
 def _stat(call: Call) -> str:

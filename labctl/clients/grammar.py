@@ -8,9 +8,9 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from labctl.errors import USAGE, LabError
-from labctl.words.phrase import Phrase
 
-EPHEMERAL, SEQUENTIAL = 1, 2
+EPHEMERAL = 1
+SEQUENTIAL = 2
 
 # as typed -> what the history calls it
 KINDS = {
@@ -36,7 +36,7 @@ _LETTERS = {"e": EPHEMERAL, "s": SEQUENTIAL}
 class Command(NamedTuple):
     """What to ask a server for."""
 
-    kind: str  # as in `data.history`, or check | multi | watch
+    kind: str  # as in `history.Call`, or check | multi | watch
     path: str
     data: str = ""
     version: int = -1  # -1: whatever it has
@@ -142,4 +142,4 @@ def _check_path(path: str, line: str) -> None:
 
 
 def _wrong(key: str, **facts: object) -> LabError:
-    return LabError(Phrase(key, facts), Phrase("data.grammar"), USAGE)
+    return LabError.of(key, USAGE, "data.grammar", **facts)

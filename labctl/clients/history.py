@@ -6,7 +6,7 @@ write whose answer never came has `returned=None`: it may have happened, or not.
 """
 
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -24,6 +24,12 @@ class Seen(NamedTuple):
     owner: int  # session, if ephemeral
     num_children: int
     pzxid: int
+
+    @classmethod
+    def of(cls, stat: Mapping[str, Any]) -> "Seen":
+        """Pick these fields from a whole Stat."""
+        fields = {**stat, "owner": stat["ephemeral_owner"]}
+        return cls._make(fields[name] for name in cls._fields)
 
 
 class Call(NamedTuple):
@@ -50,6 +56,11 @@ class Call(NamedTuple):
     behind: int = 0  # cxid of the own write this read was sent right behind
     endpoint: int = 0  # port of the server that was asked
 
+    @property
+    def acknowledged(self) -> bool:
+        """Whether it is a write that was answered with success."""
+        return self.kind in WRITES and self.returned is not None and not self.err
+
 
 class Event(NamedTuple):
     """A watch fired."""
@@ -70,6 +81,7 @@ class History:
     def __init__(self, calls: Iterable[Call] = (), events: Iterable[Event] = ()):
         self.calls: list[Call] = list(calls)
         self.events: list[Event] = list(events)
+        self.marks: dict[str, Any] = {}  # a file's other lines: "load" and "end"
 
     @property
     def writes(self) -> list[Call]:
@@ -79,7 +91,7 @@ class History:
     @property
     def acknowledged(self) -> list[Call]:
         """The writes that were answered with success."""
-        return [w for w in self.writes if w.returned is not None and not w.err]
+        return [call for call in self.calls if call.acknowledged]
 
     @property
     def unknown(self) -> list[Call]:
@@ -88,16 +100,12 @@ class History:
 
     def save(self, path: Path) -> None:
         """Write one JSON object per line."""
-        with path.open("w", encoding="utf-8") as file:
-            for line in self.lines():
-                file.write(line)
+        path.write_text("".join(self.lines()), encoding="utf-8")
 
     def lines(self, calls_from: int = 0, events_from: int = 0) -> Iterator[str]:
         """Yield the calls and events past these counts, as JSON lines."""
         for call in self.calls[calls_from:]:
-            document: dict[str, Any] = call._asdict()
-            document["stat"] = call.stat and list(call.stat)
-            yield json.dumps({"call": document}) + "\n"
+            yield json.dumps({"call": call._asdict()}) + "\n"
         for event in self.events[events_from:]:
             yield json.dumps({"event": event._asdict()}) + "\n"
 
@@ -109,12 +117,13 @@ def load(path: Path) -> History:
         document = json.loads(line)
         if "event" in document:
             history.events.append(Event(**document["event"]))
-        if "call" not in document:
-            continue
-        call = document["call"]
-        call["names"] = tuple(call["names"])
-        call["stat"] = call["stat"] and Seen(*call["stat"])
-        if "door" in call:  # the older name of endpoint
-            call["endpoint"] = call.pop("door")
-        history.calls.append(Call(**call))
+        elif "call" in document:
+            call = document["call"]
+            call["names"] = tuple(call["names"])
+            call["stat"] = call["stat"] and Seen(*call["stat"])
+            if "door" in call:  # the older name of endpoint
+                call["endpoint"] = call.pop("door")
+            history.calls.append(Call(**call))
+        else:
+            history.marks.update(document)
     return history

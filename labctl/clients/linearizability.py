@@ -38,13 +38,13 @@ class Unexplained(Exception):
     """The reply does not follow from the state."""
 
 
-def check(history: History, *, paths: int = 10**6) -> list[str]:
-    """Return the znodes whose history no order explains; at most `paths` are tried."""
-    problems = []
-    for path, acts in sorted(by_znode(history).items())[:paths]:
-        if not explains(acts, None, step):
-            problems.append(f"no order explains the {len(acts)} calls on {path}")
-    return problems
+def check(history: History) -> list[str]:
+    """Return the znodes whose history no order explains."""
+    return [
+        f"no order explains the {len(acts)} calls on {path}"
+        for path, acts in sorted(by_znode(history).items())
+        if not explains(acts, None, step)
+    ]
 
 
 def by_znode(history: History) -> dict[str, list[Act]]:

@@ -8,18 +8,23 @@ import asyncio
 import contextlib
 import itertools
 import json
+import math
 import time
 from collections import Counter
 from collections.abc import Callable
+from contextlib import redirect_stdout
+from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 from typing import NamedTuple, TextIO
 
-from labctl.clients.background import registered
+from labctl.clients.background import end_all, registered, running, start
 from labctl.clients.client import Client, Lost
 from labctl.clients.endpoints import addresses, ports
-from labctl.clients.history import READS, Call, History
-from labctl.lab.lab import Lab
+from labctl.clients.history import READS, History
+from labctl.errors import NO_MATCH, TIMED_OUT, LabError
+from labctl.lab.lab import Lab, open_lab
+from labctl.screen.screen import Screen
 from labctl.story import clock
 from labctl.words.phrase import Phrase
 from node.system.signals import end_when_asked
@@ -27,6 +32,8 @@ from node.wire.client import Err
 
 KEYS = 8
 SESSION_MS = 6000
+_START_S = 10.0
+_FOREVER_S = 86_400
 _SAVE_S = 0.25
 _GAP_S = 1.0  # without an acknowledged write: a person is told
 
@@ -58,7 +65,6 @@ class Journal:
 
     def __init__(self, path: Path, history: History, head: dict[str, object]) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
-        self.path = path
         self.history = history
         self.file: TextIO = path.open("w", encoding="utf-8")
         self.file.write(json.dumps({"load": head}) + "\n")
@@ -116,31 +122,24 @@ def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSumm
     )
 
 
+@dataclass
 class _Run:
     """All clients at work."""
 
-    def __init__(
-        self,
-        lab: Lab,
-        plan: LoadPlan,
-        history: History,
-        root: str,
-        wanted: Callable[[], bool],
-    ) -> None:
-        self.lab = lab
-        self.plan = plan
-        self.history = history
-        self.root = root
-        self.wanted = wanted  # false once somebody removed our file
-        self.over = asyncio.Event()
-        self.last_ack = 0.0
-        self.seen = 0  # calls looked through for acknowledged writes
-        self.silent = False
+    lab: Lab
+    plan: LoadPlan
+    history: History
+    root: str
+    wanted: Callable[[], bool]  # false once somebody removed our file
+    last_ack = 0.0
+    seen = 0  # calls looked through for acknowledged writes
+    silent = False
 
     async def all(self, save: Callable[[], None]) -> None:
         """Work until time is up, or Ctrl-C, or our file is gone."""
+        over = asyncio.Event()
         if not clock.virtual():
-            end_when_asked(lambda _signal: self.over.set())
+            end_when_asked(lambda _signal: over.set())
         endpoints = addresses(self.lab, self.lab.topology.sids)
         clients = []
         for number in range(self.plan.clients):
@@ -150,12 +149,12 @@ class _Run:
         work = asyncio.create_task(self._work(clients))
         end = clock.monotonic() + self.plan.seconds
         self.last_ack = clock.monotonic()
-        while not self.over.is_set() and not work.done():
+        while not over.is_set() and not work.done():
             if clock.monotonic() > end or not self.wanted():
                 break
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(_SAVE_S):
-                    await self.over.wait()
+                    await over.wait()
             save()
             self._watch_for_gaps()
         work.cancel()
@@ -222,24 +221,73 @@ class _Run:
         """Report when service stops, and when it resumes."""
         fresh = self.history.calls[self.seen :]
         self.seen += len(fresh)
-        acks = [call.returned for call in fresh if _acknowledged(call)]
+        acks = [call.returned or 0.0 for call in fresh if call.acknowledged]
         now = clock.monotonic()
         if acks:
-            newest = max(moment for moment in acks if moment is not None)
             if self.silent:
-                gap = f"{min(m for m in acks if m is not None) - self.last_ack:.1f}"
+                gap = f"{min(acks) - self.last_ack:.1f}"
                 self.lab.screen.say(Phrase("data.load.again", {"gap": gap}))
             self.silent = False
-            self.last_ack = newest
+            self.last_ack = max(acks)
         elif now - self.last_ack > _GAP_S and not self.silent:
             self.silent = True
             self.lab.screen.say(Phrase("data.load.silent", {"gap": f"{_GAP_S:g}"}))
         self.lab.screen.pipe.flush()
 
 
-def _acknowledged(call: Call) -> bool:
-    return (
-        call.kind in ("create", "set", "delete")
-        and call.returned is not None
-        and not call.err
-    )
+async def in_foreground(lab: Lab, plan: LoadPlan) -> None:
+    """Run the load until its time is up or Ctrl-C, then summarise it."""
+    seen = await load(lab, plan)
+    if lab.screen.quiet:
+        lab.screen.document({"v": 1, **seen._asdict()})
+        return
+    by_node = " · ".join(f"n{sid} {count}" for sid, count in seen.by_node.items())
+    facts: dict[str, object] = {
+        **seen._asdict(),
+        "seconds": f"{seen.seconds:.1f}",
+        "rate": f"{seen.writes / max(seen.seconds, 0.001):.1f}",
+        "gap": f"{seen.gap_s:.2f}",
+        "by_node": by_node,
+    }
+    keys = ["data.load.done", "data.load.gap", "data.load.nodes", "data.load.next"]
+    if seen.unknown:
+        keys.insert(1, "data.load.unknown")
+    for key in keys:
+        lab.screen.say(Phrase(key, facts))
+
+
+def in_background(lab: Lab, plan: LoadPlan) -> None:
+    """Start the same command in a session of its own, and say how to end it."""
+    limit = _FOREVER_S if math.isinf(plan.seconds) else plan.seconds
+    before = {helper.path for helper in running(lab.folder)}
+    log = lab.folder / "load.log"
+    words = ["load", "--clients", str(plan.clients), "--rate", f"{plan.rate:g}"]
+    words += ["--mix", f"r{plan.reads}w{100 - plan.reads}", "--seed", str(plan.seed)]
+    words += ["--for", f"{limit:g}s", "--lab", lab.topology.lab]
+
+    async def work() -> None:
+        with log.open("w", encoding="utf-8") as out:
+            with redirect_stdout(out):
+                screen = Screen(lab.screen.page_lang)
+            screen.lab = lab.suffix
+            with screen.pipe:
+                await in_foreground(open_lab(lab.topology.lab, screen), plan)
+
+    child = start(work, ["labctl", *words, "--lang", lab.screen.page_lang], log)
+    end = clock.monotonic() + _START_S
+    while clock.monotonic() < end and child.poll() is None:
+        if any(h.path not in before for h in running(lab.folder)):
+            facts = {"pid": child.pid, "log": log, "lab": lab.suffix}
+            key = "data.load.behind" if child.pid else "sim.load"
+            lab.screen.say(Phrase(key, facts))
+            lab.screen.say(Phrase("data.load.behind.end", facts))
+            return
+        clock.sleep(0.05)
+    raise LabError.of("data.load.failed", TIMED_OUT, log=log)
+
+
+def stop_loads(lab: Lab) -> None:
+    """End every load that runs."""
+    if not end_all(lab.folder, "load"):
+        raise LabError.of("load.none", NO_MATCH)
+    lab.screen.say(Phrase("load.stopped"))

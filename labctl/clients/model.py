@@ -6,14 +6,14 @@ ever was, so that a read can be looked up.
 
 from bisect import bisect_right
 from collections import defaultdict
+from itertools import takewhile
 
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Call, Seen
 from node.wire.client import Err
 
 View = tuple[str, Seen] | None  # data and stat; None: there is no such znode
 Result = tuple[int, str | None, Seen | None]  # err, path made, stat
-
-EPHEMERAL, SEQUENTIAL = 1, 2
 
 
 class ZnodeHistory:
@@ -48,15 +48,9 @@ class ZnodeHistory:
         return call.kind != "children" or set(call.names) == self._names(call, until)
 
     def _names(self, call: Call, until: int) -> set[str]:
-        names: set[str] = set()
-        for zxid, name, there in self.children[call.path]:
-            if zxid > until:
-                break
-            if there:
-                names.add(name)
-            else:
-                names.discard(name)
-        return names
+        changes = takewhile(lambda change: change[0] <= until, self.children[call.path])
+        latest = {name: there for _, name, there in changes}
+        return {name for name, there in latest.items() if there}
 
 
 class ModelZnode:

@@ -56,17 +56,4 @@ def _call(command: Command, seen: dict[str, Any], began: float) -> Call:
         return call._replace(err=Err.NO_NODE)
     value = znode["data"] if command.kind == "get" else None
     names = tuple(znode["names"]) if command.kind == "children" else ()
-    return call._replace(value=value, names=names, stat=seen_of(znode))
-
-
-def seen_of(znode: dict[str, Any]) -> Seen:
-    """Return the part of a znode's Stat that history determines."""
-    return Seen(
-        znode["czxid"],
-        znode["mzxid"],
-        znode["version"],
-        znode["cversion"],
-        znode["ephemeral_owner"],
-        znode["num_children"],
-        znode["pzxid"],
-    )
+    return call._replace(value=value, names=names, stat=Seen.of(znode))

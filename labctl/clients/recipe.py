@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from labctl.clients.client import Client
 from labctl.clients.endpoints import addresses, chosen, in_time
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Event, History
 from labctl.errors import BROKEN, DONE
 from labctl.lab.lab import Lab
@@ -18,7 +19,6 @@ from labctl.story.lab_events import RecipeDone
 from labctl.words.phrase import Phrase
 from node.wire.client import Err
 
-_EPHEMERAL, _IN_A_ROW = 1, 3
 _SESSION_MS = 20_000
 _SETTLE_S = 0.03  # for notifications that are on their way
 _POLL_S = 0.005
@@ -76,14 +76,16 @@ class _Round:
     async def _badly(self, client: Client) -> None:
         path = f"{self.root}/lock"
         while True:
-            made = await client.call("create", path, flags=_EPHEMERAL)
+            made = await client.call("create", path, flags=EPHEMERAL)
             if not made.err:
                 break
             await self._wait_for(client, path)
         await self._hold(client, path)
 
     async def _well(self, client: Client) -> None:
-        made = await client.call("create", f"{self.root}/n-", flags=_IN_A_ROW)
+        made = await client.call(
+            "create", f"{self.root}/n-", flags=EPHEMERAL | SEQUENTIAL
+        )
         mine = (made.value or "").rpartition("/")[2]
         while True:
             names = (await client.call("children", self.root)).names
@@ -131,8 +133,11 @@ def lock(lab: Lab, count: int, *, good: bool) -> int:
 
     limited = in_time(run(), lab.topology.sids, 15 + count * 0.5)
     cost = clock.run(limited)
-    sums = cost.woken[0], sum(cost.woken), cost.requests, cost.most_inside
-    lab.recorder.record(RecipeDone("lock", name, count, *sums))
+    total = sum(cost.woken)
+    event = RecipeDone(
+        "lock", name, count, cost.woken[0], total, cost.requests, cost.most_inside
+    )
+    lab.recorder.record(event)
     safe = cost.most_inside == 1
     if screen.quiet:
         screen.document({"v": 1, "recipe": "lock", "how": name, **cost._asdict()})
@@ -146,7 +151,7 @@ def lock(lab: Lab, count: int, *, good: bool) -> int:
     if len(cost.woken) > _BARS_MAX:
         facts = {"more": len(cost.woken) - _BARS_MAX}
         screen.say(Phrase("data.lock.more", facts))
-    facts = {"total": sum(cost.woken), "most": max(cost.woken), "clients": count}
+    facts = {"total": total, "most": max(cost.woken), "clients": count}
     facts |= {"requests": cost.requests}
     screen.say(Phrase(f"data.lock.{name}.sum", facts))
     screen.say(Phrase("data.lock.safe" if safe else "data.lock.unsafe"))

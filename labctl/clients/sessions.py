@@ -2,8 +2,6 @@
 
 from typing import Any, NamedTuple
 
-from rich.table import Table
-
 from labctl.lab.lab import Lab
 from labctl.words.phrase import Phrase
 
@@ -81,9 +79,7 @@ def show_sessions(lab: Lab) -> None:
     if not open_sessions:
         screen.say(Phrase("data.sessions.none"))
         return
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    for column in ("session", "timeout", "node", "ephemerals"):
-        table.add_column(screen.text(Phrase(f"column.{column}")), overflow="fold")
+    table = screen.table("session", "timeout", "node", "ephemerals", overflow="fold")
     nobody = screen.text(Phrase("data.sessions.nowhere"))
     for seen in open_sessions:
         node = f"n{seen.node}" if seen.node else nobody
@@ -110,9 +106,7 @@ def show_watches(lab: Lab) -> None:
     if not any(watches.values()):
         screen.say(Phrase("data.watches.none"))
         return
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    for column in ("path", "node", "watchers"):
-        table.add_column(screen.text(Phrase(f"column.{column}")), overflow="fold")
+    table = screen.table("path", "node", "watchers", overflow="fold")
     rows = sorted(
         (path, sid, who)
         for sid, paths in watches.items()

@@ -6,8 +6,7 @@ from typing import Any, NamedTuple
 from labctl.clients.client import Client
 from labctl.clients.endpoints import chosen, in_time, visiting
 from labctl.clients.node_reads import look
-from labctl.errors import ASKED_FALSE, DONE, LabError
-from labctl.errors import NO_MATCH as NOTHING
+from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.lab.lab import Lab
 from labctl.story import clock
 from labctl.words.phrase import Phrase
@@ -75,9 +74,7 @@ def show_tree(lab: Lab, top: str, node: str | None) -> None:
     """Print one node's tree."""
     tree = fetch(lab, chosen(lab, node)[0], top)
     if not tree.znodes:
-        raise LabError(
-            Phrase("data.tree.none", {"path": top, "node": tree.node}), None, NOTHING
-        )
+        raise LabError.of("data.tree.none", NO_MATCH, path=top, node=tree.node)
     if lab.screen.quiet:
         lab.screen.document(document(tree))
         return

@@ -24,7 +24,7 @@ from node.wording.line import RELEASES, Release, logger
 if TYPE_CHECKING:
     from rich.table import Table
 
-_WHAT_CELLS = 26  # what happened; the reason starts behind it
+_WHAT_CELLS = 26  # what happened; the reason follows
 _MARGIN = " "
 _WIDE = 400
 _GLYPHS = "●▲◇✕❚→"
@@ -33,7 +33,7 @@ _LABEL = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
 
 
 class Pipe(TextIOBase):
-    """A stream whose reader may leave: we go on in silence, the lab stays whole."""
+    """A stream whose reader may leave: the verb then finishes silently."""
 
     def __init__(self, stream: TextIO) -> None:
         """Write to this stream until it breaks."""
@@ -53,7 +53,7 @@ class Pipe(TextIOBase):
         return len(text)
 
     def write_utf8(self, text: str) -> None:
-        """Write bytes, if that is possible and no person looks on."""
+        """Write bytes, if that is possible and this is not a terminal."""
         buffer = getattr(self.stream, "buffer", None)
         if buffer is None or self.isatty():
             self.write(text)
@@ -79,7 +79,7 @@ class Pipe(TextIOBase):
             self.broken = True
 
     def isatty(self) -> bool:
-        """Whether a person reads."""
+        """Whether it is a terminal."""
         return self.stream.isatty()
 
     def fileno(self) -> int:
@@ -99,7 +99,7 @@ class Screen:
         a line.  `bare` keeps to glyphs that every terminal has.
         """
         self.page_lang = lang  # of pages and files, which are UTF-8 everywhere
-        self.lab = ""  # behind a command that is offered: ` --lab NAME`
+        self.lab = ""  # appended to suggested commands: ` --lab NAME`
         self.level = level
         self.pipe = Pipe(sys.stdout)
         self.plain = plain
@@ -108,7 +108,7 @@ class Screen:
         self.quiet = False  # a program reads: no sentences
         self.unsaid: frozenset[str] = frozenset()  # phrases that are left out
         self.origin_ms = 0.0  # the story's t+0
-        self.release: Release | None = None  # whose log stands beside the story
+        self.release: Release | None = None  # whose log lines accompany the story
         self.out = Console(
             file=cast(TextIO, self.pipe),
             highlight=False,
@@ -148,7 +148,7 @@ class Screen:
         if not self.quiet and phrase.key not in self.unsaid:
             for words in (_MARGIN + self.text(phrase)).splitlines():
                 for line in self._folded(words):
-                    self._print(_coloured(Text(line)), soft_wrap=True)
+                    self._print(coloured(line))
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
         """Print one line of the story, if it is of our level, or tagged.
@@ -159,8 +159,13 @@ class Screen:
             return
         if line.bare:
             self.java(line)
-        if line.bare or not (tag or line.shows(self.level)):
-            return
+        elif tag or line.shows(self.level):
+            self._event(line, tag, src)
+            for row in line.below:
+                self._print(Text(self.fit(f"{'':16}{row}"), style="dim"))
+            self.java(line)
+
+    def _event(self, line: Line, tag: str, src: str) -> None:
         since = max(0.0, line.at_ms - self.origin_ms) / 1000
         who = f"n{line.node}" if line.node else ""
         what = self.text(line.what)
@@ -169,9 +174,7 @@ class Screen:
             seen = f"[{src}]" if src else ""
             reason = f"({why})" if why else ""
             parts = (f"t+{since:.2f}", tag, who, what, reason, seen)
-            self._print(Text(" ".join(part for part in parts if part)), soft_wrap=True)
-            self._below(line)
-            self.java(line)
+            self._print(Text(" ".join(part for part in parts if part)))
             return
         number = f"{tag:<6}" if tag else ""
         head = f"{_MARGIN}t+{since:<6.2f} {number}{who:<4}"
@@ -182,15 +185,7 @@ class Screen:
             self._columns(head + what + gap, why + seen)
         else:  # a long path is never broken
             self._columns(head + what, "")
-            self._print(Text(" " * cell_len(head) + seen.strip()), soft_wrap=True)
-        self._below(line)
-        self.java(line)
-
-    def _below(self, line: Line) -> None:
-        """Print what stands below a line, a message's bytes."""
-        for row in line.below:
-            words = self.fit(f"{'':16}{row}")
-            self._print(Text(words, style="dim"), soft_wrap=True)
+            self._print(Text(" " * cell_len(head) + seen.strip()))
 
     def java(self, line: Line) -> None:
         """Print below a line what ZooKeeper would have logged."""
@@ -199,9 +194,7 @@ class Screen:
             place = logger(release, entry.place)
             if self.plain:
                 words = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
-                self._print(
-                    Text(self.fit(f"{words} - {entry.message}")), soft_wrap=True
-                )
+                self._print(Text(self.fit(f"{words} - {entry.message}")))
                 continue
             lead = f"{'':10}{f'n{line.node}':<4}{self.fit('┊')} {entry.level:<5} "
             hang = " " * (len(lead) + 2)
@@ -210,7 +203,7 @@ class Screen:
                 pieces = fold(pieces[0], self.out.width - len(lead) - 2)
             for piece in (*pieces, *entry.trace.split("\n")[:1]):
                 if piece:
-                    self._print(Text(lead + piece, style="dim"), soft_wrap=True)
+                    self._print(Text(lead + piece, style="dim"))
                 lead = hang
 
     def document(self, document: Mapping[str, Any]) -> None:
@@ -263,7 +256,7 @@ class Screen:
             self._blame(self.fit("  → "), "", self.text(error.hint))
 
     def remark(self, phrase: Phrase) -> None:
-        """Print a sentence beside the answer: it is no part of that."""
+        """Print a sentence to standard error, outside the answer."""
         lang = ENGLISH if self.lacks_chinese else self.page_lang
         self._blame("", "", self.fit(text(phrase, lang)))
 
@@ -290,14 +283,14 @@ class Screen:
         return sys.stdin.readline().strip().lower() in ("y", "yes", "是")
 
     def _columns(self, left: str, why: str) -> None:
-        """Print what happened and, behind it, the reason with a hanging indent."""
+        """Print what happened and then the reason with a hanging indent."""
         room = self.out.width - cell_len(left)
         if not self.out.is_terminal or cell_len(why) <= room or room < 20:
-            self._print(_coloured(Text(left + why)), soft_wrap=True)
+            self._print(coloured(left + why))
             return
         for number, piece in enumerate(fold(why, room)):
             before = left if number == 0 else " " * cell_len(left)
-            self._print(_coloured(Text(before + piece)), soft_wrap=True)
+            self._print(coloured(before + piece))
 
     def _folded(self, words: str) -> list[str]:
         """Return a sentence's lines; the later ones hang below its beginning."""
@@ -309,12 +302,14 @@ class Screen:
         hang = " " * cell_len(label)
         return [label + lines[0], *(hang + line for line in lines[1:])]
 
-    def _print(self, words: Text, *, soft_wrap: bool) -> None:
-        self.out.print(words, soft_wrap=soft_wrap)
+    def _print(self, words: Text) -> None:
+        self.out.print(words, soft_wrap=True)
 
 
-def _coloured(words: Text) -> Text:
+def coloured(words: str) -> Text:
+    """Return the words with states in their colours, and the time dimmed."""
+    line = Text(words)
     for pattern, style in STYLES.items():
-        words.highlight_regex(pattern, style)
-    words.highlight_regex(r"^ t\+\S+", "dim")
-    return words
+        line.highlight_regex(pattern, style)
+    line.highlight_regex(r"^ t\+\S+", "dim")
+    return line

@@ -94,8 +94,7 @@ def single_file(packed: bytes, lang: str) -> bytes:
 def check_target(folder: Path) -> None:
     """Refuse a folder in which somebody else's page would be overwritten."""
     if (folder / "index.html").exists() and not any(folder.glob(_BUNDLES)):
-        message = Phrase("site.taken", {"path": folder / "index.html"})
-        raise LabError(message, Phrase("site.taken.hint"), CONFLICT)
+        raise LabError.of("site.taken", CONFLICT, path=folder / "index.html")
 
 
 def write(files: dict[str, bytes], folder: Path) -> None:
@@ -127,8 +126,7 @@ def _page(bundle_name: str, lang: str) -> str:
 def _contents(own: Path | None) -> dict[str, object]:
     """Return the chapters and the list of exercises, in each language."""
     if own and not any(own.glob("*.yaml")):
-        message = Phrase("site.exercises", {"path": own})
-        raise LabError(message, Phrase("site.exercises.hint"), NO_MATCH)
+        raise LabError.of("site.exercises", NO_MATCH, path=own)
     with environment(LABCTL_EXERCISES=str(own or "")):
         exercises = [load(path) for path in library.files()]
     return {

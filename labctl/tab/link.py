@@ -11,7 +11,6 @@ from urllib.parse import parse_qsl, urlencode
 
 from labctl.errors import USAGE, LabError
 from labctl.lab.script import ACTING
-from labctl.words.phrase import Phrase
 from labctl.words.typed import typed
 
 SEED = 7
@@ -50,8 +49,7 @@ def parse(fragment: str) -> Link:
     fields = parse_qsl(fragment[:LENGTH_MAX])
     verbs = sum(name == "do" for name, _ in fields)
     if len(fragment) > LENGTH_MAX or verbs > VERBS_MAX:
-        limits = {"verbs": VERBS_MAX, "length": LENGTH_MAX}
-        raise LabError(Phrase("site.link.long", limits), None, USAGE)
+        raise LabError.of("site.link.long", USAGE, verbs=VERBS_MAX, length=LENGTH_MAX)
     seed = SEED
     origin_ms = 0.0
     commands: list[Command] = []
@@ -82,4 +80,4 @@ def _words(line: str) -> tuple[str, ...]:
 
 
 def _refusal(part: str) -> LabError:
-    return LabError(Phrase("site.link.bad", {"part": repr(part[:60])}), None, USAGE)
+    return LabError.of("site.link.bad", USAGE, part=repr(part[:60]))

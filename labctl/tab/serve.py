@@ -9,7 +9,7 @@ import segno
 from labctl.screen.screen import Screen
 from labctl.web.guard import target_parts
 from labctl.web.http import Answer, HttpRequest, HttpServer, plain
-from labctl.web.serve import Address, listen, reachable
+from labctl.web.serve import Address, listen
 from labctl.words.phrase import Phrase
 
 _KINDS = {
@@ -39,8 +39,7 @@ async def serve(files: Mapping[str, bytes], address: Address, screen: Screen) ->
 
 def announce(address: Address, screen: Screen) -> None:
     """Print the link; for a class, as a QR code too."""
-    host = reachable() if address.host in ("0.0.0.0", "::") else address.host
-    link = f"http://{f'[{host}]' if ':' in host else host}:{address.port}"
+    link = address.link(address.port)
     if address.exposed and not screen.plain:
         code = StringIO()
         segno.make_qr(link).terminal(code, compact=not screen.ascii)

@@ -124,7 +124,7 @@ class Tab:
         if verb.partition(" ")[0] == "play":  # the first story is that game
             return _printed("") | {"tour": True}
         if _MACHINE.fullmatch(verb) and "--help" not in words:
-            raise LabError(Phrase("site.inside"), None, USAGE)
+            raise LabError.of("site.inside", USAGE)
         lines = request.get("input", [])
         if not lines:
             self.before = self.saved or _files(self.root)
@@ -235,7 +235,7 @@ class Tab:
         """Return the link, unless whoever gets it would not see this run."""
         fragment = str(link.parse(str(self._link())))
         if self._needs_own_files():
-            raise LabError(Phrase("site.link.files"), None, USAGE)
+            raise LabError.of("site.link.files", USAGE)
         return {"link": fragment}
 
     def _needs_own_files(self) -> bool:
@@ -326,4 +326,4 @@ def _encoded(content: bytes) -> str:
 
 
 def _file_error(error: Exception) -> LabError:
-    return LabError(Phrase("site.file", {"why": str(error)}), None, NO_MATCH)
+    return LabError.of("site.file", NO_MATCH, why=str(error))

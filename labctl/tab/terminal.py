@@ -10,7 +10,6 @@ from contextlib import contextmanager
 
 from labctl.errors import USAGE, LabError
 from labctl.lab.sandbox import Sandbox
-from labctl.words.phrase import Phrase
 
 SHOWN_MAX = 200_000  # characters of one command's output
 _ESCAPE = re.compile(r"\x1b\[([0-9;?]*)([A-Za-z])")
@@ -61,11 +60,11 @@ def split(line: str) -> list[str]:
     """Return the words of a line as a shell would, with file patterns expanded."""
     unquoted = _QUOTED.sub(lambda quote: "_" * len(quote[0]), line).partition(" #")[0]
     if re.search(r"[|;&]|\s[<>]", unquoted):
-        raise LabError(Phrase("site.shell"), Phrase("site.shell.hint"), USAGE)
+        raise LabError.of("site.shell", USAGE)
     try:
         words = shlex.split(line[: len(unquoted)])
     except ValueError:
-        raise LabError(Phrase("site.quote"), None, USAGE) from None
+        raise LabError.of("site.quote", USAGE) from None
     patterns = {word: paths(word) for word in unquoted.split() if "*" in word}
     return [path for word in words for path in patterns.get(word) or [word]]
 

@@ -26,7 +26,8 @@ class Story(NamedTuple):
     choices: tuple[int, ...]
 
 
-_WRITE_A, _WRITE_B = 'do "create /a 1"', 'do "create /b 2"'
+_WRITE_A = 'do "create /a 1"'
+_WRITE_B = 'do "create /b 2"'
 STORIES = (
     Story("crash", ("up",), "kill leader", (1, 3)),
     Story("data", ("up", _WRITE_A, "kill 3", _WRITE_B, "kill 2"), "start 3", (1, 3)),

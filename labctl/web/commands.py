@@ -16,7 +16,8 @@ from labctl.words.phrase import LANGUAGES
 LIMIT_S = 90.0
 _AT_ONCE = 4
 _SHOWN = 20_000  # characters
-_NODES, _LINK = r"[1-9]\d{0,2}|down", r"\d{1,3}(->|-)\d{1,3}"
+_NODES = r"[1-9]\d{0,2}|down"
+_LINK = r"\d{1,3}(->|-)\d{1,3}"
 _LINE = r"(?!-)[^\0\n]{1,500}"
 VERBS: Mapping[str, tuple[str, ...]] = {
     **dict.fromkeys(("kill", "start", "pause", "resume", "wipe"), (_NODES,)),
@@ -39,15 +40,8 @@ class Asked(NamedTuple):
     lang: str
 
 
-class Done(NamedTuple):
-    """How a command ended, and what it said."""
-
-    code: int
-    said: str
-
-
 def asked(body: bytes) -> Asked | None:
-    """Return the command in a request's body; None if it is none that a page may give.
+    """Return the command in a request's body; None if a page may not run it.
 
     The body is `{"words": ["kill", "2"], "lang": "en"}`.
     """
@@ -79,8 +73,8 @@ class Commands:
         self.lab = lab
         self.free = asyncio.Semaphore(_AT_ONCE)
 
-    async def run(self, asked: Asked) -> Done:
-        """Run one command to its end; after LIMIT_S it is ended."""
+    async def run(self, asked: Asked) -> dict[str, object]:
+        """Return a command's exit code and output; it is killed after LIMIT_S."""
         more = ("--lab", self.lab, "--lang", asked.lang, "--yes")
         words = python("-m", "labctl", *asked.words, *more)
         async with self.free:
@@ -99,5 +93,5 @@ class Commands:
                     process.kill()
                     await process.wait()
                 raise
-        code = process.returncode or 0
-        return Done(code, output.decode("utf-8", "replace").rstrip()[:_SHOWN])
+        printed = output.decode("utf-8", "replace").rstrip()[:_SHOWN]
+        return {"code": process.returncode, "said": printed}

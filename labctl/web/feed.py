@@ -26,7 +26,7 @@ from node.events import Record
 CHUNK = 500  # entries
 IN_MEMORY = 4  # chunks
 _CAUSES = 2_000  # records in which a cause is looked for
-_ANY_BOOT = "BOOT"  # stands in the file, which outlasts a boot
+_ANY_BOOT = "BOOT"  # a placeholder in the file, which outlasts a boot
 
 
 class Chunk:
@@ -134,7 +134,7 @@ class Feed:
         return joined
 
     def view(self, name: str, query: dict[str, str], lang: str) -> str | None:
-        """Return what the page asks for by this name; None if there is none such."""
+        """Return what the page asks for by this name; None if there is no such view."""
         if name == "window":
             return self.window(entry_number(query.get("before", "0")))
         if name == "diagram" and lang in LANGUAGES and self.newest:
@@ -194,7 +194,7 @@ class Feed:
 
 
 def entry_number(word: str) -> int:
-    """Return the number that a request names; -1 if it is none."""
+    """Return the number that a request names; -1 if it is not a number."""
     return int(word) if word.isascii() and word.isdecimal() and len(word) < 12 else -1
 
 

@@ -11,30 +11,13 @@ import socket
 from http.cookies import CookieError, SimpleCookie
 from ipaddress import ip_address
 from pathlib import Path
-from typing import NamedTuple
 from urllib.parse import parse_qs
 
 from labctl.lab.atomic import secret
+from labctl.web.http import Answer, HttpRequest, plain
 
 _PORT_DIGITS = 5
 FILE = "web-token"  # in the lab's folder: a link outlives a restart of `watch --web`
-
-
-class Request(NamedTuple):
-    """One request, as far as it decides who may ask."""
-
-    method: str
-    target: str
-    host: str
-    origin: str  # "": none was sent
-    cookie: str
-
-
-class Refusal(NamedTuple):
-    """Why a request is not answered."""
-
-    status: int
-    why: str
 
 
 class Guard:
@@ -47,24 +30,27 @@ class Guard:
         self.use_port(port)
 
     def use_port(self, port: int) -> None:
-        """Know on which port the server listens."""
+        """Set the port that the server listens on."""
         self.port = port
         self.cookie = f"quorumlab-{port}"  # cookies do not know ports
 
-    def refusal(self, request: Request) -> Refusal | None:
-        """Return why this request is refused; None if it may pass."""
-        if not self._is_ours(request.host):
-            return Refusal(421, "Host is no name of this server")
-        own = f"http://{request.host}"
-        if request.origin and request.origin != own:
-            return Refusal(403, "Origin is another page")
-        if request.method != "GET" and not request.origin:
-            return Refusal(403, "Origin is missing")
-        if not (self.brings_token(request) or self._has_cookie(request.cookie)):
-            return Refusal(403, "open the link that `labctl watch --web` printed")
+    def refusal(self, request: HttpRequest) -> Answer | None:
+        """Return the answer that refuses this request; None if it may pass."""
+        host = request.headers.get("host", "")
+        origin = request.headers.get("origin", "")
+        cookie = request.headers.get("cookie", "")
+        if not self._is_ours(host):
+            return plain(421, "Host is no name of this server")
+        own = f"http://{host}"
+        if origin and origin != own:
+            return plain(403, "Origin is another page")
+        if request.method != "GET" and not origin:
+            return plain(403, "Origin is missing")
+        if not (self.brings_token(request) or self._has_cookie(cookie)):
+            return plain(403, "open the link that `labctl watch --web` printed")
         return None
 
-    def brings_token(self, request: Request) -> bool:
+    def brings_token(self, request: HttpRequest) -> bool:
         """Return whether the address itself carries the token: the printed link."""
         return self._same(target_parts(request.target)[1].get("token", ""))
 
@@ -93,13 +79,13 @@ def token_of(folder: Path) -> str:
 
 
 def target_parts(target: str) -> tuple[str, dict[str, str]]:
-    """Return the path that a request asks for, and what it gives behind the `?`."""
+    """Return a request's path and query."""
     path, _, query = target.partition("?")
     return path, {name: values[-1] for name, values in parse_qs(query).items()}
 
 
 def _split(host: str) -> tuple[str, int]:
-    """Return name and port; one that is not said is 80, one that is none is 0."""
+    """Return name and port; a missing port is 80, an invalid one 0."""
     if host.startswith("["):
         name, _, rest = host[1:].partition("]")
         port = rest.removeprefix(":")
@@ -112,7 +98,7 @@ def _split(host: str) -> tuple[str, int]:
 
 
 def _is_address(name: str, *, loopback: bool) -> bool:
-    """Return whether this is an IP address: no page's name can be one."""
+    """Return whether this is an IP address: DNS rebinding needs a name."""
     try:
         address = ip_address(name)
     except ValueError:

@@ -27,7 +27,7 @@ class HttpRequest(NamedTuple):
 
     method: str
     target: str
-    headers: dict[str, str]  # names in small letters
+    headers: dict[str, str]  # names in lower case
     body: bytes
 
 
@@ -106,7 +106,7 @@ class HttpServer:
             writer.transport.abort() if connection.broken else writer.close()
 
     def _make_room(self) -> bool:
-        """Whether one more fits; who has been idle the longest goes for it."""
+        """Whether one more fits; the longest idle connection is closed for it."""
         if len(self.open) < CONNECTIONS_MAX:
             return True
         if not self.idle:
@@ -149,7 +149,7 @@ class Connection:
         self.broken = False
 
     async def request(self) -> HttpRequest | Answer | None:
-        """Return the next request, an answer to what is none, None at the end."""
+        """Return the next request, an error for a malformed one, or None at the end."""
         try:
             return await self._request()
         except h11.RemoteProtocolError as error:
@@ -223,7 +223,7 @@ class Connection:
         return True
 
     async def _gone(self) -> None:
-        """Return when the reader has closed; what it sends meanwhile is nothing."""
+        """Return when the reader has closed; anything it sends is ignored."""
         with suppress(OSError):
             while await self.reader.read(1 << 12):
                 pass

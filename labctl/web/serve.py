@@ -31,7 +31,7 @@ from node.events import Record
 
 PORT = 8180
 _TRIED = 20  # ports after it, if none was asked for
-_LIVES_S = 0.5  # between two looks for a process that has ended unasked
+_LIVES_S = 0.5  # between checks for a process that exited by itself
 _WAITING_S = 0.3  # between two looks at what step mode holds back
 _FAREWELL_S = 10.0  # for a page that is slow to take in the last events
 
@@ -45,13 +45,18 @@ class Address(NamedTuple):
 
     @property
     def exposed(self) -> bool:
-        """Whether others than this machine reach it."""
+        """Whether other machines can reach it."""
         if self.host == "localhost":
             return False
         try:
             return not ip_address(self.host).is_loopback
         except ValueError:
             return True
+
+    def link(self, port: int) -> str:
+        """Return the URL under which a browser finds this port."""
+        host = reachable() if self.host in ("0.0.0.0", "::") else self.host
+        return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
 
 
 def serve(lab: Lab, address: Address) -> None:
@@ -77,7 +82,7 @@ async def _serve(lab: Lab, address: Address) -> None:
     stream = LabStream(lab, take, lambda: loop.call_soon_threadsafe(feed.end))
     for record in stream.past.records:
         feed.take(record)
-    stream.start()
+    stream.thread.start()
     try:
         await _until_over(lab, feed, site)
     finally:
@@ -108,9 +113,7 @@ async def listen(server: HttpServer, address: Address) -> int:
 
 
 def _say_link(lab: Lab, address: Address, guard: Guard) -> None:
-    host = reachable() if address.host in ("0.0.0.0", "::") else address.host
-    host = f"[{host}]" if ":" in host else host
-    link = f"http://{host}:{guard.port}/?token={guard.token}"
+    link = f"{address.link(guard.port)}/?token={guard.token}"
     lab.screen.say(Phrase("web.link", {"link": link}))
     if address.read_only:
         lab.screen.say(Phrase("web.read-only"))
@@ -131,7 +134,7 @@ def reachable() -> str:
 
 
 async def _until_over(lab: Lab, feed: Feed, site: Site) -> None:
-    """Look what step mode holds back, as long as somebody watches."""
+    """Poll what step mode holds back, as long as somebody watches."""
     while not feed.over:
         await asyncio.sleep(_WAITING_S)
         if site.watchers and stepping.stepping(lab):
@@ -171,10 +174,6 @@ class LabStream:
         self.thread = Thread(target=self._run, daemon=True)
         self.next_look = 0.0
         self.missed: frozenset[int] = frozenset()
-
-    def start(self) -> None:
-        """Begin to follow."""
-        self.thread.start()
 
     def stop(self) -> None:
         """End the thread."""

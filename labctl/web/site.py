@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator
 from labctl.pictures.html import ensemble, page
 from labctl.web.commands import Commands, asked
 from labctl.web.feed import Feed, entry_number
-from labctl.web.guard import Guard, Request, target_parts
+from labctl.web.guard import Guard, target_parts
 from labctl.web.http import Answer, HttpRequest, Stream, plain
 from labctl.words.phrase import Phrase, text
 
@@ -33,28 +33,20 @@ class Site:
 
     async def respond(self, request: HttpRequest) -> Answer | Stream:
         """Return the answer to one request."""
-        headers = request.headers
-        who = Request(
-            request.method,
-            request.target,
-            headers.get("host", ""),
-            headers.get("origin", ""),
-            headers.get("cookie", ""),
-        )
-        if refused := self.guard.refusal(who):
-            return plain(*refused)
+        if refused := self.guard.refusal(request):
+            return refused
         path, query = target_parts(request.target)
         if request.method == "POST" and path == "/do":
             return await self._do(request.body)
         if request.method != "GET":
             return plain(405, "GET, or POST /do")
-        if path == "/" and self.guard.brings_token(who):
+        if path == "/" and self.guard.brings_token(request):
             cookie = f"{self.guard.cookie}={self.guard.token}"
             cookie += "; Path=/; HttpOnly; SameSite=Lax"
             more = [("Location", "/"), ("Set-Cookie", cookie)]
             return Answer(303, "text/plain", b"", more)
         if path == "/events":
-            after = headers.get("last-event-id") or query.get("after", "")
+            after = request.headers.get("last-event-id") or query.get("after", "")
             return Stream(self._events(after))
         return self._get(path, query)
 
@@ -89,7 +81,7 @@ class Site:
             done = await self.commands.run(command)
         except TimeoutError:
             return plain(504, "it took too long")
-        return Answer(200, "application/json", json.dumps(done._asdict()).encode())
+        return Answer(200, "application/json", json.dumps(done).encode())
 
     async def _events(self, after: str) -> AsyncIterator[bytes]:
         """Yield what comes after an entry, as server-sent events, until the end."""

@@ -23,10 +23,9 @@ from string import Formatter
 
 # What most verbs say comes first.
 _FIRST = (
-    *("help", "lab", "errors", "cluster", "election", "zab", "life", "service"),
-    *("faults", "step", "why", "settings", "sim", "glossary", "pictures", "web"),
-    "data",
-)
+    "help lab errors cluster election zab life service faults step why settings sim"
+    " glossary pictures web data"
+).split()
 _MARKS = ("en", "zh")
 _QUOTE = r"\{@([\w.-]+)\}"
 FOLDER = Path(__file__).parent

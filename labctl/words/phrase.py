@@ -10,7 +10,8 @@ from typing import NamedTuple
 
 from labctl.words.catalog import Catalog, place
 
-ENGLISH, CHINESE = "en", "zh"
+ENGLISH = "en"
+CHINESE = "zh"
 LANGUAGES = (ENGLISH, CHINESE)
 
 CATALOG = Catalog()

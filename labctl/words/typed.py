@@ -23,7 +23,7 @@ def retyped(line: str) -> str:
 
 
 def in_lab(name: str) -> str:
-    """Return what stands behind a command for this lab."""
+    """Return the option that points a command at this lab."""
     return "" if name == "default" else f" --lab {_word(name)}"
 
 

@@ -7,13 +7,12 @@ import typer
 
 from labctl.cli.commands import completion
 from labctl.errors import USAGE, LabError
-from labctl.words.phrase import Phrase
 
 
 def named(targets: list[str] | None) -> list[str]:
     """Return the targets; naming none is a usage error, even without a lab."""
     if not targets:
-        raise LabError(Phrase("target.none"), Phrase("target.hint"), USAGE)
+        raise LabError.of("target.none", USAGE, hint="target.hint")
     return targets
 
 

@@ -19,7 +19,6 @@ from labctl.cli.commands.arguments import (
 )
 from labctl.cli.session import Session
 from labctl.errors import ASKED_FALSE, DONE, INTERRUPTED, USAGE, LabError
-from labctl.words.phrase import Phrase
 
 FORMATS = "text json junit csv html markdown gradescope github nbgrader".split()
 Variant = Annotated[
@@ -76,10 +75,10 @@ def start(
     again: Again = False,
 ) -> None:
     """Begin an exercise, or go on where you left it."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student as desk
     from labctl.classroom.attempt import Asked
 
-    it.start(Asked(name, variant, student, session.lab, again), session.screen)
+    desk.start(Asked(name, variant, student, session.lab, again), session.screen)
 
 
 def predict(
@@ -137,9 +136,9 @@ def hint(session: Session) -> None:
 
 def retry(session: Session) -> None:
     """Start this step over, in a rebuilt lab; predictions stay."""
-    from labctl.classroom.retry import retry as it
+    from labctl.classroom.retry import retry as retry_step
 
-    it(lambda words: _unseen(session, words), session.screen, sure=session.yes)
+    retry_step(lambda words: _unseen(session, words), session.screen, sure=session.yes)
 
 
 def _unseen(session: Session, words: Sequence[str]) -> None:
@@ -169,9 +168,9 @@ def submit(
     ] = "",
 ) -> int:
     """Write what was recorded to a file that can be graded."""
-    from labctl.classroom import student as it
+    from labctl.classroom import student as desk
 
-    return it.submit(file, session.screen, student)
+    return desk.submit(file, session.screen, student)
 
 
 def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
@@ -203,7 +202,7 @@ def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     screen = session.screen
     if file:
         if flags := session.typed_options("web", "host", "port", "folder"):
-            raise LabError(Phrase("slides.file-only", {"flags": flags}), None, USAGE)
+            raise LabError.of("slides.file-only", USAGE, flags=flags)
         slides.write(slides.prepare(name, variant, None), file, screen)
     elif web or is_lesson(name) or session.typed_options("host", "port"):
         slides.serve(
@@ -218,9 +217,9 @@ def new(
     name: Annotated[str, typer.Argument(help="my-first", metavar="NAME")],
 ) -> None:
     """Write a small exercise, to be changed into your own."""
-    from labctl.classroom.template import new as it
+    from labctl.classroom import template
 
-    it(name, session.screen)
+    template.new(name, session.screen)
 
 
 def lint(
@@ -303,9 +302,9 @@ def play(
     ] = None,
 ) -> None:
     """Play for five minutes; nothing is left behind."""
-    from labctl.classroom.play import play as it
+    from labctl.classroom.play import play as play_game
 
-    it(answer, base_port, session.screen)
+    play_game(answer, base_port, session.screen)
 
 
 # The verbs below `labctl ex`: the student's, then the teacher's.

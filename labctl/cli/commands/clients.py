@@ -15,7 +15,6 @@ from labctl.cli.session import Session
 from labctl.errors import DONE, USAGE, LabError
 from labctl.lab.durations import span_ms
 from labctl.story import clock
-from labctl.words.phrase import Phrase
 
 OneNode = Annotated[
     str | None,
@@ -62,29 +61,29 @@ def do(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     _output: Output = "text",
 ) -> int:
     """Do one thing as a client, or several in one session."""
-    from labctl.clients import do as it
+    from labctl.clients import do as client
     from labctl.clients.grammar import as_lines
 
     for option, value in (("--later", later), ("--after", after), ("--hold", keep)):
         if value and not unanswered:
-            raise LabError(Phrase("data.async.only", {"option": option}), None, USAGE)
+            raise LabError.of("data.async.only", USAGE, option=option)
     if later and after:
-        raise LabError(Phrase("data.async.when"), None, USAGE)
+        raise LabError.of("data.async.when", USAGE)
     lab = session.open_lab()
-    asked = it.Asked(as_lines(lines), node, span_ms(session_timeout))
+    asked = client.Asked(as_lines(lines), node, span_ms(session_timeout))
     if unanswered:
         hold_ms = span_ms(keep) if keep else asked.timeout_ms
         after_s = math.inf if later else span_ms(after) / 1000
-        it.do_async(lab, asked, hold_ms / 1000, after_s)
+        client.do_async(lab, asked, hold_ms / 1000, after_s)
         return DONE
-    return it.do(lab, asked)
+    return client.do(lab, asked)
 
 
 def send(session: Session) -> None:
     """Send what `do --async --later` has prepared."""
-    from labctl.clients import do as it
+    from labctl.clients import do as client
 
-    it.send(session.open_lab())
+    client.send(session.open_lab())
 
 
 def call(
@@ -95,9 +94,9 @@ def call(
     _output: Output = "text",
 ) -> int:
     """Ask every node the same."""
-    from labctl.clients import do as it
+    from labctl.clients import do as client
 
-    return it.call(session.open_lab(), words)
+    return client.call(session.open_lab(), words)
 
 
 def tree(
@@ -161,19 +160,18 @@ def load(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     _output: Output = "text",
 ) -> None:
     """Write and read with many clients, and keep their history."""
-    from labctl.clients import load_run
-    from labctl.clients.load import LoadPlan
+    from labctl.clients.load import LoadPlan, in_background, in_foreground, stop_loads
 
     lab = session.open_lab()
     if stop:
-        load_run.stop(lab)
+        stop_loads(lab)
         return
     limit = span_ms(for_time) / 1000 if for_time else math.inf if background else 10.0
     plan = LoadPlan(clients, rate, reads_of(mix), seed, limit)
     if background:
-        load_run.in_background(lab, plan)
+        in_background(lab, plan)
         return
-    clock.run(load_run.in_foreground(lab, plan))
+    clock.run(in_foreground(lab, plan))
 
 
 def check(
@@ -188,9 +186,7 @@ def check(
     from labctl.clients.check import check_history
 
     if what != "history":
-        raise LabError(
-            Phrase("data.check.what", {"what": what}), Phrase("data.check.hint"), USAGE
-        )
+        raise LabError.of("data.check.what", USAGE, hint="data.check.hint", what=what)
     return check_history(session.open_lab(), file)
 
 
@@ -211,10 +207,7 @@ def recipe(
     from labctl.clients.recipe import lock
 
     if name != "lock":
-        facts = {"name": name}
-        raise LabError(
-            Phrase("data.recipe.what", facts), Phrase("data.recipe.hint"), USAGE
-        )
+        raise LabError.of("data.recipe.what", USAGE, hint="data.recipe.hint", name=name)
     return lock(session.open_lab(), clients, good=good)
 
 
@@ -222,5 +215,5 @@ def reads_of(mix: str) -> int:
     """Return the percentage of reads in `r70w30`."""
     match = re.fullmatch(r"r(\d+)w(\d+)", mix)
     if match is None or int(match[1]) + int(match[2]) != 100:
-        raise LabError(Phrase("data.mix", {"mix": mix}), Phrase("data.mix.hint"), USAGE)
+        raise LabError.of("data.mix", USAGE, mix=mix)
     return int(match[1])

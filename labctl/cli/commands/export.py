@@ -50,20 +50,18 @@ def export(  # noqa: PLR0913, PLR0917  (a verb's options)
 ) -> None:
     """Draw a run: svg, html, mermaid, text, csv, jsonl, cast."""
     if form not in FORMATS:
-        hint = Phrase("picture.format.hint", {"formats": tuple(FORMATS)})
-        raise LabError(Phrase("picture.format", {"format": form}), hint, USAGE)
+        raise LabError.of("picture.format", USAGE, format=form, formats=tuple(FORMATS))
     recording = find(run, session.lab, session.screen)
     ends = (
         _moment(recording, first, 1),
         _moment(recording, last, len(recording.records)),
     )
     if ends[0] > ends[1]:
-        facts = {"first": first or "e1", "last": last}
-        raise LabError(Phrase("picture.order", facts), None, USAGE)
+        raise LabError.of("picture.order", USAGE, first=first or "e1", last=last)
     opens = _moment(recording, at, 1) if at else 0
     if at and form != "html":
         if first or last:
-            raise LabError(Phrase("picture.at-alone"), None, USAGE)
+            raise LabError.of("picture.at-alone", USAGE)
         ends = _around(recording, opens)
     how = How(form, session.screen.page_lang, opens, real=real_time)
     drawn = _draw(recording, ends, how)
@@ -128,5 +126,4 @@ def _moment(run: Run, moment: str, default: int) -> int:
         until = run.records[0].at_ms + float(moment) * 1000
         earlier = sum(1 for record in run.records if record.at_ms < until)
         return max(1, min(total, earlier if default > 1 else earlier + 1))
-    hint = Phrase("picture.moment.hint", {"last": f"e{total}"})
-    raise LabError(Phrase("picture.moment", {"moment": moment}), hint, USAGE)
+    raise LabError.of("picture.moment", USAGE, moment=moment, last=f"e{total}")

@@ -21,7 +21,6 @@ from labctl.lab.durations import span_ms
 from labctl.lab.selectors import select
 from labctl.lab.status import candidates
 from labctl.lifecycle import change
-from labctl.words.phrase import Phrase
 
 _HELD = ("PROPOSAL", "ACK", "COMMIT", "NEWLEADER", "UPTODATE", "INFORM", "PING", "fle")
 Link = Annotated[
@@ -91,9 +90,9 @@ def cut(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     """
     for_ms = span_ms(lasts)
     if lose and real:
-        raise LabError(Phrase("cut.lose-real"), None, USAGE)
+        raise LabError.of("cut.lose-real", USAGE)
     if not lose and (flag := session.typed_options("count")):
-        raise LabError(Phrase("cut.only-lose", {"flag": flag}), None, USAGE)
+        raise LabError.of("cut.only-lose", USAGE, flag=flag)
     if lose and not out_of_model:
         raise LabError.of("model.fifo", USAGE, hint="model.hint")
     with session.changing() as lab:

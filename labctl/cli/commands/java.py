@@ -15,7 +15,6 @@ from labctl.lab.topology import SIM, load
 from labctl.lifecycle.compare import compare as compare_ensembles
 from labctl.lifecycle.swap import swap as swap_nodes
 from labctl.shipped import at_hand
-from labctl.words.phrase import Phrase
 
 
 def swap(
@@ -60,4 +59,4 @@ def compare(
 
 
 def _simulated() -> LabError:
-    return LabError(Phrase("impl.runtime", {"runtime": SIM}), None, USAGE)
+    return LabError.of("impl.runtime", USAGE, runtime=SIM)

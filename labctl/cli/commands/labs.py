@@ -13,7 +13,6 @@ from labctl.cli.reports.config import explain, explain_key
 from labctl.cli.reports.labs import list_report
 from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
-from labctl.words.phrase import Phrase
 
 
 def ls(
@@ -45,8 +44,9 @@ def config(
             session.screen.say(sentence)
         return
     if not node.isdecimal() or key:
-        facts = {"words": " ".join(filter(None, (node, key)))}
-        raise LabError(Phrase("config.form", facts), Phrase("config.form.hint"), USAGE)
+        raise LabError.of(
+            "config.form", USAGE, words=" ".join(filter(None, (node, key)))
+        )
     lab = session.open_lab()
     session.screen.file("\n".join(explain(lab, int(node), comments=comments)))
 

@@ -22,7 +22,6 @@ from labctl.lifecycle.down import down as take_down
 from labctl.lifecycle.prune import prune as clear_leftovers
 from labctl.lifecycle.up import again
 from labctl.lifecycle.up import up as bring_up
-from labctl.words.phrase import Phrase
 
 RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
 
@@ -137,8 +136,9 @@ def _usual_runtime() -> str | None:
     """Return what LABCTL_RUNTIME asks for."""
     name = usual_runtime() or "auto"
     if name not in get_args(RuntimeName):
-        facts = {"name": name, "names": get_args(RuntimeName)}
-        raise LabError(Phrase("runtime.unknown", facts), None, USAGE)
+        raise LabError.of(
+            "runtime.unknown", USAGE, name=name, names=get_args(RuntimeName)
+        )
     return None if name == "auto" else name
 
 

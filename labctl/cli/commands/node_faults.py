@@ -100,7 +100,7 @@ def disk(  # noqa: PLR0913, PLR0917  (one flag per fault)
     """Make nodes' disks slow or full, or tear when the power goes."""
     asked = [fsync_delay is not None, full, torn_tail]
     if sum(asked) != 1:
-        raise LabError(Phrase("disk.one"), None, USAGE)
+        raise LabError.of("disk.one", USAGE)
     action = ("fsync-delay", "full", "torn-tail")[asked.index(True)]
     fault = node_faults.NodeFaultSpec(
         "disk", action, span_ms(fsync_delay), span_ms(lasts)
@@ -114,7 +114,7 @@ def clock(session: Session, targets: Targets, lasts: For = "") -> None:
     offsets = [word for word in targets if word[:1] in "+-"]
     targets = named([word for word in targets if word not in offsets])
     if len(offsets) != 1:
-        raise LabError(Phrase("clock.none"), None, USAGE)
+        raise LabError.of("clock.none", USAGE)
     fault = node_faults.NodeFaultSpec(
         "clock", "clock", span_ms(offsets[0], signed=True), span_ms(lasts)
     )

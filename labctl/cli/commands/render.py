@@ -29,8 +29,7 @@ def render(
 ) -> None:
     """Write the lab as files for other tools."""
     if form not in FORMATS:
-        hint = Phrase("render.format.hint", {"formats": tuple(FORMATS)})
-        raise LabError(Phrase("render.format", {"format": form}), hint, USAGE)
+        raise LabError.of("render.format", USAGE, format=form, formats=tuple(FORMATS))
     lab = session.open_lab()
     if folder is None:
         session.screen.file("\n".join(show(lab, form)))

@@ -9,7 +9,6 @@ from labctl.cli import simulated
 from labctl.cli.commands import completion
 from labctl.cli.session import Session
 from labctl.errors import DONE, USAGE, LabError
-from labctl.words.phrase import Phrase
 
 _DRAWN = ("seed", "nodes", "faults", "bug", "drills", "schedules")  # one schedule
 
@@ -72,9 +71,9 @@ def sim(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
         _write_gallery(session, gallery)
         return DONE
     if export not in ("", "html") or bool(export) != (file is not None):
-        raise LabError(Phrase("sim.export"), Phrase("sim.export.hint"), USAGE)
+        raise LabError.of("sim.export", USAGE)
     if export and schedules > 1:
-        raise LabError(Phrase("sim.export.one"), None, USAGE)
+        raise LabError.of("sim.export.one", USAGE)
     wanted = SimRequest(seed, nodes, faults, bug, schedules, drills, file)
     return simulate(wanted, session.screen)
 
@@ -84,7 +83,5 @@ def _write_gallery(session: Session, folder: Path) -> None:
     from labctl.classroom.gallery import write_gallery
 
     if flags := session.typed_options(*_DRAWN, "export", "file"):
-        facts = {"flags": flags}
-        hint = Phrase("sim.gallery.alone.hint")
-        raise LabError(Phrase("sim.gallery.alone", facts), hint, USAGE)
+        raise LabError.of("sim.gallery.alone", USAGE, flags=flags)
     write_gallery(folder, session.screen)

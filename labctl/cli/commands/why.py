@@ -47,8 +47,7 @@ def why(
             return
     timeline = _timeline(session, run)
     if event > len(timeline):
-        facts = {"number": event, "last": len(timeline)}
-        raise LabError(Phrase("why.no-event", facts), None, NO_MATCH)
+        raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
     explanations = reasons(timeline, targets or [], event)
     for reason in explanations:
         show_reason(reason, session.screen)
@@ -154,22 +153,19 @@ def watch(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
     if web:
         if flags := session.typed_options("columns", "topics"):
-            raise LabError(
-                Phrase("web.not", {"flags": flags}), Phrase("web.not.hint"), USAGE
-            )
+            raise LabError.of("web.not", USAGE, flags=flags)
         from labctl.web.serve import Address, serve
 
         serve(session.open_lab(), Address(host, port, read_only))
         return
     if flags := session.typed_options("port", "host", "read_only"):
-        raise LabError(
-            Phrase("web.only", {"flags": flags}), Phrase("web.only.hint"), USAGE
-        )
+        raise LabError.of("web.only", USAGE, flags=flags)
     chosen = [word.strip() for word in topics.split(",") if word.strip()]
     for topic in chosen:
         if topic not in (*TOPICS, PHASE):
-            facts = {"topic": topic, "topics": (*TOPICS, PHASE)}
-            raise LabError(Phrase("watch.topic", facts), None, USAGE)
+            raise LabError.of(
+                "watch.topic", USAGE, topic=topic, topics=(*TOPICS, PHASE)
+            )
     Watch(session.open_lab(), chosen, columns=columns).run()
 
 

@@ -23,20 +23,16 @@ def explain_key(name: str) -> Iterator[Phrase]:
         hint = Phrase("key.near" if facts["near"] else "key.unknown.hint", facts)
         raise LabError(Phrase("key.unknown", facts), hint, NO_MATCH)
     yield Phrase(f"set.{key.name}")
-    yield (
-        Phrase("key.default", {"value": key.default})
-        if key.default
-        else Phrase("key.none")
-    )
+    yield Phrase("key.default" if key.default else "key.none", {"value": key.default})
     yield Phrase(f"key.{key.fate}")
 
 
 def explain(lab: Lab, sid: int, *, comments: bool) -> Iterator[str]:
     """Yield the lines of zoo.cfg and myid, as the node was started with them."""
     if sid not in lab.topology.sids:
-        facts = {"term": sid, "nodes": lab.topology.sids}
-        raise LabError(
-            Phrase("target.unknown-id", facts), Phrase("target.hint"), NO_MATCH
+        sids = lab.topology.sids
+        raise LabError.of(
+            "target.unknown-id", NO_MATCH, "target.hint", term=sid, nodes=sids
         )
     path = lab.folder / f"n{sid}" / "zoo.cfg"
     yield f"# {path}"

@@ -1,4 +1,4 @@
-"""What `labctl ls` prints: the labs, and what is on this machine of no lab of ours."""
+"""What `labctl ls` prints: the labs, and anything that belongs to none of them."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -18,7 +18,7 @@ from labctl.words.phrase import Phrase
 
 
 def list_report(screen: Screen, *, everything: bool) -> None:
-    """One row per lab, then one per thing of no lab; or one JSON document."""
+    """One row per lab, then one per stray item; or one JSON document."""
     labs, unread = _labs(screen)
     inventory = find() if everything else Inventory(())
     others = [thing for thing in inventory.things if not of_home(thing)]
@@ -33,8 +33,9 @@ def list_report(screen: Screen, *, everything: bool) -> None:
     for unasked in inventory.unasked:
         screen.say(unasked)
     for thing in others:
-        bare = "" if thing.folder else ".bare"  # an image is of no one lab
-        screen.say(Phrase(f"ls.{whose(thing)}{bare}", _facts(thing)))
+        bare = "" if thing.folder else ".bare"  # an image belongs to no single lab
+        facts = {"what": description(thing), "folder": thing.folder}
+        screen.say(Phrase(f"ls.{whose(thing)}{bare}", facts))
     if any(whose(thing) == LEFT_OVER for thing in others):
         screen.say(Phrase("ls.prune"))
     elif not labs and not unread:
@@ -42,7 +43,7 @@ def list_report(screen: Screen, *, everything: bool) -> None:
 
 
 def _labs(screen: Screen) -> tuple[list[dict[str, Any]], list[dict[str, str]]]:
-    """Return the labs, and by name those of which nothing can be said, and why."""
+    """Return the labs, and those that could not be read, with the reason."""
     documents = []
     unread = []
     for name in lab_names():
@@ -59,10 +60,8 @@ def _labs(screen: Screen) -> tuple[list[dict[str, Any]], list[dict[str, str]]]:
 
 
 def _table(labs: Sequence[dict[str, Any]], screen: Screen) -> Table:
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    for column in ("lab", "runtime", "up", "quorum", "clients"):
-        whole = column != "clients"  # on a narrow screen this one is cut
-        table.add_column(screen.text(Phrase(f"column.{column}")), no_wrap=whole)
+    table = screen.table("lab", "runtime", "up", "quorum", "clients", no_wrap=True)
+    table.columns[-1].no_wrap = False  # on a narrow screen, this one is cut
     for lab in labs:
         nodes = lab["nodes"]
         running = sum(1 for node in nodes if node["up"])
@@ -79,12 +78,8 @@ def _table(labs: Sequence[dict[str, Any]], screen: Screen) -> Table:
     return table
 
 
-def _facts(thing: Belonging) -> dict[str, object]:
-    return {"what": description(thing), "folder": thing.folder}
-
-
 def _row(thing: Belonging) -> dict[str, Any]:
-    """Return a thing as JSON has it."""
+    """Return a stray item as JSON data."""
     folder = thing.folder or None
     named = {"kind": thing.kind, "name": thing.name, "lab": thing.lab or None}
     return {**named, "folder": folder, "whose": whose(thing)}

@@ -57,7 +57,7 @@ def step(run: Run, screen: Screen, part: Part) -> None:
     screen.say(Phrase("replay.step"))
     at = -1
     while True:
-        asked = "" if at < 0 else _asked()
+        asked = "" if at < 0 else (sys.stdin.readline() or "q").strip().lower()
         if asked == "q":
             return
         if asked == "b":
@@ -74,11 +74,6 @@ def step(run: Run, screen: Screen, part: Part) -> None:
         number, line = lines[at]
         screen.narrate(line, tag=f"e{number}")
         screen.say(_nodes(timeline, number))
-
-
-def _asked() -> str:
-    answer = sys.stdin.readline()
-    return answer.strip().lower() if answer else "q"
 
 
 def _nodes(timeline: Timeline, number: int) -> Phrase:

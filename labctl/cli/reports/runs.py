@@ -2,8 +2,6 @@
 
 import time
 
-from rich.table import Table
-
 from labctl.lab.runs import summaries
 from labctl.screen.screen import Screen
 from labctl.story.recording.diff import Beat, compare
@@ -25,9 +23,9 @@ def show_runs(screen: Screen) -> None:
         if not unread:
             screen.say(Phrase("runs.none"))
         return
-    table = Table(box=None, pad_edge=False, padding=(0, 1))
-    for column in ("run", "began", "took", "nodes", "events", "state"):
-        table.add_column(screen.text(Phrase(f"column.{column}")), no_wrap=True)
+    table = screen.table(
+        "run", "began", "took", "nodes", "events", "state", no_wrap=True
+    )
     for row in rows:
         began = time.strftime("%Y-%m-%d %H:%M", time.localtime(row.began_ms / 1000))
         state = Phrase("runs.present" if row.present else "runs.kept")

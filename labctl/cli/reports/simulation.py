@@ -52,8 +52,7 @@ def simulate(wanted: SimRequest, screen: Screen) -> int:
     """Run schedules until one breaks a promise; tell the story of a single one."""
     kinds = _kinds(wanted.faults)
     if wanted.bug is not None and wanted.bug not in BUGS:
-        hint = Phrase("sim.no-bug.hint", {"names": tuple(BUGS)})
-        raise LabError(Phrase("sim.no-bug", {"name": wanted.bug}), hint, USAGE)
+        raise LabError.of("sim.no-bug", USAGE, name=wanted.bug, names=tuple(BUGS))
     screen.say(Phrase("sim.plan", {"seed": wanted.seed}))
     if wanted.bug is not None:
         bug = BUGS[wanted.bug]
@@ -134,8 +133,7 @@ def _kinds(faults: str | None) -> Sequence[str] | None:
         return ()
     for name in names:
         if name not in KINDS:
-            hint = Phrase("sim.no-fault.hint", {"names": tuple(KINDS)})
-            raise LabError(Phrase("sim.no-fault", {"name": name}), hint, USAGE)
+            raise LabError.of("sim.no-fault", USAGE, name=name, names=tuple(KINDS))
     return names
 
 

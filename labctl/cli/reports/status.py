@@ -1,19 +1,26 @@
-"""What the looking verbs print."""
+"""What `status` and `logs` print."""
 
-from labctl.cli.reports.tables import status_table
+from collections.abc import Sequence
+
+from rich.table import Table
+from rich.text import Text
+
 from labctl.clients.background import running
-from labctl.faults.active import faults
+from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import document as fault_document
 from labctl.faults.matrix import say_faults
 from labctl.lab.lab import Lab
 from labctl.lab.selectors import select
 from labctl.lab.status import (
+    NodeView,
     candidates,
     connect_phrase,
     document,
     verdict,
     verdict_phrase,
 )
+from labctl.screen.glyphs import shape
+from labctl.screen.screen import coloured
 from labctl.story import clock
 from labctl.words.phrase import Phrase
 
@@ -30,14 +37,12 @@ def status_report(lab: Lab) -> None:
         return
     down = [view.node.sid for view in views if not view.up]
     lab.screen.say(verdict_phrase(verdict(views), down))
-    mixed = bool(lab.topology.java) and not lab.topology.blind
-    lab.screen.show(status_table(views, lab.screen, active, impl=mixed))
+    lab.screen.show(_table(lab, views, active))
     if full := lab.full_disk(views):
         lab.screen.say(full)
     on = tuple(v.node.sid for v in views if v.answer and v.answer.stepping)
     if on:
-        hands: dict[str, object] = {"nodes": on, "lab": lab.suffix}
-        lab.screen.say(Phrase("step.status", hands))
+        lab.screen.say(Phrase("step.status", {"nodes": on}))
     lab.screen.say(connect_phrase(lab.topology))
     for helper in running(lab.folder):
         facts = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
@@ -65,3 +70,33 @@ def show_logs(lab: Lab, targets: list[str], *, last: int, follow: bool) -> None:
     finally:
         for tail in tails.values():
             tail.close()
+
+
+def _table(lab: Lab, views: Sequence[NodeView], active: Sequence[Fault]) -> Table:
+    """Return one row per node; faults have a column if there are any."""
+    screen = lab.screen
+    columns = ["node", "state", "phase", "epoch", "zxid", "client", "admin"]
+    if lab.topology.java and not lab.topology.blind:
+        columns.append("impl")
+    if active:
+        columns.append("faults")
+    table = screen.table(*columns, no_wrap=True)
+    for view in views:
+        node = view.node
+        state = shape(view.state)
+        if view.stranger:
+            state += f" · {screen.text(Phrase('stranger'))}"
+        cells: dict[str, str | Text] = {
+            "node": f"n{node.sid}",
+            "state": coloured(screen.fit(state)),
+            "client": f":{node.client}",
+            "admin": f":{node.admin}" if node.admin else "",
+            "impl": node.impl,
+            "faults": " ".join(fault.id for fault in active if node.sid in fault.nodes),
+        }
+        if answer := view.answer:
+            cells |= {"epoch": str(answer.epoch), "zxid": f"0x{answer.zxid:x}"}
+            if answer.phase:
+                cells["phase"] = screen.text(Phrase(f"PhaseChanged.{answer.phase}"))
+        table.add_row(*(cells.get(column) or "-" for column in columns))
+    return table

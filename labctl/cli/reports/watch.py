@@ -59,7 +59,7 @@ class Watch:
             self.lab.screen.narrate(line, tag=" " if self.topics else "")
 
     def _wanted(self, record: Record, line: Line) -> bool:
-        """Who names topics wants all of them, whatever their level."""
+        """Named topics are shown in full, regardless of the level."""
         if line.bare:
             return True
         if self.topics and line.level != WIRE:
@@ -68,11 +68,9 @@ class Watch:
 
     def _head(self) -> None:
         """Print who is what, when that has changed."""
-        width = _width(self.lab.screen, len(self.follower.world.peers))
-        cells = [
-            head(self.follower.world, sid, width)
-            for sid in sorted(self.follower.world.peers)
-        ]
+        world = self.follower.world
+        width = _width(self.lab.screen, len(world.peers))
+        cells = [head(world, sid, width) for sid in sorted(world.peers)]
         line = " " * _TIME_CELLS + "".join(cells)
         if line != self.heads:
             self.heads = line

@@ -71,21 +71,16 @@ def show_reason(reason: Reason, screen: Screen) -> None:
 
 def _worth_showing(chain: Sequence[ChainStep], screen: Screen) -> list[ChainStep]:
     """The root, the last, and between them what the level asks for."""
-    if not chain:
-        return []
-    shown = [step for step in chain[1:-1] if _showable(step, screen)]
-    ends = [chain[0]] if len(chain) == 1 else [chain[0], chain[-1]]
-    return [ends[0], *shown, *ends[1:]]
-
-
-def _showable(step: ChainStep, screen: Screen) -> bool:
-    return screen.level != STORY or step.line.level == STORY
+    if screen.level != STORY or len(chain) < 2:
+        return list(chain)
+    first, *between, last = chain
+    return [first, *(step for step in between if step.line.level == STORY), last]
 
 
 def _table(votes: Sequence[Cast], screen: Screen) -> Table:
-    table = Table(box=None, pad_edge=False, padding=(0, 1), collapse_padding=False)
-    for column in ("voter", "votes-for", "epoch", "zxid", "round", "heard"):
-        table.add_column(screen.text(Phrase(f"column.{column}")), no_wrap=True)
+    table = screen.table(
+        "voter", "votes-for", "epoch", "zxid", "round", "heard", no_wrap=True
+    )
     for cast in votes:
         heard = Phrase("why.heard" if cast.heard else "why.unheard")
         table.add_row(

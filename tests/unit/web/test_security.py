@@ -9,8 +9,8 @@ import pytest
 
 from labctl.web.commands import Commands
 from labctl.web.feed import Feed
-from labctl.web.guard import FILE, Guard, Request, token_of
-from labctl.web.http import CONNECTIONS_MAX, HttpServer
+from labctl.web.guard import FILE, Guard, token_of
+from labctl.web.http import CONNECTIONS_MAX, HttpRequest, HttpServer
 from labctl.web.site import Site
 from tests.unit.pictures.generated import big_run
 
@@ -237,7 +237,8 @@ def test_the_server_ends_quietly_while_somebody_watches() -> None:
 def test_no_token_is_no_key() -> None:
     nobody = Guard("", 80, exposed=False)
     for target in ("/", "/?token="):
-        asked = Request("GET", target, "localhost", "", f"{nobody.cookie}=")
+        headers = {"host": "localhost", "cookie": f"{nobody.cookie}="}
+        asked = HttpRequest("GET", target, headers, b"")
         assert nobody.refusal(asked) is not None
 
 
