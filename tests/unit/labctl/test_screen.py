@@ -13,8 +13,10 @@ from labctl.screen.line import PROTOCOL, STORY, Line
 from labctl.screen.screen import Pipe, Screen
 from labctl.words.phrase import Phrase
 
-VOTE = Phrase("VoteChanged", {"old": 1, "new": 2})
-WHY = Phrase("VoteChanged.higher-id", {"new": 2, "epoch": 0, "zxid": "0x0"})
+VOTE = Phrase("VoteChanged", {"old_leader": 1, "new_leader": 2})
+WHY = Phrase(
+    "VoteChanged.higher-id", {"new_leader": 2, "new_epoch": 0, "new_zxid": "0x0"}
+)
 
 
 def test_a_line_says_when_who_what_and_why(capsys: pytest.CaptureFixture[str]) -> None:
