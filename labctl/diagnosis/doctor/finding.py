@@ -34,7 +34,8 @@ class Finding(NamedTuple):
         """Return what to do about it, in the notation of the reader's files."""
         advice = self._part("repair", lang)
         if advice and self.notation.place and settings_in(advice):
-            return advice + visible(text(self.notation.place, lang))
+            key, facts = self.notation.place
+            return visible(text(Phrase(key, {**facts, "advice": advice}), lang))
         return advice and self.notation.rewrite(advice)
 
     def _part(self, part: str, lang: str) -> str | None:
