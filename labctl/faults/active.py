@@ -1,4 +1,4 @@
-"""Which faults are active: asked of the nodes, or read up for those that are down."""
+"""Which faults are active: as running nodes report, or else as the ledger has it."""
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
@@ -30,7 +30,7 @@ class FaultRow(NamedTuple):
 
 
 class Fault(NamedTuple):
-    """One fault over all nodes."""
+    """One fault, across all the nodes that it affects."""
 
     id: str
     kind: str
@@ -50,7 +50,7 @@ def rows(lab: Lab) -> list[FaultRow]:
         if condition == PAUSED:
             parts.append(_pause(ledger, sid))
         kinds = ledger.parts_of(sid)
-        # One that has just started does not answer yet; it has what the lab gave it.
+        # A node that has just started cannot answer yet, so trust the ledger.
         if condition == UP and (answer := lab.admin.active_faults(sid)) is not None:
             kinds = answer | {REAL: kinds.get(REAL, [])}
         for command, listed in kinds.items():
@@ -106,7 +106,7 @@ def _pause(ledger: Ledger, sid: int) -> FaultRow:
 
 
 def _unapplied(ledger: Ledger, sid: int, has: Container[str]) -> Iterator[FaultRow]:
-    """Yield the parts that a node was to get and did not: the verb was killed."""
+    """Yield the parts that never reached a node because the verb was killed."""
     for entry in ledger.unapplied():
         if sid in entry.paused:
             row = FaultRow(entry.id, sid, "", "pause", entry.detail, entry.left_ms)

@@ -1,4 +1,4 @@
-"""Chaos by a plan: the same seed and the same lab give the same plan, always."""
+"""Planned chaos: the same seed and the same lab always give the same plan."""
 
 import random
 from collections.abc import Callable, Iterator, Sequence
@@ -33,7 +33,7 @@ class ChaosStep(NamedTuple):
 
     at_ms: int  # from the beginning
     kind: str
-    nodes: tuple[int, ...]  # the nodes that it is done to
+    nodes: tuple[int, ...]  # its targets
     links: tuple[Link, ...]
     detail: str
     for_ms: int
@@ -43,7 +43,7 @@ Action = Callable[[Lab, Follower, ChaosStep], None]
 
 
 class ChaosSpec(NamedTuple):
-    """What was asked for."""
+    """The options of `labctl chaos`."""
 
     seed: int
     kinds: tuple[str, ...]
@@ -65,12 +65,12 @@ def kinds(words: str) -> tuple[str, ...]:
 
 
 def some_seed() -> int:
-    """Return a seed if none was named: small enough to be typed again."""
+    """Return a random seed that is short enough to type."""
     return int(clock.token(4), 16) % 100_000
 
 
 def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
-    """Return the faults, in order; nothing but the spec and the ids decides."""
+    """Return the faults, in order; they depend only on the spec and the ids."""
     if not spec.every_ms:
         raise no_span("", "800ms, 8s, 2m")
     dice = random.Random(f"{spec}|{sorted(sids)}")
@@ -102,7 +102,7 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
 
 
 def document(spec: ChaosSpec, steps: Sequence[ChaosStep]) -> dict[str, Any]:
-    """Return the plan as JSON has it."""
+    """Return the plan as a JSON document."""
     return {
         "v": 1,
         "seed": spec.seed,
@@ -115,7 +115,7 @@ def document(spec: ChaosSpec, steps: Sequence[ChaosStep]) -> dict[str, Any]:
 
 
 def say_plan(lab: Lab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
-    """Say what will be done, before anything is."""
+    """Print the plan before carrying it out."""
     facts = {"seed": spec.seed, "n": len(steps), "for": f"{spec.for_ms / 1000:g}"}
     lab.screen.say(Phrase("chaos.plan", facts))
     for step in steps:
@@ -154,7 +154,7 @@ def run(lab: Lab, steps: Sequence[ChaosStep], for_ms: int) -> None:
 
 
 def _all_begun(watch: Follower, world: LabWorld) -> bool:
-    """Whether every node that should live has begun to vote: a start takes a while."""
+    """Whether every node that should be running has started to vote."""
     return all(looking(world, sid) for sid in watch.expected)
 
 
@@ -167,14 +167,14 @@ def _where(step: ChaosStep) -> str:
 
 
 class Leaderless:
-    """How long nobody led: the longest stretch."""
+    """Measures the longest stretch without a leader."""
 
     def __init__(self) -> None:
         self.since: float | None = None
         self.longest_s = 0.0
 
     def look(self, *, leader: bool) -> None:
-        """Take note whether somebody leads now."""
+        """Note whether there is a leader now."""
         now = clock.monotonic()
         if leader:
             self.since = None
@@ -249,7 +249,7 @@ def _end(lab: Lab, watch: Follower, step: ChaosStep) -> None:
 
 
 def _heal_all(lab: Lab, watch: Follower) -> None:
-    """Heal all, resume all, start all."""
+    """Heal every fault, and resume or start every node."""
     watch.note(0, Phrase("chaos.heals"))
     heal(lab, [fault.id for fault in faults(lab)])
     for sid in lab.topology.sids:

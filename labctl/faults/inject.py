@@ -20,7 +20,7 @@ Bodies = Mapping[int, list[dict[str, Any]]]  # the commands for each node
 
 
 class LinkFaultSpec(NamedTuple):
-    """A fault on links, before it has a name."""
+    """A fault on links, before it has an id."""
 
     kind: str  # partition | cut | unplug | hold | delay | lose
     links: tuple[Link, ...]
@@ -29,7 +29,7 @@ class LinkFaultSpec(NamedTuple):
     from_type: str = ""
     wait: Wait = Wait(0, 0)
     times: int = 1
-    unplug: tuple[int, ...] = ()  # nodes whose cable is pulled, clients or not
+    unplug: tuple[int, ...] = ()  # nodes that are cut off from clients, too
     real: bool = False  # applied to the containers, without the nodes' knowledge
 
     @property
@@ -98,7 +98,7 @@ def set_links(lab: Lab, wanted: LinkFaultSpec) -> str:
 
 
 def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
-    """Return the fault as it can be set where Java servers send, or refuse it."""
+    """Adapt the fault to links on which Java servers send, or refuse it."""
     if wanted.real:
         return wanted
     if wanted.action != "cut":
@@ -112,7 +112,7 @@ def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
 
 
 def enforce(lab: Lab, sids: Iterable[int]) -> None:
-    """Set the written-down faults on these nodes' containers, and no others."""
+    """Make these nodes' containers match the faults in the ledger."""
     ledger = Ledger(lab.folder)
     for sid in lab.nodes(UP, among=sids):
         lab.runtime.impair(sid, ledger.parts_of(sid).get(REAL, []))
@@ -147,7 +147,7 @@ def heal(lab: Lab, names: Sequence[str]) -> None:
 
 
 def heal_links(lab: Lab, links: Iterable[Link]) -> None:
-    """Free these directions of every fault; faults elsewhere stay."""
+    """Lift all faults from these directions, leaving other links as they are."""
     ledger = Ledger(lab.folder)
     before = {row.fault for row in rows(lab)}
     for row in rows(lab):
@@ -210,7 +210,7 @@ def deadline(for_ms: int) -> float:
 
 
 def end_in_time(lab: Lab, fault: str) -> None:
-    """Have this fault healed when its time is up: by a process, or by the world."""
+    """Schedule the fault's end, in a background process or in virtual time."""
     if acting := clock.virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
         left_s = (entry.until_ms - clock.now_ms()) / 1000

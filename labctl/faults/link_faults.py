@@ -38,7 +38,7 @@ def partition(
     lab: Lab, words: Sequence[str], for_ms: int, *, real: bool = False
 ) -> None:
     """Cut the network into groups, and narrate until each side has settled."""
-    groups = grammar.groups(words, _asked(lab))
+    groups = grammar.groups(words, _candidates(lab))
     shown = grammar.shown(groups)
     wanted = LinkFaultSpec("partition", grammar.apart(groups), shown, for_ms, real=real)
     overlap = sum(map(len, groups)) > len({sid for group in groups for sid in group})
@@ -48,7 +48,7 @@ def partition(
 
 def cut(lab: Lab, link: str, for_ms: int, *, real: bool = False) -> None:
     """Cut links, and say who notices."""
-    links = grammar.links(link, _asked(lab))
+    links = grammar.links(link, _candidates(lab))
     wanted = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
     facts = {"links": _arrows(links)}
     one_way = any((b, a) not in links for a, b in links)
@@ -58,7 +58,7 @@ def cut(lab: Lab, link: str, for_ms: int, *, real: bool = False) -> None:
 
 def unplug(lab: Lab, targets: Sequence[str], for_ms: int) -> None:
     """Pull the cables of whole nodes: neither peers nor clients reach them."""
-    nodes = _asked(lab)
+    nodes = _candidates(lab)
     chosen = select(targets, nodes)
     rest = [node.sid for node in nodes if node.sid not in chosen]
     links = grammar.apart([rest, *([sid] for sid in chosen)])
@@ -68,18 +68,18 @@ def unplug(lab: Lab, targets: Sequence[str], for_ms: int) -> None:
 
 def lose(lab: Lab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     """Lose single messages, which TCP never does."""
-    links = grammar.links(link, _asked(lab))
+    links = grammar.links(link, _candidates(lab))
     kind = message(kind)
     detail = f"{times} × {kind}"
     wanted = LinkFaultSpec("lose", links, detail, for_ms, from_type=kind, times=times)
     facts = {"links": _arrows(links), "type": kind, "times": times}
     lab.screen.say(Phrase("model.fifo"))
-    _stand(lab, wanted, Phrase("lose.set", facts), Phrase("lose.why"))
+    _announce(lab, wanted, Phrase("lose.set", facts), Phrase("lose.why"))
 
 
 def hold(lab: Lab, link: str, kind: str, for_ms: int) -> None:
-    """Keep messages back, in their command; say what will be seen."""
-    links = grammar.links(link, _asked(lab))
+    """Hold messages back, in order, and say what to expect."""
+    links = grammar.links(link, _candidates(lab))
     kind = message(kind) if kind else ""
     detail = f"from {kind}" if kind else ""
     wanted = LinkFaultSpec("hold", links, detail, for_ms, from_type=kind)
@@ -87,7 +87,7 @@ def hold(lab: Lab, link: str, kind: str, for_ms: int) -> None:
     facts["limit"] = f"{lab.topology.sync_limit_s:g}"
     key = "hold.set-from" if kind else "hold.set"
     why = Phrase("hold.why-from" if kind else "hold.why", facts)
-    _stand(lab, wanted, Phrase(key, facts), why)
+    _announce(lab, wanted, Phrase(key, facts), why)
     facts["nodes"] = tuple({receiver for _, receiver in links})
     key = "hold.stale" if kind in ("COMMIT", "INFORM") else "hold.later"
     lab.screen.say(Phrase(key, facts))
@@ -96,21 +96,21 @@ def hold(lab: Lab, link: str, kind: str, for_ms: int) -> None:
 def delay(
     lab: Lab, link: str, how_long: str, for_ms: int, *, real: bool = False
 ) -> None:
-    """Let messages take longer, in their command."""
+    """Delay messages without reordering them."""
     late = grammar.wait(how_long)
-    links = grammar.links(link, _asked(lab))
+    links = grammar.links(link, _candidates(lab))
     spread = f" ± {late.jitter_ms} ms" if late.jitter_ms else ""
     detail = f"{late.ms} ms{spread}"
     wanted = LinkFaultSpec("delay", links, detail, for_ms, wait=late, real=real)
     facts = {"links": _arrows(links), "late": detail}
-    silent_ms = min(late.ms, for_ms or late.ms)  # it all comes when the fault ends
+    silent_ms = min(late.ms, for_ms or late.ms)  # everything arrives when it ends
     patient = silent_ms < lab.topology.sync_limit_s * 1000
     why = Phrase("delay.why" if patient else "delay.too-long")
-    _stand(lab, wanted, Phrase("delay.set", facts), why)
+    _announce(lab, wanted, Phrase("delay.set", facts), why)
 
 
 def heal_faults(lab: Lab, what: str) -> None:
-    """Heal one fault, or all on a link, or (`--all`) all there are."""
+    """Heal one fault, every fault on a link, or all of them."""
     active = faults(lab)
     names = [fault.id for fault in active]
     if not active:
@@ -143,8 +143,8 @@ def message(word: str) -> str:
     return name
 
 
-def _asked(lab: Lab) -> list[Candidate]:
-    """Ask who is who, and say who leads: roles are resolved once."""
+def _candidates(lab: Lab) -> list[Candidate]:
+    """Look up the nodes' roles once, and say which one leads."""
     views = lab.look()
     if leader := verdict(views).leader:
         lab.screen.say(Phrase("leader.is", {"sid": leader}))
@@ -177,8 +177,8 @@ def _break(lab: Lab, wanted: LinkFaultSpec, what: Phrase, why: Phrase) -> None:
     lab.conclude()
 
 
-def _stand(lab: Lab, wanted: LinkFaultSpec, what: Phrase, why: Phrase) -> None:
-    """Set a fault that changes nothing at once: say what is active."""
+def _announce(lab: Lab, wanted: LinkFaultSpec, what: Phrase, why: Phrase) -> None:
+    """Set a fault that has no immediate effect, and say how it will end."""
     with lab.watching() as watch:
         fault = _set(lab, watch, wanted, what, why)
         watch.until(lambda _world: True, 0.3)

@@ -1,4 +1,4 @@
-"""Who hears whom, as a matrix; and the list of faults."""
+"""The matrix of links, and the list of active faults."""
 
 from collections.abc import Mapping, Sequence
 from itertools import permutations
@@ -17,7 +17,7 @@ OPEN = "─"
 
 
 def net_report(lab: Lab) -> None:
-    """The matrix of links, then the faults; or one JSON document."""
+    """Print the matrix of links and the faults, as text or JSON."""
     views = lab.look()
     parts = rows(lab)
     in_force = [row for row in parts if row.in_force]
@@ -32,7 +32,7 @@ def net_report(lab: Lab) -> None:
 
 
 def fault_report(lab: Lab) -> None:
-    """One line per fault; or one JSON document."""
+    """Print the active faults, as text or JSON."""
     active = merged(rows(lab))
     if lab.screen.quiet:
         shown = [document(fault) for fault in active]
@@ -42,7 +42,7 @@ def fault_report(lab: Lab) -> None:
 
 
 def say_faults(lab: Lab, active: Sequence[Fault]) -> None:
-    """Say each fault in a line, with the time it has left."""
+    """Print one line per fault, with the time it has left."""
     for fault in active:
         lab.screen.say(line(fault))
     if not active:
@@ -71,7 +71,7 @@ def line(fault: Fault) -> Phrase:
 
 
 def document(fault: Fault) -> dict[str, Any]:
-    """Return a fault as JSON has it."""
+    """Return a fault as a JSON document."""
     lists = {"nodes": fault.nodes, "links": fault.links, "unapplied": fault.unapplied}
     return {**fault._asdict(), **{name: list(row) for name, row in lists.items()}}
 

@@ -26,7 +26,7 @@ _UNITS = {"k": 10, "m": 20, "g": 30}
 
 
 class NodeFaultSpec(NamedTuple):
-    """A fault of one node, before it has a name."""
+    """A fault of one node, before it has an id."""
 
     kind: str  # disk | clock
     action: str  # fsync-delay | full | torn-tail | clock
@@ -35,14 +35,14 @@ class NodeFaultSpec(NamedTuple):
 
     @property
     def detail(self) -> str:
-        """What a list of faults shows of it."""
+        """Its description in the list of faults."""
         if self.action == "clock":
             return f"{self.ms / 1000:+g} s"
         return f"{self.action} {self.ms} ms" if self.ms else self.action
 
 
 def set_node_fault(lab: Lab, sids: Sequence[int], fault: NodeFaultSpec) -> str:
-    """Set the fault in these nodes under one new name, which is returned.
+    """Set the fault in these nodes; return its id.
 
     A node that is down or paused gets its part when it starts or resumes.
     """
@@ -62,7 +62,7 @@ def cut_power(
     lab.topology.require_ours(sids, "crash")
     runs = {sid: lab.condition(sid) for sid in sids}
     for sid, condition in runs.items():
-        if condition == PAUSED:  # its power is cut in the instant in which it resumes
+        if condition == PAUSED:  # it loses power the moment it resumes
             watch.note(sid, Phrase("crash.resumed"), Phrase("crash.resumed.why"))
             resume_node(lab, sid)
             watch.set_paused(sid, paused=False)
@@ -86,7 +86,7 @@ def wipe(lab: Lab, sids: Sequence[int], what: str) -> None:
 
 
 def wipe_kind(what: str) -> str:
-    """Return what is to be wiped, or say what could be."""
+    """Validate the argument of `--what`."""
     if what not in WIPES:
         raise LabError.of("wipe.unknown", USAGE, what=what, kinds=" | ".join(WIPES))
     return what
@@ -99,7 +99,7 @@ def check_majority_remembers(
 
     A write was promised when a majority had it.  If the wiped voters and those
     that are away now make a majority, that one may lead without the write.
-    Returns what to say when it is done all the same.
+    With `out_of_model`, return a warning instead of refusing.
     """
     voters = {view.node.sid for view in views if view.node.voter}
     away = voters - {view.node.sid for view in views if view.serving}
@@ -135,7 +135,7 @@ class Limits(NamedTuple):
 
 
 def limits(memory: str, cpus: float | None) -> Limits:
-    """Return what was asked for: `64m` or `1g`, and a share of the CPUs."""
+    """Parse a memory size such as `64m` or `1g`, and a share of the CPUs."""
     match = re.fullmatch(r"(\d+)([kmg])b?", memory.lower())
     if (memory and not match) or not (memory or cpus):
         raise LabError.of("limit.none", USAGE, hint="limit.hint")
@@ -146,7 +146,7 @@ def limits(memory: str, cpus: float | None) -> Limits:
 
 
 def limit(lab: Lab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str:
-    """Limit these nodes under one new name, which is returned."""
+    """Limit these nodes' containers; return the fault's id."""
     name = next_id(lab)
     fault = FaultSet(name, "limit", tuple(sids), (), wanted.detail, for_ms)
     body = {"id": name, "to": 0, "action": "limit", **wanted._asdict()}

@@ -18,7 +18,7 @@ from labctl.words.phrase import Phrase, known_or
 from node import events
 
 SETTLE_LIMIT_S = 40.0
-RIPPLE_S = 1.5  # freed connections that were given up meanwhile end first
+RIPPLE_S = 1.5  # lets connections that were abandoned during a fault close
 
 
 class Rest:
@@ -32,16 +32,17 @@ class Rest:
         self.stable_s = patience * 1.2 + 1.0 if self.partial else 0.0
         self.limit_s = SETTLE_LIMIT_S + patience + self.stable_s
         self.seen: object = None
-        self.unsettled: LabWorld | None = None  # asked again until an event comes
+        self.unsettled: LabWorld | None = None  # no need to check it again
 
     def __call__(self, world: LabWorld) -> bool:
-        """Return whether nothing more will happen, or nothing changed since last."""
+        """Return whether nothing more will happen, or nothing has changed."""
         if world is self.unsettled or not settled(world, self.blocked):
             self.unsettled = world
             return False
         if not self.partial:
             return True
-        before, self.seen = self.seen, fingerprint(world)
+        before = self.seen
+        self.seen = fingerprint(world)
         return before == self.seen
 
 
@@ -106,7 +107,7 @@ def settle(
     rest = Rest(lab, watch.world, blocked_links)
     still = max(stable_s, rest.stable_s)
     ended = False
-    since = math.inf  # since when it is at rest
+    since = math.inf  # when it came to rest
 
     def done(world: LabWorld) -> bool:
         nonlocal ended, since

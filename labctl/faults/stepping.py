@@ -28,7 +28,7 @@ SHOWN = 12  # messages
 
 
 class Timer(NamedTuple):
-    """A time limit that stands still."""
+    """A timer that is frozen in step mode."""
 
     sid: int
     name: str  # tick | init | redial | resend | finalize
@@ -36,20 +36,20 @@ class Timer(NamedTuple):
 
 
 class HeldMessages(NamedTuple):
-    """What waits in a lab that steps."""
+    """The pending messages and timers of a lab in step mode."""
 
-    on: tuple[int, ...]  # who steps
+    on: tuple[int, ...]  # the nodes in step mode
     waiting: tuple[Message, ...]  # oldest first
-    timers: tuple[Timer, ...]  # the first one first
+    timers: tuple[Timer, ...]  # earliest first
 
 
 def stepping(lab: Lab) -> bool:
-    """Return whether somebody delivers this lab's messages by hand."""
+    """Return whether the lab is in step mode."""
     return (lab.folder / STEPPING).exists()
 
 
 def look(lab: Lab) -> HeldMessages:
-    """Ask every node that runs."""
+    """Ask every running node what it is holding."""
     on: list[int] = []
     waiting: list[Message] = []
     timers: list[Timer] = []
@@ -66,7 +66,7 @@ def look(lab: Lab) -> HeldMessages:
 
 
 def step(lab: Lab, count: int | None) -> None:
-    """Enter step mode, or deliver the oldest messages; then show what waits."""
+    """Enter step mode, or deliver the oldest messages; then list the rest."""
     fresh = _enter(lab)
     if fresh:
         lab.screen.say(Phrase("step.entered", {"nodes": tuple(fresh)}))
@@ -110,7 +110,7 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
 
 
 def go(lab: Lab) -> None:
-    """Let everything flow again; no time limit has run out meanwhile."""
+    """Leave step mode; the timers continue from where they were frozen."""
     held = look(lab)
     was = stepping(lab) or bool(held.on)
     lab.record_verb("go", [], held.on)
@@ -127,7 +127,7 @@ def go(lab: Lab) -> None:
 
 
 def show(lab: Lab) -> None:
-    """Say what waits, oldest first; or which timer would come next."""
+    """List the pending messages, oldest first, or else the next timer."""
     held = look(lab)
     if lab.screen.quiet:
         lab.screen.document(document(lab, held))
@@ -150,7 +150,7 @@ def show(lab: Lab) -> None:
 
 
 def document(lab: Lab, held: HeldMessages) -> dict[str, Any]:
-    """Return what waits, for programs."""
+    """Return the pending messages and timers as a JSON document."""
     return {
         "v": 1,
         "lab": lab.topology.lab,
@@ -172,7 +172,7 @@ def document(lab: Lab, held: HeldMessages) -> dict[str, Any]:
 
 
 def calm(watch: Follower) -> None:
-    """Narrate until nothing has come for a moment."""
+    """Narrate until the nodes have been quiet for a moment."""
     watch.until(lambda _world: True, QUIET_LIMIT_S, stable_s=QUIET_S)
 
 
@@ -204,7 +204,7 @@ def _deliver(lab: Lab, watch: Follower, message: Message) -> None:
 
 
 def _pass_time(lab: Lab, watch: Follower, held: HeldMessages) -> bool:
-    """Move every clock to the next time limit; False if none waits."""
+    """Advance every clock to the next timeout; False if there is none."""
     if not held.timers:
         return False
     timer = held.timers[0]
@@ -218,7 +218,7 @@ def _pass_time(lab: Lab, watch: Follower, held: HeldMessages) -> bool:
 
 
 def _enter(lab: Lab) -> list[int]:
-    """Make every node that runs step; return those that did not before."""
+    """Put every running node in step mode; return those that were not in it."""
     lab.topology.require_ours(lab.topology.sids, "step")
     (lab.folder / STEPPING).touch()
     fresh = []

@@ -1,4 +1,4 @@
-"""The process that outlives `labctl`: when a fault's time is up it heals it, and ends.
+"""A background process that heals a fault when its time is up, and then exits.
 
 Nodes normally expire their own faults. A paused node cannot, and no node can end a
 fault applied to its container from outside. Run as
@@ -17,7 +17,7 @@ from labctl.lab.lock import IN_TIME, locked
 from labctl.lab.topology import load
 from labctl.screen.screen import Screen
 
-_LOOK_S = 1.0  # so soon after a fault was healed this process ends, too
+_LOOK_S = 1.0  # how often to check whether the fault was healed early
 _BUSY_S = 0.2
 
 

@@ -16,12 +16,12 @@ from labctl.lab.topology import Node, Topology
 from labctl.story import clock
 
 TIMEOUT_S = 5.0
-LOOK_TIMEOUT_S = 1.0  # who only looks does not wait long
-STARTING_S = 30.0  # a process that lives may need so long until its AdminServer listens
+LOOK_TIMEOUT_S = 1.0  # read-only verbs give up quickly
+STARTING_S = 30.0  # how long a new process may take to open its AdminServer
 _POLL_S = 0.05
-LAB = "quorumlab"  # the command that speaks of what ZooKeeper does not have
+LAB = "quorumlab"  # our own command, which ZooKeeper does not have
 _BODY_MAX = 1 << 20
-# What servers of the first release call these kinds; one may run on in a lab of theirs.
+# The first release's names for these kinds; its servers may still be running.
 _FIRST_NAMES = {"active": "standing", "link-faults": "gates", "node-faults": "ills"}
 _UNKNOWN = (b"Unknown command", b"only GET is understood here")
 
@@ -40,7 +40,7 @@ def over_tcp(
 ) -> tuple[int, bytes]:
     """Send one request, as `("GET", "/commands/ruok")`; return status and body.
 
-    Raises OSError if nobody answers in time, h11.ProtocolError if it is no HTTP.
+    Raises OSError if nobody answers in time, h11.ProtocolError if it is not HTTP.
     """
     method, place = words
     headers = [("Host", f"{node.host}:{node.admin}"), ("Connection", "close")]
@@ -60,7 +60,7 @@ def over_tcp(
             if event is h11.NEED_DATA:
                 line.settimeout(max(0.001, until - clock.monotonic()))
                 data = line.recv(1 << 16)
-                if not (data or status):  # the engine's proxy speaks for no listener
+                if not (data or status):  # only Docker's proxy was listening
                     raise ConnectionResetError(ECONNRESET, "closed without an answer")
                 http.receive_data(data)
             elif isinstance(event, h11.Response):
@@ -76,7 +76,7 @@ def over_tcp(
 def look_at(
     node: Node, command: str, exchange: Exchange = over_tcp
 ) -> dict[str, Any] | None:
-    """Return what `/commands/COMMAND` answers; None if nobody there speaks JSON."""
+    """Return what `/commands/COMMAND` answers; None unless it is valid JSON."""
     if not node.admin:
         return None
     try:
@@ -158,9 +158,9 @@ class AdminClient:
     def _exchange(
         self, sid: int, words: tuple[str, str], body: bytes
     ) -> tuple[int, bytes]:
-        """Send one request; who changes a node waits until it listens.
+        """Send one request; one that changes the node waits for it to listen.
 
-        A node that was started a moment ago lives, and listens a little later.
+        A node that has just started opens its port a little later.
         """
         node = self.topology.node(sid)
         until = clock.monotonic() + (STARTING_S if words[0] != "GET" else 0.0)

@@ -58,7 +58,7 @@ def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
 
 def matches(pattern: str) -> list[Path]:
     """Expand the pattern as a shell would; LabError if nothing matches."""
-    shipped = str(SHIPPED / pattern)  # the article's three files are everywhere
+    shipped = str(SHIPPED / pattern)  # the article's files work from any folder
     names = sorted(glob.glob(pattern) or glob.glob(shipped))  # noqa: PTH207  (absolute)
     if not names:
         raise LabError.of("config.no-match", NO_MATCH, glob=pattern)
@@ -74,7 +74,7 @@ def adopted_cfg(topology: Topology, node: Node, events: str) -> str:
         setting = _SETTING.match(line)
         if setting and setting[1] in ours_instead:
             lines += [f"# {line}", f"{setting[1]}={ours_instead[setting[1]]}"]
-        elif setting and setting[1].startswith(_OURS):  # it is of another lab's server
+        elif setting and setting[1].startswith(_OURS):  # left by another lab
             lines.append(f"# {line}")
         else:
             lines.append(line)

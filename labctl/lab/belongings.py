@@ -1,11 +1,11 @@
-"""What labs have on this machine, found without their state folders.
+"""Finds the labs' resources on this machine, even without their state folders.
 
 Processes are found by their command line and the nonce of their boot, containers,
 networks, volumes and pods by their labels.  Each names the state folder it belongs to:
 
     of a lab    its folder describes the lab; a process is the one that it records
     left over   its folder does not, or records another process in its place
-    elsewhere   another user's, another machine's, or of nobody knows which folder
+    elsewhere   another user's, another machine's, or from an unknown folder
 """
 
 import contextlib
@@ -29,13 +29,13 @@ OF_A_LAB, LEFT_OVER, ELSEWHERE = "lab", "left-over", "elsewhere"
 
 
 class Inventory(NamedTuple):
-    """Everything that was found, and who could not be asked."""
+    """The resources that were found, and the places that could not be searched."""
 
     things: tuple[Belonging, ...]
     unasked: tuple[Phrase, ...] = ()
 
     def left_over(self, lab: str = "") -> tuple[Belonging, ...]:
-        """Return what no lab needs any more, of this lab or of any."""
+        """Return the leftovers of this lab, or of all labs."""
         return tuple(
             thing
             for thing in self.things
@@ -44,7 +44,7 @@ class Inventory(NamedTuple):
 
 
 def find(lab: str = "", *, engine: bool = True) -> Inventory:
-    """Look here, and in engine and clusters; `lab`: only what is of that lab."""
+    """Search this machine, the engine and the clusters, for one lab or for all."""
     if sys.platform == "emscripten":  # a browser tab has no processes and no engine
         return Inventory((), ())
     belongings = []
@@ -64,19 +64,19 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
 
 
 def whose(thing: Belonging) -> str:
-    """Return whether this is of a lab that exists, left over, or somebody else's."""
+    """Return whether it belongs to a lab, is left over, or is somebody else's."""
     if not thing.ours or (thing.kind != "image" and not thing.folder):
         return ELSEWHERE
     if thing.kind == "image" or _set_aside(Path(thing.name)):
         return LEFT_OVER
     try:
-        return OF_A_LAB if _stands(thing) else LEFT_OVER
+        return OF_A_LAB if _in_use(thing) else LEFT_OVER
     except PermissionError:
         return ELSEWHERE
 
 
 def of_home(thing: Belonging) -> bool:
-    """Return whether this is of a lab that `labctl ls` lists anyway."""
+    """Return whether it belongs to a lab that `labctl ls` lists anyway."""
     below = thing.folder == str(home() / "labs" / thing.lab)
     return below and whose(thing) == OF_A_LAB
 
@@ -106,7 +106,7 @@ def remove(thing: Belonging) -> None:
     if thing.kind == "process":
         from labctl.lab.processes import table
 
-        if thing in _processes():  # its pid may be another's by now
+        if thing in _processes():  # its pid may have been reused
             table.end_and_wait(int(thing.name))
     elif thing.kind == "folder":
         patiently(lambda: shutil.rmtree(thing.name))
@@ -131,7 +131,7 @@ def _processes() -> Iterator[Belonging]:
 
 
 def _half_removed() -> Iterator[Belonging]:
-    """Yield folders below our home that describe nothing: a verb was killed."""
+    """Yield the incomplete folders that a killed verb left in our home."""
     for path in sorted(home().glob("labs/*/")):
         if _set_aside(path) or not (path / "lab.json").exists():
             name = path.name.removeprefix(".").removesuffix(".gone")
@@ -142,12 +142,12 @@ def _half_removed() -> Iterator[Belonging]:
 
 
 def begun() -> int:
-    """Return how many exercises were begun here: they are a student's, and stay."""
+    """Count the exercises that were started here; they are never pruned."""
     return sum(1 for path in home().glob("classroom/*/") if _begun(path))
 
 
 def _begun(attempt: Path) -> bool:
-    """Whether `ex start` got as far as to say who tries what."""
+    """Whether `ex start` got as far as recording the attempt."""
     return (attempt / "attempt.json").exists()
 
 
@@ -156,7 +156,7 @@ def _set_aside(path: Path) -> bool:
     return path.name.startswith(".")
 
 
-def _stands(thing: Belonging) -> bool:
+def _in_use(thing: Belonging) -> bool:
     """Whether the folder describes a lab that has this, or an exercise."""
     if _begun(Path(thing.folder)):
         return True
@@ -200,7 +200,7 @@ def _recorded(thing: Belonging) -> Iterator[str]:
 
 @contextlib.contextmanager
 def _lock_of(thing: Belonging) -> Iterator[None]:
-    """Hold the lab's lock, if there is a place for it: nobody works on it meanwhile."""
+    """Hold the lab's lock, if the folder that contains the lock still exists."""
     place = Path(thing.folder)
     if not thing.lab or not place.parent.is_dir():
         yield

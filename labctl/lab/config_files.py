@@ -1,4 +1,4 @@
-"""A topology becomes files: `zoo.cfg` and `myid` for each node."""
+"""Turns a topology into files: `zoo.cfg` and `myid` for each node."""
 
 import base64
 import hashlib

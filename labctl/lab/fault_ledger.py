@@ -1,4 +1,4 @@
-"""The faults that were set and not healed, for nodes that cannot be asked now.
+"""A record of the active faults, for nodes that cannot be asked right now.
 
 Each node knows its own active faults.  A node that is down or paused cannot be
 asked, and one that starts again has forgotten: for them the lab keeps
@@ -15,9 +15,10 @@ from typing import Any, NamedTuple
 from labctl.lab.atomic import secret, write_whole
 from labctl.story import clock
 
-FILE, TOKEN = "faults.json", "token"
+FILE = "faults.json"
+TOKEN = "token"  # noqa: S105  (a file's name)
 STEPPING = "stepping"  # this file exists while step mode is on
-REAL = "impairments"  # the kind of command that no node gets: its container suffers it
+REAL = "impairments"  # commands for a node's container rather than the node
 
 # One node's commands, by their kind ("link-faults", …), in the form that it accepts.
 Commands = dict[str, list[dict[str, Any]]]
@@ -27,7 +28,7 @@ VERSION = 2
 _FIRST_NAMES = {"orders": "commands", "frozen": "paused"}
 _FIRST_KINDS = {"gates": "link-faults", "ills": "node-faults"}
 
-TAP_MS = 3000  # a tap stays open for so long after it was asked for
+TAP_MS = 3000  # how long a tap stays open after each request
 
 
 class Entry(NamedTuple):
@@ -79,7 +80,7 @@ class Ledger:
         return f"f{max([self.number, *used]) + 1}"
 
     def add(self, entry: Entry) -> None:
-        """Write a fault down."""
+        """Add a fault."""
         self.number = max(self.number, int(entry.id[1:]))
         self._write([*self.active(), entry])
 
@@ -136,7 +137,7 @@ class Ledger:
 
 
 def watched(folder: Path, *, now: bool = False) -> bool:
-    """Whether somebody watches the wire; `now` says that somebody does."""
+    """Return whether the wire is being watched; `now` marks it as watched."""
     mark = folder / "wire"
     with suppress(OSError, ValueError):
         if now:
@@ -146,7 +147,7 @@ def watched(folder: Path, *, now: bool = False) -> bool:
 
 
 def environment(folder: Path, sid: int) -> dict[str, str]:
-    """Return what a node that starts must know: the lab's token, its faults."""
+    """Return the variables that give a starting node its token and its faults."""
     variables = {"QUORUMLAB_TOKEN": token(folder)}
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if watched(folder):

@@ -30,12 +30,12 @@ from node.events import (
     decode,
 )
 
-_HOLD_MS = 60.0  # a slower file may still bring what was earlier
+_HOLD_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
 _LIVENESS_S = 0.25
 
 Tails = dict[int, LineTail]  # of each node
-Show = Callable[[Line, Record | None], None]  # None: the lab says it, no node
+Show = Callable[[Line, Record | None], None]  # None: the lab's own line
 
 
 class Start(NamedTuple):
@@ -57,7 +57,7 @@ class Start(NamedTuple):
 
 
 class Hooks(NamedTuple):
-    """Whom a follower tells, and whom it asks."""
+    """A follower's callbacks."""
 
     show: Show = lambda _line, _record: None
     heard: Callable[[Record], None] = lambda _record: None
@@ -85,11 +85,11 @@ class Follower:
 
     @property
     def before(self) -> Sequence[NodeView]:
-        """How the nodes were at the beginning."""
+        """The state of the nodes at the start."""
         return self.start.views
 
     def note(self, sid: int, what: Phrase, why: Phrase | None = None) -> None:
-        """Say what this command does itself, behind what has happened before."""
+        """Narrate an action of this command, after all earlier events."""
         self._read()
         self._release(float("inf"))
         now_ms = clock.now_ms()
@@ -129,7 +129,7 @@ class Follower:
             clock.sleep(poll_s)
 
     def starts(self, sid: int) -> None:
-        """Expect this node to live from now on."""
+        """Expect this node to be running from now on."""
         self.expected.add(sid)
 
     def ends(self, sid: int) -> None:
@@ -137,12 +137,12 @@ class Follower:
         self.expected.discard(sid)
 
     def fell(self, sid: int) -> None:
-        """Take note that the node's process is gone."""
+        """Note that the node's process is gone."""
         self.ends(sid)
         self.world = fallen(self.world, sid)
 
     def set_paused(self, sid: int, *, paused: bool) -> None:
-        """Take note that the node was paused or resumed."""
+        """Note that the node was paused or resumed."""
         self.world = with_pause(self.world, sid, paused=paused)
 
     def close(self) -> None:

@@ -1,7 +1,7 @@
 """Where the lab keeps its files: one folder per lab below LABCTL_HOME.
 
 labs/NAME/lab.json          what was asked for: nodes, ports, runtime
-labs/NAME/lock              who works on the lab right now
+labs/NAME/lock              who is changing the lab right now
 labs/NAME/n1/zoo.cfg        the node's configuration, as it was started
 labs/NAME/n1/data/          its disk: myid, epochs, log, snapshots
 labs/NAME/n1/node.log       its log, in ZooKeeper's wording
@@ -43,7 +43,7 @@ def usual_runtime() -> str:
 
 
 def lab_folder(name: str) -> Path:
-    """Return the lab's folder; a name must be fit for containers and paths."""
+    """Return the lab's folder; the name must be valid for containers and paths."""
     if not _NAME.fullmatch(name):
         raise LabError.of("lab.bad-name", USAGE, name=name)
     return home() / "labs" / name

@@ -21,7 +21,7 @@ from labctl.story import clock
 from labctl.words.phrase import Phrase
 from labctl.words.typed import in_lab
 
-if TYPE_CHECKING:  # who only looks at a lab needs no narrator: 60 modules less
+if TYPE_CHECKING:  # read-only verbs need no narrator, which saves 60 modules
     from labctl.lab.follower import Follower, Hooks, Show, Start, Tails
     from labctl.story.recording.recorder import Recorder
     from labctl.story.world import Peer
@@ -41,7 +41,7 @@ class Lab:
         self.screen = screen
         self.ending = folder / "ending"  # `down` has begun
         self.changed: Callable[[], None] = lambda: None  # lets others change it
-        self.verb_id = ""  # of the verb that was given last
+        self.verb_id = ""  # of the latest verb
         self.suffix = in_lab(topology.lab)
 
     @classmethod
@@ -59,7 +59,7 @@ class Lab:
         return [sid for sid in sids if self.condition(sid) in conditions]
 
     def regroup(self, topology: Topology) -> None:
-        """Have other nodes from now on; that is written down first."""
+        """Save a new topology, and switch to it."""
         save(topology, self.folder)
         self.topology = self.runtime.topology = topology
         vars(self).pop("admin", None)  # it knows where the old ones listen
@@ -76,7 +76,7 @@ class Lab:
 
     @cached_property
     def recorder(self) -> "Recorder":
-        """Return what writes the lab's own events."""
+        """Return the recorder of the lab's own events."""
         from labctl.story.recording.recorder import Recorder
 
         return Recorder(self.topology.lab, self.folder)
@@ -84,14 +84,14 @@ class Lab:
     def record_verb(
         self, verb: str, words: Sequence[str], nodes: Sequence[int]
     ) -> None:
-        """Record what somebody asked for; what follows from it names it as cause."""
+        """Record a command, which becomes the cause of the lab's next events."""
         from labctl.story.lab_events import VerbGiven
 
         event = VerbGiven(verb, tuple(words), tuple(nodes))
         self.verb_id = self.recorder.record(event)
 
     def did(self, event: Any) -> None:
-        """Record what the lab did because of that."""
+        """Record an event that the latest verb caused."""
         self.recorder.record(event, *([self.verb_id] if self.verb_id else []))
 
     @cached_property
@@ -105,7 +105,7 @@ class Lab:
         )
 
     def tails(self) -> "Tails":
-        """Begin to keep what the nodes publish; a follower narrates it later."""
+        """Start collecting the nodes' events, for a follower to narrate later."""
         from labctl.lab.java.streams import EventTail
 
         sids = self.topology.sids
@@ -128,7 +128,7 @@ class Lab:
         return Follower(self.topology.lab, self.runtime, start, hooks)
 
     def watching(self, show: "Show | None" = None) -> "closing[Follower]":
-        """Follow the nodes from their present state on, which is asked for once."""
+        """Ask the nodes for their state once, and follow them from there."""
         from labctl.lab.follower import Hooks, Start, mute_peers, world_of
         from labctl.story.lab_events import NodeEnded
 
@@ -241,7 +241,7 @@ def make_runtime(topology: Topology, folder: Path) -> Runtime:
 def changing(name: str, verb: str, screen: Screen) -> Iterator[Lab]:
     """Open the lab for a verb that changes it; only one at a time may.
 
-    Whoever only narrates from here on calls `lab.changed()`: then others may.
+    A verb that has only narration left calls `lab.changed()` to release the lock.
     """
     folder = lab_folder(name)
     with locked(folder, verb) as lock:

@@ -1,4 +1,4 @@
-"""Two labctl at once: the second one is shown who holds the lock."""
+"""The lock that lets only one command at a time change a lab."""
 
 import contextlib
 import json
@@ -13,7 +13,7 @@ from labctl.words.phrase import Phrase
 from node.system.folder_lock import HeldError, take
 from node.system.sharing import EXCLUSIVE, patiently
 
-IN_TIME = "heal in time"  # whose verb it is when a fault ends by itself: a moment
+IN_TIME = "heal in time"  # the timekeeper's verb; it holds the lock only briefly
 _MOMENT_S = 20.0
 
 
@@ -26,11 +26,11 @@ class Lock:
         self._file = file
 
     def release(self) -> None:
-        """Let others change the lab from here on; a second time does nothing."""
+        """Let others change the lab; calling it twice is safe."""
         self._file.close()
 
     def remove(self) -> None:
-        """Delete the lock file of a lab that is gone, unless somebody waits at it."""
+        """Delete the lock file of a lab that is gone, unless it is still open."""
         if EXCLUSIVE:
             self.release()
         with contextlib.suppress(FileNotFoundError, PermissionError):
@@ -42,7 +42,7 @@ def locked(folder: Path, verb: str) -> Iterator[Lock]:
     """Hold the lab for one changing verb; the lock of a dead owner is free.
 
     The lock is the kernel's, so it ends with its process; the text in the file
-    only names the owner.  It stands beside the lab's folder, which `down` deletes
+    only names the owner.  It lives beside the lab's folder, which `down` deletes
     and may delete with the lock file.
     """
     folder.parent.mkdir(parents=True, exist_ok=True)
@@ -56,9 +56,9 @@ def locked(folder: Path, verb: str) -> Iterator[Lock]:
 
 
 def held(path: Path) -> str:
-    """Return what stands in this file if somebody has locked it; "" if nobody has.
+    """Return the file's content if it is locked, or else "".
 
-    The lock is seen from where its owner is not: another container, another machine.
+    This works even if the owner is in another container or on another machine.
     """
     with contextlib.suppress(OSError), path.open(encoding="utf-8") as file:
         try:
@@ -71,7 +71,7 @@ def held(path: Path) -> str:
 def _taken(path: Path, lab: str) -> TextIO:
     """Open and lock the file; once more if `down` deleted it in between.
 
-    Who only ends a fault in time is waited for: nobody has typed that.
+    If the timekeeper holds it, wait: the user did not start that command.
     """
     end = time.monotonic() + _MOMENT_S
     while True:

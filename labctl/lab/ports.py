@@ -9,7 +9,7 @@ LOOPBACK = "127.0.0.1"
 
 
 def taken(port: int) -> bool:
-    """Return whether a server could not have this port of the loopback to itself."""
+    """Return whether this port is in use on the loopback interface."""
     try:
         if sys.platform != "linux":  # there we could bind beside a wildcard listener
             with socket.socket() as probe:
@@ -23,7 +23,7 @@ def taken(port: int) -> bool:
 
 
 def holder(port: int) -> str:
-    """Return `pid 812 (java)` for who listens there; "" if the OS does not tell."""
+    """Return `pid 812 (java)` for the listener; "" if the OS hides it."""
     from labctl.lab.processes.table import listener
 
     process = listener(port)

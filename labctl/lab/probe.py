@@ -1,4 +1,4 @@
-"""Ask a node how it is, and believe it only if it is ours.
+"""Ask a node for its state, and trust the answer only if the node is ours.
 
 The AdminServer's answer names the lab, the node and the boot nonce.  So a
 process of an earlier run, or of another program, on our port is not mistaken for
@@ -46,7 +46,7 @@ def ask(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
 
 
 def ask_words(node: Node, limit_s: float = LOOK_TIMEOUT_S) -> NodeAnswer | None:
-    """Ask a node without AdminServer by `srvr`, as people asked ZooKeeper for years.
+    """Ask a node that has no AdminServer, using the four-letter word `srvr`.
 
     The answer names no lab and no boot: ask only a process known to be ours.  A
     follower does not say whom it follows; leader 0 stands for that.

@@ -27,7 +27,7 @@ def recovered(name: str, folder: Path) -> Topology | None:
             keep(folder / TOKEN, token)
         for sid in topology.sids:
             config_files.write_container(folder, topology, sid)
-        save(topology, folder)  # last: a folder without it is no lab
+        save(topology, folder)  # last: this file is what makes it a lab
         return topology
     return None
 

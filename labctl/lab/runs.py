@@ -83,7 +83,7 @@ def kept() -> list[Path]:
 
 
 def find(name: str, lab: str, screen: Screen, parser: Parser | None = None) -> Run:
-    """Return the run that is meant: the lab's own if nothing is said.
+    """Return the run with this name; by default, the lab's own.
 
     `latest` (the lab's own while it is up, the newest kept one after that), a path,
     the name of a lab that is up, or the beginning of an id.
@@ -121,7 +121,7 @@ def load(path: Path) -> Run:
 
 
 def _version(lines: Sequence[str]) -> int:
-    """Return the version that a recording was written in; 0 if it is none."""
+    """Return the version that a recording was written in; 0 if it has none."""
     try:
         return int(json.loads(lines[0])["v"])
     except (IndexError, ValueError, KeyError, TypeError):
@@ -129,7 +129,7 @@ def _version(lines: Sequence[str]) -> int:
 
 
 def run_id(path: Path) -> str:
-    """Return the id that a kept run is called by."""
+    """Return the id of a kept run."""
     name = path.name
     for end in _ENDS:
         name = name.removesuffix(end)
@@ -139,7 +139,7 @@ def run_id(path: Path) -> str:
 def summaries(screen: Screen) -> tuple[list[RunSummary], dict[str, Phrase]]:
     """Return a row for every kept run, then for every lab that is up.
 
-    What cannot be read is named with its reason, and hides nothing else.
+    Unreadable runs are returned separately, each with the reason.
     """
     rows: list[RunSummary] = []
     unread: dict[str, Phrase] = {}

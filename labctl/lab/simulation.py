@@ -43,7 +43,7 @@ CommandLine = Callable[[Sequence[str], dict[str, object]], int]
 TYPING_S = 0.25  # passes after each verb: nobody types the next one sooner
 _BUSY = "sim/busy"  # the folder is ahead of the script
 _STREAMS = ("lab.jsonl", "n*/events.jsonl")
-_SOURCE = re.compile(rb'"src":"[^"]*",')  # a line number is no part of the story
+_SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the story
 _CONFIG = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
 

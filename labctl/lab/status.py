@@ -1,4 +1,4 @@
-"""How a lab is right now: every node asked once, and the verdict over all."""
+"""A lab's current state: each node's answer, and the overall verdict."""
 
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
@@ -98,13 +98,13 @@ def _named(view: NodeView, epoch: int, leader: int) -> NodeView:
 
 
 def groups_of(views: Iterable[NodeView]) -> Groups | None:
-    """Return by which groups the nodes count votes; None if they count heads."""
+    """Return the groups of a hierarchical quorum; None for a simple majority."""
     grouped = (v.answer.groups for v in views if v.answer is not None)
     return parse_groups(next(filter(None, grouped), ""))
 
 
 def verdict(views: Sequence[NodeView]) -> LabVerdict:
-    """Judge: a leader that serves, with a majority of voters under it."""
+    """Decide whether a majority of the voters is serving under one leader."""
     voters = tuple(view.node.sid for view in views if view.node.voter)
     majority = Quorum(voters, groups_of(views))
     answers = {v.node.sid: v.answer for v in views if v.answer and v.serving}
@@ -141,7 +141,7 @@ def connect_phrase(topology: Topology) -> Phrase:
 
 
 def candidates(views: Iterable[NodeView]) -> list[Candidate]:
-    """Return what selectors may ask."""
+    """Return the nodes as selectors see them."""
     return [
         Candidate(
             view.node.sid,

@@ -1,4 +1,4 @@
-"""What was asked for: the nodes of a lab, their roles, ports and files."""
+"""The layout of a lab: its nodes, with their roles, ports and files."""
 
 import json
 from collections.abc import Iterable, Mapping, Sequence
@@ -10,8 +10,8 @@ from labctl.lab.atomic import write_whole
 from labctl.lab.ports import LOOPBACK
 from labctl.words.phrase import Phrase
 
-# Rises whenever something is added to `lab.json`, or changed: what is older has a
-# default for what it lacks, what is newer is refused.
+# Increase this whenever `lab.json` changes. Older files get defaults for the fields
+# that they lack; newer files are refused.
 # 1: 3c1348b and eb8646a; the first knew nothing after `sync_limit_s`.
 # 2: Java servers.  A lab that never had one is still written as 1.
 FORMAT = 2
@@ -19,8 +19,10 @@ PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 CONTAINERS = ("docker", "swarm", "kubernetes")  # runtimes with their own network
 SIM = "sim"  # the runtime in virtual time
-MANY = 9  # more nodes than this only after a question
-TICK_MS, INIT_LIMIT, SYNC_LIMIT = 2000, 10, 5  # as in ZooKeeper's own sample
+MANY = 9  # more nodes than this need confirmation
+TICK_MS = 2000  # these three as in ZooKeeper's own sample
+INIT_LIMIT = 10
+SYNC_LIMIT = 5
 PATIENT = {"syncLimit": "1800"}  # an hour of ticks: `up --patient`
 _BLOCK = 100  # from one family of ports to the next with --base-port
 _ARTICLE_PORTS = (2181, 2888, 3888, 8081)  # client, quorum, election, admin
@@ -37,7 +39,7 @@ class Node(NamedTuple):
     admin: int  # 0: none
     data_dir: str
     owns_data: bool = True  # the lab made the data folder and may delete it
-    host: str = LOOPBACK  # where its ports answer; another one's, if the engine is
+    host: str = LOOPBACK  # where its ports are published; the engine may be remote
     impl: str = PYTHON
     distribution: str = ""  # of Java, a folder or an image; kept for a swap back
 
@@ -68,8 +70,8 @@ class Topology(NamedTuple):
     sync_limit_s: float = 10.0  # how long a silent learner counts as alive
     dynamic: bool = False  # its members can change while it runs (reconfigEnabled)
     settings: Mapping[str, str] = {}  # lines of zoo.cfg, in place of the lab's own
-    left: tuple[int, ...] = ()  # ids of who was removed: what they wrote is kept
-    engine: str = ""  # who has it: a Docker engine's URL, or a kubeconfig context
+    left: tuple[int, ...] = ()  # ids of removed nodes, whose output is kept
+    engine: str = ""  # a Docker engine's URL, or a kubeconfig context
     blind: bool = False  # a quiz: the screen does not show which nodes run Java
 
     @property
@@ -104,12 +106,12 @@ class Topology(NamedTuple):
 
     @property
     def forwarded(self) -> bool:
-        """Whether the lab itself keeps its ports here, also those of who is down."""
+        """Whether the lab's forwarder holds its ports, even for nodes that are down."""
         return self.runtime == "kubernetes"
 
     @property
     def connection(self) -> str:
-        """What a client is given."""
+        """The connection string for clients."""
         return ",".join(f"{node.host}:{node.client}" for node in self.nodes)
 
     def node(self, sid: int) -> Node:
@@ -118,7 +120,7 @@ class Topology(NamedTuple):
 
 
 class LabSpec(NamedTuple):
-    """The flags of `up`; None where nothing was said."""
+    """The flags of `up`; None for those that were omitted."""
 
     nodes: int | None = None
     observers: int | None = None
@@ -159,7 +161,7 @@ def _patience_s(settings: Mapping[str, str]) -> float:
 
 
 def with_roles(topology: Topology, roles: Mapping[int, str], folder: Path) -> Topology:
-    """Return the topology with these members; who was there keeps ports and data."""
+    """Return the topology with these members; existing ones keep ports and data."""
     there = {node.sid: node for node in topology.nodes}
     fresh = _nodes(roles, topology.base_port, folder)
     host = topology.nodes[0].host
@@ -188,7 +190,7 @@ def _families(base_port: int, count: int) -> tuple[int, ...]:
 
 
 def differences(spec: LabSpec, has: Topology) -> list[Phrase]:
-    """Return how the spec differs from the lab that exists; nothing said agrees."""
+    """Return how the spec differs from an existing lab, ignoring omitted flags."""
     asked = {
         "nodes": (spec.nodes, len(has.voters)),
         "observers": (spec.observers, len(has.observers)),
@@ -232,7 +234,7 @@ def as_text(topology: Topology, indent: int | None = None) -> str:
 
 
 def from_text(text: str) -> Topology:
-    """Read a description; ValueError, KeyError or TypeError if it is none."""
+    """Read a description; ValueError, KeyError or TypeError if it is invalid."""
     document = json.loads(text)
     if (version := document.pop("v")) > FORMAT:
         raise newer_format("lab.json", version, FORMAT)

@@ -9,7 +9,8 @@ from labctl.lab.fault_ledger import TAP_MS, watched
 from labctl.lab.runtime.base import UP, Runtime
 from labctl.story import clock
 
-_AGAIN_S, _RETRY_S = 1.0, 0.1
+_AGAIN_S = 1.0
+_RETRY_S = 0.1
 
 
 class Wiretap:

@@ -1,8 +1,8 @@
 """Grow and shrink a lab while it runs: `labctl add`, `remove`, `reconfig`.
 
-A server that comes is started first and follows without a vote; once it is in step
-the ensemble agrees on the new members.  One that goes is ended after that.  What is
-in force is what the ensemble says, so a verb that was cut off can be given again.
+A new server is started first and follows without a vote; once it has caught up,
+the ensemble agrees on the new members.  A leaving server is stopped after that. The
+ensemble has the last word on membership, so an interrupted verb can be run again.
 """
 
 import re
@@ -24,12 +24,12 @@ from labctl.story.lab_events import NodeAdded
 from labctl.words.phrase import Phrase
 from node.zxid import show
 
-VOTERS_MIN = 2  # ZooKeeper refuses less
+VOTERS_MIN = 2  # ZooKeeper's minimum
 ROLES: Mapping[str, str] = {"voter": VOTER, VOTER: VOTER, OBSERVER: OBSERVER}
 
 
 def add(lab: Lab, words: Sequence[str], *, observer: bool) -> None:
-    """Start servers that are new and make them members."""
+    """Start new servers and make them members."""
     _check_dynamic(lab)
     has = _roles(lab.topology)
     coming = _new_sids(words) or (max(has) + 1,)
@@ -127,7 +127,7 @@ def _check_dynamic(lab: Lab) -> None:
 
 
 def _check_quorum(lab: Lab, views: Sequence[NodeView]) -> None:
-    """Refuse at once what nobody could agree on."""
+    """Refuse right away if there is no quorum to agree on a change."""
     judged = verdict(views)
     if not judged.quorum:
         facts = {"need": judged.need, "voters": len(judged.voters), "lab": lab.suffix}

@@ -27,15 +27,15 @@ from labctl.story import clock
 from labctl.story.lab_events import LabOpened
 from labctl.words.phrase import Phrase
 
-_KILL_S = 30.0  # until the system has taken a killed process away
+_KILL_S = 30.0  # how long a killed process may take to disappear
 
 
 def up(
     name: str, spec: LabSpec, screen: Screen, *, together: bool, sure: bool
 ) -> tuple[Lab, list[NodeView]]:
-    """Bring the lab up, or what is missing of it; return what runs then.
+    """Bring up the lab, or its missing nodes; return it with the nodes' states.
 
-    `sure` answers the question that more than a dozen nodes raise.
+    `sure` skips the confirmation that a large lab needs.
     """
     folder = lab_folder(name)
     with locked(folder, "up"):
@@ -55,7 +55,7 @@ def up(
 
 
 def _check_size(spec: LabSpec, screen: Screen, *, sure: bool) -> None:
-    """Ask before so many nodes that one machine may suffer."""
+    """Refuse a single node; ask before starting enough to overload the machine."""
     if spec.nodes == 1:
         raise LabError.of("up.few", USAGE)
     count = (spec.nodes or 3) + (spec.observers or 0)
@@ -66,7 +66,7 @@ def _check_size(spec: LabSpec, screen: Screen, *, sure: bool) -> None:
 
 
 def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
-    """Start what is down; a different lab spec is a conflict that is shown."""
+    """Start the nodes that are down; refuse a spec that describes another lab."""
     existing = lab.topology
     screen = lab.screen
     if changes := plans.differences(spec, existing):
@@ -106,7 +106,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, screen: Screen) -> Lab:
             topology = _placed(topology)
     topology = choose(topology, spec.impl or ())
     if topology.runtime == "process":
-        find(os.getpid())  # who does not see processes could never end these
+        find(os.getpid())  # if we cannot see processes, we could never stop these
     plans.check_ports(topology)
     return Lab.at(topology, folder, screen)
 
@@ -130,7 +130,7 @@ def again(name: str, screen: Screen, *, together: bool) -> None:
 
 
 def _say_all(differences: Sequence[Phrase], screen: Screen) -> None:
-    """Say why a lab is refused; who reads JSON finds it beside the error."""
+    """Say why a lab is refused; with JSON output this goes to stderr."""
     for difference in differences:
         (screen.remark if screen.quiet else screen.say)(difference)
 
@@ -144,7 +144,7 @@ def _refuse_what_files_decide(spec: LabSpec, has: Topology, screen: Screen) -> N
 
 
 def _placed(topology: Topology) -> Topology:
-    """Say which engine has the lab, and where the ports answer that it publishes."""
+    """Fill in the lab's engine, and the hosts on which its ports are published."""
     if topology.runtime == "kubernetes":
         if topology.dynamic:
             raise LabError.of("cluster.static", USAGE)
@@ -254,7 +254,7 @@ def _span(ports: list[int]) -> str:
 
 
 def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
-    """Create and start; whatever fails, or Ctrl-C, undoes what was begun."""
+    """Create and start; roll back on any failure or on Ctrl-C."""
     topology = lab.topology
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.

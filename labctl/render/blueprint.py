@@ -13,11 +13,11 @@ Files = Mapping[str, str]  # path below the folder -> text
 
 
 class Blueprint(NamedTuple):
-    """A lab as it is, for a format to write down."""
+    """Everything that a format needs to know about a lab."""
 
     topology: Topology
     settings: Mapping[int, Mapping[str, str]]  # sid -> zoo.cfg, without its place
-    folder: Path  # where the files will stand, absolute
+    folder: Path  # where the files will go, absolute
     lang: str
 
     @property

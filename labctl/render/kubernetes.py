@@ -1,4 +1,4 @@
-"""A lab as objects for Kubernetes, written down with a comment above each."""
+"""A lab as Kubernetes manifests, each with a comment."""
 
 import yaml
 

@@ -56,7 +56,7 @@ class Ensemble:
             raise
 
     def close(self) -> None:
-        """End every node, and remove whatever it had."""
+        """Kill every node and delete its data."""
         end_all(self.lab, self.lab.topology.sids)
         self.lab.remove()
         self._ports.close()
@@ -110,7 +110,7 @@ def ask(folder: str, verb: str, words: tuple[Any, ...]) -> Any:
 def _planned(spec: LabSpec, folder: Path) -> tuple[socket.socket, Topology]:
     """Plan on a block of ports that no other test run has.
 
-    Who holds the first port of a block has all of it; no node listens on that one.
+    Binding the first port of a block reserves all of it; no node uses that port.
     """
     name = f"test-{token_hex(3)}"
     for first in sample(_BLOCKS, len(_BLOCKS)):

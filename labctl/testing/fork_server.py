@@ -53,7 +53,7 @@ class ForkServer:
 
 
 class ForkedNode:
-    """A node that the server started; it is asked as a `Popen` is."""
+    """A node that the server started; it can be polled like a `Popen`."""
 
     def __init__(self, server: ForkServer, pid: int) -> None:
         """No other process gets this pid before `poll` says that ours ended."""
@@ -69,7 +69,7 @@ class ForkedNode:
 
 
 def serve() -> dict[str, Any] | None:
-    """Answer requests; return None at their end, and in a new node what it is to be."""
+    """Answer requests; return None at EOF, or in a forked child its request."""
     for line in sys.stdin:
         request = json.loads(line)
         if "poll" in request:
@@ -83,7 +83,7 @@ def serve() -> dict[str, Any] | None:
 
 
 def become(folder: Path, environment: Mapping[str, str]) -> None:
-    """Take the place that a node has: its environment, its folder, its streams."""
+    """Take on a node's environment, working directory and streams."""
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(folder)

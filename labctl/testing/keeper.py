@@ -1,9 +1,9 @@
-"""The process that has the labs of a test run.
+"""The process that hosts the labs of a test run.
 
 There `node` is ours, whatever the tests import under that name.
 
     a test  ── a connection for each verb ──▶  keeper  ──▶  its labs
-            ◀── what they tell, the answer ──
+            ◀── their output, the answer ────
 
 Its input ends when the test run does, killed or not; then it ends, and its nodes too.
 """
@@ -27,7 +27,7 @@ from labctl.words.phrase import ENGLISH, Phrase, text
 
 _KEY_BYTES = 32
 _EXIT_S = 10
-_TOLD, _ANSWER, _REFUSED, _FAILED = range(4)
+_OUTPUT, _ANSWER, _REFUSED, _FAILED = range(4)
 
 
 class Keeper:
@@ -52,12 +52,12 @@ class Keeper:
             self.process.communicate(timeout=_EXIT_S)
 
     def ask(self, lab: str, verb: str, *words: object) -> Any:
-        """Print what the lab tells while it does this, and return its answer."""
+        """Run a verb, print the lab's narration, and return the result."""
         with Client(self.address, authkey=self.key) as link:
             link.send((lab, verb, words))
             while True:
                 kind, *payload = link.recv()
-                if kind == _TOLD:
+                if kind == _OUTPUT:
                     sys.stdout.write(*payload)
                 elif kind == _ANSWER:
                     return payload[0]
@@ -78,7 +78,7 @@ def _as_is(sentence: str) -> Phrase:
     return Phrase("as-is", {"text": sentence})
 
 
-class _Told(TextIOBase):
+class _Output(TextIOBase):
     """What is printed while a verb runs, sent to the test that asked for it."""
 
     def __init__(self, encoding: str) -> None:
@@ -92,29 +92,29 @@ class _Told(TextIOBase):
     def write(self, text: str) -> int:
         link: Connection | None = getattr(self.asked, "link", None)
         if link is not None:
-            link.send((_TOLD, text))
+            link.send((_OUTPUT, text))
         return len(text)
 
 
-def _serve(listener: Listener, told: _Told) -> None:
+def _serve(listener: Listener, output: _Output) -> None:
     while True:
-        with suppress(OSError, EOFError):  # who asked has left already
+        with suppress(OSError, EOFError):  # the caller has gone
             link = listener.accept()
-            threading.Thread(target=_answer, args=(link, told), daemon=True).start()
+            threading.Thread(target=_answer, args=(link, output), daemon=True).start()
 
 
-def _answer(link: Connection, told: _Told) -> None:
+def _answer(link: Connection, output: _Output) -> None:
     from labctl.testing.ensemble import ask
 
     with link, suppress(OSError, EOFError):
         lab, verb, words = link.recv()
-        told.asked.link = link
+        output.asked.link = link
         try:
             link.send((_ANSWER, ask(lab, verb, words)))
         except LabError as error:
             hint = error.hint and text(error.hint, ENGLISH)
             link.send((_REFUSED, text(error.message, ENGLISH), hint, error.code))
-        except Exception:  # noqa: BLE001  (the test shall see it, whatever it is)
+        except Exception:  # noqa: BLE001  (the test should see it, whatever it is)
             link.send((_FAILED, traceback.format_exc()))
 
 
@@ -126,9 +126,9 @@ def main() -> None:
     with Listener(authkey=key) as listener:
         sys.stdout.write(f"{listener.address}\n")
         sys.stdout.flush()
-        sys.stdout = told = _Told(sys.argv[1])
+        sys.stdout = output = _Output(sys.argv[1])
         launcher()  # a fork server imports the node while we import the lab
-        threading.Thread(target=_serve, args=(listener, told), daemon=True).start()
+        threading.Thread(target=_serve, args=(listener, output), daemon=True).start()
         sys.stdin.buffer.read()
 
 

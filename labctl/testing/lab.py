@@ -1,7 +1,7 @@
 """`ZooKeeperLab`: an ensemble that a test has to itself, and may break.
 
 Its verbs are those of `labctl`, with the same words for nodes, and each returns when
-nothing more will happen.  What they tell goes to standard output, so pytest shows the
+nothing more will happen.  Their narration goes to standard output, so pytest shows the
 story of a test that failed.
 
 The lab is in a process of its own: a program under test may have a `node.py`.
@@ -60,7 +60,7 @@ class ZooKeeperLab:
         return self
 
     def __exit__(self, *_: object) -> None:
-        """End every node, and remove whatever it had."""
+        """Kill every node and delete its data."""
         self._ask("close")
         self._folder = ""
 
@@ -78,7 +78,7 @@ class ZooKeeperLab:
 
     @property
     def connection(self) -> str:
-        """What a client is given: `127.0.0.1:2181,127.0.0.1:2182,…`."""
+        """The connection string: `127.0.0.1:2181,127.0.0.1:2182,…`."""
         return str(self._ask("connection"))
 
     @property
@@ -93,7 +93,7 @@ class ZooKeeperLab:
         return int(self._ask("leader"))
 
     def connection_to(self, *nodes: int | str) -> str:
-        """Return what a client is given to reach only these."""
+        """Return a connection string for these nodes only."""
         return str(self._ask("connection_to", _words(nodes)))
 
     def kill(self, *nodes: int | str) -> None:
@@ -105,7 +105,7 @@ class ZooKeeperLab:
         self._ask("stop", _words(nodes))
 
     def start(self, *nodes: int | str) -> None:
-        """Start nodes again; without a word, those that are down."""
+        """Start nodes again; by default, all that are down."""
         self._ask("start", _words(nodes) or ["down"])
 
     def pause(self, *nodes: int | str) -> None:
@@ -113,7 +113,7 @@ class ZooKeeperLab:
         self._ask("pause", _words(nodes))
 
     def resume(self, *nodes: int | str) -> None:
-        """Let paused nodes go on."""
+        """Resume paused nodes."""
         self._ask("resume", _words(nodes))
 
     def partition(self, groups: str) -> None:

@@ -187,7 +187,8 @@ class _Boot:
             self._voted(vote)
 
     def _voted(self, new: events.NotificationReceived) -> None:
-        old, self.vote = self.vote, new
+        old = self.vote
+        self.vote = new
         if old is None:
             self._begin(
                 events.ElectionStarted(new.round, new.leader, new.zxid, new.peer_epoch)
@@ -218,7 +219,7 @@ class _Boot:
         return [self.vote_ids[sid] for sid in senders if sid in self.vote_ids]
 
     def decided(self, state: str) -> None:
-        """The line names no winner: it is whom most of the last votes name."""
+        """The line names no winner: take the one with most of the latest votes."""
         tally = Counter(
             vote.leader
             for vote in self.votes.values()

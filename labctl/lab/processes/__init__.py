@@ -1,1 +1,1 @@
-"""The processes of this machine: the one place that knows them."""
+"""Everything that the lab does with operating-system processes."""

@@ -1,4 +1,4 @@
-"""Interrupt the main thread when this process has used so much processor time."""
+"""Interrupt the main thread when this process exceeds a limit on CPU time."""
 
 import signal
 import sys

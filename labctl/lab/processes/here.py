@@ -33,7 +33,7 @@ def find(pid: int) -> str | None:
 
 
 def alive(pid: int, start: str = "") -> bool:
-    """Return whether the process that started then lives; a hidden one does."""
+    """Return whether the process with this start time is running, or is hidden."""
     try:
         return find(pid) is not None and start in ("", started(pid))
     except LabError:

@@ -88,7 +88,7 @@ def listener(port: int) -> tuple[int, str] | None:
 
 
 def may_end(pid: int) -> bool:
-    """Return whether it lives and is ours to end."""
+    """Return whether it is running and we are allowed to kill it."""
     with suppress(psutil.Error, OSError):
         if sys.platform == "win32":  # signal 0 would be Ctrl-C
             return psutil.Process(pid).username() == psutil.Process().username()
@@ -126,7 +126,7 @@ def end_and_wait(pid: int) -> None:
 
 
 def pause(pid: int) -> None:
-    """SIGSTOP, or suspend its threads: only once, for Windows counts."""
+    """SIGSTOP, or suspend its threads: only once, because Windows counts."""
     with _acting():
         if not is_paused(pid):
             psutil.Process(pid).suspend()

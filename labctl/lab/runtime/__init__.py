@@ -1,1 +1,1 @@
-"""Where nodes run: operating-system processes, or Docker containers."""
+"""Where nodes run: as processes, containers, services or pods, or simulated."""

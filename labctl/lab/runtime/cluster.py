@@ -40,11 +40,13 @@ KINDS = {
     "PersistentVolumeClaim": CLAIMS,
     "NetworkPolicy": POLICIES,
 }
-_CONNECT_S, _ANSWER_S, _RUN_S = 5.0, 30.0, 60.0
+_CONNECT_S = 5.0
+_ANSWER_S = 30.0
+_RUN_S = 60.0
 _ERROR = 3  # the channel on which exec says how the command ended
 _SECOND = len("2024-02-11T08:20:10")
 _MERGE = "application/merge-patch+json"
-_OURS = (OSError, HTTPError, ApiException)  # how the library says that nobody answers
+_UNREACHABLE = (OSError, HTTPError, ApiException)
 
 
 class Cluster:
@@ -84,7 +86,7 @@ class Cluster:
             _good(status, reply)
 
     def patch(self, kind: str, name: str, change: Object) -> None:
-        """Change these fields of an object; None takes one away."""
+        """Change these fields of an object; None removes a field."""
         _good(*self._ask("PATCH", self.path(kind, name), body=change))
 
     def delete(self, kind: str, name: str) -> None:
@@ -133,7 +135,7 @@ class Cluster:
                 *lines, half = (half + chunk).split(b"\n")
                 yield from lines
         except LabError as error:
-            if not isinstance(error.__cause__, _OURS):
+            if not isinstance(error.__cause__, _UNREACHABLE):
                 raise
 
     def _log(
@@ -232,7 +234,7 @@ def connect(place: str = "") -> Cluster:
     except (config.ConfigException, OSError) as error:
         raise _no_cluster(str(error)) from error
     client.configuration.retries = False  # else each try is a line on the screen
-    disable_warnings(InsecureRequestWarning)  # who wrote kubeconfig has decided it
+    disable_warnings(InsecureRequestWarning)  # the kubeconfig asked for it
     client = ApiClient(client.configuration)
     return Cluster(client, place, contexts[place].get("namespace") or "default")
 
@@ -242,7 +244,7 @@ def _reaching() -> Iterator[None]:
     """Turn the library's errors about an unreachable server into a LabError."""
     try:
         yield
-    except _OURS as error:
+    except _UNREACHABLE as error:
         why = innermost(error)
         raise LabError.of("cluster.unheard", ENVIRONMENT, why=why) from error
 

@@ -1,4 +1,4 @@
-"""Nodes as containers: one network, one volume per node, labels that say whose.
+"""Nodes as containers: one network, one volume per node, and ownership labels.
 
 Only the engine is asked: what belongs to a lab is found by its labels, so a lost
 state folder loses nothing.  Configuration travels into the container as an
@@ -42,7 +42,8 @@ from labctl.lab.topology import Topology, as_text
 from labctl.words.phrase import Phrase
 
 _UID = 1000  # the image's user
-_CLIENT, _ADMIN = config_files.CONTAINER_CLIENT, 8080  # inside every container
+_CLIENT = config_files.CONTAINER_CLIENT  # inside every container
+_ADMIN = 8080
 
 
 class DockerRuntime(RemoteFiles):
@@ -67,7 +68,7 @@ class DockerRuntime(RemoteFiles):
             yield Phrase("docker.remote", {"host": host})
 
     def configure(self, sid: int) -> None:
-        """Write its zoo.cfg; the container goes that may know older members."""
+        """Write its zoo.cfg; remove a container that may list outdated members."""
         if self.topology.dynamic:
             self._replace(sid)
         super().configure(sid)
@@ -156,7 +157,7 @@ class DockerRuntime(RemoteFiles):
         return [] if packed is None else logs_in(packed)
 
     def last_words(self, sid: int) -> str:
-        """Return the last thing that the node wrote which is no event."""
+        """Return the last line of its output that is not an event."""
         container = self._container(sid)
         if container is None:
             return ""

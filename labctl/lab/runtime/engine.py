@@ -52,7 +52,7 @@ def connect(url: str = "") -> DockerClient:
     parameters = _parameters(url or endpoint())
     try:
         client = DockerClient(timeout=_TIMEOUT_S, use_ssh_client=True, **parameters)
-        if (url or endpoint()).startswith("unix:"):  # no proxy stands before a socket
+        if (url or endpoint()).startswith("unix:"):  # a socket needs no proxy
             client.api.trust_env = False  # else it is looked for with each request
         client.ping()
     except (docker.errors.DockerException, OSError) as error:

@@ -27,9 +27,10 @@ from labctl.lab.topology import load
 from labctl.shipped import python
 
 _FILE = "forwarding.pid"
-_LOOK_S = 1.0  # so soon after its lab was lost the process ends, too
-_LAST_WORDS_S = 1.0  # for the answer to a client that has said everything
-_END_S, _POLL_S = 5.0, 0.02
+_LOOK_S = 1.0  # how often to check that the lab still exists
+_LAST_WORDS_S = 1.0  # for the reply to a client that has finished sending
+_END_S = 5.0
+_POLL_S = 0.02
 
 
 def ensure(folder: Path) -> None:
@@ -88,7 +89,7 @@ def main(folder: Path) -> None:
             for listener in select.select([*listeners], [], [], _LOOK_S)[0]:
                 client, _ = listener.accept()
                 words = (cluster, client, *listeners[listener])
-                threading.Thread(target=_lead, args=words, daemon=True).start()
+                threading.Thread(target=_relay, args=words, daemon=True).start()
 
 
 def _listen(port: int) -> socket.socket:
@@ -103,7 +104,7 @@ def _listen(port: int) -> socket.socket:
         time.sleep(_POLL_S)
 
 
-def _lead(cluster: Cluster, client: socket.socket, pod: str, port: int) -> None:
+def _relay(cluster: Cluster, client: socket.socket, pod: str, port: int) -> None:
     """Carry bytes both ways until one side ends."""
     with (
         client,

@@ -33,8 +33,9 @@ from labctl.lab.topology import Topology, as_text
 from labctl.words.phrase import Phrase
 
 _PAUSED = "quorumlab.paused"
-_START_S, _POLL_S = 180.0, 0.1  # a host may have to fetch the image first
-_DISK_S = 600  # so long a pod that only has a disk may live
+_START_S = 180.0  # a host may have to fetch the image first
+_POLL_S = 0.1
+_DISK_S = 600  # the lifetime of a pod that only mounts a disk
 _STUCK = ("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull")
 # Signal only the process that carries this boot's nonce, which is the node.
 _SIGNAL = (
@@ -227,7 +228,7 @@ class KubernetesRuntime(RemoteFiles):
             return
         pod = self._new_pod(sid, self._pod(sid))
         name = pod["metadata"]["name"] = f"{self.prefix}-{sid}-disk"
-        del pod["spec"]["hostname"], pod["spec"]["subdomain"]  # it is no server
+        del pod["spec"]["hostname"], pod["spec"]["subdomain"]  # not a server
         pod["spec"]["activeDeadlineSeconds"] = _DISK_S
         _container(pod)["command"] = ["sleep", str(_DISK_S)]
         self._apply(pod)

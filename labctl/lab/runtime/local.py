@@ -22,7 +22,7 @@ class LocalFiles:
 
     def configure(self, sid: int) -> None:
         """Write its zoo.cfg and myid, and validate them with the node's parser."""
-        from labctl.lab import adopt, config_files  # who only looks needs neither
+        from labctl.lab import adopt, config_files  # read-only verbs need neither
 
         folder = self._folder(sid)
         member = self.topology.node(sid)
@@ -63,7 +63,7 @@ class LocalFiles:
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Read the log files below the folder that zoo.cfg names."""
-        from node.config import ConfigError  # who only looks at the lab reads none
+        from node.config import ConfigError  # `status` does not need it
 
         try:
             _, logs = self._data_folders(sid)

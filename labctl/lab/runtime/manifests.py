@@ -14,7 +14,8 @@ from labctl.lab.topology import Topology
 Object = dict[str, Any]
 
 ADMIN = 8080
-_QUORUM, _ELECTION = 2888, 3888
+_QUORUM = 2888
+_ELECTION = 3888
 _UID = 1000  # the image's user
 _HEALTH = ("python3", "-S", "-E", "/opt/quorumlab/node/image/quick_health.py")
 _INDEX = "apps.kubernetes.io/pod-index"

@@ -54,7 +54,7 @@ def marks_on(thing: Object) -> dict[str, str]:
 
 
 def remember(cluster: Cluster) -> None:
-    """Write down that a lab of this home has something there."""
+    """Record that a lab of this home has objects in this cluster."""
     _write(places() | {cluster.place})
 
 

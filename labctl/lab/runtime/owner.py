@@ -10,7 +10,9 @@ from pathlib import Path
 
 from labctl.lab.runtime.base import Belonging
 
-LAB, NODE, BOOT = "quorumlab.lab", "quorumlab.node", "quorumlab.boot"
+LAB = "quorumlab.lab"
+NODE = "quorumlab.node"
+BOOT = "quorumlab.boot"
 TOPOLOGY = "quorumlab.topology"  # the whole lab, as lab.json had it then
 FOLDER = "quorumlab.folder"
 

@@ -1,6 +1,6 @@
 """Nodes as processes of this machine: no engine, no root, the same node.
 
-Each node leads its own session, so a Ctrl-C at the terminal is not its business
+Each node leads its own session, so a Ctrl-C at the terminal does not reach it
 and it outlives the command that started it.  `run.json` beside its files holds
 its pid and boot nonce; a pid is believed only if its command line names our
 configuration file, because pids are reused.
@@ -78,7 +78,7 @@ class ProcessRuntime(LocalFiles):
         folder = self._folder(sid)
         boot = os.urandom(4).hex()
         variables = our_environment() | lab_environment(self.folder, sid) | {BOOT: boot}
-        self._record(sid, 0, boot)  # known before it runs: none is lost from sight
+        self._record(sid, 0, boot)  # first, so that we cannot lose track of it
         try:
             child = self._launcher_of(sid)(folder, variables)
         except OSError as error:
@@ -98,7 +98,7 @@ class ProcessRuntime(LocalFiles):
         return lambda folder, variables: launch(folder, variables, words)
 
     def terminate(self, sid: int) -> None:
-        """Ask it to end in order."""
+        """Ask it to shut down cleanly."""
         self._act(sid, table.ask_to_end)
 
     def kill(self, sid: int) -> None:
@@ -106,11 +106,11 @@ class ProcessRuntime(LocalFiles):
         self._act(sid, table.end)
 
     def pause(self, sid: int) -> None:
-        """Let it stand still."""
+        """Pause it."""
         self._act(sid, table.pause)
 
     def resume(self, sid: int) -> None:
-        """Let it go on."""
+        """Resume it."""
         self._act(sid, table.resume)
 
     def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
@@ -135,7 +135,7 @@ class ProcessRuntime(LocalFiles):
         return self.children.get(sid)
 
     def _recorded(self, sid: int) -> tuple[int, str]:
-        """Return the pid and nonce of its last boot; a spoilt record tells neither."""
+        """Return the pid and nonce of its last boot; a corrupt record has neither."""
         pid = 0
         boot = ""
         try:
@@ -154,9 +154,9 @@ class ProcessRuntime(LocalFiles):
         write_whole(self._folder(sid) / "run.json", run.encode())
 
     def _pid_of(self, sid: int, boot: str) -> int:
-        """Find a process by its nonce: who started it was killed before the pid.
+        """Find a process by its nonce, if labctl was killed before saving the pid.
 
-        Where nonces are not shown, or the record is spoilt, its zoo.cfg will do.
+        Where nonces are not shown, or the record is corrupt, its zoo.cfg will do.
         """
         config = str(self._folder(sid) / "zoo.cfg")
         for process in nodes():
@@ -179,7 +179,7 @@ class ProcessRuntime(LocalFiles):
         return command is not None and (not command or config in command)
 
     def _act(self, sid: int, act: Callable[[int], None]) -> None:
-        """Do this to the node's process, if it lives."""
+        """Apply an action to the node's process, if it is running."""
         pid, _ = self._recorded(sid)
         if pid and self._ours(pid, sid):
             try:

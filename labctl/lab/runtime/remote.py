@@ -22,7 +22,7 @@ _LOOK_S = 0.2  # asking for the present run costs milliseconds
 class Output(NamedTuple):
     """What one run of a node writes."""
 
-    run: str  # another one after each start
+    run: str  # changes with every start
     # Yields its chunks from this time on (None: all), and ends when the run does.
     chunks: Callable[[float | None], Iterator[bytes]]
 

@@ -42,7 +42,7 @@ from labctl.lab.runtime.remote import Output, lines_of
 from labctl.lab.topology import Topology
 from labctl.words.phrase import Phrase
 
-_AGAIN_NS = 5 * 10**9  # before the swarm starts again who died
+_AGAIN_NS = 5 * 10**9  # before the swarm restarts a node that exited
 _BEGUN = ("new", "pending", "assigned", "accepted", "preparing", "ready", "starting")
 _ENDED = {"complete", "failed", "rejected", "orphaned"}
 _TASK_S = 20.0
@@ -126,7 +126,7 @@ class SwarmRuntime(DockerRuntime):
         super().kill(sid)
 
     def pause(self, sid: int) -> None:
-        """Pause its processes; a LabError if they are another engine's."""
+        """Pause its processes; a LabError if they run on another host."""
         if self._named(sid) is None and self.run(sid).condition == UP:
             raise LabError.of("swarm.elsewhere", ENVIRONMENT, sid=sid)
         super().pause(sid)
