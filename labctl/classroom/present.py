@@ -198,8 +198,8 @@ def _reveal(
     for wrong in talk.exercise.misconceptions_of(step, question):
         meant = question._replace(answer=wrong.answer)
         if any(answers.right(meant, answer, talk.facts) for answer in counts):
-            facts = {"said": question.shown(wrong.answer, screen.lang)}
-            screen.say(Phrase("present.who-said", facts))
+            shown = question.shown(fill(wrong.answer, talk.facts), screen.lang)
+            screen.say(Phrase("present.who-said", {"said": shown}))
             say_text(screen, wrong.text, talk.facts, "ex.reply")
 
 

@@ -144,3 +144,13 @@ def test_what_cannot_be_simulated_is_presented_without_its_story() -> None:
     assert "not simulated" in shown.getvalue()
     assert "it was" not in shown.getvalue()
     assert isinstance(talk, Talk)
+
+
+def test_a_misconception_is_named_with_the_values_that_were_drawn():
+    talk = present.performed(library.find("stale-read"), None)
+    new = talk.facts["new"]
+    screen, shown = terminal()
+    place = Place("", 0, {"held/shown": {str(new): 3}})
+    present._show(talk, Page(REVEAL, 0, 1), place, screen)
+    heading = screen.text(Phrase("present.who-said", {"said": new}))
+    assert heading.strip() in shown.getvalue()
