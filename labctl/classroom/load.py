@@ -89,6 +89,12 @@ class _ExerciseFile(CheckedYaml):
             if bug not in BUGS:
                 at = (*where, "simulated", bug)
                 self._refuse(at, "ex.no-bug", name=bug, known=tuple(BUGS))
+        if runs := step.get("simulated"):
+            if "bug" not in self.data.get("vars", ()):
+                self._refuse(("vars", "bug"), "ex.schema.required")
+            for bug in self.data["vars"]["bug"]["pick"]:
+                if bug not in runs:
+                    self._refuse((*where, "simulated", str(bug)), "ex.schema.required")
 
     def _captures(self, where: Field, step: Any) -> None:
         for name, capture in step.get("capture", {}).items():

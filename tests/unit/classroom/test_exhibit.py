@@ -1,5 +1,6 @@
 """Logs of strangers and runs with a bug: looked at, predicted, then explained."""
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -97,3 +98,15 @@ def test_files_are_handed_out_with_the_student_s_own_values() -> None:
     )
     assert not fresh
     assert (again.files / "swapped" / "zoo2.cfg").read_text() == "mended"
+
+
+@pytest.mark.parametrize(
+    ("new", "field"),
+    [("flaw: {pick: [", "vars.bug"), ("bug: {pick: [other, ", "simulated.other")],
+)
+def test_every_bug_that_can_be_drawn_needs_its_run(tmp_path, new, field):
+    written = library.path_of("bug-replicas").read_text(encoding="utf-8")
+    path = tmp_path / "own.yaml"
+    path.write_text(re.sub(r"bug:\s*\{pick: \[", new, written), encoding="utf-8")
+    with pytest.raises(LabError, match=field):
+        library.find(str(path))
