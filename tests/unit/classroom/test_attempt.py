@@ -20,12 +20,6 @@ from tests.unit.classroom.test_load import GOOD
 ASKED = Asked("first-quorum", "", "ada", "default", again=False)
 
 
-@pytest.fixture(autouse=True)
-def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    return tmp_path
-
-
 def test_nothing_was_begun() -> None:
     with pytest.raises(LabError) as caught:
         attempt.current()

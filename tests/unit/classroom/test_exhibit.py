@@ -1,7 +1,6 @@
 """Logs of strangers and runs with a bug: looked at, predicted, then explained."""
 
 import re
-from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,12 +13,6 @@ from labctl.screen.screen import Screen
 from simulator.bugs.plant import BUGS
 
 BUGGED = ("bug-counting", "bug-replicas", "bug-sessions")
-
-
-@pytest.fixture(autouse=True)
-def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    return tmp_path
 
 
 def begun(name: str, student: str = "ada") -> attempt.Attempt:

@@ -21,12 +21,6 @@ COLUMNS, ROWS = 80, 23  # and one for what is typed
 NAME = "first-quorum"
 
 
-@pytest.fixture(autouse=True)
-def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    monkeypatch.setenv("LABCTL_HOME", str(tmp_path / "home"))
-    return tmp_path / "home"
-
-
 def terminal(lang: str = "en") -> tuple[Screen, io.StringIO]:
     screen, shown = Screen(lang), io.StringIO()
     screen.out = Console(
