@@ -44,6 +44,7 @@ class Question(NamedTuple):
     answer: Any  # a value, or {name} of a capture; None: never marked
     tolerance: float
     points: float
+    basis: str = ""  # of a fixed answer: the check that shows it, or "reasoning"
 
     def shown(self, answer: str, lang: str) -> str:
         """Return an answer as it is displayed in this language."""

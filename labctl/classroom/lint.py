@@ -159,12 +159,12 @@ def _performed(exercise: Exercise, seed: int, where: type[Stage]) -> Iterator[Ph
 
 
 def _stated_answers(exercise: Exercise) -> Iterator[str]:
-    """Yield the questions whose answer stays the same whatever the servers do."""
+    """Yield the questions whose answer is fixed and names no basis."""
     captured = {capture.name for step in exercise.steps for capture in step.captures}
     for step in exercise.steps:
         for question in step.questions:
             read = captured & set(names_in(str(question.answer)))
-            if question.answer is not None and not read:
+            if question.answer is not None and not read and not question.basis:
                 yield f"{step.id}/{question.id}"
 
 

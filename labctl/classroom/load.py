@@ -112,6 +112,8 @@ class _ExerciseFile(CheckedYaml):
             if question["type"] != "text" and "answer" not in question:
                 self._refuse((*at, "answer"), "ex.schema.required")
             self._names((*at, "answer"), question.get("answer"))
+            if question.get("basis") not in (None, "reasoning", *_ids(step["expect"])):
+                self._refuse((*at, "basis"), "ex.no-check", name=question["basis"])
 
     def _checks(self, where: Field, step: Any) -> None:
         for at, check in _each(where, step, "expect"):
@@ -247,6 +249,7 @@ def _step(data: Mapping[str, Any]) -> Step:
                 options=tuple(_option(o)["id"] for o in one.get("options", ())),
                 names=tuple(_text(_option(o)) for o in one.get("options", ())),
                 answer=one.get("answer"),
+                basis=one.get("basis", ""),
                 tolerance=one.get("tolerance", 0),
                 points=one.get("points", 1),
             )

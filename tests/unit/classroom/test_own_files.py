@@ -55,3 +55,17 @@ def test_votes_5_says_what_it_means(tmp_path):
 def test_votes_can_be_counted(tmp_path, count, solved):
     path = written(tmp_path, KILL, f"ElectionDecided, votes.count: {count}")
     assert (not list(lint(path, 1))) == solved
+
+
+@pytest.mark.parametrize(
+    ("basis", "doubts"),
+    [("", ["lint.doubt.stated"]), ("basis: written", []), ("basis: reasoning", [])],
+)
+def test_a_fixed_answer_is_doubted_unless_it_has_a_basis(tmp_path, basis, doubts):
+    path = written(tmp_path, 'answer: "{leader}"', f"answer: 2\n        {basis}")
+    assert [remark.what.key for remark in lint(path, 1)] == doubts
+
+
+def test_a_basis_is_a_check_of_the_step(tmp_path):
+    with pytest.raises(LabError, match=r"predict.0.basis: .* luck"):
+        load(written(tmp_path, 'answer: "{leader}"', "answer: 2\n        basis: luck"))
