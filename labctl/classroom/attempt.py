@@ -46,7 +46,6 @@ from labctl.story.lab_events import LabOpened
 from labctl.story.recording.order import causal
 from labctl.story.recording.recorder import FILE, Recorder
 from labctl.story.recording.run import Run
-from labctl.words.phrase import Phrase
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
@@ -159,8 +158,7 @@ def _printable(student: str) -> str:
 def _taken(attempt: Attempt) -> LabError:
     begun = attempt.exercise
     name = begun.id + (f" --variant {begun.variant}" if begun.variant else "")
-    facts = {"name": name, "student": attempt.student}
-    return LabError(Phrase("ex.other", facts), Phrase("ex.other.hint"), CONFLICT)
+    return LabError.of("ex.other", CONFLICT, name=name, student=attempt.student)
 
 
 def _last_student() -> str:
@@ -189,9 +187,7 @@ def current() -> Attempt:
         name = (classroom() / "current").read_text(encoding="utf-8").strip()
         return _read(classroom() / name)
     except FileNotFoundError:
-        raise LabError(
-            Phrase("ex.no-attempt"), Phrase("ex.no-attempt.hint"), NO_MATCH
-        ) from None
+        raise LabError.of("ex.no-attempt", NO_MATCH) from None
 
 
 def _current(name: str) -> None:
@@ -222,10 +218,7 @@ def _read(folder: Path) -> Attempt:
 
 
 def _damaged(folder: Path) -> LabError:
-    facts = {"folder": folder, "name": folder.name}
-    return LabError(
-        Phrase("ex.damaged", facts), Phrase("ex.damaged.hint", facts), CONFLICT
-    )
+    return LabError.of("ex.damaged", CONFLICT, folder=folder, name=folder.name)
 
 
 def note(attempt: Attempt, event: Any) -> None:

@@ -82,7 +82,7 @@ def revealed(exercise: Exercise, step: Step, facts: Facts, seed: int) -> list[An
         run = _chosen(step, facts)
         verdict = broken(run, seed)
         if not verdict:
-            raise LabError(Phrase("stage.unbroken", {"bug": run.bug}), None, NO_MATCH)
+            raise LabError.of("stage.unbroken", NO_MATCH, bug=run.bug)
         events.append(RunJudged(step.id, run.breaks, verdict, ""))
     return events
 
@@ -127,7 +127,7 @@ def _chosen(step: Step, facts: Facts) -> Simulated:
 def _exhibiting(screen: Screen) -> tuple[Attempt, Step, Facts]:
     mine, step, marks, _ = attempt.standing(screen)
     if not step.exhibits:
-        raise LabError(Phrase("ex.look.none"), Phrase("ex.look.none.hint"), NO_MATCH)
+        raise LabError.of("ex.look.none", NO_MATCH)
     return mine, step, marks.facts
 
 

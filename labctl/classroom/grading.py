@@ -78,8 +78,7 @@ def submissions(path: Path) -> list[Path]:
     else:
         paths = [path] if os.path.lexists(path) else []
     if not paths:
-        hint = Phrase("grade.none.hint")
-        raise LabError(Phrase("grade.none", {"path": path}), hint, NO_MATCH)
+        raise LabError.of("grade.none", NO_MATCH, path=path)
     return paths[:FILES_MAX]
 
 

@@ -37,7 +37,7 @@ def path_of(name: str) -> Path:
     if path := (with_java | by_id()).get(name):
         return path
     if Path(name).is_file():
-        raise LabError(Phrase("ex.suffix", {"name": name}), None, NO_MATCH)
+        raise LabError.of("ex.suffix", NO_MATCH, name=name)
     near = difflib.get_close_matches(name, ids(), 1, 0.6)
     hint = Phrase("ex.none.hint")
     if near:

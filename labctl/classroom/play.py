@@ -28,7 +28,7 @@ _BLOCKS = range(21_000, 31_000, 400)  # below the ports that systems hand out
 def play(prediction: str, base_port: int | None, screen: Screen) -> None:
     """Play one game, and take its lab down whatever happens."""
     if prediction and _sid(prediction) not in _SERVERS:
-        raise LabError(Phrase("play.no-server", {"said": prediction}), None, USAGE)
+        raise LabError.of("play.no-server", USAGE, said=prediction)
     lab = f"play-{secrets.token_hex(3)}"
     if screen.level == STORY:
         screen.level = BRIEF
@@ -95,4 +95,4 @@ def _free_block() -> int:
         topology = plan(spec, "play", "process", lab_folder("play"))
         if not any(taken(port) for port in topology.ports):
             return base
-    raise LabError(Phrase("play.no-ports"), Phrase("port.taken.hint"), ENVIRONMENT)
+    raise LabError.of("play.no-ports", ENVIRONMENT, hint="port.taken.hint")

@@ -34,7 +34,7 @@ from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.matching import Unresolved
 from labctl.classroom.talk import Talk, performed
 from labctl.errors import LabError
-from labctl.lab.script import write_whole
+from labctl.lab.atomic import write_whole
 from labctl.screen.line import BRIEF
 from labctl.screen.screen import Screen
 from labctl.words.phrase import Phrase

@@ -23,8 +23,7 @@ def retry(perform: Callable[[Command], None], screen: Screen, *, sure: bool) -> 
     """End the lab, repeat the earlier steps in a new one, and show the step again."""
     mine, step, marks, records = attempt.standing(screen)
     if attempt.is_finished(mine.journal):
-        hint = Phrase("ex.retry.done.hint", {"id": mine.path or mine.exercise.id})
-        raise LabError(Phrase("ex.retry.done"), hint, CONFLICT)
+        raise LabError.of("ex.retry.done", CONFLICT, id=mine.path or mine.exercise.id)
     commands = [words_of(line, marks.facts) for line in mine.exercise.preparation(step)]
     if commands and "--config" not in commands[0]:
         commands[0] += _placement(mine, records, screen)

@@ -17,7 +17,6 @@ from labctl.classroom.journal import (
 from labctl.errors import CONFLICT, LabError
 from labctl.lab.atomic import write_whole
 from labctl.story.recording.recorder import FILE
-from labctl.words.phrase import Phrase
 from node.events import encode
 
 
@@ -34,8 +33,7 @@ def go_back(lab: str, at_ms: float) -> None:
     notes = mine.journal
     later = [record for record in notes if record.at_ms > at_ms]
     if any(isinstance(r.event, PredictionLocked | StepBegan | StepDone) for r in later):
-        hint = Phrase("undo.exercise.hint", {"name": mine.exercise.id})
-        raise LabError(Phrase("undo.exercise"), hint, CONFLICT)
+        raise LabError.of("undo.exercise", CONFLICT, name=mine.exercise.id)
     for index in range(len(notes) - len(later), len(notes)):
         moment = max(at_ms - QUIET_MS, notes[index - 1].at_ms + NOTE_MS)
         notes[index] = notes[index]._replace(at_ms=moment)

@@ -97,13 +97,11 @@ class Stage(AbstractContextManager["Stage"]):
             program = ""
             words = []
         if program != "labctl":
-            raise LabError(Phrase("stage.no-verb", {"command": line}), None, USAGE)
+            raise LabError.of("stage.no-verb", USAGE, command=line)
         if words[:1] == ["heal"]:  # with nothing to heal, a lab lets any name pass
             faults = {event.fault for event in events_of(FaultSet, self.records)}
             for name in set(re.findall(r"\bf\d+\b", line)) - faults:
-                raise LabError(
-                    Phrase("stage.no-fault", {"fault": name}), None, NO_MATCH
-                )
+                raise LabError.of("stage.no-fault", NO_MATCH, fault=name)
         result = self.act(words)
         key = result.error.message.key if result.error else ""
         unanswered = words[0] == "do" and not key.startswith("target.")
@@ -119,7 +117,7 @@ class Stage(AbstractContextManager["Stage"]):
         foreign = any(re.search(r"^--lab|(^|=)java:", word) for word in words)
         if verb not in _PERFORMED | {"swap"} or foreign:
             command = shlex.join(words)
-            raise LabError(Phrase("stage.no-verb", {"command": command}), None, USAGE)
+            raise LabError.of("stage.no-verb", USAGE, command=command)
         result = self._run([*words, "--yes"] if verb == "down" else list(words))
         for path in self.box.home.glob("runs/*"):
             self.past += runs.load(path).records

@@ -176,7 +176,7 @@ def advance(screen: Screen, *, skip: bool) -> int:
         attempt.finish(mine, step, records)
     elif not skip:
         check(screen)
-        raise LabError(Phrase("ex.not-done"), Phrase("ex.not-done.hint"), ASKED_FALSE)
+        raise LabError.of("ex.not-done", ASKED_FALSE)
     at = mine.exercise.steps.index(step) + 1
     if at == len(mine.exercise.steps):
         show_sum(marks, screen)
@@ -209,8 +209,7 @@ def solve(screen: Screen, *, sure: bool) -> None:
     shown = events_of(SolutionShown, attempt.in_step(mine))
     costs = not shown and attempt.unanswered(mine, step)
     if costs and not sure and not screen.asks(Phrase("ex.solve.sure")):
-        hint = Phrase("ex.solve.hint")
-        raise LabError(Phrase("ex.solve.predict"), hint, CONFLICT)
+        raise LabError.of("ex.solve.predict", CONFLICT, hint="ex.solve.hint")
     if not shown:
         attempt.note(mine, SolutionShown(step.id, ""))
     for command in step.solution:

@@ -38,14 +38,13 @@ def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:
     """Grade and report; exit 9 if a submission was refused."""
     form, output, fresh = wanted
     if form != TEXT and form not in FORMATS:
-        hint = Phrase("grade.format.hint", {"known": (TEXT, *FORMATS)})
-        raise LabError(Phrase("grade.format", {"name": form}), hint, USAGE)
+        raise LabError.of("grade.format", USAGE, name=form, known=(TEXT, *FORMATS))
     paths = submissions(path)
     if form in ONE_ONLY and len(paths) != 1:
-        facts = {"name": f"{form} ({len(paths)})"}
         known = (TEXT, *(name for name in FORMATS if name not in ONE_ONLY))
-        hint = Phrase("grade.format.hint", {"known": known})
-        raise LabError(Phrase("grade.format", facts), hint, USAGE)
+        raise LabError.of(
+            "grade.format", USAGE, name=f"{form} ({len(paths)})", known=known
+        )
     graded = [grade(one, screen, fresh=fresh) for one in paths]
     if form == TEXT:
         for one, file in zip(graded, paths, strict=True):

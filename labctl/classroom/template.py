@@ -19,15 +19,11 @@ def new(name: str, screen: Screen) -> None:
     if not is_file_name(name):
         path = path.with_name(path.name + ".yaml")
     if not _ID.fullmatch(path.stem):
-        facts = {"name": path.stem}
-        raise LabError(Phrase("ex.new.name", facts), Phrase("ex.new.name.hint"), USAGE)
+        raise LabError.of("ex.new.name", USAGE, name=path.stem)
     text = _TEMPLATE.read_text(encoding="utf-8").replace(_NAME, path.stem)
     try:
         with path.open("x", encoding="utf-8") as file:
             file.write(text)
     except FileExistsError:
-        hint = Phrase("ex.new.exists.hint")
-        raise LabError(
-            Phrase("ex.new.exists", {"path": path}), hint, CONFLICT
-        ) from None
+        raise LabError.of("ex.new.exists", CONFLICT, path=path) from None
     screen.say(Phrase("ex.new", {"path": path}))
