@@ -39,6 +39,7 @@ steps:
         type: node
         ask: {en: "Which id do two of them share?", zh: "哪个编号被两台同时使用？"}
         answer: "{twin}"
+        basis: reasoning
         points: 2
       - id: symptom
         type: choice
@@ -48,6 +49,7 @@ steps:
           - {id: renumber, en: "the second one gets a different id", zh: "第二台会分到另一个编号"}
           - {id: spare, en: "the second one is a spare for the first", zh: "第二台是第一台的备用"}
         answer: cut
+        basis: reasoning
         points: 1
     do:
       - 'labctl up --config "{files}/same-id/zoo*.cfg"'
@@ -117,6 +119,7 @@ steps:
           - {id: missing, en: "a server is missing", zh: "缺了一台服务器"}
           - {id: client, en: "a clientPort is used twice", zh: "有 clientPort 用了两次"}
         answer: swapped
+        basis: reasoning
         points: 2
       - id: symptom
         type: choice
@@ -126,6 +129,7 @@ steps:
           - {id: no-votes, en: "no votes get through", zh: "任何选票都送不到"}
           - {id: slow, en: "everything works, but more slowly", zh: "一切正常，只是慢一些"}
         answer: elected-not-served
+        basis: reasoning
         points: 2
     do:
       - "labctl down --yes"
@@ -194,6 +198,7 @@ steps:
         type: node
         ask: {en: "Which server's address can the others not reach?", zh: "哪台服务器的地址是其他服务器连不上的？"}
         answer: 3
+        basis: reasoning
         points: 2
       - id: means
         type: choice
@@ -203,6 +208,7 @@ steps:
           - {id: all, en: "all servers", zh: "所有服务器"}
           - {id: n3, en: "n3, wherever it is", zh: "n3，无论它在哪里"}
         answer: itself
+        basis: reasoning
         points: 2
     do:
       - "labctl down --yes"
@@ -280,6 +286,7 @@ steps:
           - {id: client, en: "the client port", zh: "客户端端口"}
           - {id: data, en: "the data folder", zh: "数据目录"}
         answer: admin
+        basis: reasoning
         points: 2
       - id: symptom
         type: choice
@@ -289,6 +296,7 @@ steps:
           - {id: ends, en: "only the first server keeps running", zh: "只有第一台能继续运行"}
           - {id: no-quorum, en: "run, without a quorum", zh: "运行，但没有法定人数"}
         answer: warns
+        basis: reasoning
         points: 2
     do:
       - "labctl down --yes"

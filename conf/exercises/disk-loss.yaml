@@ -78,12 +78,14 @@ steps:
         ask: {en: "Is {acked}, which was acknowledged, still there?", zh: "已确认的 {acked} 还在吗？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "no"
+        basis: lost
         points: 2
       - id: early
         type: choice
         ask: {en: "And {early}?", zh: "{early} 呢？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "yes"
+        basis: old-kept
         points: 1
     do:
       - "labctl kill 3"

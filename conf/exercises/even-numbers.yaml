@@ -18,6 +18,7 @@ steps:
         type: number
         ask: {en: "How many failures can four servers survive?", zh: "四台服务器能容忍几台故障？"}
         answer: 1
+        basis: stopped
         points: 2
     do: ["labctl up --nodes 4 --brief", "labctl kill 1 --brief", "labctl kill 2 --brief"]
     expect:
@@ -49,6 +50,7 @@ steps:
           - {id: both, en: "both", zh: "两边都能"}
           - {id: neither, en: "neither", zh: "两边都不能"}
         answer: neither
+        basis: nobody
         points: 2
     do: ["labctl start 1 2 --brief", "labctl partition 1,2 / 3,4 --brief"]
     expect:
@@ -77,6 +79,7 @@ steps:
           - {id: "yes", en: "yes", zh: "能"}
           - {id: "no", en: "no", zh: "不能"}
         answer: "yes"
+        basis: written
         points: 2
     do:
       - "labctl down --yes"

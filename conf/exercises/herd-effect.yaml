@@ -91,6 +91,7 @@ steps:
           - {id: behind, en: "everyone behind it", zh: "它后面的所有客户端"}
           - {id: nobody, en: "nobody: it did not hold the lock", zh: "都不会，因为它没有持有锁"}
         answer: next
+        basis: reasoning
         points: 2
     do: ["labctl recipe lock --good --clients {clients}"]
     capture:

@@ -81,6 +81,7 @@ steps:
         ask: {en: "What does the second client get?", zh: "第二个客户端得到什么？"}
         options: ["OK", "BAD_VERSION", "NO_NODE"]
         answer: BAD_VERSION
+        basis: refused
         points: 2
     do:
       - 'labctl do --node 1 "set {path} 2 2"'

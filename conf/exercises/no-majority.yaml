@@ -27,12 +27,14 @@ steps:
           - {id: nothing, en: "nothing", zh: "什么也不会发生"}
           - {id: election, en: "an election", zh: "重新选举"}
         answer: nothing
+        basis: calm
         points: 1
       - id: after-two
         type: choice
         ask: {en: "May the last server answer reads?", zh: "最后一台可以应答读请求吗？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "no"
+        basis: silent
         points: 2
     do:
       - "labctl up --nodes 3"
@@ -90,6 +92,7 @@ steps:
           - {id: "yes", en: "yes", zh: "是"}
           - {id: "no", en: "no, all three are needed", zh: "不够，三台都需要"}
         answer: "yes"
+        basis: quorum
         points: 1
     do: ["labctl start 3", 'labctl do "get {path}"']
     expect:

@@ -23,6 +23,7 @@ steps:
         type: number
         ask: {en: "How many servers must have the write on disk?", zh: "需要多少台服务器的磁盘上有这次写入？"}
         answer: 2
+        basis: majority
         points: 2
     do: ["labctl up --nodes 3 --observers 2", 'labctl do --node 4 "create {path} 1"']
     expect:
@@ -74,6 +75,7 @@ steps:
           - {id: election, en: "an election", zh: "重新选举"}
           - {id: no-quorum, en: "no quorum", zh: "失去法定人数"}
         answer: nothing
+        basis: calm
         points: 2
     do: ["labctl kill observers", 'labctl do "set {path} 2"']
     expect:

@@ -35,6 +35,7 @@ steps:
           - {id: wrong-port, en: "n1's file has the wrong port", zh: "n1 的文件写错了端口"}
           - {id: no-quorum, en: "without n3 there is no quorum", zh: "没有 n3 就没有法定人数"}
         answer: not-started
+        basis: reasoning
         points: 2
       - id: way
         type: choice
@@ -100,6 +101,7 @@ steps:
           - {id: older, en: "its zxid is too old", zh: "它的 zxid 太旧"}
           - {id: id, en: "its id is lower than the other's", zh: "它的编号比对方小"}
         answer: led
+        basis: joined
         points: 2
     do: ["labctl ex reveal"]
     capture:

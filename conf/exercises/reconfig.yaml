@@ -29,6 +29,7 @@ steps:
           - {id: new, en: "3 of the 5 new voters", zh: "5 个新投票节点中的 3 个"}
           - {id: both, en: "2 of the 3 old and 3 of the 5 new", zh: "两者都要：旧名单中的 2 个和新名单中的 3 个"}
         answer: both
+        basis: joint
         points: 2
       - id: need
         type: number
@@ -94,6 +95,7 @@ steps:
           - {id: named, en: "the old leader names it", zh: "由旧 leader 指定"}
           - {id: highest, en: "always the highest id", zh: "总是编号最大的"}
         answer: named
+        basis: handed-over
         points: 2
       - id: need
         type: number
@@ -148,6 +150,7 @@ steps:
           - {id: "yes", en: "yes: they are all that is left", zh: "能：只剩它们了"}
           - {id: "no", en: "no: somebody must come back first", zh: "不能：必须先恢复一台"}
         answer: "no"
+        basis: refused
         points: 2
     do: ["labctl kill 1,3", "labctl remove 1,3", "labctl start 1,3"]
     expect:

@@ -24,6 +24,7 @@ steps:
         type: number
         ask: {en: "How many times does the leader change?", zh: "leader 会更换几次？"}
         answer: 1
+        basis: one-change
         points: 2
       - id: last
         type: node
@@ -87,6 +88,7 @@ steps:
         type: number
         ask: {en: "How many times does the leader change now?", zh: "现在 leader 会更换几次？"}
         answer: 3
+        basis: three-changes
         points: 2
     do:
       - "labctl restart leader"

@@ -33,6 +33,7 @@ steps:
           - {id: at-once, en: "it disappears at once", zh: "立即消失"}
           - {id: later, en: "it disappears after the timeout", zh: "超时后消失"}
         answer: stays
+        basis: there
         points: 2
     do:
       - "labctl up --nodes 3"
@@ -93,6 +94,7 @@ steps:
         type: number
         ask: {en: "It asks for a timeout of 1000 ms. How many ms does it get? A tick is 2000 ms.", zh: "它申请的超时是 1000 毫秒，实际得到多少毫秒？一个 tick 是 2000 毫秒。"}
         answer: 4000
+        basis: reasoning
         points: 2
       - id: when
         type: choice
@@ -102,6 +104,7 @@ steps:
           - {id: later, en: "when the leader has heard nothing for the whole timeout", zh: "leader 直到超时都没收到心跳时"}
           - {id: never, en: "never: the session was not closed", zh: "永不消失，因为会话没有关闭"}
         answer: later
+        basis: expired
         points: 2
     do:
       - "labctl down --yes"
@@ -163,6 +166,7 @@ steps:
           - {id: expires, en: "expires at n2, before n1 knows that it is cut off", zh: "在 n1 发现断网之前，就被 n2 判定过期"}
           - {id: moves, en: "moves to n2 in time", zh: "及时迁移到 n2"}
         answer: expires
+        basis: expired
         points: 2
     do:
       - 'labctl do --node 1 --async --session-timeout 4s --hold 60m "create -e {last} 1"'

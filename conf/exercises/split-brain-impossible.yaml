@@ -27,6 +27,7 @@ steps:
           - {id: three, en: "the side with three", zh: "三台的一边"}
           - {id: both, en: "both", zh: "两边都继续"}
         answer: three
+        basis: elected
         points: 2
     do:
       - "labctl up --nodes 5"

@@ -31,11 +31,13 @@ steps:
         ask: {en: "Is the write acknowledged while n1's COMMIT is held?", zh: "n1 的 COMMIT 被扣住时，写入会得到确认吗？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "yes"
+        basis: fresh
         points: 1
       - id: shown
         type: number
         ask: {en: "What does n1 return for {path}?", zh: "从 n1 读 {path}，会得到什么？"}
         answer: "{old}"
+        basis: stale
         points: 2
     do:
       - "labctl up --nodes 3 --patient"
@@ -95,6 +97,7 @@ steps:
         type: number
         ask: {en: "What does n1 return now?", zh: "现在从 n1 会读到什么？"}
         answer: "{new}"
+        basis: caught-up
         points: 1
     do: ["labctl heal --all", 'labctl do --node 1 "sync {path}" "get {path}"']
     solve: ["labctl heal --all", 'labctl do --node 1 "sync {path}"', 'labctl do --node 1 "get {path}"']

@@ -106,6 +106,7 @@ steps:
           - {id: election, en: "all three held an election", zh: "三台一起选举"}
           - {id: yielded, en: "the new leader gave way to it", zh: "新 leader 让位给它"}
         answer: nothing
+        basis: followed
         points: 2
     do: ["labctl ex reveal"]
     capture:

@@ -35,6 +35,7 @@ steps:
           - {id: error, en: "an error", zh: "一个错误"}
           - {id: nothing, en: "nothing", zh: "什么也没有"}
         answer: nothing
+        basis: reasoning
         points: 1
       - id: next
         type: node
@@ -101,6 +102,7 @@ steps:
         ask: {en: "How is n2 synchronized?", zh: "n2 如何与 leader 同步？"}
         options: ["DIFF", "SNAP", "TRUNC"]
         answer: TRUNC
+        basis: trunc
         points: 2
     do: ["labctl heal --all", "labctl start 2", 'labctl call "get {ghost}"']
     expect:
@@ -155,6 +157,7 @@ variants:
             ask: {en: "How is n2 synchronized now?", zh: "现在 n2 如何与 leader 同步？"}
             options: ["DIFF", "SNAP", "TRUNC"]
             answer: SNAP
+            basis: snap
             points: 2
         do: ["labctl heal --all", 'labctl do "create /after 1"', "labctl start 2", 'labctl call "get {ghost}"']
         expect:

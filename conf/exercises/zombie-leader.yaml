@@ -26,6 +26,7 @@ steps:
           - {id: slower, en: "slower", zh: "更慢"}
           - {id: same, en: "the same", zh: "一样"}
         answer: slower
+        basis: silent
         points: 1
     do: ["labctl up --nodes 3", "labctl pause leader", 'labctl do "create /agreed 1"']
     capture:
@@ -74,12 +75,14 @@ steps:
         ask: {en: "Can two servers briefly both claim to be the leader?", zh: "会不会有两台服务器短暂地同时自称 leader？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "yes"
+        basis: reasoning
         points: 1
       - id: two-commit
         type: choice
         ask: {en: "Can both commit a write?", zh: "两台都能提交写入吗？"}
         options: [{id: "yes", en: "yes", zh: "是"}, {id: "no", en: "no", zh: "否"}]
         answer: "no"
+        basis: no-commit
         points: 2
     do: ["labctl resume {old}", 'labctl call "get /agreed"']
     expect:

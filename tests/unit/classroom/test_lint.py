@@ -13,7 +13,9 @@ SEEDS = 1  # `labctl ex lint --seeds 20` takes minutes
 
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_a_shipped_exercise_is_as_it_says(path: Path) -> None:
-    assert [text(one.what, "en") for one in lint(path, SEEDS) if not one.warning] == []
+    remarks = list(lint(path, SEEDS))
+    assert [text(one.what, "en") for one in remarks if not one.warning] == []
+    assert "lint.doubt.stated" not in [one.what.key for one in remarks]
 
 
 @pytest.mark.parametrize(
@@ -54,7 +56,7 @@ def test_a_planted_mistake_is_found(
     [
         ("first-quorum", {"lint.doubt.race"}),
         ("kill-leader", set()),
-        ("broken-ensemble", {"lint.doubt.stated", "lint.doubt.files"}),
+        ("broken-ensemble", {"lint.doubt.files"}),
     ],
 )
 def test_what_seeds_cannot_promise_is_a_warning(name: str, doubts: set[str]) -> None:
