@@ -79,7 +79,7 @@ def submissions(path: Path) -> list[Path]:
         paths = [path] if os.path.lexists(path) else []
     if not paths:
         raise LabError.of("grade.none", NO_MATCH, path=path)
-    return paths[:FILES_MAX]
+    return paths
 
 
 def grade(

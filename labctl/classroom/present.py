@@ -29,7 +29,13 @@ from labctl.classroom.feedback import (
     say_text,
     show_head,
 )
-from labctl.classroom.grading import CPU_LIMIT_S, TooSlow, limited, submissions
+from labctl.classroom.grading import (
+    CPU_LIMIT_S,
+    FILES_MAX,
+    TooSlow,
+    limited,
+    submissions,
+)
 from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.matching import Unresolved
 from labctl.classroom.talk import Talk, performed
@@ -221,7 +227,7 @@ def predicted(talk: Talk, step: Step, question: Question) -> Counter[str]:
     latest: dict[str, str] = {}
     asked = (talk.exercise.id, talk.exercise.variant, step.id, question.id)
     with suppress(LabError):  # nobody has handed in yet
-        for path in submissions(talk.folder) if talk.folder else ():
+        for path in submissions(talk.folder)[:FILES_MAX] if talk.folder else ():
             with suppress(OSError):
                 latest |= _predictions(path, path.lstat().st_mtime_ns).get(asked, {})
     return Counter(latest.values())

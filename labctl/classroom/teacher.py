@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.feedback import show_marks
-from labctl.classroom.grading import Graded, grade, submissions
+from labctl.classroom.grading import FILES_MAX, Graded, grade, submissions
 from labctl.classroom.reports import documents, formats, page
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, NO_MATCH, USAGE, LabError
 from labctl.screen.screen import Screen
@@ -40,6 +40,8 @@ def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:
     if form != TEXT and form not in FORMATS:
         raise LabError.of("grade.format", USAGE, name=form, known=(TEXT, *FORMATS))
     paths = submissions(path)
+    if (count := len(paths)) > FILES_MAX:
+        raise LabError.of("grade.many", USAGE, path=path, count=count, limit=FILES_MAX)
     if form in ONE_ONLY and len(paths) != 1:
         known = (TEXT, *(name for name in FORMATS if name not in ONE_ONLY))
         raise LabError.of(

@@ -17,7 +17,7 @@ import pytest
 from rich.console import Console
 
 from labctl.classroom import bounds, library
-from labctl.classroom.grading import Graded, grade, submissions
+from labctl.classroom.grading import FILES_MAX, Graded, grade, submissions
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.reports import documents, formats, page
 from labctl.classroom.teacher import FORMATS, Wanted, grade_all, only, say
@@ -333,3 +333,10 @@ def test_an_unknown_format_or_check_is_one_line(folder: Path) -> None:
         grade_all(folder, Wanted("gradescope"), Screen("en"))
     with pytest.raises(LabError):
         only(one, "no/such", None, Screen("en"))
+
+
+def test_too_many_submissions_are_refused_not_skipped(tmp_path):
+    for number in range(FILES_MAX + 1):
+        (tmp_path / f"{number}.sub.gz").touch()
+    with pytest.raises(LabError, match=f"holds {FILES_MAX + 1} submissions"):
+        grade_all(tmp_path, Wanted("csv"), Screen("en"))
