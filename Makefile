@@ -109,4 +109,6 @@ $(READY) $(DEV): pyproject.toml
 	@test -n "$(PYTHON)" || { echo "Python 3.11 or newer with venv is needed (Debian: apt install python3-venv)"; exit 1; }
 	@echo "installing into .venv: about half a minute"
 	@test -x $(BIN)/python || $(PYTHON) -m venv .venv
+	@test -z '$(EXTRAS)' || $(BIN)/python -m pip install -q --disable-pip-version-check \
+	  --upgrade --no-deps --target .venv/released typer==0.28.0  # for tests/released
 	@$(BIN)/python -m pip install -q --disable-pip-version-check -e '.$(EXTRAS)' && touch $(READY) $@

@@ -16,6 +16,8 @@ import pytest
 ROOT = Path(__file__).resolve().parents[2]
 # The oldest first.  Each has a folder here, which `python -m tests.released` writes.
 RELEASED = ("3c1348b", "eb8646a")
+# They do not run on typer 0.29, so `make` installs an older one here for them.
+_LIBRARIES = Path(sys.prefix, "released")
 
 # `python -m node` or `labctl` of another tree than the one that runs this test.
 _RUN = "import runpy, sys; sys.path[0] = sys.argv.pop(1); runpy.run_module({!r}, {{}},"
@@ -54,7 +56,7 @@ class OldCli:
             **os.environ,
             "LABCTL_HOME": str(home),
             "LABCTL_LANG": "en",
-            "PYTHONPATH": str(self.tree),
+            "PYTHONPATH": f"{self.tree}{os.pathsep}{_LIBRARIES}",
             "NO_COLOR": "1",
         }
 
