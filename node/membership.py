@@ -19,7 +19,7 @@ from node.wire.jute import MalformedRecord, read_buffer
 from node.wire.txn import HEADER_BYTES
 
 _RECONFIG = struct.pack(">i", Op.RECONFIG)
-_TYPE = slice(HEADER_BYTES - 4, HEADER_BYTES)
+_TYPE_AT = HEADER_BYTES - len(_RECONFIG)
 
 
 class Membership:
@@ -107,12 +107,14 @@ class Membership:
 
 def new_config(entry: bytes) -> Ensemble | None:
     """Return the ensemble that a transaction sets; None if it is not a reconfig."""
-    return _config_in(entry) if entry[_TYPE] == _RECONFIG else None
+    return _config_in(entry) if entry.startswith(_RECONFIG, _TYPE_AT) else None
 
 
 def new_configs(txns: Iterable[tuple[int, bytes]]) -> list[Ensemble]:
     """Return the ensembles that a run of transactions sets; usually none."""
-    return [_config_in(entry) for _, entry in txns if entry[_TYPE] == _RECONFIG]
+    return [
+        _config_in(entry) for _, entry in txns if entry.startswith(_RECONFIG, _TYPE_AT)
+    ]
 
 
 def _config_in(entry: bytes) -> Ensemble:

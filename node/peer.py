@@ -105,7 +105,7 @@ class Peer:
         `now_ms` is any monotonic clock; it is only used to time elections.
         """
         match event:
-            case on.Received() if self.role:  # first, because it is the most frequent
+            case on.Received() | on.Propose() | on.OwnAck() if self.role:  # every write
                 return self._join(self._ask_role(self.role, event), now_ms)
             case election.Heard() if self._outdated(event):
                 return self._catch_up(event, now_ms)

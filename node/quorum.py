@@ -36,8 +36,8 @@ class Majority:
         what a majority has reached is committed.
         """
         voters = self.voters
-        ranked = sorted((marks[sid] for sid in marks if sid in voters), reverse=True)
-        return ranked[self.need - 1] if len(ranked) >= self.need else -1
+        ranked = sorted([marks[sid] for sid in marks if sid in voters])
+        return ranked[-self.need] if len(ranked) >= self.need else -1
 
 
 class Hierarchy(Majority):

@@ -274,9 +274,7 @@ class Server:
         now_ms = self.env.now_ms()
         leads = self.peer.state is LEADING
         applied = self.service.deliver(entries, now_ms)
-        if (
-            self.service.serving
-        ):  # excludes missed transactions received during synchronization
+        if self.service.serving:  # not while we catch up
             took_ms = self.env.now_ms() - now_ms
             self.write_times.applied(entries, took_ms, leads=leads)
         first, last = first_in(effect.proposals), last_in(effect.proposals)
@@ -398,10 +396,11 @@ class Server:
         self.requests.take(leading=leading)
         self.env.flush()  # our peers' disks work while ours does
         self.env.store.sync()
-        if self.txn_ranges.waiting and self.txn_ranges.due(self.env.now_ms()):
-            self.publish_txn_ranges()
-        elif self.txn_ranges.waiting:
-            self.env.publish_soon()
+        if self.txn_ranges.waiting:
+            if self.txn_ranges.due(self.env.now_ms()):
+                self.publish_txn_ranges()
+            else:
+                self.env.publish_soon()
         for item in service.notes:
             self._publish(note(item))
         service.notes.clear()

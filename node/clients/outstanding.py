@@ -5,7 +5,6 @@ them itself.  After outstandingChanges in ZooKeeper's ZooKeeperServer.
 """
 
 from collections.abc import KeysView
-from copy import copy
 
 from node.tree.znodes import Tree, Znode, parent_of
 
@@ -14,7 +13,9 @@ class Change:
     """What one znode will be when the transactions in flight are applied."""
 
     exists = True
-    version = cversion = aversion = 0
+    version = 0
+    cversion = 0
+    aversion = 0
     child_count = 0
     size = 0  # bytes of data
 
@@ -24,14 +25,14 @@ class Change:
         self.acl = acl  # bytes: a list that is not numbered yet
 
 
-def _of(zxid: int, node: Znode) -> Change:
-    """Return a Change initialized from a node in the tree."""
+def _of(zxid: int, node: Change | Znode) -> Change:
+    """Return a new Change that starts from an existing node."""
     change = Change(zxid, node.owner, node.acl)
     change.version = node.version
     change.cversion = node.cversion
     change.aversion = node.aversion
-    change.child_count = len(node.children or ())
-    change.size = len(node.data or b"")
+    change.child_count = child_count(node)
+    change.size = data_bytes(node)
     return change
 
 
@@ -71,7 +72,7 @@ class OutstandingChanges:
             change = _of(zxid, self.tree.nodes[path])
             self._replace(path, change)
         elif self._undo is not None:
-            change = copy(change)
+            change = _of(zxid, change)
             self._replace(path, change)
         change.zxid = zxid
         return change

@@ -1,6 +1,7 @@
 """A write on its way to the leader, and the exception that refuses one."""
 
 from dataclasses import dataclass
+from typing import Any
 
 from node.wire.client import Id
 
@@ -14,7 +15,7 @@ class Request:
     op: int
     body: bytes  # what followed the request's header
     ids: tuple[Id, ...]  # the client's authenticated identities
-    owner: object  # who serves the session: the Service here, or a learner
+    owner: Any  # who serves the session: the Service here, or a learner
 
 
 class Refused(Exception):

@@ -146,7 +146,7 @@ class Service:
         self.state.touched.clear()
         return touched
 
-    # --- counters, for srvr, mntr and the AdminServer- ------------------------
+    # --- counters, for srvr, mntr and the AdminServer -------------------------
 
     @property
     def tree(self) -> Tree:

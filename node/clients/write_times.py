@@ -8,7 +8,7 @@ together, so the first stands for all.
 from collections.abc import Callable, Sequence
 
 from node.measures import Measures, Summary
-from node.wire.txn import header_of
+from node.wire.txn import time_of
 
 SUMMARIES = (
     "commit_propagation_latency",
@@ -46,7 +46,7 @@ class WriteTimes(Measures):
         self._add("server_write_committed_time_ms", took_ms, writes - ours)
 
     def _age_ms(self, entries: Sequence[bytes]) -> int:
-        return self.wall_ms() - header_of(entries[0]).time_ms
+        return self.wall_ms() - time_of(entries[0])
 
     def _add(self, name: str, took_ms: int, writes: int) -> None:
         if took_ms >= 0 and writes > 0:

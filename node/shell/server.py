@@ -89,7 +89,8 @@ class Node:
         # A store that cannot be read is refused before anything is written.
         self.client_credentials = credentials_of(client_tls(config))
         self.peer_credentials = credentials_of(quorum_tls(config))
-        self.stopped: asyncio.Future[int] = asyncio.get_running_loop().create_future()
+        self.loop = asyncio.get_running_loop()
+        self.stopped: asyncio.Future[int] = self.loop.create_future()
         self.settling = self.publishing = False
         self.publish(note(started(config, self.pid)))
         self.node_faults = NodeFaults(self.publish)
@@ -101,7 +102,7 @@ class Node:
         self.stepping = Stepping(
             self.link_faults, self.timers, self.publish, computer.wall_s
         )
-        self.stepping.tap.now_s = asyncio.get_running_loop().time
+        self.stepping.tap.now_s = self.loop.time
         self.stepping.moved = self.server.half_tick
         self.fault_commands = self._fault_commands() if lab else {}
         injection = self.stepping if lab else self.link_faults
@@ -114,8 +115,9 @@ class Node:
             config, self, injection, self._peer_sockets("quorum")
         )
         self.config_files = ConfigFiles(config)
-        keepalive = config.flag("clientTcpKeepAlive")
-        self.client_port = ClientPort(self._endpoints(), self, keepalive=keepalive)
+        self.client_port = ClientPort(
+            self._endpoints(), self, keepalive=config.flag("clientTcpKeepAlive")
+        )
         view = View(self)
         self.words = FourLetterWords(view)
         self.commands = Commands(view)
@@ -329,13 +331,13 @@ class Node:
         """Settle once everything that is ready now was handled."""
         if not self.settling:
             self.settling = True
-            asyncio.get_running_loop().call_soon(self._settle_later)
+            self.loop.call_soon(self._settle_later)
 
     def publish_soon(self) -> None:
         """Publish the gathered writes a moment from now, by the machine's clock."""
         if not self.publishing:
             self.publishing = True
-            asyncio.get_running_loop().call_later(GATHER_MS / 1000, self._flush_events)
+            self.loop.call_later(GATHER_MS / 1000, self._flush_events)
 
     def _settle_later(self) -> None:
         self.settling = False
@@ -412,7 +414,6 @@ class Node:
         def again() -> None:
             act()
             if not self.stopped.done():
-                loop.call_later(seconds, again)
+                self.loop.call_later(seconds, again)
 
-        loop = asyncio.get_running_loop()
-        loop.call_later(seconds, again)
+        self.loop.call_later(seconds, again)

@@ -84,7 +84,7 @@ class Thread:
         self._quick_ms = quick_ms
         self._mean_ms = 2 * quick_ms  # of the latest jobs; one slow job weighs much
         self._jobs: SimpleQueue[_Task | None] = SimpleQueue()
-        self._thread: threading.Thread | None = None
+        self._worker: threading.Thread | None = None
         self._running: _Task | None = None
         self._here = False  # the loop is doing one itself
 
@@ -98,11 +98,11 @@ class Thread:
             else:
                 self._do_here(task)
             return
-        if self._thread is None:
-            self._thread = threading.Thread(
+        if self._worker is None:
+            self._worker = threading.Thread(
                 target=self._work, name=self._name, daemon=True
             )
-            self._thread.start()
+            self._worker.start()
         task.handed_over = True
         self._jobs.put(task)
 
@@ -120,9 +120,9 @@ class Thread:
 
     def close(self) -> None:
         """End the thread."""
-        if self._thread is not None:
+        if self._worker is not None:
             self._jobs.put(None)
-            self._thread.join()
+            self._worker.join()
 
     def _work(self) -> None:
         while (task := self._jobs.get()) is not None:

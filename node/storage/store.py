@@ -257,7 +257,7 @@ class Store:
         """Write a tree that a leader sent in the background; then call `done`.
 
         It takes seconds if the tree is large, and votes and timers must keep running.
-        `moved` is called forevery piece.  The old files stay until `adopt`.
+        `moved` is called for every piece.  The old files stay until `adopt`.
         """
         self.drop_snapshot()
         self._snapshot = self._ahead_jobs(tree, zxid, moved, done)

@@ -1,7 +1,7 @@
 """The digest of a tree: one number that is the same wherever the tree is the same.
 
-It is the sum of a CRC-32 forevery znode (`Znode.checksum`).  So a change does not touch
-the rest: the node's old checksum is taken out and its new one added.  Leaders add the
+It is the sum of a CRC-32 for every znode (`Znode.checksum`).  So a change leaves the
+rest alone: the node's old checksum is taken out and its new one added.  Leaders add the
 digest to transactions, every server compares it with that of its own tree, and so any
 divergence is detected, whatever its cause.
 

@@ -5,7 +5,6 @@ the few nodes that they touch, using the same code that will change the tree its
 """
 
 from collections.abc import Iterable
-from copy import copy
 
 from node.tree.apply import apply
 from node.tree.digest import TreeDigest
@@ -15,9 +14,8 @@ from node.tree.znodes import Tree, is_session
 def digest_after(tree: Tree, paths: Iterable[str], entries: Iterable[bytes]) -> int:
     """Return the digest after `entries`, which change nothing but `paths`."""
     ahead = Tree()
-    nodes = {path: copy(tree.nodes[path]) for path in paths if path in tree.nodes}
+    nodes = {path: tree.nodes[path].copy() for path in paths if path in tree.nodes}
     for path, node in nodes.items():
-        node.children = None  # they belong to the tree and are not in the digest
         if node.owner and is_session(node.owner):
             ahead.ephemerals.setdefault(node.owner, {})[path] = None
     if "/" in nodes:

@@ -64,6 +64,17 @@ class Znode:
         self.children: Names | None = None
         self.stat: bytes | None = None
 
+    def copy(self) -> "Znode":
+        """Return a node with the same data and versions, but without children."""
+        twin = Znode(self.data, self.acl, self.owner, self.czxid, self.ctime)
+        twin.mzxid = self.mzxid
+        twin.pzxid = self.pzxid
+        twin.mtime = self.mtime
+        twin.version = self.version
+        twin.cversion = self.cversion
+        twin.aversion = self.aversion
+        return twin
+
     def packed_stat(self) -> bytes:
         """Return the 68 bytes that clients get; the caller must not cache them.
 

@@ -14,6 +14,7 @@ from node.wire import limits
 from node.wire.client import ACL, Op
 from node.wire.jute import (
     INT,
+    LONG,
     Bool,
     Buffer,
     Int,
@@ -27,14 +28,12 @@ from node.wire.jute import (
 # clientId, cxid, zxid, time, type
 HEADER = struct.Struct(">qiqqi")
 HEADER_BYTES = HEADER.size  # 32
-_ZXID = struct.Struct(">q")
 _ZXID_AT = 12
+_TIME_AT = 20
 
 DIGEST = struct.Struct(">iq")  # version, digest of the tree
 DIGEST_VERSION = 2
-DIGEST_HEAD = DIGEST_VERSION.to_bytes(
-    4, "big"
-)  # 12 bytes before the end, if it is there
+DIGEST_HEAD = INT.pack(DIGEST_VERSION)  # 12 bytes before the end, if it is there
 
 
 class TxnHeader(NamedTuple):
@@ -51,8 +50,13 @@ def zxid_of(entry: bytes) -> int:
     """Return the zxid of an entry without decoding the rest of it."""
     if len(entry) < HEADER_BYTES:
         raise MalformedRecord(f"a transaction of {len(entry)} bytes")
-    zxid: int = _ZXID.unpack_from(entry, _ZXID_AT)[0]
+    zxid: int = LONG.unpack_from(entry, _ZXID_AT)[0]
     return zxid
+
+
+def time_of(entry: bytes) -> int:
+    """Return when its leader made an entry, in milliseconds since 1970."""
+    return int.from_bytes(entry[_TIME_AT : _TIME_AT + LONG.size], signed=True)
 
 
 def header_of(entry: bytes) -> TxnHeader:
@@ -100,7 +104,7 @@ class CreateTxn(NamedTuple):
     data: Buffer
     acl: tuple[ACL, ...]
     ephemeral: Bool
-    parent_cversion: Int  # how many children the parent has usual had
+    parent_cversion: Int  # how many children the parent has ever had
 
 
 class CreateContainerTxn(NamedTuple):
