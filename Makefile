@@ -12,7 +12,7 @@ KNOWN   = command -v labctl >/dev/null || \
 # come in their order: sorted by their number of tests, the longest would come last.
 LANES  ?= 3
 
-.PHONY: up play down test check fix bench bench-page bench-sim bench-site site bench-scale stalls sim stories pictures torture mutants windows macos all clean
+.PHONY: up play down test check fix bench bench-compiled bench-page bench-sim bench-site site bench-scale stalls sim stories pictures torture mutants windows macos all clean
 
 up: $(READY)  ## three servers, a leader, and what to try next
 	$(BIN)/labctl up --nodes 3
@@ -39,6 +39,10 @@ fix: $(DEV)  ## let ruff repair what it can
 
 bench: $(NEWEST)/ready  ## us and Java ZooKeeper 3.8.0, side by side
 	$(NEWEST)/bin/python -m bench.compare $(ARGS)
+
+bench-compiled: $(NEWEST)/ready  ## what mypyc would gain
+	$(NEWEST)/bin/python -m pip install -q --disable-pip-version-check 'mypy[mypyc]'
+	$(NEWEST)/bin/python -m bench.compiled $(ARGS)
 
 bench-scale: $(NEWEST)/ready  ## what more voters and observers cost
 	$(NEWEST)/bin/python -m bench.scale $(ARGS)

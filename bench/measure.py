@@ -134,8 +134,11 @@ def memory_mib(server: Server) -> float:
     return int(pss[1]) / 1024
 
 
-def machine(where: Path) -> list[str]:
-    """Return what the figures hang on: the machine, its disk, what ran."""
+def machine(where: Path, beside: str = "") -> list[str]:
+    """Return what the figures hang on: the machine, its disk, what ran.
+
+    `beside` is what the node was compared with, if that is not Java.
+    """
     cpu = next(
         (
             line.split(":", 1)[1].strip()
@@ -144,13 +147,14 @@ def machine(where: Path) -> list[str]:
         ),
         platform.processor(),
     )
-    kind = _said(["stat", "-f", "-c", "%T", str(where)])
-    runtime = _said(["java", "-version"]).splitlines()
-    loop = "uvloop" if _said([sys.executable, "-c", "import uvloop; print(1)"]) else ""
+    kind = _output(["stat", "-f", "-c", "%T", str(where)])
+    beside = beside or _output(["java", "-version"]).partition("\n")[0] + ", -Xmx1000m"
+    loop = (
+        "uvloop" if _output([sys.executable, "-c", "import uvloop; print(1)"]) else ""
+    )
     return [
         f"{os.cpu_count()} cores, {cpu}; Linux {platform.release()}; data on {kind}",
-        f"{_python()}, {loop or 'asyncio'}; "
-        f"{runtime[0] if runtime else 'java'}, -Xmx1000m",
+        f"{_python()}, {loop or 'asyncio'}; {beside}",
         f"{datetime.now(UTC):%Y-%m-%d}",
     ]
 
@@ -164,6 +168,6 @@ def _python() -> str:
     return f"{version} ({' and '.join(optimizations) or 'neither PGO nor LTO'})"
 
 
-def _said(command: list[str]) -> str:
+def _output(command: list[str]) -> str:
     run = subprocess.run(command, capture_output=True, text=True, check=False)
     return (run.stdout + run.stderr).strip() if run.returncode == 0 else ""

@@ -16,7 +16,7 @@ SETTINGS = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5}
 MANY, CROWD, ALONE = Shape(6, 32), Shape(60, 64), Shape(1, 1)
 WARM_UP = 20_000  # operations: a JIT compiler deserves it
 IDLE_S = 3.0
-LARGE = 1_000_000  # znodes
+LARGE = (100_000, 1_000_000)  # znodes
 R = TypeVar("R")
 
 
@@ -107,11 +107,11 @@ def writes(bench: Bench) -> Iterator[Row]:
     with ExitStack() as stack:
         pair = Pair(bench, stack)
         for operation, shape, goal in (
-            ("set", MANY, 2.0),
-            ("set", CROWD, 2.0),
-            ("create", MANY, 2.0),
-            ("create", CROWD, 2.0),
-            ("mixed", MANY, 4.0),
+            ("set", MANY, 2.5),
+            ("set", CROWD, 2.5),
+            ("create", MANY, 2.5),
+            ("create", CROWD, 2.5),
+            ("mixed", MANY, 5.0),
         ):
             loads = pair.load(operation, shape)
             what = f"{operation}, {shape}"
@@ -129,8 +129,8 @@ def reads(bench: Bench) -> Iterator[Row]:
         for operation in ("get", "exists"):
             loads = pair.load(operation, MANY)
             what = f"{operation}, {MANY}"
-            yield Row(what, "ops/s", 12.0, *_column(loads, "ops_per_s"))
-        for operation, goal in (("set", 0.7), ("get", 0.4)):
+            yield Row(what, "ops/s", 15.0, *_column(loads, "ops_per_s"))
+        for operation, goal in (("set", 0.8), ("create", None), ("get", 0.35)):
             loads = pair.load(operation, ALONE)
             what = f"one {operation} at a time"
             yield Row(f"{what}: p50", "ms", goal, *_column(loads, "p50_ms"))
@@ -146,7 +146,7 @@ def life(bench: Bench) -> Iterator[Row]:
         with ensemble(bench.top / f"start-{next(numbers)}", kind) as servers:
             return measure.seconds_to_quorum(servers)
 
-    yield Row("three started → all serve", "s", 0.2, *in_turn(bench.rounds, start))
+    yield Row("three started → all serve", "s", 0.35, *in_turn(bench.rounds, start))
     with ExitStack() as stack:
         both = {
             kind: stack.enter_context(ensemble(bench.top / kind.__name__, kind))
@@ -165,12 +165,17 @@ def life(bench: Bench) -> Iterator[Row]:
 
 
 def large(bench: Bench) -> Iterator[Row]:
-    """A lone server that finds a million znodes on its disk."""
-    snapshot = large_snapshot(LARGE, b"x" * measure.DATA_BYTES)
+    """A lone server that finds many znodes on its disk."""
+    for znodes in LARGE:
+        yield from _restarts(bench, znodes)
+
+
+def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
+    snapshot = large_snapshot(znodes, b"x" * measure.DATA_BYTES)
     numbers = iter(range(1000))
 
     def restart(kind: Launcher) -> tuple[float, float]:
-        folder = bench.top / f"large-{next(numbers)}"
+        folder = bench.top / f"large-{znodes}-{next(numbers)}"
         with ensemble(folder, kind, voters=1) as alone:
             lay_down(alone[1], snapshot)
             began_s = time.monotonic()
@@ -180,12 +185,12 @@ def large(bench: Bench) -> Iterator[Row]:
             time.sleep(IDLE_S)
             return took_s, measure.memory_mib(alone[1])
 
-    both = in_turn(max(1, bench.rounds // 2), restart)
+    both = in_turn(bench.rounds, restart)
     for at, (what, unit, goal) in enumerate(
         (("restart", "s", 1.0), ("memory", "MiB", 0.5))
     ):
         samples = [[pair[at] for pair in side] for side in both]
-        yield Row(f"{what}, {LARGE:,} znodes", unit, goal, *samples)
+        yield Row(f"{what}, {znodes:,} znodes", unit, goal, *samples)
 
 
 PARTS: dict[str, Callable[[Bench], Iterator[Row]]] = {

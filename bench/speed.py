@@ -8,7 +8,7 @@ import json
 import re
 from collections.abc import Iterator
 from pathlib import Path
-from statistics import median
+from statistics import geometric_mean, median
 from typing import Any
 
 from bench.model import Point, error, fit
@@ -27,6 +27,7 @@ _QUOTE = re.compile(r"(?<=<!-- make bench -->\n).*?(?=<!-- -->)", re.DOTALL)
 
 _CHINESE = {
     "one set at a time": "一次一个 set",
+    "one create at a time": "一次一个 create",
     "one get at a time": "一次一个 get",
     "three started → all serve": "三台启动 → 都在服务",
     "leader killed → next write": "杀掉 leader → 下一次写入",
@@ -65,6 +66,26 @@ _HEAD = (
 _COLUMNS = (
     ("ours", "Java 3.8.0", "ours ÷ Java", "target"),
     ("我们", "Java 3.8.0", "我们 ÷ Java", "目标"),
+)
+_COMPILED = (
+    (
+        "## Why the node is not compiled",
+        "Written by `make bench-compiled`, which compiles a copy of the request path"
+        " with mypyc, shell included, and loads it in turn with the plain source. The"
+        " compiler removes the interpreter's loop, but system calls, allocation and"
+        " dictionary lookups remain. A second build to ship and test would be worth"
+        " it from a gain of {0}.",
+        "| ops/s | source | compiled | gain |",
+        "geometric mean",
+    ),
+    (
+        "## 为什么不编译节点",
+        "由 `make bench-compiled` 生成：用 mypyc 编译请求路径上各模块（包括 shell）的"
+        "副本，再与源码轮流压测。编译省去了解释器循环，但系统调用、内存分配和字典查找"
+        "的开销依然存在。加速比达到 {0}，才值得多发布、多测试一种构建。",
+        "| ops/s | 源码 | 编译后 | 加速比 |",
+        "几何平均",
+    ),
 )
 _SCALE = (
     (
@@ -126,9 +147,11 @@ def page(results: dict[str, Any], language: int) -> str:
     """Return docs/speed.md: a table for each part, and its machine."""
     lines = [_HEAD[language][0], "", _HEAD[language][1], ""]
     for name, part in results.items():
-        if name != "scale":
+        if "rows" in part:
             lines += [f"## {name}", "", *_table(part["rows"], language), ""]
             lines += [*(f"- {fact}" for fact in part["machine"]), ""]
+    if "compiled" in results:
+        lines += [*compiled(results["compiled"], language), ""]
     if "scale" in results:
         lines += [*_scaled(results["scale"], language), ""]
     return "\n".join(lines)
@@ -167,6 +190,20 @@ def line(row: dict[str, Any], language: int = 0) -> str:
             what = what.replace(english, chinese)
         what = what.replace(" (", "（").replace(")", "）")
     return f"| {what} | {_number(mine)} | {_number(theirs)} | {ratio:.2f} | {aim} |"
+
+
+def compiled(results: dict[str, Any], language: int) -> Iterator[str]:
+    """Yield the section that compares the source with its compiled copy."""
+    title, intro, head, mean = _COMPILED[language]
+    yield from (title, "", intro.format(results["worthwhile"]), "")
+    yield from (head, "| --- | ---: | ---: | ---: |")
+    gains = []
+    for load in results["loads"]:
+        pure, built = median(load["pure"]), median(load["compiled"])
+        gains.append(built / pure)
+        yield f"| {load['what']} | {pure:,.0f} | {built:,.0f} | {gains[-1]:.2f} |"
+    yield f"| {mean} | | | {geometric_mean(gains):.2f} |"
+    yield from ("", *(f"- {fact}" for fact in results["machine"]))
 
 
 def _scaled(scale: dict[str, Any], language: int) -> Iterator[str]:
