@@ -16,6 +16,7 @@ from typer.core import TyperCommand, TyperGroup
 
 from labctl import __version__
 from labctl.cli.commands import completion
+from labctl.cli.commands.completion import one_of
 from labctl.cli.commands.panels import EXAMPLES, Root
 from labctl.cli.language import chosen_language, early
 from labctl.cli.parsing import SharedOption, parameters
@@ -93,21 +94,9 @@ LabName = Annotated[
         autocompletion=completion.labs,
     ),
 ]
-Language = Annotated[
-    str | None,
-    typer.Option(
-        metavar="en|zh",
-        help="In which language [LABCTL_LANG].",
-        autocompletion=completion.fixed("en", "zh"),
-    ),
-]
+Language = Annotated[str | None, one_of("en|zh", "In which language [LABCTL_LANG].")]
 Level = Annotated[
-    str | None,
-    typer.Option(
-        metavar="brief|story|protocol|wire",
-        help="How much detail to show.",
-        autocompletion=completion.fixed("brief", "story", "protocol", "wire"),
-    ),
+    str | None, one_of("brief|story|protocol|wire", "How much detail to show.")
 ]
 Brief = Annotated[bool, typer.Option("--brief", help="Only starts and turning points.")]
 Verbose = Annotated[

@@ -5,7 +5,10 @@ from typing import NamedTuple
 from labctl.words.phrase import Phrase
 from node.wording import line as wording
 
-BRIEF, STORY, PROTOCOL, WIRE = "brief", "story", "protocol", "wire"
+BRIEF = "brief"
+STORY = "story"
+PROTOCOL = "protocol"
+WIRE = "wire"
 LEVELS = (BRIEF, STORY, PROTOCOL, WIRE)  # each shows all that those before it show
 
 

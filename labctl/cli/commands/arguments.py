@@ -43,13 +43,7 @@ OfRecording = Annotated[
 # Verbs call this parameter `_output`: `Session.screen` reads it, they do not.
 Output = Annotated[
     str,
-    typer.Option(
-        "--output",
-        "-o",
-        help="For people, or for programs.",
-        metavar="text|json",
-        autocompletion=completion.fixed("text", "json"),
-    ),
+    completion.one_of("text|json", "For people, or for programs.", "--output", "-o"),
 ]
 
 For = Annotated[

@@ -11,6 +11,8 @@ import os
 from collections.abc import Iterable, Sequence
 from typing import Any
 
+import typer
+
 ASKED = "_LABCTL_COMPLETE"  # the shell sets it when TAB is pressed
 ROLES = ("leader", "follower", "followers", "observers", "voters", "up", "down", "all")
 
@@ -49,6 +51,12 @@ def fixed(*words: str) -> Any:
         return of(words, incomplete)
 
     return complete
+
+
+def one_of(words: str, meaning: str, *names: str) -> Any:
+    """Return an option whose help shows, and TAB completes, words such as `en|zh`."""
+    complete = fixed(*words.split("|"))
+    return typer.Option(*names, help=meaning, metavar=words, autocompletion=complete)
 
 
 def labs(incomplete: str) -> list[str]:

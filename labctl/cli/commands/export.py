@@ -1,7 +1,7 @@
 """The verb that draws: export."""
 
 import re
-from typing import Annotated, NamedTuple
+from typing import Annotated
 
 import typer
 
@@ -10,8 +10,13 @@ from labctl.cli.commands.arguments import OutputFile, Recording
 from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.lab.runs import find
+from labctl.pictures import plain
+from labctl.pictures.html import html
+from labctl.pictures.saving import save
+from labctl.pictures.spacetime import Scope, around, layout
+from labctl.pictures.svg import svg
 from labctl.story.recording.run import Run
-from labctl.words.phrase import Phrase
+from labctl.words.phrase import Phrase, text
 
 FORMATS = ("svg", "html", "mermaid", "text", "csv", "jsonl", "cast")
 
@@ -50,59 +55,37 @@ def export(  # noqa: PLR0913, PLR0917  (a verb's options)
 ) -> None:
     """Draw a run: svg, html, mermaid, text, csv, jsonl, cast."""
     if form not in FORMATS:
-        raise LabError.of("picture.format", USAGE, format=form, formats=tuple(FORMATS))
+        raise LabError.of("picture.format", USAGE, format=form, formats=FORMATS)
     recording = find(run, session.lab, session.screen)
-    ends = (
-        _moment(recording, first, 1),
-        _moment(recording, last, len(recording.records)),
-    )
-    if ends[0] > ends[1]:
-        raise LabError.of("picture.order", USAGE, first=first or "e1", last=last)
-    opens = _moment(recording, at, 1) if at else 0
+    ends = _ends(recording, first, last)
+    opens = _moment(recording, at, 1) if at else 0  # 0: where everything has settled
     if at and form != "html":
         if first or last:
             raise LabError.of("picture.at-alone", USAGE)
-        ends = _around(recording, opens)
-    how = How(form, session.screen.page_lang, opens, real=real_time)
-    drawn = _draw(recording, ends, how)
+        ends = around(recording, opens)
+    lang = session.screen.page_lang
+    if form == "html":
+        drawing = html(recording, Scope(*ends), lang, opens)
+    else:
+        drawing = _draw(recording, Scope(*ends), form, lang, real=real_time)
     if file is None:
-        session.screen.file(drawn)
-        return
-    from labctl.pictures.saving import save
-
-    save(file, drawn, session.screen)
+        session.screen.file(drawing)
+    else:
+        save(file, drawing, session.screen)
 
 
-class How(NamedTuple):
-    """How a run is drawn."""
-
-    form: str
-    lang: str
-    at: int  # where a page opens; 0: where all had settled
-    real: bool  # by the clock
-
-
-def _around(run: Run, number: int) -> tuple[int, int]:
-    from labctl.pictures.spacetime import around
-
-    return around(run, number)
+def _ends(run: Run, first: str, last: str) -> tuple[int, int]:
+    start = _moment(run, first, 1)
+    end = _moment(run, last, len(run.records))
+    if start > end:
+        raise LabError.of("picture.order", USAGE, first=first or "e1", last=last)
+    return start, end
 
 
-def _draw(run: Run, ends: tuple[int, int], how: How) -> str:
-    from labctl.pictures import plain
-    from labctl.pictures.html import html
-    from labctl.pictures.spacetime import Scope, layout
-    from labctl.pictures.svg import svg
-    from labctl.words.phrase import text
-
-    form = how.form
-    lang = how.lang
-    scope = Scope(*ends)
+def _draw(run: Run, scope: Scope, form: str, lang: str, *, real: bool) -> str:
     if form == "svg":
         title = text(Phrase("picture.title", {"run": run.name}), lang)
-        return svg(layout(run, scope, real=how.real), title, lang)
-    if form == "html":
-        return html(run, scope, lang, how.at)
+        return svg(layout(run, scope, real=real), title, lang)
     writers = {
         "mermaid": plain.mermaid,
         "text": plain.columns,

@@ -53,12 +53,7 @@ def wipe(
     session: Session,
     targets: Targets,
     what: Annotated[
-        str,
-        typer.Option(
-            help="What to delete.",
-            metavar="log|snapshots|epochs|all",
-            autocompletion=completion.fixed("log", "snapshots", "epochs", "all"),
-        ),
+        str, completion.one_of("log|snapshots|epochs|all", "What to delete.")
     ] = "all",
     out_of_model: OutOfModel = False,
 ) -> None:
