@@ -21,7 +21,7 @@ from tests.docker import engine, own_engine
 from tests.e2e import terminal
 from tests.interop import java
 
-pytest_plugins = ["tests.systems.support"]
+pytest_plugins = ["tests.systems.support", "tests.fixtures"]
 
 # No example is judged by how fast this machine is.
 settings.register_profile(

@@ -13,7 +13,7 @@ import pytest
 
 from tests.browser.axe import load_axe, serious
 from tests.browser.chromium import Page
-from tests.e2e.labs import ROOT, labs
+from tests.e2e.labs import ROOT
 from tests.goldens import rewriting
 from tests.unit.classroom.handing_in import hand_in, solved
 
@@ -24,11 +24,6 @@ SHOWN = "document.querySelector('section:not([hidden])')"
 COUNTS = f"[...{SHOWN}.querySelectorAll('em')].map(e => e.textContent).join()"
 # Loopback counts as unreachable for phones; spelt like this, it gets its QR code.
 HOST = "127.1"
-
-
-@pytest.fixture
-def cli(tmp_path):
-    yield from labs(tmp_path / "home")
 
 
 @pytest.fixture

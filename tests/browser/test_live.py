@@ -13,7 +13,7 @@ from tests.browser.chromium import Page, chinese_missing
 from tests.browser.live import Served, served
 from tests.browser.test_page import IN_SIGHT, caption
 from tests.browser.test_page import shown_in as shown
-from tests.e2e.labs import Cli, labs
+from tests.e2e.labs import Cli
 from tests.e2e.test_labctl_node_faults import silent_client
 from tests.vectors.client import CREATE, create
 
@@ -27,15 +27,9 @@ CONNECTED = "document.body.dataset.link === 'on' && run.steps.length > 20"
 STATE = "sceneAt(newest()).{}"
 
 
-@pytest.fixture(scope="module")
-def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
-    yield from labs(tmp_path_factory.mktemp("live") / "home")
-
-
 @pytest.fixture
-def cli(shared: Cli) -> Cli:
-    shared.calm()
-    return shared
+def cli(trio: Cli) -> Cli:
+    return trio
 
 
 @pytest.fixture

@@ -5,14 +5,13 @@ not show and `heal` does not end.
 """
 
 import subprocess
-from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 import pytest
 
-from tests.e2e.labs import Cli, article_files, labs
+from tests.e2e.labs import Cli, article_files
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -53,11 +52,9 @@ DEATHS = (
 
 
 @pytest.fixture
-def cli(tmp_path: Path) -> Iterator[Cli]:
-    for cli in labs(tmp_path / "home"):
-        glob = article_files(tmp_path, cli.base_port, tick_ms=TICK_MS)
-        cli.ok("up", "--config", glob)
-        yield cli
+def cli(cli: Cli, tmp_path: Path) -> Cli:
+    cli.ok("up", "--config", article_files(tmp_path, cli.base_port, tick_ms=TICK_MS))
+    return cli
 
 
 def acknowledged(cli: Cli) -> int:

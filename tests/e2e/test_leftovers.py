@@ -2,24 +2,21 @@
 
 import json
 import shutil
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from labctl.lab.processes import here
-from tests.e2e.labs import Cli, labs
+from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
 
 @pytest.fixture
-def cli(tmp_path: Path) -> Iterator[Cli]:
+def cli(cli: Cli) -> Cli:
     """A lab with a name of its own: left over things are found by name."""
-    for cli in labs(tmp_path / "home"):
-        cli.name()
-        yield cli
+    cli.name()
+    return cli
 
 
 def name(cli: Cli) -> str:

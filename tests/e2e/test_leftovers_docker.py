@@ -2,15 +2,13 @@
 
 import io
 import re
-from collections.abc import Iterator
 from contextlib import closing
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.docker.engine import base_image, build, everything
-from tests.e2e.labs import Cli, labs
+from tests.e2e.labs import Cli
 from tests.e2e.test_labctl_docker import ours
 from tests.e2e.test_leftovers import lose_the_folder, name, others
 
@@ -20,14 +18,6 @@ NOTHING: dict[str, set[str]] = {
     "networks": set(),
     "volumes": set(),
 }
-
-
-@pytest.fixture
-def cli(tmp_path: Path) -> Iterator[Cli]:
-    for cli in labs(tmp_path / "home"):
-        cli.environment["BASE_IMAGE"] = base_image()
-        cli.name()
-        yield cli
 
 
 def test_down_ends_containers_whose_folder_is_gone(cli: Cli) -> None:

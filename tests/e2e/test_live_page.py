@@ -2,24 +2,18 @@
 
 import asyncio
 import json
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
 from tests.browser.live import Served, served
-from tests.e2e.labs import Cli, labs
+from tests.e2e.labs import Cli
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(300)]
 WATCHERS = 50
 LINE_MAX = 1 << 22
 Ends = tuple[asyncio.StreamReader, asyncio.StreamWriter]
-
-
-@pytest.fixture
-def cli(tmp_path: Path) -> Iterator[Cli]:
-    yield from labs(tmp_path / "home")
 
 
 def port_of(web: Served) -> int:

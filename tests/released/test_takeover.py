@@ -1,21 +1,13 @@
 """A lab that a released `labctl` left running goes on under today's."""
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 
 from tests.e2e.kazoos import connected
-from tests.e2e.labs import Cli, labs
+from tests.e2e.labs import Cli
 from tests.released.entries import unpacked
 from tests.released.trees import RELEASED, OldCli
 
 pytestmark = [pytest.mark.stories, pytest.mark.timeout(600)]
-
-
-@pytest.fixture
-def cli(tmp_path: Path) -> Iterator[Cli]:
-    yield from labs(tmp_path / "home")
 
 
 @pytest.mark.parametrize("commit", RELEASED)

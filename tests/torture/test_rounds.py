@@ -2,14 +2,12 @@
 
 import subprocess
 import time
-from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.docker.engine import base_image, everything
-from tests.e2e.labs import Cli, labs
+from tests.docker.engine import everything
+from tests.e2e.labs import Cli
 from tests.sample import times
 from tests.torture import figures
 
@@ -18,12 +16,9 @@ ROUNDS = times(20)
 
 
 @pytest.fixture
-def cli(tmp_path: Path) -> Iterator[Cli]:
-    for cli in labs(tmp_path / "home"):
-        cli.environment["BASE_IMAGE"] = base_image()
-        cli.runtime = "docker"
-        cli.name()
-        yield cli
+def cli(cli: Cli) -> Cli:
+    cli.runtime = "docker"
+    return cli
 
 
 def processes(cli: Cli) -> str:

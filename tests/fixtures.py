@@ -1,4 +1,4 @@
-"""Labs for these tests: one of a test's own, or three nodes that a file shares."""
+"""Labs for any test: one of a test's own, or three nodes that a file shares."""
 
 from collections.abc import Iterator
 from pathlib import Path
