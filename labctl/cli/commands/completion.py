@@ -6,7 +6,6 @@ The shell's protocol is typer's; `labctl --install-completion` sets it up.
 """
 
 import contextlib
-import json
 import os
 from collections.abc import Iterable, Sequence
 from typing import Any
@@ -154,6 +153,8 @@ def runs(incomplete: str) -> list[str]:
 
 def _sids(ctx: Any) -> Sequence[str]:
     """Return the lab's node ids; 1 to 3 if there is no lab yet."""
+    import json  # `labctl --help` imports this file
+
     with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
         text = (ctx.folder / "lab.json").read_text(encoding="utf-8")
         return [str(node["sid"]) for node in json.loads(text)["nodes"]]

@@ -7,7 +7,6 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 import typer
-from rich.cells import cell_len
 from typer.core import TyperGroup
 
 from labctl.cli.language import chosen_language, early
@@ -136,4 +135,6 @@ def _entry(verb: str, sentence: str, example: str, width: int) -> str:
     line = f"   {typer.style(verb.ljust(_VERB_CELLS), fg='cyan')}{sentence}"
     if width < _EXAMPLE_FROM:
         return line
+    from rich.cells import cell_len  # a narrow page does without rich
+
     return line + " " * max(2, 72 - cell_len(sentence)) + typer.style(example, dim=True)
