@@ -11,7 +11,6 @@ from labctl.cli.commands.arguments import (
 )
 from labctl.cli.reports.status import show_logs, status_report
 from labctl.cli.session import Session
-from labctl.lifecycle.wait import wait as ask
 
 
 def status(session: Session, _output: Output = "text") -> None:
@@ -33,6 +32,8 @@ def wait(
     ] = 60.0,
 ) -> None:
     """Wait until a condition is true: exit 0; exit 6 when time is up."""
+    from labctl.lifecycle.wait import wait as ask  # `status` does not need it
+
     ask(session.open_lab(), condition, timeout)
 
 
