@@ -37,7 +37,7 @@ GAP_MS_MAX = 60_000  # of virtual time between two commands
 WHOLE_MS_MAX = 600_000  # of virtual time in all of these together
 _TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond what it is asked for
 _MOVES = ("kill", "stop", "start", "restart", "pause", "resume", "crash", "remove")
-_FLAGS = ("--together", "--dynamic", "--observer", "--patient")
+_FLAGS = ("--together", "--dynamic", "--observer", "--patient", "--torn-tail")
 _LINKS = ("partition", "cut", "hold", "delay")
 _IMPLIED = ("chaos", "wipe", "disk", "clock")  # by the verbs and events that follow
 _UNREPEATABLE = ("ex", "recipe")
@@ -168,7 +168,7 @@ def _words(event: Any, world: LabWorld) -> tuple[str, ...]:
             verb="do" | "reconfig" | "step" | "deliver" as verb, words=words
         ):
             return (verb, *words)
-        case VerbGiven(verb=verb, words=words) if verb in _LINKS:
+        case VerbGiven(verb=verb, words=words) if _on_links(verb, words):
             line = re.sub(r"(\d)-(\d)", r"\1<->\2", " ".join(words))
             return (verb, *line.replace("--lose", "--out-of-model --lose").split())
         case VerbGiven(verb="heal", words=words):
@@ -185,6 +185,10 @@ def _words(event: Any, world: LabWorld) -> tuple[str, ...]:
             return (verb,)
         case _:
             return ()
+
+
+def _on_links(verb: str, words: Sequence[str]) -> bool:
+    return verb in _LINKS or (verb == "heal" and "-" in "".join(words))
 
 
 def _flags(words: Sequence[str]) -> tuple[str, ...]:
@@ -263,8 +267,11 @@ def _translated(one: Act, lab: Stage) -> list[str]:
         return [verb, *nodes, *words]
     if verb == "add":  # a newcomer had no role
         return [verb, *map(str, one.nodes), *words]
-    if verb in (*_LINKS, "reconfig"):
-        return [verb, *(_swapped(word, swap) for word in words)]
+    if _on_links(verb, words) or verb == "reconfig":
+        return [
+            word if option == "--count" else _swapped(word, swap)
+            for option, word in pairwise(["", *one.words])
+        ]
     if verb == "do":
         *options, line = words
         while "--node" in options:
