@@ -18,7 +18,7 @@ from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
 from labctl.lab import config_files
 from labctl.lab.fault_ledger import environment as lab_environment
 from labctl.lab.runtime import cluster, forwarding, manifests, objects
-from labctl.lab.runtime.base import DOWN, PAUSED, UP, NodeRun, wait_until
+from labctl.lab.runtime.base import DOWN, PAUSED, UP, LineTail, NodeRun, wait_until
 from labctl.lab.runtime.manifests import Object
 from labctl.lab.runtime.objects import marks_on
 from labctl.lab.runtime.owner import BOOT, FOLDER, TOPOLOGY
@@ -138,6 +138,11 @@ class KubernetesRuntime(RemoteFiles):
         if ended is not None or "running" not in _state(pod):
             return NodeRun(DOWN, boot, exit_code=(ended or {}).get("exitCode"))
         return NodeRun(PAUSED if _PAUSED in marks_on(pod) else UP, boot)
+
+    def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
+        """Follow the log first: fetching a pod's whole output can take seconds."""
+        _, tail = super().log(sid, last=0)
+        return self._lines(sid, events=False)[-last:] if last else [], tail
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the node's disk, skipping their holes."""

@@ -129,8 +129,8 @@ class RemoteFiles(ABC):
 
 
 def lines_of(output: bytes) -> list[str]:
-    """Decode a container's output."""
-    return output.decode("utf-8", "replace").splitlines()
+    """Decode a container's output; a Unicode line separator does not end a line."""
+    return [line.decode("utf-8", "replace") for line in output.splitlines()]
 
 
 def wipe_command(patterns: Sequence[str]) -> list[str]:

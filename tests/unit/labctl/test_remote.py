@@ -68,3 +68,19 @@ def test_the_history_begins_with_what_was_archived(runtime, tmp_path):
 def test_only_transaction_logs_are_taken_from_an_archive(folder):
     files = {folder + name: name.encode() for name in ("log.2", "snapshot.0", "log.1")}
     assert logs_in(docker._packed(files)) == [b"log.1", b"log.2"]
+
+
+def test_an_archived_log_keeps_unicode_line_separators(runtime, tmp_path, monkeypatch):
+    line = "created /a\u2028b\n".encode()
+    monkeypatch.setitem(globals(), "LOG", [line])
+    runtime.save_logs(tmp_path)
+    assert (tmp_path / "n1/node.log").read_bytes() == line
+
+
+@pytest.mark.parametrize("runtime", [KubernetesRuntime], indirect=True)
+def test_a_pod_is_followed_before_its_log_is_fetched(runtime):
+    calls = []
+    runtime.cluster.get = lambda *_: calls.append("follow")
+    runtime.cluster.log = lambda _pod: calls.append("fetch") or LOG
+    runtime.log(1, last=1)
+    assert calls == ["follow", "fetch"]
