@@ -47,13 +47,16 @@ def last_lines(path: Path, count: int) -> tuple[list[str], int]:
     try:
         with path.open("rb") as file:
             end = file.seek(0, 2)
-            file.seek(max(0, end - 400 * max(count, 1)))
-            data = file.read(end - file.tell())
+            start = end
+            data = b""
+            while start and data.count(b"\n") <= count:
+                start = file.seek(max(0, start - 400 * (count + 1) - len(data)))
+                data = file.read(end - start)
     except FileNotFoundError:
         return [], 0
     whole = data[: data.rfind(b"\n") + 1]
     behind = end - (len(data) - len(whole))
-    lines = whole.decode("utf-8", "replace").splitlines()
+    lines = [line.decode("utf-8", "replace") for line in whole.splitlines()]
     return lines[-count:] if count else [], behind
 
 

@@ -224,3 +224,10 @@ def test_a_node_is_found_by_its_nonce_if_its_pid_was_never_written(
     finally:
         child.kill()
         child.wait(timeout=60)
+
+
+def test_the_last_lines_may_be_long(tmp_path):
+    lines = [letter * 5000 for letter in "abc"]
+    path = tmp_path / "node.log"
+    path.write_bytes("\n".join([*lines, "half"]).encode())
+    assert last_lines(path, 2) == (lines[1:], 15003)
