@@ -20,9 +20,9 @@ class Wait(NamedTuple):
 
 def wait(words: str) -> Wait:
     """Return the delay `300ms` or `300ms±50ms` (`+-` will do for ±)."""
-    middle, _, spread = words.replace("+-", "±").partition("±")
+    middle, sign, spread = words.replace("+-", "±").partition("±")
     delay = Wait(span_ms(middle), span_ms(spread))
-    if not delay.ms or delay.jitter_ms > delay.ms:
+    if not delay.ms or delay.jitter_ms > delay.ms or (sign and not spread):
         raise no_span(words, "300ms, 300ms±50ms")
     return delay
 
@@ -30,10 +30,10 @@ def wait(words: str) -> Wait:
 def links(word: str, nodes: Sequence[Candidate]) -> tuple[Link, ...]:
     """Return the directions that `3->1`, `3-1`, `leader->*` mean."""
     text = word.replace("→", "->").replace(" ", "")
-    if "," in text and all("->" in part for part in text.split(",")):  # 2->1,2->3
-        return tuple(
-            sorted({one for part in text.split(",") for one in links(part, nodes)})
-        )
+    parts = text.split(",")
+    mark = "->" if "->" in text else "-"
+    if len(parts) > 1 and all(mark in part for part in parts):  # 2->1,2->3 or 1-2,3-4
+        return tuple(sorted({one for part in parts for one in links(part, nodes)}))
     both = re.fullmatch(r"([^<>]+?)(?:<->|-)([^<>-]+)", text)
     match = re.fullmatch(r"([^<>]+?)->([^<>]+)", text) or both
     if match is None:

@@ -48,9 +48,9 @@ def select(words: Sequence[str], nodes: Sequence[Candidate]) -> tuple[int, ...]:
     if not words:
         raise LabError.of("target.none", USAGE, hint="target.hint")
     single = [word for word in words if _SINGLE.fullmatch(word)]
-    for word in single:
-        if not _union(word.split(","), nodes):
-            raise _nobody([word], nodes)
+    for term in ",".join(words).split(","):
+        if _SINGLE.fullmatch(term) and not _term(term, nodes):
+            raise _nobody([term], nodes)
     groups = [",".join(single)] if single else []
     groups += [word for word in words if word not in single]
     chosen = {node.sid for node in nodes}

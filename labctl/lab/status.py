@@ -10,10 +10,12 @@ from labctl.lab.runtime.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.lab.selectors import Candidate
 from labctl.lab.topology import SIM, Node, Topology
 from labctl.story.quorum import Quorum
-from labctl.story.states import LEADING
+from labctl.story.states import FOLLOWING, LEADING, LOOKING, OBSERVING
 from labctl.words.phrase import Phrase
 from node.groups import Groups, parse_groups
 from node.zxid import show
+
+STATES = (LOOKING, FOLLOWING, LEADING, OBSERVING, "STARTING", "PAUSED", "DOWN")
 
 
 class NodeView(NamedTuple):
@@ -36,7 +38,7 @@ class NodeView(NamedTuple):
 
     @property
     def state(self) -> str:
-        """What a person should see in the state column."""
+        """What a person should see in the state column: one of STATES."""
         if self.run.condition != UP:
             return self.run.condition.upper()
         return self.answer.state if self.answer else "STARTING"

@@ -145,13 +145,13 @@ def _roles(topology: Topology) -> dict[int, str]:
 
 
 def _new_sids(words: Sequence[str]) -> tuple[int, ...]:
-    sids = set()
-    for word in ",".join(words).split(","):
+    sids: set[int] = set()
+    for word in filter(None, ",".join(words).split(",")):
         span = re.fullmatch(r"n?(\d{1,3})(?:-n?(\d{1,3}))?", word.strip())
-        if word and (span is None or not 0 < int(span[1]) < 256):
+        ids = range(int(span[1]), int(span[2] or span[1]) + 1) if span else range(0)
+        if not ids or ids[0] < 1 or ids[-1] > 255:
             raise LabError.of("add.who", USAGE, hint="add.hint", word=word)
-        if span is not None:
-            sids |= set(range(int(span[1]), int(span[2] or span[1]) + 1))
+        sids.update(ids)
     return tuple(sorted(sids))
 
 

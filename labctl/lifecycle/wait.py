@@ -9,7 +9,7 @@ from labctl.clients.sessions import sessions
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.lab.durations import span_ms
 from labctl.lab.lab import Lab
-from labctl.lab.status import NodeView, verdict, verdict_phrase
+from labctl.lab.status import STATES, NodeView, verdict, verdict_phrase
 from labctl.story import clock
 from labctl.words.phrase import Phrase
 
@@ -64,7 +64,7 @@ def _question(condition: str, lab: Lab) -> Question:
     if condition == "no-sessions":  # closed, or expired
         return lambda _views: not sessions(lab)
     state = re.fullmatch(r"n?(\d+)=([A-Za-z]+)", condition)
-    if state is None:
+    if state is None or state[2].upper() not in STATES:
         raise LabError.of("wait.unknown", USAGE, hint="wait.hint", condition=condition)
     sid = int(state[1])
     wanted = state[2].upper()

@@ -1,0 +1,36 @@
+"""A command is obeyed and recorded in full, or else refused."""
+
+import pytest
+
+from labctl.classroom.stage import Stage
+from labctl.errors import LabError
+
+
+@pytest.fixture
+def lab():
+    with Stage(1) as stage:
+        stage.perform("labctl up --dynamic")
+        yield stage
+
+
+@pytest.mark.parametrize(
+    ("command", "key"),
+    [
+        ("wait n2=LEEDING", "wait.unknown"),
+        ("add 5-4", "add.who"),
+        ("add 4,6-5", "add.who"),
+        ("add 255-256", "add.who"),
+        ("kill 1,follower:9", "target.empty"),
+        ("delay 1-2 300ms+-", "span.unknown"),
+    ],
+)
+def test_what_cannot_be_obeyed_is_refused(lab, command, key):
+    with pytest.raises(LabError) as refusal:
+        lab.perform(f"labctl {command}")
+    assert refusal.value.message.key == key
+
+
+@pytest.mark.parametrize(("verb", "state"), [("kill", "down"), ("pause", "PAUSED")])
+def test_a_state_of_the_process_can_be_awaited(lab, verb, state):
+    lab.perform(f"labctl {verb} 1")
+    assert lab.act(["wait", f"n1={state}"]).code == 0
