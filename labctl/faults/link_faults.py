@@ -201,12 +201,13 @@ def _set(
 def _typed(wanted: LinkFaultSpec) -> tuple[str, tuple[str, ...]]:
     """Return the verb and the words that ask for this fault, roles resolved."""
     limit = (f"--for {wanted.for_ms / 1000:g}s",) if wanted.for_ms else ()
-    links = ",".join(_paired(wanted.links, "{}-{}", "{}->{}"))
+    links = _spelled(wanted.links)
     match wanted.kind:
         case "partition":
             return "partition", (wanted.detail, *limit)
         case "lose":
-            return "cut", (links, f"--lose {wanted.from_type}", *limit)
+            count = (f"--count {wanted.times}",) if wanted.times > 1 else ()
+            return "cut", (links, f"--lose {wanted.from_type}", *count, *limit)
         case "hold" if wanted.from_type:
             return "hold", (links, f"--from {wanted.from_type}", *limit)
         case kind:
@@ -226,7 +227,7 @@ def _heal(
     paused = [row.sid for row in parts if not row.command]
     reconnects = links or paused or any(row.to for row in parts)  # not a disk or clock
     with lab.watching() as watch:
-        lab.record_verb("heal", tuple(names), ())
+        lab.record_verb("heal", [_spelled(links)] if links else names, ())
         watch.note(0, what, Phrase("heal.why") if reconnects else None)
         if links:
             heal_links(lab, links)
@@ -251,6 +252,10 @@ def _heal(
 
 def _named(groups: Sequence[Sequence[int]]) -> str:
     return " / ".join(" ".join(f"n{sid}" for sid in group) for group in groups)
+
+
+def _spelled(links: Sequence[grammar.Link]) -> str:
+    return ",".join(_paired(links, "{}-{}", "{}->{}"))
 
 
 def _arrows(links: Sequence[grammar.Link]) -> str:

@@ -39,7 +39,8 @@ def kill(lab: Lab, targets: Sequence[str]) -> None:
 def crash(lab: Lab, targets: Sequence[str], *, torn: bool) -> None:
     """Cut the power to nodes: anything not yet synced is lost."""
     with lab.watching() as watch:
-        chosen = _chosen(lab, "crash", targets, watch.before)
+        words = ("--torn-tail",) if torn else ()
+        chosen = _chosen(lab, "crash", targets, watch.before, words)
         living = cut_power(lab, watch, chosen, torn=torn)
         _gone(lab, watch, living)
         for sid in living:

@@ -1,7 +1,10 @@
 """A command is obeyed and recorded in full, or else refused."""
 
+from types import SimpleNamespace
+
 import pytest
 
+from labctl.classroom.rerun import _translated, commands_in
 from labctl.classroom.stage import Stage
 from labctl.errors import LabError
 
@@ -34,3 +37,22 @@ def test_what_cannot_be_obeyed_is_refused(lab, command, key):
 def test_a_state_of_the_process_can_be_awaited(lab, verb, state):
     lab.perform(f"labctl {verb} 1")
     assert lab.act(["wait", f"n1={state}"]).code == 0
+
+
+@pytest.mark.parametrize(
+    ("command", "repeated"),
+    [
+        (
+            "cut 2->1 --out-of-model --lose COMMIT --count 2",
+            "cut 3->1 --out-of-model --lose COMMIT --count 2",
+        ),
+        ("heal 1-2", "heal 1<->3"),
+        ("heal f2", "heal f2"),
+        ("crash 2 --torn-tail", "crash 3 --torn-tail"),
+    ],
+)
+def test_a_recording_repeats_a_command_under_another_leader(lab, command, repeated):
+    for line in ("delay 1-2 5ms", "delay 2-3 5ms", command):
+        lab.perform(f"labctl {line}")
+    *_, last = commands_in(lab.records)
+    assert _translated(last, SimpleNamespace(leader=3)) == repeated.split()
