@@ -6,7 +6,6 @@ import pytest
 
 from labctl.classroom.rerun import _translated, commands_in
 from labctl.classroom.stage import Stage
-from labctl.errors import LabError
 
 
 @pytest.fixture
@@ -28,9 +27,7 @@ def lab():
     ],
 )
 def test_what_cannot_be_obeyed_is_refused(lab, command, key):
-    with pytest.raises(LabError) as refusal:
-        lab.perform(f"labctl {command}")
-    assert refusal.value.message.key == key
+    assert lab._run(command.split()).error.message.key == key
 
 
 @pytest.mark.parametrize(("verb", "state"), [("kill", "down"), ("pause", "PAUSED")])
