@@ -58,9 +58,7 @@ def kinds(words: str) -> tuple[str, ...]:
     wrong = [word for word in names if word not in KINDS]
     if wrong or not names:
         facts = {"words": ", ".join(wrong) or words, "known": ",".join(KINDS)}
-        raise LabError(
-            Phrase("chaos.unknown", facts), Phrase("chaos.hint", facts), USAGE
-        )
+        raise LabError.of("chaos.unknown", USAGE, "chaos.hint", **facts)
     return names
 
 

@@ -137,9 +137,7 @@ def message(word: str) -> str:
     name = "NOTIFICATION" if word.lower() in ("fle", "vote") else word.upper()
     if name not in MESSAGES:
         facts = {"word": word, "known": " ".join(MESSAGES)}
-        raise LabError(
-            Phrase("message.unknown", facts), Phrase("message.hint", facts), USAGE
-        )
+        raise LabError.of("message.unknown", USAGE, "message.hint", **facts)
     return name
 
 

@@ -114,9 +114,7 @@ def check_majority_remembers(
         "voters": len(voters),
     }
     if not out_of_model:
-        raise LabError(
-            Phrase("wipe.majority", facts), Phrase("wipe.majority.hint"), CONFLICT
-        )
+        raise LabError.of("wipe.majority", CONFLICT, "wipe.majority.hint", **facts)
     return Phrase("wipe.beyond", facts)
 
 

@@ -98,9 +98,8 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
     if message is None:
         raise LabError.of("deliver.gone", NO_MATCH, id=name)
     if not message.first and not out_of_model:
-        facts = {"id": message.id, "before": _first_on_link(waiting, message)}
-        hint = Phrase("deliver.order.hint")
-        raise LabError(Phrase("deliver.order", facts), hint, CONFLICT)
+        before = _first_on_link(waiting, message)
+        raise LabError.of("deliver.order", CONFLICT, id=message.id, before=before)
     lab.record_verb("deliver", [message.id], (message.sender, message.to))
     with _narrating(lab) as watch:
         if not message.first:

@@ -16,7 +16,6 @@ from labctl.lab.topology import (
     Node,
     Topology,
 )
-from labctl.words.phrase import Phrase
 from node.config_keys import JVM_PREFIX
 from node.members import Server
 from node.properties import PropertiesError, parse_properties
@@ -119,9 +118,13 @@ def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
     try:
         properties = parse_properties(path.read_text(encoding="utf-8"))
     except (OSError, PropertiesError) as error:
-        facts = {"path": path, "why": error}
-        hint = Phrase("lab.unreadable.cfg")
-        raise LabError(Phrase("lab.unreadable", facts), hint, ENVIRONMENT) from error
+        raise LabError.of(
+            "lab.unreadable",
+            ENVIRONMENT,
+            hint="lab.unreadable.cfg",
+            path=path,
+            why=error,
+        ) from error
     return {
         one.key: one.value
         for one in properties

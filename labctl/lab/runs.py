@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 KEPT = 20
 _AHEAD_S = 1000
 LATEST = "latest"
-_HINT = Phrase("run.hint")
+_HINT = "run.hint"
 _ENDS = (".jsonl.gz", ".jsonl")
 
 
@@ -94,7 +94,7 @@ def find(name: str, lab: str, screen: Screen, parser: Parser | None = None) -> R
     if newest and kept():
         return load(kept()[-1])
     if newest or not name:
-        raise LabError(Phrase("run.no-lab", {"lab": lab}), _HINT, NO_MATCH)
+        raise LabError.of("run.no-lab", NO_MATCH, _HINT, lab=lab)
     path = Path(name).expanduser()
     if path.suffix in (".gz", ".jsonl") and path.is_file():
         return load(path)
@@ -111,12 +111,12 @@ def load(path: Path) -> Run:
         lines = text.decode("utf-8", "replace").splitlines()
     except (OSError, EOFError, zlib.error) as error:
         facts = {"path": path, "why": str(error)}
-        raise LabError(Phrase("run.unreadable", facts), _HINT, NO_MATCH) from error
+        raise LabError.of("run.unreadable", NO_MATCH, _HINT, **facts) from error
     if (version := _version(lines)) > SCHEMA_VERSION:
         raise newer_format(path, version, SCHEMA_VERSION)
     run = parse(run_id(path), lines)
     if not run.records:
-        raise LabError(Phrase("run.empty", {"path": path}), _HINT, NO_MATCH)
+        raise LabError.of("run.empty", NO_MATCH, _HINT, path=path)
     return run
 
 
@@ -217,8 +217,8 @@ def _summary(run: Run, file: str) -> RunSummary:
 def _by_id(name: str) -> Run:
     paths = [path for path in kept() if run_id(path).startswith(name)]
     if len(paths) > 1:
-        facts = {"name": name, "ids": tuple(run_id(path) for path in paths)}
-        raise LabError(Phrase("run.several", facts), _HINT, USAGE)
+        ids = tuple(map(run_id, paths))
+        raise LabError.of("run.several", USAGE, _HINT, name=name, ids=ids)
     if not paths:
-        raise LabError(Phrase("run.none", {"name": name}), _HINT, NO_MATCH)
+        raise LabError.of("run.none", NO_MATCH, _HINT, name=name)
     return load(paths[0])

@@ -12,7 +12,6 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.words.phrase import Phrase
 
 
 class Candidate(NamedTuple):
@@ -75,9 +74,7 @@ def _term(term: str, nodes: Sequence[Candidate]) -> set[int]:
         ids = set(range(first, min(last, 255) + 1))
         if not ids or not ids <= everyone:
             facts = {"term": term, "nodes": tuple(everyone)}
-            raise LabError(
-                Phrase("target.unknown-id", facts), Phrase("target.hint"), NO_MATCH
-            )
+            raise LabError.of("target.unknown-id", NO_MATCH, "target.hint", **facts)
         return ids
     return _role(term, nodes)
 
@@ -88,8 +85,7 @@ def _role(term: str, nodes: Sequence[Candidate]) -> set[int]:
     if matches is None or (colon and not place.isdecimal()):
         near = difflib.get_close_matches(name, _ROLES, 1, 0.6)
         key = "target.unknown.near" if near else "target.unknown"
-        facts = {"term": term, "names": tuple(near)}
-        raise LabError(Phrase(key, facts), Phrase("target.hint"), USAGE)
+        raise LabError.of(key, USAGE, hint="target.hint", term=term, names=tuple(near))
     sids = sorted(node.sid for node in nodes if matches(node))
     if colon:
         sids = sids[int(place) - 1 : int(place)] if int(place) else []
@@ -100,4 +96,4 @@ def _nobody(words: Sequence[str], nodes: Sequence[Candidate]) -> LabError:
     facts = {"words": " ".join(words), "up": tuple(n.sid for n in nodes if n.up)}
     leads = any(_ROLES["leader"](node) for node in nodes)
     why = "target.empty" if leads or "leader" not in words else "target.no-leader"
-    return LabError(Phrase(why, facts), Phrase("target.hint"), NO_MATCH)
+    return LabError.of(why, NO_MATCH, "target.hint", **facts)

@@ -217,7 +217,7 @@ def check_ports(topology: Topology) -> None:
             if port and port in wanted:
                 facts = {"port": port, "one": wanted[port], "other": name}
                 hint = "port.twice.admin" if kind == "admin" else "port.twice.hint"
-                raise LabError(Phrase("port.twice", facts), Phrase(hint), ENVIRONMENT)
+                raise LabError.of("port.twice", ENVIRONMENT, hint, **facts)
             wanted[port] = name
 
 
@@ -262,6 +262,4 @@ def load(folder: Path) -> Topology | None:
         facts = {"path": path, "folder": folder, "why": why}
         processes = any(folder.glob("n*/run.json"))
         hint = "lab.unreadable.files" if processes else "lab.unreadable.engine"
-        raise LabError(
-            Phrase("lab.unreadable", facts), Phrase(hint, facts), ENVIRONMENT
-        ) from error
+        raise LabError.of("lab.unreadable", ENVIRONMENT, hint, **facts) from error

@@ -189,9 +189,8 @@ def probe(
         for port in topology.node(sid).listens(topology.runtime):
             if taken(port):
                 who = holder(port)
-                facts = {"port": port, "sid": sid, "who": who}
                 key = "port.holder" if who else "port.taken"
-                raise LabError(Phrase(key, facts), Phrase(hint), ENVIRONMENT)
+                raise LabError.of(key, ENVIRONMENT, hint, port=port, sid=sid, who=who)
 
 
 def _say_plan(lab: Lab, *, together: bool) -> None:

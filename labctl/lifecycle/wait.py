@@ -69,10 +69,8 @@ def _question(condition: str, lab: Lab) -> Question:
     sid = int(state[1])
     wanted = state[2].upper()
     if sid not in lab.topology.sids:
-        missing: dict[str, object] = {"term": state[1], "nodes": lab.topology.sids}
-        raise LabError(
-            Phrase("target.unknown-id", missing), Phrase("target.hint"), NO_MATCH
-        )
+        facts = {"term": state[1], "nodes": lab.topology.sids}
+        raise LabError.of("target.unknown-id", NO_MATCH, "target.hint", **facts)
     return lambda views: any(
         view.node.sid == sid and view.state == wanted for view in views
     )

@@ -64,8 +64,7 @@ class KubernetesRuntime(RemoteFiles):
         held = self.cluster.get(cluster.CONFIGS, self.prefix)
         if held is not None and marks_on(held).get(FOLDER) != self.labels[FOLDER]:
             facts = {"name": self.prefix, "folder": marks_on(held).get(FOLDER, "?")}
-            hint = Phrase("cluster.held.hint", {"lab": self.topology.lab})
-            raise LabError(Phrase("cluster.held", facts), hint, CONFLICT)
+            raise LabError.of("cluster.held", CONFLICT, lab=self.topology.lab, **facts)
         for sid in self.topology.sids:
             self.configure(sid)
         texts = {sid: self._zoo_cfg(sid) for sid in self.topology.sids}

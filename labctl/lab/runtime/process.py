@@ -117,8 +117,8 @@ class ProcessRuntime(LocalFiles):
         """Refuse: a process shares its network and memory with all others."""
         if wanted:
             only = all(one["action"] == "limit" for one in wanted)
-            hint = Phrase("real.process.limit" if only else "real.process.hint")
-            raise LabError(Phrase("real.process"), hint, USAGE)
+            hint = "real.process.limit" if only else "real.process.hint"
+            raise LabError.of("real.process", USAGE, hint)
 
     def run(self, sid: int) -> NodeRun:
         """Return the state of the process that `run.json` names, if it is ours."""
