@@ -34,13 +34,9 @@ class Inventory(NamedTuple):
     things: tuple[Belonging, ...]
     unasked: tuple[Phrase, ...] = ()
 
-    def left_over(self, lab: str = "") -> tuple[Belonging, ...]:
-        """Return the leftovers of this lab, or of all labs."""
-        return tuple(
-            thing
-            for thing in self.things
-            if lab in ("", thing.lab) and whose(thing) == LEFT_OVER
-        )
+    def left_over(self) -> tuple[Belonging, ...]:
+        """Return the resources that no lab needs any more."""
+        return tuple(thing for thing in self.things if whose(thing) == LEFT_OVER)
 
 
 def find(lab: str = "", *, engine: bool = True) -> Inventory:

@@ -61,29 +61,21 @@ def member(topology: Topology, node: Node) -> str:
     With dynamic membership it also names the client port, which clients read to
     discover servers.
     """
-    role = node.role
     if topology.runtime in CONTAINERS:
         host = f"n{node.sid}"
         ports = (2888, 3888)
         client = ("0.0.0.0", CONTAINER_CLIENT)
     else:
-        host = _peer_host(topology, node)
+        # Followers all serve observers on the same port, so each needs an address.
+        shared_port = "observerMasterPort" in topology.settings
+        host = f"127.0.0.{node.sid}" if shared_port else LOOPBACK
         ports = (node.quorum, node.election)
         client = (LOOPBACK, node.client)
     if topology.dynamic:
-        line = Server(node.sid, host, *ports, role, *client).describe()
+        line = Server(node.sid, host, *ports, node.role, *client).describe()
         return f"server.{node.sid}={line}"
     observer = "" if node.voter else ":observer"
     return f"server.{node.sid}={host}:{ports[0]}:{ports[1]}{observer}"
-
-
-def _peer_host(topology: Topology, node: Node) -> str:
-    """Return the address at which peers reach a local process.
-
-    Followers serve observers on one port, the same for all: each on its own address.
-    """
-    alone = "observerMasterPort" not in topology.settings
-    return LOOPBACK if alone else f"127.0.0.{node.sid}"
 
 
 def escape(text: str) -> str:
@@ -118,13 +110,9 @@ def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
     try:
         properties = parse_properties(path.read_text(encoding="utf-8"))
     except (OSError, PropertiesError) as error:
-        raise LabError.of(
-            "lab.unreadable",
-            ENVIRONMENT,
-            hint="lab.unreadable.cfg",
-            path=path,
-            why=error,
-        ) from error
+        facts = {"path": path, "why": error}
+        hint = "lab.unreadable.cfg"
+        raise LabError.of("lab.unreadable", ENVIRONMENT, hint, **facts) from error
     return {
         one.key: one.value
         for one in properties
@@ -136,16 +124,16 @@ def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
 def _whole(topology: Topology, lines: list[str], folder: Path, events: str) -> str:
     settings = topology.settings.items()
     own = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
+
+    def unless_set(defaults: list[str]) -> list[str]:
+        return [line for line in defaults if line.partition("=")[0] not in own]
+
     lines = [
-        *(line for line in lines if line.partition("=")[0] not in own),
+        *unless_set(lines),
         *(f"{key}={escape(value)}" for key, value in own.items()),
         *(member(topology, peer) for peer in topology.nodes),
         *(_changeable(folder) if topology.dynamic else ()),
-        *(
-            line
-            for line in ours(topology.lab, escape(events))
-            if line.partition("=")[0] not in own
-        ),
+        *unless_set(ours(topology.lab, escape(events))),
     ]
     return "\n".join(lines) + "\n"
 

@@ -204,8 +204,7 @@ def mute_peers(topology: Topology, views: Sequence[NodeView]) -> dict[int, Peer]
 
 def world_of(topology: Topology, views: Sequence[NodeView]) -> LabWorld:
     """Return the world as the nodes describe it, for the narrator to begin with."""
-    world = new_world(topology.voters, topology.observers)
-    peers = dict(world.peers)
+    peers = dict(new_world(topology.voters, topology.observers).peers)
     following = {v.node.sid: v.answer.leader for v in views if v.answer is not None}
     for view in views:
         sid = view.node.sid

@@ -57,13 +57,12 @@ def pause(lab: Lab, targets: Sequence[str], for_ms: int = 0) -> None:
     """Pause nodes, perhaps for a time; say who notices, and after how long."""
     with lab.watching() as watch:
         chosen = _chosen(lab, "pause", targets, watch.before)
-        awake = []
+        awake = lab.nodes(UP, among=chosen)
         for sid in chosen:
-            if lab.condition(sid) in (DOWN, PAUSED):
+            if sid in awake:
+                watch.note(sid, Phrase("NodePaused"), Phrase("NodePaused.why"))
+            else:
                 watch.note(sid, Phrase("already", {"sid": sid}))
-                continue
-            awake.append(sid)
-            watch.note(sid, Phrase("NodePaused"), Phrase("NodePaused.why"))
         fault = pause_nodes(lab, awake, for_ms)
         for sid in awake:
             watch.set_paused(sid, paused=True)

@@ -40,7 +40,7 @@ def _without_folder(name: str, screen: Screen, *, sure: bool) -> None:
     inventory = Inventory(()) if usual_runtime() == SIM else find(name)
     for unasked in inventory.unasked:
         screen.say(unasked)
-    things = inventory.left_over(name)
+    things = inventory.left_over()
     if not things:
         screen.say(Phrase("down.nothing", {"lab": name}))
         return

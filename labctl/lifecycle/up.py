@@ -97,7 +97,10 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, screen: Screen) -> Lab:
         topology = adopt(spec, name, folder)
         if spec.runtime == SIM:
             topology = _simulated(topology, folder)
-        _refuse_what_files_decide(spec, topology, screen)
+        if others := plans.differences(spec, topology):
+            _say_all(others, screen)
+            flags = ", ".join(f"--{other.facts['flag']}" for other in others)
+            raise LabError.of("config.decides", USAGE, flags=flags)
     else:
         spec = spec._replace(runtime=spec.runtime or runtime_for(spec.impl or ()))
         runtime = _runtime(spec, screen)
@@ -133,14 +136,6 @@ def _say_all(differences: Sequence[Phrase], screen: Screen) -> None:
     """Say why a lab is refused; with JSON output this goes to stderr."""
     for difference in differences:
         (screen.remark if screen.quiet else screen.say)(difference)
-
-
-def _refuse_what_files_decide(spec: LabSpec, has: Topology, screen: Screen) -> None:
-    """Refuse options that ask for another lab than the files describe."""
-    if others := plans.differences(spec, has):
-        _say_all(others, screen)
-        flags = ", ".join(f"--{other.facts['flag']}" for other in others)
-        raise LabError.of("config.decides", USAGE, flags=flags)
 
 
 def _placed(topology: Topology) -> Topology:
