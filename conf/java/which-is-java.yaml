@@ -1,7 +1,7 @@
 apiVersion: labctl/v1
 kind: Exercise
 id: which-is-java
-title: {en: "Which of them is Java's?", zh: "哪一台是 Java 的？"}
+title: {en: "Which one runs Java?", zh: "哪一台是 Java 版？"}
 level: 2
 minutes: 8
 concepts: [election]
@@ -11,8 +11,8 @@ predict: correctness
 steps:
   - id: start
     say:
-      en: Start three servers. One of them, drawn at random, is Apache ZooKeeper itself.
-      zh: 启动三台服务器。其中随机的一台是真正的 Apache ZooKeeper。
+      en: Start three servers. One of them, chosen at random, is Apache ZooKeeper itself.
+      zh: 启动三台服务器。其中有一台（随机选定）运行的是真正的 Apache ZooKeeper。
     do: ["labctl up --nodes 3 --impl random=java --brief"]
     capture:
       java: {match: {event: JavaStarted}, take: sid}
@@ -22,10 +22,10 @@ steps:
         say: {en: "The servers elected a leader", zh: "服务器选出了 leader"}
         rule:
           en: "A vote does not say which program sent it."
-          zh: "选票不会说明它出自哪个程序。"
+          zh: "从选票上看不出它是哪个程序发的。"
         eventually: {event: LeaderEstablished}
     explain:
-      en: The election went as it always does. The servers cannot tell each other apart.
+      en: The election ran as usual. No server can tell which implementation the others run.
       zh: 选举和平时一样。服务器之间分辨不出对方是哪种实现。
   - id: tell
     say:
@@ -38,24 +38,24 @@ steps:
     predict:
       - id: which
         type: node
-        ask: {en: "Which server is Java's?", zh: "哪一台是 Java 服务器？"}
+        ask: {en: "Which one is the Java server?", zh: "哪一台是 Java 服务器？"}
         answer: "{java}"
         points: 2
     do: ["labctl swap all --impl python --brief"]
     expect:
       - id: swapped
-        say: {en: "Our server took over Java's data", zh: "本项目的服务器接管了 Java 的数据"}
+        say: {en: "Our server took over the Java server's data", zh: "本项目的服务器接管了 Java 服务器的数据"}
         rule:
-          en: "Both use the same files on disk."
-          zh: "两者使用相同的磁盘文件。"
+          en: "Both use the same on-disk format."
+          zh: "两者的磁盘文件格式相同。"
         eventually: {event: Recovered, node: "{java}"}
     hints:
       - cost: 0.5
-        en: "Whose log names Java packages?"
+        en: "Whose log mentions Java packages?"
         zh: "谁的日志里有 Java 包名？"
     explain:
       en: It was n{java}. Its log and its slow start give it away; the protocol does not.
-      zh: 是 n{java}。暴露它的是日志和较慢的启动，而不是协议。
+      zh: 是 n{java}。从日志和较慢的启动速度能认出它，从协议上则看不出来。
 misconceptions:
   - step: tell
     question: which

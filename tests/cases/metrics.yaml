@@ -46,7 +46,7 @@ ours:
   max_latency: ["the maximum", "最大值"]
   znode_count: ["znodes", "znode 数"]
   ephemerals_count: ["ephemeral znodes", "临时节点数"]
-  watch_count: ["watches of all kinds", "各种监视的总数"]
+  watch_count: ["watches of all kinds", "各种 watch 的总数"]
   approximate_data_size: ["bytes of all paths and data", "所有路径和数据的字节数"]
   open_file_descriptor_count: ["open files and sockets", "打开的文件和套接字数"]
   max_file_descriptor_count: ["the limit on those", "允许打开的上限"]
@@ -87,10 +87,10 @@ ours:
   propagation_latency: ["ms until it was in the tree here", "到它进入本机数据树的毫秒数"]
   local_write_committed_time_ms: ["ms from a commit to the answer, for writes from our own clients", "本机客户端的写请求：从提交到应答的毫秒数"]
   server_write_committed_time_ms: ["ms from a commit until it was in the tree, for writes from other servers", "其他服务器的写请求：从提交到进入数据树的毫秒数"]
-  node_created_watch_count: ["watches that a creation fired", "一次创建触发的监视数"]
-  node_deleted_watch_count: ["watches that a deletion fired", "一次删除触发的监视数"]
-  node_changed_watch_count: ["watches that new data fired", "一次数据变更触发的监视数"]
-  node_children_watch_count: ["watches that a change of children fired", "一次子节点变更触发的监视数"]
+  node_created_watch_count: ["watches that a creation fired", "一次创建触发的 watch 数"]
+  node_deleted_watch_count: ["watches that a deletion fired", "一次删除触发的 watch 数"]
+  node_changed_watch_count: ["watches that new data fired", "一次数据变更触发的 watch 数"]
+  node_children_watch_count: ["watches that a change of children fired", "一次子节点变更触发的 watch 数"]
   quota_count_limit_per_namespace: ["nodes allowed by a quota", "配额允许的节点数"]
   quota_bytes_limit_per_namespace: ["bytes allowed by a quota", "配额允许的字节数"]
   quota_count_usage_per_namespace: ["nodes counted against it", "已用的节点数"]
@@ -112,7 +112,7 @@ missing:
     names: "proposal_ack_creation_latency"
   - why:
       - "There is no JVM, and a dead connection leaves no watches to clean up later."
-      - "这里没有 Java 虚拟机，断开的连接也不会留下需要事后清理的监视。"
+      - "这里没有 Java 虚拟机，断开的连接也不会留下需要事后清理的 watch。"
     names: "jvm_pause_time_ms *dead_watcher* socket_closing_time"
   - why:
       - "Replies are built each time and written in batches, so there is no cache and no per-reply size."
