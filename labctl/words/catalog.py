@@ -9,7 +9,8 @@ The files beside this one hold a subject each, as a teacher or a translator edit
 
 What follows `en ` and `zh ` is shown as written, spaces and all; a phrase of two lines
 has two lines of each.  `{up}` is a fact, and both languages name the same ones.  Where
-the key is itself the English sentence, `zh` is enough.
+the key is itself the English sentence, `zh` is enough.  `{count} line(s)` is shown as
+`1 line` or `2 lines`, except in `page.` and `tab.` phrases, which a browser fills in.
 
 Those in `diagnosis/words/` hold records.  There, `.repair` continues the key above it,
 a line that starts with `~` is a pattern for the log reader, and `{@step.copy}` quotes

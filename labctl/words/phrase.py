@@ -4,6 +4,7 @@ Everything that the lab says to a person is a `Phrase`, so the narrator, the
 errors and the tests deal in facts, and both languages say all of them.
 """
 
+import re
 from collections.abc import Mapping
 from functools import cache
 from typing import NamedTuple
@@ -19,6 +20,7 @@ CATALOG = Catalog()
 _COMMA = (", ", "、")
 _NOBODY = ("none", "无")
 _PLAIN = (str, int)  # most facts: they are shown as they are
+_COUNTED = r"(\{(\w+)\}[a-z ]+)\(s\)"  # {count} more line(s)
 
 
 _NO_FACTS: Mapping[str, object] = {}
@@ -55,6 +57,11 @@ def text(phrase: Phrase, lang: str, lab: str = "") -> str:
     sentence = _sentence(key, lang)
     if "{typed " in sentence:
         facts |= _typed(values)
+    if "(s)" in sentence:
+        ones = {name for name, fact in facts.items() if fact in (1, "1")}
+        sentence = re.sub(
+            _COUNTED, lambda noun: noun[1] + ("" if noun[2] in ones else "s"), sentence
+        )
     try:
         return sentence.format_map(facts)
     except KeyError as fact:

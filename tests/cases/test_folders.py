@@ -160,7 +160,7 @@ def test_what_is_left_out_is_said_and_the_numbers_stay(
     path.write_text("".join(LINE.format(m=minute) for minute in range(20)))
     reads = read_files([str(path)], None, Screen("en"))
     assert [one.line.number for one in reads] == [16, 17, 18, 19, 20]
-    assert "15 older ones are left out" in capsys.readouterr().out
+    assert "15 older ones left out" in capsys.readouterr().out
 
 
 def test_the_node_says_how_it_is_started(

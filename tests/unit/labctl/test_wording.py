@@ -1,0 +1,30 @@
+"""Nouns agree with their counts, and a term has one name."""
+
+import re
+from string import Formatter
+
+import pytest
+
+from labctl.classroom.folders import by_id
+from labctl.words.phrase import CATALOG, Phrase, text
+
+
+@pytest.mark.parametrize(("count", "noun"), [(0, "lines"), (1, "line"), (11, "lines")])
+def test_a_noun_agrees_with_its_count_and_facts_stay_as_they_are(count, noun):
+    phrase = Phrase("read.folded", {"count": count, "what": "{count} file(s)"})
+    assert text(phrase, "en") == f"{count} {noun}: {{count}} file(s)"
+
+
+def test_every_plural_mark_is_resolved():
+    marked = {key: english for key, (english, _) in CATALOG.items() if "(s)" in english}
+    assert marked
+    for key, english in marked.items():
+        assert not key.startswith(("page.", "tab."))
+        names = [name.split()[-1] for _, name, *_ in Formatter().parse(english) if name]
+        assert "(s)" not in text(Phrase(key, dict.fromkeys(names, "1")), "en"), key
+
+
+def test_a_watch_and_a_proposal_have_one_chinese_name_each():
+    texts = [chinese for _, chinese in CATALOG.values()]
+    texts += [path.read_text(encoding="utf-8") for path in by_id().values()]
+    assert not re.findall("监视|监听[前同]一个|(?:确认|的|个|条)提议", "\n".join(texts))
