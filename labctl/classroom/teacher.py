@@ -1,6 +1,7 @@
 """`labctl grade`: one submission or a folder of them, in the format asked for."""
 
 from collections.abc import Sequence
+from contextlib import redirect_stdout
 from pathlib import Path
 from typing import NamedTuple
 
@@ -48,10 +49,11 @@ def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:
             "grade.format", USAGE, name=f"{form} ({len(paths)})", known=known
         )
     graded = [grade(one, screen, fresh=fresh) for one in paths]
-    if form == TEXT:
-        for one, file in zip(graded, paths, strict=True):
-            say(one, file, screen, full=len(graded) == 1)
-        _say_namesakes(graded, screen)
+    if form == TEXT and output:
+        with output.open("w", encoding="utf-8") as file, redirect_stdout(file):
+            _say_all(graded, paths, Screen(screen.page_lang, plain=True))
+    elif form == TEXT:
+        _say_all(graded, paths, screen)
     else:
         shown = FORMATS[form](graded, screen.page_lang)
         if output is None:
@@ -61,9 +63,11 @@ def grade_all(path: Path, wanted: Wanted, screen: Screen) -> int:
     return INCONCLUSIVE if any(one.marks is None for one in graded) else DONE
 
 
-def _say_namesakes(graded: Sequence[Graded], screen: Screen) -> None:
+def _say_all(graded: Sequence[Graded], paths: Sequence[Path], screen: Screen) -> None:
+    """Print every row, then the students who handed in more than one file."""
     files: dict[tuple[str, str], list[str]] = {}
-    for one in graded:
+    for one, path in zip(graded, paths, strict=True):
+        say(one, path, screen, full=len(graded) == 1)
         files.setdefault((one.student, one.exercise), []).append(one.file)
     for (student, _), names in files.items():
         if student and len(names) > 1:

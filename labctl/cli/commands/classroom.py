@@ -289,6 +289,8 @@ def grade(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     if rerun or seed is not None:
         fresh = secrets.randbelow(1 << 31) if seed is None else seed
     if only:
+        if file or form != teacher.TEXT:
+            raise LabError.of("grade.only.alone", USAGE)
         return teacher.only(path, only, fresh, session.screen)
     return teacher.grade_all(path, teacher.Wanted(form, file, fresh), session.screen)
 

@@ -22,6 +22,7 @@ from labctl.classroom.journal import StepBegan
 from labctl.classroom.reports import documents, formats, page
 from labctl.classroom.teacher import FORMATS, Wanted, grade_all, only, say
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, LabError
+from labctl.lab.sandbox import Sandbox
 from labctl.screen.screen import Screen
 from labctl.story.lab_events import FaultSet
 from labctl.words.phrase import LANGUAGES
@@ -340,3 +341,22 @@ def test_too_many_submissions_are_refused_not_skipped(tmp_path):
         (tmp_path / f"{number}.sub.gz").touch()
     with pytest.raises(LabError, match=f"holds {FILES_MAX + 1} submissions"):
         grade_all(tmp_path, Wanted("csv"), Screen("en"))
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys, lang):
+    one = folder / "first-quorum-right.sub.gz"
+    grade_all(one, Wanted("text"), Screen(lang))
+    printed = capsys.readouterr().out
+    assert "✓" in printed
+    grade_all(one, Wanted("text", tmp_path / "grades.txt"), Screen(lang))
+    assert (tmp_path / "grades.txt").read_text(encoding="utf-8") == printed
+    assert not capsys.readouterr().out
+
+
+@pytest.mark.parametrize("option", ["-o", "-f"])
+def test_a_single_check_refuses_the_options_of_a_report(folder, option):
+    one = folder / "first-quorum-right.sub.gz"
+    with Sandbox(seed=1) as box:
+        result = box.run(["grade", str(one), "--only", "equal/next", option, "csv"])
+    assert result.error.message.key == "grade.only.alone"
