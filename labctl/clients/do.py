@@ -183,8 +183,8 @@ def call(lab: Lab, words: Sequence[str]) -> int:
 def _everywhere(lab: Lab, command: Command) -> Replies:
     replies: Replies = {}
     for view in lab.look():
-        serving = view.answer is not None and view.answer.serving
-        replies[view.node.sid] = read(lab, view.node.sid, command) if serving else None
+        sid = view.node.sid
+        replies[sid] = read(lab, sid, command) if view.serving else None
     for answer in replies.values():
         if answer is not None:
             note(lab, answer, "call")

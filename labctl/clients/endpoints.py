@@ -13,7 +13,7 @@ from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.lab.lab import Lab
 from labctl.lab.runtime.base import DOWN
 from labctl.lab.selectors import select
-from labctl.lab.status import NodeView, candidates, verdict, verdict_phrase
+from labctl.lab.status import candidates, verdict_phrase
 from labctl.story import clock
 from labctl.story.lab_events import ClientDid
 from labctl.words.phrase import Phrase
@@ -39,10 +39,9 @@ def chosen(lab: Lab, target: str | None) -> tuple[int, ...]:
     views = lab.look()
     if target is not None:
         return select([target], candidates(views))
-    serving = tuple(view.node.sid for view in views if _serves(view))
+    serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
-        down = [view.node.sid for view in views if not view.up]
-        now = verdict_phrase(verdict(views), down)
+        now = verdict_phrase(views)
         raise LabError.of("data.nobody", NO_MATCH, now=now, lab=lab.suffix)
     return serving
 
@@ -60,11 +59,7 @@ def reachable(lab: Lab, target: str | None) -> tuple[int, ...]:
 def dead(lab: Lab) -> Callable[[int], bool]:
     """Return a test for whether the process behind a port has exited."""
     nodes = ports(lab)
-    return lambda port: lab.runtime.run(nodes[port]).condition == DOWN
-
-
-def _serves(view: NodeView) -> bool:
-    return view.answer is not None and view.answer.serving
+    return lambda port: lab.condition(nodes[port]) == DOWN
 
 
 @contextlib.asynccontextmanager
@@ -94,7 +89,7 @@ def _no_session(lab: Lab, sids: Sequence[int]) -> Phrase:
     views = [view for view in lab.look() if view.node.sid in sids]
     if any(view.answer and view.answer.stepping for view in views):
         return Phrase("data.silent.step", {"lab": lab.suffix})
-    if not any(map(_serves, views)):
+    if not any(view.serving for view in views):
         return Phrase("data.silent.alone", {"lab": lab.suffix})
     return Phrase("data.silent.unsent", {"lab": lab.suffix})
 

@@ -153,9 +153,7 @@ class Lab:
     def conclude(self) -> list[NodeView]:
         """Say the verdict and what to try next; return what was seen."""
         views = self.look()
-        judged = verdict(views)
-        down = [view.node.sid for view in views if not view.up]
-        self.screen.say(verdict_phrase(judged, down))
+        self.screen.say(verdict_phrase(views))
         if full := self.full_disk(views):
             self.screen.say(full)
         self.screen.say(self._next(views))

@@ -119,16 +119,18 @@ def verdict(views: Sequence[NodeView]) -> LabVerdict:
     return LabVerdict(serving, voters, majority.need, leader.node, leader.epoch)
 
 
-def verdict_phrase(judged: LabVerdict, down: Iterable[int]) -> Phrase:
+def verdict_phrase(views: Sequence[NodeView]) -> Phrase:
     """Put the verdict into one line, with what would restore a lost quorum."""
+    judged = verdict(views)
+    down = tuple(view.node.sid for view in views if view.node.voter and not view.up)
     facts = {
         "have": len(judged.serving),
         "voters": len(judged.voters),
         "need": judged.need,
         "leader": judged.leader,
         "epoch": judged.epoch,
-        "down": (gone := tuple(sid for sid in down if sid in judged.voters)),
-        "short": (short := judged.need - len(judged.voters) + len(gone)),
+        "down": down,
+        "short": (short := judged.need - len(judged.voters) + len(down)),
     }
     if judged.quorum:
         return Phrase("verdict.yes", facts)

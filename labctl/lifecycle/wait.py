@@ -35,9 +35,7 @@ def wait(lab: Lab, condition: str, timeout_s: float) -> None:
     end = clock.monotonic() + timeout_s
     while not question(views := lab.look()):
         if clock.monotonic() > end:
-            now = verdict_phrase(
-                verdict(views), [v.node.sid for v in views if not v.up]
-            )
+            now = verdict_phrase(views)
             facts = {"condition": condition, "limit": f"{timeout_s:g}", "now": now}
             raise LabError(Phrase("wait.no", facts), None, TIMED_OUT)
         clock.sleep(_POLL_S)

@@ -200,7 +200,7 @@ class LabStream:
         missed = frozenset(
             sid
             for sid, peer in world.peers.items()
-            if peer.up and self.lab.runtime.run(sid).condition == DOWN
+            if peer.up and self.lab.condition(sid) == DOWN
         )
         for sid in missed & self.missed:
             now_ms = clock.now_ms()

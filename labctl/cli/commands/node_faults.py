@@ -20,7 +20,7 @@ from labctl.faults.node_faults import limits
 from labctl.faults.outcome import by_hand, say_outcome, settle
 from labctl.lab.durations import span_ms
 from labctl.lab.lab import Lab
-from labctl.lab.runtime.base import DOWN
+from labctl.lab.runtime.base import PAUSED, UP
 from labctl.lab.selectors import select
 from labctl.lab.status import candidates
 from labctl.lifecycle import change
@@ -66,7 +66,7 @@ def wipe(
         beyond = node_faults.check_majority_remembers(
             views, chosen, out_of_model=out_of_model
         )
-        running = [s for s in chosen if lab.runtime.run(s).condition != DOWN]
+        running = lab.nodes(UP, PAUSED, among=chosen)
         if running:
             lab.screen.say(Phrase("wipe.kills", {"nodes": tuple(running)}))
             change.kill(lab, [str(sid) for sid in running])

@@ -16,7 +16,6 @@ from labctl.lab.status import (
     candidates,
     connect_phrase,
     document,
-    verdict,
     verdict_phrase,
 )
 from labctl.screen.glyphs import shape
@@ -35,8 +34,7 @@ def status_report(lab: Lab) -> None:
         listed = [fault_document(fault) for fault in active]
         lab.screen.document({**document(lab.topology, views), "faults": listed})
         return
-    down = [view.node.sid for view in views if not view.up]
-    lab.screen.say(verdict_phrase(verdict(views), down))
+    lab.screen.say(verdict_phrase(views))
     lab.screen.show(_table(lab, views, active))
     if full := lab.full_disk(views):
         lab.screen.say(full)

@@ -249,8 +249,7 @@ def test_the_verdict_says_what_would_restore_a_quorum(
     tmp_path: Path, states: str, line: str
 ) -> None:
     views = views_of(tmp_path, states)
-    down = [view.node.sid for view in views if not view.up]
-    assert text(verdict_phrase(verdict(views), down), ENGLISH) == line
+    assert text(verdict_phrase(views), ENGLISH) == line
 
 
 def test_the_document_has_the_published_keys(tmp_path: Path) -> None:
