@@ -82,6 +82,13 @@ def test_its_submission_scores_what_it_scored(cli: Cli) -> None:
     assert files or not (cli.home / "submissions").exists()
 
 
+def test_the_released_solutions_still_score_everything(tmp_path: Path) -> None:
+    """That release solved them in its simulator, which cannot do broken-ensemble."""
+    folder = HERE / "eb8646a" / "solutions"
+    report = json.loads(Cli(tmp_path, 0).ok("grade", str(folder), "-f", "json"))
+    assert [one["percent"] for one in report["submissions"]] == [100] * 20
+
+
 def test_another_format_has_a_higher_number(tmp_path: Path) -> None:
     """Who adds to `lab.json` raises FORMAT, and keeps an entry of the commit before."""
     folder = unpacked(RELEASED[-1], tmp_path / "home") / "labs" / "default"
