@@ -16,7 +16,7 @@ CARRIED_MAX = 2000  # open sessions, faults that are active, changes of one node
 
 
 class PilesUp(Exception):
-    """A recording has more open at once than any lab of ours."""
+    """A recording has more open at once than a real lab could."""
 
 
 def check(records: Iterable[Record]) -> None:

@@ -274,9 +274,8 @@ def _asked(mine: Attempt, step: Step, name: str) -> Question:
             return question
     known = [question.id for question in step.questions]
     near = difflib.get_close_matches(name, known, 1, 0.6) or known
-    facts = {"name": name}
-    hint = Phrase("ex.no-such-question.hint", {"known": tuple(near)})
-    raise LabError(Phrase("ex.no-question", facts), hint, NO_MATCH)
+    hint = "ex.no-such-question.hint"
+    raise LabError.of("ex.no-question", NO_MATCH, hint, name=name, known=tuple(near))
 
 
 def _sids(records: list[Record]) -> tuple[int, ...]:

@@ -103,12 +103,11 @@ def only(path: Path, name: str, fresh: int | None, screen: Screen) -> int:
     if one.marks is None:
         refusal = Phrase("grade.refused", {"file": one.file, "why": one.why})
         raise LabError(refusal, Phrase("grade.none.hint"), INCONCLUSIVE)
-    lines: Sequence[str] = [line.id for line in one.lines]
+    lines = {line.id: line for line in one.lines}
     if name not in lines:
-        facts = {"name": name, "exercise": one.exercise}
-        hint = Phrase("grade.no-check.hint", {"known": tuple(lines)})
-        raise LabError(Phrase("grade.no-check", facts), hint, NO_MATCH)
-    line = one.lines[lines.index(name)]
+        facts = {"name": name, "exercise": one.exercise, "known": tuple(lines)}
+        raise LabError.of("grade.no-check", NO_MATCH, "grade.no-check.hint", **facts)
+    line = lines[name]
     show_marks([line], one.marks, one.evidence, screen, one.moments)
     if line.passed is None:
         return INCONCLUSIVE

@@ -111,9 +111,8 @@ def table(run: Run, scope: Scope, lang: str) -> str:
             kind = type(record.event).__name__
             what = text(line.what, lang)
             name = f"e{number}"
-            writer.writerow(
-                [name, when, line.node, kind, line.level, what, why, record.src]
-            )
+            row = [name, when, line.node, kind, line.level, what, why, record.src]
+            writer.writerow(row)
     return out.getvalue()
 
 

@@ -16,7 +16,7 @@ import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path, PurePosixPath
-from typing import IO, TYPE_CHECKING, NamedTuple, cast
+from typing import IO, TYPE_CHECKING, cast
 
 from labctl.errors import NO_MATCH, LabError
 from labctl.words.phrase import Phrase
@@ -40,11 +40,8 @@ _ODD = (
 )
 
 
-class Member(NamedTuple):
-    """One file of an archive; its bytes can be read until the next is asked for."""
-
-    path: PurePosixPath  # below the archive's root
-    file: IO[bytes]
+# A path below the archive's root, and bytes that are readable until the next member.
+Member = tuple[PurePosixPath, IO[bytes]]
 
 
 def is_archive(path: Path) -> bool:
@@ -57,7 +54,7 @@ def members(archive: Path) -> Iterator[Member]:
     zipped = archive.name.lower().endswith(".zip")
     with _blaming(archive):
         for path, file in _of_zip(archive) if zipped else _of_tar(archive):
-            yield Member(path, io.BufferedReader(_BlamingFile(archive, file)))
+            yield path, io.BufferedReader(_BlamingFile(archive, file))
 
 
 class _BlamingFile(io.RawIOBase):
@@ -156,7 +153,7 @@ def _of_tar(archive: Path) -> Iterator[Member]:
                     whole = PurePosixPath("x") if info.islnk() else path
                     _check_link(whole, info.linkname)
                 elif info.isfile() and (file := tar.extractfile(info)):
-                    yield Member(path, file)
+                    yield path, file
 
 
 def _unfolded(raw: io.BufferedReader) -> IO[bytes]:
@@ -188,7 +185,7 @@ def _of_zip(archive: Path) -> Iterator[Member]:
                 if stat.S_ISLNK(info.external_attr >> 16):
                     _check_link(path, file.read(4096).decode("utf-8", "replace"))
                 else:
-                    yield Member(path, file)
+                    yield path, file
 
 
 def _check_list(archive: Path) -> None:

@@ -125,10 +125,9 @@ def _error(asked: str) -> Answer | None:
 def _keeper(asked: str) -> Answer | None:
     """KeeperErrorCode = Directory not empty for /a, with anything around it."""
     match = _KEEPER.search(asked)
-    name = _PLAIN_ERRORS.get(_plain(match[1])) if match else None
-    if match is None or name is None:
-        return None
-    return _of_error(name, Phrase("ask.inside", {"word": match[1]}))
+    if match and (name := _PLAIN_ERRORS.get(_plain(match[1]))):
+        return _of_error(name, Phrase("ask.inside", {"word": match[1]}))
+    return None
 
 
 def _of_error(name: str, because: Phrase) -> Answer:

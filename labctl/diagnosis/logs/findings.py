@@ -113,10 +113,8 @@ def _peers_down(reads: Sequence[Read]) -> Iterator[LogFinding]:
 
 def _no_purge(reads: Sequence[Read]) -> Iterator[LogFinding]:
     """Servers that keep every snapshot and log for ever, by their own account."""
-    seen = set()
     for read in reads:
-        if read.who not in seen and _NO_PURGE.search(read.line.message):
-            seen.add(read.who)
+        if _NO_PURGE.search(read.line.message):
             yield finding_of("no-purge", read, {})
 
 
