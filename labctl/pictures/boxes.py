@@ -16,7 +16,7 @@ class Box(NamedTuple):
     bottom: float
 
     def meets(self, other: "Box") -> bool:
-        """Return whether the two have an area in common."""
+        """Return whether the two overlap."""
         return (
             self.left < other.right
             and other.left < self.right
@@ -38,7 +38,7 @@ class Boxes:
         )
 
     def take(self, box: Box) -> None:
-        """Put something there."""
+        """Mark this box as taken."""
         for row in _rows(box):
             self.rows.setdefault(row, []).append(box)
 
@@ -48,7 +48,7 @@ def _rows(box: Box) -> range:
 
 
 def width_of(words: str) -> float:
-    """Return how wide words of 12 px are at most, with some room beside them."""
+    """Return the maximum width of 12 px text, including padding."""
     return _PAD + sum(map(_letter, words))
 
 

@@ -1,4 +1,4 @@
-"""The turning points of a run, each in a sentence that needs no term explained.
+"""The turning points of a run, each in a sentence without jargon.
 
 The narrator has a line for every event of every server.  A caption speaks for the whole
 ensemble, once: when four servers change their votes alike, the first one is news.

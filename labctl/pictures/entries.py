@@ -59,7 +59,7 @@ class Entries:
         self.rows = LogRows()
 
     def fork(self) -> Self:
-        """Return a copy that goes on by itself; records and worlds are shared."""
+        """Return an independent copy; records and worlds are shared."""
         twin = copy(self)
         twin.causes = copy(self.causes)
         twin.captions = copy(self.captions)

@@ -13,7 +13,11 @@ from labctl.story.log_comparison import Spans, count, doomed, joined, up_to, wit
 from labctl.story.world import LabWorld, Peer
 from node.zxid import show
 
-LOGGED, COMMITTED, DOOMED, CUT, BEFORE = "L", "C", "D", "X", "B"
+LOGGED = "L"
+COMMITTED = "C"
+DOOMED = "D"
+CUT = "X"
+BEFORE = "B"
 
 
 class Frames:

@@ -19,7 +19,9 @@ from node import events
 from node.events import Record
 from node.zxid import counter_of, epoch_of, make_zxid, show
 
-ELECTION, SYNC, BROADCAST = "election", "sync", "broadcast"
+ELECTION = "election"
+SYNC = "sync"
+BROADCAST = "broadcast"
 NOTIFICATION = "NOTIFICATION"
 _OPEN_MAX = 4_000  # messages on their way; older ones never arrive
 _ENDS = (events.NodeStopped, lab_events.NodeEnded)
@@ -93,7 +95,7 @@ class Messages:
         return numbered
 
     def _overtaken(self, at: int, name: str) -> Iterator[Numbered]:
-        """Lose what was sent before it: a connection keeps its order."""
+        """Mark earlier messages as lost: a connection delivers in order."""
         link = _link(self.recorded[name][1])
         if not link[1]:
             return  # whom it was sent to is not known, nor on which connection
@@ -157,7 +159,7 @@ class Messages:
             self.batches.remove(batch)
 
     def _broken(self, at: int, record: Record) -> Iterator[Numbered]:
-        """Lose what was under way from or to a node that has left its leader."""
+        """Drop the messages in flight to or from a node that left its leader."""
         event = record.event
         ended = isinstance(event, _ENDS)
         if not ended and not isinstance(event, _LEAVINGS):
@@ -198,7 +200,7 @@ class _Batch:
             yield pending[0], _arrived(pending[1], at, ends[1])
 
     def drop(self, sid: int) -> list[Numbered]:
-        """Forget a node; return the messages that are lost by that."""
+        """Forget a node; return the messages that are lost as a result."""
         keys = [key for key in self.open if sid in key[1:]]
         self.voters.discard(sid)
         self.observers.discard(sid)

@@ -15,7 +15,8 @@ from labctl.words.phrase import Phrase, text
 from node.events import encode
 
 ARROWS_MAX = 60
-_COLUMN, _FIRST = 23, 11  # cells from lane to lane, cells before the first
+_COLUMN = 23  # cells from lane to lane
+_FIRST = 11  # cells before the first lane
 _IDLE_MAX_S = 2.0
 
 

@@ -1,4 +1,4 @@
-"""Write what was drawn into a file, and say so."""
+"""Saves a picture and prints its path."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -13,8 +13,13 @@ from labctl.story.recording.run import Run
 from labctl.story.recording.timeline import beginning, fold
 from labctl.story.world import LabWorld
 
-ROW, TOP, LEFT, LANE = 24, 64, 108, 236  # pixels
-_PHONE, _PHONE_LEFT, _PHONE_LANE_MIN = 350, 26, 44  # pixels
+ROW = 24  # pixels
+TOP = 64  # pixels
+LEFT = 108  # pixels
+LANE = 236  # pixels
+_PHONE = 350  # pixels
+_PHONE_LEFT = 26  # pixels
+_PHONE_LANE_MIN = 44  # pixels
 EVENTS_MAX = 10_000
 _LED_TO = 30  # records before a moment that are drawn with it
 _ENDS_MAX = 4  # links or nodes of a fault that are named

@@ -1,4 +1,4 @@
-"""The files of an archive as a folder in memory, as far as they are needed."""
+"""An in-memory folder holding the parts of an archive that the doctor needs."""
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
@@ -58,7 +58,7 @@ class Inside:
             yield Inside(self._archive, path)
 
     def open(self, _mode: str) -> BytesIO:
-        """What is kept of it; FileNotFoundError if it is not there."""
+        """Open the bytes that were kept; FileNotFoundError if it is missing."""
         try:
             return BytesIO(self._archive.files[self._path])
         except KeyError:
@@ -78,13 +78,13 @@ Place = Path | Inside  # on the disk, or in an archive
 
 
 def below(folder: Place) -> list[Place]:
-    """Return what is right below a folder, sorted by name."""
+    """Return a folder's children, sorted by name."""
     places: list[Place] = [*folder.iterdir()]
     return sorted(places, key=str)
 
 
 class Held:
-    """The files of an archive, as far as they are kept."""
+    """The parts of an archive's files that are kept in memory."""
 
     def __init__(self, archive: Path, keep: Callable[[PurePosixPath], int]) -> None:
         """Read through it; `keep` says how many bytes of a file are held."""

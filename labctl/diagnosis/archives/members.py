@@ -1,4 +1,4 @@
-"""What is inside a .tar, .tar.gz or .zip, one file after another, never unpacked.
+"""Streams the files of a .tar, .tar.gz or .zip without unpacking it.
 
 Paths that escape the archive, too many members and decompression bombs are refused with
 one line; links are not followed.
@@ -189,7 +189,7 @@ def _of_zip(archive: Path) -> Iterator[Member]:
 
 
 def _check_list(archive: Path) -> None:
-    """A zip's list of files is read as a whole, so its size is looked at first."""
+    """Check the size of a zip's directory, which zipfile reads all at once."""
     with archive.open("rb") as file:
         size = file.seek(0, io.SEEK_END)
         file.seek(max(0, size - 66_000))

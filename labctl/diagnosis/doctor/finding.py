@@ -7,7 +7,9 @@ from typing import NamedTuple
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.words.phrase import CATALOG, Phrase, text
 
-FIX, CONSIDER, FINE = "fix", "consider", "fine"
+FIX = "fix"
+CONSIDER = "consider"
+FINE = "fine"
 UNREAD = "unread"
 GLYPHS = {FIX: "✕", CONSIDER: "!", FINE: "✓"}
 
@@ -53,7 +55,7 @@ def fix(key: str, where: str, /, **facts: object) -> Finding:
 
 
 def consider(key: str, where: str, /, **facts: object) -> Finding:
-    """Return something that works, but deserves a thought."""
+    """Return advice about something that works but could be better."""
     return Finding(CONSIDER, key, where, facts)
 
 

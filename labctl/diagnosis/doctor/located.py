@@ -1,4 +1,4 @@
-"""Text and YAML values that know their file and line, read in bounded work.
+"""Text and YAML values that know their file and line, read with limits on the work.
 
 An alias may stand for a list of aliases, and so on, so a small file can expand to
 more than a machine holds.  Every visit is counted, and too many are refused.

@@ -1,4 +1,4 @@
-"""`labctl explain` for what people have: errors, log lines, keys, words, ports.
+"""`labctl explain` for what people paste: errors, log lines, keys, words, ports.
 
 Terms of the glossary come first; this is for everything else.  Each answer says
 how it was found.
@@ -81,7 +81,7 @@ def answer(text: str) -> Answer | None:
 
 
 def names() -> Iterator[str]:
-    """Yield every name that can be asked for, to find the nearest."""
+    """Yield every name that can be looked up, for spelling suggestions."""
     yield from KEYS
     for kind in ("error", "word", "metric", "property"):
         yield from CATALOG.below(f"ask.{kind}.")
@@ -165,13 +165,13 @@ def _variable(asked: str) -> Answer | None:
 
 
 def _property(asked: str) -> Answer | None:
-    """What a client is given, or a start script: -Dzookeeper.sasl.client=false."""
+    """A property of a client or a start script: -Dzookeeper.sasl.client=false."""
     match = _KEY_LINE.fullmatch(asked)
     return _listed("property", match[1]) if match else None
 
 
 def _refused(asked: str) -> Answer | None:
-    """A system's own words, without any line of ZooKeeper's around them."""
+    """An operating system's error message, outside any ZooKeeper log line."""
     match = re.search("connection refused|econnrefused", asked, re.IGNORECASE)
     if match is None:
         return None
@@ -221,7 +221,7 @@ def _listed(kind: str, name: str) -> Answer | None:
 
 
 def _line(asked: str) -> Answer | None:
-    """A line of a log, or an exception with what it says."""
+    """A log line, or an exception and its message."""
     first, *more = asked.splitlines() or [""]
     line = parse(first)._replace(more=tuple(more))
     if not line.level and _ABOUT_A_STATE.fullmatch(asked):
@@ -256,7 +256,7 @@ def _inside(asked: str) -> Answer | None:
 
 
 def _number(asked: str) -> Answer | None:
-    """A length that is text: 1195725856."""
+    """Text that was misread as a length: 1195725856."""
     if not _LONG.fullmatch(asked):
         return None
     title = Phrase("ask.number", {"name": asked})

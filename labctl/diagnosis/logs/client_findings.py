@@ -21,7 +21,7 @@ def of_clients(reads: Sequence[Read]) -> Iterator[LogFinding]:
 
 
 def _strings(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """Connect strings of clients that began, and cannot reach what they name."""
+    """Connect strings whose servers a starting client cannot reach."""
     for read in reads:
         if read.key == "cl.begins":
             cause = cause_of(read.line)

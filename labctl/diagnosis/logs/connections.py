@@ -108,7 +108,7 @@ class _Client:
         self.below = 0
 
     def read(self, at: int, spoken: Spoken, key: str) -> None:
-        """Take in one line of its log."""
+        """Process one line of its log."""
         line = spoken.line
         text = "\n".join((line.message, *line.more))
         if (

@@ -111,7 +111,7 @@ def explain_log(log: Iterable[Spoken]) -> list[Read]:
 
 
 def _advance(node: _Node, spoken: Spoken, known: Known) -> Phrase | None:
-    """Take the line in; return the cause if it is a transition."""
+    """Process the line; return the cause if it is a transition."""
     key, facts = known
     if key in _LIMITS:
         _begin_or_end(node, key)
@@ -202,7 +202,7 @@ def _hear(node: _Node, myself: int, facts: Mapping[str, str]) -> None:
 
 
 def _elected(node: _Node, leader: int) -> Phrase:
-    """Which rule made this one the leader."""
+    """Return the rule by which this server won the election."""
     facts: dict[str, object] = {"leader": leader}
     if leader in node.settled:
         return Phrase("logwhy.joined", facts)

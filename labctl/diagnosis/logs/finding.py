@@ -25,7 +25,7 @@ class LogFinding(NamedTuple):
 
     @property
     def keep(self) -> Phrase | None:
-        """What to keep before anything is done; None if nothing is at risk."""
+        """What to back up first; None if nothing is at risk."""
         key = f"cause.{self.key}.keep"
         return Phrase(key, self.facts) if key in CATALOG else None
 

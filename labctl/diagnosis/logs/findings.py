@@ -172,13 +172,13 @@ def _alone(reads: Sequence[Read]) -> Iterator[LogFinding]:
 
 
 def _was_reset(read: Read) -> bool:
-    """Whether an election's connection was open, and somebody cut it short."""
+    """Whether an election's connection was established and then reset."""
     broke = read.key == "broken"
     return broke and any("Connection reset" in line for line in read.line.more[:2])
 
 
 def _stalls(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """Each server's worst fsync and pause: the one that trouble followed, if any."""
+    """Each server's worst fsync and pause: preferably one followed by trouble."""
     latest: dict[tuple[str, str], Read] = {}
     worst: dict[tuple[str, str], tuple[bool, int, Read]] = {}
     for read in reads:
@@ -217,7 +217,7 @@ def _elections(reads: Sequence[Read]) -> Iterator[LogFinding]:
 
 
 def _clocks(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """A vote that was heard before its sender says that it sent it."""
+    """Detect clock skew: a vote logged as received before it was sent."""
     sent: dict[tuple[str, ...], float] = {}
     heard: dict[tuple[int, tuple[str, ...]], Read] = {}
     for read in reads:

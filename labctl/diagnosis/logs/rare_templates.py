@@ -77,7 +77,7 @@ def _that_may_fit(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ..
 
 
 def may_begin(plain: str, start: str) -> bool:
-    """Whether a text that begins with plain letters may be one that begins so."""
+    """Whether a template's literal prefix is compatible with this start."""
     return start.startswith(plain) or plain.startswith(start)
 
 

@@ -42,7 +42,7 @@ class Source(NamedTuple):
 
 
 def read_sources(names: Sequence[str]) -> Iterator[Source]:
-    """Yield every file, and of a folder or an archive the logs that are in it."""
+    """Yield each named file, or the logs inside it if it is a folder or archive."""
     for name in names:
         path = Path(name)
         if name == "-" or not (path.is_dir() or is_archive(path)):
@@ -96,7 +96,7 @@ def _kept(name: str, file: IO[bytes]) -> Source:
 
 
 def _entries(file: io.BufferedReader, most: int = 0) -> Iterator[str]:
-    """Yield a file's lines; of a JSON document, its records."""
+    """Yield a file's lines, or its records if it is a JSON document."""
     if not documents.may_begin(file.peek(_PEEK)[:_PEEK]):
         return split(file, most)
     start = file.read(documents.DOCUMENT_MAX)

@@ -58,13 +58,13 @@ Who = tuple[int, str]  # id and host, as in Spoken.who
 
 
 class LogVerdict(NamedTuple):
-    """Which of the three it is, and why or how."""
+    """The kind of verdict, with its reason or advice."""
 
     kind: str
     how: Phrase
 
     def phrase(self) -> Phrase:
-        """The whole of it as one phrase."""
+        """Return the verdict as one phrase."""
         return Phrase(f"read.kind.{self.kind}", {"how": self.how})
 
 
@@ -101,7 +101,7 @@ class LogJudge:
     """Knows the whole log, so that a line can be judged by what came after it."""
 
     def __init__(self, lines: Sequence[tuple[Spoken, Known | None]]) -> None:
-        """Note who was heard where, and how often what happened."""
+        """Index where each peer was heard from, and count each kind of line."""
         self.lines = lines
         self.heard: dict[tuple[Who, int], list[tuple[int, str]]] = {}
         self.looked: dict[Who, list[tuple[int, str]]] = {}  # for a leader

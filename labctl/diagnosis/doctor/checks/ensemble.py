@@ -88,7 +88,7 @@ def _names(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding]:
 
 
 def _headcount(ensemble: Sequence[Server]) -> Iterator[Finding]:
-    """Members that are listed, and that nothing runs."""
+    """Members that are listed but never started."""
     for one in ensemble:
         if "myid" in one.unread and one.config.value("dataDir"):
             yield consider("my-id-elsewhere", one.config.at("dataDir"))

@@ -172,7 +172,7 @@ class Project:
 
 
 def _merged(base: Located, over: Located, key: str = "") -> Located:
-    """Lay one file or service over another, as compose does."""
+    """Merge one file or service into another, as compose does."""
     if key == "environment":
         return (over or base).holding(variables_of(base) | variables_of(over))
     if key in _APPENDED and base.items:
