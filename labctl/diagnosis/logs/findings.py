@@ -2,16 +2,14 @@
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from statistics import median
+from typing import NamedTuple
 
-from labctl.diagnosis.logs.client_findings import KEYS as CLIENT_KEYS
-from labctl.diagnosis.logs.client_findings import of_clients
+from labctl.diagnosis.logs.causes import caller_in, cause_of
 from labctl.diagnosis.logs.explain import Read
-from labctl.diagnosis.logs.finding import LogFinding, finding_of
-from labctl.diagnosis.logs.probes import KEYS as PROBE_KEYS
-from labctl.diagnosis.logs.probes import probes
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
-from labctl.words.phrase import CATALOG
+from labctl.words.phrase import CATALOG, Phrase
 
 _ROOTS = frozenset(  # what stops a server or an ensemble
     """
@@ -34,8 +32,11 @@ _SOON_MS = 120_000  # from a stall to what it causes
 _EACH_MAX = 10  # addresses for which one server is told the same cause
 _ASKS = ("asks", "yields", "open")
 _SERVES = ("following", "leading", "observing")
-_LOOKED_AT = frozenset((*_ASKS, *_SERVES, "vote", "looking", "gave-up")) | CLIENT_KEYS
-_LOOKED_AT |= {"expires", *PROBE_KEYS}
+_LOST = ("cl.expired", "cl.app-expired", "cl.lost")
+_BROKE = ("cl.fails", "cl.silent", "cl.server-closed")
+_VISITS = ("client", "client-left", "client.io", "word", "caller")
+_LOOKED_AT = {*_ASKS, *_SERVES, *_VISITS, "vote", "looking", "gave-up", "expires"}
+_LOOKED_AT |= {*_LOST, *_BROKE, "cl.session", "cl.begins", "cl.dials"}
 _ADDRESS = re.compile(r"(?:^|/)(?P<ip>0\.0\.0\.0|::|127\.0\.1\.1)[:/]")
 _PAIR = re.compile(r"\((\d+), (\d+)\)")
 _NO_PURGE = re.compile(
@@ -45,15 +46,56 @@ _ELECTIONS_MIN = 5
 _RESETS_MIN = 2  # one may be a server that restarts
 _FULL = "zxid lower 32 bits have rolled over"
 _APART_MS = 1000.0  # less is the network's, or the order of two threads
+_DIALS_MIN = 10  # for fewer than one session in five
+_SILENT = re.compile(r"no session established|session(?:id| =) 0x0\b|writing challenge")
+_HANDSHAKE = re.compile(r"attempting to|Established session|Refusing|old client")
+_BEAT_MIN_MS = 900
+_JITTER = 0.1  # of the period; a client that retries waits a random time
+
+
+class LogFinding(NamedTuple):
+    """One finding; its words are cause.KEY, .keep and .repair."""
+
+    key: str
+    facts: Mapping[str, object]
+    who: str  # n1, a host, or ""
+    line: int  # where it was seen first
+    act: bool = True
+    at_ms: float | None = None
+    after: "LogFinding | None" = None  # the cause that this one follows from
+
+    @property
+    def what(self) -> Phrase:
+        """What was seen."""
+        return Phrase(f"cause.{self.key}", self.facts)
+
+    @property
+    def keep(self) -> Phrase | None:
+        """What to back up first; None if nothing is at risk."""
+        key = f"cause.{self.key}.keep"
+        return Phrase(key, self.facts) if key in CATALOG else None
+
+    @property
+    def repair(self) -> Phrase:
+        """What to do."""
+        return Phrase(f"cause.{self.key}.repair", self.facts)
+
+
+def finding_of(
+    key: str, read: Read, facts: Mapping[str, object], *, act: bool = True
+) -> LogFinding:
+    """Return what this line shows."""
+    return LogFinding(key, facts, read.who, read.line.number, act, read.line.at_ms)
 
 
 def find(reads: Sequence[Read]) -> list[LogFinding]:
     """Return what the log shows, each thing once, causes before their consequences."""
     # Most lines cannot contribute to a finding.
     some = [one for one in reads if one.verdict or one.host or one.key in _LOOKED_AT]
-    parts = (_one_myid, _addresses, _causes, _stalls, _alone, _full_epochs)
-    findings = [one for part in parts for one in part(some)]
-    findings += [*of_clients(some), *_elections(some), *_clocks(some), *probes(some)]
+    of_servers = (_one_myid, _addresses, _causes, _stalls, _alone, _full_epochs)
+    of_clients = (_owners, _strings, _bounded, _sessions, _storm, _kept_sessions)
+    checks = (*of_servers, *of_clients, _elections, _clocks, _probes)
+    findings = [one for check in checks for one in check(some)]
     keys = {one.key for one in findings}
     if "no-space" in keys:  # otherwise it is a choice
         findings += _no_purge(reads)
@@ -240,3 +282,134 @@ def _clocks(reads: Sequence[Read]) -> Iterator[LogFinding]:
     for (node, other), (early_ms, read) in worst.items():
         details = {"who": node, "other": other, "apart": f"{early_ms / 1000:.1f}"}
         yield finding_of("clocks-apart", read, details, act=False)
+
+
+def _strings(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    """Connect strings whose servers a starting client cannot reach."""
+    for read in reads:
+        if read.key == "cl.begins":
+            cause = cause_of(read.line)
+            if cause is not None and cause.key == "chroot-each":
+                yield finding_of(cause.key, read, cause.facts)
+
+
+def _bounded(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    """Sessions that are shorter or longer than the client asked for."""
+    asked = ""
+    for read in reads:
+        if read.key == "cl.begins":
+            asked = read.facts["ms"]
+        elif read.key == "cl.session" and asked:
+            if asked != (got := read.facts["ms"]):
+                facts = {"asked": asked, "got": got}
+                yield finding_of("session-bounded", read, facts, act=False)
+            asked = ""
+
+
+def _sessions(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    """Sessions that a client lost, with the timeout that was agreed on."""
+    agreed: dict[str, str] = {}
+    seen = False
+    for read in reads:
+        facts = read.facts
+        if read.key == "cl.session":
+            agreed[facts["id"]] = f"{int(facts['ms']) / 1000:g}"
+        elif read.key in _LOST:
+            sid = facts.get("id", "?")
+            if sid == "?" and seen:
+                continue  # the application says what its client said before
+            seen = True
+            one = agreed.get(sid) or next(iter(agreed.values()), "")
+            kind = "unnamed" if sid == "?" else "named" if one else "untimed"
+            which = Phrase(f"cause.session.{kind}", {"id": sid, "timeout": one})
+            yield finding_of("session-lost", read, {"which": which})
+
+
+def _kept_sessions(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    """Sessions that outlived their server: the client moved, and lost nothing."""
+    broke: dict[str, Read] = {}
+    had: set[str] = set()
+    for read in reads:
+        if not (sid := read.facts.get("id")):
+            continue
+        if read.key in _BROKE:
+            broke.setdefault(sid, read)
+        elif read.key == "cl.session":
+            first = broke.pop(sid, None)
+            if first is not None and sid in had:
+                gap_ms = (read.line.at_ms or 0.0) - (first.line.at_ms or 0.0)
+                facts = {"id": sid, "seconds": f"{gap_ms / 1000:.1f}"}
+                facts["server"] = read.facts["server"]
+                facts["timeout"] = f"{int(read.facts['ms']) / 1000:g}"
+                yield finding_of("session-kept", first, facts, act=False)
+            had.add(sid)
+
+
+def _owners(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    """An ephemeral that one other session held for longer than a timeout."""
+    held: dict[tuple[object, object], tuple[Read, Read]] = {}
+    timeout_ms = 0.0
+    for read in reads:
+        if read.key == "cl.session":
+            timeout_ms = max(timeout_ms, float(read.facts["ms"]))
+        if read.verdict is not None and read.verdict.how.key == "cause.ephemeral-taken":
+            facts = read.verdict.how.facts
+            pair = (facts["path"], facts["owner"])
+            held[pair] = (held.get(pair, (read, read))[0], read)
+    for (path, owner), (first, last) in held.items():
+        span_ms = (last.line.at_ms or 0.0) - (first.line.at_ms or 0.0)
+        if span_ms > timeout_ms > 0:
+            details = {"path": path, "owner": owner, "seconds": f"{span_ms / 1000:.0f}"}
+            details["timeout"] = f"{timeout_ms / 1000:g}"
+            yield finding_of("owner-lives", first, details)
+
+
+def _storm(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    dials = [read for read in reads if read.key == "cl.dials"]
+    had = sum(read.key == "cl.session" for read in reads)
+    hows = {read.verdict.how.key for read in reads if read.verdict}
+    explained = any(how.startswith("cause.client-") for how in hows)
+    if len(dials) >= _DIALS_MIN and had * 5 < len(dials) and not explained:
+        yield finding_of("storm", dials[0], {"count": len(dials), "sessions": had})
+
+
+def _probes(reads: Sequence[Read]) -> Iterator[LogFinding]:
+    """Hosts that connect but never ask for a session: health checks and port scans."""
+    visits: dict[tuple[str, str], Read] = {}  # by server and host:port
+    clients = set()
+    latest: dict[str, str] = {}
+    for read in reads:
+        if read.key.startswith("cl.") or not (read.key in _VISITS or read.verdict):
+            continue
+        who = read.who
+        text = "\n".join((read.line.message, *read.line.more[:1]))
+        latest[who] = caller_in(text) or latest.get(who, "")
+        cause = read.verdict.how if read.verdict else None
+        if cause and cause.key.startswith(("cause.not-", "cause.length")):
+            clients |= {latest[who], str(cause.facts.get("who"))}  # was turned away
+        elif _HANDSHAKE.search(text):
+            clients.add(latest[who])
+        elif latest[who] and (read.key == "word" or _SILENT.search(text)):
+            visits.setdefault((who, latest[who]), read)
+    hosts: dict[tuple[str, str], list[Read]] = {}
+    for (who, address), read in visits.items():
+        if address not in clients:
+            hosts.setdefault((who, address.rpartition(":")[0]), []).append(read)
+    for (_, host), seen in hosts.items():
+        facts = {"host": host.lstrip("/"), "count": len(seen)}
+        if period_ms := _period([one.line.at_ms or 0.0 for one in seen]):
+            facts["seconds"] = round(period_ms / 1000)
+            yield finding_of("probe", seen[0], facts, act=False)
+        elif all(one.key not in ("word", "cnx.handshake") for one in seen):
+            yield finding_of("sessionless", seen[0], facts, act=False)
+
+
+def _period(times: Sequence[float]) -> float:
+    """Return the period of these times, or 0; up to three series may interleave."""
+    for stride in (1, 2, 3):
+        gaps = [b - a for a, b in zip(times, times[stride:], strict=False)]
+        if len(gaps) > stride and (period := median(gaps)) >= _BEAT_MIN_MS:
+            steady = sum(abs(gap - period) <= _JITTER * period for gap in gaps)
+            if steady >= 0.75 * len(gaps):
+                return period
+    return 0

@@ -11,8 +11,7 @@ from operator import attrgetter
 from typing import Any, NamedTuple
 
 from labctl.diagnosis.logs.explain import Read, explain_log
-from labctl.diagnosis.logs.finding import LogFinding
-from labctl.diagnosis.logs.findings import find
+from labctl.diagnosis.logs.findings import LogFinding, find
 from labctl.diagnosis.logs.inner import guess, inners
 from labctl.diagnosis.logs.layout import Layout, clock, layout_of, read_lines
 from labctl.diagnosis.logs.merge import merged, spoken
