@@ -70,14 +70,17 @@ def refuse_faults(screen: Screen, files: Sequence[Path]) -> None:
         by_key.setdefault(finding.key, finding)
     by_key.pop(UNREAD, None)
     for finding in by_key.values():
-        _show(finding, screen, again=True)
+        _show(finding, screen)
 
 
 def _show_all(screen: Screen, findings: Sequence[Finding]) -> None:
     """Print findings; the cause and the repair of a kind only the first time."""
     shown: set[str] = set()
     for finding in findings:
-        _show(finding, screen, again=finding.key in shown)
+        _show(finding, screen)
+        for part, words in (("why", finding.why), ("repair", finding.repair)):
+            if finding.key not in shown and (sentence := words(screen.lang)):
+                screen.say(Phrase(f"doctor.part.{part}", {"text": sentence}))
         shown.add(finding.key)
 
 
@@ -98,19 +101,13 @@ def of_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Findin
     return [*{(one.key, one.where, repr(one.facts)): one for one in findings}.values()]
 
 
-def _show(finding: Finding, screen: Screen, *, again: bool) -> None:
-    """Print a finding; its cause and its repair only the first time."""
+def _show(finding: Finding, screen: Screen) -> None:
+    """Print a finding without its cause and its repair."""
     word = screen.text(Phrase(f"doctor.word.{finding.severity}"))
     glyph = GLYPHS[finding.severity]
     where = f"{visible(finding.where)}  " if finding.where else ""
     what = screen.text(finding.what)
     screen.say(Phrase("as-is", {"text": f"{glyph} {word}  {where}{what}"}))
-    if again:
-        return
-    row = _row(finding, screen.lang)
-    for part in ("why", "repair"):
-        if row[part]:
-            screen.say(Phrase(f"doctor.part.{part}", {"text": row[part]}))
 
 
 def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:

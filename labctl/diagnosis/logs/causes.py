@@ -68,11 +68,8 @@ def patterns() -> list[tuple[str, str, re.Pattern[str]]]:
 
 def caller_in(text: str) -> str:
     """Return the remote address in a line; it comes after any local one."""
-    addresses = [
-        one
-        for one in _CALLER.findall(text)
-        if not one.startswith(("/0.", "/[0:0:0:0:0:0:0:0]"))
-    ]
+    wildcards = ("/0.", "/[0:0:0:0:0:0:0:0]")
+    addresses = [one for one in _CALLER.findall(text) if not one.startswith(wildcards)]
     return addresses[-1] if addresses else ""
 
 

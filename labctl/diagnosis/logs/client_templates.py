@@ -5,7 +5,6 @@ import re
 from labctl.diagnosis.logs.anywhere import rules
 
 _ID = r"(?P<id>0x\w+)"
-_KAFKA_NAME = re.compile(r"^\[ZooKeeperClient [^\]]*\] ")
 _JAVA: tuple[tuple[str, str], ...] = (
     (
         "cl.begins",
@@ -185,11 +184,3 @@ CLIENT_RULES = rules(
     if key not in ("setting", "cl.auth-ok", "cl.ended", "cl.left")
     or text.startswith("SASL configuration")
 )
-
-
-def recognise_client(cls: str, message: str) -> tuple[str, dict[str, str]] | None:
-    """Return the key and facts of a client's line; None for any other line."""
-    for key, pattern in CLASSES.get(cls, ()):
-        if match := pattern.fullmatch(_KAFKA_NAME.sub("", message)):
-            return key, match.groupdict("?")
-    return None

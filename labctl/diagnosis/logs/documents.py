@@ -51,10 +51,11 @@ def _within(value: object, around: Fields, deep: int) -> Iterator[Fields]:
     """Yield every mapping that holds a message, with its context."""
     if isinstance(value, list) and deep:
         for one in value:
-            if _is_pair(one):  # Loki: nanoseconds and a line
-                yield {**around, "time": time_of({"time": one[0]}), "message": one[1]}
-            else:
-                yield from _within(one, around, deep - 1)
+            match one:
+                case [str(ns), str(line), *_] if re.fullmatch(r"\d{19}", ns):  # Loki
+                    yield {**around, "time": time_of({"time": ns}), "message": line}
+                case _:
+                    yield from _within(one, around, deep - 1)
     elif isinstance(value, dict):
         plain = {k: v for k, v in value.items() if isinstance(v, str | int | float)}
         own = {**around, **plain}
@@ -65,16 +66,6 @@ def _within(value: object, around: Fields, deep: int) -> Iterator[Fields]:
         elif deep:
             for inner in value.values():
                 yield from _within(inner, own, deep - 1)
-
-
-def _is_pair(value: object) -> bool:
-    return (
-        isinstance(value, list)
-        and len(value) >= 2
-        and all(isinstance(one, str) for one in value[:2])
-        and value[0].isdecimal()
-        and len(value[0]) == 19
-    )
 
 
 def _named(value: object, deep: int) -> str:

@@ -97,8 +97,6 @@ _PATTERNS: Mapping[str, str] = {
 }
 
 
-OWN_CLASS: Mapping[str, str] = {"go-client": "go"}  # layouts that name no class
-
 _GAP = r"(?P<gap>[^\w%]{0,4}?)"
 _SIGNS = tuple(  # what a line tells before its message, in any order
     (part, re.compile(_GAP + f"(?P<sign>{text})"))

@@ -18,7 +18,7 @@ from operator import itemgetter
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.harmless import clean
-from labctl.diagnosis.logs.inner import OWN_CLASS, STAMP, conversion, inferred, inners
+from labctl.diagnosis.logs.inner import STAMP, conversion, inferred, inners
 from labctl.diagnosis.logs.outer import OUTERS, Peeled, entry
 from labctl.diagnosis.logs.structured import event
 
@@ -233,7 +233,7 @@ def _fitting(layout: Layout) -> Fit:
     if layout.inner == "json":
         return lambda text, number: _fit_json(text, number, outers)
     pattern = inners().get(layout.inner) or conversion(layout.inner)
-    own = OWN_CLASS.get(layout.inner, "")
+    own = "go" if layout.inner == "go-client" else ""  # that client names no class
     # The last group is empty: it stands for what the pattern does not have.
     places = itemgetter(*(pattern.groupindex.get(one, 0) - 1 for one in _GROUPS))
 

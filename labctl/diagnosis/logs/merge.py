@@ -46,12 +46,11 @@ def spoken(lines: Iterable[LogLine], file: str = "") -> list[Spoken]:
     if not sources:
         return _of_one_source(kept, 0, file)
     guesses = _numbers(sources)
-    by_number: dict[int, Spoken] = {}
+    entries = []
     for source in ("", *sources):
         own = [line for line in kept if line.source == source]
-        for one in _of_one_source(own, guesses.get(source, 0), file):
-            by_number[one.line.number] = one
-    return [by_number[line.number] for line in kept]
+        entries += _of_one_source(own, guesses.get(source, 0), file)
+    return sorted(entries, key=lambda entry: entry.line.number)
 
 
 def _of_one_source(kept: list[LogLine], guess: int, file: str) -> list[Spoken]:

@@ -49,12 +49,10 @@ def read_sources(names: Sequence[str]) -> Iterator[Source]:
             yield read_source(name)
             continue
         sources = _of_folder(path) if path.is_dir() else _of_archive(path)
-        some = False
-        for source in islice(sources, _FILES_MAX):
-            some = True
-            yield source
-        if not some:
+        if (first := next(sources, None)) is None:
             raise LabError.of("read.no-logs", NO_MATCH, file=name)
+        yield first
+        yield from islice(sources, _FILES_MAX - 1)
 
 
 def _of_folder(folder: Path) -> Iterator[Source]:

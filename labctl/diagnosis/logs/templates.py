@@ -11,11 +11,7 @@ from typing import NamedTuple
 
 from labctl.diagnosis.logs.anywhere import rules, search, theme_in
 from labctl.diagnosis.logs.causes import cause_of
-from labctl.diagnosis.logs.client_templates import (
-    CLASSES,
-    CLIENT_RULES,
-    recognise_client,
-)
+from labctl.diagnosis.logs.client_templates import CLASSES, CLIENT_RULES
 from labctl.diagnosis.logs.client_templates import KEYS as CLIENT_KEYS
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
@@ -178,6 +174,7 @@ _STATES = ("LOOKING", "FOLLOWING", "LEADING", "OBSERVING")
 _STATE_AT_END = re.compile(rf"(?:.*[\s:\]>-])?(?P<state>{'|'.join(_STATES)})\s*")
 _GLUED = re.compile(r" (?:=> )?(?=(?:\w+\.){0,9}[\w$]+(?:Exception|Error)\b)")
 _SCRIPT = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
+_KAFKA_NAME = re.compile(r"^\[ZooKeeperClient [^\]]*\] ")
 _ANYWHERE = rules(_TABLE)
 
 
@@ -212,8 +209,9 @@ def recognise(line: LogLine) -> Known | None:
 def _of_a_class(cls: str, level: str, message: str) -> Known | None:
     if cls == "ZookeeperBanner":
         return Known("banner", {})
-    if client := recognise_client(cls, message):
-        return Known(*client)
+    for key, pattern in CLASSES.get(cls, ()):
+        if match := pattern.fullmatch(_KAFKA_NAME.sub("", message)):
+            return Known(key, match.groupdict("?"))
     if not is_zookeeper(cls):
         return None
     if which := _ANY_RULE.fullmatch(message):

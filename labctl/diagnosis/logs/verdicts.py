@@ -105,7 +105,8 @@ class LogJudge:
         self.lines = lines
         self.heard: dict[tuple[Who, int], list[tuple[int, str]]] = {}
         self.looked: dict[Who, list[tuple[int, str]]] = {}  # for a leader
-        self.reached: dict[Who, list[tuple[int, bool]]] = {}  # or: looked again
+        self.recovered: set[int] = set()  # retries that succeeded before an election
+        retries: dict[Who, list[int]] = {}
         self.times: Counter[tuple[Who, str]] = Counter()
         for at, (spoken, known) in enumerate(lines):
             if known is None:
@@ -115,10 +116,12 @@ class LogJudge:
             elif known.key in _HEARD:
                 pair = (spoken.who, int(known.facts["sid"]))
                 self.heard.setdefault(pair, []).append((at, clock(spoken.line.at_ms)))
+            elif known.key == "retry":
+                retries.setdefault(spoken.who, []).append(at)
             elif known.key in _REACHED:
-                self.reached.setdefault(spoken.who, []).append((at, True))
+                self.recovered.update(retries.pop(spoken.who, ()))
             elif known.key == "looking":
-                self.reached.setdefault(spoken.who, []).append((at, False))
+                retries.pop(spoken.who, None)
                 moment = (at, clock(spoken.line.at_ms))
                 self.looked.setdefault(spoken.who, []).append(moment)
 
@@ -156,20 +159,19 @@ class LogJudge:
 
     def _known(self, at: int, spoken: Spoken, known: Known) -> LogVerdict:
         key = known.key
-        node = spoken.who
         if _NO_SESSION.search(" ".join((spoken.line.message, *spoken.line.more[:1]))):
             return LogVerdict("expected", Phrase("read.sessionless"))
         if key in STALLS and stall_ms(spoken.line) >= STALL_MS:
             return LogVerdict("act", Phrase(f"read.{STALLS[key]}"))
         if key == "first-proposal" and known.facts["want"] != _FIRST:
             return LogVerdict("act", Phrase("act.order"))
-        if key == "retry" and not self._reached(at, node):
+        if key == "retry" and at not in self.recovered:
             return LogVerdict("depends", Phrase("depends.retry"))
         if key == "lost":
             return LogVerdict(
                 "depends", Phrase(f"depends.lost.{loss(spoken.line, key)}")
             )
-        count = self.times[node, key]
+        count = self.times[spoken.who, key]
         if key in _HICCUPS and count >= _OFTEN:
             how = Phrase(f"depends.{key}")
             return LogVerdict("act", Phrase("read.often", {"count": count, "how": how}))
@@ -197,9 +199,3 @@ class LogJudge:
         back = known.key == "broken" or place
         key = "read.open.again" if back else "read.open.later"
         return LogVerdict("expected", Phrase(key, facts))
-
-    def _reached(self, at: int, node: Who) -> bool:
-        """Whether the leader was reached before the next election began."""
-        times = self.reached.get(node, [])
-        place = bisect_right(times, (at, True))
-        return place < len(times) and times[place][1]

@@ -37,14 +37,10 @@ def _identity(server: Server) -> Iterator[Finding]:
         text = repr(written.text.strip("\n"))
         if server.copies:
             yield fix("my-id-text", written.where, text=text, holder=holder)
-    elif strays := [
-        str(sid) for sid in server.ids if not config.value(f"server.{sid}")
-    ]:
+    elif strays := [sid for sid in server.ids if not config.value(f"server.{sid}")]:
         ids = ", ".join(map(str, sorted(config.members)))
-        my_id = ", ".join(strays)
-        yield fix(
-            "my-id-not-listed", written.where, my_id=my_id, ids=ids, holder=holder
-        )
+        facts = {"my_id": ", ".join(map(str, strays)), "ids": ids, "holder": holder}
+        yield fix("my-id-not-listed", written.where, **facts)
     elif not 1 <= server.ids[-1] <= 255:
         yield consider("my-id-range", written.where, my_id=server.ids[-1])
 
