@@ -76,14 +76,8 @@ def _cell(row: VoteRow, sid: int) -> str:
 
 def _because(row: VoteRow) -> Phrase:
     vote = row.change.vote
-    facts = {
-        "voter": row.voter,
-        "leader": vote.leader,
-        "from": row.change.heard_from,
-        "epoch": vote.epoch,
-        "zxid": show(vote.zxid),
-        "round": vote.round,
-    }
+    facts = {**vote._asdict(), "voter": row.voter, "from": row.change.heard_from}
+    facts["zxid"] = show(vote.zxid)
     if not vote.leader:
         return Phrase("rule.no-candidate", facts)
     key = row.change.because.replace(" ", "-")

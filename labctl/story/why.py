@@ -244,17 +244,13 @@ def _aftermath(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep, ..
     following = []
     for later in range(number + 1, timeline.end + 1) if number else ():
         record = timeline.run.records[later - 1]
-        if isinstance(record.event, _RESULTS) and _concerns(record, sid):
+        event = record.event
+        subject = event.sid if isinstance(event, events.SyncPlanned) else record.node
+        if isinstance(event, _RESULTS) and subject == sid:
             step = _step(timeline, later)
             if step is not None and step.line.level == STORY:
                 following.append(step)
     return tuple(following[:6])
-
-
-def _concerns(record: Record, sid: int) -> bool:
-    if isinstance(record.event, events.SyncPlanned):
-        return record.event.sid == sid
-    return record.node == sid
 
 
 def _step(timeline: Timeline, number: int) -> ChainStep | None:

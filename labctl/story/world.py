@@ -148,7 +148,7 @@ def with_epoch(world: LabWorld, record: events.Record) -> events.Record:
 def _after(peer: Peer, record: events.Record) -> Peer:
     """Return the node after its own event."""
     event = record.event
-    peer = _saved(_served(_moved(_connected(peer, event), event), event), event)
+    peer = _moved(_noted(peer, event), event)
     ballots = heard(peer.ballots, record)
     log = written(peer.log, event)
     if ballots is peer.ballots and log is peer.log:
@@ -243,7 +243,8 @@ def _moved(peer: Peer, event: object) -> Peer:
             return peer
 
 
-def _connected(peer: Peer, event: object) -> Peer:
+def _noted(peer: Peer, event: object) -> Peer:
+    """Track a node's connections, sessions and saved epochs."""
     match event:
         case events.LearnerSynced(sid=sid):
             return peer._replace(learners=peer.learners | {sid})
@@ -255,12 +256,6 @@ def _connected(peer: Peer, event: object) -> Peer:
             return peer._replace(met=peer.met | {sid})
         case events.PeerUnreachable():
             return peer._replace(lonely=True)
-        case _:
-            return peer
-
-
-def _served(peer: Peer, event: object) -> Peer:
-    match event:
         case events.SessionOpened(session=session):
             return peer._replace(sessions=peer.sessions | {session})
         case (
@@ -271,12 +266,6 @@ def _served(peer: Peer, event: object) -> Peer:
             return peer._replace(sessions=peer.sessions - {session})
         case events.ServingStopped() | service_events.ReadOnlyStopped():
             return peer._replace(sessions=_NONE)
-        case _:
-            return peer
-
-
-def _saved(peer: Peer, event: object) -> Peer:
-    match event:
         case events.Recovered(accepted_epoch=accepted, current_epoch=current):
             return peer._replace(accepted_epoch=accepted, current_epoch=current)
         case events.EpochAccepted(epoch=epoch):

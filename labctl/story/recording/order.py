@@ -83,26 +83,6 @@ class Hold:
         return ready
 
 
-class _Spans:
-    """The batches of one kind that one node published: which zxids, and where."""
-
-    def __init__(self) -> None:
-        self.firsts: list[int] = []
-        self.places: list[tuple[int, int]] = []  # last zxid, index
-
-    def add(self, first: int, last: int, at: int) -> None:
-        if not self.firsts or first >= self.firsts[-1]:  # a restart counts again
-            self.firsts.append(first)
-            self.places.append((last, at))
-
-    def having(self, zxid: int) -> int | None:
-        """Return the index of the batch with this zxid in it."""
-        place = bisect_right(self.firsts, zxid) - 1
-        if place < 0 or zxid > self.places[place][0]:
-            return None
-        return self.places[place][1]
-
-
 def _causes(by_time: Sequence[Record]) -> list[set[int]]:
     """Return, for each record, the indices of what must come before it."""
     numbers = {record.id: at for at, record in enumerate(by_time)}
@@ -123,7 +103,7 @@ def _causes(by_time: Sequence[Record]) -> list[set[int]]:
 
 
 Key = tuple[type, int | None]  # which kind of batch, and whose
-Published = dict[Key, _Spans]
+Published = dict[Key, list[tuple[int, int, int]]]  # first zxid, last zxid, index
 
 
 def _published(by_time: Sequence[Record]) -> tuple[Published, dict[int, int]]:
@@ -134,9 +114,9 @@ def _published(by_time: Sequence[Record]) -> tuple[Published, dict[int, int]]:
         event = record.event
         if not isinstance(event, _WRITES):
             continue
-        published.setdefault((type(event), record.node), _Spans()).add(
-            event.first, event.last, at
-        )
+        batches = published.setdefault((type(event), record.node), [])
+        if not batches or event.first >= batches[-1][0]:  # a restart counts again
+            batches.append((event.first, event.last, at))
         if isinstance(event, events.TxnsProposed):
             leaders[epoch_of(event.first)] = record.node
     return published, leaders
@@ -158,6 +138,10 @@ def _of_write(
         keys = [(events.TxnsCommitted if committed else events.TxnsProposed, leader)]
     elif committed:
         keys = [(events.TxnsLogged, sid) for _, sid in published if sid != node]
-    places = [published[key].having(event.first) for key in {*keys} & published.keys()]
-    known = [at for at in places if at is not None]
+    known = []
+    for key in {*keys} & published.keys():
+        if place := bisect_right(published[key], (event.first, inf)):
+            _, last, at = published[key][place - 1]
+            if event.first <= last:
+                known.append(at)
     return {min(known)} if known else set()
