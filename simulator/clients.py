@@ -23,6 +23,7 @@ from node.wire.client import (
     Id,
     Op,
     PathRequest,
+    ReconfigRequest,
     SetDataRequest,
     SetWatches,
     Xid,
@@ -31,13 +32,15 @@ from node.wire.client import (
     unpack_connect_response,
 )
 from node.wire.jute import INT, pack, read_ustring, ustring_bytes
-from simulator.host import Host, HostWorld
+from simulator.host import Host, HostWorld, member
 from simulator.judge import Judge, Sent
 from simulator.network import Channel, Down, Frames
 from simulator.sessions import Hello
 
 TIMEOUTS_MS = (1200, 2400, 6000)
 IN_FLIGHT_MAX = 4
+ASKS_EVERY = 60  # of an operator's turns, on average
+VOTERS_MIN = 2
 SHARED = tuple(f"/k{number}" for number in range(6))
 SIZES = (8, 8, 40, 40, 700)  # of data: some records must span sectors
 BOXES = ("/box0", "/box1")
@@ -417,3 +420,35 @@ class Client:
             self.out.send(data[:cut])
             data = data[cut:]
         self.out.send(data)
+
+
+class Operator(Client):
+    """A client with full rights that changes the membership now and then.
+
+    Servers join, leave, and turn into observers and back, amid crashes and partitions.
+    Often the leader itself is removed. No change waits for the previous one.
+    """
+
+    is_superuser = True
+
+    def _ask(self) -> None:
+        chance = self.chance
+        if chance.randrange(ASKS_EVERY):
+            return
+        sids = sorted(self.world.hosts)
+        voters = chance.sample(sids, chance.randint(VOTERS_MIN, len(sids)))
+        rest = [sid for sid in sids if sid not in voters]
+        observers = chance.sample(rest, chance.randint(0, len(rest)))
+        lines = [_line(sid, "participant") for sid in voters]
+        lines += [_line(sid, "observer") for sid in observers]
+        if chance.random() < 0.4:
+            change = ReconfigRequest(None, None, ",".join(lines), -1)
+        else:
+            joining = ",".join(chance.sample(lines, chance.randint(0, 2)))
+            leaving = ",".join(map(str, chance.sample(sids, chance.randint(0, 2))))
+            change = ReconfigRequest(joining, leaving, None, -1)
+        self.request(Op.RECONFIG, "/zookeeper/config", pack(change))
+
+
+def _line(sid: int, role: str) -> str:
+    return f"server.{sid}={member(sid, role).describe()}"

@@ -11,7 +11,6 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from node.tree.znodes import CONFIG_PATH, CONTAINER_OWNER, TTL_MARK, Tree
-from node.tree.znodes import Znode as TreeNode
 from node.wire.client import Err, Op
 from node.wire.jute import read
 from node.wire.txn import (
@@ -94,10 +93,6 @@ class Model:
         """Return the paths of a znode's children."""
         return [p for p in self.nodes if p != "/" and parent_of(p) == path]
 
-    def owned(self, session: int) -> set[str]:
-        """Return the paths of a session's ephemerals."""
-        return {path for path, node in self.nodes.items() if node.owner == session}
-
     # --- sessions -----------------------------------------------------------------
 
     def _begin_session(self, header: TxnHeader, record: bytes) -> None:
@@ -114,7 +109,7 @@ class Model:
 
     def _end_session(self, header: TxnHeader, record: bytes) -> None:
         session = header.session
-        owned = self.owned(session)
+        owned = {path for path, node in self.nodes.items() if node.owner == session}
         paths = read(CloseSessionTxn, record, 0)[0].paths
         if set(paths) != owned or len(paths) != len(owned):
             raise Violation(
@@ -266,7 +261,7 @@ def fingerprint(tree: Tree) -> int:
     number = 0
     for path, node in tree.nodes.items():
         if path not in ("", CONFIG_PATH):
-            number ^= hash((path, _as_model(node)))
+            number ^= hash((path, _FIELDS(node)))
         if node.owner > 0:
             number ^= hash((node.owner, path))  # its list of ephemerals must have it
         elif node.owner:
@@ -286,7 +281,7 @@ def difference(tree: Tree, model: Model) -> str:
     differences = []
     for path in sorted((tree.nodes.keys() - {"", CONFIG_PATH}) | model.nodes.keys()):
         node = tree.nodes.get(path)
-        mine = _as_model(node) if node is not None else None
+        mine = Node(*_FIELDS(node)) if node is not None else None
         if mine != model.nodes.get(path):
             differences.append(
                 f"{path}: {_shown(mine)} or {_shown(model.nodes.get(path))}"
@@ -296,10 +291,6 @@ def difference(tree: Tree, model: Model) -> str:
             f"sessions: {sorted(tree.sessions)} or {sorted(model.sessions)}"
         )
     return "; ".join(differences) or "nothing"
-
-
-def _as_model(node: TreeNode) -> Node:
-    return Node(*_FIELDS(node))
 
 
 def parent_of(path: str) -> str:

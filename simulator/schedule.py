@@ -10,11 +10,10 @@ from collections.abc import Iterable
 from random import Random
 from typing import NamedTuple
 
-from simulator.clients import Client
+from simulator.clients import Client, Operator
 from simulator.drills.play import VOTERS, Drills
 from simulator.faults import Faults, PlannedFault, draw_plan
 from simulator.host import KILL
-from simulator.operator import Operator
 from simulator.violation import Violation
 from simulator.world import Audience, Shape, World
 

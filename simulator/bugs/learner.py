@@ -12,12 +12,14 @@ BUGS = Bugs()
 _accept_history = Learner._accept_history
 
 
-def _without(kind: type[Any]) -> list[Swap]:
-    def accept(self: Learner, packet: Run) -> list[do.Effect]:
-        effects = _accept_history(self, packet)
-        return [effect for effect in effects if not isinstance(effect, kind)]
+def _without(kind: type[Any], method: str) -> list[Swap]:
+    """Make a learner's method leave out one kind of effect."""
+    correct = getattr(Learner, method)
 
-    return [(Learner, "_accept_history", accept)]
+    def accept(self: Learner, packet: Run) -> list[do.Effect]:
+        return [one for one in correct(self, packet) if not isinstance(one, kind)]
+
+    return [(Learner, method, accept)]
 
 
 @BUGS.add("epoch-before-history", "ZOOKEEPER-4643")
@@ -34,13 +36,13 @@ def _epoch_before_history() -> list[Swap]:
 @BUGS.add("ack-before-history", "ZOOKEEPER-4646, ZOOKEEPER-3911")
 def _ack_before_history() -> list[Swap]:
     """NEWLEADER is acknowledged before the history is durable."""
-    return _without(do.Flush)
+    return _without(do.Flush, "_accept_history")
 
 
 @BUGS.add("diff-never-logged", "ZOOKEEPER-4785, ZOOKEEPER-3911")
 def _diff_never_logged() -> list[Swap]:
     """Transactions of a DIFF are applied in memory and never logged."""
-    return _without(do.Append)
+    return _without(do.Append, "_accept_history")
 
 
 @BUGS.add("commit-lost-in-sync", "ZOOKEEPER-4394")
@@ -113,10 +115,4 @@ def _ack_before_sync() -> list[Swap]:
 @BUGS.add("epoch-not-promised", "Zab, phase 1")
 def _epoch_unsaved() -> list[Swap]:
     """A follower accepts an epoch in memory only, and forgets its promise."""
-    accept = Learner._accept_epoch
-
-    def forgetful(self: Learner, packet: Run) -> list[do.Effect]:
-        effects = accept(self, packet)
-        return [e for e in effects if not isinstance(e, do.SaveEpoch)]
-
-    return [(Learner, "_accept_epoch", forgetful)]
+    return _without(do.SaveEpoch, "_accept_epoch")
