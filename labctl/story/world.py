@@ -16,6 +16,7 @@ from labctl.story.states import LEADING, LOOKING
 from node import events, fault_events, service_events
 from node.groups import Groups, parse_groups
 
+_SERVING = (events.UpToDate, events.ServingClients)
 _NONE: frozenset[int] = frozenset()
 _NO_FAULTS: Mapping[str, lab_events.FaultSet] = {}
 
@@ -131,13 +132,14 @@ def advance(world: LabWorld, record: events.Record) -> LabWorld:
         world = _healed(world, event.fault.partition(">")[0])
     if isinstance(event, events.QuorumGrouped):
         world = world._replace(groups=parse_groups(event.lines))
-    return _agreed(with_peer(world, _after(peer, with_epoch(world, record))), record)
+    after = _after(peer, with_epoch(world, record))
+    return _agreed(world if after is peer else with_peer(world, after), record)
 
 
 def with_epoch(world: LabWorld, record: events.Record) -> events.Record:
     """Fill in the epoch that a Java learner does not log: it is its leader's."""
     event = record.event
-    if not isinstance(event, events.UpToDate | events.ServingClients) or event.epoch:
+    if not isinstance(event, _SERVING) or event.epoch:
         return record
     leader = world.peers.get(getattr(event, "leader", world.peers[record.node].leader))
     if leader is None or (leader.state, leader.phase) != (LEADING, "broadcast"):

@@ -66,7 +66,8 @@ def _phrase(wording: Wording, facts: dict[str, Any]) -> Phrase:
     """Look up a key; if it names a field whose value has no phrase, show the value."""
     if isinstance(wording, Phrase):
         return wording
-    if field := wording.partition("{")[2].partition("}")[0]:
+    if "{" in wording:
+        field = wording.partition("{")[2].partition("}")[0]
         return known_or(wording.format_map(facts), facts[field], facts)
     return Phrase(wording, facts)
 
