@@ -107,7 +107,8 @@ class Session(typer.Context):
         for param in self.command.params:
             source = self.get_parameter_source(str(param.name))
             if param.name in names and source and source.name == "COMMANDLINE":
-                flags.append(param.opts[0])
+                negated = self.params[str(param.name)] is False  # --no-drills
+                flags.append(param.secondary_opts[0] if negated else param.opts[0])
         return ", ".join(flags)
 
 

@@ -10,7 +10,7 @@ from labctl.cli.commands import completion
 from labctl.cli.session import Session
 from labctl.errors import DONE, USAGE, LabError
 
-_DRAWN = ("seed", "nodes", "faults", "bug", "drills", "schedules")  # one schedule
+_OF_A_RUN = ("seed", "nodes", "faults", "bug", "drills", "schedules", "export", "file")
 
 
 def undo(
@@ -65,6 +65,8 @@ def sim(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     from labctl.cli.reports.simulation import SimRequest, list_bugs, simulate
 
     if bugs:
+        if flags := session.typed_options(*_OF_A_RUN, "gallery"):
+            raise LabError.of("sim.bugs.alone", USAGE, flags=flags)
         list_bugs(session.screen)
         return DONE
     if gallery is not None:
@@ -82,6 +84,6 @@ def _write_gallery(session: Session, folder: Path) -> None:
     """Write the known stories; what belongs to one schedule is refused."""
     from labctl.classroom.gallery import write_gallery
 
-    if flags := session.typed_options(*_DRAWN, "export", "file"):
+    if flags := session.typed_options(*_OF_A_RUN):
         raise LabError.of("sim.gallery.alone", USAGE, flags=flags)
     write_gallery(folder, session.screen)

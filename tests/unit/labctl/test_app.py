@@ -116,6 +116,8 @@ def test_every_verb_takes_the_shared_options() -> None:
         (("watch", "--port", "9000", "--read-only"), 2, "--port, --read-only: only"),
         (("watch", "--web", "--columns"), 2, "--columns: not with --web"),
         (("sim", "--gallery", "x", "--seed", "3"), 2, "--seed: not with --gallery"),
+        (("sim", "--bugs", "-o", "json"), 2, "--output: not with --bugs"),
+        (("sim", "--bugs", "--no-drills", "--gallery", "x"), 2, "--no-drills, --gal"),
         (("status", "--lang", "zh"), 4, "没有实验 default"),
     ],
 )
