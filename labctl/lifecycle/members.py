@@ -156,10 +156,11 @@ def _new_sids(words: Sequence[str]) -> tuple[int, ...]:
 
 
 def _changes(words: Sequence[str], roles: Mapping[int, str]) -> dict[int, str]:
-    changes = {}
+    changes: dict[int, str] = {}
     for word in ",".join(words).split(","):
         sid, _, role = word.strip().removeprefix("n").partition("=")
         if role not in ROLES or not sid.isdecimal() or int(sid) not in roles:
             raise LabError.of("reconfig.form", USAGE, word=word, nodes=tuple(roles))
-        changes[int(sid)] = ROLES[role]
+        if changes.setdefault(int(sid), ROLES[role]) != ROLES[role]:
+            raise LabError.of("reconfig.twice", USAGE, "reconfig.form.hint", sid=sid)
     return changes

@@ -22,6 +22,8 @@ def lab():
         ("add 5-4", "add.who"),
         ("add 4,6-5", "add.who"),
         ("add 255-256", "add.who"),
+        ("reconfig 3=observer 3=voter", "reconfig.twice"),
+        ("reconfig 3=voter,n3=observer", "reconfig.twice"),
         ("kill 1,follower:9", "target.empty"),
         ("delay 1-2 300ms+-", "span.unknown"),
     ],
@@ -53,3 +55,7 @@ def test_a_recording_repeats_a_command_under_another_leader(lab, command, repeat
         lab.perform(f"labctl {line}")
     *_, last = commands_in(lab.records)
     assert _translated(last, SimpleNamespace(leader=3)) == repeated.split()
+
+
+def test_the_same_role_may_be_named_twice(lab):
+    assert lab.act(["reconfig", "3=voter", "3=participant"]).code == 0
