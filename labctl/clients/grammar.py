@@ -128,9 +128,12 @@ def _flags(words: list[str], line: str) -> tuple[str, list[str], int]:
 
 def _number(word: str, line: str) -> int:
     try:
-        return int(word)
+        version = int(word)
     except ValueError:
         raise _wrong("data.no-number", word=word, line=line) from None
+    if not -(2**31) <= version < 2**31:
+        raise _wrong("data.big-number", word=word, line=line)
+    return version
 
 
 def _check_path(path: str, line: str) -> None:

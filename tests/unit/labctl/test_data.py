@@ -47,6 +47,8 @@ def test_a_multi_has_parts():
     [
         *("", "fly /a", "get", "get a", "get /a/", "set /a", "get -x /a", "ls / x"),
         *("multi", "multi 'get /a'", "rm /a x", "create '/a", "create -w /a"),
+        "set /a x 2147483648",
+        "rm -v -2147483649 /a",
     ],
 )
 def test_a_line_that_makes_no_sense_is_a_usage_error(line: str):
