@@ -368,7 +368,8 @@ def _with_answer(call: Call, body: bytes) -> Call:
             return call._replace(stat=_seen(body, at))
         case "get":
             data, at = read_buffer(body, at)
-            return call._replace(value=(data or b"").decode(), stat=_seen(body, at))
+            value = (data or b"").decode(errors="replace")
+            return call._replace(value=value, stat=_seen(body, at))
         case "children":
             (count,) = INT.unpack_from(body, at)
             at = at + 4

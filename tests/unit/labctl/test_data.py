@@ -7,12 +7,14 @@ import pytest
 
 from labctl.cli.commands.clients import reads_of
 from labctl.clients.check import judge, stale_reads
+from labctl.clients.client import _with_answer
 from labctl.clients.grammar import Command, as_lines, understand
 from labctl.clients.history import Call, History, Seen, load
 from labctl.clients.tree import Tree, Znode, differences
 from labctl.clients.txn_logs import entries_in
 from labctl.errors import BROKEN, DONE, INCONCLUSIVE, USAGE, LabError
-from node.wire.client import Op
+from node.wire.client import STAT, Op
+from node.wire.jute import buffer_bytes
 from node.wire.txn import HEADER
 
 SESSION = 7
@@ -175,3 +177,8 @@ def test_a_torn_log_ends_where_it_is_torn():
 )
 def test_one_command_needs_no_quotes(typed: list[str], meant: list[str]) -> None:
     assert as_lines(typed) == meant
+
+
+def test_data_that_is_not_text_can_be_read():
+    reply = bytes(16) + buffer_bytes(b"a\xff") + bytes(STAT.size)
+    assert _with_answer(call(1, "get", 0, 1), reply).value == "a\ufffd"
