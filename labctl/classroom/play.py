@@ -4,12 +4,11 @@ import secrets
 import signal
 import sys
 
-from labctl.errors import ENVIRONMENT, USAGE, LabError
+from labctl.errors import USAGE, LabError
 from labctl.lab.home import lab_folder
 from labctl.lab.lab import changing, open_lab
-from labctl.lab.ports import taken
 from labctl.lab.status import verdict
-from labctl.lab.topology import LabSpec, plan
+from labctl.lab.topology import LabSpec, free_base_port
 from labctl.lifecycle import change
 from labctl.lifecycle.down import down
 from labctl.lifecycle.up import up
@@ -22,7 +21,6 @@ from node.system.signals import HANGUP
 _UNSAID = "connect down.run next.break next.start plan target.is".split()
 _ENDS = (signal.SIGINT, signal.SIGTERM, HANGUP)
 _SERVERS = ("1", "2", "3")
-_BLOCKS = range(21_000, 31_000, 400)  # below the ports that systems hand out
 
 
 def play(prediction: str, base_port: int | None, screen: Screen) -> None:
@@ -42,7 +40,7 @@ def play(prediction: str, base_port: int | None, screen: Screen) -> None:
     for end in _ENDS:
         signal.signal(end, interrupted)
     screen.say(Phrase("play.intro"))
-    spec = LabSpec(3, 0, "process", base_port or _free_block(), None)
+    spec = LabSpec(3, 0, "process", base_port or free_base_port(), None)
     try:
         up(lab, spec, screen, together=False, sure=True)
         leader = verdict(open_lab(lab, screen).look()).leader
@@ -86,13 +84,3 @@ def _answer(guess: str, leader: int, screen: Screen) -> None:
     facts = {"said": guess, "leader": leader}
     screen.say(Phrase(key if guess else "play.was", facts))
     screen.say(Phrase("play.why"))
-
-
-def _free_block() -> int:
-    """Return the first block of ports that nobody uses."""
-    for base in _BLOCKS:
-        spec = LabSpec(3, 0, "process", base)
-        topology = plan(spec, "play", "process", lab_folder("play"))
-        if not any(taken(port) for port in topology.ports):
-            return base
-    raise LabError.of("play.no-ports", ENVIRONMENT, hint="port.taken.hint")

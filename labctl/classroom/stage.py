@@ -25,11 +25,10 @@ from labctl.errors import (
 )
 from labctl.lab import runs
 from labctl.lab.lab import Lab, open_lab
-from labctl.lab.ports import taken
 from labctl.lab.sandbox import Result, Sandbox
 from labctl.lab.script import ACTING, Script
 from labctl.lab.status import verdict
-from labctl.lab.topology import MANY, LabSpec, load, plan
+from labctl.lab.topology import MANY, free_base_port, load
 from labctl.screen.screen import Screen
 from labctl.shipped import our_environment, python
 from labctl.story import clock
@@ -42,7 +41,6 @@ from simulator.lab import EPOCH_MS
 _PERFORMED = ACTING | {"status", "why", "explain", "votes", "log", "net", "fault"}
 _SKIPPED = ("export", "watch", "logs")  # they write files, or may never end
 _ANSWERS = (DONE, ASKED_FALSE, PARTLY)  # a write is refused, a node does not serve
-_BLOCKS = range(21_000, 31_000, 400)  # of ports, below those that systems hand out
 
 
 class Stage(AbstractContextManager["Stage"]):
@@ -158,7 +156,7 @@ class RealStage(Stage):
                 return super()._run(words)
             words += ["--runtime", "process"]
             if "--config" not in words:
-                words += ["--base-port", str(next(filter(self._free, _BLOCKS), 2181))]
+                words += ["--base-port", str(free_base_port(MANY))]
         variables = {"LABCTL_HOME": str(self.box.home), "LABCTL_LAB": ""}
         done = subprocess.run(  # noqa: S603  (our own interpreter, our own verbs)
             python("-m", "labctl", *words),
@@ -178,10 +176,6 @@ class RealStage(Stage):
             return ()
         lab = Lab.at(topology, folder, Screen("en"))
         return runs.present(lab).records
-
-    def _free(self, base_port: int) -> bool:
-        spec = LabSpec(MANY, base_port=base_port)
-        return not any(map(taken, plan(spec, "", "process", self.box.folder).ports))
 
 
 def _refused(words: Sequence[str], result: Result) -> LabError:

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format
 from labctl.lab.atomic import write_whole
-from labctl.lab.ports import LOOPBACK
+from labctl.lab.ports import LOOPBACK, taken
 from labctl.words.phrase import Phrase
 
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields
@@ -150,6 +150,16 @@ def plan(spec: LabSpec, lab: str, runtime: str, folder: Path) -> Topology:
         dynamic=bool(spec.dynamic),
         settings=spec.settings or {},
     )
+
+
+def free_base_port(nodes: int = 3, first: int = 21_000) -> int:
+    """Return a base port at which a temporary lab finds all its ports free."""
+    last = 31_000  # below the ports that systems hand out
+    for base_port in range(first, last, 400):
+        topology = plan(LabSpec(nodes, base_port=base_port), "", "process", Path())
+        if not any(map(taken, topology.ports)):
+            return base_port
+    raise LabError.of("port.none", ENVIRONMENT, first=first, last=last)
 
 
 def _patience_s(settings: Mapping[str, str]) -> float:

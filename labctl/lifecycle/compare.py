@@ -16,15 +16,14 @@ from labctl.lab.java.choice import parse
 from labctl.lab.java.distribution import is_image, locate
 from labctl.lab.lab import Lab
 from labctl.lab.lock import locked
-from labctl.lab.ports import taken
-from labctl.lab.topology import JAVA, LabSpec, plan
+from labctl.lab.topology import JAVA, LabSpec, free_base_port
 from labctl.lifecycle.up import end_all, up
 from labctl.screen.screen import Screen
 from labctl.story import clock
 from labctl.words.phrase import Phrase
 from node.zxid import counter_of
 
-_BLOCKS = range(21_010, 31_000, 400)  # of ports, below those that systems hand out
+_PORT = 21_010  # clear of the ports of `play`
 _SESSION_MS = 40_000
 _EVENTS = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 KINDS = ANSWER, EVENTS, TREE = "answer", "events", "tree"
@@ -51,7 +50,7 @@ def compare(
         raise LabError.of("compare.form", USAGE, word=impl)
     name = locate(choice.distribution)
     runtime = "docker" if is_image(name) else "process"
-    spec = LabSpec(runtime=runtime, base_port=base_port or _free_block())
+    spec = LabSpec(runtime=runtime, base_port=base_port or free_base_port(first=_PORT))
     # n2 leads and the client talks to n1: in the mixed one each write passes both.
     layouts = {"python": "python", "java": f"java:{name}", "mixed": f"2=java:{name}"}
     outcomes = {}
@@ -110,14 +109,6 @@ def report(outcomes: Mapping[str, Outcome], screen: Screen) -> int:
         verdict = "compare.differ" if unequal else "compare.same"
         screen.say(Phrase(verdict, {**counts, "count": len(unequal)}))
     return ASKED_FALSE if unequal else DONE
-
-
-def _free_block() -> int:
-    def free(base_port: int) -> bool:
-        topology = plan(LabSpec(base_port=base_port), "", "process", Path())
-        return not any(map(taken, topology.ports))
-
-    return next(filter(free, _BLOCKS), _BLOCKS[0])  # `up` says who has the port
 
 
 @contextmanager
