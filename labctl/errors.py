@@ -52,9 +52,13 @@ def newer_format(what: object, has: object, known: int) -> LabError:
     """Return the refusal to read what a later version of labctl wrote."""
     from labctl import __version__  # it imports the node
 
-    facts = {"what": what, "has": has, "known": known, "version": __version__}
-    return LabError(
-        Phrase("newer-format", facts), Phrase("newer-format.hint"), ENVIRONMENT
+    return LabError.of(
+        "newer-format",
+        ENVIRONMENT,
+        what=what,
+        has=has,
+        known=known,
+        version=__version__,
     )
 
 

@@ -34,7 +34,6 @@ from labctl.shipped import our_environment, python
 from labctl.story import clock
 from labctl.story.lab_events import FaultSet
 from labctl.story.recording.recorder import LAB
-from labctl.words.phrase import Phrase
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
@@ -180,5 +179,10 @@ class RealStage(Stage):
 
 def _refused(words: Sequence[str], result: Result) -> LabError:
     why = result.error.message if result.error else result.err.partition("\n")[0]
-    facts = {"command": shlex.join(words), "code": result.code, "why": why}
-    return LabError(Phrase("stage.refused", facts), None, result.code)
+    return LabError.of(
+        "stage.refused",
+        result.code,
+        command=shlex.join(words),
+        code=result.code,
+        why=why,
+    )

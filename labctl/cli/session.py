@@ -111,6 +111,11 @@ class Session(typer.Context):
                 flags.append(param.secondary_opts[0] if negated else param.opts[0])
         return ", ".join(flags)
 
+    def refuse_options(self, key: str, *names: str) -> None:
+        """Raise the usage error of this phrase if any of these options was typed."""
+        if flags := self.typed_options(*names):
+            raise LabError.of(key, USAGE, flags=flags)
+
 
 def asked_lab(options: Mapping[str, object]) -> str:
     """Return the lab that somebody named; "" if nobody did."""
@@ -125,7 +130,5 @@ def _release(options: dict[str, object]) -> Release | None:
     from labctl.story.narrator.java import WORDINGS  # it knows every event
 
     if wording not in WORDINGS:
-        facts = {"as": wording}
-        hint = Phrase("as.hint", {"known": tuple(WORDINGS)})
-        raise LabError(Phrase("as.unknown", facts), hint, USAGE)
+        raise LabError.of("as.unknown", USAGE, style=wording, known=tuple(WORDINGS))
     return WORDINGS[wording]

@@ -139,8 +139,12 @@ def send(lab: Lab) -> None:
     for helper in prepared:
         while (stage := stage_of(helper.path)) == ASKED:
             if clock.monotonic() > end:
-                facts = {"line": helper.detail, "limit": f"{LIMIT_S:g}"}
-                raise LabError(Phrase("data.send.late", facts), None, TIMED_OUT)
+                raise LabError.of(
+                    "data.send.late",
+                    TIMED_OUT,
+                    line=helper.detail,
+                    limit=f"{LIMIT_S:g}",
+                )
             clock.sleep(_POLL_S)
         if stage != SENT:
             raise LabError.of("data.send.ended", ASKED_FALSE, line=helper.detail)

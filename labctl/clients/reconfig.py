@@ -13,7 +13,7 @@ from labctl.lab.fault_ledger import token
 from labctl.lab.lab import Lab
 from labctl.lab.topology import Topology
 from labctl.story import clock
-from labctl.words.phrase import Phrase, known_or
+from labctl.words.phrase import known_or
 from node.members import parse_server
 from node.wire.client import Err, Op, PathRequest, ReconfigRequest
 from node.wire.jute import pack, read_buffer
@@ -81,9 +81,9 @@ async def _agree(lab: Lab, sids: Sequence[int], wanted: Topology) -> Members | N
         except (TimeoutError, Gone):
             pass
     name = NAMES.get(err, str(err))
-    facts = {"why": known_or(f"reconfig.err.{name}", name), "limit": f"{LIMIT_S:g}"}
+    why = known_or(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _PASSING else ASKED_FALSE
-    raise LabError(Phrase("reconfig.refused", facts), Phrase("reconfig.hint"), code)
+    raise LabError.of("reconfig.refused", code, why=why, limit=f"{LIMIT_S:g}")
 
 
 async def _in_force(client: Client) -> Members:

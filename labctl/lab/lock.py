@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import TextIO
 
 from labctl.errors import CONFLICT, LabError
-from labctl.words.phrase import Phrase
 from node.system.folder_lock import HeldError, take
 from node.system.sharing import EXCLUSIVE, patiently
 
@@ -98,4 +97,4 @@ def _held(path: Path, lab: str) -> LabError:
         facts = {"lab": lab, "pid": owner["pid"], "verb": owner["verb"], "for": since}
     except (OSError, ValueError, KeyError):
         facts = {"lab": lab, "pid": "?", "verb": "?", "for": "?"}
-    return LabError(Phrase("lab.locked", facts), Phrase("lab.locked.hint"), CONFLICT)
+    return LabError.of("lab.locked", CONFLICT, **facts)

@@ -40,7 +40,7 @@ def add(lab: Lab, words: Sequence[str], *, observer: bool) -> None:
         lab.topology, {**has, **dict.fromkeys(coming, role)}, lab.folder
     )
     lab.record_verb("add", [*words, *(["--observer"] if observer else [])], coming)
-    _check_quorum(lab, lab.look())
+    _check_quorum(lab.look())
     fresh = [sid for sid in coming if sid not in has]
     probe(wanted, fresh)
     without_vote = {**has, **dict.fromkeys(fresh, OBSERVER)}
@@ -67,7 +67,7 @@ def remove(lab: Lab, targets: Sequence[str]) -> None:
         stay = {sid: role for sid, role in roles.items() if sid not in leaving}
         _check_voters(stay)
         lab.record_verb("remove", targets, leaving)
-        _check_quorum(lab, watch.before)
+        _check_quorum(watch.before)
         wanted = with_roles(lab.topology, stay, lab.folder)
         _agree(lab, watch, wanted)
         finish(lab, watch, leaving, gently=True)
@@ -84,7 +84,7 @@ def change(lab: Lab, words: Sequence[str]) -> None:
     lab.record_verb("reconfig", words, tuple(changes))
     wanted = with_roles(lab.topology, {**roles, **changes}, lab.folder)
     with lab.watching() as watch:
-        _check_quorum(lab, watch.before)
+        _check_quorum(watch.before)
         _agree(lab, watch, wanted)
         lab.regroup(wanted)
     lab.conclude()
@@ -126,13 +126,16 @@ def _check_dynamic(lab: Lab) -> None:
         raise LabError.of("static", CONFLICT, lab=lab.suffix)
 
 
-def _check_quorum(lab: Lab, views: Sequence[NodeView]) -> None:
+def _check_quorum(views: Sequence[NodeView]) -> None:
     """Refuse right away if there is no quorum to agree on a change."""
     judged = verdict(views)
     if not judged.quorum:
-        facts = {"need": judged.need, "voters": len(judged.voters), "lab": lab.suffix}
-        hint = Phrase("members.no-quorum.hint", facts)
-        raise LabError(Phrase("members.no-quorum", facts), hint, ASKED_FALSE)
+        raise LabError.of(
+            "members.no-quorum",
+            ASKED_FALSE,
+            need=judged.need,
+            voters=len(judged.voters),
+        )
 
 
 def _check_voters(roles: Mapping[int, str]) -> None:

@@ -36,8 +36,13 @@ def wait(lab: Lab, condition: str, timeout_s: float) -> None:
     while not question(views := lab.look()):
         if clock.monotonic() > end:
             now = verdict_phrase(views)
-            facts = {"condition": condition, "limit": f"{timeout_s:g}", "now": now}
-            raise LabError(Phrase("wait.no", facts), None, TIMED_OUT)
+            raise LabError.of(
+                "wait.no",
+                TIMED_OUT,
+                condition=condition,
+                limit=f"{timeout_s:g}",
+                now=now,
+            )
         clock.sleep(_POLL_S)
     lab.screen.say(Phrase("wait.yes", {"condition": condition}))
 

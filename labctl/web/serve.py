@@ -93,23 +93,22 @@ async def _serve(lab: Lab, address: Address) -> None:
 
 async def listen(server: HttpServer, address: Address) -> int:
     """Listen; return the port."""
-    first = address.port or PORT
-    last = first if address.port else PORT + _TRIED
-    port = first
-    while True:
+    ports = [address.port] if address.port else range(PORT, PORT + _TRIED + 1)
+    for port in ports:
         try:
             await server.listen(address.host, port)
+            break
         except OSError as error:
             taken = error.errno == EADDRINUSE
-            if taken and port < last:
-                port += 1
+            if taken and port != ports[-1]:
                 continue
             number = error.errno or 0  # below 0: the name was not found
             why = os.strerror(number) if number > 0 else error.strerror
-            facts = {"host": address.host, "port": port, "why": why}
-            hint = Phrase("web.port.hint" if taken else "web.host.hint")
-            raise LabError(Phrase("web.port", facts), hint, ENVIRONMENT) from error
-        return port
+            hint = "web.port.hint" if taken else "web.host.hint"
+            raise LabError.of(
+                "web.port", ENVIRONMENT, hint, host=address.host, port=port, why=why
+            ) from error
+    return port
 
 
 def _say_link(lab: Lab, address: Address, guard: Guard) -> None:

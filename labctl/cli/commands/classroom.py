@@ -201,8 +201,7 @@ def present(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
     screen = session.screen
     if file:
-        if flags := session.typed_options("web", "host", "port", "folder"):
-            raise LabError.of("slides.file-only", USAGE, flags=flags)
+        session.refuse_options("slides.file-only", "web", "host", "port", "folder")
         slides.write(slides.prepare(name, variant, None), file, screen)
     elif web or is_lesson(name) or session.typed_options("host", "port"):
         slides.serve(

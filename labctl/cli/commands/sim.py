@@ -65,12 +65,14 @@ def sim(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     from labctl.cli.reports.simulation import SimRequest, list_bugs, simulate
 
     if bugs:
-        if flags := session.typed_options(*_OF_A_RUN, "gallery"):
-            raise LabError.of("sim.bugs.alone", USAGE, flags=flags)
+        session.refuse_options("sim.bugs.alone", *_OF_A_RUN, "gallery")
         list_bugs(session.screen)
         return DONE
     if gallery is not None:
-        _write_gallery(session, gallery)
+        from labctl.classroom.gallery import write_gallery
+
+        session.refuse_options("sim.gallery.alone", *_OF_A_RUN)
+        write_gallery(gallery, session.screen)
         return DONE
     if export not in ("", "html") or bool(export) != (file is not None):
         raise LabError.of("sim.export", USAGE)
@@ -78,12 +80,3 @@ def sim(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
         raise LabError.of("sim.export.one", USAGE)
     wanted = SimRequest(seed, nodes, faults, bug, schedules, drills, file)
     return simulate(wanted, session.screen)
-
-
-def _write_gallery(session: Session, folder: Path) -> None:
-    """Write the known stories; what belongs to one schedule is refused."""
-    from labctl.classroom.gallery import write_gallery
-
-    if flags := session.typed_options(*_OF_A_RUN):
-        raise LabError.of("sim.gallery.alone", USAGE, flags=flags)
-    write_gallery(folder, session.screen)

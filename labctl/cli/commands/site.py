@@ -41,8 +41,8 @@ def site(  # noqa: PLR0913, PLR0917  (a verb's options)
 
     screen = session.screen
     if not serves and (folder is None or host or port):
-        message = Phrase("site.unserved" if host or port else "site.nowhere")
-        raise LabError(message, Phrase("site.nowhere.hint"), USAGE)
+        key = "site.unserved" if host or port else "site.nowhere"
+        raise LabError.of(key, USAGE, "site.nowhere.hint")
     if folder:
         build.check_target(folder)
     bundle = build.bundle(pyodide, exercises, screen)

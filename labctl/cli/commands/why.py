@@ -152,14 +152,12 @@ def watch(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     from labctl.story.topics import PHASE, TOPICS
 
     if web:
-        if flags := session.typed_options("columns", "topics"):
-            raise LabError.of("web.not", USAGE, flags=flags)
+        session.refuse_options("web.not", "columns", "topics")
         from labctl.web.serve import Address, serve
 
         serve(session.open_lab(), Address(host, port, read_only))
         return
-    if flags := session.typed_options("port", "host", "read_only"):
-        raise LabError.of("web.only", USAGE, flags=flags)
+    session.refuse_options("web.only", "port", "host", "read_only")
     chosen = [word.strip() for word in topics.split(",") if word.strip()]
     for topic in chosen:
         if topic not in (*TOPICS, PHASE):

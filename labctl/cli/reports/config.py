@@ -19,9 +19,9 @@ def explain_key(name: str) -> Iterator[Phrase]:
     """Yield what a key of zoo.cfg means, its default, and what our node does."""
     key = find(name)
     if key is None:
-        facts = {"key": name, "near": nearest(name)}
-        hint = Phrase("key.near" if facts["near"] else "key.unknown.hint", facts)
-        raise LabError(Phrase("key.unknown", facts), hint, NO_MATCH)
+        near = nearest(name)
+        hint = "key.near" if near else "key.unknown.hint"
+        raise LabError.of("key.unknown", NO_MATCH, hint, key=name, near=near)
     yield Phrase(f"set.{key.name}")
     yield Phrase("key.default" if key.default else "key.none", {"value": key.default})
     yield Phrase(f"key.{key.fate}")
