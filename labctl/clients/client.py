@@ -46,13 +46,6 @@ class Gone(Exception):
     """The processes of all our servers have ended: nobody will answer."""
 
 
-class PendingRequest(NamedTuple):
-    """A request without an answer yet."""
-
-    call: Call
-    answer: "asyncio.Future[Call]"
-
-
 class Reply(NamedTuple):
     """An answer as it came, for requests that are not recorded."""
 
@@ -86,11 +79,11 @@ class Client:
         self.order = 0
         self.connecting = asyncio.Lock()
         self.writer: asyncio.StreamWriter | None = None
-        self.waiting: dict[int, PendingRequest] = {}
+        self.calls: dict[int, Call] = {}  # unanswered, by xid
         self.watched: tuple[set[str], set[str], set[str]] = (set(), set(), set())
         self.heard = 0.0
         self.tasks: list[asyncio.Task[None]] = []
-        self.asked: dict[int, asyncio.Future[Reply]] = {}
+        self.answers: dict[int, asyncio.Future[Any]] = {}  # awaited, by xid
         self.endpoint = 0  # port of the server we are with, or were with last
         self.on_event: Callable[[Event], None] = lambda _event: None
 
@@ -102,11 +95,8 @@ class Client:
         """Send one request, connecting first if need be; its answer comes later."""
         await self.join()
         self.cxid += 1
-        call = self.new_call(kind, path, **how)
-        answer: asyncio.Future[Call] = asyncio.get_running_loop().create_future()
-        self.waiting[self.cxid] = PendingRequest(call, answer)
-        self._write(call.cxid, _OPS[kind], request_body(call))
-        return answer
+        call = self.calls[self.cxid] = self.new_call(kind, path, **how)
+        return self._request(call.cxid, _OPS[kind], request_body(call))
 
     def new_call(self, kind: str, path: str, **fields: Any) -> Call:
         """Return the record of a call made now, in this session and connection."""
@@ -127,19 +117,19 @@ class Client:
         """Send any other request (a multi, the end of the session); not recorded."""
         await self.join()
         self.cxid += 1
-        return await self._asked(self.cxid, op, body)
+        reply: Reply = await self._request(self.cxid, op, body)
+        return reply
 
     async def identify(self, scheme: str, proof: str) -> None:
         """Authenticate for the lifetime of this connection."""
         await self.join()
         packet = wire.AuthPacket(0, scheme, proof.encode())
-        await self._asked(wire.Xid.AUTH, Op.AUTH, pack(packet))
+        await self._request(wire.Xid.AUTH, Op.AUTH, pack(packet))
 
-    async def _asked(self, xid: int, op: int, body: bytes) -> Reply:
-        answer: asyncio.Future[Reply] = asyncio.get_running_loop().create_future()
-        self.asked[xid] = answer
+    def _request(self, xid: int, op: int, body: bytes) -> "asyncio.Future[Any]":
         self._write(xid, op, body)
-        return await answer
+        self.answers[xid] = asyncio.get_running_loop().create_future()
+        return self.answers[xid]
 
     async def leave(self, limit_s: float = 2.0) -> None:
         """Close the session cleanly, so that its ephemerals go at once."""
@@ -272,15 +262,13 @@ class Client:
         if self.writer is not None:
             self.writer.close()
             self.writer = None
-        calls = (request.call for request in self.waiting.values())
-        self.history.calls.extend(call for call in calls if call.kind in WRITES)
-        answers: list[asyncio.Future[Any]] = [r.answer for r in self.waiting.values()]
-        for answer in (*answers, *self.asked.values()):
+        self.history.calls += [c for c in self.calls.values() if c.kind in WRITES]
+        for answer in self.answers.values():
             if not answer.done():
                 answer.set_exception(Lost())
                 answer.exception()  # so that asyncio does not warn
-        self.waiting.clear()
-        self.asked.clear()
+        self.calls.clear()
+        self.answers.clear()
 
     # --- hearing ----------------------------------------------------------------
 
@@ -298,20 +286,16 @@ class Client:
             ping = self.new_call("ping", "", cxid=xid, called=self.heard, endpoint=0)
             self.history.calls.append(ping._replace(**outcome))
             return
-        if xid in self.asked:
-            reply = self.asked.pop(xid)
-            if not reply.done():
-                reply.set_result(Reply(zxid, err, body[_REPLY_HEAD.size :]))
-            return
-        call, answer = self.waiting.pop(xid)
-        call = call._replace(**outcome)
-        if not err:
-            call = _with_answer(call, body)
-        if call.watch:
-            self._left_watch(call)
-        self.history.calls.append(call)
+        if call := self.calls.pop(xid, None):
+            call = call._replace(**outcome)
+            if not err:
+                call = _with_answer(call, body)
+            if call.watch:
+                self._left_watch(call)
+            self.history.calls.append(call)
+        answer = self.answers.pop(xid)
         if not answer.done():
-            answer.set_result(call)
+            answer.set_result(call or Reply(zxid, err, body[_REPLY_HEAD.size :]))
 
     def _event(self, zxid: int, body: bytes) -> None:
         event = read(wire.WatcherEvent, body, 0)[0]

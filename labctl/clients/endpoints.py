@@ -67,22 +67,23 @@ async def visiting(
     lab: Lab, sids: Sequence[int], timeout_ms: int = SESSION_MS
 ) -> AsyncIterator[Client]:
     """A client of these nodes, tried in turn; its session is closed at the end."""
-    client = Client(0, addresses(lab, sids), History(), timeout_ms, dead(lab))
+    client = await connect(lab, sids, timeout_ms)
     try:
-        await join(lab, client, sids)
         yield client
     finally:
         await client.leave()
 
 
-async def join(lab: Lab, client: Client, sids: Sequence[int]) -> None:
+async def connect(lab: Lab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
+    client = Client(0, addresses(lab, sids), History(), timeout_ms, dead(lab))
     try:
         await in_time(client.join(), sids)
     except LabError as error:
         if error.message.key != "data.silent":
             raise
         raise LabError(error.message, _no_session(lab, sids), error.code) from None
+    return client
 
 
 def _no_session(lab: Lab, sids: Sequence[int]) -> Phrase:

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 WRITES = frozenset({"create", "set", "delete"})
 READS = frozenset({"get", "exists", "children"})
+EVENT_NAMES = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 
 
 class Seen(NamedTuple):

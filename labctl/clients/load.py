@@ -12,7 +12,6 @@ import math
 import time
 from collections import Counter
 from collections.abc import Callable
-from contextlib import redirect_stdout
 from dataclasses import dataclass
 from pathlib import Path
 from random import Random
@@ -99,10 +98,8 @@ async def load(lab: Lab, plan: LoadPlan) -> LoadSummary:
     began = clock.monotonic()
     with registered(lab.folder, "load", root) as file:
         run = _Run(lab, plan, history, root, file.exists)
-        try:
+        with contextlib.closing(journal):
             await run.all(journal.save)
-        finally:
-            journal.close()
     return summary(history, clock.monotonic() - began, ports(lab))
 
 
@@ -267,7 +264,7 @@ def in_background(lab: Lab, plan: LoadPlan) -> None:
 
     async def work() -> None:
         with log.open("w", encoding="utf-8") as out:
-            with redirect_stdout(out):
+            with contextlib.redirect_stdout(out):
                 screen = Screen(lab.screen.page_lang)
             screen.lab = lab.suffix
             with screen.pipe:

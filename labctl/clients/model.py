@@ -53,82 +53,57 @@ class ZnodeHistory:
         return {name for name, there in latest.items() if there}
 
 
-class ModelZnode:
-    """One znode."""
-
-    def __init__(self, data: str, zxid: int, owner: int) -> None:
-        self.data = data
-        self.czxid = self.mzxid = self.pzxid = zxid
-        self.version = self.creates = 0
-        self.owner = owner
-        self.children: set[str] = set()
-
-    def seen(self) -> Seen:
-        """Return its Stat; cversion counts creations and deletions of children."""
-        count = len(self.children)
-        cversion = 2 * self.creates - count
-        return Seen(
-            self.czxid,
-            self.mzxid,
-            self.version,
-            cversion,
-            self.owner,
-            count,
-            self.pzxid,
-        )
-
-
 class Model:
     """The tree; each write returns what a correct server must answer."""
 
     def __init__(self, znodes: ZnodeHistory) -> None:
-        self.nodes = {"/": ModelZnode("", 0, 0)}
+        self.nodes = {"/": ("", _new_stat(0, 0))}
         self.znodes = znodes
 
     def write(self, zxid: int, call: Call) -> Result:
         """Carry out one write."""
         if call.kind == "create":
             return self._create(zxid, call)
-        node = self.nodes.get(call.path)
-        if node is None:
+        if call.path not in self.nodes:
             return Err.NO_NODE, None, None
-        if call.version not in (-1, node.version):
+        _, stat = self.nodes[call.path]
+        if call.version not in (-1, stat.version):
             return Err.BAD_VERSION, None, None
         if call.kind == "set":
-            node.data = call.data
-            node.mzxid = zxid
-            node.version += 1
+            stat = stat._replace(mzxid=zxid, version=stat.version + 1)
+            self.nodes[call.path] = (call.data, stat)
             self._keep(zxid, call.path)
             self.znodes.changes[call.path].append(zxid)
-            return Err.OK, None, node.seen()
-        if node.children:
+            return Err.OK, None, stat
+        if stat.num_children:
             return Err.NOT_EMPTY, None, None
         self._remove(zxid, call.path)
         return Err.OK, None, None
 
     def close(self, zxid: int, session: int) -> None:
         """End a session: its ephemeral znodes go."""
-        mine = [path for path, node in self.nodes.items() if node.owner == session]
+        mine = [path for path, (_, stat) in self.nodes.items() if stat.owner == session]
         for path in mine if session else ():
             self._remove(zxid, path)
 
     def _create(self, zxid: int, call: Call) -> Result:
         above = _above(call.path)
-        parent = self.nodes.get(above)
-        if parent is None:
+        if above not in self.nodes:
             return Err.NO_NODE, None, None
+        _, parent = self.nodes[above]
         path = call.path
         if call.flags & SEQUENTIAL:
-            path += f"{parent.creates:010d}"
+            # The number of children ever created: cversion counts deletions, too.
+            path += f"{(parent.cversion + parent.num_children) // 2:010d}"
         if path in self.nodes:
             return Err.NODE_EXISTS, None, None
         if parent.owner:
             return Err.NO_CHILDREN_FOR_EPHEMERALS, None, None
         owner = call.session if call.flags & EPHEMERAL else 0
-        node = self.nodes[path] = ModelZnode(call.data, zxid, owner)
-        parent.creates += 1
+        stat = _new_stat(zxid, owner)
+        self.nodes[path] = (call.data, stat)
         self._relate(zxid, path, there=True)
-        return Err.OK, path, node.seen()
+        return Err.OK, path, stat
 
     def _remove(self, zxid: int, path: str) -> None:
         del self.nodes[path]
@@ -139,9 +114,10 @@ class Model:
         """Update the parent and the history when a znode is created or deleted."""
         above = _above(path)
         name = path.rpartition("/")[2]
-        parent = self.nodes[above]
-        parent.pzxid = zxid
-        (parent.children.add if there else parent.children.discard)(name)
+        data, stat = self.nodes[above]
+        count = stat.num_children + (1 if there else -1)
+        stat = stat._replace(cversion=stat.cversion + 1, num_children=count, pzxid=zxid)
+        self.nodes[above] = (data, stat)
         znodes = self.znodes
         znodes.changes[path].append(zxid)
         znodes.child_changes[above].append(zxid)
@@ -150,10 +126,12 @@ class Model:
         self._keep(zxid, above)
 
     def _keep(self, zxid: int, path: str) -> None:
-        node = self.nodes.get(path)
         self.znodes.zxids[path].append(zxid)
-        view = None if node is None else (node.data, node.seen())
-        self.znodes.views[path].append(view)
+        self.znodes.views[path].append(self.nodes.get(path))
+
+
+def _new_stat(zxid: int, owner: int) -> Seen:
+    return Seen(zxid, zxid, 0, 0, owner, num_children=0, pzxid=zxid)
 
 
 def _above(path: str) -> str:

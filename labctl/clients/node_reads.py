@@ -10,13 +10,11 @@ from typing import Any
 from labctl.clients.endpoints import answered, visiting
 from labctl.clients.execute import CommandAnswer
 from labctl.clients.grammar import Command
-from labctl.clients.history import Call, Seen
+from labctl.clients.history import READS, Call, Seen
 from labctl.errors import LabError
 from labctl.lab.lab import Lab
 from labctl.story import clock
 from node.wire.client import Err
-
-SEEN = frozenset({"get", "exists", "children"})  # what a glance can answer
 
 
 def look(lab: Lab, sid: int, path: str, *, deep: bool = False) -> dict[str, Any] | None:
@@ -33,7 +31,7 @@ def look(lab: Lab, sid: int, path: str, *, deep: bool = False) -> dict[str, Any]
 def read(lab: Lab, sid: int, command: Command) -> CommandAnswer | None:
     """Return what this node answers; None if it does not answer at all."""
     began = clock.monotonic()
-    seen = look(lab, sid, command.path) if command.kind in SEEN else None
+    seen = look(lab, sid, command.path) if command.kind in READS else None
     if seen is None:
         return clock.run(_ask(lab, sid, command))
     call = _call(command, seen, began)

@@ -75,10 +75,7 @@ class _Round:
 
     async def _badly(self, client: Client) -> None:
         path = f"{self.root}/lock"
-        while True:
-            made = await client.call("create", path, flags=EPHEMERAL)
-            if not made.err:
-                break
+        while (await client.call("create", path, flags=EPHEMERAL)).err:
             await self._wait_for(client, path)
         await self._hold(client, path)
 

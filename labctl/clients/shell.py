@@ -5,22 +5,14 @@ The client has its own loop, so the session stays alive while the user thinks.
 
 import contextlib
 import sys
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator
 from importlib import import_module
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import (
-    addresses,
-    answered,
-    dead,
-    join,
-    note,
-    ports,
-    reachable,
-)
+from labctl.clients.endpoints import answered, connect, note, ports, reachable
 from labctl.clients.execute import place, sentence
 from labctl.clients.grammar import understand
-from labctl.clients.history import Event, History
+from labctl.clients.history import EVENT_NAMES, Event
 from labctl.errors import ASKED_FALSE, DONE, LabError
 from labctl.lab.home import home
 from labctl.lab.lab import Lab
@@ -28,7 +20,6 @@ from labctl.story import clock
 from labctl.words.phrase import Phrase
 
 _SESSION_MS = 30_000
-_EVENTS = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 
 
 def shell(lab: Lab, node: str | None) -> int:
@@ -36,24 +27,19 @@ def shell(lab: Lab, node: str | None) -> int:
     sids = reachable(lab, node)
     person = sys.stdin.isatty() and lab.screen.out.is_terminal
     with clock.current().runner() as run:
-        client = run(_open(lab, sids))
+        client = run(connect(lab, sids, _SESSION_MS))
         client.on_event = lambda event: _fired(lab, event)
         sid = ports(lab).get(client.endpoint, 0)
         if person:
             facts = {"node": sid, "timeout": client.timeout_ms}
             lab.screen.say(Phrase("data.sh.hello", facts))
         try:
-            lines = _typed(f"n{sid}> ") if person else _piped()
-            done = [_one(lab, run, client, line) for line in lines]
+            with _history() if person else contextlib.nullcontext():
+                lines = _typed(f"n{sid}> ") if person else sys.stdin
+                done = [_one(lab, run, client, line) for line in _commands(lines)]
         finally:
             run(client.leave())
     return DONE if all(done) else ASKED_FALSE
-
-
-async def _open(lab: Lab, sids: Sequence[int]) -> Client:
-    client = Client(0, addresses(lab, sids), History(), _SESSION_MS, dead(lab))
-    await join(lab, client, sids)
-    return client
 
 
 def _one(lab: Lab, run: clock.Runner, client: Client, line: str) -> bool:
@@ -77,14 +63,13 @@ def _one(lab: Lab, run: clock.Runner, client: Client, line: str) -> bool:
 
 
 def _fired(lab: Lab, event: Event) -> None:
-    key = f"data.event.{_EVENTS.get(event.kind, 'changed')}"
+    key = f"data.event.{EVENT_NAMES.get(event.kind, 'changed')}"
     lab.screen.say(Phrase(key, {"path": event.path}))
     lab.screen.pipe.flush()
 
 
-def _piped() -> Iterator[str]:
-    for raw in sys.stdin:
-        line = raw.strip()
+def _commands(lines: Iterable[str]) -> Iterator[str]:
+    for line in map(str.strip, lines):
         if line in ("quit", "exit"):
             return
         if line and not line.startswith("#"):
@@ -92,21 +77,15 @@ def _piped() -> Iterator[str]:
 
 
 def _typed(prompt: str) -> Iterator[str]:
-    """Yield typed lines, with history; Ctrl-C drops a line, Ctrl-D exits."""
-    with _history():
-        while True:
-            try:
-                line = input(prompt).strip()
-            except KeyboardInterrupt:
-                sys.stdout.write("\n")
-                continue
-            except EOFError:
-                sys.stdout.write("\n")
-                return
-            if line in ("quit", "exit"):
-                return
-            if line:
-                yield line
+    """Yield typed lines; Ctrl-C drops a line, Ctrl-D exits."""
+    while True:
+        try:
+            yield input(prompt)
+        except KeyboardInterrupt:
+            sys.stdout.write("\n")
+        except EOFError:
+            sys.stdout.write("\n")
+            return
 
 
 @contextlib.contextmanager

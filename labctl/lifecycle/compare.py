@@ -10,7 +10,7 @@ from labctl.clients.client import Client
 from labctl.clients.endpoints import in_time, ports, visiting
 from labctl.clients.execute import NAMES, carry_out
 from labctl.clients.grammar import Command, understand
-from labctl.clients.history import Call, Event
+from labctl.clients.history import EVENT_NAMES, Call, Event
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, innermost
 from labctl.lab.java.choice import parse
 from labctl.lab.java.distribution import is_image, locate
@@ -25,7 +25,6 @@ from node.zxid import counter_of
 
 _PORT = 21_010  # clear of the ports of `play`
 _SESSION_MS = 40_000
-_EVENTS = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 KINDS = ANSWER, EVENTS, TREE = "answer", "events", "tree"
 
 Script = Mapping[str, Command]  # by "LINE NUMBER: TEXT"
@@ -177,7 +176,7 @@ def _answer(call: Call, *, strict: bool) -> str:
 def _events(fired: Sequence[Event], *, strict: bool) -> str:
     def describe(event: Event) -> str:
         zxid = counter_of(event.zxid) if event.zxid > 0 else event.zxid
-        what = f"{_EVENTS.get(event.kind, event.kind)} {event.path}"
+        what = f"{EVENT_NAMES.get(event.kind, event.kind)} {event.path}"
         return f"{what} zxid={zxid}" if strict else what
 
     return ", ".join(map(describe, fired))
