@@ -11,7 +11,7 @@ import shlex
 import shutil
 import weakref
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from pathlib import Path
 from pkgutil import resolve_name
 from tempfile import mkdtemp
@@ -172,18 +172,19 @@ class Sandbox:
         simulation.limit_s = self.limit_s
         return simulation
 
-    @contextmanager
-    def _variables(self) -> Iterator[None]:
-        ours = {
-            "LABCTL_HOME": str(self.home),
-            "LABCTL_RUNTIME": "sim",
-            "LABCTL_LAB": "",
-        }
-        theirs = {name: os.environ[name] for name in ours if name in os.environ}
-        os.environ.update(ours)
-        try:
-            yield
-        finally:
-            for name in ours:
-                del os.environ[name]
-            os.environ.update(theirs)
+    def _variables(self) -> AbstractContextManager[None]:
+        home = str(self.home)
+        return environment(LABCTL_HOME=home, LABCTL_RUNTIME="sim", LABCTL_LAB="")
+
+
+@contextmanager
+def environment(**values: str) -> Iterator[None]:
+    """Set variables for a while."""
+    before = {name: os.environ[name] for name in values if name in os.environ}
+    os.environ.update(values)
+    try:
+        yield
+    finally:
+        for name in values:
+            os.environ.pop(name, None)
+        os.environ.update(before)

@@ -14,13 +14,13 @@ from pathlib import Path
 from labctl.classroom import library
 from labctl.classroom.load import load
 from labctl.errors import CONFLICT, NO_MATCH, LabError
+from labctl.lab.sandbox import environment
 from labctl.pictures.html import ensemble, page, read, words
 from labctl.pictures.saving import blamed
 from labctl.screen.screen import Screen
 from labctl.shipped import SHIPPED
 from labctl.tab import pyodide
 from labctl.tab.chapters import chapters
-from labctl.tab.terminal import environment
 from labctl.tab.tour import STORIES, recorded
 from labctl.words.phrase import CATALOG, LANGUAGES, Phrase
 

@@ -72,9 +72,7 @@ def _words(line: str) -> tuple[str, ...]:
         words = shlex.split(line)
     except ValueError:
         raise _refusal(line) from None
-    if not words or words[0] not in ACTING:
-        raise _refusal(line)
-    if _ELSEWHERE.search(" ".join(words)):
+    if not words or words[0] not in ACTING or _ELSEWHERE.search(" ".join(words)):
         raise _refusal(line)
     return tuple(words)
 

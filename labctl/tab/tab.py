@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 from labctl.errors import DONE, NO_MATCH, USAGE, LabError
 from labctl.faults import stepping
 from labctl.lab.lab import open_lab
-from labctl.lab.sandbox import Sandbox
+from labctl.lab.sandbox import Sandbox, environment
 from labctl.lab.script import Script, read_script
 from labctl.lab.snapshot import KEPT, SHELVED
 from labctl.screen.screen import Screen
@@ -103,7 +103,7 @@ class Tab:
             return self.feed.view(name, query, self.lang) or "null"
         columns = str(request.get("columns", 80))
         with (
-            terminal.environment(LABCTL_LANG=self.lang, COLUMNS=columns, TERM="xterm"),
+            environment(LABCTL_LANG=self.lang, COLUMNS=columns, TERM="xterm"),
             chdir(self.desk),
         ):
             try:

@@ -5,11 +5,10 @@ import io
 import os
 import re
 import shlex
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 
 from labctl.errors import USAGE, LabError
-from labctl.lab.sandbox import Sandbox
+from labctl.lab.sandbox import Sandbox, environment
 
 SHOWN_MAX = 200_000  # characters of one command's output
 _ESCAPE = re.compile(r"\x1b\[([0-9;?]*)([A-Za-z])")
@@ -102,19 +101,6 @@ def complete(box: Sandbox, line: str) -> tuple[str, list[str]]:
     if len(choices) == 1:
         return f"{head}{blank}{choices[0]} ", []
     return head + blank + (os.path.commonprefix(choices) or begun), choices  # noqa: RUF071
-
-
-@contextmanager
-def environment(**values: str) -> Iterator[None]:
-    """Set variables for a while."""
-    before = {name: os.environ[name] for name in values if name in os.environ}
-    os.environ.update(values)
-    try:
-        yield
-    finally:
-        for name in values:
-            os.environ.pop(name, None)
-        os.environ.update(before)
 
 
 def paths(pattern: str) -> list[str]:

@@ -10,6 +10,7 @@ from labctl.web.feed import Feed, entry_number
 from labctl.web.guard import Guard, target_parts
 from labctl.web.http import Answer, HttpRequest, Stream, plain
 from labctl.words.phrase import Phrase, text
+from labctl.words.typed import in_lab
 
 GATHER_S = 0.05  # what comes within that goes out together
 BEAT_S = 15.0  # a sign of life, so that a reader who has gone is noticed
@@ -67,7 +68,7 @@ class Site:
             "live": True,
             "boot": feed.boot,
             "hands": self.commands is not None,
-            "suffix": "" if feed.name == "default" else f" --lab {feed.name}",
+            "suffix": in_lab(feed.name),
         }
         return page(document, title, self.lang)
 
