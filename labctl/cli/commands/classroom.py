@@ -10,13 +10,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    Output,
-    OutputFile,
-    Web,
-    WebHost,
-    WebPort,
-)
+from labctl.cli.commands.arguments import Output, OutputFile, Web, WebHost, WebPort
 from labctl.cli.session import Session
 from labctl.errors import ASKED_FALSE, DONE, INTERRUPTED, USAGE, LabError
 

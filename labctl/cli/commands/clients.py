@@ -8,9 +8,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    Output,
-)
+from labctl.cli.commands.arguments import Output
 from labctl.cli.session import Session
 from labctl.errors import DONE, USAGE, LabError
 from labctl.lab.durations import span_ms

@@ -5,9 +5,7 @@ from typing import Annotated
 
 import typer
 
-from labctl.cli.commands.arguments import (
-    Output,
-)
+from labctl.cli.commands.arguments import Output
 from labctl.cli.session import Session
 
 

@@ -5,13 +5,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    For,
-    OutOfModel,
-    Output,
-    Real,
-    Targets,
-)
+from labctl.cli.commands.arguments import For, OutOfModel, Output, Real, Targets
 from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.faults import chaos as chaotic

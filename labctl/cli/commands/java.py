@@ -5,10 +5,7 @@ from typing import Annotated
 
 import typer
 
-from labctl.cli.commands.arguments import (
-    Output,
-    Targets,
-)
+from labctl.cli.commands.arguments import Output, Targets
 from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.lab.topology import SIM, load

@@ -6,9 +6,7 @@ import typer
 
 from labctl import __version__
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    Output,
-)
+from labctl.cli.commands.arguments import Output
 from labctl.cli.reports.config import explain, explain_key
 from labctl.cli.reports.labs import list_report
 from labctl.cli.session import Session

@@ -8,10 +8,7 @@ import typer
 
 from labctl.cli import simulated
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    Output,
-    Targets,
-)
+from labctl.cli.commands.arguments import Output, Targets
 from labctl.cli.session import Session, asked_lab
 from labctl.errors import DONE, USAGE, LabError
 from labctl.lab.home import usual_runtime

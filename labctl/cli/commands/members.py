@@ -5,9 +5,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    Targets,
-)
+from labctl.cli.commands.arguments import Targets
 from labctl.cli.session import Session
 from labctl.lifecycle import members
 

@@ -5,12 +5,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    For,
-    OutOfModel,
-    Targets,
-    named,
-)
+from labctl.cli.commands.arguments import For, OutOfModel, Targets, named
 from labctl.cli.session import Session
 from labctl.errors import USAGE, LabError
 from labctl.faults import node_faults

@@ -5,10 +5,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    Output,
-    Recording,
-)
+from labctl.cli.commands.arguments import Output, Recording
 from labctl.cli.session import Session
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.lab.runs import find

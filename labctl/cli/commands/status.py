@@ -5,10 +5,7 @@ from typing import Annotated
 import typer
 
 from labctl.cli.commands import completion
-from labctl.cli.commands.arguments import (
-    OptionalTargets,
-    Output,
-)
+from labctl.cli.commands.arguments import OptionalTargets, Output
 from labctl.cli.reports.status import show_logs, status_report
 from labctl.cli.session import Session
 

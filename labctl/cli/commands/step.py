@@ -4,10 +4,7 @@ from typing import Annotated
 
 import typer
 
-from labctl.cli.commands.arguments import (
-    OutOfModel,
-    Output,
-)
+from labctl.cli.commands.arguments import OutOfModel, Output
 from labctl.cli.session import Session
 from labctl.faults import stepping
 
