@@ -70,11 +70,7 @@ class Ensemble:
         return SimpleNamespace(
             topology=SimpleNamespace(nodes=nodes),
             recorder=SimpleNamespace(record=self.told.append),
-            runtime=SimpleNamespace(
-                run=lambda sid: SimpleNamespace(
-                    condition=DOWN if sid in self.ended else UP
-                )
-            ),
+            condition=lambda sid: DOWN if sid in self.ended else UP,
         )
 
     def client(self) -> Client:
