@@ -90,6 +90,22 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
             pytest.skip(f"{name}: {lack}")
 
 
+@pytest.fixture(autouse=True)
+def container_names(request):
+    """Make other lanes wait before they leave a swarm.
+
+    When Docker 20.10 leaves one, its DNS forgets every container that is running.
+    """
+    if (
+        request.node.get_closest_marker("docker")
+        and "swarm" not in request.fixturenames
+    ):
+        with own_engine.in_turn("quorumlab-names", shared=True):
+            yield
+    else:
+        yield
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Generator[
     None, pytest.TestReport, pytest.TestReport

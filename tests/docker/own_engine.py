@@ -38,12 +38,12 @@ def _run(*words: str) -> None:
 
 
 @contextmanager
-def in_turn(name: str) -> Iterator[None]:
+def in_turn(name: str, *, shared: bool = False) -> Iterator[None]:
     """A machine has one switch and one swarm: a test in another lane waits."""
     import fcntl
 
     with Path(tempfile.gettempdir(), f"{name}.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+        fcntl.flock(lock, fcntl.LOCK_SH if shared else fcntl.LOCK_EX)
         yield
 
 

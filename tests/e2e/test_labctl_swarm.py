@@ -43,7 +43,8 @@ def swarm() -> Iterator[None]:
         try:
             yield
         finally:
-            docker("swarm", "leave", "--force")
+            with in_turn("quorumlab-names"):  # see `container_names`
+                docker("swarm", "leave", "--force")
 
 
 @pytest.mark.usefixtures("swarm")
