@@ -66,6 +66,8 @@ class Workload:
         assert all(tree == trees[0] for tree in trees)
         for number, session in enumerate(self.sessions):
             assert trees[0][f"/session-{number}"][1].ephemeralOwner == session
+        # Java may have counted some while it replayed over a SNAP (docs/java.md).
+        expected = [mismatches(one) if is_java(one) else 0 for one in addresses]
         for _ in range(130):  # servers remember the digest of every 128th zxid
             self.writer.set("/session-0", b"")
 
@@ -74,8 +76,7 @@ class Workload:
 
         wait_for(lambda: len(digests()) == 1, "one digest", digests)
         assert digests().pop().split()[-1].isdecimal()
-        for address in addresses:
-            assert "digest_mismatches_count\t0\n" in ask(address, "mntr"), address
+        assert [*map(mismatches, addresses)] == expected
 
     def _tree(self, address):
         with connected(address) as client:
@@ -115,7 +116,15 @@ def ask(address, word):
         return b"".join(iter(lambda: link.recv(1 << 16), b"")).decode()
 
 
+def mismatches(address):
+    return int(ask(address, "mntr").partition("digest_mismatches_count")[2].split()[0])
+
+
+def is_java(address):
+    return "quorumlab" not in ask(address, "srvr")
+
+
 def servers(cli):
     """Return what really answers on each node's port: java or python."""
-    versions = (ask(node["client"], "srvr") for node in cli.status()["nodes"])
-    return ["python" if "quorumlab" in one else "java" for one in versions]
+    nodes = cli.status()["nodes"]
+    return ["java" if is_java(node["client"]) else "python" for node in nodes]
