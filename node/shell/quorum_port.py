@@ -33,7 +33,6 @@ from node.wire.quorum import (
     pack_packets,
     unpack_learner_info,
     unpack_packets,
-    without_digests,
 )
 
 UNSENT_MAX = 256 << 20  # bytes: a learner this far behind had better start again
@@ -145,18 +144,11 @@ class QuorumPort:
             link.hang_up()
 
     def send(self, links: tuple[int, ...], runs: Sequence[Run]) -> None:
-        """Put packets in line on some links; their bytes are made once.
-
-        A tree that is being streamed may already hold later writes, so the digests of
-        the transactions behind it would not match: Java would raise a false alarm.
-        """
-        packed = pack_packets(*runs)
+        """Put packets in line on some links; their bytes are made once."""
+        data = pack_packets(*runs)
         for number in links:
             link = self.links.get(number)
             if link is not None:
-                data = packed
-                if link.streaming is not None:
-                    data = pack_packets(*map(without_digests, runs))
                 link.out.append(data)
                 link.waiting += len(data)
                 for run in runs:

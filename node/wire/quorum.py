@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from node.wire import limits
 from node.wire.client import Id
 from node.wire.errors import ProtocolViolation
-from node.wire.txn import DIGEST, digest_in, sendable
+from node.wire.txn import sendable
 
 PROTOCOL_VERSION = 0x10000
 AUTHINFO_MAX = 1024  # ids
@@ -170,17 +170,6 @@ def pack_packets(*runs: Run) -> bytes:
             else:
                 parts += (_pack_head(kind, zxid, len(data)), data, _NO_AUTHINFO)
     return b"".join(parts)
-
-
-def without_digests(run: Run) -> Run:
-    """Return the same packets, with the tree's digest removed from transactions."""
-    if run.type not in _TXNS:
-        return run
-    pairs = [
-        (zxid, entry if digest_in(entry) is None else entry[: -DIGEST.size])
-        for zxid, entry in run.pairs
-    ]
-    return Run(run.type, pairs)
 
 
 def unpack_packets(buffer: bytes, at: int = 0) -> tuple[list[Run], int]:
