@@ -32,7 +32,7 @@ class Relay:
         self.touched: dict[int, int] = {}  # sessions that observers heard from
         # Who waits for a `sync`, by link; UPSTREAM: a client of our own.
         self.syncs: deque[int] = deque()
-        self.moved: list[tuple[int, int]] = []  # (session, link) awaiting revalidation
+        self.moved: dict[int, list[int]] = {}  # by session: who awaits revalidation
         self.owners: dict[int, int] = {}  # of sessions that moved here, by link
 
     def ask(self, effect: do.Relay) -> None:
@@ -46,12 +46,16 @@ class Relay:
             case PacketType.REVALIDATE:
                 for _, data in run.pairs:
                     for session in unpack_touches(data):
-                        self.owners[session] = link
-                        self.moved.append((session, link))
+                        self.claim(session, link)
             case _:
                 run = self._allowed(link, run)
         if run.pairs:
             self.env.send((UPSTREAM,), [run])
+
+    def claim(self, session: int, link: int) -> None:
+        """A session moves to an observer, or to us; the leader is being asked."""
+        self.owners[session] = link
+        self.moved.setdefault(session, []).append(link)
 
     def _allowed(self, link: int, requests: Run) -> Run:
         """Return those of an observer's requests that may go to the leader now."""
@@ -95,14 +99,14 @@ class Relay:
     def revalidated(self, effect: do.Revalidated) -> None:
         """Pass the leader's revalidation answer to whoever asked first."""
         session, alive = effect
-        for waiting in self.moved:
-            if waiting[0] == session:
-                self.moved.remove(waiting)
-                answer = pack_revalidation(session, alive=alive)
-                packet = Run.of(PacketType.REVALIDATE, -1, answer)
-                self.env.send((waiting[1],), [packet])
-                return
-        self.service.revalidated(session, alive)
+        link, *others = self.moved.pop(session, [UPSTREAM])
+        if others:
+            self.moved[session] = others
+        if link == UPSTREAM:
+            self.service.revalidated(session, alive)
+        else:
+            answer = pack_revalidation(session, alive=alive)
+            self.env.send((link,), [Run.of(PacketType.REVALIDATE, -1, answer)])
 
     def forget(self) -> None:
         """We have stopped following, so no answers will come."""

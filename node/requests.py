@@ -204,7 +204,7 @@ class Requests:
                 alive = self._alive(session, timeout_ms, service)
                 service.revalidated(session, alive)
             else:
-                self.relay.owners[session] = UPSTREAM
+                self.relay.claim(session, UPSTREAM)
                 data = pack_touches({session: timeout_ms})
                 self._upstream(PacketType.REVALIDATE, -1, data)
 

@@ -133,6 +133,7 @@ class Greeter:
             return
         state.measures.counters["connection_revalidate_count"] += 1
         state.revalidations.append((conn.session, conn.timeout_ms))
+        state.unanswered[conn.session] += 1
 
     def _new_session(self, conn: Connection, now_ms: int) -> None:
         state = self.state

@@ -120,6 +120,7 @@ class Service:
                 self.state.close(conn)
         self.requests.clear()
         self.revalidations.clear()
+        self.state.unanswered.clear()
         self.state.syncs.clear()
         self.state.touched.clear()
 
@@ -389,7 +390,14 @@ class Service:
         self._finisher.sync_done()
 
     def revalidated(self, session: int, ok: bool) -> None:  # noqa: FBT001 (a verdict)
-        """The leader has answered whether a session that moved here is alive."""
+        """The leader has answered whether a session that moved here is alive.
+
+        If its client connected twice, only the second answer counts.  A question that
+        is still in flight could take the session back after it has moved on.
+        """
+        if left := self.state.unanswered.pop(session, 1) - 1:
+            self.state.unanswered[session] = left
+            return
         conn = self.state.by_session.get(session)
         if conn is not None and conn.state == CONNECTING and not conn.pending:
             self._greeter.revalidated(conn, alive=ok)

@@ -114,6 +114,7 @@ class ClientState:
         # For the shell to empty.
         self.requests: list[Request] = []
         self.revalidations: list[tuple[int, int]] = []  # session, timeout in ms
+        self.unanswered: Counter[int] = Counter()  # revalidations, by session
         self.dirty: dict[Connection, None] = {}  # with output, or closing
         self.notes: list[Any] = []  # of node.events
         self.outstanding = 0  # writes and syncs in flight

@@ -75,6 +75,16 @@ def test_whether_a_session_lives_is_told_to_who_asked(around: Around) -> None:
     assert around.heard == [(S + 1, True), (S, False)]
 
 
+def test_an_observer_does_not_get_the_answer_to_our_earlier_question(around):
+    around.relay.claim(S, UP)
+    around.move(ONE)
+    around.sent.clear()
+    around.relay.revalidated(do.Revalidated(S, alive=True))
+    assert (around.sent, around.heard) == ([], [(S, True)])
+    around.relay.revalidated(do.Revalidated(S, alive=True))
+    assert around.sent == [(ONE, PacketType.REVALIDATE)]
+
+
 def test_what_was_asked_where_a_session_no_longer_is_goes_nowhere(
     around: Around,
 ) -> None:

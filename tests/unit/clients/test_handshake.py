@@ -115,6 +115,28 @@ def test_a_session_comes_back_when_the_leader_says_so() -> None:
     assert here.service.notes == [SessionOpened(77, 5000, True, "127.0.0.1:5000")]
 
 
+def test_the_answer_for_an_earlier_connection_opens_no_later_one():
+    here = Standalone()
+    here.connect(session=77, password=password_of(77))
+    later = here.connect(session=77, password=password_of(77))
+
+    here.service.revalidated(77, True)
+    assert take(later) == []
+    here.service.revalidated(77, True)
+    assert greeted(later)[0] == 77
+
+
+def test_no_answer_is_awaited_from_a_leader_that_is_gone():
+    here = Standalone()
+    here.connect(session=77, password=password_of(77))
+    here.service.stop()
+    here.service.start()
+    later = here.connect(session=77, password=password_of(77))
+
+    here.service.revalidated(77, True)
+    assert greeted(later)[0] == 77
+
+
 def test_an_expired_session_gets_zeros_and_the_connection_ends() -> None:
     here = Standalone()
     conn = here.connect(session=77, password=password_of(77))
