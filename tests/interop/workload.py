@@ -63,7 +63,9 @@ class Workload:
         wait_for(lambda: self.watched[-1] == self.acknowledged[-1], "the last event")
         assert self.watched == sorted(self.watched)
         trees = [self._tree(address) for address in addresses]
-        assert all(tree == trees[0] for tree in trees)
+        for address, tree in zip(addresses, trees, strict=True):
+            different = sorted(tree.items() ^ trees[0].items())
+            assert not different, (address, different[:6])
         for number, session in enumerate(self.sessions):
             assert trees[0][f"/session-{number}"][1].ephemeralOwner == session
         # Java may have counted some while it replayed over a SNAP (docs/java.md).
