@@ -83,7 +83,7 @@ def test_a_power_cut_loses_what_was_never_acknowledged_and_nothing_else(
         story = trio.ok("crash", "1", "--lose-unsynced")
         enough.set()
         writer.result(60)
-        lost = re.search(r"(\d+) txns \(\d+ bytes\) were written", story)
+        lost = re.search(r"(\d+) txns? \(\d+ bytes\) written but not yet synced", story)
         assert lost is not None, story
         assert int(lost[1]) > 0
         assert "no election: n2 stays leader" in story
