@@ -68,8 +68,6 @@ class Workload:
             assert not different, (address, different[:6])
         for number, session in enumerate(self.sessions):
             assert trees[0][f"/session-{number}"][1].ephemeralOwner == session
-        # Java may have counted some while it replayed over a SNAP (docs/java.md).
-        expected = [mismatches(one) if is_java(one) else 0 for one in addresses]
         for _ in range(130):  # servers remember the digest of every 128th zxid
             self.writer.set("/session-0", b"")
 
@@ -78,7 +76,8 @@ class Workload:
 
         wait_for(lambda: len(digests()) == 1, "one digest", digests)
         assert digests().pop().split()[-1].isdecimal()
-        assert [*map(mismatches, addresses)] == expected
+        for address in addresses:
+            assert mismatches(address) == 0, address
 
     def _tree(self, address):
         with connected(address) as client:
