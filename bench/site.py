@@ -1,9 +1,9 @@
 """`make bench-site`: how soon the lab in a browser starts and answers, and its memory.
 
 The site is built and served on the loopback, so download time is not included.  Each
-browser visits it with an empty cache and again with a warm one.  An hour of use is 360
-commands in one lab, one for every ten seconds, given without the pauses.  A browser
-collects garbage in a pause, so memory is read twice: at once, and after one pause.
+browser visits it with an empty cache and again with a warm one, then runs 360 commands
+in one lab.  With `--pause 10` that is an hour of use.  Memory is read after every
+command: the USS of the browser's largest process.
 """
 
 import argparse
@@ -12,6 +12,7 @@ import statistics
 import tempfile
 import time
 from collections.abc import Iterator
+from contextlib import suppress
 from itertools import cycle, islice
 from pathlib import Path
 
@@ -20,7 +21,6 @@ import psutil
 from labctl.lab.sandbox import Sandbox
 from tests.browser.site import BROWSERS, Reader, hosted, reading
 
-PAUSE_S = 10
 ROUND = (
     "kill leader",
     "status",
@@ -44,7 +44,16 @@ ANSWERED = """async (line) => {
 }"""
 
 
-def measured(reader: Reader, url: str, commands: int) -> Iterator[str]:
+def megabytes(reader: Reader) -> float:
+    """The memory that the browser's largest process shares with no other."""
+    sizes = []
+    for child in psutil.Process(reader.page.process.pid).children(recursive=True):
+        with suppress(psutil.NoSuchProcess):
+            sizes.append(child.memory_full_info().uss)
+    return max(sizes) / 1e6
+
+
+def measured(reader: Reader, url: str, commands: int, pause_s: float) -> Iterator[str]:
     """Yield one browser's figures, a row at a time."""
     page = reader.page
     for cache in ("empty", "warm"):
@@ -55,17 +64,17 @@ def measured(reader: Reader, url: str, commands: int) -> Iterator[str]:
     page.evaluate("lab.prepared")  # a reader would be in the first story meanwhile
     reader.click("#to-lab")
     times: dict[str, list[float]] = {line: [] for line in ROUND}
+    memory = []
     for line in islice(cycle(ROUND), commands):
+        time.sleep(pause_s)
         times[line].append(page.evaluate(f"({ANSWERED})({json.dumps(line)})"))
         assert reader.code == 0, reader.output
+        memory.append(megabytes(reader))
+        if len(memory) % 60 == 0 or len(memory) == commands:
+            yield f"{len(memory)} commands: {memory[-1]:.0f} MB, peak {max(memory):.0f}"
     for line, ms in times.items():
         median = statistics.median(ms)
         yield f"{line}: first {ms[0]:.0f} ms, median {median:.0f}, last {ms[-1]:.0f}"
-    for pause_s in (0, PAUSE_S):
-        time.sleep(pause_s)
-        children = psutil.Process(page.process.pid).children(recursive=True)
-        memory = max(child.memory_full_info().uss for child in children) / 1e6
-        yield f"{pause_s} s after {commands} commands: {memory:.0f} MB (the tab's USS)"
     undo = page.evaluate(f"({ANSWERED})('undo')")
     yield f"undo: {undo:,.0f} ms"
 
@@ -74,6 +83,7 @@ def main() -> None:
     """Measure and print."""
     parser = argparse.ArgumentParser(description="Measure the lab in a browser.")
     parser.add_argument("--commands", type=int, default=360)
+    parser.add_argument("--pause", type=float, default=0, help="seconds before each")
     parser.add_argument("--browser", choices=BROWSERS)
     parser.add_argument("--site", type=Path, help="one that is built already")
     options = parser.parse_args()
@@ -84,7 +94,7 @@ def main() -> None:
             print(result.out, result.err, end="")
         for browser in [options.browser] if options.browser else BROWSERS:
             with hosted(site) as url, reading(browser, Path(scratch)) as reader:
-                for row in measured(reader, url, options.commands):
+                for row in measured(reader, url, options.commands, options.pause):
                     print(f"{browser}: {row}", flush=True)
 
 
