@@ -24,6 +24,10 @@ pytestmark = [
     pytest.mark.timeout(300),
 ]
 CONNECTED = "document.body.dataset.link === 'on' && run.steps.length > 20"
+# The ring is drawn again by a ResizeObserver, which runs at the end of a frame.
+REDRAWN = (
+    "new Promise(requestAnimationFrame).then(() => new Promise(requestAnimationFrame))"
+)
 STATE = "sceneAt(newest()).{}"
 
 
@@ -123,6 +127,7 @@ def test_it_is_seen(page: Page, cli: Cli, tmp_path: Path, lang: str) -> None:
     for wide, high in ((1440, 900), (1024, 768), (390, 844)):
         page.size(wide, high, phone=wide == 390)
         page.until(f"innerWidth === {wide}")
+        page.evaluate(REDRAWN)
         assert page.evaluate("document.documentElement.scrollWidth") <= wide
         small = page.evaluate(SMALL)
         assert small == [], "a finger needs 44 pixels"
