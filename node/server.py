@@ -9,7 +9,7 @@ events in the simulator.
 """
 
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any
 
@@ -231,9 +231,7 @@ class Server:
             do.SaveTree: lambda _: self._save_tree(),
             do.Truncate: self._truncate,
             do.AdoptTree: self._adopt,
-            do.SendTree: lambda e: env.send_tree(
-                e.link, stream_chunks(self.service.tree)
-            ),
+            do.SendTree: lambda e: env.send_tree(e.link, self._tree_for(e.link)),
             do.Dial: lambda e: env.dial(e.sid, follower=e.follower),
             do.Listen: lambda e: env.listen(observers=e.observers),
             do.CloseLinks: self._close_links,
@@ -329,6 +327,11 @@ class Server:
         """Write a snapshot of committed history in the background."""
         zxid = self.peer.history.committed_zxid
         self.env.store.save_tree(self.service.tree, zxid)
+
+    def _tree_for(self, link: int) -> Iterator[bytes]:
+        """Yield the chunks of a SNAP; what has to follow them is queued at the end."""
+        yield from stream_chunks(self.service.tree)
+        self.handle(on.TreeSent(link))
 
     def _truncate(self, effect: do.Truncate) -> None:
         recovery = self.env.store.truncate(effect.zxid)

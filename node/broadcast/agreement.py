@@ -42,11 +42,14 @@ class Agreement:
         self.pending_syncs: deque[tuple[int, int]] = deque()  # (zxid, link)
         self.followers: tuple[int, ...] = ()  # links that get proposals and commits
         self.observers: tuple[int, ...] = ()  # links that get informs
+        self.copying: tuple[int, ...] = ()  # followers in a SNAP: committed ones only
 
     def regroup(self) -> None:
         """Recompute who gets live traffic after a learner joins or leaves."""
         live = [(n, p) for n, p in self.learners.items() if p.stage in FORWARDING]
-        self.followers = tuple(n for n, peer in live if not peer.observer)
+        followers = [(n, peer) for n, peer in live if not peer.observer]
+        self.followers = tuple(n for n, peer in followers if not peer.copying)
+        self.copying = tuple(n for n, peer in followers if peer.copying)
         self.observers = tuple(n for n, peer in live if peer.observer)
 
     def begin(self, zxid: int) -> None:
@@ -117,9 +120,16 @@ class Agreement:
             effects.append(do.Send(self.followers, [for_each(PacketType.COMMIT, run)]))
             if self.observers:
                 effects.append(do.Send(self.observers, [Run(PacketType.INFORM, run)]))
+            if self.copying:
+                effects.append(self._behind_tree(run))
             effects.append(do.Deliver(run))
             effects += self._synced_to(last_in(run))
         return effects
+
+    def _behind_tree(self, run: list[Proposal]) -> do.Effect:
+        """Send committed transactions, as in a DIFF, to those who copy our tree."""
+        commits = for_each(PacketType.COMMIT, run)
+        return do.Send(self.copying, [Run(PacketType.PROPOSAL, run), commits])
 
     def _next_run(self, reached: int) -> list[Proposal]:
         """Take the next batch to commit: up to a reconfig or a waiting sync."""
@@ -160,6 +170,8 @@ class Agreement:
         if self.observers:
             inform = inform_and_activate(proposal, leader)
             effects.append(do.Send(self.observers, [inform]))
+        if self.copying:
+            effects.append(self._behind_tree([proposal]))
         effects.append(do.Deliver([proposal]))
         effects += self._synced_to(zxid)
         if leader != self.sid:

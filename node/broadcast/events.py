@@ -64,6 +64,12 @@ class TreeReceived(NamedTuple):
     zxid: int
 
 
+class TreeSent(NamedTuple):
+    """The last chunk of our tree is on its way to a learner."""
+
+    link: int
+
+
 class TreeMoved(NamedTuple):
     """A chunk of a SNAP's tree was sent or received on this link."""
 
@@ -109,6 +115,7 @@ Event = (
     | Received
     | LogRead
     | TreeReceived
+    | TreeSent
     | TreeMoved
     | CannotTruncate
     | Propose

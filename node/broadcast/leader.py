@@ -33,7 +33,7 @@ from node.broadcast.learner_handler import (
 from node.broadcast.limits import Limits
 from node.broadcast.phase import Phase
 from node.broadcast.reconfig import complete, config_to_sync, date_config
-from node.broadcast.sync import ask_log, bring_in_line, log_read
+from node.broadcast.sync import ask_log, bring_in_line, log_read, tree_sent
 from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.events import (
     EpochAccepted,
@@ -151,12 +151,12 @@ class Leader:
             case on.LinkUp(link):
                 self.learners[link] = LearnerHandler(link)
                 self.learners[link].heard(self.half_ticks, self.limits)
-                return []
             case on.LogRead(link, txns) if link in self.learners:
                 return self._synchronize(log_read(self.learners[link], txns))
             case on.TreeMoved(link) if link in self.learners:
                 self.learners[link].heard(self.half_ticks, self.limits)
-                return []
+            case on.TreeSent(link) if link in self.learners:
+                return self._tree_sent(self.learners[link])
             case on.LinkDown(link, why) if link in self.learners:
                 return self._lose(link, why)
             case on.TreeReceived(zxid) if self.phase is Phase.BROADCAST:
@@ -165,8 +165,7 @@ class Leader:
                 return self._on_half_tick()
             case TimerFired("init") if self.phase is not Phase.BROADCAST:
                 return self._too_late()
-            case _:
-                return []  # a link already gone, a timer of an earlier phase
+        return []  # also for a link already gone, or a timer of an earlier phase
 
     def _receive(self, learner: LearnerHandler, run: Run) -> list[do.Effect]:
         effects = self._answer(learner, run)
@@ -184,7 +183,7 @@ class Leader:
                 return self._meet(learner, run)
             case Stage.KNOWN, PacketType.ACKEPOCH:
                 return self._epoch_acked(learner, run)
-            case Stage.SYNCHRONIZING, PacketType.ACK:
+            case Stage.SYNCHRONIZING, PacketType.ACK if not learner.copying:
                 return self._new_leader_acked(learner, run)
             case _:
                 raise ProtocolViolation(
@@ -301,16 +300,31 @@ class Leader:
     # --- synchronization: one history -------------------------------------
 
     def _synchronize(self, learner: LearnerHandler) -> list[do.Effect]:
-        """Send a learner our history; from now on it gets new proposals too."""
+        """Send a learner our history; after NEWLEADER it gets new proposals too."""
         if asked_log := ask_log(learner, self.history, self.agreement.own_ack):
             return asked_log
         learner.stage = Stage.SYNCHRONIZING
+        effects = bring_in_line(learner, self.history, self._ending(learner))
         self.agreement.regroup()
-        in_flight = [] if learner.observer else list(self.agreement.outstanding)
+        return effects
+
+    def _tree_sent(self, learner: LearnerHandler) -> list[do.Effect]:
+        effects = tree_sent(learner, self.history, self._ending(learner))
+        self.agreement.regroup()
+        return effects
+
+    def _ending(self, learner: LearnerHandler) -> list[Run]:
+        """Return NEWLEADER, and then the proposals that are in flight.
+
+        Java 3.8.0 aborts its synchronization if NEWLEADER comes between a PROPOSAL and
+        its COMMIT (ZOOKEEPER-4394).
+        """
         serving = self.phase is Phase.BROADCAST
         config = config_to_sync(self.membership, serving=serving)
-        new_leader = Run.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)
-        return bring_in_line(learner, self.history, in_flight, new_leader)
+        runs = [Run.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
+        if self.agreement.outstanding and not learner.observer:
+            runs.append(Run(PacketType.PROPOSAL, list(self.agreement.outstanding)))
+        return runs
 
     def _new_leader_acked(self, learner: LearnerHandler, acks: Run) -> list[do.Effect]:
         """A learner's disk holds our history under the new epoch, and what followed."""

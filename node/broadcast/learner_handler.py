@@ -46,6 +46,7 @@ class LearnerHandler:
         "accepted_epoch",
         "acked",
         "claimed_at",
+        "copying",
         "deadline",
         "heard_at",
         "last_zxid",
@@ -72,6 +73,7 @@ class LearnerHandler:
         self.last_zxid = 0
         self.older: tuple[Proposal, ...] = ()  # from our log, starting at its last zxid
         self.log_reads = 0
+        self.copying = False  # our tree is being sent to it
         self.synced_to = -1  # the last committed zxid that it got before NEWLEADER
         self.logged = -1  # the last zxid it acked while synchronizing
         self.acked = -1  # the same since it acked NEWLEADER: only this counts

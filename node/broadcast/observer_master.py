@@ -27,7 +27,7 @@ from node.broadcast.learner_handler import (
 from node.broadcast.limits import Limits
 from node.broadcast.reconfig import config_to_sync
 from node.broadcast.runs import inform_and_activate
-from node.broadcast.sync import bring_in_line
+from node.broadcast.sync import bring_in_line, tree_sent
 from node.effects import note
 from node.events import EpochAcked, LearnerJoined, LearnerSynced, NewLeaderAcked
 from node.membership import Membership
@@ -79,6 +79,8 @@ class ObserverMaster:
                 return effects
             case on.TreeMoved(link) if link in self.handlers:
                 self.handlers[link].heard(self.half_ticks, self.limits)
+            case on.TreeSent(link) if link in self.handlers:
+                return tree_sent(self.handlers[link], self.history, self._ending())
             case on.LinkDown(link, why) if link in self.handlers:
                 return self._lose(link, why)
         return []
@@ -128,7 +130,7 @@ class ObserverMaster:
                 epoch = observer.epoch_acked(run)
                 acked = note(EpochAcked(observer.sid, epoch, run.zxid))
                 return [acked, *self._synchronize(observer)]
-            case Stage.SYNCHRONIZING, PacketType.ACK:
+            case Stage.SYNCHRONIZING, PacketType.ACK if not observer.copying:
                 return self._up_to_date(observer, run)
             case _:
                 raise ProtocolViolation(
@@ -155,9 +157,11 @@ class ObserverMaster:
             return []
         observer.stage = Stage.SYNCHRONIZING
         self._regroup()
+        return bring_in_line(observer, self.history, self._ending())
+
+    def _ending(self) -> list[Run]:
         config = config_to_sync(self.membership, serving=True)
-        new_leader = Run.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)
-        return bring_in_line(observer, self.history, [], new_leader)
+        return [Run.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
 
     def _up_to_date(self, observer: LearnerHandler, ack: Run) -> list[do.Effect]:
         if ack.zxid != make_zxid(self.epoch, 0):

@@ -51,20 +51,30 @@ class Plan(NamedTuple):
 
 
 def bring_in_line(
-    learner: LearnerHandler,
-    history: History,
-    in_flight: list[Proposal],
-    new_leader: Run,
+    learner: LearnerHandler, history: History, ending: list[Run]
 ) -> list[do.Effect]:
-    """Send what the learner lacks, then what is in flight, then NEWLEADER."""
+    """Send what the learner lacks, then `ending`, which begins with NEWLEADER.
+
+    A tree keeps changing while it is sent, and is whole only with the commits of that
+    time.  So the ending of a SNAP has to wait: see `tree_sent`.
+    """
     plan = plan_sync(learner.last_zxid, history, learner.older)
     learner.older = ()
     learner.synced_to = history.committed_zxid
-    runs = plan.replay()
-    if in_flight:
-        runs.append(Run(PacketType.PROPOSAL, in_flight))
-    runs.append(new_leader)
-    return [*_begun(plan, learner, history), do.Send((learner.link,), runs)]
+    begun = _begun(plan, learner, history)
+    if plan.mode == "SNAP":
+        learner.copying = True
+        return [*begun, do.SendTree(learner.link)]
+    return [*begun, do.Send((learner.link,), [*plan.replay(), *ending])]
+
+
+def tree_sent(
+    learner: LearnerHandler, history: History, ending: list[Run]
+) -> list[do.Effect]:
+    """End a SNAP: the tree, and every commit since it began, are on their way."""
+    learner.copying = False
+    learner.synced_to = history.committed_zxid
+    return [do.Send((learner.link,), ending)]
 
 
 def _begun(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Effect]:
@@ -80,9 +90,7 @@ def _begun(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Eff
         plan.truncate_to,
         len(plan.missing),
     )
-    opening = do.Send((learner.link,), [plan.opening(last, newest)])
-    tree = [do.SendTree(learner.link)] if plan.mode == "SNAP" else []
-    return [note(planned), opening, *tree]
+    return [note(planned), do.Send((learner.link,), [plan.opening(last, newest)])]
 
 
 def ask_log(learner: LearnerHandler, history: History, durable: int) -> list[do.Effect]:

@@ -17,6 +17,7 @@ from node.wire.jute import unpack
 from tests.e2e.ensemble import Ensemble, Launcher, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
+from tests.interop.workload import mismatches
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
@@ -147,6 +148,7 @@ def test_so_does_the_tree_that_a_busy_leader_sends(
             truth = seen(client)
             with connected(servers[1].address) as other:
                 assert seen(other) == truth
+            assert mismatches(servers[1].address) == 0
     if launchers[0] is ours:
         (synced,) = servers[1].events_named("SyncReceived")
         assert synced["mode"] == "SNAP"

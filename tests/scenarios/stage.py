@@ -132,6 +132,7 @@ class Stage:
                 near = self.peer_on(sid, link) or 0
                 self.say(f"n{sid} -> n{near}: the whole tree")
                 self.send(sid, near, "tree", tuple(server.tree))
+                self.tell(server, on.TreeSent(link))
             case SetTimer(name, after_ms):
                 server.timers[name] = after_ms
             case StopTimer(name):

@@ -197,13 +197,34 @@ def test_a_newcomer_gets_what_is_in_flight_and_a_newleader_with_the_list() -> No
     it.meet(3)
     effects = it.ack_epoch(3)
     assert sent(effects) == [
-        ("DIFF", 0), ("PROPOSAL", first), ("NEWLEADER", make_zxid(1, 0)),
+        ("DIFF", 0), ("NEWLEADER", make_zxid(1, 0)), ("PROPOSAL", first),
     ]  # fmt: skip
-    _, proposal, new_leader = packets(effects)
+    _, new_leader, proposal = packets(effects)
     assert (proposal.data, new_leader.data) == (ENTRY, b"list")
     assert {send.links for send in of(do.Send, effects)} == {(3,)}
     it.meet(4)
     assert [kind for kind, _ in sent(it.ack_epoch(4))] == ["DIFF", "NEWLEADER"]
+
+
+def test_newleader_follows_the_commits_that_a_tree_may_hold():
+    it = Leading(observers=1).serve(2)
+    it.leader.history.sends_tree = True
+    (first,) = it.propose()
+    for sid in (3, 4):
+        it.meet(sid)
+        assert sent(it.ack_epoch(sid)) == [("SNAP", 0)]
+    assert sent(it.propose_one(), 3, 4) == []
+    it.leader.handle(on.OwnAck(first + 1))
+    committed = it.ack(2, first)
+    assert sent(committed, 3) == [("PROPOSAL", first), ("COMMIT", first)]
+    assert sent(committed, 4) == [("INFORM", first)]
+    with pytest.raises(ProtocolViolation):
+        it.ack(3)
+    new_leader = ("NEWLEADER", make_zxid(1, 0))
+    assert sent(it.leader.handle(on.TreeSent(4))) == [new_leader]
+    ending = it.leader.handle(on.TreeSent(3))
+    assert sent(ending) == [new_leader, ("PROPOSAL", first + 1)]
+    assert sent(it.ack(2, first + 1), 3) == [("COMMIT", first + 1)]
 
 
 def test_what_was_decided_for_a_learner_is_told() -> None:
@@ -230,6 +251,7 @@ def test_what_a_learner_was_brought_counts_as_acked_with_newleader() -> None:
     it.ack(2, zxids[1])
     it.meet(3)
     it.ack_epoch(3, last=0)
+    it.leader.handle(on.TreeSent(3))
     it.ack(3)
     assert it.leader.learners[3].acked == zxids[1]
     assert it.ack(3, zxids[0]) == []

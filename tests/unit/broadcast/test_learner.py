@@ -199,6 +199,17 @@ def test_an_observer_is_informed_and_promises_nothing() -> None:
         it.hear(PacketType.INFORM, z(1, 3), ENTRY)
 
 
+def test_a_java_leader_may_send_newleader_between_a_proposal_and_its_commit():
+    it = Following().syncing()
+    it.hear(PacketType.DIFF, 0)
+    assert it.hear(PacketType.PROPOSAL, z(1, 1), ENTRY) == []
+    effects = it.hear(PacketType.NEWLEADER, z(1, 0))
+    assert of(do.Append, effects) == [do.Append([(z(1, 1), ENTRY)])]
+    assert of(do.Deliver, effects) == []
+    assert sent(effects) == [("ACK", z(1, 0)), ("ACK", z(1, 1))]
+    assert it.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
+
+
 def test_what_an_observer_hears_before_newleader_is_taken_over_with_it() -> None:
     it = Following(observer=True).syncing()
     it.hear(PacketType.DIFF, z(1, 2))
