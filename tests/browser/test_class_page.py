@@ -58,5 +58,8 @@ def test_a_class_s_grades_fit_and_the_moment_is_seen(
     assert serious(browser) == []
     end = "" if lang == "en" else ".zh"
     browser.picture(shown_in(tmp_path) / f"class{end}.png")
+    browser.evaluate("scrollTo(0, document.documentElement.scrollHeight)")
+    names = "document.querySelector('table').getBoundingClientRect().bottom"
+    assert browser.evaluate(names) <= 0, "the predictions are shown without any marks"
     assert browser.complaints == []
     assert [r for r in browser.requests if not r.startswith(("file:", "data:"))] == []

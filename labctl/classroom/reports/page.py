@@ -27,6 +27,7 @@ th[scope=row],tbody th~td{border-bottom:0} .more td{padding:0 .6rem .4rem 1.6rem
 summary{cursor:pointer} img{display:block;max-width:calc(100% - 1.5rem);
 margin:0 0 1rem 1.5rem}
 pre{white-space:pre-wrap;margin:.2rem 0 .8rem 1.5rem}
+@media screen{section{min-height:100vh}} /* projected, it hides all names */
 @media (prefers-color-scheme:dark){body{background:#121212;color:#eee}
 th,td{border-color:#444}}
 """
@@ -53,7 +54,8 @@ def render(graded: Sequence[Graded], lang: str) -> str:
         f"<title>{heading('title')}</title><style>{_STYLE}</style></head><body>"
         f"<h1>{heading('title')}</h1><table><thead><tr>{heads}</tr></thead>"
         f"<tbody>{rows}</tbody></table>"
-        f"<h2>{heading('predictions')}</h2>{_histograms(graded, lang)}</body></html>\n"
+        f"<section><h2>{heading('predictions')}</h2>{_histograms(graded, lang)}"
+        "</section></body></html>\n"
     )
 
 
