@@ -111,6 +111,11 @@ class Session(typer.Context):
                 flags.append(param.secondary_opts[0] if negated else param.opts[0])
         return ", ".join(flags)
 
+    def unused_options(self, mode: str, *names: str) -> None:
+        """Say which of these options have no effect in this mode, and go on."""
+        if flags := self.typed_options(*names):
+            self.screen.remark(Phrase("option.unused", {"flags": flags, "mode": mode}))
+
     def refuse_options(self, key: str, *names: str) -> None:
         """Raise the usage error of this phrase if any of these options was typed."""
         if flags := self.typed_options(*names):

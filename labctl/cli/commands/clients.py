@@ -112,6 +112,7 @@ def tree(
 
     lab = session.open_lab()
     if diff is not None:
+        session.unused_options("--diff", "node")
         return diff_trees(lab, diff, path)
     show_tree(lab, path, node)
     return DONE
@@ -162,6 +163,8 @@ def load(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
 
     lab = session.open_lab()
     if stop:
+        of_a_load = ("clients", "rate", "mix", "seed", "for_time", "background")
+        session.unused_options("--stop", *of_a_load)
         stop_loads(lab)
         return
     limit = span_ms(for_time) / 1000 if for_time else math.inf if background else 10.0

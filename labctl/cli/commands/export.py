@@ -56,6 +56,8 @@ def export(  # noqa: PLR0913, PLR0917  (a verb's options)
     """Draw a run: svg, html, mermaid, text, csv, jsonl, cast."""
     if form not in FORMATS:
         raise LabError.of("picture.format", USAGE, format=form, formats=FORMATS)
+    if form != "svg":
+        session.unused_options(f"--format {form}", "real_time")
     recording = find(run, session.lab, session.screen)
     ends = _ends(recording, first, last)
     opens = _moment(recording, at, 1) if at else 0  # 0: where everything has settled

@@ -41,6 +41,7 @@ def replay(  # noqa: PLR0913, PLR0917  (each flag is one parameter)
     recording = find(run, session.lab, session.screen)
     part = player.Part(begin, end)
     if step:
+        session.unused_options("--step", "speed")
         player.step(recording, session.screen, part)
         return
     pace = speed if speed is not None else float(session.screen.out.is_terminal)

@@ -15,6 +15,7 @@ from rich.cells import cell_len
 from labctl.cli.app import root
 from labctl.cli.commands.panels import PANELS
 from labctl.cli.commands.verb_help import page
+from labctl.lab.sandbox import Sandbox
 from labctl.words.catalog import phrases
 from labctl.words.phrase import CATALOG
 from tests import forked
@@ -272,3 +273,22 @@ def test_ctrl_c_is_silent_also_before_everything_is_imported() -> None:
         [sys.executable, "-c", program], cwd=ROOT, capture_output=True, check=False
     )
     assert (done.returncode, done.stdout, done.stderr) == (130, b"", b"")
+
+
+@pytest.mark.parametrize(
+    ("command", "option"),
+    [
+        ("load --stop", "--rate 5"),
+        ("tree --diff 1 2", "--node 3"),
+        ("replay --step", "--speed 2"),
+        ("export --format csv", "--real-time"),
+    ],
+)
+def test_an_option_without_effect_is_named(command, option):
+    with Sandbox(seed=1) as box:
+        box.run(["up"])
+        without = box.run(command.split())
+        result = box.run(f"{command} {option}".split())
+    assert "no effect" not in without.err
+    assert f"{option.split()[0]}: no effect with {command.split()[1]}" in result.err
+    assert result.code == without.code
