@@ -205,10 +205,10 @@ def _begin(lab: Lab, watch: Follower, step: ChaosStep) -> None:
             watch.note(sid, Phrase("NodeEnded.killed"))
             lab.did(NodeEnded(sid, "killed"))
             lab.runtime.kill(sid)
-            watch.fell(sid)
+            _await_exit(lab, watch, sid)
     elif step.kind == "crash":
         for sid in cut_power(lab, watch, up, torn=False):
-            watch.fell(sid)
+            _await_exit(lab, watch, sid)
     elif step.kind == "pause":
         pause_nodes(lab, up, step.for_ms)
         for sid in up:
@@ -218,6 +218,12 @@ def _begin(lab: Lab, watch: Follower, step: ChaosStep) -> None:
         fault = _inject(lab, step, up)
         facts = {"fault": fault, "kind": step.kind, "where": _where(step)}
         watch.note(0, Phrase("chaos.does", facts))
+
+
+def _await_exit(lab: Lab, watch: Follower, sid: int) -> None:
+    """A node that is still exiting when its restart is due would stay down."""
+    watch.until(lambda _world: lab.condition(sid) == DOWN, SETTLE_LIMIT_S)
+    watch.fell(sid)
 
 
 def _inject(lab: Lab, step: ChaosStep, up: Sequence[int]) -> str:

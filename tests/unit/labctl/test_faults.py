@@ -10,7 +10,11 @@ from labctl.errors import NO_MATCH, LabError
 from labctl.faults import chaos, grammar, link_faults
 from labctl.faults.active import Fault, FaultRow, merged
 from labctl.lab.fault_ledger import Entry, Ledger, environment, token
+from labctl.lab.runtime.base import UP
+from labctl.lab.runtime.sim import SimRuntime
+from labctl.lab.sandbox import Sandbox
 from labctl.lab.selectors import Candidate
+from labctl.story import clock
 from labctl.story.settled import islands, settled
 from labctl.story.world import LabWorld, new_world
 
@@ -179,3 +183,24 @@ def test_chaos_needs_an_interval() -> None:
     with pytest.raises(LabError) as refused:
         chaos.plan(chaos.ChaosSpec(7, chaos.KINDS, 0, 1000, ()), (1, 2, 3))
     assert refused.value.message.key == "span.unknown"
+
+
+def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
+    exits = {}
+    kill, run = SimRuntime.kill, SimRuntime.run
+
+    def kill_slowly(runtime, sid):
+        exits[sid] = clock.monotonic() + 3  # after its planned restart
+        kill(runtime, sid)
+
+    def lingering(runtime, sid):
+        real = run(runtime, sid)
+        gone = clock.monotonic() >= exits.get(sid, 0)
+        return real if gone else real._replace(condition=UP)
+
+    with Sandbox(seed=1) as box:
+        box.run(["up"])
+        monkeypatch.setattr(SimRuntime, "kill", kill_slowly)
+        monkeypatch.setattr(SimRuntime, "run", lingering)
+        result = box.run("chaos --seed 1 --faults kill --every 3s --for 24s".split())
+    assert result.out.count("SIGKILL") == 8
