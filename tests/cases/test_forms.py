@@ -229,3 +229,51 @@ def test_mistakes_that_only_one_form_allows(form, old, new, key, tmp_path):
     write(files, tmp_path)
     changed = {name: (tmp_path / name).read_text().replace(old, new) for name in files}
     assert key in {one.key for one in examine(changed, tmp_path)}
+
+
+@pytest.mark.parametrize("script", [[], ["/scripts/start"]])
+def test_only_the_official_entrypoint_reads_its_variables(script, tmp_path):
+    env = {"ZK_INIT_LIMIT": "20", "ZOO_AUTOPURGE_PURGEINTERVAL": "0"}
+    image = {"image": "zookeeper:3.9"}
+    listed = [{"name": name, "value": value} for name, value in env.items()]
+    container = image | {"command": script, "env": listed}
+    documents = [
+        container | {"replicaCount": 1},
+        {"kind": "Pod", "spec": {"containers": [container]}},
+        {"services": {"zk": image | {"entrypoint": script, "environment": env}}},
+    ]
+    for document in documents:
+        findings = examine({"zk.yaml": document}, tmp_path)
+        repairs = " ".join(one.repair("en") for one in findings)
+        for advice in ("ZOO_INIT_LIMIT", "ZOO_AUTOPURGE_PURGEINTERVAL=24"):
+            assert (advice in repairs) == (not script), document
+
+
+@pytest.mark.parametrize(
+    ("image", "volumes", "lost"),
+    [
+        ("example/zookeeper", [], True),
+        ("example/zookeeper", ["zk:/srv"], False),
+        ("confluentinc/cp-zookeeper", ["zk:/var/lib/zookeeper"], True),
+        ("confluentinc/cp-zookeeper", ["zk:/var/lib/zookeeper/data/"], False),
+    ],
+)
+def test_data_that_no_mount_keeps(image, volumes, lost, tmp_path):
+    compose = {"services": {"zk": {"image": image, "volumes": volumes}}}
+    keys = {one.key for one in examine({"compose.yaml": compose}, tmp_path)}
+    assert ("c-no-volume" in keys) == lost
+
+
+def test_an_operators_resource_is_not_called_a_chart(tmp_path, capsys):
+    resource = {"kind": "Kafka", "spec": {"zookeeper": {"replicas": 3}}}
+    report.doctor(Screen("en"), [write({"zk.yaml": resource}, tmp_path)])
+    assert "not read: what the operator generates" in capsys.readouterr().out
+
+
+def test_wurstmeisters_image_is_not_taken_for_the_official_one(tmp_path):
+    service = {
+        "image": "wurstmeister/zookeeper",
+        "environment": {"ZOO_MY_ID": 1},
+        "volumes": ["zk:/opt/zookeeper-3.4.13/data"],
+    }
+    assert examine({"compose.yaml": {"services": {"zk": service}}}, tmp_path) == []

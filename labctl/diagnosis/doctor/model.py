@@ -170,6 +170,7 @@ class Server:
     modern: bool = True  # ZooKeeper 3.5 or later
     variables: dict[str, Located] = field(default_factory=dict)
     script: str = ""  # what it runs instead of the image's own command
+    own_entrypoint: bool = False  # the script replaces the entrypoint, too
     volumes: list[Volume] | None = None  # None: not described
     probes: list[Located] = field(default_factory=list)
     # On a network:

@@ -125,7 +125,9 @@ def _storage(server: Server) -> Iterator[Finding]:
         return
     name = server.name
     data = server.config.value("dataDir")
-    if not data.startswith("/"):  # then go by the volumes: is none of them lasting?
+    if not data and not server.volumes:
+        data = "dataDir"  # wherever that is
+    elif not data.startswith("/"):  # then go by the volumes: is none of them lasting?
         disks = [one for one in server.volumes if _HOLDS_DATA.search(one.target)]
         if not disks or any(one.lifetime is not Lifetime.RESTART for one in disks):
             return

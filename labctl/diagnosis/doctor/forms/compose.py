@@ -116,6 +116,7 @@ class Project:
         server.variables |= service.get("environment").entries
         command = (service.get(key).text for key in ("entrypoint", "command"))
         server.script = " ".join(command).strip()
+        server.own_entrypoint = bool(service.get("entrypoint").text)
         server.probes = [service.get("healthcheck", "test")]
         # Swarm puts these on machines of their own, where volumes and ports are local.
         placed = bool(service.get("deploy", "placement"))
@@ -132,6 +133,10 @@ class Project:
         return server
 
     def _volumes(self, service: Located, *, placed: bool) -> Iterator[Volume]:
+        if service.get("volumes") and "cp-zookeeper" in service.get("image").text:
+            # The image declares these as volumes, so they hide a mount of their parent.
+            for target in ("/var/lib/zookeeper/data", "/var/lib/zookeeper/log"):
+                yield Volume("", target, service.where, Lifetime.CONTAINER)
         for one in service.get("volumes").items:
             short = re.match(r"(?:((?:\w:(?=[\\/].*:/))?[^:]+):)?(/[^:]*)", one.text)
             source = (short[1] or "") if short else one.get("source").text

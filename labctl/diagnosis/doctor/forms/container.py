@@ -72,6 +72,10 @@ def start(server: Server, preparation: str = "") -> Server:
     if server.dialect is None or (server.pods and not stock):
         server.miss(Phrase("doctor.unread.image", {"image": server.image}))
     _follow_scripts(server, preparation)
+    bypassed = server.own_entrypoint and not _STOCK.search(server.script)
+    # A script that is handed the official member list is taken to pass it on.
+    if bypassed and server.dialect is OFFICIAL and not server.variable("ZOO_SERVERS"):
+        server.dialect = None  # only its entrypoint reads the variables
     id_unread = not server.complete
     if _EDITS.search(server.script) or _LISTS.search(server.script):
         server.miss(Phrase("doctor.unread.command", {"name": server.name}))
@@ -133,6 +137,8 @@ def _dialect(server: Server) -> Dialect | None:
     for dialect, pattern in _IMAGES:
         if re.search(pattern, server.image):
             return dialect
+    if "wurstmeister/" in server.image:  # not a rebuild of any of them
+        return None
     names = server.variables.keys()
     if names & {BITNAMI.my_id, "ALLOW_ANONYMOUS_LOGIN"} and OFFICIAL.my_id not in names:
         return BITNAMI

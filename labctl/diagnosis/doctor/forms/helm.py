@@ -55,10 +55,12 @@ def is_values(document: Located) -> bool:
     return any(_first(one, *_COPIES, *_KEYS, "image.tag", "env") for one in sections)
 
 
-def servers(values: Located, name: str = "") -> Iterator[Server]:
+def servers(values: Located, name: str = "", maker: str = "chart") -> Iterator[Server]:
     """Yield the ensembles that these values describe, at any depth."""
     if values.get("enabled").text == "false":
         return
+    if values.get("kind").text in ("Kafka", "ZookeeperCluster"):
+        maker = "operator"
     image = _first(values, "image.repository", "image").text
     server = Server("zookeeper", values.where, image=image, network=values.where)
     for key in _ENVIRONMENTS:
@@ -66,10 +68,12 @@ def servers(values: Located, name: str = "") -> Iterator[Server]:
     sized = _first(values, *_COPIES).text.isdecimal() or values.get("persistence")
     named = "zookeeper" in name.lower() and sized
     if named or is_zookeeper(server) or _first(values, *_KEYS, "minServerId"):
+        server.miss(Phrase(f"doctor.unread.{maker}"))
         yield _chart(server, values)
         return
     for key, inner in values.entries.items():
-        yield from servers(inner, values.get("kind").text if key == "spec" else key)
+        section = values.get("kind").text if key == "spec" else key
+        yield from servers(inner, section, maker)
 
 
 def _first(values: Located, *paths: str) -> Located:
@@ -78,7 +82,8 @@ def _first(values: Located, *paths: str) -> Located:
 
 
 def _chart(server: Server, values: Located) -> Server:
-    server.miss(Phrase("doctor.unread.chart"))
+    server.script = values.get("command").text
+    server.own_entrypoint = bool(server.script)
     copies = _first(values, *_COPIES)
     server.copies = copies.number(1)
     server.where = copies.where or server.where
@@ -92,7 +97,9 @@ def _chart(server: Server, values: Located) -> Server:
                 settings.append(Setting(key, value.text, value.where))
                 names[key] = prefix + name
     if server.variables:
-        settings += start(server).config.settings
+        for setting in start(server).config.settings:
+            settings.append(setting)
+            names.pop(setting.key, None)  # repair it where it is set: in the variable
     config = Config(server.where, settings)
     server.notation = Notation(server.dialect, names)
     if "=" in (file := _first(values, "configuration", "config")).text:

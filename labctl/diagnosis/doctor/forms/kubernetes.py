@@ -72,6 +72,7 @@ class _Workload:
         for container in self.pod.get("containers").items:
             server = Server(name, container.where, image=container.get("image").text)
             server.script = _command(container)
+            server.own_entrypoint = bool(container.get("command").text)
             self._environment(server, container)
             if is_zookeeper(server):
                 self._place(server, container)
