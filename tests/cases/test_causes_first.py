@@ -248,3 +248,87 @@ def test_a_steady_beat_without_a_session_is_a_probe(layout, read):
 def test_a_client_that_is_turned_away_is_no_probe(read):
     events = [one for n in (0, 10, 20) for one in ((n, *REFUSES[1:]), old_close(n))]
     assert [one.key for one in read(log("kafka", *events))[0]] == ["not-serving"]
+
+
+def logged(cls, message, level="WARN", myid=1):
+    return (
+        f"2024-02-11 09:00:00,100 [myid:{myid}] - {level} [main:{cls}@1] - {message}\n"
+    )
+
+
+STANDALONE = logged("QuorumPeerMain", "Either no config or no quorum defined in config")
+
+
+def test_a_healthy_start_needs_no_action(read):
+    findings, shown = read(
+        "zookeeper 09:00:00.01 WARN  ==> You have set the environment variable"
+        " ALLOW_ANONYMOUS_LOGIN=yes.\n"
+        + STANDALONE
+        + logged("ZooKeeperServer", "|_|  (_)", "INFO")
+        + logged("ContextHandler", "Empty contextPath")
+        + logged("ClientCnxn", "An exception was thrown while closing send thread")
+    )
+    assert [one.key for one in findings] == ["image-anonymous"]
+    assert "0 unknown" in shown
+    assert "2 expected, 0 to act on" in shown
+
+
+def test_only_members_that_state_one_id_share_it(read):
+    member = logged("QuorumPeer", "LOOKING", "INFO")
+    broker = "kafka_1 | " + logged("KafkaServer", "started", "INFO", myid="")
+    assert read(f"zk | {member}{broker}")[0] == []
+    assert read(f"zk | {member}", broker)[0] == []
+    assert read(f"a | {STANDALONE}b | {STANDALONE}")[0] == []
+    assert read(f"a | {member}b | {member}")[0][0].key == "one-myid"
+
+
+def test_the_name_of_a_peer_that_comes_up_later_is_no_fault(read):
+    log = logged("QuorumPeer", "Failed to resolve address: b.zk") + logged(
+        "QuorumCnxManager", "Cannot open channel to 2 at election address b.zk:3888"
+    )
+    joins = logged("LearnerHandler", "Follower sid: 2 : info : b.zk:2888:3888", "INFO")
+    assert read(log)[0][0].key == "name-unknown"
+    assert read(log + joins)[0] == []
+
+
+@pytest.mark.parametrize(
+    "failure",
+    [
+        logged("ConnectionState", "Authentication failed", "ERROR"),
+        logged("ZooKeeperClient", "[ZooKeeperClient] Auth failed.", "ERROR"),
+    ],
+)
+def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
+    skipped = "SASL configuration failed. Will continue connection to Zookeeper"
+    skipped += " server without SASL"
+    assert "1 to act on" in read(failure)[1]
+    findings, shown = read(logged("ClientCnxn", skipped) + failure)
+    assert [one.key for one in findings] == ["sasl-skipped"]
+    assert "0 to act on" in shown
+
+
+@pytest.mark.parametrize(
+    ("log", "words"),
+    [
+        ("Command [dub path /var/lib/zookeeper/log writable] FAILED !", "chown -R"),
+        (
+            "Command [dub ensure ZOOKEEPER_SERVER_ID] FAILED !",
+            "set ZOOKEEPER_SERVER_ID",
+        ),
+        ("java.net.BindException: Cannot assign requested address", "wrong myid"),
+        (STORM, "a connection attempt failed"),
+        ("Opening socket connection to server ::1/::1:2181", "(::1/::1:2181)"),
+        (
+            logged("ZooKeeperServer", "Expiring session 0x1, timeout of 9ms exceeded")
+            + logged("QuorumPeer", "LOOKING", "INFO"),
+            "LOOKING | the log does not say",
+        ),
+        (
+            logged("QuorumPeerConfig", "Reading configuration from: /etc/kafka/z")
+            + "java.io.IOException: No space left on device",
+            "ZOOKEEPER_AUTOPURGE_PURGE_INTERVAL=24",
+        ),
+    ],
+)
+def test_what_a_containers_log_is_told(log, words, read):
+    assert words in read(log)[1]

@@ -62,6 +62,7 @@ _JAVA: tuple[tuple[str, str], ...] = (
         "cl.ended",
         rf"Session: {_ID} closed|EventThread shut down.*|SendThread exited loop.*",
     ),
+    ("cl.ended", r"An exception was thrown while closing send thread.*"),
     ("cl.left", r"channel is (?:told )?closing.*|channel .*disconnected.*"),
     ("cl.ping", rf"Got ping response for session ?id:? {_ID}.*|Sending ping.*"),
     (
@@ -89,6 +90,7 @@ _CURATOR: tuple[tuple[str, str], ...] = (
     ("cl.suspended", r"State change: SUSPENDED"),
     ("cl.app-up", r"State change: (?:CONNECTED|RECONNECTED|READ_ONLY)"),
     ("cl.waits", r"Starting"),
+    ("cl.app-auth", r"Authentication failed"),
     (
         "cl.app-timeout",
         r"Connection timed out for connection string .*"

@@ -61,22 +61,25 @@ _REASONS = {  # the first that fits a failure; the words of glibc, macOS and Win
     "no-route": r"NoRouteToHost|No route to|is unreachable|errno=1(?:01|13)\b"
     r"|没有到主机的路由|网络不可达",
     "silent": r"(?:connect|connection|operation) timed out(?! for)|i/o timeout"
-    r"|ConnectTimeout|errno=110|not heard from|exceeded timeout|= Timeout|连接超时",
+    r"|ConnectTimeout|errno=110|not heard from|exceeded timeout|= Timeout|连接超时"
+    r"|Timeout exceeded while",
     "refused": r"refus|ConnectException|errno=(?:111|61)\b|拒绝|拒絕|拒否|거부|отказано"
     r"|abgelehnt|rehusada|recusada|rifiutata|odrzucone|geweigerd|reddedildi",
     "turned-away": r"additional data from|reset|Broken pipe|errno=1(?:04|12)\b|\bEOF\b"
-    r"|connection broken|重设|重置|强迫关闭|断开的管道",
+    r"|connection broken|重设|重置|强迫关闭|断开的管道"
+    r"|Cannot read all data|rejected the connection during the handshake",
 }
 _ONE = r"[\w\[/][\w.:/<>%()\[\]-]{0,300}:\d{2,5}(?!\d)"
 _ADDRESSES = re.compile(
     r"(?:\b(?:ser?vers?|to|at|occurred|address(?:es)?|nodes|string|connectString|hosts?"
-    rf"|quorum|ensemble|zookeeper|zk|socket|SendThread))[ :=('\"\[/]+"
+    rf"|quorum|ensemble|zookeeper|zk|socket|SendThread)|\)\),)[ :=('\"\[/]+"
     rf"({_ONE}(?:, ?{_ONE})*)",
     re.IGNORECASE,
 )
 _HOST = re.compile(r"(?:UnknownHostException:|Cannot resolve(?! any)) ([\w.-]+)")
 _USUAL = re.compile(r"(?<![\w.-])[\w.-]+:2181\b")
 _NEW_ENTRY = re.compile(r"\d\d:\d\d:\d\d|\b(?:INFO|WARN|ERROR)\b")
+_ATTEMPT = re.compile(r"\(version .{1,60}\), \S+:\d+\s*$")  # ClickHouse lists each
 _FAILURES = ("cl.fails", "cl.refused", "cl.turned-away", "cl.app-timeout")
 _BELOW_MAX = 30  # lines that continue a failure
 _SHOWN_MAX = 9  # addresses
@@ -124,7 +127,8 @@ class _Client:
             return
         self.had_session = self.had_session or bool(_HAD_SESSION.search(text))
         fails = key in _FAILURES or bool(_FAILS.search(text))
-        continues = self.below and not line.placed and not _NEW_ENTRY.search(text)
+        new_entry = line.placed or _NEW_ENTRY.search(text)
+        continues = self.below and (not new_entry or _ATTEMPT.search(text))
         self.below = self.below - 1 if continues else 0
         if fails or (_LOSS.search(text) and not continues):
             self.sure |= fails or self.tries

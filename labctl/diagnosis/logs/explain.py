@@ -14,13 +14,13 @@ from labctl.words.phrase import Phrase
 _STATES = ("looking", "following", "leading", "observing")
 _SYNCS = ("diff", "snap", "trunc")
 _BEGINNINGS = ("begins", "reads-config")
-_ENDINGS = ("ending", "goodbye", "goodbye.sid", "lost-after")
+_MID_LIFE = "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
 _QUOTED_MAX = 300
 _DEEPER = tuple(  # causes that say more than "cannot connect"
     f"cause.{key}" for key in "chroot tls sasl java open-files no-memory".split()
 )
 _MOMENT_MS = 5000  # from the end of a pause to what it caused
-_LIMITS = frozenset({*_BEGINNINGS, *_ENDINGS})
+_LIMITS = frozenset({*_BEGINNINGS, *_MID_LIFE})
 _NARRATED = _LIMITS.union(  # what the fold takes in
     _STATES,
     _SYNCS,
@@ -146,7 +146,7 @@ def _advance(node: _Node, spoken: Spoken, known: Known) -> Phrase | None:
 
 
 def _begin_or_end(node: _Node, key: str) -> None:
-    """A process starts, or ends what this log did not show."""
+    """A process starts, or turns out to have run before this log began."""
     if key in _BEGINNINGS:
         node.begun = True
         if node.state:

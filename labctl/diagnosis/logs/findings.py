@@ -139,7 +139,7 @@ def _causes(reads: Sequence[Read]) -> Iterator[LogFinding]:
             who = read.line.source or read.file
         caller = str(facts.get("who")).rpartition(":")[0]
         named = "{who}" in CATALOG[f"cause.{key}"][0]
-        about = caller if named else str(facts.get("host"))
+        about = caller if named else str(facts.get("host", "?"))
         others = seen.setdefault((key, who), set())
         if about not in others and len(others) < _EACH_MAX:
             others.add(about)
@@ -165,7 +165,10 @@ def _one_myid(reads: Sequence[Read]) -> Iterator[LogFinding]:
     for read in reads:
         if read.host:
             hosts.setdefault(read.node, {}).setdefault(read.host, read)
+    standalone = {read.host for read in reads if read.key == "standalone"}
     for sid, sharing in hosts.items():
+        if len(sharing.keys() - standalone) < 2:
+            continue
         first = next(iter(sharing.values()))
         facts = {"hosts": ", ".join(sorted(sharing)), "sid": sid}
         yield LogFinding("one-myid", facts, "", first.line.number)

@@ -45,7 +45,8 @@ def spoken(lines: Iterable[LogLine], file: str = "") -> list[Spoken]:
     sources = sorted({line.source for line in kept if line.source})
     if not sources:
         return _of_one_source(kept, 0, file)
-    guesses = _numbers(sources)
+    claimed = {*map(_named, kept)}
+    guesses = {name: n for name, n in _numbers(sources).items() if n not in claimed}
     entries = []
     for source in ("", *sources):
         own = [line for line in kept if line.source == source]
@@ -91,9 +92,11 @@ def _with_hosts(files: list[list[Spoken]], names: Sequence[str]) -> list[list[Sp
     called = names or [f"#{at + 1}" for at in range(len(files))]
     spans: dict[tuple[int, str], tuple[float, float]] = {}
     for at, file in enumerate(files):
+        # An id that was guessed from a name, such as kafka_1, is no evidence.
+        servers = {entry.line.source for entry in file if _named(entry.line)}
         for entry in file:
             at_ms = entry.line.at_ms
-            if entry.node and at_ms is not None:
+            if entry.node and entry.line.source in servers and at_ms is not None:
                 key = (entry.node, entry.line.source or f"#{called[at]}")
                 low, high = spans.get(key) or (at_ms, at_ms)
                 if not low < at_ms <= high:

@@ -155,7 +155,11 @@ def _narrated(screen: Screen, chosen: list[Read]) -> Iterator[str]:
 def _images(reads: list[Read]) -> list[Dialect]:
     """Return the images that may have written a log."""
     start = " ".join(one.line.raw for one in reads[:_AT_ONCE]).lower()
-    named = [one for one in (BITNAMI, CONFLUENT) if one.name in start]
+    named = [
+        one
+        for one in (BITNAMI, CONFLUENT)
+        if one.name in start or one.conf_dir in start
+    ]
     return named or [OFFICIAL, BITNAMI]
 
 
@@ -244,12 +248,16 @@ def _head(one: Read) -> str:
 def _meaning(one: Read) -> Phrase:
     if one.known is None:
         return Phrase("read.unknown", {"text": one.line.message or one.line.raw})
+    if one.facts.get("server") == "null":  # 3.4, before the socket is connected
+        return Phrase("read.attempt-failed")
     meaning = Phrase(f"log.{one.key}", one.facts)
     if one.verdict is None and not one.key.startswith(_CONNECTIONS):
         return meaning
     line = " ".join((one.line.message, *one.line.more[:1]))
     addresses = _addresses(line)
-    address = addresses[-1] if addresses else one.facts.get("server", "?")
+    address = one.facts.get("server", "?")
+    if addresses and addresses[-1] not in address:
+        address = addresses[-1]
     if address == "?" or "0.0.0.0" in address or address in text(meaning, "en"):
         return meaning
     return Phrase("read.address", {"what": meaning, "address": address})

@@ -162,19 +162,31 @@ _SETTING = re.compile(
 )
 FOLDED = frozenset({"setting", "ending", "banner", "word", "jmx", "audit"})
 KEYS = frozenset(key for key, _ in _TABLE) | CLIENT_KEYS
-KEYS |= {"banner", "setting", "ending", "exception", "script", "cl.unconnected"}
+KEYS |= {
+    "banner",
+    "setting",
+    "ending",
+    "exception",
+    "script",
+    "jetty",
+    "cl.unconnected",
+}
 # What a shell, a kubelet or Java itself says of a failure, without those words.
 _FAILS = re.compile(
     r"unexpected EOF|No such file|Permission denied|probe failed|找不到"
     r"|ZOO_ENABLE_AUTH|next syntax|entrypoint\.sh|: command not found|interpreter"
-    r"|Client port not found\. "
+    r"|Client port not found\. |\] FAILED"
 )
 # In a line without a layout these must be its last word, not any word of prose.
 _STATES = ("LOOKING", "FOLLOWING", "LEADING", "OBSERVING")
 _STATE_AT_END = re.compile(rf"(?:.*[\s:\]>-])?(?P<state>{'|'.join(_STATES)})\s*")
 _GLUED = re.compile(r" (?:=> )?(?=(?:\w+\.){0,9}[\w$]+(?:Exception|Error)\b)")
 _SCRIPT = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
-_KAFKA_NAME = re.compile(r"^\[ZooKeeperClient [^\]]*\] ")
+_BANNER = re.compile(r"[\s_|/\\()<'.]*")
+_JETTY = re.compile(  # what it warns of at every start of the AdminServer
+    r"contextPath ends with /|Empty contextPath|has uncovered http methods for path"
+)
+_KAFKA_NAME = re.compile(r"^\[ZooKeeperClient[^\]]*\] ")
 _ANYWHERE = rules(_TABLE)
 
 
@@ -207,8 +219,12 @@ def recognise(line: LogLine) -> Known | None:
 
 @lru_cache(maxsize=4096)  # every second line of a server's log was there before
 def _of_a_class(cls: str, level: str, message: str) -> Known | None:
-    if cls == "ZookeeperBanner":
+    if cls == "ZookeeperBanner" or (
+        cls == "ZooKeeperServer" and _BANNER.fullmatch(message)
+    ):
         return Known("banner", {})
+    if cls.endswith("Handler") and _JETTY.search(message):
+        return Known("jetty", {})
     for key, pattern in CLASSES.get(cls, ()):
         if match := pattern.fullmatch(_KAFKA_NAME.sub("", message)):
             return Known(key, match.groupdict("?"))
@@ -240,7 +256,7 @@ def _without_a_class(line: LogLine) -> Known | None:
     ours = not line.placed or "==>" in text  # so Bitnami's start script logs
     if (fails or line.more) and ours and cause_of(line) is not None:
         return Known("exception", {"text": text if fails else line.more[0]})
-    if line.level in ("", "INFO", "DEBUG") and not fails and _SCRIPT.search(text):
+    if line.level != "ERROR" and not fails and _SCRIPT.search(text):
         return Known("script", {"text": text})
     return None
 

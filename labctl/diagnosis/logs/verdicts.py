@@ -108,6 +108,8 @@ class LogJudge:
         self.recovered: set[int] = set()  # retries that succeeded before an election
         retries: dict[Who, list[int]] = {}
         self.times: Counter[tuple[Who, str]] = Counter()
+        self.peers: dict[str, int] = {}  # ids by host name
+        self.without_sasl: set[tuple[str, str]] = set()  # clients, by file and source
         for at, (spoken, known) in enumerate(lines):
             if known is None:
                 continue
@@ -116,6 +118,11 @@ class LogJudge:
             elif known.key in _HEARD:
                 pair = (spoken.who, int(known.facts["sid"]))
                 self.heard.setdefault(pair, []).append((at, clock(spoken.line.at_ms)))
+            elif known.key == "open":
+                host = re.split("[/:]", known.facts["addr"])[0]
+                self.peers[host] = int(known.facts["sid"])
+            elif known.key == "cl.auth-ok" and "without SASL" in spoken.line.message:
+                self.without_sasl.add((spoken.file, spoken.line.source))
             elif known.key == "retry":
                 retries.setdefault(spoken.who, []).append(at)
             elif known.key in _REACHED:
@@ -139,8 +146,13 @@ class LogJudge:
         verdict = LogVerdict(cause.kind, self._placed(at, cause.how)) if cause else None
         if known is None:
             return verdict or LogVerdict("depends", Phrase("read.look"))
-        if key in _PEER:
-            peer = self._peer(at, spoken, known)
+        if key == "cl.app-auth" and (spoken.file, line.source) in self.without_sasl:
+            return LogVerdict("depends", Phrase("cause.sasl-skipped"))
+        sid = int(known.facts["sid"]) if key in _PEER else None
+        if sid is None and cause and cause.key == "name-unknown":
+            sid = self.peers.get(str(cause.facts["host"]))  # a pod that is not up yet?
+        if sid is not None:
+            peer = self._peer(at, spoken, known, sid)
             return verdict if verdict and peer.kind == "act" else peer
         if verdict and (key not in _LATER or verdict.how.key in _BEHIND_A_LOSS):
             return verdict
@@ -180,9 +192,8 @@ class LogJudge:
                 return LogVerdict(advice.partition(".")[0], Phrase(advice))
         return LogVerdict("depends", Phrase("read.look"))
 
-    def _peer(self, at: int, spoken: Spoken, known: Known) -> LogVerdict:
+    def _peer(self, at: int, spoken: Spoken, known: Known, sid: int) -> LogVerdict:
         """A peer that did not answer, or left: is it heard later?"""
-        sid = int(known.facts["sid"])
         times = self.heard.get((spoken.who, sid), [])
         place = bisect_right(times, (at, "\U0010ffff"))
         facts: dict[str, object] = {"sid": sid}
