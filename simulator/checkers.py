@@ -134,9 +134,9 @@ class Checker:
         if self.spec.too_few(dated, voters):
             raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {dated}")
 
-    def notified(self, sid: int, n: Notification) -> None:
+    def notified(self, host: Watched, n: Notification) -> None:
         """A server sent its vote."""
-        self.votes.add((sid, n.round, n.leader, n.zxid, n.peer_epoch))
+        self.votes.add((host.sid, n.round, n.leader, n.zxid, n.peer_epoch))
 
     def received(self, host: Watched, link: int, run: Run) -> None:
         """A server got packets, which may tell a leader about sessions."""

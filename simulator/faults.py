@@ -74,13 +74,11 @@ class Faults:
         world = self.world
         world.peace = True
         world.report("peace")
-        world.network.cuts.clear()
-        world.network.delay_max_ms = 3
-        world.network.loss = 0.0
+        world.network.heal()
         for host in world.hosts.values():
-            self._resume(host)
+            host.resume()
             host.disk.failing_syncs = 0
-            host.slow_ms = 3
+            host.slow()
             host.fuse = -1
             host.ambush = None
         world.boot_all()
@@ -140,36 +138,21 @@ class Faults:
         return True
 
     def _reset(self, host: Host, chance: Random) -> bool:
-        links = list(host.links.values())
-        for link in links:
-            link.break_off("reset", losing=True)
-            host.later(0, host.server.link_down, link.number, "reset")
-        return bool(links)
+        return host.reset()
 
     def _delay(self, _host: Host, chance: Random) -> bool:
         network = self.world.network
-        network.delay_max_ms = chance.choice((20, 80, 300))
-        network.loss = chance.choice((0.0, 0.1, 0.4))
-
-        def over() -> None:
-            network.delay_max_ms = 2
-            network.loss = 0.0
-
-        self.world.later(chance.randint(500, 4000), over)
+        network.slow(chance.choice((20, 80, 300)), chance.choice((0.0, 0.1, 0.4)))
+        self.world.later(chance.randint(500, 4000), network.slow, 2)
         return True
 
     def _pause(self, host: Host, chance: Random) -> bool:
         host.pause()
-        self.world.later(chance.randint(200, 4000), self._resume, host)
+        self.world.later(chance.randint(200, 4000), host.resume)
         return host.up
 
-    def _resume(self, host: Host) -> None:
-        if host.inbox is not None:
-            self.world.report("resume", host.sid)
-        host.resume()
-
     def _clock(self, host: Host, chance: Random) -> bool:
-        host.skew_ms = chance.randint(-86_400_000, 86_400_000)
+        host.skew(chance.randint(-86_400_000, 86_400_000))
         return True
 
     def _fsync(self, host: Host, _chance: Random) -> bool:
@@ -177,8 +160,8 @@ class Faults:
         return host.up
 
     def _slow(self, host: Host, chance: Random) -> bool:
-        host.slow_ms = chance.choice((30, 200, 1000))
-        self.world.later(chance.randint(500, 3000), setattr, host, "slow_ms", 3)
+        host.slow(chance.choice((30, 200, 1000)))
+        self.world.later(chance.randint(500, 3000), host.slow)
         return True
 
     def _client(self, host: Host, chance: Random) -> bool:

@@ -21,11 +21,11 @@ from node.server import Server
 from node.settings import started
 from node.storage.snapshot import StreamReader
 from node.storage.store import Store, StoreEnvironment
-from node.wire.notification import Notification, PeerState
-from node.wire.quorum import ORDINARY, PacketType, Run
+from node.wire.notification import Notification
+from node.wire.quorum import PacketType, Run
 from simulator.checkers import Checker
 from simulator.disk import SimDisk, SimWorker
-from simulator.network import Channel, Down, Frames, Network
+from simulator.network import USUAL_MS, Channel, Down, Frames, Network
 
 KILL, POWER = "kill", "power"  # how a process ends: does the cache survive?
 EIO = "fsync"
@@ -54,7 +54,6 @@ class HostWorld(Protocol):
     network: Network
     checker: Checker
     hosts: "dict[int, Host]"
-    narrated: bool  # whether somebody reads events
 
     def later(self, after_ms: int, act: Callable[..., None], *args: Any) -> None:
         """Schedule an action."""
@@ -79,7 +78,7 @@ class Host:
         self.life = 0  # what is meant for an older life is lost
         self.inbox: deque[Entry] | None = None  # what a paused server will find
         self.skew_ms = 0  # of the wall clock
-        self.slow_ms = 3  # how much longer a disk job may take
+        self.slow_ms = USUAL_MS  # how much longer a disk job may take
         self.fuse = -1  # so many calls until the process dies; -1: no countdown
         self.fuse_how = KILL
         self.ambush: tuple[str, int, str] | None = None  # starts the countdown
@@ -108,23 +107,27 @@ class Host:
         self.clients: dict[Connection, Channel] = {}  # the way back to each
         self.frames: defaultdict[Connection, Frames] = defaultdict(Frames)
         self.publish(note(started(self.config, self.life)))
+        self.store = self.open_store(self.config, self)
+        self.server = Server(self.config, self)
+        self.server.boot()
+        self.later(self.config.tick_ms // 2, self._half_tick)
+
+    def open_store(self, config: Config, owner: Any) -> Store:
+        """Return a store on this machine's disk; it reports to `owner`."""
         self.workers = SimWorker(self._disk_job), SimWorker(self._disk_job)
         env = StoreEnvironment(
             snap_disk=self.disk,
             log_disk=self.disk,
             syncer=self.workers[0],
             snapper=self.workers[1],
-            publish=self.publish,
-            fail=self._disk_failed,
-            logged=self._logged,
-            settle=self._settle,
+            publish=owner.publish,
+            fail=owner.disk_failed,
+            logged=owner.logged,
+            settle=owner.settle,
             now_ms=self.now_ms,
             draw=lambda most: self.world.chance.randint(0, most),
         )
-        self.store = Store(self.config, env)
-        self.server = Server(self.config, self)
-        self.server.boot()
-        self.later(self.config.tick_ms // 2, self._half_tick)
+        return Store(config, env)
 
     def _disk_job(self, act: Callable[..., None], *args: object) -> None:
         self.burn()
@@ -143,7 +146,10 @@ class Host:
         if how != KILL:
             self.disk.lose_power(chance)
         self.disk.failing_syncs = 0
-        late_ms = chance.randint(0, 1500) if how == POWER else 0
+        self._disconnect(how)
+
+    def _disconnect(self, how: str) -> None:
+        late_ms = self.world.chance.randint(0, 1500) if how == POWER else 0
         for link in list(self.links.values()):
             link.break_off("closed", losing=how == POWER, after_ms=late_ms)
         for channel in self.clients.values():
@@ -183,6 +189,22 @@ class Host:
         for life, act, args in waiting or ():
             self.run(life, act, *args)
 
+    def slow(self, by_ms: int = USUAL_MS) -> None:
+        """Set how much longer a disk job may take."""
+        self.slow_ms = by_ms
+
+    def skew(self, by_ms: int) -> None:
+        """Set how far off the wall clock is."""
+        self.skew_ms = by_ms
+
+    def reset(self) -> bool:
+        """Break the quorum connections; return whether there were any."""
+        links = list(self.links.values())
+        for link in links:
+            link.break_off("reset", losing=True)
+            self.later(0, self.server.link_down, link.number, "reset")
+        return bool(links)
+
     def later(self, after_ms: int, act: Callable[..., None], *args: object) -> None:
         """Schedule an action, to run only if this process is still alive."""
         self.world.later(after_ms, self.run, self.life, act, *args)
@@ -198,10 +220,12 @@ class Host:
         self.later(self.config.tick_ms // 2, self._half_tick)
         self.server.half_tick()
 
-    def _logged(self, first: int, last: int, txns: int) -> None:
+    def logged(self, first: int, last: int, txns: int) -> None:
+        """The disk holds these transactions now."""
         self.server.logged(first, last, txns)
 
-    def _disk_failed(self, error: OSError) -> None:
+    def disk_failed(self, error: OSError) -> None:
+        """End the process."""
         self.publish(note(events.NodeStopped(f"disk: {error}", 10)))
         raise Died(EIO)
 
@@ -218,19 +242,18 @@ class Host:
     def publish(self, published: Note, message_id: str = "") -> str:
         """Let the checkers see an event; an ambush may wait for it."""
         self.burn()
-        name = self.mention(published, message_id)
-        if self.ambush and type(published.event).__name__ == self.ambush[0]:
-            _, self.fuse, self.fuse_how = self.ambush
-            self.ambush = None
-        return name
-
-    def mention(self, published: Note, message_id: str = "") -> str:
-        """Publish an event for the narrator only; it has no other effect."""
         self.seq += 1
         name = message_id or f"{self.sid}.{self.life}.{self.seq}"
         self.world.published(self, published, name)
         self.because_ids = (name,)
+        self.spring(published.event)
         return name
+
+    def spring(self, event: object) -> None:
+        """Light the fuse if an ambush waits for this event."""
+        if self.ambush and type(event).__name__ == self.ambush[0]:
+            _, self.fuse, self.fuse_how = self.ambush
+            self.ambush = None
 
     def because(self, cause: tuple[str, ...]) -> None:
         """Name the cause of the events that follow."""
@@ -256,12 +279,13 @@ class Host:
         """Settle once everything that is ready now has been handled."""
         if not self.settling:
             self.settling = True
-            self.later(0, self._settle)
+            self.later(0, self.settle)
 
     def publish_soon(self) -> None:
         """Leave it to the next step: virtual time passes by steps alone."""
 
-    def _settle(self) -> None:
+    def settle(self) -> None:
+        """Let the server empty its queues."""
         self.settling = False
         self.server.settle()
 
@@ -281,25 +305,17 @@ class Host:
         peer = self.world.hosts.get(to)
         if peer is None:
             return
-        self.world.checker.notified(self.sid, notification)
-        name = ""
-        if self.world.narrated:
-            n = notification
-            state = PeerState(n.state).name
-            sent = events.NotificationSent(
-                to, state, n.round, n.leader, n.zxid, n.peer_epoch
-            )
-            name = self.mention(note(sent))
+        self.world.checker.notified(self, notification)
 
         def hear() -> None:
-            peer.run(peer.life, peer.hear, self.sid, notification, name)
+            peer.run(peer.life, peer.hear, self.sid, notification)
 
         self.world.network.notify(self.sid, to, hear)
 
-    def hear(self, sid: int, notification: Notification, message: str) -> None:
+    def hear(self, sid: int, notification: Notification) -> None:
         """Receive a vote."""
         self.world.checker.coverage.heard(self.server.peer, notification)
-        self.server.heard(sid, notification, message)
+        self.server.heard(sid, notification, "")
 
     def send(self, links: tuple[int, ...], runs: Sequence[Run]) -> None:
         """Queue packets."""
@@ -307,7 +323,7 @@ class Host:
         for run in runs:
             self.world.checker.sent(self, run)
         for link in filter(None, map(self.links.get, links)):
-            link.put(runs)
+            link.out += runs
 
     def send_tree(self, link: int, chunks: Iterator[bytes]) -> None:
         """Stream a tree to a learner."""
@@ -412,16 +428,6 @@ class Link:
         self.reader: StreamReader | None = None
         self.tree_zxid = 0
 
-    def put(self, runs: Sequence[Run]) -> None:
-        """Queue packets."""
-        self.out += runs
-        for packet in runs if self.host.world.narrated else ():
-            if packet.type not in ORDINARY:
-                sent = events.PacketSent(
-                    self.peer, PacketType(packet.type).name, packet.zxid
-                )
-                self.host.mention(note(sent))
-
     def flush(self) -> None:
         """Send what is queued, unless a tree has to go first."""
         if self.out and self.chunks is None:
@@ -482,17 +488,11 @@ class Link:
         for run in self.host.world.network.parted(sent):
             if self.host.links.get(self.number) is not self:
                 return  # an earlier packet made us hang up
-            cause = ""
-            if self.host.world.narrated and run.type not in ORDINARY:
-                kind = PacketType(run.type).name
-                cause = self.host.mention(
-                    note(events.PacketReceived(self.peer, kind, run.zxid))
-                )
             if run.type == PacketType.SNAP:
                 self.reader = StreamReader()
                 self.tree_zxid = run.zxid
             self.host.world.checker.received(self.host, self.number, run)
-            self.host.server.received(self.number, run, cause)
+            self.host.server.received(self.number, run)
 
     def _read_tree(self, chunk: bytes) -> None:
         assert self.reader is not None, "a tree without SNAP"

@@ -15,8 +15,9 @@ from typing import Any, NamedTuple
 
 from node.wire.quorum import ORDINARY, PacketType, Run
 
-Heard = Callable[[str, tuple[tuple[int, int], ...]], None]
+Pairs = list[tuple[int, int]]  # directions: from, to
 
+USUAL_MS = 3  # a message or a disk job may take this long without any fault
 RETRY_MS = 40  # how soon a held message tries again
 
 
@@ -56,33 +57,39 @@ class Network:
         self.holds: dict[tuple[int, int], str] = {}  # cut from this packet type on
         self.delay_max_ms = 2
         self.loss = 0.0  # of notifications
-        # the listener for link faults: gets "cut" or "heal", and the directions
-        self.heard: Heard = lambda _what, _pairs: None
         self.arrivals_ms: dict[tuple[int, int], int] = {}  # notifications keep order
 
     def delay_ms(self) -> int:
         """Draw how long one message takes."""
         return self.chance.randint(0, self.delay_max_ms)
 
+    def slow(self, delay_max_ms: int, loss: float = 0.0) -> None:
+        """Set how long a message may take, and the share of votes that get lost."""
+        self.delay_max_ms = delay_max_ms
+        self.loss = loss
+
+    def heal(self) -> None:
+        """End all cuts and delays."""
+        self.cuts.clear()
+        self.slow(USUAL_MS)
+
     def cut(self, one: int, other: int) -> bool:
         """Return whether nothing gets from one to the other now."""
         return (one, other) in self.cuts
 
-    def open_cut(self, pairs: list[tuple[int, int]]) -> None:
+    def open_cut(self, pairs: Pairs) -> None:
         """Cut some directions; cuts may overlap."""
-        self.heard("cut", tuple(pairs))
         self.cuts += Counter(pairs)
 
-    def close_cut(self, pairs: list[tuple[int, int]]) -> None:
+    def close_cut(self, pairs: Pairs) -> None:
         """Undo one cut."""
-        self.heard("heal", tuple(pairs))
         self.cuts -= Counter(pairs)
 
-    def hold(self, pairs: list[tuple[int, int]], from_type: str) -> None:
+    def hold(self, pairs: Pairs, from_type: str) -> None:
         """Cut these directions as soon as a packet of this type is sent there."""
         self.holds.update(dict.fromkeys(pairs, from_type))
 
-    def release(self, pairs: list[tuple[int, int]]) -> None:
+    def release(self, pairs: Pairs) -> None:
         """End holds; what they kept back arrives."""
         for pair in pairs:
             if self.holds.pop(pair, "begun") == "begun":

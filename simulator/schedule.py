@@ -20,6 +20,7 @@ from simulator.world import Audience, Shape, World
 STORM_MS = 7_500
 PEACE_MS = 30_000
 LOOK_MS = 200
+Kinds = Iterable[str] | None
 
 
 class Result(NamedTuple):
@@ -46,7 +47,7 @@ def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
     seed: int,
     *,
     nodes: int = 0,
-    kinds: Iterable[str] | None = None,
+    kinds: Kinds = None,
     steered: bool = True,
     purging: bool = False,
     passing: bool = False,
@@ -76,8 +77,14 @@ def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
         shape = Shape(5, 0, shape.snap_count, groups=GROUPS)
     elif relaying:
         shape = Shape(3, 3, shape.snap_count, relaying=True)
-    world = World(seed, shape, audience)
-    steer = Random(f"steer {seed}") if steered and kinds is None else None
+    return play(World(seed, shape, audience), chance, kinds, drill, steered=steered)
+
+
+def play(
+    world: World, chance: Random, kinds: Kinds, drill: str = "", *, steered: bool
+) -> Result:
+    """Run a schedule in this world, whose servers have not started yet."""
+    steer = Random(f"steer {world.seed}") if steered and kinds is None else None
     faults = Faults(world, _plan(world, chance, kinds, steer, drill))
     broken = ""
     try:
@@ -90,7 +97,7 @@ def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
         broken = f"n?: {type(error).__name__}: {error}"
     checker = world.checker
     return Result(
-        seed,
+        world.seed,
         broken,
         faults.injected,
         world.deaths,
@@ -105,11 +112,7 @@ def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
 
 
 def _plan(
-    world: World,
-    chance: Random,
-    kinds: Iterable[str] | None,
-    steer: Random | None,
-    drill: str,
+    world: World, chance: Random, kinds: Kinds, steer: Random | None, drill: str
 ) -> list[PlannedFault]:
     """Draw the faults, and begin the drills if there are any beside them."""
     if drill:

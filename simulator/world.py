@@ -18,7 +18,7 @@ from node.wire.notification import PeerState
 from simulator.checkers import Checker
 from simulator.clients import Client
 from simulator.host import EIO, KILL, Died, Host, member
-from simulator.network import Clock, Heard, Network
+from simulator.network import Clock, Network
 from simulator.spec import Grouping
 from simulator.violation import Violation
 
@@ -54,7 +54,6 @@ class Audience(NamedTuple):
 
     hear: Callable[[Record], None]
     see: Callable[[int, str, tuple[int, ...]], None]  # at_ms, kind, servers
-    link: Heard = lambda _what, _pairs: None  # a cut that begins or ends
 
 
 class World(Clock):
@@ -69,10 +68,7 @@ class World(Clock):
         self.shape = shape
         self.chance = Random(seed)
         self.audience = audience
-        self.narrated = audience is not None
         self.network = Network(self, Random(seed + 1))
-        if audience is not None:
-            self.network.heard = audience.link
         self.hosts = {sid: Host(self, _config(sid, shape)) for sid in _sids(shape)}
         self.voters = frozenset(range(1, shape.voters + 1))
         founders = shape.voters - (JOINERS if shape.reconfiguring else 0)

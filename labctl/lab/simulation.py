@@ -21,6 +21,7 @@ from contextlib import (
     redirect_stdout,
     suppress,
 )
+from functools import partial
 from hashlib import sha256
 from pathlib import Path
 from typing import TextIO
@@ -199,9 +200,10 @@ class Simulation:
     def _new_world(self, script: Script) -> World:
         world = World(script.seed, script.origin_ms)
         if self.judged:
-            from simulator.lab.judged import Jury
+            from simulator.lab.judged import JudgedProcess, Jury
 
             world.jury = Jury()
+            world.process = partial(JudgedProcess, world.jury)
         return world
 
     def _replay(self, verb: Verb) -> Verb:

@@ -247,21 +247,26 @@ def _span(ports: list[int]) -> str:
     return ", ".join(map(str, ports))
 
 
+def prepare(lab: Lab, sids: Sequence[int], *, fresh: bool, together: bool) -> None:
+    """Record the `up`, and create what these nodes need in order to start."""
+    topology = lab.topology
+    if fresh:
+        plans.save(topology, lab.folder)
+        lab.did(LabOpened(topology.voters, topology.observers, topology.runtime))
+    flags = {"--together": together, "--dynamic": topology.dynamic}
+    flags["--patient"] = plans.PATIENT.items() <= topology.settings.items()
+    lab.record_verb("up", [flag for flag, on in flags.items() if on], sids)
+    for step in lab.runtime.create():
+        lab.screen.say(step)
+
+
 def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
     """Create and start; roll back on any failure or on Ctrl-C."""
-    topology = lab.topology
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
     new = fresh and not any(lab.folder.glob("n*/data/version-2"))
     try:
-        if fresh:
-            plans.save(topology, lab.folder)
-            lab.did(LabOpened(topology.voters, topology.observers, topology.runtime))
-        flags = {"--together": together, "--dynamic": topology.dynamic}
-        flags["--patient"] = plans.PATIENT.items() <= topology.settings.items()
-        lab.record_verb("up", [flag for flag, on in flags.items() if on], missing)
-        for step in lab.runtime.create():
-            lab.screen.say(step)
+        prepare(lab, missing, fresh=fresh, together=together)
         with lab.watching() as watch:
             bring(lab, watch, missing, together=together)
         judged = verdict(views := lab.look())
@@ -276,7 +281,7 @@ def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
         finally:
             signal.signal(signal.SIGINT, handler)
         raise
-    lab.screen.say(connect_phrase(topology))
+    lab.screen.say(connect_phrase(lab.topology))
     lab.conclude()
     return views
 

@@ -19,14 +19,14 @@ def acked_on_slow_disks(world: World, chance: Random) -> Iterator[Wait]:
     client.move(leader)
     yield at(client, leader)
     for host in rest:
-        host.slow_ms = 300
+        host.slow(300)
     before = client.acked
     began_ms = world.now_ms
     write(client, chance, 2)
     yield lambda: client.acked > before or world.now_ms - began_ms > 100
     world.end(leader, KILL)
     for host in rest:
-        host.slow_ms = 3
+        host.slow()
         world.end(host, POWER)
     yield chance.randint(5, 50)
     for host in rest:

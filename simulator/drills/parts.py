@@ -43,12 +43,12 @@ def held_from(world: World, packet: str, *links: tuple[Host, Host]) -> Iterator[
 def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
     """Let every message take longer."""
     before = world.network.delay_max_ms
-    world.network.delay_max_ms = delay_max_ms
+    world.network.slow(delay_max_ms, world.network.loss)
     try:
         yield
     finally:
         if not world.peace:
-            world.network.delay_max_ms = before
+            world.network.slow(before, world.network.loss)
 
 
 def others(world: World, *hosts: Host) -> list[Host]:

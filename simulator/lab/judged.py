@@ -1,6 +1,8 @@
 """A lab's server, monitored by the simulator's checkers."""
 
+from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 from node.clients.connection import OPEN, Connection
@@ -17,6 +19,7 @@ from node.wire.quorum import Run
 from simulator.checkers import Checker
 from simulator.lab.files import Folder
 from simulator.lab.server import ServerProcess
+from simulator.network import Frames
 from simulator.violation import Violation
 
 
@@ -50,23 +53,28 @@ class Jury:
 class JudgedProcess(ServerProcess):
     """A server that is checked after every step."""
 
-    jury: Jury
+    def __init__(self, jury: Jury, *args: Any) -> None:
+        super().__init__(*args)
+        self.jury = jury
 
     def make_node(self, config: Config, events: EventLog, log: ZkLog) -> Node:
         """Return a node that shows the jury all it does."""
         self.jury.checker = self.jury.checker or Checker(frozenset(config.voters))
-        return _JudgedNode(config, events, log, self)
+        return JudgedNode(self._show, config, events, log, self)
+
+    def _show(self, node: Node, rule: Callable[..., None], *args: object) -> None:
+        self.jury.check(rule, _Seen(node, self), *args)
 
     def perform(self, act: Callable[..., Any], args: tuple[Any, ...]) -> None:
         """Run one callback, then the checks."""
         super().perform(act, args)
         if self.node is not None:
-            self.jury.check(Checker.look, _Seen(self.node, self))
+            self._show(self.node, Checker.look)
 
     def compare(self) -> None:
         """Compare its tree with the agreed state, if it is serving."""
         if self.node is not None and self.node.peer.serving:
-            self.jury.check(Checker.compare, _Seen(self.node, self))
+            self._show(self.node, Checker.compare)
 
 
 class _Seen:
@@ -92,40 +100,41 @@ class _Seen:
         return EpochFiles(self.lab / f"n{sid}/data/version-2")
 
 
-class _JudgedNode(Node):
-    def __init__(
-        self, config: Config, events: EventLog, log: ZkLog, process: JudgedProcess
-    ) -> None:
-        self.process = process
-        super().__init__(config, events, log, process)
+class JudgedNode(Node):
+    """A node that calls `show` with itself, a rule of `Checker`, and what it does."""
+
+    def __init__(self, show: Callable[..., None], *args: Any) -> None:
+        self._show = partial(show, self)
+        super().__init__(*args)
         receive = self.server.received
         feed = self.service.feed
+        frames: defaultdict[Connection, Frames] = defaultdict(Frames)
 
         def received(link: int, run: Run, event_id: str = "") -> None:
             self._show(Checker.received, link, run)
             receive(link, run, event_id)
 
         def fed(conn: Connection, data: bytes, now_ms: int) -> None:
-            if data and conn.state == OPEN and not conn.closing:
+            if frames[conn].feed(data) and conn.state == OPEN and not conn.closing:
                 self._show(Checker.client_heard, conn.session)
             feed(conn, data, now_ms)
 
         vars(self.server)["received"] = received
         vars(self.service)["feed"] = fed
 
-    def _show(self, rule: Callable[..., None], *args: object) -> None:
-        self.process.jury.check(rule, _Seen(self, self.process), *args)
-
     def publish(self, published: Note, message_id: str = "") -> str:
-        record = Record("", "", self.config.my_id, "", 0, 0, (), "", published.event)
-        self._show(Checker.noted, record)
+        """Show an event, and publish it."""
+        place = ("", "", self.config.my_id, "", 0, 0, ())
+        self._show(Checker.noted, Record(*place, published.src, published.event))
         return super().publish(published, message_id)
 
     def tell(self, to: int, notification: Notification) -> None:
-        self.process.jury.check(Checker.notified, self.config.my_id, notification)
+        """Show a vote, and send it."""
+        self._show(Checker.notified, notification)
         super().tell(to, notification)
 
     def send(self, links: tuple[int, ...], runs: Sequence[Run]) -> None:
+        """Show packets, and send them."""
         for run in runs:
             self._show(Checker.sent, run)
         super().send(links, runs)

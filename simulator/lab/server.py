@@ -25,12 +25,13 @@ from simulator.lab.files import Disk, Output, Worker
 from simulator.lab.loop import US, Exited
 from simulator.lab.network import Network, Process
 
-START_US = (100_000, 160_000)  # until a new process has read its configuration
 _PREALLOCATED_KB = "16"
 
 
 class ServerProcess(Process, Computer):
     """The process of one server, from its start to its end."""
+
+    start_us = (100_000, 160_000)  # until it has read its configuration
 
     def __init__(
         self,
@@ -53,23 +54,14 @@ class ServerProcess(Process, Computer):
         self.errors = Output(folder / "stderr.log")
         self.errors.path.write_bytes(b"")
         self.node: Node | None = None
-        self.call_later(self.chance.randint(*START_US) / US, self._begin)
+        self.call_later(self.chance.randint(*self.start_us) / US, self._begin)
 
     def _begin(self) -> None:
         self.create_task(self._serve())
 
     async def _serve(self) -> None:
         try:
-            config = _simulated(load_config(str(self.folder / "zoo.cfg")), self.folder)
-            log = ZkLog(speaker(config), cast(TextIO, self.log))
-            log.now = lambda: datetime.fromtimestamp(self.wall_s(), UTC)
-            say_configuration(config, log)
-            lab = config.extra.get("quorumlab.lab", "")
-            events = EventLog("", lab, config.my_id, self.boot)
-            events.out = cast(TextIO, self.events)
-            events.wall_s = self.stamp_s
-            self.node = self.make_node(config, events, log)
-            await self.node.start()
+            await self._open()
         except ConfigError as error:
             self._fail(2, str(error))
         except StorageError as error:
@@ -78,6 +70,18 @@ class ServerProcess(Process, Computer):
             self._fail(3, f"{self.folder}/zoo.cfg: dataDir: {error}")
         except Exception:  # noqa: BLE001  (as the interpreter would end)
             self._fail(1, traceback.format_exc().rstrip())
+
+    async def _open(self) -> None:
+        config = _simulated(load_config(str(self.folder / "zoo.cfg")), self.folder)
+        log = ZkLog(speaker(config), cast(TextIO, self.log))
+        log.now = lambda: datetime.fromtimestamp(self.wall_s(), UTC)
+        say_configuration(config, log)
+        lab = config.extra.get("quorumlab.lab", "")
+        events = EventLog("", lab, config.my_id, self.boot)
+        events.out = cast(TextIO, self.events)
+        events.wall_s = self.stamp_s
+        self.node = self.make_node(config, events, log)
+        await self.node.start()
 
     def make_node(self, config: Config, events: EventLog, log: ZkLog) -> Node:
         """Return the node that runs here."""

@@ -37,6 +37,7 @@ class World:
         self.clients: list[Process] = []  # that outlive their command
         self.timers = Process(self.network)
         self.deadline_s = math.inf
+        self.process: Callable[..., ServerProcess] = ServerProcess
         self.jury: Jury | None = None
 
     @property
@@ -71,14 +72,7 @@ class World:
     def start(self, sid: int, folder: Path, variables: Mapping[str, str]) -> None:
         """Start a server on the zoo.cfg in this folder."""
         variables = {**variables, "QUORUMLAB_BOOT": self.token(4)}
-        if self.jury is None:
-            server = ServerProcess(self.network, folder, variables, self.stamp_s)
-        else:
-            from simulator.lab.judged import JudgedProcess
-
-            server = JudgedProcess(self.network, folder, variables, self.stamp_s)
-            server.jury = self.jury
-        self.servers[sid] = server
+        self.servers[sid] = self.process(self.network, folder, variables, self.stamp_s)
 
     def spawn(self, work: Coroutine[Any, Any, None]) -> Process:
         """Start a client that goes on whenever time passes."""

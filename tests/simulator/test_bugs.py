@@ -5,10 +5,12 @@ from inspect import signature
 
 import pytest
 
+from labctl.lab.sandbox import Sandbox
 from simulator.bugs.plant import BUGS, planted
 from simulator.schedule import Result, run_schedule
 from tests.sample import some
 from tests.simulator.lanes import side_by_side
+from tests.simulator.replay import REPLAY, main
 from tests.torture import figures
 
 STAGE = "simulator"
@@ -16,6 +18,7 @@ FOUND = f"planted bugs found (of {len(BUGS)})"
 
 SCHEDULES_MAX = 200
 SOON = 5
+OWN_ERRORS = ("n?: TypeError", "n?: AttributeError", "n?: NameError", "n?: LabError")
 # Each is found within the first few schedules; the others by the long run only.
 QUICK = (
     "ack-before-history",
@@ -33,8 +36,7 @@ QUICK = (
 
 def shows(result: Result) -> bool:
     """Return whether a promise was broken, and not the planted bug itself."""
-    own = ("n?: TypeError", "n?: AttributeError", "n?: NameError")
-    assert not result.broken.startswith(own), result.broken
+    assert not result.broken.startswith(OWN_ERRORS), result.broken
     return bool(result.broken)
 
 
@@ -50,7 +52,7 @@ def find(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
 @pytest.mark.sim
 @pytest.mark.parametrize("name", QUICK)
 def test_a_planted_bug_is_found_soon(name: str) -> None:
-    assert find(name, SOON) is not None, f"see: labctl sim --bug {name}"
+    assert find(name, SOON) is not None, f"see: {REPLAY} --bug {name}"
 
 
 @pytest.mark.torture
@@ -62,7 +64,29 @@ def test_every_planted_bug_is_found() -> None:
     figures.count(STAGE, FOUND, len(seeds))
     figures.note(STAGE, "schedules until the last of them", max(seeds) + 1)
     missed = [name for name, seed in found.items() if seed is None]
-    assert not missed, f"see: labctl sim --bug {missed[0]}"
+    assert not missed, f"see: {REPLAY} --bug {missed[0]}"
+
+
+def exit_code_of_the_verb(name: str) -> int:
+    with Sandbox() as box:
+        result = box.run(f"sim --bug {name} --schedules {SCHEDULES_MAX}")
+    assert not any(error in result.out for error in OWN_ERRORS), result.out
+    return result.code
+
+
+@pytest.mark.torture
+@pytest.mark.timeout(1800)
+def test_every_planted_bug_is_found_on_a_lab() -> None:
+    names = some(sorted(BUGS))
+    codes = dict(zip(names, side_by_side(exit_code_of_the_verb, names), strict=True))
+    assert codes == dict.fromkeys(names, 8)
+
+
+def test_a_failing_seed_is_replayed(capsys: pytest.CaptureFixture[str]) -> None:
+    with planted("half-is-enough"):
+        broken = run_schedule(3).broken
+    assert main(["--seed", "3", "--bug", "half-is-enough"]) == broken
+    assert "n1 ElectionStarted" in capsys.readouterr().out
 
 
 def test_the_scars_of_zookeeper_are_among_them() -> None:

@@ -17,6 +17,7 @@ from simulator.schedule import Result, run_schedule
 from simulator.world import Audience
 from tests.sample import times
 from tests.simulator.lanes import side_by_side
+from tests.simulator.replay import REPLAY
 from tests.torture import figures
 
 STAGE = "simulator"
@@ -48,7 +49,7 @@ def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
     results = list(results)
     for result in results:
         if result.broken:
-            pytest.fail(f"{result.broken}\nreplay: labctl sim --seed {result.seed}")
+            pytest.fail(f"{result.broken}\nreplay: {REPLAY} --seed {result.seed}")
 
     count = len(results)
     partitions = sum(r.faults.get("partition", 0) for r in results)
@@ -92,7 +93,7 @@ def test_no_promise_is_broken_under_schedules_nobody_has_seen(lot: int) -> None:
 def test_a_seed_that_once_failed_stays_fixed(seed: int, how: str) -> None:
     result = run_schedule(seed, steered=how == "steered")
     flag = "" if how == "steered" else "--no-drills "
-    again = f"replay: labctl sim {flag}--seed {seed}"
+    again = f"replay: {REPLAY} {flag}--seed {seed}"
     assert not result.broken, f"{result.broken}; {again}"
     assert result.commits > 0
 

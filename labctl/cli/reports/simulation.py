@@ -1,25 +1,22 @@
-"""Run the simulated world for people: the story, the verdict, how to see it again."""
+"""Run schedules on simulated labs: the story, the verdict, how to see it again."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from contextlib import nullcontext
+from heapq import merge
 from pathlib import Path
+from random import Random
 from typing import NamedTuple
 
-from labctl.cli.reports.sim_recording import SimRecording
+from labctl.cli.reports.replay import Part, lines_of
 from labctl.errors import BROKEN, DONE, USAGE, LabError
-from labctl.screen.line import STORY, Line
+from labctl.lifecycle.schedule import ScheduledLab, scheduled
 from labctl.screen.screen import Screen
-from labctl.story.narrator.narrate import narrate
 from labctl.story.recording.run import Run
-from labctl.story.world import LabWorld, advance, fallen, new_world, with_pause
 from labctl.words.phrase import Phrase
-from node.events import NodeStarted, Record
 from simulator.bugs.plant import BUGS, planted
 from simulator.faults import KINDS
-from simulator.schedule import Result, run_schedule
-from simulator.world import Audience
-
-DEATHS = ("kill", "power", "fsync")
+from simulator.schedule import Result, play
+from simulator.world import Shape
 
 
 class SimRequest(NamedTuple):
@@ -58,25 +55,18 @@ def simulate(wanted: SimRequest, screen: Screen) -> int:
         bug = BUGS[wanted.bug]
         facts = {"name": bug.name, "sentence": bug.sentence, "source": bug.source}
         screen.say(Phrase("sim.bug", facts))
-    recording = SimRecording()
-    audience = Story(screen.narrate).audience if wanted.schedules == 1 else None
-    if wanted.file is not None:
-        audience = recording.audience
     results = []
     with planted(wanted.bug) if wanted.bug is not None else nullcontext():
         for seed in range(wanted.seed, wanted.seed + wanted.schedules):
-            result = run_schedule(
-                seed,
-                nodes=wanted.nodes,
-                kinds=kinds,
-                steered=wanted.drills,
-                audience=audience,
-            )
-            results.append(result)
-            if result.broken:
+            chance = Random(seed)
+            with scheduled(seed, Shape.drawn(chance, wanted.nodes), screen) as world:
+                results.append(play(world, chance, kinds, steered=wanted.drills))
+                if wanted.file is not None:
+                    _draw(world.recording(), wanted.file, screen)
+                elif wanted.schedules == 1:
+                    _narrate(world, screen)
+            if results[-1].broken:
                 break
-    if wanted.file is not None:
-        _draw(recording.run(f"sim-{wanted.seed}"), wanted.file, screen)
     return _conclude(wanted, results, screen)
 
 
@@ -96,32 +86,12 @@ def list_bugs(screen: Screen) -> None:
         screen.raw(f"    {bug.sentence} ({bug.source})")
 
 
-class Story:
-    """Narrates one schedule in the words of a real lab."""
-
-    def __init__(self, show: Callable[[Line], None]) -> None:
-        self.show = show
-        self.world: LabWorld = new_world((), ())
-        self.audience = Audience(self._hear, self._see)
-
-    def _hear(self, record: Record) -> None:
-        event = record.event
-        if isinstance(event, NodeStarted) and not self.world.peers:
-            self.world = new_world(event.voters, event.observers)
-        line = narrate(self.world, record)
-        if line is not None:
-            self.show(line)
-        self.world = advance(self.world, record)
-
-    def _see(self, at_ms: int, kind: str, sids: tuple[int, ...]) -> None:
-        what = Phrase(f"sim.{kind}")
-        why = Phrase(f"sim.{kind}.why")
-        for sid in sids or (0,):
-            self.show(Line(at_ms, sid, STORY, what, why))
-            if kind in DEATHS:
-                self.world = fallen(self.world, sid)
-            elif kind in ("pause", "resume"):
-                self.world = with_pause(self.world, sid, paused=kind == "pause")
+def _narrate(world: ScheduledLab, screen: Screen) -> None:
+    run = world.recording()
+    screen.origin_ms = run.records[0].at_ms
+    lines = (line for _, line in lines_of(run, screen, Part()))
+    for line in merge(lines, world.remarks, key=lambda line: line.at_ms):
+        screen.narrate(line)
 
 
 def _kinds(faults: str | None) -> Sequence[str] | None:

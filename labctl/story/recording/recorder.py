@@ -38,16 +38,13 @@ class Recorder:
             src=src,
             event=event,
         )
-        self.write(record)
-        return record.id
-
-    def write(self, record: Record) -> None:
-        """Append a record; a lab that somebody has taken down takes no more."""
+        # A lab that somebody has taken down takes no more records.
         with (
             contextlib.suppress(FileNotFoundError),
             self.path.open("ab", buffering=0) as file,
         ):
             file.write(encode(record).encode() + b"\n")
+        return record.id
 
 
 def _caller() -> str:

@@ -4,10 +4,20 @@ import os
 import re
 import subprocess
 from pathlib import Path
+from random import Random
 
+import pytest
+
+from labctl.faults.active import faults
+from labctl.lab.sandbox import Sandbox
+from labctl.lifecycle.schedule import REMARKS, scheduled
+from labctl.screen.screen import Screen
 from labctl.words.phrase import CATALOG
-from simulator.faults import KINDS, QUIET
+from simulator.faults import KINDS
+from simulator.schedule import play
+from simulator.world import Shape
 from tests.forked import labctl
+from tests.sample import times
 
 
 def sim(home: Path, *words: str) -> subprocess.CompletedProcess[str]:
@@ -46,11 +56,52 @@ def test_unknown_names_are_answered_with_the_known_ones(tmp_path: Path) -> None:
         assert known in told.stderr
 
 
-def test_every_fault_has_its_words() -> None:
-    for kind in {*KINDS, "repaired", "resume", "peace"} - {"ambush"}:
+def test_every_remark_has_its_words() -> None:
+    for kind in REMARKS:
         assert f"sim.{kind}" in CATALOG
         assert f"sim.{kind}.why" in CATALOG
-    assert set(QUIET) <= set(KINDS)
+
+
+TRACES = {
+    "kill": "NodeEnded.*killed",
+    "power": "NodeEnded.*unsynced-lost",
+    "ambush": "NodeEnded",
+    "partition": "LinkFaultSet.*cut",
+    "reset": "LeaderLost",
+    "delay": "LinkFaultSet.*delay",
+    "pause": "FaultSet.*pause",
+    "clock": "NodeFaultSet.*clock",
+    "fsync": "NodeStopped.*disk",
+    "slow": "NodeFaultSet.*fsync-delay",
+    "client": "sim.client",
+}
+
+
+@pytest.mark.sim
+@pytest.mark.parametrize("kind", KINDS)
+def test_every_fault_reaches_the_lab_and_is_healed(kind: str) -> None:
+    with scheduled(2, Shape(3, 0, 60), Screen("en")) as world:
+        assert not play(world, Random(2), [kind], steered=False).broken
+        events = [record.event for record in world.recording().records]
+        assert not faults(world.lab)
+    assert re.search(TRACES[kind], "\n".join(map(repr, events + world.remarks)))
+    assert not world.lab.folder.exists()
+
+
+def test_a_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> None:
+    pages = tmp_path / "a.html", tmp_path / "b.html"
+    for page in pages:
+        sim(tmp_path, "--seed", "4", "--export", "html", "-o", str(page))
+    assert pages[0].read_bytes() == pages[1].read_bytes()
+    assert not list(tmp_path.glob("labs/*"))
+
+
+@pytest.mark.torture
+@pytest.mark.timeout(900)
+def test_correct_servers_raise_no_alarm() -> None:
+    with Sandbox() as box:
+        result = box.run(f"sim --schedules {times(100)}")
+    assert result.code == 0, result.out
 
 
 def test_a_bug_that_there_is_not_is_refused_before_anything_is_said(

@@ -2,22 +2,23 @@
 
 import pytest
 
-from labctl.cli.reports.sim_recording import SimRecording
+from labctl.lifecycle.schedule import scheduled
 from labctl.pictures.messages import NOTIFICATION, Arrow, Messages, arrows
+from labctl.screen.screen import Screen
 from labctl.story.world import new_world, with_peer
 from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed
 from node.zxid import make_zxid, show
-from simulator.world import Shape, World
+from simulator.world import Shape
 
 
 def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
-    recording = SimRecording()
-    world = World(1, Shape(3, 1, 100_000), recording.audience)
-    world.boot_all()
-    world.run(3_000)
+    with scheduled(1, Shape(3, 1, 100_000), Screen("en")) as world:
+        world.boot_all()
+        world.run(3_000)
+        run = world.recording()
     labels = {
         sent.label
-        for sent in arrows(recording.run("with an observer"))
+        for sent in arrows(run)
         if sent.kind == NOTIFICATION and sent.source == 4
     }
     assert f"{NOTIFICATION} -" in labels

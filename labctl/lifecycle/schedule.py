@@ -1,0 +1,219 @@
+"""A temporary lab on the runtime `sim`, driven by a schedule instead of a person.
+
+The schedule decides what goes wrong and when; the lab carries it out and records it.
+"""
+
+import gc
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import closing, contextmanager
+from functools import partial
+from itertools import permutations
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from labctl.faults.grammar import Wait
+from labctl.faults.inject import LinkFaultSpec, heal, set_links
+from labctl.faults.node_faults import NodeFaultSpec, set_node_fault
+from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
+from labctl.lab.lab import Lab
+from labctl.lab.runs import present
+from labctl.lab.topology import SIM, LabSpec, plan
+from labctl.lifecycle.up import prepare
+from labctl.screen.line import STORY, Line
+from labctl.screen.screen import Screen
+from labctl.story import clock
+from labctl.story.lab_events import NodeEnded
+from labctl.story.recording.run import Run
+from labctl.words.phrase import Phrase
+from simulator.host import EIO, KILL, POWER, Host
+from simulator.lab import world as runtime
+from simulator.lab.hosted import ClientSocket, HostedProcess
+from simulator.network import USUAL_MS, Channel, Down, Network, Pairs
+from simulator.world import TICK_MS, Shape, World
+
+REMARKS = ("reset", "client", "repaired", "peace")  # a lab has no events for these
+_SETTINGS = {"tickTime": str(TICK_MS), "syncLimit": "4", "standaloneEnabled": "false"}
+_ENDS = {KILL: "killed", POWER: "unsynced-lost", EIO: "died"}
+
+
+@contextmanager
+def scheduled(seed: int, shape: Shape, screen: Screen) -> Iterator["ScheduledLab"]:
+    """Yield a lab whose servers have not started yet; remove it afterwards."""
+    spec = LabSpec(shape.voters, shape.observers, settings=_SETTINGS)
+    virtual = runtime.World(seed)
+    with (
+        TemporaryDirectory(prefix="labctl-") as folder,
+        clock.using(clock.VirtualClock(virtual)),
+        closing(virtual),
+    ):
+        lab = Lab.at(plan(spec, f"sim-{seed}", SIM, Path(folder)), Path(folder), screen)
+        yield ScheduledLab(lab, virtual, shape)
+    gc.unfreeze()  # a server that got a tree has exempted this lab from collection
+
+
+class ScheduledLab(World):
+    """The world of a schedule, with a lab's nodes as its servers."""
+
+    def __init__(self, lab: Lab, virtual: runtime.World, shape: Shape) -> None:
+        super().__init__(virtual.seed, shape)
+        self.lab = lab
+        self.virtual = virtual
+        self.network = _Links(self, self.network.chance)
+        self.faults: defaultdict[Hashable, list[str]] = defaultdict(list)  # their ids
+        self.remarks: list[Line] = []
+        prepare(lab, lab.topology.sids, fresh=True, together=True)
+        lab.verb_id = ""  # no command causes what follows
+        for sid, host in self.hosts.items():
+            self.hosts[sid] = _Node(self, host.config)
+            with (lab.folder / f"n{sid}/zoo.cfg").open("a", encoding="utf-8") as file:
+                file.writelines(f"{k}={v}\n" for k, v in host.config.extra.items())
+
+    def run(self, for_ms: int) -> None:
+        """Let the servers and the schedule take turns, a millisecond each."""
+        for _ in range(for_ms):
+            self.virtual.agenda.run((self.now_ms + 1) * 1000)
+            super().run(1)
+
+    def report(self, kind: str, *sids: int) -> None:
+        """Keep a line for the story, unless the lab records this itself."""
+        if kind in REMARKS:
+            words = Phrase(f"sim.{kind}"), Phrase(f"sim.{kind}.why")
+            self.remarks += [
+                Line(clock.now_ms(), n, STORY, *words) for n in sids or [0]
+            ]
+
+    def lift(self, key: Hashable) -> None:
+        """Heal the oldest fault that was filed under this key, if there is one."""
+        if self.faults[key]:
+            heal(self.lab, [self.faults[key].pop(0)])
+
+    def recording(self) -> Run:
+        """Return what the lab has recorded."""
+        for server in self.virtual.servers.values():
+            server.save()
+        return present(self.lab)
+
+
+class _Links(Network):
+    """Faults between servers are the lab's; clients keep their own channels."""
+
+    clock: ScheduledLab
+
+    def _set(self, key: Hashable, kind: str, pairs: Pairs, **more: Any) -> None:
+        if links := tuple(pair for pair in pairs if min(pair) > 0):
+            name = set_links(self.clock.lab, LinkFaultSpec(kind, links, **more))
+            self.clock.faults[key].append(name)
+
+    def open_cut(self, pairs: Pairs) -> None:
+        super().open_cut(pairs)
+        self._set(tuple(pairs), "cut", pairs)
+
+    def close_cut(self, pairs: Pairs) -> None:
+        super().close_cut(pairs)
+        self.clock.lift(tuple(pairs))
+
+    def hold(self, pairs: Pairs, from_type: str) -> None:
+        self._set(
+            "hold", "hold", pairs, from_type=from_type, detail=f"from {from_type}"
+        )
+
+    def release(self, _pairs: Pairs) -> None:
+        self.clock.lift("hold")
+
+    def slow(self, delay_max_ms: int, loss: float = 0.0) -> None:
+        super().slow(delay_max_ms, loss)
+        self.clock.lift("delay")
+        self.clock.lift("lose")
+        pairs = list(permutations(self.clock.hosts, 2))
+        if delay_max_ms > USUAL_MS:
+            ms = delay_max_ms // 2
+            self._set(
+                "delay", "delay", pairs, wait=Wait(ms, ms), detail=f"{ms} ± {ms} ms"
+            )
+        lossy = [pair for pair in pairs if self.chance.random() < loss]
+        self._set(
+            "lose", "lose", lossy, from_type="NOTIFICATION", detail="1 × NOTIFICATION"
+        )
+
+    def heal(self) -> None:
+        super().heal()
+        heal(
+            self.clock.lab, [name for ids in self.clock.faults.values() for name in ids]
+        )
+        self.clock.faults.clear()
+
+
+class _Node(Host):
+    """A host whose process the lab starts, ends and impairs."""
+
+    world: ScheduledLab
+
+    def boot(self) -> None:
+        self.life += 1
+        self.up = True
+        virtual = self.world.virtual
+        virtual.process = partial(HostedProcess, self)
+        self.world.lab.runtime.start(self.sid)
+        self.process = virtual.servers[self.sid]
+        virtual.run(0)
+
+    def _disconnect(self, how: str) -> None:
+        lab = self.world.lab
+        lab.runtime.kill(self.sid)
+        lab.did(NodeEnded(self.sid, _ENDS[how]))
+        forget_pause(lab, self.sid)
+        self.process.save()
+
+    def run(self, life: int, act: Callable[..., None], *args: object) -> None:
+        if life == self.life:
+            self.later(0, act, *args)
+
+    def later(self, after_ms: int, act: Callable[..., None], *args: object) -> None:
+        self.process.call_later(after_ms / 1000, act, *args)
+
+    def now_ms(self) -> int:
+        return self.process.monotonic_ms()
+
+    def pause(self) -> None:
+        if self.up and self.inbox is None:
+            super().pause()
+            pause_nodes(self.world.lab, [self.sid], 0)
+
+    def resume(self) -> None:
+        if self.inbox is not None:
+            super().resume()
+            resume_node(self.world.lab, self.sid)
+
+    def slow(self, by_ms: int = USUAL_MS) -> None:
+        self._impair("disk", "fsync-delay", by_ms // 2 if by_ms > USUAL_MS else 0)
+
+    def _disk_job(self, act: Callable[..., None], *args: object) -> None:
+        node = self.process.node
+        delay_ms = node.node_faults.fsync_delay_ms if node else 0
+        super()._disk_job(self.later, delay_ms, act, *args)
+
+    def skew(self, by_ms: int) -> None:
+        self._impair("clock", "clock", by_ms)
+
+    def _impair(self, kind: str, action: str, ms: int) -> None:
+        self.world.lift((kind, self.sid))
+        if ms:
+            fault = NodeFaultSpec(kind, action, ms, 0)
+            name = set_node_fault(self.world.lab, [self.sid], fault)
+            self.world.faults[kind, self.sid].append(name)
+
+    def reset(self) -> bool:
+        links = self.process.node.quorum_port.links if self.process.node else {}
+        for link in links.values():
+            link.socket.abort()
+        return bool(links)
+
+    def accept(self, address: str, answers: Channel) -> Any:
+        port = self.world.lab.topology.node(self.sid).client
+        return ClientSocket(self.process, port, address, answers)
+
+    def feed(self, conn: Any, chunk: bytes | Down) -> None:
+        if chunk:
+            conn.arrive(b"" if isinstance(chunk, Down) else chunk)

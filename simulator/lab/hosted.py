@@ -1,0 +1,84 @@
+"""A lab's server on a schedule's host: it has the host's disk, fuse and checkers."""
+
+from collections.abc import Callable
+from typing import Any, NoReturn
+
+from node.config import Config
+from node.shell.eventlog import EventLog
+from node.shell.server import Node
+from node.shell.zklog import ZkLog
+from node.storage.store import Store
+from simulator.checkers import Checker
+from simulator.host import EIO, Died, Host
+from simulator.lab.judged import JudgedNode
+from simulator.lab.network import LOOPBACK, Socket
+from simulator.lab.server import ServerProcess
+from simulator.network import Channel, Down
+
+
+class HostedProcess(ServerProcess):
+    """A server that can crash between two effects; what it raises is a finding."""
+
+    start_us = (0, 0)
+
+    def __init__(self, host: Host, *args: Any) -> None:
+        super().__init__(*args)
+        self.host = host
+
+    def _begin(self) -> None:
+        self.create_task(self._open())
+
+    def make_node(self, config: Config, events: EventLog, log: ZkLog) -> Node:
+        """Return a node that shows the checkers all it does."""
+        node = JudgedNode(self._show, config, events, log, self)
+        self.host.server = node.server
+        return node
+
+    def _show(self, _node: Node, rule: Callable[..., None], *args: Any) -> None:
+        noted = rule is Checker.noted
+        if not (noted and args[0].src.startswith(("node/shell/", "node/faults/"))):
+            self.host.burn()  # only the server's own effects count
+        rule(self.host.world.checker, self.host, *args)
+        if noted:
+            self.host.spring(args[0].event)
+
+    def perform(self, act: Callable[..., Any], args: tuple[Any, ...]) -> None:
+        """Run one callback; once the server has started, check it afterwards."""
+
+        def step() -> None:
+            act(*args)
+            for task in self.tasks:
+                if task.done() and not task.cancelled():
+                    task.result()
+
+        if self.node is None:
+            step()
+        else:
+            Host.run(self.host, self.host.life, step)
+
+    def open_store(self, config: Config, owner: object, _faults: object) -> Store:
+        """Return a store on the host's disk, which loses single sectors."""
+        return self.host.open_store(config, owner)
+
+    def exit(self, _code: int) -> NoReturn:
+        """End after a failed sync."""
+        raise Died(EIO)
+
+
+class ClientSocket(Socket):
+    """The server's end of a connection from a schedule's client."""
+
+    def __init__(
+        self, server: ServerProcess, port: int, caller: str, answers: Channel
+    ) -> None:
+        super().__init__(server, (LOOPBACK, port))
+        self.caller = caller.split(":")
+        self.answers = answers
+        self.open(server.network.listeners[self.address].factory)
+
+    def get_extra_info(self, name: str, default: Any = None) -> Any:
+        """Return the client's address."""
+        return self.caller if name == "peername" else default
+
+    def _send(self, data: bytes) -> None:
+        self.answers.send(data or Down("closed"))

@@ -1,0 +1,33 @@
+"""Replay one seed of the test suite's search, and print every event of it."""
+
+import argparse
+import sys
+from contextlib import nullcontext
+
+from simulator.bugs.plant import BUGS, planted
+from simulator.schedule import run_schedule
+from simulator.world import Audience
+
+REPLAY = "python -m tests.simulator.replay"
+
+
+def show(at_ms: float, what: object, sids: tuple[int, ...]) -> None:
+    who = ",".join(f"n{sid}" for sid in sids)
+    sys.stdout.write(f"t+{at_ms / 1000:.3f} {who} {what}\n")
+
+
+def main(words: list[str]) -> str | None:
+    """Return the broken promise, if there is one."""
+    parser = argparse.ArgumentParser(REPLAY, description=__doc__)
+    parser.add_argument("--seed", type=int, default=0)
+    parser.add_argument("--bug", choices=BUGS, metavar="NAME")
+    parser.add_argument("--no-drills", dest="drills", action="store_false")
+    options = parser.parse_args(words)
+    audience = Audience(lambda r: show(r.at_ms, r.event, (r.node,)), show)
+    with planted(options.bug) if options.bug else nullcontext():
+        result = run_schedule(options.seed, steered=options.drills, audience=audience)
+    return result.broken or None
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
