@@ -11,11 +11,11 @@ from random import Random
 from typing import NamedTuple
 
 from simulator.clients import Client, Operator
-from simulator.drills.play import VOTERS, Drills
+from simulator.drills.play import Drills
 from simulator.faults import Faults, PlannedFault, draw_plan
 from simulator.host import KILL
 from simulator.violation import Violation
-from simulator.world import Audience, Shape, World
+from simulator.world import World
 
 STORM_MS = 7_500
 PEACE_MS = 30_000
@@ -39,51 +39,16 @@ class Result(NamedTuple):
     cleaned: int  # containers and TTL nodes that a leader ended
 
 
-# Servers 4 and 5 form a quorum but 1, 2 and 3 do not, unlike in a head count.
-GROUPS = (frozenset((1, 2, 3)), frozenset((4,)), frozenset((5,)))
-
-
-def run_schedule(  # noqa: PLR0913 (switches by name, all with a default)
-    seed: int,
-    *,
-    nodes: int = 0,
-    kinds: Kinds = None,
-    steered: bool = True,
-    purging: bool = False,
-    passing: bool = False,
-    reconfiguring: bool = False,
-    grouped: bool = False,
-    relaying: bool = False,
-    drill: str = "",
-    audience: Audience | None = None,
-) -> Result:
-    """Run one schedule to its end, or to the first broken promise.
-
-    `nodes` is how many vote (0: drawn), `kinds` which faults happen (None: drawn,
-    empty: none), `audience` hears what happens.  A schedule whose faults are drawn
-    is steered toward what is rare, unless `steered` says no: its clients ask more,
-    and half of the schedules are drills with fewer faults beside them.  `purging`
-    servers remove old snapshots and logs; `passing` clients make containers and nodes
-    with a time to live; `reconfiguring` ensembles grow and shrink; `grouped` ones
-    decide by groups of voters; in `relaying` ones followers serve three observers.
-    A `drill` that is named is played again and again, and nothing else goes wrong.
-    """
-    chance = Random(seed)
-    voters = nodes or VOTERS.get(drill, 0)
-    shape = Shape.drawn(chance, voters)._replace(purging=purging, passing=passing)
-    if reconfiguring:
-        shape = Shape(5, 0, shape.snap_count, reconfiguring=True)
-    elif grouped:
-        shape = Shape(5, 0, shape.snap_count, groups=GROUPS)
-    elif relaying:
-        shape = Shape(3, 3, shape.snap_count, relaying=True)
-    return play(World(seed, shape, audience), chance, kinds, drill, steered=steered)
-
-
 def play(
     world: World, chance: Random, kinds: Kinds, drill: str = "", *, steered: bool
 ) -> Result:
-    """Run a schedule in this world, whose servers have not started yet."""
+    """Run a schedule in this world, whose servers have not started yet.
+
+    `kinds` says which faults happen (None: drawn, empty: none).  If they are drawn, a
+    `steered` schedule favours what is rare: its clients ask more, and half of the
+    schedules are drills with fewer faults beside them.  A `drill` that is named is
+    played again and again, and nothing else goes wrong.
+    """
     steer = Random(f"steer {world.seed}") if steered and kinds is None else None
     faults = Faults(world, _plan(world, chance, kinds, steer, drill))
     broken = ""

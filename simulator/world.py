@@ -10,8 +10,6 @@ from random import Random
 from typing import NamedTuple
 
 from node.config import Config
-from node.effects import Note
-from node.events import Record
 from node.groups import Groups, read_groups
 from node.storage.disk import StorageError
 from node.wire.notification import PeerState
@@ -49,27 +47,17 @@ class Shape(NamedTuple):
         return cls(voters, observers, chance.choice((20, 60, 100_000)))
 
 
-class Audience(NamedTuple):
-    """A listener for the servers' events and for what is done to the servers."""
-
-    hear: Callable[[Record], None]
-    see: Callable[[int, str, tuple[int, ...]], None]  # at_ms, kind, servers
-
-
 class World(Clock):
     """Servers, network, disks, clock and chance, all from one seed."""
 
-    def __init__(
-        self, seed: int, shape: Shape, audience: Audience | None = None
-    ) -> None:
+    def __init__(self, seed: int, shape: Shape, host: Callable[..., Host]) -> None:
         """Build the world; no server is up before `boot_all`."""
         super().__init__()
         self.seed = seed
         self.shape = shape
         self.chance = Random(seed)
-        self.audience = audience
         self.network = Network(self, Random(seed + 1))
-        self.hosts = {sid: Host(self, _config(sid, shape)) for sid in _sids(shape)}
+        self.hosts = {sid: host(self, _config(sid, shape)) for sid in _sids(shape)}
         self.voters = frozenset(range(1, shape.voters + 1))
         founders = shape.voters - (JOINERS if shape.reconfiguring else 0)
         self.checker = Checker(frozenset(range(1, founders + 1)), shape.groups)
@@ -126,27 +114,8 @@ class World(Clock):
             self.report(how, host.sid)
             host.die(how, steps)
 
-    def published(self, host: Host, published: Note, name: str) -> None:
-        """Show an event to the checkers, and to the narrator if there is one."""
-        record = Record(
-            name,
-            "sim",
-            host.sid,
-            str(host.life),
-            host.seq,
-            float(self.now_ms),
-            tuple(c for c in published.cause if c) or host.because_ids,
-            published.src,
-            published.event,
-        )
-        self.checker.noted(host, record)
-        if self.audience is not None:
-            self.audience.hear(record)
-
     def report(self, kind: str, *sids: int) -> None:
-        """Show the narrator what is done to the servers."""
-        if self.audience is not None:
-            self.audience.see(self.now_ms, kind, sids)
+        """Take note of what is done to the servers."""
 
     # --- the state now --------------------------------------------------------------
 

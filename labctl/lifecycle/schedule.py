@@ -57,7 +57,7 @@ class ScheduledLab(World):
     """The world of a schedule, with a lab's nodes as its servers."""
 
     def __init__(self, lab: Lab, virtual: runtime.World, shape: Shape) -> None:
-        super().__init__(virtual.seed, shape)
+        super().__init__(virtual.seed, shape, _Node)
         self.lab = lab
         self.virtual = virtual
         self.network = _Links(self, self.network.chance)
@@ -66,7 +66,6 @@ class ScheduledLab(World):
         prepare(lab, lab.topology.sids, fresh=True, together=True)
         lab.verb_id = ""  # no command causes what follows
         for sid, host in self.hosts.items():
-            self.hosts[sid] = _Node(self, host.config)
             with (lab.folder / f"n{sid}/zoo.cfg").open("a", encoding="utf-8") as file:
                 file.writelines(f"{k}={v}\n" for k, v in host.config.extra.items())
 

@@ -1,8 +1,5 @@
 """The list of planted bugs, and how one is planted.
 
-    with planted("ack-before-sync"):
-        run_schedule(7)
-
 The simulator must find every one; `labctl sim --bug NAME` shows what it breaks.
 """
 

@@ -1,8 +1,7 @@
 """What `labctl up --runtime sim` runs on: whole servers in virtual time.
 
-The rest of the simulator drives the node's machines directly, to try thousands of
-schedules.  Here the node's own ports, faults and AdminServer run too, on an event loop
-and a network that are simulated, so a lab cannot tell them from processes.
+The node's own ports, faults and AdminServer run on an event loop and a network that
+are simulated, so a lab cannot tell them from processes.
 """
 
 EPOCH_MS = 1_767_225_600_000  # 2026-01-01 UTC: the servers' wall clocks begin here

@@ -5,8 +5,7 @@ import sys
 from contextlib import nullcontext
 
 from simulator.bugs.plant import BUGS, planted
-from simulator.schedule import run_schedule
-from simulator.world import Audience
+from tests.simulator.bare import Audience, run_schedule
 
 REPLAY = "python -m tests.simulator.replay"
 

@@ -7,8 +7,9 @@ import pytest
 
 from labctl.lab.sandbox import Sandbox
 from simulator.bugs.plant import BUGS, planted
-from simulator.schedule import Result, run_schedule
+from simulator.schedule import Result
 from tests.sample import some
+from tests.simulator.bare import run_schedule
 from tests.simulator.lanes import side_by_side
 from tests.simulator.replay import REPLAY, main
 from tests.torture import figures

@@ -2,7 +2,7 @@
 
 from collections import Counter
 
-from simulator.schedule import run_schedule
+from tests.simulator.bare import run_schedule
 
 ASKED = ("PING", "REQUEST", "REVALIDATE")
 

@@ -4,8 +4,8 @@ from random import Random
 
 import pytest
 
-from simulator.schedule import run_schedule
 from simulator.world import Shape
+from tests.simulator.bare import run_schedule
 
 pytestmark = pytest.mark.sim
 

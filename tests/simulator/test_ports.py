@@ -5,18 +5,19 @@ from itertools import pairwise
 import pytest
 
 from node.events import Record
-from simulator.world import TICK_MS, Audience, Shape, World
+from simulator.world import TICK_MS, Shape
+from tests.simulator.bare import Audience, BareWorld
 
 pytestmark = pytest.mark.sim
 
 
-def seconds(world: World, wanted: int) -> None:
+def seconds(world: BareWorld, wanted: int) -> None:
     world.run(wanted * 1000)
 
 
 def test_the_elected_retries_its_port_at_the_elections_pace_and_then_leads() -> None:
     heard: list[Record] = []
-    world = World(7, Shape(3, 0, 60), Audience(heard.append, lambda *_: None))
+    world = BareWorld(7, Shape(3, 0, 60), Audience(heard.append, lambda *_: None))
     world.hosts[3].port_taken = True
     world.boot_all()
     seconds(world, 20)
@@ -43,7 +44,7 @@ def test_the_elected_retries_its_port_at_the_elections_pace_and_then_leads() -> 
 
 
 def test_while_it_is_away_another_is_elected() -> None:
-    world = World(7, Shape(3, 0, 60))
+    world = BareWorld(7, Shape(3, 0, 60))
     world.hosts[3].port_taken = True
     world.boot(world.hosts[1])
     world.boot(world.hosts[2])
@@ -57,7 +58,7 @@ def test_while_it_is_away_another_is_elected() -> None:
 
 def test_a_voter_without_others_retries_as_patiently() -> None:
     heard: list[Record] = []
-    world = World(7, Shape(1, 1, 60), Audience(heard.append, lambda *_: None))
+    world = BareWorld(7, Shape(1, 1, 60), Audience(heard.append, lambda *_: None))
     world.hosts[1].port_taken = True
     world.boot_all()
     world.run(5 * TICK_MS)

@@ -5,16 +5,17 @@ import pytest
 from node.events import Record
 from node.storage.epochfiles import ACCEPTED, save_epoch
 from simulator.host import KILL, Host
-from simulator.world import TICK_MS, Audience, Shape, World
+from simulator.world import TICK_MS, Shape
+from tests.simulator.bare import Audience, BareWorld
 
 pytestmark = pytest.mark.sim
 
 PROMISED = 9
 
 
-def world_with_a_promise(heard: list[Record]) -> tuple[World, Host]:
+def world_with_a_promise(heard: list[Record]) -> tuple[BareWorld, Host]:
     """Return three servers, of which 1 promised epoch 9 and 2 and 3 serve epoch 1."""
-    world = World(7, Shape(3, 0, 60), Audience(heard.append, lambda *_: None))
+    world = BareWorld(7, Shape(3, 0, 60), Audience(heard.append, lambda *_: None))
     for sid in (2, 3):
         world.boot(world.hosts[sid])
     world.run(5_000)

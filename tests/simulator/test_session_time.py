@@ -7,14 +7,15 @@ import pytest
 from simulator.bugs.plant import planted
 from simulator.clients import OPEN, Client
 from simulator.violation import Violation
-from simulator.world import Shape, World
+from simulator.world import Shape
+from tests.simulator.bare import BareWorld
 
 pytestmark = pytest.mark.sim
 PAUSE_MS = 1500  # below syncLimit, above the session's time-out
 
 
 def opened_behind_a_pause() -> Client:
-    world = World(7, Shape(3, 0, 60))
+    world = BareWorld(7, Shape(3, 0, 60))
     world.boot_all()
     world.run(2000)
     leader = world.leader()
