@@ -49,7 +49,12 @@ def scheduled(seed: int, shape: Shape, screen: Screen) -> Iterator["ScheduledLab
         closing(virtual),
     ):
         lab = Lab.at(plan(spec, f"sim-{seed}", SIM, Path(folder)), Path(folder), screen)
-        yield ScheduledLab(lab, virtual, shape)
+        world = ScheduledLab(lab, virtual, shape)
+        try:
+            yield world
+        finally:  # a drill that was cut short must find nothing left to undo
+            world.peace = True
+            world.faults.clear()
     gc.unfreeze()  # a server that got a tree has exempted this lab from collection
 
 
