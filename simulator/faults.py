@@ -124,7 +124,7 @@ class Faults:
         """Cut some servers off from the others: one way, or both."""
         sids = list(self.world.hosts)
         away = {host.sid}
-        if chance.random() < 0.6:
+        if chance.random() < 0.6 and len(sids) > 1:
             away |= set(chance.sample(sids, chance.randint(1, len(sids) // 2)))
         pairs = [(one, other) for one in away for other in sids if other not in away]
         if not pairs:

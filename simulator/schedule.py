@@ -7,6 +7,7 @@ next one, so the leader is killed to let it in, as an operator would do.
 """
 
 from collections.abc import Iterable
+from errno import ENOSPC
 from random import Random
 from typing import NamedTuple
 
@@ -58,7 +59,9 @@ def play(
         _peace(world)
     except Violation as violation:
         broken = str(violation)
-    except Exception as error:  # noqa: BLE001  (whatever the node raises is a finding)
+    except Exception as error:
+        if getattr(error, "errno", 0) == ENOSPC:  # the real disk, under the recording
+            raise
         broken = f"n?: {type(error).__name__}: {error}"
     checker = world.checker
     return Result(
@@ -84,7 +87,7 @@ def _plan(
         Drills(world, Random(f"drills {world.seed}"), drill)
         return []
     plan = [] if kinds == () else draw_plan(chance, STORM_MS, kinds or ())
-    if steer is not None and steer.random() < 0.5:
+    if steer is not None and steer.random() < 0.5 and len(world.voters) > 1:
         share = steer.choice((0.0, 0.1, 0.3))
         plan = [fault for fault in plan if steer.random() < share]
         Drills(world, Random(f"drills {world.seed}"))

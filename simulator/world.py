@@ -6,6 +6,7 @@ code on simulated disks; faults and clients are drawn from the seed as well.
 """
 
 from collections.abc import Callable
+from errno import ENOSPC
 from random import Random
 from typing import NamedTuple
 
@@ -87,7 +88,9 @@ class World(Clock):
             host.boot()
         except Died as died:
             self.died(host, died.how)
-        except OSError:
+        except OSError as error:
+            if error.errno == ENOSPC:
+                raise
             self.died(host, EIO)
         except StorageError as error:
             if not host.disk.synced_only:

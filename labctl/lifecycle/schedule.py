@@ -56,6 +56,7 @@ def scheduled(seed: int, shape: Shape, screen: Screen) -> Iterator["ScheduledLab
             world.peace = True
             world.faults.clear()
     gc.unfreeze()  # a server that got a tree has exempted this lab from collection
+    gc.collect()
 
 
 class ScheduledLab(World):

@@ -81,7 +81,7 @@ def reads_under_a_new_leader(world: World, chance: Random) -> Iterator[Wait]:
         yield at(client, leader)
         client.sync_and_get("/k0")
         yield chance.randint(10, 20)
-        client.move(chance.choice(others(world, old, leader)))
+        client.move(chance.choice(others(world, old, leader) or [old]))
         yield chance.randint(10, 30)
         if client.state == OPEN:
             client.sync_and_get("/k0")

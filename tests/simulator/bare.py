@@ -10,8 +10,9 @@ from random import Random
 from typing import Any, NamedTuple
 
 from node import events
-from node.broadcast.effects import UPSTREAM
-from node.clients.connection import OPEN, Connection
+from node.broadcast import effects
+from node.clients import connection
+from node.clients.connection import Connection
 from node.effects import Note, note
 from node.events import Record
 from node.quorum import Ensemble
@@ -120,7 +121,7 @@ class BareHost(Host):
         self.seq = 0  # events of this life
         self.because_ids: tuple[str, ...] = ()
         self.links: dict[int, Link] = {}
-        self.link_count = UPSTREAM
+        self.link_count = effects.UPSTREAM
         self.listening = ""  # a leader for "learners", a follower for "observers"
         self.timers: dict[str, int] = {}
         self.settling = False
@@ -283,7 +284,7 @@ class BareHost(Host):
         self.later(1 + 2 * self.world.network.delay_ms(), self._dialed, peer, listening)
 
     def _dialed(self, peer: "BareHost", listening: str) -> None:
-        if self.server.peer.called != peer.sid or UPSTREAM in self.links:
+        if self.server.peer.called != peer.sid or effects.UPSTREAM in self.links:
             return  # an older call
         cut = self.world.network.cut
         away = cut(self.sid, peer.sid) or cut(peer.sid, self.sid)
@@ -333,7 +334,7 @@ class BareHost(Host):
             self.server.service.disconnect(conn)
         else:
             whole = self.frames[conn].feed(chunk)
-            if whole and conn.state == OPEN and not conn.closing:
+            if whole and conn.state == connection.OPEN and not conn.closing:
                 self.world.checker.client_heard(self, conn.session)
             self.server.service.feed(conn, chunk, self.world.now_ms)
         self.settle_soon()
@@ -445,11 +446,11 @@ def connect(learner: BareHost, leader: BareHost) -> None:
     """Join two servers by a quorum connection."""
     network = learner.world.network
     leader.link_count += 1
-    here = Link(learner, UPSTREAM, leader.sid)
+    here = Link(learner, effects.UPSTREAM, leader.sid)
     there = Link(leader, leader.link_count, learner.sid)
     here.channel = Channel(network, (learner.sid, leader.sid), there.arrived)
     there.channel = Channel(network, (leader.sid, learner.sid), here.arrived)
-    learner.links[UPSTREAM] = here
+    learner.links[effects.UPSTREAM] = here
     leader.links[there.number] = there
     leader.run(leader.life, leader.server.link_up, there.number)
-    learner.run(learner.life, learner.server.link_up, UPSTREAM)
+    learner.run(learner.life, learner.server.link_up, effects.UPSTREAM)

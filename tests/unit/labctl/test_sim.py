@@ -1,5 +1,6 @@
 """`labctl sim`: the same world for people, in both languages, with a verdict."""
 
+import errno
 import os
 import re
 import subprocess
@@ -8,6 +9,7 @@ from random import Random
 
 import pytest
 
+from labctl.errors import ENVIRONMENT
 from labctl.faults.active import faults
 from labctl.lab.sandbox import Sandbox
 from labctl.lifecycle.schedule import REMARKS, scheduled
@@ -47,6 +49,19 @@ def test_without_faults_nobody_is_hurt_and_chinese_says_so(tmp_path: Path) -> No
     assert told.returncode == 0
     assert "没有违反任何保证" in told.stdout
     assert "0 次故障停机" in told.stdout
+
+
+def test_a_single_voter_raises_no_false_alarm(tmp_path: Path) -> None:
+    assert sim(tmp_path, "--nodes", "1", "--schedules", "3").returncode == 0
+
+
+def test_a_full_disk_is_no_broken_promise(monkeypatch: pytest.MonkeyPatch) -> None:
+    def full(*_: object) -> None:
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr("labctl.lab.fault_ledger.write_whole", full)
+    with Sandbox() as box:
+        assert box.run("sim --faults partition").code == ENVIRONMENT
 
 
 def test_unknown_names_are_answered_with_the_known_ones(tmp_path: Path) -> None:
