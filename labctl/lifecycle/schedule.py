@@ -162,7 +162,8 @@ class _Node(Host):
         virtual.process = partial(HostedProcess, self)
         self.world.lab.runtime.start(self.sid)
         self.process = virtual.servers[self.sid]
-        virtual.run(0)
+        while self.up and self.process.node is None:
+            virtual.run(0)
 
     def _disconnect(self, how: str) -> None:
         lab = self.world.lab
