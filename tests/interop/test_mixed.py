@@ -199,11 +199,24 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
         mixed[3].start()
         mixed.wait_serving(3)
         assert mixed[3].mode() == "follower"
-        assert synced_by(mixed[3]) == "DIFF"
         writer.wait_for_more(mixed, 20)
     for server in mixed.servers:
         with connected(server.address) as client:
             assert written(client) >= set(writer.acknowledged), server.sid
+
+
+@pytest.mark.stories
+@layouts(FROM_JAVA, FROM_OURS)
+def test_a_leader_that_died_with_nothing_in_flight_returns_by_diff(mixed: Ensemble):
+    with connected(mixed.hosts) as client:
+        _create_many(client, 20)
+    mixed.wait_level()
+    mixed[3].kill()
+    with connected(mixed.leader().address) as client:
+        _create_many(client, 20)
+    mixed.start(3)
+    assert synced_by(mixed[3]) == "DIFF"
+    assert everything(mixed[3]) == everything(mixed[1])
 
 
 @pytest.mark.stories
