@@ -1,17 +1,51 @@
 """kill -9 every three seconds: five voters of both kinds, and an observer of each."""
 
+import re
+
 import pytest
 
+from tests.e2e.kazoos import connected, written
 from tests.interop.workload import servers, under_load
 from tests.sample import times
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
+def logged_twice(log):
+    """Whether Java 3.8.0 asked for transactions that its own log already held.
+
+    No leader can prevent that: see docs/java.md.  Getting any other one twice would be
+    the leader's fault.
+    """
+    claimed = 0
+    twice = False
+    for vote, again in re.findall(r"proposed zxid=(\w+)|Current zxid (\d+) is <=", log):
+        if vote:
+            claimed = int(vote, 16)
+        else:
+            assert int(again) > claimed, "it was sent what it said it had"
+            twice = True
+    return twice
+
+
+def refill(cli, load, sid):
+    """Repair such a server as the manual says.  Even before, it must lack no write."""
+    acknowledged = set(load.acknowledged)
+    with connected(cli.status()["nodes"][sid - 1]["client"]) as client:
+        assert written(client) >= acknowledged
+    cli.ok("stop", str(sid))
+    cli.ok("wipe", str(sid), "--yes")
+    cli.ok("start", str(sid))
+
+
 def test_two_minutes_of_kills_lose_nothing(cli):
     cli.up("--nodes", "5", "--observers", "2", "--impl", "2,4,6=java", "--together")
     assert servers(cli) == ["python", "java"] * 3 + ["python"]
     plan = ("--faults", "kill", "--every", "3s", "--for", f"{times(120)}s")
-    with under_load(cli):
+    with under_load(cli) as load:
         story = cli.ok("chaos", "--seed", "7", *plan)
+        for sid in (2, 4):
+            (log,) = cli.home.glob(f"labs/*/n{sid}/node.log")
+            if logged_twice(log.read_text()):
+                refill(cli, load, sid)
     assert story.count("SIGKILL") == times(120) // 3
