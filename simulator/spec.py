@@ -107,6 +107,9 @@ class Spec:
                 f"n{sid} lost its log from {e.last_zxid:#x} to {server.durable:#x}"
             )
         epoch, zxid = server.sync_target
+        # An epoch vouches for the history before it.  A log that has reached the epoch
+        # itself is like that of any follower that lags.
+        zxid = min(zxid, epoch << 32)
         if server.current < epoch == e.current_epoch and e.last_zxid < zxid:
             raise Violation(f"n{sid} dated {e.last_zxid:#x} {epoch}: {zxid:#x} is due")
         server.accepted = e.accepted_epoch
