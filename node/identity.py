@@ -4,7 +4,6 @@ ZooKeeper takes most of these keys as system properties, too (`-Dzookeeper.KEY=â
 the JAAS file only that way.
 """
 
-import hashlib
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -157,7 +156,11 @@ def _enforced(config: Config, users: Mapping[str, str] | None) -> frozenset[str]
 def _algorithm(config: Config) -> str:
     """Translate a Java hash name, such as SHA-256, to Python's."""
     key = f"{_DIGEST}digestAlg"
-    java_name = config.extra.get(key, "SHA1")
+    if key not in config.extra:
+        return "sha1"
+    import hashlib  # it costs memory that a server without logins can save
+
+    java_name = config.extra[key]
     name = java_name.lower().replace("sha-", "sha").replace("-", "_").replace("/", "_")
     if name not in hashlib.algorithms_available or name.startswith("shake"):
         raise ConfigError(

@@ -9,8 +9,6 @@ ZooKeeper's clients and servers find MD5 good enough here; without TLS a listene
 still guess weak passwords.  Bytes as Java's com.sun.security.sasl.digest sends them.
 """
 
-import hashlib
-import hmac
 from collections.abc import Mapping
 
 _QUOTED = frozenset(("username", "realm", "nonce", "cnonce", "digest-uri", "authzid"))
@@ -50,6 +48,8 @@ class Acceptor:
 
         Raises LoginRefused.
         """
+        import hmac
+
         if not self.challenged:  # whatever the first token says
             self.challenged = True
             challenge = f'realm="{self.uri[1]}",nonce="{self.nonce}",charset=utf-8'
@@ -172,4 +172,6 @@ def _bytes(text: str) -> bytes:
 
 
 def _md5(data: bytes) -> bytes:
+    import hashlib
+
     return hashlib.md5(data, usedforsecurity=False).digest()

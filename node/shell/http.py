@@ -1,7 +1,6 @@
 """HTTP as a node serves it: one request per connection, parsed by h11."""
 
 import asyncio
-import hmac
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from ipaddress import ip_address
@@ -278,6 +277,8 @@ def _is_local(transport: Any) -> bool:
 
 def _has_token(request: h11.Request, token: str) -> bool:
     """Return whether the caller knows the lab's secret; never if there is none."""
+    import hmac
+
     shown = next((value for name, value in request.headers if name == TOKEN), b"")
     return bool(token) and hmac.compare_digest(shown, token.encode())
 

@@ -4,7 +4,6 @@ On an election connection the caller says who it is first, and logs in then.
 """
 
 import asyncio
-import secrets
 import socket
 from collections.abc import Callable
 from typing import Any
@@ -122,6 +121,8 @@ class _Accepting(_Login):
     def __init__(
         self, sockets: SaslSockets, factory: Factory, pending: "set[_Accepting]"
     ) -> None:
+        import secrets
+
         self.acceptor = Acceptor(sockets.logins.users, secrets.token_urlsafe(30), URI)
         super().__init__(sockets, PeerLogin(self.acceptor))
         self.factory = factory
@@ -212,6 +213,8 @@ class _Calling(_Login):
     """We called."""
 
     def __init__(self, sockets: SaslSockets) -> None:
+        import secrets
+
         logins = sockets.logins
         nonce = secrets.token_urlsafe(30)
         side = Caller(logins.user, logins.password, nonce, URI)

@@ -1,7 +1,6 @@
 """One node at work: a `Server` with real sockets, disks and clocks around it."""
 
 import asyncio
-import secrets
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from typing import Protocol
@@ -304,6 +303,8 @@ class Node:
 
     def nonce(self) -> str:
         """Return a word that nobody can guess."""
+        import secrets
+
         return secrets.token_urlsafe(30)
 
     def publish(self, published: Note, message_id: str = "") -> str:

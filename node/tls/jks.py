@@ -10,8 +10,6 @@ key is encrypted with a stream of SHA-1 blocks derived from password and salt; t
 plaintext is PKCS #8.  After sun.security.provider.JavaKeyStore and KeyProtector.
 """
 
-import hashlib
-import hmac
 import struct
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -39,6 +37,8 @@ class Entries(NamedTuple):
 
 def read_jks(data: bytes, password: str) -> Entries:
     """Parse a key store; KeyStoreError for a wrong password or a truncated file."""
+    import hmac
+
     body, digest = data[:-_DIGEST_BYTES], data[-_DIGEST_BYTES:]
     secret = password.encode("utf-16-be")
     if not hmac.compare_digest(_sha1(secret, _PHRASE, body), digest):
@@ -99,6 +99,8 @@ def _one(body: bytes, at: int, version: int) -> tuple[bytes, int]:
 
 def _reveal(hidden: bytes, secret: bytes) -> bytes:
     """Return the private key; `hidden` is an EncryptedPrivateKeyInfo in DER."""
+    import hmac
+
     _algorithm, sealed = (content for _, content in _der(next(_der(hidden))[1]))
     salt = sealed[:_DIGEST_BYTES]
     digest = sealed[-_DIGEST_BYTES:]
@@ -130,4 +132,6 @@ def _der(data: bytes) -> Iterator[tuple[int, bytes]]:
 
 
 def _sha1(*parts: bytes) -> bytes:
+    import hashlib
+
     return hashlib.sha1(b"".join(parts), usedforsecurity=False).digest()
