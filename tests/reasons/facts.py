@@ -74,7 +74,7 @@ class Facts:
         self.faults = {}
         self.record = None
         self.was_leading = False  # the node that the last record ended
-        self.logged_by = {}  # zxid: the nodes that have ever logged it
+        self.logged = []  # (server, first zxid, last zxid)
         self.session_servers = {}  # session: the server that it last connected to
         self.requests = {}  # zxid: the write that its leader proposed
 
@@ -98,7 +98,8 @@ class Facts:
         return any(f"{source}>{target}" in fault.links for fault in cuts)
 
     def copies(self, zxid):
-        return len(self.logged_by.get(zxid, set()) & self.voters)
+        holders = {sid for sid, first, last in self.logged if first <= zxid <= last}
+        return len(holders & self.voters)
 
     def zxids_of(self, label):
         """Return the writes that a caption may call `name=value`."""
@@ -112,9 +113,8 @@ class Facts:
         elif name == "SessionOpened":
             self.session_servers[event.session] = sid
         elif name == "TxnsLogged":
-            for zxid in self.requests:
-                if event.first <= zxid <= event.last:
-                    self.logged_by.setdefault(zxid, set()).add(sid)
+            # Under load, a follower may report this before the leader's proposal.
+            self.logged.append((sid, event.first, event.last))
 
     def take(self, record):
         self.record = record
