@@ -89,7 +89,7 @@ docs-site: $(READY)  ## build the manual as a site in build/docs; a broken link 
 	$(BIN)/mkdocs build
 
 pictures: $(DEV)  ## retake the screenshots in docs/pictures, and print the handouts
-	$(BIN)/python -m pytest -q --rewrite tests/browser -k "is_seen or chinese or handout"
+	$(BIN)/python -m pytest -q --rewrite tests/browser -k "screenshot or handout"
 	$(BIN)/python -m tests.browser.animation
 
 torture: $(DEV)  ## minutes of kills, partitions and pauses, and a table of figures
