@@ -42,14 +42,16 @@ def active(server: str) -> object:
         return json.load(answer)
 
 
-def test_a_name_that_is_not_ours_reads_no_secret(page: Page, server: str) -> None:
+def test_foreign_host_name_cannot_read_system_properties(
+    page: Page, server: str
+) -> None:
     page.open(f"http://localhost{server}/commands/system_properties")
     assert "zookeeper.quorumlab.lab" in page.evaluate(TEXT)
     page.open(f"http://evil.example{server}/commands/system_properties")
     assert page.evaluate(TEXT).startswith("under this name the server only tells")
 
 
-def test_no_page_injects_a_fault_not_even_of_our_own_name(
+def test_web_page_cannot_inject_a_fault_from_any_origin(
     page: Page, server: str
 ) -> None:
     for host in ("evil.example", "localhost", "127.0.0.1"):

@@ -12,7 +12,9 @@ pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(300)
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_nothing_serious_is_found(page: Page, scheme: str, lang: str) -> None:
+def test_axe_finds_no_serious_accessibility_violations(
+    page: Page, scheme: str, lang: str
+) -> None:
     page.prefer(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
     if lang == "zh":
         page.press("l")

@@ -12,7 +12,7 @@ from tests.unit.pictures.generated import big_run
 pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(300)]
 
 
-def test_a_big_run_is_opened_and_played(tmp_path: Path) -> None:
+def test_large_recording_opens_and_plays_without_errors(tmp_path: Path) -> None:
     run = big_run(25, 10_000)
     file = tmp_path / "big.html"
     file.write_text(html(run, whole(run), "en"), encoding="utf-8")

@@ -34,7 +34,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
-def test_a_class_s_grades_fit_and_the_moment_is_seen(
+def test_class_page_fits_the_window_in_screenshots(
     browser: Page,
     folder: Path,
     tmp_path: Path,

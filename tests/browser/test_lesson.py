@@ -41,7 +41,9 @@ def tap(link, **form):
         return json.load(reply)
 
 
-def test_phones_and_hands_are_counted_before_the_answer(browser, links, tmp_path):
+def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
+    browser, links, tmp_path
+):
     wall, link = links
     browser.renew()
     browser.size(1280, 720)
@@ -94,7 +96,7 @@ def test_thirty_submissions_make_a_class_page(cli, tmp_path):
 
 
 @pytest.mark.stories
-def test_slides_fit_in_large_type(browser, cli, tmp_path):
+def test_slides_fit_the_screen_in_a_large_font(browser, cli, tmp_path):
     file = tmp_path / "slides.html"
     cli.ok("ex", "present", "lesson", "-o", str(file))
     browser.renew()

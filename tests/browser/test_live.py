@@ -83,9 +83,7 @@ def command_ended(page: Page) -> str:
     return said
 
 
-def test_the_leader_is_killed_by_a_click_and_the_next_one_is_seen(
-    page: Page, cli: Cli
-) -> None:
+def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) -> None:
     click(page, "n2", "kill 2")
     page.until(f"{TIMELINE}.latest.leader === 3")
     page.until("document.querySelector('.server[data-key=n2]').dataset.state==='DOWN'")
@@ -99,7 +97,7 @@ def test_the_leader_is_killed_by_a_click_and_the_next_one_is_seen(
     assert "$ labctl start 2" in replay
 
 
-def test_it_plays_on_to_the_present(page: Page) -> None:
+def test_live_page_plays_new_events_up_to_the_latest(page: Page) -> None:
     for key in "-dd":  # as it opens
         page.press(key)
     click(page, "n2", "kill 2")
@@ -109,7 +107,9 @@ def test_it_plays_on_to_the_present(page: Page) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_it_is_seen(page: Page, cli: Cli, tmp_path: Path, lang: str) -> None:
+def test_live_page_screenshots_at_three_window_sizes(
+    page: Page, cli: Cli, tmp_path: Path, lang: str
+) -> None:
     if lang == "zh":
         if reason := chinese_missing():
             pytest.skip(reason)
@@ -147,7 +147,9 @@ def seen(page: Page, tmp_path: Path, name: str) -> None:
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-def test_axe_finds_nothing_serious(page: Page, scheme: str) -> None:
+def test_axe_finds_no_serious_violations_on_the_live_page(
+    page: Page, scheme: str
+) -> None:
     page.prefer(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
     load_axe(page)
     for _ in ("en", "zh"):
@@ -166,9 +168,7 @@ SMALL = """[...document.querySelectorAll('button:not(.link), select')]
   .map((it) => it.id || it.textContent)"""
 
 
-def test_an_exercise_is_read_predicted_done_and_checked(
-    browser: Page, cli: Cli
-) -> None:
+def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> None:
     cli.ok("down", "--yes")
     cli.ok("ex", "start", "kill-leader")
     cli.up()
@@ -201,7 +201,7 @@ def run(page: Page, *words: str) -> str:
     return command_ended(page)
 
 
-def test_one_goes_back_while_the_lab_goes_on_and_returns_to_now(
+def test_user_can_rewind_while_the_lab_runs_and_return_to_live(
     page: Page, cli: Cli
 ) -> None:
     page.press("Home")
@@ -219,7 +219,7 @@ def test_one_goes_back_while_the_lab_goes_on_and_returns_to_now(
     page.press("1")
 
 
-def test_a_view_that_is_left_before_it_came_harms_no_other(
+def test_switching_views_during_loading_does_not_break_either_view(
     page: Page, cli: Cli
 ) -> None:
     cli.ok("do", "create /logged 1")
@@ -229,9 +229,7 @@ def test_a_view_that_is_left_before_it_came_harms_no_other(
     page.until("quorumlab.stage.logRows.length")
 
 
-def test_what_is_far_behind_is_forgotten_and_loaded_on_demand(
-    page: Page, cli: Cli
-) -> None:
+def test_old_events_are_dropped_and_reloaded_on_demand(page: Page, cli: Cli) -> None:
     page.evaluate("void (quorumlab.limits.entries = 40)")
     cli.ok("do", "create /much 1")
     page.until(f"{TIMELINE}.first > 0 && {TIMELINE}.entries.length <= 40")
@@ -244,7 +242,7 @@ def test_what_is_far_behind_is_forgotten_and_loaded_on_demand(
     assert page.evaluate("quorumlab.player.timeline.latest.quorum")
 
 
-def test_it_comes_again_after_its_server_was_away(browser: Page, cli: Cli) -> None:
+def test_page_reconnects_after_the_web_server_restarts(browser: Page, cli: Cli) -> None:
     with served(cli) as web:
         watch(browser, web)
     browser.until("document.body.dataset.status === 'lost'")
@@ -259,7 +257,7 @@ def test_it_comes_again_after_its_server_was_away(browser: Page, cli: Cli) -> No
     assert refused == []
 
 
-def test_a_link_is_cut_by_a_click_and_healed_by_another(page: Page) -> None:
+def test_link_can_be_cut_and_healed_by_clicking(page: Page) -> None:
     click(page, "l1-3", "cut 1-3")
     page.until("quorumlab.player.timeline.latest.faults.length === 1")
     page.until("document.querySelectorAll('.link.fault.cut').length === 1")
@@ -270,7 +268,7 @@ def test_a_link_is_cut_by_a_click_and_healed_by_another(page: Page) -> None:
     command_ended(page)
 
 
-def test_messages_are_delivered_by_hand(page: Page, cli: Cli) -> None:
+def test_held_messages_can_be_delivered_by_clicking(page: Page, cli: Cli) -> None:
     with silent_client(cli, 2) as client:
         page.evaluate("void quorumlab.run(['step', '0'])")
         command_ended(page)
@@ -288,7 +286,7 @@ def test_messages_are_delivered_by_hand(page: Page, cli: Cli) -> None:
         assert b"/stepped" in client.hear_reply("create")
 
 
-def test_a_client_asks_a_server_of_ones_choice(page: Page) -> None:
+def test_client_command_is_sent_to_the_selected_server(page: Page) -> None:
     page.evaluate("document.querySelector('#controls select').value = '3'")
     page.evaluate("document.querySelector('#controls input').value = 'create /typed 7'")
     page.evaluate("document.querySelector('#controls form').requestSubmit()")
@@ -296,7 +294,9 @@ def test_a_client_asks_a_server_of_ones_choice(page: Page) -> None:
     page.until(narrated("/typed"))
 
 
-def test_a_class_watches_and_touches_nothing(browser: Page, cli: Cli) -> None:
+def test_read_only_page_has_no_controls_and_rejects_commands(
+    browser: Page, cli: Cli
+) -> None:
     with served(cli, "--read-only") as web:
         watch(browser, web)
         assert browser.evaluate("!document.querySelector('#controls, .move')")
@@ -305,7 +305,7 @@ def test_a_class_watches_and_touches_nothing(browser: Page, cli: Cli) -> None:
         assert browser.evaluate(post) == 403
 
 
-def test_the_page_keeps_what_it_saw_when_the_lab_is_gone(
+def test_page_keeps_its_timeline_after_the_lab_is_removed(
     browser: Page, cli: Cli
 ) -> None:
     with served(cli) as web:

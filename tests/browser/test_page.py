@@ -69,7 +69,7 @@ def caption(page: Page) -> str:
     return page.evaluate(text_of("#caption h2"))
 
 
-def test_it_plays_and_steps_back_by_keyboard_alone(page: Page) -> None:
+def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
     assert page.evaluate(POSITION) > 250, "it opens at the end"
     page.press("Home")
     assert page.evaluate(POSITION) == 0
@@ -91,7 +91,7 @@ def test_it_plays_and_steps_back_by_keyboard_alone(page: Page) -> None:
     page.until("document.getElementById('view-diagram').scrollTop > 300")
 
 
-def test_back_is_the_same_scene_as_forwards(page: Page) -> None:
+def test_seeking_backwards_and_forwards_shows_the_same_scenes(page: Page) -> None:
     differ = page.evaluate(
         """(() => {
           const { player, stage } = quorumlab;
@@ -105,7 +105,7 @@ def test_back_is_the_same_scene_as_forwards(page: Page) -> None:
     assert differ == 0
 
 
-def test_the_log_comparison_shows_a_write_that_was_doomed_and_fell_off(
+def test_log_view_shows_an_uncommitted_write_being_truncated(
     page: Page,
 ) -> None:
     page.press("3")
@@ -130,14 +130,14 @@ def test_the_language_can_be_changed(page: Page) -> None:
     assert page.evaluate(text_of("#verdict")) == "客户端只能等待"
 
 
-def test_what_happens_is_said_aloud_and_everything_has_a_name(page: Page) -> None:
+def test_captions_are_announced_and_controls_have_accessible_names(page: Page) -> None:
     controls = page.controls()
     assert len(controls) > 25
     assert [role for role, name in controls if not name.strip()] == []
     assert page.evaluate("document.getElementById('caption').ariaLive") == "polite"
 
 
-def test_each_depth_adds_detail(page: Page) -> None:
+def test_each_detail_level_shows_more_information(page: Page) -> None:
     page.evaluate(f"{PLAYER}.seek(200)")
     for shown in ([], ["0x1"], ["0x1", ".py:"]):
         words = page.evaluate("document.body.innerText")
@@ -145,7 +145,7 @@ def test_each_depth_adds_detail(page: Page) -> None:
         page.press("d")
 
 
-def test_no_vote_is_drawn_to_a_server_that_is_gone(page: Page) -> None:
+def test_no_vote_is_drawn_to_a_server_that_is_down(page: Page) -> None:
     page.press("d")
     states = page.evaluate(
         """quorumlab.player.timeline.stops(2).flatMap((stop) => {
@@ -179,7 +179,7 @@ def test_every_view_shows_five_servers(page: Page, tmp_path: Path, size: str) ->
         assert page.evaluate(f"{view}.scrollWidth <= {view}.clientWidth"), name
 
 
-def test_a_moment_can_be_linked_to(page: Page) -> None:
+def test_url_fragment_opens_the_page_at_an_event(page: Page) -> None:
     page.evaluate("location.hash = '#seq=118'")
     page.until(f"{POSITION} === 118")
     page.press("d")
@@ -188,7 +188,7 @@ def test_a_moment_can_be_linked_to(page: Page) -> None:
     page.until(in_sight("#cursor-line", "#view-diagram"))
 
 
-def test_a_message_can_be_pointed_at(page: Page) -> None:
+def test_clicking_a_message_arrow_highlights_it(page: Page) -> None:
     page.press("2")
     page.until(count("#view-diagram .arrow.sync"))
     page.evaluate(
@@ -200,7 +200,7 @@ def test_a_message_can_be_pointed_at(page: Page) -> None:
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("name", SIZES)
-def test_it_fits_its_window_and_is_seen(
+def test_page_fits_the_window_in_screenshots(
     page: Page, name: str, scheme: str, tmp_path: Path
 ) -> None:
     wide, _ = SIZES[name]
@@ -219,7 +219,9 @@ def test_it_fits_its_window_and_is_seen(
 
 
 @pytest.mark.chinese
-def test_chinese_is_drawn_and_fits(page: Page, tmp_path: Path) -> None:
+def test_chinese_text_renders_and_fits_in_the_screenshot(
+    page: Page, tmp_path: Path
+) -> None:
     page.press("l")
     page.evaluate("location.hash = '#seq=262'")
     page.until(f"{POSITION} === 262")
@@ -261,7 +263,7 @@ def shown_in(tmp_path: Path) -> Path:
 
 
 @pytest.mark.parametrize("sheet", ["pages/base.css", "stage/diagram.css"])
-def test_text_stands_out_in_light_and_dark(sheet: str) -> None:
+def test_text_has_enough_contrast_in_light_and_dark_themes(sheet: str) -> None:
     css = (STYLES / sheet).read_text(encoding="utf-8")
     root = r"(?::root|\.spacetime) \{([^}]*--paper[^}]*)\}"
     themes = [dict(_colours(found)) for found in re.findall(root, css)]
@@ -293,7 +295,7 @@ def _light(colour: str) -> float:
     return 0.2126 * linear[0] + 0.7152 * linear[1] + 0.0722 * linear[2]
 
 
-def test_a_server_is_updated_in_place(page: Page) -> None:
+def test_server_elements_are_reused_when_seeking(page: Page) -> None:
     page.evaluate("void (window.cards = [...document.querySelectorAll('.server')])")
     page.press("Home")
     page.press("End")

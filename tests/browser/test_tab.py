@@ -69,7 +69,7 @@ def test_every_story_is_played_by_clicks(browser, size, lang, url, tmp_path):
         assert reader.page.evaluate("document.body.dataset.screen") != "stories"
 
 
-def test_a_story_continues_in_the_lab_and_back_returns_to_it(reader, url):
+def test_story_continues_in_the_lab_and_the_back_button_returns_to_it(reader, url):
     reader.visit(f"{url}#story=1")  # as a released site wrote it
     assert answer(reader, 1) == [
         "The leader, n2, is down.",
@@ -121,7 +121,7 @@ def test_the_course_is_done_by_clicking_its_commands(reader):
         assert clicked == [line[2:] for line in lines if line.startswith("$ ")]
 
 
-def test_exercises_end_in_submissions_that_a_machine_marks_alike(reader):
+def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
     reader.click("#to-lab")
     reader.click("#tab-exercises")
     assert reader.texts(".exercise[data-id=ours]"), "the teacher's own"
@@ -156,7 +156,7 @@ def test_exercises_end_in_submissions_that_a_machine_marks_alike(reader):
         reader.click("#ex-all")
 
 
-def test_every_verb_runs_and_the_terminal_completes_colours_and_asks(reader):
+def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.click("#to-lab")
     reader.type("labctl kill l", "Tab")
     reader.page.press("Enter")
@@ -183,7 +183,7 @@ def test_every_verb_runs_and_the_terminal_completes_colours_and_asks(reader):
 
 
 @pytest.mark.parametrize("browsers", [BROWSERS, BROWSERS[::-1]], ids="-".join)
-def test_a_link_opens_the_same_run_in_the_other_browser(browsers, url, tmp_path):
+def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_path):
     with reading(browsers[0], tmp_path) as reader:
         reader.visit(f"{url}#seed=11&do=up+--nodes+5")
         for line in ('do "create /a <img/src=x>&é"', "chaos --seed 3 --for 10s"):
@@ -201,7 +201,7 @@ def test_a_link_opens_the_same_run_in_the_other_browser(browsers, url, tmp_path)
 
 
 @pytest.mark.parametrize("browser", BROWSERS)
-def test_a_reopened_tab_finds_its_lab_even_offline(browser, site, tmp_path):
+def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
     with reading(browser, tmp_path) as reader:
         with hosted(site) as url:
             reader.visit(url)
@@ -248,7 +248,7 @@ def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
 
 
 @pytest.mark.parametrize("browser", BROWSERS)
-def test_a_single_file_opens_without_a_server(browser, site, tmp_path):
+def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
     file = tmp_path / "lab.html"
     file.write_bytes(build.single_file(next(site.glob("*.bin")).read_bytes(), "en"))
     assert file.stat().st_size < 20e6
@@ -258,7 +258,7 @@ def test_a_single_file_opens_without_a_server(browser, site, tmp_path):
         assert "leader n3" in reader.type("kill leader")
 
 
-def test_it_is_served_at_once(tmp_path):
+def test_site_serve_option_hosts_a_working_lab(tmp_path):
     for cli in labs(tmp_path / "home"):
         process = cli.popen("site", "--serve", "--port", str(cli.base_port + 390))
         try:
@@ -272,7 +272,7 @@ def test_it_is_served_at_once(tmp_path):
             process.communicate()
 
 
-def test_a_site_in_which_commands_fail_is_not_written(tmp_path, monkeypatch):
+def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
     broken = tmp_path / "cloudpickle"
     broken.mkdir()
     (broken / "__init__.py").write_text("raise ImportError('too old for this Python')")
@@ -285,7 +285,7 @@ def test_a_site_in_which_commands_fail_is_not_written(tmp_path, monkeypatch):
     assert not (tmp_path / "lab").exists()
 
 
-def test_the_page_asks_for_a_name_and_before_a_forfeit(url, tmp_path):
+def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up")
         reader.click("#tab-exercises")
@@ -305,7 +305,7 @@ def test_the_page_asks_for_a_name_and_before_a_forfeit(url, tmp_path):
         assert "locked" in reader.output
 
 
-def test_a_failed_command_gets_no_tick(url, tmp_path):
+def test_failed_command_is_not_marked_as_done(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up&do=down+--yes")
         reader.click("#tab-exercises")
@@ -359,7 +359,7 @@ def test_console_errors_reach_the_tests(browser, tmp_path):
         reader.page.open(url)
 
 
-def test_the_stories_need_no_python(site, tmp_path):
+def test_stories_play_when_the_python_runtime_fails_to_load(site, tmp_path):
     shutil.copytree(site, tmp_path / "lab", ignore=shutil.ignore_patterns("*.bin"))
     with hosted(tmp_path / "lab") as url, reading("chromium", tmp_path) as reader:
         reader.page.open(url)
@@ -378,7 +378,7 @@ DOCUMENTED = {
 @pytest.mark.chinese
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("browser", BROWSERS)
-def test_it_fits_is_accessible_and_is_seen(browser, scheme, url, tmp_path):
+def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path):
     def look(moment: str, command: str = "") -> None:
         for ending in ("", ".zh"):
             page.size(*SIZES["wide"])

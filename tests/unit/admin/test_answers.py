@@ -55,7 +55,7 @@ def look(tmp_path: Path) -> Look:
         ),
     ],
 )
-def test_what_zookeeper_itself_asks_is_answered_whatever_the_whitelist_says(
+def test_four_letter_word_whitelist_always_allows_built_in_commands(
     look: Look, lines: list[str], answered: set[str]
 ) -> None:
     words = FourLetterWords(look(*lines))
@@ -64,7 +64,7 @@ def test_what_zookeeper_itself_asks_is_answered_whatever_the_whitelist_says(
         assert (words.answer(word) == refusal.encode()) is (word not in answered)
 
 
-def test_a_server_that_reads_only_says_so(look: Look) -> None:
+def test_srvr_and_stat_report_read_only_mode(look: Look) -> None:
     view = look("readonlymode.enabled=true", "4lw.commands.whitelist=stat")
     words = FourLetterWords(view)
     assert b"READ-ONLY" not in words.answer("srvr")
@@ -85,13 +85,13 @@ def test_a_server_that_reads_only_says_so(look: Look) -> None:
         ("nosuch", "nosuch"),
     ],
 )
-def test_an_alias_is_answered_by_the_commands_first_name(
+def test_alias_response_uses_the_primary_command_name(
     look: Look, name: str, first: str
 ) -> None:
     assert Commands(look()).run(name, {})["command"] == first
 
 
-def test_a_ping_hides_no_request() -> None:
+def test_ping_does_not_overwrite_the_last_cxid_in_cons() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.EXISTS, reading("/"), xid=5)
@@ -101,7 +101,7 @@ def test_a_ping_hides_no_request() -> None:
     assert "lcxid=0x5," in line
 
 
-def test_slow_disks_and_reading_only_are_told(look: Look) -> None:
+def test_srvr_reports_slow_fsyncs_and_read_only_mode(look: Look) -> None:
     view = look()
     commands = Commands(view)
     said = commands.run("srvr", {})
@@ -114,7 +114,7 @@ def test_slow_disks_and_reading_only_are_told(look: Look) -> None:
     assert said["server_stats"]["fsync_threshold_exceed_count"] == 1
 
 
-def test_who_serves_nobody_is_not_ok(look: Look) -> None:
+def test_commands_report_an_error_when_not_serving(look: Look) -> None:
     view = look()
     view.node.service.stop()
     commands = Commands(view)

@@ -16,7 +16,7 @@ def test_recovery_takes_the_whole_log_as_committed() -> None:
     assert not it.needs_tree
 
 
-def test_the_window_is_five_hundred_long() -> None:
+def test_commit_window_keeps_500_transactions() -> None:
     it = History()
     for zxid in range(1, 503):
         it.committed([(zxid, ENTRY)])
@@ -24,21 +24,21 @@ def test_the_window_is_five_hundred_long() -> None:
     assert it.window == (3, 502)
 
 
-def test_as_many_are_remembered_as_zoo_cfg_says() -> None:
+def test_commit_window_size_is_configurable() -> None:
     it = History(window=2)
     for zxid in range(1, 6):
         it.committed([(zxid, ENTRY)])
     assert it.window == (4, 5)
 
 
-def test_what_is_behind_a_zxid_comes_oldest_first() -> None:
+def test_transactions_after_a_zxid_are_returned_oldest_first() -> None:
     it = history(3, 4, 5)
     assert [zxid for zxid, _ in it.after(3)] == [4, 5]
     assert [zxid for zxid, _ in it.after(2)] == [3, 4, 5]
     assert it.after(5) == ()
 
 
-def test_a_cut_is_remembered_again_if_the_disk_could_not_do_it() -> None:
+def test_failed_truncation_can_be_undone() -> None:
     it = history(3, 4, 5, 6)
     it.last_zxid = 7  # logged, not committed
     tail = it.cut(4)
@@ -48,7 +48,7 @@ def test_a_cut_is_remembered_again_if_the_disk_could_not_do_it() -> None:
     assert [zxid for zxid, _ in it.recent] == [3, 4, 5, 6]
 
 
-def test_a_whole_tree_makes_the_window_empty() -> None:
+def test_snapshot_replacement_empties_the_commit_window() -> None:
     it = history(3, 4)
     it.needs_tree = True
     it.replace(9)

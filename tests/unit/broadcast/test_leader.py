@@ -42,7 +42,7 @@ def lost(effects: list[do.Effect]) -> list[tuple[int, str]]:
 # --- the phases and their time ------------------------------------------------------
 
 
-def test_it_waits_initlimit_for_a_majority_and_ticks_in_halves() -> None:
+def test_leader_starts_the_init_limit_and_half_tick_timers() -> None:
     it = Leading()
     assert timers(it.opening) == {"init": 20_000, "tick": 1000}
     assert events(PhaseChanged, it.opening) == [PhaseChanged("LEADING", "discovery", 0)]
@@ -70,7 +70,9 @@ def test_each_phase_gets_its_own_initlimit() -> None:
     ("steps", "why"),
     [(0, "no-epoch-quorum"), (1, "no-epoch-acks"), (2, "no-newleader-quorum")],
 )
-def test_without_a_majority_in_time_it_steps_down(steps: int, why: str) -> None:
+def test_leader_steps_down_without_a_majority_within_init_limit(
+    steps: int, why: str
+) -> None:
     it = Leading(voters=5)
     if steps:
         it.meet(2)
@@ -85,7 +87,7 @@ def test_without_a_majority_in_time_it_steps_down(steps: int, why: str) -> None:
     assert events(LeadershipLost, effects) == [LeadershipLost(why, have, 3)]
 
 
-def test_alone_it_is_its_own_majority() -> None:
+def test_single_voter_serves_immediately() -> None:
     it = Leading(voters=1)
     assert of(do.Serve, it.opening) == [do.Serve("LEADING", 1)]
     assert of(do.SaveEpoch, it.opening) == [
@@ -98,7 +100,7 @@ def test_alone_it_is_its_own_majority() -> None:
 # --- which epoch -------------------------------------------------------------------
 
 
-def test_the_epoch_is_newer_than_all_that_were_accepted() -> None:
+def test_new_epoch_exceeds_every_accepted_epoch() -> None:
     it = Leading(voters=5, history=History(accepted_epoch=4))
     it.meet(2, accepted=7)
     assert it.leader.epoch == 0
@@ -106,7 +108,7 @@ def test_the_epoch_is_newer_than_all_that_were_accepted() -> None:
     assert it.leader.epoch == it.leader.history.accepted_epoch == 8
 
 
-def test_an_observers_report_counts_for_the_number_and_not_for_the_majority() -> None:
+def test_observer_epoch_raises_the_new_epoch_but_does_not_count_for_quorum() -> None:
     it = Leading(voters=3, observers=1)
     joined = it.meet(4, accepted=7)
     assert events(LearnerJoined, joined) == [LearnerJoined(4, True, 7)]
@@ -116,7 +118,7 @@ def test_an_observers_report_counts_for_the_number_and_not_for_the_majority() ->
     assert sent(named, 4) == sent(named, 2) == [("LEADERINFO", make_zxid(8, 0))]
 
 
-def test_who_is_connected_and_has_said_nothing_does_not_count() -> None:
+def test_connected_learner_does_not_count_before_followerinfo() -> None:
     it = Leading()
     it.leader.handle(on.LinkUp(2))
     it.leader.handle(on.LinkUp(3))
@@ -125,9 +127,7 @@ def test_who_is_connected_and_has_said_nothing_does_not_count() -> None:
 
 
 @pytest.mark.parametrize(("ahead", "refused"), [(0, False), (1, True)])
-def test_an_epoch_that_no_ensemble_reaches_is_refused(
-    ahead: int, *, refused: bool
-) -> None:
+def test_accepted_epoch_too_far_ahead_is_rejected(ahead: int, *, refused: bool) -> None:
     it = Leading(history=History(accepted_epoch=2))
     epoch = 2 + EPOCHS_AHEAD_MAX + ahead
     assert EPOCHS_AHEAD_MAX == 65_536
@@ -145,14 +145,14 @@ def test_a_negative_epoch_is_refused() -> None:
 
 
 @pytest.mark.parametrize(("accepted", "named"), [(0, EPOCH_MAX), (1, 0)])
-def test_the_last_epoch_is_named_and_none_after_it(accepted: int, named: int) -> None:
+def test_leader_steps_down_when_epochs_are_exhausted(accepted: int, named: int) -> None:
     it = Leading(history=History(accepted_epoch=EPOCH_MAX - 1 + accepted))
     effects = it.meet(2)
     assert it.leader.epoch == named
     assert stepped_down(effects) == ([] if named else [NO_EPOCH_LEFT])
 
 
-def test_who_had_promised_the_epoch_before_is_not_counted_again() -> None:
+def test_repeated_ackepoch_does_not_count_for_quorum() -> None:
     it = Leading()
     it.meet(2)
     effects = it.ack_epoch(2, current=-1)
@@ -164,7 +164,7 @@ def test_who_had_promised_the_epoch_before_is_not_counted_again() -> None:
 
 
 @pytest.mark.parametrize("data", [None, b"", bytes(3), bytes(5)])
-def test_an_ack_of_an_epoch_must_name_one(data: bytes | None) -> None:
+def test_ackepoch_without_an_epoch_is_rejected(data: bytes | None) -> None:
     it = Leading()
     it.meet(2)
     with pytest.raises(ProtocolViolation, match="ACKEPOCH without an epoch"):
@@ -175,7 +175,7 @@ def test_an_ack_of_an_epoch_must_name_one(data: bytes | None) -> None:
     ("current", "last", "ahead"),
     [(1, 0, True), (0, 6, True), (0, 5, False), (0, 4, False)],
 )
-def test_a_follower_ahead_of_the_leader_ends_its_link(
+def test_follower_ahead_of_the_leader_is_rejected(
     current: int, last: int, *, ahead: bool
 ) -> None:
     it = Leading(history=History(5))
@@ -191,7 +191,7 @@ def test_a_follower_ahead_of_the_leader_ends_its_link(
 # --- synchronization --------------------------------------------------------------
 
 
-def test_a_newcomer_gets_what_is_in_flight_and_a_newleader_with_the_list() -> None:
+def test_joining_follower_gets_newleader_and_the_pending_proposals() -> None:
     it = Leading(observers=1).serve(2)
     (first,) = it.propose()
     it.meet(3)
@@ -206,7 +206,7 @@ def test_a_newcomer_gets_what_is_in_flight_and_a_newleader_with_the_list() -> No
     assert [kind for kind, _ in sent(it.ack_epoch(4))] == ["DIFF", "NEWLEADER"]
 
 
-def test_newleader_follows_the_commits_that_a_tree_may_hold():
+def test_newleader_is_sent_only_after_the_snapshot_transfer():
     it = Leading(observers=1).serve(2)
     it.leader.history.sends_tree = True
     (first,) = it.propose()
@@ -227,7 +227,7 @@ def test_newleader_follows_the_commits_that_a_tree_may_hold():
     assert sent(it.ack(2, first + 1), 3) == [("COMMIT", first + 1)]
 
 
-def test_what_was_decided_for_a_learner_is_told() -> None:
+def test_sync_decision_is_reported_as_an_event() -> None:
     recent = [(make_zxid(1, n), ENTRY) for n in (4, 5, 6)]
     it = Leading(history=History(make_zxid(1, 6), 1, 1, recent))
     it.meet(2)
@@ -243,7 +243,7 @@ def test_what_was_decided_for_a_learner_is_told() -> None:
     ]
 
 
-def test_what_a_learner_was_brought_counts_as_acked_with_newleader() -> None:
+def test_newleader_ack_also_acks_the_synced_transactions() -> None:
     """Its ACK of NEWLEADER says that its disk holds all that came before it."""
     it = Leading(voters=3).serve(2)
     zxids = it.propose(2)
@@ -257,7 +257,7 @@ def test_what_a_learner_was_brought_counts_as_acked_with_newleader() -> None:
     assert it.ack(3, zxids[0]) == []
 
 
-def test_an_ack_before_that_of_newleader_counts_together_with_it() -> None:
+def test_early_ack_is_counted_when_newleader_is_acked() -> None:
     """Java acks what it logs of a DIFF as soon as it is on disk."""
     it = Leading().serve(2)
     (zxid,) = it.propose()
@@ -271,7 +271,9 @@ def test_an_ack_before_that_of_newleader_counts_together_with_it() -> None:
 
 
 @pytest.mark.parametrize("synced", [False, True])
-def test_an_ack_of_the_epoch_hides_no_other_that_comes_with_it(*, synced: bool) -> None:
+def test_epoch_ack_does_not_mask_a_proposal_ack_in_the_same_batch(
+    *, synced: bool
+) -> None:
     """The answers to NEWLEADER and UPTODATE name the epoch's beginning."""
     it = Leading().serve(2)
     (zxid,) = it.propose()
@@ -284,7 +286,7 @@ def test_an_ack_of_the_epoch_hides_no_other_that_comes_with_it(*, synced: bool) 
     assert ("COMMIT", zxid) in sent(it.leader.handle(on.Received(3, acks)), 3)
 
 
-def test_java_acks_transactions_of_its_sync_after_newleader_too() -> None:
+def test_acks_of_synced_transactions_after_newleader_are_tolerated() -> None:
     history = History()
     history.last_zxid = make_zxid(1, 3)
     history.current_epoch = history.accepted_epoch = 1
@@ -301,7 +303,7 @@ def test_java_acks_transactions_of_its_sync_after_newleader_too() -> None:
 # --- signs of life ------------------------------------------------------------------
 
 
-def test_who_only_connects_is_cut_off_after_both_limits() -> None:
+def test_idle_connection_is_closed_after_init_limit_plus_sync_limit() -> None:
     it = Leading().serve(2)
     it.leader.handle(on.LinkUp(3))
     assert of(do.HangUp, it.half_ticks(2 * 15 + 1, 2)) == []
@@ -314,7 +316,7 @@ def test_a_silent_follower_is_cut_off_after_synclimit() -> None:
     assert lost(it.half_ticks(1, 2, 3)) == [(4, "silent")]
 
 
-def test_who_acked_newleader_early_gets_synclimit_from_uptodate_on() -> None:
+def test_sync_limit_starts_at_uptodate_for_an_early_learner() -> None:
     it = Leading(voters=5)
     for sid in (2, 3):
         it.meet(sid)
@@ -327,7 +329,7 @@ def test_who_acked_newleader_early_gets_synclimit_from_uptodate_on() -> None:
     assert lost(it.half_ticks(4, 3)) == [(2, "silent")]
 
 
-def test_a_piece_of_a_tree_on_its_way_is_a_sign_of_life() -> None:
+def test_snapshot_progress_resets_the_learner_timeout() -> None:
     it = Leading().serve(2)
     it.meet(3)
     it.half_ticks(20, 2)
@@ -337,7 +339,9 @@ def test_a_piece_of_a_tree_on_its_way_is_a_sign_of_life() -> None:
 
 
 @pytest.mark.parametrize(("half_ticks", "bears"), [(0, 11), (2, 11), (3, 10)])
-def test_who_pings_and_never_acks_is_cut_off(half_ticks: int, bears: int) -> None:
+def test_follower_that_pings_but_never_acks_is_disconnected(
+    half_ticks: int, bears: int
+) -> None:
     """Its disk hangs: what it does not ack keeps everybody's memory waiting."""
     it = Leading(voters=5).serve(2, 3, 4)
     it.half_ticks(half_ticks, 2, 3, 4)
@@ -351,7 +355,7 @@ def test_who_pings_and_never_acks_is_cut_off(half_ticks: int, bears: int) -> Non
     assert passed == bears
 
 
-def test_who_got_uptodate_behind_a_proposal_has_a_tick_more_to_ack_it() -> None:
+def test_newly_synced_follower_gets_an_extra_tick_to_ack() -> None:
     it = Leading(voters=5).serve(2, 3)
     (zxid,) = it.propose()
     it.ack(2, zxid)
@@ -362,7 +366,7 @@ def test_who_got_uptodate_behind_a_proposal_has_a_tick_more_to_ack_it() -> None:
     assert lost(it.half_ticks(1, 2, 3, 4)) == [(4, "silent")]
 
 
-def test_without_a_living_majority_it_steps_down() -> None:
+def test_leader_steps_down_when_the_majority_goes_silent() -> None:
     it = Leading().serve(2, 3)
     assert stepped_down(it.half_ticks(2 * 5 + 1)) == []
     effects = it.half_ticks(1)
@@ -372,7 +376,7 @@ def test_without_a_living_majority_it_steps_down() -> None:
     assert (event.synced, event.need) == ((1,), 2)
 
 
-def test_a_lost_follower_is_told_with_who_is_left() -> None:
+def test_learner_lost_event_reports_the_remaining_voters() -> None:
     it = Leading(voters=3, observers=1).serve(2, 3, 4)
     effects = it.leader.handle(on.LinkDown(3, "closed"))
     assert events(LearnerLost, effects) == [LearnerLost(3, False, "closed", 2, 2, 3)]
@@ -381,7 +385,7 @@ def test_a_lost_follower_is_told_with_who_is_left() -> None:
     assert it.leader.handle(on.LinkDown(4, "closed")) == []
 
 
-def test_pings_go_to_everybody_in_broadcast_twice_a_tick() -> None:
+def test_synced_learners_are_pinged_twice_per_tick() -> None:
     it = Leading(observers=1)
     assert sent(it.half_ticks(2)) == []
     it.serve(2, 4)
@@ -396,7 +400,7 @@ def test_pings_go_to_everybody_in_broadcast_twice_a_tick() -> None:
 # --- two links with one sid -----------------------------------------------------------
 
 
-def test_a_claim_is_welcome_once_the_older_link_was_silent_for_a_tick() -> None:
+def test_duplicate_sid_replaces_a_connection_silent_for_a_tick() -> None:
     it = Leading().serve(2, 3)
     assert it.meet(3, link=9) == []
     assert of(do.HangUp, it.half_ticks(2, 2)) == []
@@ -408,7 +412,7 @@ def test_a_claim_is_welcome_once_the_older_link_was_silent_for_a_tick() -> None:
     assert it.leader.learners[9].stage is Stage.KNOWN
 
 
-def test_a_claim_is_refused_if_the_older_link_lives() -> None:
+def test_duplicate_sid_is_rejected_while_the_old_connection_is_active() -> None:
     it = Leading().serve(2, 3)
     it.half_ticks(4, 2, 3)
     it.meet(3, link=9)

@@ -20,14 +20,14 @@ from tests.unit.effects import of
 # --- proposals, acks, syncs ----------------------------------------------------------
 
 
-def test_an_ack_of_what_was_never_proposed_is_refused() -> None:
+def test_ack_of_an_unproposed_zxid_is_rejected() -> None:
     it = Leading().serve(2)
     (zxid,) = it.propose()
     with pytest.raises(ProtocolViolation, match="never proposed"):
         it.ack(2, zxid + 1)
 
 
-def test_a_majority_of_disks_commits_in_order() -> None:
+def test_proposals_commit_in_order_once_a_majority_acks() -> None:
     it = Leading(observers=1).serve(2, 3, 4)
     first, second = it.propose(2)
     assert it.leader.tail[0][0] == first
@@ -41,7 +41,7 @@ def test_a_majority_of_disks_commits_in_order() -> None:
     assert it.leader.tail == ()
 
 
-def test_the_own_disks_mark_never_goes_back() -> None:
+def test_leader_own_ack_never_moves_backwards() -> None:
     it = Leading().serve(2)
     first, second = it.propose(2)
     it.leader.handle(on.OwnAck(second))
@@ -62,7 +62,7 @@ def sync_asked(it: Leading, link: int) -> list[do.Effect]:
     return it.hear(link, PacketType.REQUEST, -1, asked)
 
 
-def test_a_sync_waits_for_all_that_was_proposed_before_it() -> None:
+def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
     it = Leading().serve(2)
     first, second = it.propose(2)
     assert it.leader.handle(on.SyncAsked()) == []
@@ -89,7 +89,7 @@ def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
     assert sent(it.ack(2, second)) == [("COMMIT", second), ("SYNC", 0)]
 
 
-def test_the_first_link_is_not_mistaken_for_the_leaders_own_clients() -> None:
+def test_sync_from_link_1_is_not_treated_as_a_local_sync() -> None:
     it = Leading()
     it.meet(2, link=1)
     it.ack_epoch(2, link=1)
@@ -115,7 +115,7 @@ def test_sessions_are_touched_and_revalidated() -> None:
     ]  # fmt: skip
 
 
-def test_what_no_learner_sends_is_refused() -> None:
+def test_unexpected_packet_from_a_learner_is_rejected() -> None:
     it = Leading().serve(2)
     with pytest.raises(ProtocolViolation, match="from a learner"):
         it.hear(2, PacketType.PROPOSAL, 0)
@@ -124,7 +124,7 @@ def test_what_no_learner_sends_is_refused() -> None:
         it.hear(3, PacketType.ACK, 0)
 
 
-def test_the_last_counter_of_an_epoch_is_not_given_out() -> None:
+def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:
     it = Leading().serve(2)
     it.leader.agreement.last_zxid = make_zxid(1, 0xFFFFFFFD)
     it.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFE), ENTRY)]))
@@ -133,7 +133,7 @@ def test_the_last_counter_of_an_epoch_is_not_given_out() -> None:
     assert of(do.Append, effects) == []
 
 
-def test_a_zxid_out_of_turn_is_our_own_bug() -> None:
+def test_proposing_a_zxid_out_of_order_fails_an_assertion() -> None:
     it = Leading().serve(2)
     with pytest.raises(AssertionError):
         it.leader.handle(on.Propose([(make_zxid(1, 2), ENTRY)]))

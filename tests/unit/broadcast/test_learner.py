@@ -23,7 +23,7 @@ from tests.unit.effects import events, of, timers
 # --- the call --------------------------------------------------------------
 
 
-def test_it_calls_the_leader_and_ticks_in_halves() -> None:
+def test_learner_connects_to_the_leader_and_starts_the_half_tick_timer() -> None:
     it = Following()
     assert of(do.Dial, it.opening) == [do.Dial(3)]
     assert timers(it.opening) == {"tick": 1000}
@@ -32,7 +32,7 @@ def test_it_calls_the_leader_and_ticks_in_halves() -> None:
     assert timers(it.learner.handle(TICK)) == {"tick": 1000}
 
 
-def test_it_tries_five_times_with_growing_pauses() -> None:
+def test_learner_tries_to_connect_five_times_with_backoff() -> None:
     it = Following()
     failed = on.DialFailed("host", 2888, "refused")
     pauses = []
@@ -49,7 +49,7 @@ def test_it_tries_five_times_with_growing_pauses() -> None:
     assert of(do.Abandon, effects) == [do.Abandon("leader-lost")]
 
 
-def test_a_redial_timer_after_the_call_is_left_over() -> None:
+def test_reconnect_timer_is_ignored_once_connected() -> None:
     it = Following()
     it.learner.handle(on.DialFailed("host", 2888, "refused"))
     it.learner.handle(on.LinkUp(UP))
@@ -59,7 +59,9 @@ def test_a_redial_timer_after_the_call_is_left_over() -> None:
 @pytest.mark.parametrize(
     ("observer", "kind"), [(False, "FOLLOWERINFO"), (True, "OBSERVERINFO")]
 )
-def test_it_introduces_itself(kind: str, *, observer: bool) -> None:
+def test_learner_sends_its_accepted_epoch_on_connecting(
+    kind: str, *, observer: bool
+) -> None:
     it = Following(History(accepted_epoch=4), observer=observer)
     effects = it.learner.handle(on.LinkUp(UP))
     assert sent(effects, UP) == [(kind, z(4, 0))]
@@ -69,7 +71,7 @@ def test_it_introduces_itself(kind: str, *, observer: bool) -> None:
 # --- which epoch -----------------------------------------------------------
 
 
-def test_it_promises_on_disk_and_then_says_how_far_it_is() -> None:
+def test_accepted_epoch_is_saved_before_ackepoch_is_sent() -> None:
     it = Following(History(z(4, 9), 4, 3))
     effects = it.hear(PacketType.LEADERINFO, z(6, 0))
     assert effects[0] == do.SaveEpoch("acceptedEpoch", 6)
@@ -79,7 +81,7 @@ def test_it_promises_on_disk_and_then_says_how_far_it_is() -> None:
     assert it.history.accepted_epoch == 6
 
 
-def test_an_epoch_that_it_promised_before_is_not_promised_again() -> None:
+def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
     it = Following(History(z(4, 9), 6, 3))
     effects = it.hear(PacketType.LEADERINFO, z(6, 0))
     assert of(do.SaveEpoch, effects) == []
@@ -87,18 +89,18 @@ def test_an_epoch_that_it_promised_before_is_not_promised_again() -> None:
     assert of(do.Send, effects)[0].runs[0].data == b"\xff\xff\xff\xff"
 
 
-def test_an_older_leader_is_refused() -> None:
+def test_leader_with_an_older_epoch_is_rejected() -> None:
     with pytest.raises(ProtocolViolation, match="less than accepted epoch, 6"):
         Following(History(z(4, 9), 6, 3)).hear(PacketType.LEADERINFO, z(5, 0))
 
 
 @pytest.mark.parametrize("kind", ["NEWLEADER", "PROPOSAL", "DIFF", "PING"])
-def test_before_the_epoch_is_known_nothing_else_is_taken(kind: str) -> None:
+def test_other_packets_are_rejected_before_leaderinfo(kind: str) -> None:
     with pytest.raises(ProtocolViolation, match="in discovery"):
         Following().hear(PacketType[kind])
 
 
-def test_one_that_needs_a_tree_says_that_it_has_nothing() -> None:
+def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
     it = Following(History(z(4, 9), 4, 4))
     it.syncing(6)
     it.learner.handle(on.CannotTruncate(z(4, 2)))
@@ -107,7 +109,7 @@ def test_one_that_needs_a_tree_says_that_it_has_nothing() -> None:
     assert sent(effects) == [("ACKEPOCH", 0)]
 
 
-def test_a_learner_that_was_turned_away_asks_again_after_half_a_tick() -> None:
+def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
     it = Following()
     it.learner.handle(on.LinkUp(UP))
     assert it.learner.handle(on.LinkDown(UP, "protocol: no")) == []
@@ -120,7 +122,7 @@ def test_a_learner_that_was_turned_away_asks_again_after_half_a_tick() -> None:
 # --- broadcast -------------------------------------------------------------
 
 
-def test_a_proposal_is_logged_and_acknowledged_behind_the_sync() -> None:
+def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
     it = Following().serving()
     effects = it.propose(z(1, 1))
     assert effects[:2] == [do.Append([(z(1, 1), ENTRY)]), do.Sync()]
@@ -138,7 +140,7 @@ def test_a_proposal_is_logged_and_acknowledged_behind_the_sync() -> None:
         (z(2, 1), True), (z(2, 2), False), (z(2, 0), False),
     ],
 )  # fmt: skip
-def test_proposals_come_without_a_gap(zxid: int, *, fits: bool) -> None:
+def test_gap_in_proposals_is_rejected(zxid: int, *, fits: bool) -> None:
     it = Following().serving()
     if fits:
         it.propose(zxid, zxid + 1)
@@ -154,7 +156,7 @@ def test_a_repeated_proposal_is_refused() -> None:
         it.propose(z(1, 1))
 
 
-def test_a_proposal_is_at_least_a_header() -> None:
+def test_proposal_shorter_than_a_header_is_rejected() -> None:
     it = Following().serving()
     it.propose(z(1, 1), entry=bytes(32))
     with pytest.raises(ProtocolViolation, match="31 bytes"):
@@ -182,12 +184,12 @@ def test_pings_syncs_and_revalidations_are_answered() -> None:
 
 
 @pytest.mark.parametrize("kind", ["INFORM", "ACK", "DIFF", "NEWLEADER", "UPTODATE"])
-def test_a_follower_takes_nothing_else_in_broadcast(kind: str) -> None:
+def test_follower_rejects_unexpected_packets_during_broadcast(kind: str) -> None:
     with pytest.raises(ProtocolViolation, match="in broadcast"):
         Following().serving().hear(PacketType[kind], z(1, 1), ENTRY)
 
 
-def test_an_observer_is_informed_and_promises_nothing() -> None:
+def test_observer_applies_inform_packets_without_acking() -> None:
     it = Following(observer=True).serving()
     first = [(z(1, 1), ENTRY)]
     logged = [do.Append(first), do.Deliver(first), do.Sync()]
@@ -210,7 +212,7 @@ def test_a_java_leader_may_send_newleader_between_a_proposal_and_its_commit():
     assert it.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
 
 
-def test_what_an_observer_hears_before_newleader_is_taken_over_with_it() -> None:
+def test_inform_before_newleader_is_applied_at_newleader() -> None:
     it = Following(observer=True).syncing()
     it.hear(PacketType.DIFF, z(1, 2))
     assert it.hear(PacketType.INFORM, z(1, 1), ENTRY) == []
@@ -224,13 +226,13 @@ def test_what_an_observer_hears_before_newleader_is_taken_over_with_it() -> None
 # --- silence ---------------------------------------------------------------
 
 
-def test_initlimit_counts_until_newleader_and_synclimit_after_it() -> None:
+def test_timeout_is_init_limit_while_syncing_and_sync_limit_afterwards() -> None:
     assert Following().silence() == 20
     assert Following().syncing().silence() == 20
     assert Following().serving().silence() == 10
 
 
-def test_whatever_the_leader_says_is_a_sign_of_life() -> None:
+def test_ping_from_the_leader_resets_the_timeout() -> None:
     it = Following().serving()
     for _ in range(9):
         it.learner.handle(TICK)
@@ -239,7 +241,7 @@ def test_whatever_the_leader_says_is_a_sign_of_life() -> None:
 
 
 @pytest.mark.parametrize("sign", [on.TreeMoved(UP), on.TreeReceived(z(1, 5))])
-def test_a_tree_that_comes_is_one_too(sign: on.Event) -> None:
+def test_snapshot_progress_resets_the_timeout(sign: on.Event) -> None:
     it = Following().syncing()
     for _ in range(19):
         it.learner.handle(TICK)
@@ -247,7 +249,7 @@ def test_a_tree_that_comes_is_one_too(sign: on.Event) -> None:
     assert it.silence() == 20
 
 
-def test_a_connection_that_breaks_ends_it_at_once() -> None:
+def test_closed_connection_loses_the_leader_immediately() -> None:
     it = Following().serving()
     it.learner.handle(TICK)
     it.learner.handle(TICK)

@@ -21,7 +21,7 @@ from tests.unit.effects import events, of
 # --- synchronization -------------------------------------------------------
 
 
-def test_the_history_is_logged_then_dated_then_acknowledged() -> None:
+def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None:
     it = Following(History(z(1, 2), 1, 1)).syncing(2)
     opened = it.hear(PacketType.DIFF, z(1, 4))
     assert events(SyncReceived, opened) == [SyncReceived("DIFF", z(1, 4), z(1, 2))]
@@ -47,7 +47,7 @@ def test_the_history_is_logged_then_dated_then_acknowledged() -> None:
     assert it.tail() == [z(1, 4)]
 
 
-def test_what_a_leader_replays_comes_without_a_gap() -> None:
+def test_gap_or_repeat_in_a_diff_is_rejected() -> None:
     it = Following(History(z(1, 2), 1, 1)).syncing(2)
     it.hear(PacketType.DIFF, z(1, 5))
     it.propose(z(1, 3))
@@ -57,7 +57,7 @@ def test_what_a_leader_replays_comes_without_a_gap() -> None:
         it.propose(z(1, 3))
 
 
-def test_uptodate_begins_the_service() -> None:
+def test_learner_starts_serving_on_uptodate() -> None:
     it = Following().syncing()
     it.hear(PacketType.DIFF)
     it.hear(PacketType.NEWLEADER, z(1, 0))
@@ -87,11 +87,11 @@ def test_a_second_newleader_is_refused() -> None:
 
 
 @pytest.mark.parametrize("kind", ["PING", "SYNC", "REVALIDATE"])
-def test_what_is_meant_for_who_serves_is_passed_over(kind: str) -> None:
+def test_packets_for_serving_learners_are_ignored_while_syncing(kind: str) -> None:
     assert Following().syncing().hear(PacketType[kind], 0, b"") == []
 
 
-def test_a_tree_waits_for_newleader_and_takes_the_place_of_all() -> None:
+def test_snapshot_is_adopted_only_at_newleader() -> None:
     it = Following(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
     it.hear(PacketType.SNAP, z(1, 8))
     assert it.learner.handle(on.TreeReceived(z(1, 8))) == []
@@ -104,7 +104,7 @@ def test_a_tree_waits_for_newleader_and_takes_the_place_of_all() -> None:
     assert it.history.window == (z(1, 9), z(1, 9))
 
 
-def test_what_a_tree_holds_already_may_be_sent_again_behind_it() -> None:
+def test_proposals_already_in_the_snapshot_are_skipped() -> None:
     """Java's leader does so under load: it sends all that was on its way."""
     it = Following().syncing()
     it.hear(PacketType.SNAP, z(1, 8))
@@ -120,7 +120,7 @@ def test_what_a_tree_holds_already_may_be_sent_again_behind_it() -> None:
     assert sent(effects) == [("ACK", z(1, 0)), ("ACK", z(1, 10))]
 
 
-def test_a_truncated_log_ends_where_it_was_told() -> None:
+def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
     it = Following(History(z(1, 3), 1, 1, recent)).syncing(2)
     effects = it.hear(PacketType.TRUNC, z(1, 1))
@@ -130,7 +130,7 @@ def test_a_truncated_log_ends_where_it_was_told() -> None:
     it.propose(z(1, 2))
 
 
-def test_a_log_that_cannot_be_truncated_is_claimed_whole() -> None:
+def test_failed_truncation_keeps_the_history_and_requests_a_snapshot() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
     it = Following(History(z(1, 3), 1, 1, recent)).syncing(2)
     it.hear(PacketType.TRUNC, z(1, 1))

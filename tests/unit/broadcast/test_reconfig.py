@@ -35,7 +35,7 @@ class Changing(Leading):
         return self.leader.handle(on.Propose([(zxid, entry)]))
 
 
-def test_a_configuration_out_of_files_gets_the_version_of_newleader() -> None:
+def test_static_config_takes_its_version_from_newleader() -> None:
     it = Changing(version=0)
     it.meet(2)
     effects = it.ack_epoch(2)
@@ -45,7 +45,7 @@ def test_a_configuration_out_of_files_gets_the_version_of_newleader() -> None:
     assert [e.version for e in events(ConfigActivated, it.ack(2))] == [make_zxid(1, 0)]
 
 
-def test_a_reconfig_is_written_down_first_and_needs_both_majorities() -> None:
+def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
     it = Changing()
     it.serve(2, 3, 4, 5)
     effects = it.change(3, 4, 5)
@@ -61,7 +61,7 @@ def test_a_reconfig_is_written_down_first_and_needs_both_majorities() -> None:
     assert committed[-1] == do.Abandon("handed over", 4)
 
 
-def test_a_leader_that_keeps_its_vote_and_address_goes_on() -> None:
+def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None:
     it = Changing()
     it.serve(2, 3, 4)
     it.change(1, 2, 3, 4)
@@ -75,7 +75,7 @@ def test_a_leader_that_keeps_its_vote_and_address_goes_on() -> None:
     assert packet.data == (1).to_bytes(8, "big")
 
 
-def test_a_learner_that_comes_in_between_gets_what_is_in_force() -> None:
+def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
     it = Changing()
     it.serve(2)
     it.change(1, 2, 3, 4)
@@ -86,7 +86,7 @@ def test_a_learner_that_comes_in_between_gets_what_is_in_force() -> None:
     assert ("PROPOSAL", make_zxid(1, 1)) in sent(effects)
 
 
-def test_a_stranger_may_learn_and_has_no_vote() -> None:
+def test_non_member_can_connect_but_has_no_vote() -> None:
     it = Changing()
     it.meet(4)
     assert it.leader.epoch == 0  # two of three have not reported
@@ -125,7 +125,7 @@ def named(leader: int) -> bytes:
     return leader.to_bytes(8, "big", signed=True)
 
 
-def test_a_follower_writes_a_reconfig_down_before_it_acks() -> None:
+def test_follower_saves_a_reconfig_before_acking_it() -> None:
     it = Learning()
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
@@ -140,7 +140,7 @@ def test_a_follower_writes_a_reconfig_down_before_it_acks() -> None:
     assert of(do.Deliver, committed)
 
 
-def test_a_follower_goes_where_the_designated_leader_is() -> None:
+def test_follower_switches_to_the_designated_leader() -> None:
     it = Learning()
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
@@ -150,7 +150,7 @@ def test_a_follower_goes_where_the_designated_leader_is() -> None:
     assert effects[-1] == do.Abandon("handed over", 2)
 
 
-def test_an_observer_that_is_to_vote_comes_again() -> None:
+def test_promoted_observer_reconnects() -> None:
     it = Learning(observer=True)
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
@@ -170,7 +170,7 @@ def test_removed_observer_reconnects_as_a_follower() -> None:
     assert not it.membership.observes
 
 
-def test_what_is_only_proposed_is_not_in_force_by_uptodate() -> None:
+def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
     """Java's leader sends the last configuration that it has seen, be it committed."""
     it = Learning()
     zxid = make_zxid(1, 1)
@@ -182,7 +182,9 @@ def test_what_is_only_proposed_is_not_in_force_by_uptodate() -> None:
 
 
 @pytest.mark.parametrize("data", [None, b"", b"1234567"])
-def test_a_commit_that_designates_nobody_is_refused(data: bytes | None) -> None:
+def test_reconfig_commit_without_a_designated_leader_is_rejected(
+    data: bytes | None,
+) -> None:
     it = Learning()
     it.serve(it.membership.committed)
     with pytest.raises(ProtocolViolation, match="designates nobody"):

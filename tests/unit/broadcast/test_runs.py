@@ -32,7 +32,7 @@ def bare(kind: PacketType, *zxids: int) -> Batch:
     return Batch(kind, [(zxid, None) for zxid in zxids])
 
 
-def test_a_run_is_logged_at_once_and_each_of_it_acknowledged() -> None:
+def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
     it = Following().serving()
     append, sync, acks = it.learner.handle(on.Received(UP, proposals(1, 2, 3)))
     assert append == do.Append([(z(1, n), ENTRY) for n in (1, 2, 3)])
@@ -40,7 +40,7 @@ def test_a_run_is_logged_at_once_and_each_of_it_acknowledged() -> None:
     assert sent([acks]) == [("ACK", z(1, n)) for n in (1, 2, 3)]
 
 
-def test_a_run_with_a_gap_leaves_no_trace() -> None:
+def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
     """What memory took of it would be claimed by our next vote, and is on no disk."""
     it = Following().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
@@ -48,7 +48,7 @@ def test_a_run_with_a_gap_leaves_no_trace() -> None:
     assert (it.history.last_zxid, it.tail()) == (0, [])
 
 
-def test_a_run_of_commits_that_goes_too_far_commits_nothing() -> None:
+def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
     it = Following().serving()
     it.learner.handle(on.Received(UP, proposals(1, 2)))
     commits = bare(PacketType.COMMIT, z(1, 1), z(1, 2), z(1, 3))
@@ -69,7 +69,7 @@ def test_a_sync_is_answered_between_the_commits_around_it() -> None:
     assert kinds == [do.Send, do.Deliver, do.SyncDone, do.Send, do.Deliver]
 
 
-def test_writes_are_prepared_together_and_a_sync_among_them_by_itself() -> None:
+def test_forwarded_writes_are_batched_and_a_sync_is_queued_separately() -> None:
     it = Leading().serve(2)
     it.propose()
     asked = [ForwardedRequest(7, n, op, b"") for n, op in enumerate((5, SYNC_OP, 5))]
@@ -79,7 +79,7 @@ def test_writes_are_prepared_together_and_a_sync_among_them_by_itself() -> None:
     assert list(it.leader.agreement.pending_syncs) == [(z(1, 1), 2)]
 
 
-def test_acks_of_what_was_in_flight_may_come_with_that_of_newleader() -> None:
+def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
     it = Leading().serve(2)
     (zxid,) = it.propose()
     it.meet(3)
@@ -92,7 +92,7 @@ def test_acks_of_what_was_in_flight_may_come_with_that_of_newleader() -> None:
     ]
 
 
-def test_a_run_of_acks_speaks_for_its_last() -> None:
+def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
     it = Leading().serve(2)
     zxids = it.propose(3)
     it.leader.handle(on.OwnAck(zxids[-1]))
@@ -100,7 +100,7 @@ def test_a_run_of_acks_speaks_for_its_last() -> None:
     assert sent(effects, 2) == [("COMMIT", zxid) for zxid in zxids]
 
 
-def test_an_ack_of_what_was_never_proposed_brings_nobody_to_broadcast() -> None:
+def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
     it = Leading().serve(2)
     it.meet(3)
     it.ack_epoch(3)
@@ -111,7 +111,9 @@ def test_an_ack_of_what_was_never_proposed_brings_nobody_to_broadcast() -> None:
 
 
 @given(st.data())
-def test_however_a_stream_is_cut_the_same_comes_of_it(data: st.DataObject) -> None:
+def test_outcome_does_not_depend_on_how_packets_are_batched(
+    data: st.DataObject,
+) -> None:
     """Also one by one, as a lab delivers messages step by step."""
     committed = data.draw(st.lists(st.integers(0, 8), max_size=4).map(sorted))
     stream: list[Batch] = []

@@ -30,7 +30,7 @@ LEADER = history(z(1, 5), z(1, 6), z(1, 7), z(2, 1), z(2, 2))
         (z(3, 0), "SNAP", "other-epoch", -1, 0),
     ],
 )
-def test_the_cheapest_way_that_is_safe(
+def test_sync_plan_picks_the_cheapest_safe_mode(
     last: int, mode: str, because: str, cut: int, sent: int
 ) -> None:
     plan = plan_sync(last, LEADER)
@@ -39,20 +39,20 @@ def test_the_cheapest_way_that_is_safe(
     assert len(plan.missing) == sent
 
 
-def test_the_whole_tree_is_sent_always_on_request() -> None:
+def test_snap_sync_can_be_forced() -> None:
     leader = history(z(1, 4), z(1, 5))
     leader.sends_tree = True
     assert plan_sync(z(1, 5), leader)[:2] == ("SNAP", "forced")
 
 
-def test_an_unknown_tail_inside_a_known_epoch_is_cut_and_the_rest_sent() -> None:
+def test_divergent_tail_is_truncated_and_missing_transactions_are_sent() -> None:
     leader = history(z(1, 1), z(1, 2), z(1, 5))
     plan = plan_sync(z(1, 3), leader)
     assert (plan.mode, plan.truncate_to) == ("TRUNC", z(1, 2))
     assert [zxid for zxid, _ in plan.missing] == [z(1, 5)]
 
 
-def test_a_tail_is_cut_where_its_own_epoch_goes_on_into_newer_ones() -> None:
+def test_divergent_tail_is_truncated_when_the_leader_has_newer_epochs() -> None:
     leader = history(z(1, 1), z(1, 2), z(1, 5), z(2, 1))
     plan = plan_sync(z(1, 3), leader)
     assert (plan.mode, plan.truncate_to) == ("TRUNC", z(1, 2))
@@ -60,7 +60,7 @@ def test_a_tail_is_cut_where_its_own_epoch_goes_on_into_newer_ones() -> None:
 
 
 @given(st.integers(0, 8), st.integers(0, 8), st.integers(0, 3))
-def test_afterwards_the_learner_holds_a_prefix_and_all_that_is_committed(
+def test_applying_the_sync_plan_reproduces_the_leader_log(
     shared: int, ours: int, theirs: int
 ) -> None:
     """Apply the plan to a learner that shares a prefix and strayed by `theirs`."""
@@ -77,7 +77,7 @@ def test_afterwards_the_learner_holds_a_prefix_and_all_that_is_committed(
     assert learner + [zxid for zxid, _ in plan.missing] == leader
 
 
-def test_the_window_forgets_what_is_older_than_its_length() -> None:
+def test_commit_window_drops_the_oldest_transactions() -> None:
     long = History()
     for n in range(1, WINDOW + 3):
         long.committed([(z(1, n), b"")])

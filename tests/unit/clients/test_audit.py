@@ -21,11 +21,11 @@ def lines(
     return [one for one in here.service.notes if isinstance(one, Audited)]
 
 
-def test_nothing_is_written_unless_zoo_cfg_asks_for_it() -> None:
+def test_audit_log_is_off_by_default() -> None:
     assert lines(SETTINGS) == []
 
 
-def test_ephemerals_go_in_the_servers_name() -> None:
+def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
     made, gone = lines(flags=1)
     assert (made.operation, made.znode_type, made.users) == (
         *("create", "ephemeral"),

@@ -31,7 +31,7 @@ def proved(
     return conn.ids
 
 
-def test_a_client_is_its_address_and_what_it_proves() -> None:
+def test_client_ids_include_its_ip_and_digest_identity() -> None:
     assert proved("digest", b"me:pw") == (IP, digest_id("me:pw"))
     assert proved("ip", None) == (IP,)
 
@@ -42,7 +42,7 @@ def test_only_the_super_password_makes_a_super_user() -> None:
     assert proved("digest", b"root:secret") == (IP, digest_id("root:secret"))
 
 
-def test_a_client_is_no_more_than_a_learner_can_tell_the_leader() -> None:
+def test_auth_ids_are_limited_to_what_fits_in_a_forwarded_request() -> None:
     conn = client()
     while prove(conn, "digest", f"{len(conn.ids)}{'é' * 450}:pw".encode(), PLAIN):
         assert len(conn.ids) <= 1000
@@ -54,12 +54,12 @@ def test_a_client_is_no_more_than_a_learner_can_tell_the_leader() -> None:
     assert prove(client(), "digest", b"u:" + b"a long token" * 1000, PLAIN)
 
 
-def test_passwords_are_hashed_as_zoo_cfg_says() -> None:
+def test_digest_algorithm_is_configurable() -> None:
     hashed = Id("digest", "x:EnTihmhrVP52XsQHNWZbS/eJzuKlsiEkxeBJGojhUnE=")  # Java's
     assert proved("digest", b"x:y", AuthSettings(digest="sha256")) == (IP, hashed)
 
 
-def test_what_is_proved_twice_counts_once() -> None:
+def test_repeated_auth_adds_no_duplicate_ids() -> None:
     conn = client()
     for _ in range(2):
         assert prove(conn, "digest", b"root:secret", SUPER)
@@ -67,7 +67,7 @@ def test_what_is_proved_twice_counts_once() -> None:
 
 
 @pytest.mark.parametrize(("scheme", "auth"), [("world", b"anyone"), ("digest", None)])
-def test_what_proves_nothing_fails(scheme: str, auth: bytes | None) -> None:
+def test_invalid_auth_fails_and_adds_no_id(scheme: str, auth: bytes | None) -> None:
     conn = client()
     assert not prove(conn, scheme, auth, SUPER)
     assert conn.ids == (IP,)
@@ -103,7 +103,7 @@ def test_host_and_realm_of_a_login_can_be_left_out(
     assert log_in(client(), "bob", settings) == "bob"
 
 
-def test_least_mean_and_greatest_time_of_answers() -> None:
+def test_latency_tracks_min_mean_and_max() -> None:
     it = Latency()
     assert it.average_ms() == 0
     it.add(5)

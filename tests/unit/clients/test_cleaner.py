@@ -47,7 +47,7 @@ def look(tree: Tree, wall_ms: int, limits: CleanerLimits = LIMITS) -> list[str]:
     )
 
 
-def test_containers_that_had_children_and_have_none_now_are_over() -> None:
+def test_emptied_container_is_due_for_deletion() -> None:
     tree = planted(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER, 0, 77)
     tree.insert("/1/child", Znode(b"", 1, 0, 2))
     tree.nodes["/2"].cversion = 0
@@ -55,7 +55,7 @@ def test_containers_that_had_children_and_have_none_now_are_over() -> None:
 
 
 @pytest.mark.parametrize(("age_ms", "over"), [(500, False), (501, True)])
-def test_a_container_that_was_never_used_is_over_after_its_time(
+def test_unused_container_expires_after_the_configured_time(
     age_ms: int, over: bool
 ) -> None:
     tree = planted(CONTAINER_OWNER, mtime_ms=100, used=False)
@@ -65,9 +65,7 @@ def test_a_container_that_was_never_used_is_over_after_its_time(
 
 
 @pytest.mark.parametrize(("age_ms", "over"), [(30, False), (31, True)])
-def test_a_ttl_node_is_over_when_nobody_set_it_for_its_time(
-    age_ms: int, over: bool
-) -> None:
+def test_ttl_node_expires_when_unmodified_for_its_ttl(age_ms: int, over: bool) -> None:
     tree = planted(TTL_MARK + 30, mtime_ms=100, used=False)
     assert look(tree, 100 + age_ms) == (["/0"] if over else [])
 
@@ -79,7 +77,7 @@ def test_a_ttl_node_with_children_or_without_extended_types_stays() -> None:
     assert look(tree, 10**12, LIMITS._replace(ttl_nodes=False)) == []
 
 
-def test_it_looks_again_after_an_interval_and_not_before() -> None:
+def test_cleaner_scans_once_per_interval() -> None:
     tree = planted(TTL_MARK + 1)
     cleaner = Cleaner(tree, LIMITS, 0)
     assert cleaner.due(EVERY_MS, 1) == []
@@ -87,7 +85,7 @@ def test_it_looks_again_after_an_interval_and_not_before() -> None:
     assert cleaner.due(2 * EVERY_MS, 10**12) == ["/0"]
 
 
-def test_no_more_are_deleted_in_a_minute_than_allowed() -> None:
+def test_deletions_per_minute_are_limited() -> None:
     tree = planted(*[CONTAINER_OWNER] * 100)
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=30), 0)
     found = [cleaner.due(EVERY_MS + at_ms, 0) for at_ms in range(0, 60_001, 500)]
@@ -98,7 +96,7 @@ def test_no_more_are_deleted_in_a_minute_than_allowed() -> None:
     assert paths[:100] == [f"/{number}" for number in range(100)]
 
 
-def test_what_was_allowed_and_not_used_is_not_saved_up() -> None:
+def test_unused_deletion_quota_does_not_accumulate() -> None:
     tree = planted()
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
     for now_ms in range(0, 60_000, 500):
@@ -110,7 +108,7 @@ def test_what_was_allowed_and_not_used_is_not_saved_up() -> None:
     assert cleaner.due(60_000, 0) == ["/0"]
 
 
-def test_a_long_look_that_finds_nothing_saves_nothing_up() -> None:
+def test_deletion_quota_does_not_accumulate_during_a_long_scan() -> None:
     tree = planted(*[CONTAINER_OWNER] * (5 * LOOKS_AT_ONCE), used=False)
     for number in range(4 * LOOKS_AT_ONCE, 5 * LOOKS_AT_ONCE):
         tree.nodes[f"/{number}"].cversion = 1
@@ -119,7 +117,7 @@ def test_a_long_look_that_finds_nothing_saves_nothing_up() -> None:
     assert found == [0] * 4 + [2]
 
 
-def test_what_has_changed_since_the_look_began_is_judged_anew() -> None:
+def test_nodes_changed_during_a_scan_are_checked_again() -> None:
     tree = planted(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER)
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
     assert cleaner.due(EVERY_MS, 0) == ["/0"]
@@ -128,7 +126,7 @@ def test_what_has_changed_since_the_look_began_is_judged_anew() -> None:
     assert cleaner.due(EVERY_MS + 5000, 0) == []
 
 
-def test_a_turn_looks_at_so_many_nodes_and_the_next_goes_on() -> None:
+def test_scan_is_split_into_bounded_steps() -> None:
     tree = planted(*[CONTAINER_OWNER] * (LOOKS_AT_ONCE + 1), used=False)
     last = f"/{LOOKS_AT_ONCE}"
     tree.nodes[last].cversion = 1
@@ -137,7 +135,7 @@ def test_a_turn_looks_at_so_many_nodes_and_the_next_goes_on() -> None:
     assert cleaner.due(EVERY_MS + 1, 0) == [last]
 
 
-def test_the_tree_knows_what_may_be_cleaned_up() -> None:
+def test_tree_tracks_container_and_ttl_nodes() -> None:
     leader = Leader(ttl_nodes=True)
     leader.ask(Op.CREATE_CONTAINER, CreateRequest("/box", b"", OPEN, 4))
     leader.ask(Op.CREATE_TTL, CreateTTLRequest("/t", b"", OPEN, 5, 9))
@@ -154,7 +152,7 @@ def clean(leader: Leader, path: str) -> bytes:
     return leader.ask(Op.DELETE_CONTAINER, ustring_bytes(path), session=0)
 
 
-def test_the_leader_deletes_a_container_as_every_server_does() -> None:
+def test_delete_container_transaction_removes_the_node_and_fires_watches() -> None:
     leader = Leader()
     leader.ask(Op.CREATE_CONTAINER, CreateRequest("/box", b"", OPEN, 4))
     entry = clean(leader, "/box")
@@ -168,7 +166,7 @@ def test_the_leader_deletes_a_container_as_every_server_does() -> None:
     assert "/box" not in leader.tree.nodes
 
 
-def test_what_is_no_container_or_has_children_is_not_deleted() -> None:
+def test_cleaner_cannot_delete_regular_or_non_empty_nodes() -> None:
     leader = Leader(ttl_nodes=True)
     leader.create("/plain")
     leader.create("/mine", 1)
@@ -182,7 +180,7 @@ def test_what_is_no_container_or_has_children_is_not_deleted() -> None:
     assert err_of(clean(leader, "")) == Err.BAD_ARGUMENTS
 
 
-def test_it_is_known_which_nodes_a_change_is_on_its_way_to() -> None:
+def test_preparer_tracks_paths_with_pending_changes() -> None:
     leader = Leader(ttl_nodes=True)
     leader.ask(Op.CREATE_TTL, CreateTTLRequest("/t", b"", OPEN, 5, 9))
     assert "/t" in leader.preparer.changing()
@@ -192,7 +190,7 @@ def test_it_is_known_which_nodes_a_change_is_on_its_way_to() -> None:
     assert "/t" in leader.preparer.changing()
 
 
-def test_a_client_cannot_delete_by_it_what_it_may_not_touch() -> None:
+def test_client_cannot_send_delete_container() -> None:
     server = Standalone()
     conn = server.connect()
     take(conn)
@@ -210,7 +208,7 @@ def config_of(folder: Path, line: str) -> CleanerLimits:
     return client_settings(read_config("zoo.cfg", text)).cleaner
 
 
-def test_zoo_cfg_says_how_often_and_how_many(tmp_path: Path) -> None:
+def test_cleaner_limits_are_read_from_zoo_cfg(tmp_path: Path) -> None:
     assert config_of(tmp_path, "") == CleanerLimits()
     given = config_of(
         tmp_path,
@@ -228,7 +226,7 @@ def test_zoo_cfg_says_how_often_and_how_many(tmp_path: Path) -> None:
         "znode.container.maxNeverUsedIntervalMs=-1",
     ],
 )
-def test_a_number_that_cannot_be_is_refused_with_its_line(
+def test_invalid_cleaner_setting_is_reported_with_its_line(
     tmp_path: Path, line: str
 ) -> None:
     key = line.partition("=")[0]

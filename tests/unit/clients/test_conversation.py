@@ -28,7 +28,7 @@ def without_event_zxid(reply: bytes | None) -> bytes | None:
     return reply
 
 
-def test_every_transaction_and_every_reply_is_javas_byte_for_byte() -> None:
+def test_transactions_and_replies_match_java_byte_for_byte() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, LOG)
     java = {zxid: without_digest(entry) for zxid, entry in TxnLog(disk).read(0)}

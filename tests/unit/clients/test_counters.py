@@ -4,7 +4,7 @@ from node.clients.connection import Connection
 from node.clients.session import SessionTracker
 
 
-def test_counters_begin_again_and_the_session_stays() -> None:
+def test_resetting_counters_keeps_the_session() -> None:
     conn = Connection("10.0.0.1:4711", 5)
     conn.session, conn.timeout_ms = 7, 4000
     conn.recved, conn.sent, conn.last_op, conn.last_zxid = 3, 2, 1, 9
@@ -15,7 +15,7 @@ def test_counters_begin_again_and_the_session_stays() -> None:
     assert (conn.session, conn.timeout_ms, conn.established_ms) == (7, 4000, 5)
 
 
-def test_a_tracker_tells_when_sessions_end() -> None:
+def test_session_tracker_groups_sessions_by_expiry_time() -> None:
     tracker = SessionTracker(100)
     tracker.add(1, 250, now_ms=0)
     tracker.add(2, 260, now_ms=0)

@@ -16,7 +16,9 @@ from node.config import load_config
 CONF = Path(__file__).parents[3] / "conf"
 
 
-def test_the_article_s_files_make_the_article_s_lab(tmp_path: Path) -> None:
+def test_sample_config_files_produce_the_expected_ports_and_voters(
+    tmp_path: Path,
+) -> None:
     lab = adopt(LabSpec(config=str(CONF / "zoo_sample*.cfg")), "default", tmp_path)
     assert lab.voters == (1, 2, 3)
     assert lab.connection == "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"
@@ -45,7 +47,7 @@ def modern(tmp_path: Path) -> str:
     return str(tmp_path / "zoo*.cfg")
 
 
-def test_a_client_port_may_stand_in_the_server_line(tmp_path: Path) -> None:
+def test_client_port_is_read_from_the_server_line(tmp_path: Path) -> None:
     lab = adopt(LabSpec(config=modern(tmp_path)), "x", tmp_path / "lab")
     assert lab.connection == "127.0.0.1:26181,127.0.0.1:26182"
     assert [node.admin for node in lab.nodes] == [0, 0]
@@ -65,7 +67,7 @@ def test_a_client_port_may_stand_in_the_server_line(tmp_path: Path) -> None:
         (LabSpec(dynamic=True), "--dynamic"),
     ],
 )
-def test_what_the_files_decide_is_not_asked_for_in_vain(
+def test_flags_that_conflict_with_config_files_are_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, asked: LabSpec, refused: str
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path / "home"))
@@ -76,7 +78,7 @@ def test_what_the_files_decide_is_not_asked_for_in_vain(
     assert error.value.message.params["flags"] == refused
 
 
-def test_every_line_stays_but_the_data_folder_that_cannot_exist(tmp_path: Path) -> None:
+def test_config_lines_are_kept_except_an_unusable_data_dir(tmp_path: Path) -> None:
     lab = adopt(LabSpec(config=str(CONF / "zoo_sample*.cfg")), "default", tmp_path)
     original = (CONF / "zoo_sample2.cfg").read_text().splitlines()
     text = adopted_cfg(lab, lab.node(2), "/e.jsonl")
@@ -90,7 +92,7 @@ def test_every_line_stays_but_the_data_folder_that_cannot_exist(tmp_path: Path) 
     assert config.data_dir == str(tmp_path / "n2" / "data")
 
 
-def test_a_data_folder_of_this_system_is_kept_and_its_myid_believed(
+def test_existing_data_dir_and_its_myid_are_used(
     tmp_path: Path,
 ) -> None:
     data = tmp_path / "mine"
@@ -114,7 +116,7 @@ def test_a_data_folder_of_this_system_is_kept_and_its_myid_believed(
         (("server.1=127.0.0.1:2888:3888", "server.1=here"), "doctor.server-line"),
     ],
 )
-def test_a_file_that_is_no_node_s_is_named(
+def test_invalid_config_file_is_named_in_the_error(
     tmp_path: Path, change: tuple[str, str], key: str
 ) -> None:
     text = (CONF / "zoo_sample1.cfg").read_text().replace(*change)
@@ -126,27 +128,27 @@ def test_a_file_that_is_no_node_s_is_named(
     assert getattr(why, "key", None) == key
 
 
-def test_two_files_of_one_server_are_refused(tmp_path: Path) -> None:
+def test_two_config_files_for_one_server_are_rejected(tmp_path: Path) -> None:
     for name in ("a1.cfg", "b1.cfg"):
         shutil.copy(CONF / "zoo_sample1.cfg", tmp_path / name)
     with pytest.raises(LabError):
         adopt(LabSpec(config=str(tmp_path / "*.cfg")), "x", tmp_path)
 
 
-def test_every_member_needs_its_file(tmp_path: Path) -> None:
+def test_member_without_a_config_file_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(LabError) as refused:
         adopt(LabSpec(config=str(CONF / "zoo_sample1.cfg")), "x", tmp_path)
     why = refused.value.message.params["why"]
     assert getattr(why, "params", None) == {"nodes": (2, 3)}
 
 
-def test_no_file_matches_is_its_own_error(tmp_path: Path) -> None:
+def test_pattern_matching_no_config_file_exits_with_code_4(tmp_path: Path) -> None:
     with pytest.raises(LabError) as refused:
         adopt(LabSpec(config=str(tmp_path / "*.cfg")), "x", tmp_path)
     assert refused.value.code == 4
 
 
-def test_members_in_a_dynamic_file_are_members(tmp_path: Path) -> None:
+def test_members_are_read_from_the_dynamic_config_file(tmp_path: Path) -> None:
     for number in (1, 2, 3):
         text = (CONF / f"zoo_sample{number}.cfg").read_text().splitlines()
         members = [line for line in text if line.startswith("server.")]
@@ -162,7 +164,9 @@ def test_members_in_a_dynamic_file_are_members(tmp_path: Path) -> None:
     assert load_config(str(tmp_path / "n2" / "zoo.cfg")).voters == {1, 2, 3}
 
 
-def test_another_lab_s_servers_become_ours(tmp_path: Path) -> None:
+def test_config_from_another_lab_gets_the_new_lab_name_and_event_path(
+    tmp_path: Path,
+) -> None:
     other = tmp_path / "n1"
     lab = plan(LabSpec(nodes=1), "other", "process", tmp_path)
     write_node(other, lab.node(1), zoo_cfg(lab, lab.node(1), tmp_path))

@@ -15,7 +15,7 @@ _MENU = "next.break"
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_no_advice_names_a_command_that_deletes(lang: str) -> None:
+def test_no_advice_suggests_a_destructive_command(lang: str) -> None:
     advice = [key for key in CATALOG if key.endswith(_ADVICE) or key[:5] == "next."]
     said = {key: CATALOG[key][LANGUAGES.index(lang)] for key in advice}
     assert len(said) > 100

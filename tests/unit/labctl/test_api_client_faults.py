@@ -23,7 +23,9 @@ def exists(lab, path):
 @pytest.mark.parametrize(
     ("method", "applied"), [("lose_request", False), ("lose_reply", True)]
 )
-def test_lost_message_fires_once_and_only_a_lost_reply_is_applied(lab, method, applied):
+def test_lost_message_fault_fires_once_and_only_lost_reply_applies_the_write(
+    lab, method, applied
+):
     path = f"/{method}"
     with getattr(lab, method)(path=path) as fault:
         assert lab.status().faults == [fault.id]
@@ -53,7 +55,7 @@ def test_disconnect_keeps_the_session(lab):
     lab.expire("owner:/member")
 
 
-def test_waiting_lets_virtual_time_pass_until_a_ping_is_held(lab):
+def test_fault_wait_advances_virtual_time_until_a_ping_is_held(lab):
     hold_ephemeral(lab, "/slow")
     with lab.hold("owner:/slow") as fault:
         assert not fault.fired
@@ -125,6 +127,6 @@ def test_why_asks_for_a_session_id_instead_of_an_owner(lab):
         lab.why("owner:/lock")
 
 
-def test_an_object_that_names_no_client_is_refused(lab):
+def test_object_that_is_not_a_client_is_rejected(lab):
     with pytest.raises(LabError, match="invalid client: object"):
         lab.expire(object())

@@ -26,14 +26,14 @@ def labctl(home: Path, *words: str, **more: str) -> subprocess.CompletedProcess[
     return forked.labctl(words, {**os.environ, **own, **more})
 
 
-def test_help_names_every_verb(tmp_path: Path) -> None:
+def test_help_all_lists_every_command(tmp_path: Path) -> None:
     done = labctl(tmp_path, "help", "--all")
     assert done.returncode == 0
     for verb in VERBS:
         assert f" {verb} " in done.stdout
 
 
-def test_every_verb_has_a_panel_a_sentence_in_both_languages_and_an_example() -> None:
+def test_every_command_has_a_topic_an_example_and_help_in_both_languages() -> None:
     assert {command.topic for command in subcommands().values()} == set(TOPICS)
     for name, command in COMMANDS.items():
         assert f"{command.example} ".startswith(f"labctl {name} ")
@@ -45,7 +45,7 @@ def test_every_verb_has_a_panel_a_sentence_in_both_languages_and_an_example() ->
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
-def test_help_fits_eighty_columns_and_begins_with_every_day(
+def test_help_fits_80x24_and_lists_common_commands_first(
     tmp_path: Path, lang: str
 ) -> None:
     told = labctl(tmp_path, "--help", "--lang", lang, COLUMNS="80").stdout
@@ -54,7 +54,7 @@ def test_help_fits_eighty_columns_and_begins_with_every_day(
     assert re.findall(r"\n   (\w+) ", told)[:3] == ["up", "status", "why"]
 
 
-def test_help_of_a_verb_shows_its_example(tmp_path: Path) -> None:
+def test_command_help_shows_an_example(tmp_path: Path) -> None:
     told = labctl(tmp_path, "kill", "--help", COLUMNS="80").stdout
     assert " example  labctl kill leader" in told
 
@@ -98,7 +98,7 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
         (("status", "--lang", "zh"), 4, "没有实验 default"),
     ],
 )
-def test_an_error_is_a_line_a_hint_and_a_code(
+def test_error_prints_a_message_and_a_hint_and_sets_the_exit_code(
     tmp_path: Path, words: tuple[str, ...], code: int, line: str
 ) -> None:
     done = labctl(tmp_path, *words)
@@ -108,7 +108,7 @@ def test_an_error_is_a_line_a_hint_and_a_code(
     assert hint.startswith("  → ")
 
 
-def test_options_without_a_verb_show_the_help_page(tmp_path: Path) -> None:
+def test_options_without_a_command_show_the_help_page(tmp_path: Path) -> None:
     done = labctl(tmp_path, "--lang", "zh")
     assert done.returncode == 2
     assert "用法     labctl 命令" in done.stdout
@@ -116,44 +116,44 @@ def test_options_without_a_verb_show_the_help_page(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
-def test_help_of_every_verb_fits_eighty_columns(lang: str) -> None:
+def test_help_of_every_command_fits_80_columns(lang: str) -> None:
     for name, command in COMMANDS.items():
         rows = command_page(command, lang, 80)
         told = "\n".join("".join(span.text for span in row) for row in rows)
         assert [line for line in told.splitlines() if cell_len(line) > 80] == [], name
 
 
-def test_an_unknown_verb_or_flag_is_a_usage_error(tmp_path: Path) -> None:
+def test_unknown_command_or_flag_is_a_usage_error(tmp_path: Path) -> None:
     assert labctl(tmp_path, "destroy-all").returncode == 2
     assert labctl(tmp_path, "up", "--node", "3").returncode == 2
 
 
-def test_the_environment_names_lab_and_language(tmp_path: Path) -> None:
+def test_environment_variables_select_the_lab_and_language(tmp_path: Path) -> None:
     done = labctl(tmp_path, "status", LABCTL_LAB="mine", LABCTL_LANG="zh")
     assert "没有实验 mine" in done.stderr
     done = labctl(tmp_path, "status", "--lab", "other", LABCTL_LAB="mine")
     assert "there is no lab other" in done.stderr
 
 
-def test_down_of_nothing_is_done(tmp_path: Path) -> None:
+def test_down_succeeds_when_the_lab_does_not_exist(tmp_path: Path) -> None:
     done = labctl(tmp_path, "down", LABCTL_LAB="never-made")
     assert done.returncode == 0
     assert "nothing to remove" in done.stdout
     assert not list(tmp_path.glob("**/*"))
 
 
-def test_no_labs_are_listed_with_what_to_try(tmp_path: Path) -> None:
+def test_ls_without_labs_suggests_up(tmp_path: Path) -> None:
     assert "labctl up" in labctl(tmp_path, "ls").stdout
 
 
-def test_a_home_that_cannot_be_written_is_one_line(tmp_path: Path) -> None:
+def test_unwritable_home_fails_without_a_traceback(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     done = labctl(tmp_path / "file", "up", "--runtime", "process")
     assert done.returncode == 3
     assert "Traceback" not in done.stderr
 
 
-def test_every_verb_appears_in_the_docs() -> None:
+def test_every_command_appears_in_the_docs() -> None:
     pages = [ROOT / "README.md", *(ROOT / "docs").glob("*/*[!h].md")]
     told = "\n".join(page.read_text(encoding="utf-8") for page in pages)
     missing = [verb for verb in VERBS if f"labctl {verb}" not in told]
@@ -177,7 +177,7 @@ def test_every_verb_appears_in_the_docs() -> None:
         (("ex", "strat"), "没有命令 ex strat；你是否想输入 ex start"),
     ],
 )
-def test_a_usage_error_is_one_line_in_the_language_asked_for(
+def test_usage_error_is_shown_in_the_selected_language(
     tmp_path: Path, words: tuple[str, ...], said: str
 ) -> None:
     done = labctl(tmp_path, *words, LABCTL_LANG="zh")
@@ -186,7 +186,7 @@ def test_a_usage_error_is_one_line_in_the_language_asked_for(
     assert len(done.stderr.strip().splitlines()) == 2
 
 
-def test_the_version_is_an_option_too(tmp_path: Path) -> None:
+def test_version_option_matches_the_version_command(tmp_path: Path) -> None:
     done = labctl(tmp_path, "--version")
     assert (done.returncode, done.stdout) == (0, labctl(tmp_path, "version").stdout)
 
@@ -214,7 +214,7 @@ HEAVY = {"docker", "kubernetes", "requests", "kazoo", "pydantic", "yaml", "async
         ),
     ],
 )
-def test_a_verb_imports_what_it_needs_and_no_more(
+def test_command_imports_only_the_modules_it_needs(
     tmp_path: Path, words: tuple[str, ...], limit: int, never: tuple[str, ...]
 ) -> None:
     program = (
@@ -239,7 +239,7 @@ def test_a_verb_imports_what_it_needs_and_no_more(
     assert len(modules) <= limit
 
 
-def test_ctrl_c_is_silent_also_before_everything_is_imported() -> None:
+def test_ctrl_c_during_imports_exits_silently() -> None:
     program = (
         "import sys\n"
         "class Pressed:\n"
@@ -265,7 +265,7 @@ def test_ctrl_c_is_silent_also_before_everything_is_imported() -> None:
         ("export --format csv", "--real-time"),
     ],
 )
-def test_an_option_without_effect_is_named(command, option):
+def test_ignored_option_produces_a_warning(command, option):
     with Sandbox(seed=1) as box:
         box.run(["up"])
         without = box.run(command.split())

@@ -34,7 +34,7 @@ def container(folder: str) -> Resource:
     return Resource("container", "quorumlab-x-1", "x", folder)
 
 
-def test_a_process_is_of_a_lab_that_records_its_boot(tmp_path: Path) -> None:
+def test_process_belongs_to_the_lab_that_recorded_its_boot_id(tmp_path: Path) -> None:
     folder = lab(tmp_path / "x", "process")
     assert ownership(process(folder)) == OF_A_LAB
     assert ownership(process(folder, "b2")) == LEFT_OVER
@@ -42,21 +42,21 @@ def test_a_process_is_of_a_lab_that_records_its_boot(tmp_path: Path) -> None:
     assert ownership(process(tmp_path / "gone", ours=False)) == ELSEWHERE
 
 
-def test_what_the_engine_has_is_of_a_lab_in_containers(tmp_path: Path) -> None:
+def test_container_belongs_only_to_an_existing_docker_lab(tmp_path: Path) -> None:
     assert ownership(container(str(lab(tmp_path / "x", "docker")))) == OF_A_LAB
     assert ownership(container(str(lab(tmp_path / "y", "process")))) == LEFT_OVER
     assert ownership(container(str(tmp_path / "gone"))) == LEFT_OVER
     assert ownership(container("")) == ELSEWHERE, "it names no folder: nobody knows"
 
 
-def test_a_description_that_cannot_be_read_is_no_reason_to_end(tmp_path: Path) -> None:
+def test_unreadable_lab_json_does_not_make_a_process_a_leftover(tmp_path: Path) -> None:
     folder = tmp_path / "x"
     folder.mkdir()
     (folder / "lab.json").write_text("{")
     assert ownership(process(folder)) == OF_A_LAB
 
 
-def test_a_lab_that_somebody_works_on_is_left_to_them(
+def test_cleanup_skips_a_locked_lab(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     gone: list[Resource] = []
@@ -70,7 +70,7 @@ def test_a_lab_that_somebody_works_on_is_left_to_them(
     assert gone == [process(free)]
 
 
-def test_what_became_a_labs_meanwhile_is_not_removed(
+def test_cleanup_skips_a_resource_that_a_new_lab_has_claimed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     gone: list[Resource] = []
@@ -81,7 +81,7 @@ def test_what_became_a_labs_meanwhile_is_not_removed(
     assert (list(removing), gone) == ([], [])
 
 
-def test_an_exercise_that_was_begun_stays_and_half_of_one_is_left_over(
+def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))

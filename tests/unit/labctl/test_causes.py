@@ -34,7 +34,7 @@ def told(*happened: tuple[int, object]) -> list[Record]:
     return stream.records
 
 
-def test_a_fault_that_was_healed_before_explains_no_later_loss() -> None:
+def test_healed_fault_is_not_blamed_when_a_kill_explains_the_lost_leader() -> None:
     records = told(
         (LAB, NodeEnded(2, "killed")),
         (LAB, cut("f1")),
@@ -44,19 +44,19 @@ def test_a_fault_that_was_healed_before_explains_no_later_loss() -> None:
     assert implied(records, 3) == 0
 
 
-def test_a_fault_whose_links_ran_out_of_time_explains_no_later_loss() -> None:
+def test_expired_fault_is_not_blamed_when_a_pause_explains_the_lost_leader() -> None:
     records = told(
         (LAB, NodePaused(2)), (LAB, cut("f1")), (2, cleared("f1", "time-up")), (1, LOST)
     )
     assert implied(records, 3) == 0
 
 
-def test_a_healed_fault_explains_what_nothing_else_does() -> None:
+def test_healed_fault_is_blamed_when_there_is_no_other_cause() -> None:
     records = told((LAB, cut("f1")), (LAB, FaultHealed("f1", "asked")), (1, LOST))
     assert implied(records, 2) == 0
 
 
-def test_a_resumed_node_lost_its_leader_because_it_was_paused() -> None:
+def test_leader_loss_after_a_resume_is_traced_to_the_pause() -> None:
     records = told(
         (LAB, VerbGiven("pause", ("1",), (1,))),
         (LAB, NodePaused(1)),
@@ -67,23 +67,23 @@ def test_a_resumed_node_lost_its_leader_because_it_was_paused() -> None:
     assert implied(records, 2) == 1
 
 
-def test_a_vote_that_waited_behind_a_link_fault_came_because_the_fault_went() -> None:
+def test_delayed_vote_is_attributed_to_the_clearing_of_the_link_fault() -> None:
     records = told((2, SENT), (2, cleared("f1", "asked")), (1, HEARD))
     assert released(records, 0, 2) == 1
 
 
-def test_another_link_s_fault_frees_nothing_here() -> None:
+def test_clearing_an_unrelated_link_fault_does_not_explain_a_delivery() -> None:
     other = fault_events.LinkFaultCleared("f1>3", 3, "cut", "asked")
     records = told((2, SENT), (2, other), (1, HEARD))
     assert released(records, 0, 2) is None
 
 
-def test_a_message_to_a_paused_node_was_read_when_it_resumed() -> None:
+def test_delivery_to_a_paused_node_is_attributed_to_its_resume() -> None:
     records = told((2, SENT), (LAB, NodeResumed(1)), (1, HEARD))
     assert released(records, 0, 2) == 1
 
 
-def test_a_connection_is_there_because_one_of_the_two_began_to_look() -> None:
+def test_peer_connection_is_attributed_to_an_election_on_either_end() -> None:
     records = told(
         (1, votes_for_itself(1, 1)),
         (3, votes_for_itself(3, 1)),
@@ -92,7 +92,7 @@ def test_a_connection_is_there_because_one_of_the_two_began_to_look() -> None:
     assert implied(records, 2) == 0
 
 
-def test_a_link_fault_went_because_its_time_was_up_or_somebody_asked() -> None:
+def test_cleared_link_fault_is_attributed_to_its_expiry_or_to_heal() -> None:
     records = told(
         (LAB, cut("f1")),
         (LAB, VerbGiven("heal", ("f2",), ())),

@@ -94,7 +94,7 @@ async def ensemble(*manners: str) -> AsyncIterator[Ensemble]:
         yield made
 
 
-def test_a_read_whose_server_hangs_up_is_asked_at_the_next_at_once() -> None:
+def test_read_is_retried_on_the_next_server_after_a_disconnect() -> None:
     async def live() -> None:
         async with ensemble("hangs up", "answers") as here:
             client = here.client()
@@ -106,7 +106,7 @@ def test_a_read_whose_server_hangs_up_is_asked_at_the_next_at_once() -> None:
     asyncio.run(live())
 
 
-def test_a_write_whose_answer_is_lost_is_sent_once_and_its_outcome_unknown() -> None:
+def test_write_with_a_lost_reply_is_not_retried_and_has_unknown_outcome() -> None:
     async def live() -> None:
         async with ensemble("hangs up", "answers") as here:
             client = here.client()
@@ -120,9 +120,7 @@ def test_a_write_whose_answer_is_lost_is_sent_once_and_its_outcome_unknown() -> 
     asyncio.run(live())
 
 
-def test_a_silent_server_is_left_as_soon_as_its_process_is_known_to_have_ended() -> (
-    None
-):
+def test_client_leaves_a_silent_server_once_its_process_has_exited() -> None:
     async def live() -> None:
         async with ensemble("is silent", "answers") as here:
             client = here.client()
@@ -135,7 +133,7 @@ def test_a_silent_server_is_left_as_soon_as_its_process_is_known_to_have_ended()
     asyncio.run(live())
 
 
-def test_a_server_whose_process_has_ended_is_not_even_called() -> None:
+def test_client_skips_a_server_whose_process_has_exited() -> None:
     async def live() -> None:
         async with ensemble("is silent", "answers") as here:
             here.ended.add(1)
@@ -147,7 +145,7 @@ def test_a_server_whose_process_has_ended_is_not_even_called() -> None:
     asyncio.run(live())
 
 
-def test_nobody_waits_for_the_dead() -> None:
+def test_connecting_fails_when_every_server_process_has_exited() -> None:
     async def live() -> None:
         async with ensemble("is silent") as here:
             here.ended.add(1)

@@ -39,7 +39,7 @@ def test_the_current_context_is_the_default(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("abrupt", [False, True])
-def test_a_log_cut_at_any_byte_has_each_line_once(abrupt):
+def test_pod_log_interrupted_at_any_byte_yields_each_line_once(abrupt):
     written = [
         ("1.1", "a"),
         ("2.1", "same"),

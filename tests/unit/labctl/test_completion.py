@@ -102,7 +102,9 @@ def words(shell: str, answer: str) -> list[str]:
         ("labctl wait n2=L", {"n2=LOOKING", "n2=LEADING"}),
     ],
 )
-def test_tab_offers_what_is_there(line: str, offered: set[str], home: Path) -> None:
+def test_completion_offers_the_expected_candidates(
+    line: str, offered: set[str], home: Path
+) -> None:
     found = words("bash", ask("bash", line, home))
     assert offered
     if "1," in line:  # and the roles
@@ -116,7 +118,9 @@ def test_tab_offers_what_is_there(line: str, offered: set[str], home: Path) -> N
 @pytest.mark.parametrize(
     "line", ["labctl st", "labctl heal --lab wide ", "labctl --no"]
 )
-def test_every_shell_is_offered_the_same(shell: str, line: str, home: Path) -> None:
+def test_completion_is_the_same_in_every_shell(
+    shell: str, line: str, home: Path
+) -> None:
     found = words(shell, ask(shell, line, home))
     expected = {
         "labctl st": {"status", "start", "stop", "step"},
@@ -138,13 +142,13 @@ def test_every_shell_is_offered_the_same(shell: str, line: str, home: Path) -> N
         ("bash", "labctl ex nosuch x "),
     ],
 )
-def test_tab_never_prints_an_error(shell: str, line: str, home: Path) -> None:
+def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> None:
     answer = ask(shell, line, home)
     assert "rror" not in answer
     assert "Traceback" not in answer
 
 
-def test_tab_reads_no_more_than_it_must(home: Path, tmp_path: Path) -> None:
+def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
     """No exercise is parsed, no engine asked, no handler's imports loaded."""
     listed = tmp_path / "modules"
     for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
@@ -160,7 +164,7 @@ def test_tab_reads_no_more_than_it_must(home: Path, tmp_path: Path) -> None:
         assert len(modules) <= limit, line
 
 
-def test_a_comma_or_an_exclamation_mark_begins_another_word() -> None:
+def test_completion_continues_after_a_comma_or_exclamation_mark() -> None:
     assert matching(("1", "2", "all"), "") == ["1", "2", "all"]
     assert matching(("1", "2", "all"), "1,") == ["1,2", "1,all"]
     assert matching(("1", "2", "all"), "!") == ["!1", "!2", "!all"]
@@ -169,7 +173,7 @@ def test_a_comma_or_an_exclamation_mark_begins_another_word() -> None:
 
 @pytest.mark.terminal
 @pytest.mark.skipif(bool(terminal.missing()), reason=terminal.missing())
-def test_a_real_bash_completes_what_is_typed(home: Path, tmp_path: Path) -> None:
+def test_completion_works_in_a_real_bash(home: Path, tmp_path: Path) -> None:
     tools = tmp_path / "bin"
     tools.mkdir()
     (tools / "labctl").write_text(

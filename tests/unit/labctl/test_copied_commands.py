@@ -109,7 +109,7 @@ def everything() -> frozenset[tuple[str, str]]:
 
 
 @pytest.mark.parametrize("shell", SPECIAL)
-def test_no_shell_finds_anything_special_in_a_command(shell: str) -> None:
+def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) -> None:
     bare, quoted = SPECIAL[shell]
     wrong = [
         (place, command)
@@ -124,7 +124,7 @@ def words_of(command: str) -> list[str]:
     return [quoted or bare for quoted, bare in _WORD.findall(command)]
 
 
-def test_labctl_knows_every_verb_and_option() -> None:
+def test_suggested_commands_use_only_known_commands_and_options() -> None:
     wrong = []
     for place, command in everything():
         try:
@@ -139,7 +139,7 @@ def test_labctl_knows_every_verb_and_option() -> None:
 
 
 @pytest.mark.skipif(which("bash") is None, reason="there is no bash")
-def test_bash_reads_the_words_that_are_meant() -> None:
+def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
     commands = sorted({command for _, command in everything()})
     script = [
         "set -o history -o histexpand",  # as at a prompt
@@ -159,14 +159,14 @@ def test_bash_reads_the_words_that_are_meant() -> None:
     assert read == [words_of(command) for command in commands]
 
 
-def test_next_is_a_command_and_no_form_to_fill_in() -> None:
+def test_next_step_suggestions_contain_no_placeholders() -> None:
     lines = [both for both in CATALOG.values() if both[0].startswith("next ")]
     assert len(lines) > 15
     commands = [one for both in lines for said in both for one in offered(shown(said))]
     assert not [one for one in commands if re.search(r"\b[A-Z]{2,}\b|…", one)]
 
 
-def test_advice_names_the_lab_that_it_is_for() -> None:
+def test_suggested_commands_include_the_lab_option() -> None:
     wrong = [
         (place, command)
         for place, command in of_phrases()
@@ -176,7 +176,7 @@ def test_advice_names_the_lab_that_it_is_for() -> None:
     assert not wrong
 
 
-def test_examples_of_arguments_can_be_copied_too() -> None:
+def test_argument_examples_have_no_unquoted_shell_metacharacters() -> None:
     wrong = []
     for verb in COMMANDS.values():
         for param in verb.params:
@@ -203,11 +203,11 @@ def bare(said: str) -> str:
         ("", '""'),
     ],
 )
-def test_a_word_gets_the_quotes_that_it_needs(word: str, written: str) -> None:
+def test_arguments_are_quoted_only_as_needed(word: str, written: str) -> None:
     assert typed([word]) == written
 
 
-def test_what_bash_alone_understands_is_written_for_all_three() -> None:
+def test_single_quotes_are_rewritten_as_portable_double_quotes() -> None:
     line = "labctl do --node leader 'create /a 1'"
     assert retyped(line) == 'labctl do --node leader "create /a 1"'
     assert retyped("labctl do 'get /a") == "labctl do 'get /a"
@@ -221,7 +221,7 @@ def test_what_bash_alone_understands_is_written_for_all_three() -> None:
         ("do", ("--async", "create /a 1"), '--async "create /a 1"'),
     ],
 )
-def test_what_was_typed_can_be_typed_again(
+def test_narrated_command_line_is_quoted_for_reuse(
     verb: str, words: tuple[str, ...], shown_as: str
 ) -> None:
     stream = Stream()
@@ -230,7 +230,7 @@ def test_what_was_typed_can_be_typed_again(
     assert text(line.what, "en") == f"$ labctl {verb} {shown_as}"
 
 
-def test_a_persons_text_in_a_command_stays_one_word() -> None:
+def test_user_supplied_path_in_a_hint_is_quoted_as_one_argument() -> None:
     said = {"path": "my logs/$(reboot).log"}
     assert (
         text(Text("doctor.is-log.hint", said), "en")

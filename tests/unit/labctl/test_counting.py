@@ -9,7 +9,7 @@ from tests.unit.labctl.streams import Stream
 BY_HEADS = Text("why.enough")
 
 
-def test_a_world_of_groups_asks_the_groups_who_decides() -> None:
+def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
     world = initial_state((1, 2, 3, 4, 5), ())
     assert world.need == 3
     assert world.agree((1, 2, 3))

@@ -35,11 +35,11 @@ SESSION = 7
         ("stat /a", Command("exists", "/a")),
     ],
 )
-def test_a_line_is_understood(line: str, command: Command):
+def test_client_command_line_is_parsed(line: str, command: Command):
     assert understand(line) == command
 
 
-def test_a_multi_has_parts():
+def test_multi_command_is_parsed_into_operations():
     multi = understand("multi 'create /a 1' 'check /b 3' 'rm /c'")
     assert [part.kind for part in multi.parts] == ["create", "check", "delete"]
 
@@ -53,20 +53,20 @@ def test_a_multi_has_parts():
         "rm -v -2147483649 /a",
     ],
 )
-def test_a_line_that_makes_no_sense_is_a_usage_error(line: str):
+def test_invalid_client_command_is_a_usage_error(line: str):
     with pytest.raises(LabError) as caught:
         understand(line)
     assert caught.value.code == USAGE
 
 
-def test_a_mix_is_read():
+def test_read_write_mix_is_parsed_and_validated():
     assert read_percentage("r70w30") == 70
     for bad in ("r70w31", "70/30"):
         with pytest.raises(LabError):
             read_percentage(bad)
 
 
-def test_trees_differ_where_one_is_behind():
+def test_tree_diff_lists_changed_and_missing_znodes():
     old, new = Znode("1", 0, 0, 5), Znode("2", 1, 0, 9)
     one = Tree(1, 9, {"/": old, "/a": new, "/b": old})
     other = Tree(3, 5, {"/": old, "/a": old, "/c": old})
@@ -111,7 +111,7 @@ def saved(folder: Path, what: History, *, ended: bool = True) -> Path:
     return path
 
 
-def test_a_stale_read_is_found_and_allowed(tmp_path: Path):
+def test_stale_read_is_reported_but_is_not_a_violation(tmp_path: Path):
     stale, synced = stale_reads(history())
     assert [(one.read.zxid, one.missed.zxid) for one in stale] == [(101, 102)]
     assert 899 < stale[0].late_ms < 901
@@ -120,21 +120,21 @@ def test_a_stale_read_is_found_and_allowed(tmp_path: Path):
     assert (found.by_zxid, found.by_order, found.code) == ([], [], DONE)
 
 
-def test_an_acknowledged_write_that_no_log_holds_is_a_broken_promise(tmp_path: Path):
+def test_acknowledged_write_missing_from_all_logs_is_a_violation(tmp_path: Path):
     found = judge(saved(tmp_path, history()), [log(101)])
     assert found.code == BROKEN
     assert found.by_zxid is not None
     assert "is lost" in found.by_zxid[0]
 
 
-def test_servers_that_logged_different_things_broke_their_promise(tmp_path: Path):
+def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
     path = saved(tmp_path, history())
     assert judge(path, [log(101, 102), log(101, 102, session=9)]).by_zxid
     # but the stranger's session wrote below our znode, so nothing is certain
     assert judge(path, [log(101, 102), log(102, session=9)]).code == INCONCLUSIVE
 
 
-def test_an_answer_that_no_order_explains_is_found_without_any_log(tmp_path: Path):
+def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
     told = history()
     wrong = call(3, "set", 4, 103, data="2", stat=seen(101, 103, 5))
     told.calls.append(wrong)
@@ -143,25 +143,25 @@ def test_an_answer_that_no_order_explains_is_found_without_any_log(tmp_path: Pat
 
 
 @pytest.mark.parametrize("servers", [[], [{}], [log(102)]])
-def test_without_the_whole_log_there_is_no_verdict(
+def test_check_is_inconclusive_without_a_complete_log(
     tmp_path: Path, servers: list[dict[int, bytes]]
 ):
     assert judge(saved(tmp_path, history()), servers).code == INCONCLUSIVE
 
 
-def test_a_history_that_was_cut_off_proves_nothing(tmp_path: Path):
+def test_check_is_inconclusive_for_a_truncated_history(tmp_path: Path):
     path = saved(tmp_path, history(), ended=False)
     assert judge(path, [log(101, 102)]).code == INCONCLUSIVE
 
 
-def test_what_is_no_history_is_a_usage_error(tmp_path: Path):
+def test_malformed_history_file_is_rejected(tmp_path: Path):
     path = tmp_path / "x"
     path.write_text("no json")
     with pytest.raises(LabError):
         judge(path, [])
 
 
-def test_a_torn_log_ends_where_it_is_torn():
+def test_torn_log_files_yield_no_entries():
     assert entries_in([b"ZKLG" + bytes(12) + bytes(100), b"short"]) == {}
 
 
@@ -175,10 +175,12 @@ def test_a_torn_log_ends_where_it_is_torn():
         (["multi", "create /a 1", "rm /b"], ["multi 'create /a 1' 'rm /b'"]),
     ],
 )
-def test_one_command_needs_no_quotes(typed: list[str], meant: list[str]) -> None:
+def test_single_client_command_needs_no_quotes(
+    typed: list[str], meant: list[str]
+) -> None:
     assert as_lines(typed) == meant
 
 
-def test_data_that_is_not_text_can_be_read():
+def test_non_utf8_data_is_decoded_with_replacement_characters():
     reply = bytes(16) + buffer_bytes(b"a\xff") + bytes(STAT.size)
     assert _with_reply(call(1, "get", 0, 1), reply).value == "a\ufffd"

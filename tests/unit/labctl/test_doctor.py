@@ -120,12 +120,12 @@ SABOTAGE: list[tuple[str, str, Change]] = [
 ]
 
 
-def test_a_good_ensemble_has_nothing_to_fix(tmp_path: Path):
+def test_valid_ensemble_has_no_findings(tmp_path: Path):
     assert found(ensemble(tmp_path, lambda lines: lines)) == []
 
 
 @pytest.mark.parametrize(("key", "severity", "change"), SABOTAGE)
-def test_each_sabotage_is_found_where_it_was_done(
+def test_each_config_mistake_is_reported_with_its_severity(
     tmp_path: Path, key: str, severity: str, change: Change
 ):
     findings = found(ensemble(tmp_path, change))
@@ -137,7 +137,7 @@ def test_each_sabotage_is_found_where_it_was_done(
         assert set(grave) <= {"list-lacks"}, "advice is no error"
 
 
-def test_a_line_is_named_by_file_and_number(tmp_path: Path):
+def test_finding_gives_the_file_and_line_number(tmp_path: Path):
     paths = ensemble(tmp_path, add("forceSync=no"))
     where = [finding.where for finding in found(paths) if finding.key == "no-fsync"]
     assert where == [f"{paths[0]}:{len(GOOD) + 3}"]
@@ -163,7 +163,7 @@ def test_a_wrong_myid_is_found(tmp_path: Path, said: str | None, key: str):
     assert key in [finding.key for finding in found(paths)]
 
 
-def test_three_servers_of_one_host_need_their_own_ports_and_folders(tmp_path: Path):
+def test_servers_on_one_host_must_not_share_ports_or_directories(tmp_path: Path):
     paths = ensemble(tmp_path, lambda lines: lines)
     for path in paths:
         lines = path.read_text().replace("zk2:2888:3888", "zk1:2889:3889")
@@ -174,13 +174,13 @@ def test_three_servers_of_one_host_need_their_own_ports_and_folders(tmp_path: Pa
     assert keys == wanted
 
 
-def test_files_from_another_machine_are_no_error(tmp_path: Path):
+def test_paths_from_another_machine_are_not_errors(tmp_path: Path):
     path = tmp_path / "zoo.cfg"
     path.write_text("\n".join([*GOOD, r"dataDir=D:\\zk\\data", "dataLogDir=E:/log"]))
     assert [f.key for f in found([path])] == ["unread", "unread"]
 
 
-def test_the_code_says_whether_something_must_be_fixed(
+def test_doctor_exits_with_1_when_something_must_be_fixed(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ):
     paths = ensemble(tmp_path, add("forceSync=no"))
@@ -198,7 +198,9 @@ def test_every_finding_has_cause_and_repair():
         assert {key, f"{key}.why", f"{key}.repair"} <= keys, severity
 
 
-def test_the_ports_of_a_lab_that_runs_are_no_problem(monkeypatch: pytest.MonkeyPatch):
+def test_ports_held_by_a_running_lab_are_not_reported_as_conflicts(
+    monkeypatch: pytest.MonkeyPatch,
+):
     lab = plan(LabSpec(nodes=2), "mine", "process", Path("/labs/mine"))
     conditions = {1: UP, 2: DOWN}
     runtime = SimpleNamespace(run=lambda sid: NodeRun(conditions[sid]))
@@ -215,7 +217,9 @@ def test_the_ports_of_a_lab_that_runs_are_no_problem(monkeypatch: pytest.MonkeyP
     assert (foreign.key, foreign.facts["port"]) == ("port-taken", 2182)
 
 
-def test_the_machine_is_looked_over(monkeypatch: pytest.MonkeyPatch, tmp_path: Path):
+def test_machine_check_reports_python_and_disk_sync(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path
+):
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
     findings = machine.examine()
     assert {"python"} <= {f.key for f in findings if f.severity == FINE}

@@ -31,13 +31,13 @@ def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
         ("echo $$HOST", "echo $HOST"),
     ],
 )
-def test_variables_are_filled_in_as_compose_does(written: str, read: str) -> None:
+def test_variables_are_interpolated_as_in_compose(written: str, read: str) -> None:
     (document,) = documents(f"a: ['{written}']")
     (found,) = interpolated(document, GIVEN).entries["a"].items
     assert found.text == read
 
 
-def test_what_unfolds_to_too_much_is_left_as_it_is() -> None:
+def test_variable_expansion_is_limited_in_size() -> None:
     (document,) = documents("a: " + "$A" * 20_000)
     filled = interpolated(document, {"A": Located("x" * 4_000)})
     assert len(filled.entries["a"].text) < 5_000 * 4_000 + 40_000
@@ -71,7 +71,7 @@ EVERYWHERE = "      - ZOO_LISTEN_ALLIPS_ENABLED=yes\n"
         ("0.0.0.0", "", {"any-address"}),
     ],
 )
-def test_a_server_listens_at_its_own_entry(
+def test_own_server_entry_is_checked_as_the_listen_address(
     tmp_path: Path, host: str, more: str, found: set[str]
 ) -> None:
     path = tmp_path / "compose.yaml"
@@ -117,7 +117,7 @@ spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: zk}}
         ("zk", "zk", SERVICE.replace("app: zk", "app: kafka"), ""),
     ],
 )
-def test_pods_have_names_below_their_headless_service(
+def test_pod_host_names_must_match_the_headless_service(
     tmp_path: Path, said: str, called: str, service: str, right: str
 ) -> None:
     path = tmp_path / "zk.yaml"
@@ -127,7 +127,7 @@ def test_pods_have_names_below_their_headless_service(
     assert named == ([right] if right else [])
 
 
-def test_what_lies_here_at_another_machines_paths_says_nothing(tmp_path: Path) -> None:
+def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -> None:
     (tmp_path / "data").mkdir()
     (tmp_path / "data/myid").write_text("put the number here\n")
     servers = "".join(f"server.{n}=zk{n}:2888:3888\n" for n in (1, 2, 3))
@@ -143,7 +143,9 @@ def test_what_lies_here_at_another_machines_paths_says_nothing(tmp_path: Path) -
     assert lost.facts["hosts"] == "zk2, zk3"
 
 
-def test_a_dynamic_file_is_missing_only_from_the_given_folder(tmp_path: Path) -> None:
+def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
+    tmp_path: Path,
+) -> None:
     path = tmp_path / "zoo.cfg"
     for folder, severity in ((tmp_path, [FIX]), (tmp_path.parent, [])):
         path.write_text(f"dataDir=/srv/zk\ndynamicConfigFile={folder}/zoo.dynamic\n")
@@ -152,7 +154,7 @@ def test_a_dynamic_file_is_missing_only_from_the_given_folder(tmp_path: Path) ->
         assert graded == severity
 
 
-def test_control_characters_are_shown_as_numbers() -> None:
+def test_control_characters_are_escaped() -> None:
     assert visible("D:zk\node\x1b[2J") == "D:zk\\x0aode\\x1b[2J"
     assert visible("数据/zk 1") == "数据/zk 1"
 
@@ -170,7 +172,7 @@ services:
 """
 
 
-def test_containers_get_variables_from_files(tmp_path: Path) -> None:
+def test_container_variables_are_read_from_env_files(tmp_path: Path) -> None:
     path = tmp_path / "compose.yaml"
     path.write_text(FILES)
     assert keys(path) == set(), "of files that are not here nothing is known"

@@ -18,11 +18,11 @@ from labctl.system.durations import span_ms
         (None, 0),
     ],
 )
-def test_a_span_is_a_number_with_its_unit(words: str | None, ms: int) -> None:
+def test_duration_is_parsed_to_milliseconds(words: str | None, ms: int) -> None:
     assert span_ms(words) == ms
 
 
-def test_only_a_clock_goes_back() -> None:
+def test_negative_duration_is_accepted_only_when_signed() -> None:
     assert span_ms("-5m", signed=True) == -300_000
     assert span_ms("+30s", signed=True) == 30_000
     with pytest.raises(LabError):
@@ -31,7 +31,7 @@ def test_only_a_clock_goes_back() -> None:
 
 @pytest.mark.parametrize("signed", [False, True])
 @pytest.mark.parametrize("words", ["8", "0s", "soon", "25h", "8 days", "s", "0.1ms"])
-def test_what_is_no_span_is_a_usage_error_with_an_example(
+def test_invalid_duration_is_a_usage_error_with_an_example(
     words: str, signed: bool
 ) -> None:
     with pytest.raises(LabError) as refused:

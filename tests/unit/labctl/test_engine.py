@@ -46,7 +46,7 @@ def refused(act: Callable[[], Any]) -> LabError:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_a_conflict_is_about_a_name_and_not_about_the_disk(lang: str) -> None:
+def test_container_name_conflict_is_reported_with_a_hint(lang: str) -> None:
     error = refused(answer(409, IN_USE))
     assert error.code == CONFLICT
     said, hint = text(error.message, lang), text(error.hint, lang)
@@ -57,14 +57,14 @@ def test_a_conflict_is_about_a_name_and_not_about_the_disk(lang: str) -> None:
         assert words in hint
 
 
-def test_another_refusal_keeps_the_engines_words() -> None:
+def test_other_docker_errors_keep_the_original_message() -> None:
     error = refused(answer(500, "driver failed:\n no address left"))
     assert error.code == ENVIRONMENT
     assert "driver failed: no address left" in text(error.message, "en")
     assert "labctl doctor" in text(error.hint, "en")
 
 
-def test_an_engine_that_goes_away_is_no_fault_of_the_disk() -> None:
+def test_lost_docker_connection_is_reported_as_engine_unavailable() -> None:
     def lost() -> NoReturn:
         raise requests.ConnectionError(ConnectionResetError(104, "reset by peer"))
 
@@ -72,7 +72,7 @@ def test_an_engine_that_goes_away_is_no_fault_of_the_disk() -> None:
     assert (error.message.key, error.code) == ("docker.no-engine", ENVIRONMENT)
 
 
-def test_what_is_not_there_is_none_and_what_is_refused_is_not() -> None:
+def test_find_returns_none_for_404_and_raises_on_other_errors() -> None:
     assert find(answer(404, "no such container", NotFound)) is None
     assert find(lambda: 7) == 7
     with pytest.raises(LabError):
@@ -86,7 +86,7 @@ def test_what_is_not_there_is_none_and_what_is_refused_is_not() -> None:
         ({}, "docker.held.stranger", "--lab NAME"),
     ],
 )
-def test_who_has_the_nodes_name_is_said_and_left_alone(
+def test_container_that_holds_the_node_name_is_reported_as_a_conflict(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     labels: dict[str, str],
@@ -117,7 +117,7 @@ def test_who_has_the_nodes_name_is_said_and_left_alone(
         ("No such image: quorumlab/node:0.2.0", "image-gone"),
     ],
 )
-def test_what_the_engine_lacks_has_a_line_of_its_own(said: str, key: str) -> None:
+def test_missing_engine_capability_has_a_specific_error(said: str, key: str) -> None:
     error = refused(answer(500, said))
     assert (error.message.key, error.code) == (f"docker.{key}", ENVIRONMENT)
     for lang in LANGUAGES:
@@ -134,14 +134,14 @@ def test_what_the_engine_lacks_has_a_line_of_its_own(said: str, key: str) -> Non
         ("ssh://ada@lab.example", "lab.example"),
     ],
 )
-def test_ports_answer_where_the_engine_is(
+def test_published_port_host_follows_docker_host(
     monkeypatch: pytest.MonkeyPatch, engine: str, host: str
 ) -> None:
     monkeypatch.setenv("DOCKER_HOST", engine)
     assert address() == host
 
 
-def test_an_unknown_context_is_not_taken_for_the_local_engine(
+def test_unknown_docker_context_is_an_error(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.delenv("DOCKER_HOST", raising=False)
@@ -152,7 +152,7 @@ def test_an_unknown_context_is_not_taken_for_the_local_engine(
     assert "nosuch" in text(caught.value.message, "en")
 
 
-def test_a_build_tells_each_step_in_one_short_line(
+def test_image_build_prints_one_short_line_per_step(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setenv("BASE_IMAGE", "python:3.13-slim")

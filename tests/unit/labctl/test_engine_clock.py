@@ -28,13 +28,15 @@ def converted(folder, read, at_ms):
     return json.loads(line)["at_ms"]
 
 
-def test_clocks_that_agree_change_nothing(tmp_path, host):
+def test_synchronized_clocks_need_no_offset(tmp_path, host):
     assert converted(tmp_path, lambda: Reading(host.at_ms), 999_000.5) == 999_000.5
     assert not list(tmp_path.iterdir())
 
 
 @pytest.mark.parametrize("ahead_ms", [-300_000, -500, 500, 300_000])
-def test_offset_is_measured_and_applies_without_the_engine(tmp_path, host, ahead_ms):
+def test_measured_offset_still_applies_when_the_engine_is_unreachable(
+    tmp_path, host, ahead_ms
+):
     EngineClock(tmp_path, lambda: Reading(host.at_ms + ahead_ms)).synchronize()
     host.at_ms += 5000
 

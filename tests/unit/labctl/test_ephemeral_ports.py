@@ -25,7 +25,7 @@ def kernel(folder: Path, reserved: str = "") -> Path:
     return folder
 
 
-def test_the_kernel_tells_its_range_and_what_is_taken_out_of_it(tmp_path: Path) -> None:
+def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> None:
     assert ephemeral(kernel(tmp_path)) == LINUX
     told = ephemeral(kernel(tmp_path, "40000-40002,50000"))
     assert told is not None
@@ -44,7 +44,7 @@ def test_the_kernel_tells_its_range_and_what_is_taken_out_of_it(tmp_path: Path) 
         (60998, "docker", [60998, 60999]),
     ],
 )
-def test_what_counts_are_the_ports_on_this_machine(
+def test_only_host_ports_are_checked_against_the_ephemeral_range(
     base_port: int, runtime: str, risky: list[int]
 ) -> None:
     assert LINUX.of(planned(base_port, runtime).ports) == risky
@@ -59,7 +59,7 @@ class Console:
 
 
 @pytest.mark.parametrize(("base_port", "warnings"), [(40000, 1), (22000, 0)])
-def test_up_warns_in_one_line_and_goes_on(
+def test_up_warns_about_ephemeral_ports_in_one_line(
     monkeypatch: pytest.MonkeyPatch, base_port: int, warnings: int
 ) -> None:
     monkeypatch.setattr(up, "ephemeral", lambda: LINUX)
@@ -74,7 +74,7 @@ def test_up_warns_in_one_line_and_goes_on(
         assert "--base-port 22000" in said
 
 
-def test_where_every_port_is_ephemeral_the_advice_is_to_reserve() -> None:
+def test_hint_suggests_reserving_ports_when_all_ports_are_ephemeral() -> None:
     facts = EphemeralRange(1024, 65535).params([2181, 2182])
     for lang in LANGUAGES:
         assert "ip_local_reserved_ports" in text(Text("plan.ephemeral", facts), lang)
@@ -84,7 +84,7 @@ def test_where_every_port_is_ephemeral_the_advice_is_to_reserve() -> None:
     ("base_port", "key", "severity"),
     [(40000, "ports-ephemeral", CONSIDER), (22000, "ports-kept", FINE)],
 )
-def test_the_doctor_looks_at_the_labs_that_are_there(
+def test_doctor_checks_existing_labs_for_ephemeral_ports(
     monkeypatch: pytest.MonkeyPatch,
     tmp_path: Path,
     base_port: int,

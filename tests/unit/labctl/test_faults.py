@@ -40,12 +40,14 @@ FIVE = [
         ("1,2->3", {(1, 3), (2, 3)}),
     ],
 )
-def test_a_link_means_directions(word: str, links: set[tuple[int, int]]) -> None:
+def test_link_syntax_expands_to_directed_links(
+    word: str, links: set[tuple[int, int]]
+) -> None:
     assert set(grammar.links(word, FIVE)) == links
 
 
 @pytest.mark.parametrize("word", ["3->", "3-", "->1", "3", "1->1", "3->9", "a->b", ""])
-def test_what_is_no_link_is_refused_with_a_hint(word: str) -> None:
+def test_invalid_link_is_rejected_with_a_hint(word: str) -> None:
     with pytest.raises(LabError) as refused:
         grammar.links(word, FIVE)
     assert refused.value.hint is not None
@@ -62,25 +64,25 @@ def test_what_is_no_link_is_refused_with_a_hint(word: str) -> None:
         (["1,2,3", "/", "3,4,5"], ((1, 2, 3), (3, 4, 5))),
     ],
 )
-def test_groups_take_in_everybody(
+def test_partition_groups_cover_every_node(
     words: list[str], groups: tuple[tuple[int, ...], ...]
 ) -> None:
     assert grammar.groups(words, FIVE) == groups
 
 
-def test_who_is_in_two_groups_hears_both() -> None:
+def test_node_in_two_partition_groups_stays_connected_to_both() -> None:
     cut = grammar.apart(((1, 2, 3), (3, 4, 5)))
     assert len(cut) == 8
     assert not any(3 in link for link in cut)
 
 
 @pytest.mark.parametrize("words", [["/"], ["1", "/"], ["all"], ["1-5", "/", "all"]])
-def test_groups_that_cut_nothing_are_refused(words: list[str]) -> None:
+def test_partition_that_cuts_no_link_is_rejected(words: list[str]) -> None:
     with pytest.raises(LabError):
         grammar.groups(words, FIVE)
 
 
-def test_a_delay_may_vary_by_less_than_itself() -> None:
+def test_jitter_must_not_exceed_the_delay() -> None:
     assert grammar.wait("300ms") == (300, 0)
     assert grammar.wait("300ms+-50ms") == grammar.wait("300ms±50ms") == (300, 50)
     for wrong in ("10ms±20ms", "±5ms", "soon"):
@@ -89,7 +91,7 @@ def test_a_delay_may_vary_by_less_than_itself() -> None:
         assert refused.value.message.key == "span.unknown"
 
 
-def test_the_ledger_hands_a_node_what_still_active(tmp_path: Path) -> None:
+def test_ledger_returns_only_the_active_faults_of_a_node(tmp_path: Path) -> None:
     ledger = Ledger(tmp_path)
     part = {"id": "f1>2", "to": 2, "action": "cut"}
     ledger.add(Entry(ledger.next_id(), "cut", "", 0, {1: {"link-faults": [part]}}))
@@ -108,14 +110,14 @@ def test_the_ledger_hands_a_node_what_still_active(tmp_path: Path) -> None:
     assert Ledger(tmp_path).next_id(["f9"]) == "f10"
 
 
-def test_only_its_owner_can_read_a_labs_secret(tmp_path: Path) -> None:
+def test_lab_token_is_readable_only_by_its_owner(tmp_path: Path) -> None:
     assert len(token(tmp_path)) == 32
     assert token(tmp_path) == token(tmp_path)
     assert (tmp_path / "token").stat().st_mode & 0o077 == 0
     assert environment(tmp_path, 1) == {"QUORUMLAB_TOKEN": token(tmp_path)}
 
 
-def test_parts_of_a_fault_are_one_fault() -> None:
+def test_rows_of_one_fault_are_merged() -> None:
     rows = [
         FaultRow("f10", 1, "link-faults", "cut", "", None, "f10>2", 2, "cut"),
         FaultRow("f2", 1, "link-faults", "partition", "1 / 2", 500, "f2>2", 2, "cut"),
@@ -147,7 +149,7 @@ def reigning(*, minority: str) -> ClusterState:
 ALONE = frozenset({(1, 3), (3, 1), (2, 3), (3, 2)})
 
 
-def test_each_island_settles_in_its_own_way() -> None:
+def test_partition_settles_once_the_minority_is_looking() -> None:
     assert settled(reigning(minority="LOOKING"), ALONE)
     assert not settled(reigning(minority="FOLLOWING"), ALONE)
     assert not settled(reigning(minority="LOOKING"))
@@ -161,7 +163,7 @@ def test_a_one_way_cut_makes_no_islands() -> None:
     assert settled(world, frozenset({(3, 2)}))
 
 
-def test_a_plan_is_decided_by_its_seed_and_the_ids_alone() -> None:
+def test_chaos_plan_depends_only_on_the_seed_and_server_ids() -> None:
     spec = chaos.ChaosSpec(7, chaos.KINDS, 2000, 120_000, (1,))
     plan = chaos.plan(spec, (1, 2, 3, 4, 5))
     assert plan == chaos.plan(spec, (5, 4, 3, 2, 1))
@@ -172,7 +174,9 @@ def test_a_plan_is_decided_by_its_seed_and_the_ids_alone() -> None:
     assert all(step.at_ms + step.for_ms <= 120_000 for step in plan)
 
 
-def test_a_fault_that_is_over_is_no_link(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_healing_an_expired_fault_reports_that_it_is_gone(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     active = Fault("f2", "cut", (1, 2), ("1>2",), "", None)
     monkeypatch.setattr(link_faults, "faults", lambda _lab: (active,))
     lab: Any = None

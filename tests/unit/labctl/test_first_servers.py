@@ -67,18 +67,20 @@ def client(tmp_path: Path) -> Iterator[AdminClient]:
         server.shutdown()
 
 
-def test_its_faults_have_todays_names(client: AdminClient) -> None:
+def test_faults_of_a_first_release_server_are_listed_under_current_names(
+    client: AdminClient,
+) -> None:
     assert client.active_faults(1) == {"link-faults": [CUT], "node-faults": []}
 
 
-def test_it_takes_faults_and_heals_them(client: AdminClient) -> None:
+def test_first_release_server_accepts_and_clears_faults(client: AdminClient) -> None:
     slow = {"id": "f2", "action": "fsync-delay"}
     assert client.send(1, "node-faults", [slow]) == [slow]
     assert client.clear(1, "link-faults", "f1") == []
     assert client.active_faults(1) == {"link-faults": [], "node-faults": [slow]}
 
 
-def test_a_fault_that_lost_all_it_had_to_lose_is_over(
+def test_exhausted_message_loss_fault_is_removed_from_the_ledger(
     client: AdminClient, tmp_path: Path
 ) -> None:
     ledger = Ledger(tmp_path)
@@ -90,6 +92,6 @@ def test_a_fault_that_lost_all_it_had_to_lose_is_over(
     assert [entry.id for entry in Ledger(tmp_path)] == ["f1"]
 
 
-def test_a_full_disk_lets_its_node_not_start() -> None:
+def test_full_disk_fault_is_found_for_its_node_only() -> None:
     full = Entry("f3", "disk", "full", commands={2: {"node-faults": []}})
     assert (full_disk([full], 2), full_disk([full], 1)) == ("f3", "")

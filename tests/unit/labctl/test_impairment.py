@@ -17,20 +17,20 @@ def late(to: int, delay_ms: int) -> dict[str, object]:
     return {"to": to, "action": "delay", "delay_ms": delay_ms, "jitter_ms": 5}
 
 
-def test_the_rules_begin_anew_each_time() -> None:
+def test_firewall_script_first_clears_the_previous_rules() -> None:
     nothing = script([], ADDRESSES.__getitem__).splitlines()
     assert any("-F QUORUMLAB" in line for line in nothing)
     assert any("tc qdisc del" in line for line in nothing)
     assert not [line for line in nothing if "DROP" in line or "netem" in line]
 
 
-def test_each_peer_that_is_there_is_cut_off() -> None:
+def test_firewall_script_drops_traffic_to_each_peer_with_an_address() -> None:
     lines = script([cut(1), cut(2), cut(3)], ADDRESSES.__getitem__).splitlines()
     dropped = [line.split(" -d ")[1] for line in lines if "-j DROP" in line]
     assert dropped == ["10.0.0.2 -j DROP", "10.0.0.3 -j DROP"]
 
 
-def test_each_late_link_has_a_band_of_its_own() -> None:
+def test_each_delayed_link_gets_its_own_netem_band() -> None:
     lines = script([late(1, 300), late(2, 80)], ADDRESSES.__getitem__).splitlines()
     assert "tc qdisc add dev eth0 root handle 1: prio bands 5" in lines
     waits = [line.partition("parent ")[2] for line in lines if "netem" in line]
@@ -39,7 +39,7 @@ def test_each_late_link_has_a_band_of_its_own() -> None:
     assert flows == ["10.0.0.2/32 flowid 1:4", "10.0.0.3/32 flowid 1:5"]
 
 
-def test_limits_are_read_as_people_write_them() -> None:
+def test_memory_and_cpu_limits_are_parsed() -> None:
     assert limits("64m", 0.5) == (64 << 20, 0.5)
     assert limits("1GB", 0.0).detail == "1024 MB"
     for memory in ("", "64", "much"):

@@ -36,7 +36,7 @@ def release(tmp_path, monkeypatch):
         ("java 2=python", (1, 3, 4)),
     ],
 )
-def test_impl_names_nodes(words, java):
+def test_impl_option_selects_the_java_nodes(words, java):
     assert choose(LAB, words.split()).java == java
 
 
@@ -48,19 +48,19 @@ def test_a_wrong_impl_is_refused(word):
         choose(LAB, [word])
 
 
-def test_an_image_asks_for_containers():
+def test_impl_with_an_image_selects_the_docker_runtime():
     words = ("python", "java", "2=java:zookeeper:3.9")
     assert [runtime_for([word]) for word in words] == [None, "process", "docker"]
 
 
-def test_a_random_node_is_drawn_once():
+def test_random_java_node_is_chosen_only_once():
     drawn = choose(LAB, ["random=java"])
     assert len(drawn.java) == 1
     assert all(choose(drawn, ["random=java"]) == drawn for _ in range(20))
 
 
 @pytest.mark.parametrize(("word", "version"), [("random=python", 1), ("2=java", 2)])
-def test_only_java_needs_the_new_format(word, version):
+def test_lab_file_uses_version_2_only_with_java_nodes(word, version):
     topology = choose(LAB, [word])
     text = as_text(topology)
     assert json.loads(text)["v"] == version
@@ -80,7 +80,7 @@ def logged(name):
     ("name", "sid", "old", "why"),
     [("ended-n3.log", 3, 2, "closed"), ("silent-n2.log", 2, 3, "silent")],
 )
-def test_a_log_tells_of_a_failover(name, sid, old, why):
+def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, why):
     records = Transcript(LAB, sid).read(logged(name))
 
     def all_of(kind):

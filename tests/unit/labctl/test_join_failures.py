@@ -30,13 +30,13 @@ def test_repeated_failure_is_shown_once():
     ]
 
 
-def test_running_peer_that_cannot_be_reached():
+def test_unreachable_running_peer_is_shown():
     assert failures((1, REFUSED)) == [
         "n1 could not connect to n2 at h:3888: Connection refused"
     ]
 
 
-def test_reason_that_only_the_leader_knows():
+def test_rejection_logged_only_by_the_leader_is_shown():
     refused = events.PeerRefused("quorum", 1, "", "sid-taken")
     assert failures((2, refused)) == ["n2 turned n1 away: another server has its sid"]
 
@@ -56,5 +56,5 @@ def test_outdated_failure_is_not_shown(later):
     assert failures((1, REFUSED), later) == []
 
 
-def test_death_of_the_leader_is_no_failure_to_join():
+def test_leader_crash_is_not_a_join_failure():
     assert failures((1, events.LeaderLost(2, "closed", 5))) == []

@@ -15,7 +15,7 @@ HEAD = "apiVersion: labctl/v1\nkind: Lab\n"
 SHIPPED = Path(__file__).parents[3] / "conf" / "lab.yaml"
 
 
-def test_what_is_typed_wins_over_the_file() -> None:
+def test_command_line_options_override_the_lab_file() -> None:
     found = read_lab_file(SHIPPED, LabSpec(nodes=5, runtime="process"))
     assert found.spec == LabSpec(
         nodes=5, runtime="process", dynamic=True, settings={"snapCount": "1000"}
@@ -23,7 +23,7 @@ def test_what_is_typed_wins_over_the_file() -> None:
     assert not found.together
 
 
-def test_its_settings_replace_ours_in_every_zoo_cfg(tmp_path: Path) -> None:
+def test_lab_file_settings_override_defaults_in_every_zoo_cfg(tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(HEAD + "base-port: 21000\nsettings: {tickTime: 500, syncLimit: 4}")
     lab = plan(read_lab_file(path, LabSpec()).spec, "x", "process", tmp_path)
@@ -34,7 +34,7 @@ def test_its_settings_replace_ours_in_every_zoo_cfg(tmp_path: Path) -> None:
         assert "tickTime=2000" not in lines
 
 
-def test_a_setting_may_have_the_name_of_javas_command_line(tmp_path: Path) -> None:
+def test_setting_may_use_the_java_system_property_name(tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(HEAD + "settings: {zookeeper.snapCount: 500}")
     lab = plan(read_lab_file(path, LabSpec()).spec, "x", "process", tmp_path)
@@ -53,7 +53,7 @@ def test_a_setting_may_have_the_name_of_javas_command_line(tmp_path: Path) -> No
         ("nodes: &a 3\nobservers: *a", "lab.yaml:3: cannot be read as YAML"),
     ],
 )
-def test_a_mistake_is_named_with_its_line(
+def test_lab_file_error_gives_the_line_number(
     body: str, blamed: str, tmp_path: Path
 ) -> None:
     path = tmp_path / "lab.yaml"
@@ -65,7 +65,7 @@ def test_a_mistake_is_named_with_its_line(
 
 
 @pytest.mark.parametrize("key", ["tickTime", "syncLimit"])
-def test_a_time_that_is_not_a_number_is_refused(key: str, tmp_path: Path) -> None:
+def test_non_numeric_time_setting_is_rejected(key: str, tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(f"{HEAD}settings:\n  {key}: 2s")
     with Sandbox() as box:

@@ -10,7 +10,7 @@ from labctl.faults import stepping
 from labctl.narration.peer_message import Message
 
 
-def test_what_comes_next_names_a_message_that_waits(
+def test_next_step_hint_suggests_delivering_a_held_message(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     lab: Any = SimpleNamespace(console=Console("en"), suffix=" --lab class")

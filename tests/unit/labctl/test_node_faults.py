@@ -24,13 +24,13 @@ def view(sid: int, *, up: bool = True, role: str = VOTER) -> NodeView:
     return NodeView(node, NodeRun(UP if up else DOWN), answer if up else None)
 
 
-def test_one_of_three_may_forget_while_the_others_serve() -> None:
+def test_wiping_a_minority_of_voters_is_allowed() -> None:
     views = [view(1), view(2), view(3), view(4, role=OBSERVER)]
     assert check_majority_remembers(views, [1, 4], out_of_model=False) is None
 
 
 @pytest.mark.parametrize(("wiped", "down"), [((1, 2), 0), ((1,), 3)])
-def test_a_majority_that_may_have_forgotten_needs_consent(
+def test_wiping_a_majority_requires_the_out_of_model_flag(
     wiped: tuple[int, ...], down: int
 ) -> None:
     views = [view(sid, up=sid != down) for sid in (1, 2, 3)]
@@ -60,7 +60,7 @@ def test_a_waiting_vote_and_a_waiting_proposal_are_decoded() -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("kind", list(PacketType))
-def test_every_packet_says_something_even_a_broken_one(
+def test_every_packet_type_is_described_even_when_malformed(
     kind: PacketType, lang: str
 ) -> None:
     assert said(kind.name, pack_bare(kind, 0x200000001), lang)

@@ -28,12 +28,12 @@ def lab():
         ("delay 1-2 300ms+-", "span.unknown"),
     ],
 )
-def test_what_cannot_be_obeyed_is_refused(lab, command, key):
+def test_unsupported_command_arguments_are_rejected(lab, command, key):
     assert lab._run(command.split()).error.message.key == key
 
 
 @pytest.mark.parametrize(("verb", "state"), [("kill", "down"), ("pause", "PAUSED")])
-def test_a_state_of_the_process_can_be_awaited(lab, verb, state):
+def test_wait_accepts_a_process_state(lab, verb, state):
     lab.perform(f"labctl {verb} 1")
     assert lab.act(["wait", f"n1={state}"]).code == 0
 
@@ -50,12 +50,12 @@ def test_a_state_of_the_process_can_be_awaited(lab, verb, state):
         ("crash 2 --torn-tail", "crash 3 --torn-tail"),
     ],
 )
-def test_a_recording_repeats_a_command_under_another_leader(lab, command, repeated):
+def test_recorded_command_is_translated_for_a_different_leader(lab, command, repeated):
     for line in ("delay 1-2 5ms", "delay 2-3 5ms", command):
         lab.perform(f"labctl {line}")
     *_, last = commands_in(lab.records)
     assert _translated(last, SimpleNamespace(leader=3)) == repeated.split()
 
 
-def test_the_same_role_may_be_named_twice(lab):
+def test_reconfig_accepts_two_synonyms_for_the_same_role(lab):
     assert lab.act(["reconfig", "3=voter", "3=participant"]).code == 0

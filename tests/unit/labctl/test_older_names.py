@@ -34,7 +34,7 @@ def documented(capsys: pytest.CaptureFixture[str]) -> Any:
     return json.loads(capsys.readouterr().out)
 
 
-def test_doctor_says_what_to_do_under_both_names(
+def test_doctor_json_keeps_the_old_mend_fields(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     config = tmp_path / "zoo.cfg"
@@ -70,14 +70,14 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
     ]
 
 
-def test_why_names_the_repair_of_a_quorum_under_both_names() -> None:
+def test_why_json_keeps_the_old_mend_field() -> None:
     repair = Text("why.repair.start", {"short": 1, "pick": "1"})
     lost = Reason(0, 0, Text("nothing"), (), None, (), (), repair)
     said = why.document(lost, "en")
     assert said["mend"] == said["repair"] == text(repair, "en")
 
 
-def test_check_shows_the_zxid_checkers_problems_under_both_names(
+def test_check_json_keeps_the_old_witness_field(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     console = Console("en")
@@ -88,7 +88,7 @@ def test_check_shows_the_zxid_checkers_problems_under_both_names(
     assert said["witness"] == said["zxid_order"] == ["rule 1: broken"]
 
 
-def test_a_history_names_its_endpoints_in_either_way(tmp_path: Path) -> None:
+def test_history_with_the_old_door_field_is_read(tmp_path: Path) -> None:
     older = (
         '{"call": {"client": 1, "session": 256, "cxid": 1, "kind": "get", "path": "/a",'
         ' "called": 1.0, "returned": 2.0, "names": [], "stat": null, "door": 2181}}'
@@ -110,7 +110,9 @@ def given_to(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
     return after_s
 
 
-def test_a_write_may_leave_after_a_time(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_async_write_delay_accepts_after_or_later_but_not_both(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     assert given_to(monkeypatch, "--after", "3s") == 3
     assert given_to(monkeypatch, "--later") == math.inf
     assert given_to(monkeypatch) == 0
@@ -119,7 +121,7 @@ def test_a_write_may_leave_after_a_time(monkeypatch: pytest.MonkeyPatch) -> None
     assert (caught.value.code, caught.value.message.key) == (USAGE, "data.async.when")
 
 
-def test_one_can_wait_until_every_write_has_left(
+def test_wait_sent_returns_once_the_async_write_is_sent(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     console = SimpleNamespace(print=lambda _phrase: None)
@@ -138,7 +140,7 @@ def test_one_can_wait_until_every_write_has_left(
 
 
 @pytest.mark.parametrize("page", PAGES)
-def test_older_options_are_accepted_and_not_shown(
+def test_deprecated_options_are_accepted_but_hidden_from_help(
     page: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     told = Path(page).read_text(encoding="utf-8")

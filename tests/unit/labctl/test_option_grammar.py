@@ -28,7 +28,7 @@ def test_json_holds_what_the_command_would_print(box, line):
     )
 
 
-def test_json_of_a_change_holds_the_status_after_it(box):
+def test_json_of_a_mutating_command_includes_the_new_status(box):
     document = json.loads(box.run("start 2 --format json").out)
     box.run("undo")
     assert [node["up"] for node in document["status"]["nodes"]] == [True] * 3

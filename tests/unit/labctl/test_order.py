@@ -37,7 +37,7 @@ def kinds(records: list[Record]) -> list[tuple[int, type]]:
     return [(record.node, type(record.event)) for record in records]
 
 
-def test_a_leader_that_tells_late_has_still_proposed_first() -> None:
+def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
     records = told(
         (1.0, 1, LOGGED(E1 + 1, E1 + 1, 1)),
         (1.1, 1, COMMITTED(E1 + 1, E1 + 1, 1)),
@@ -52,7 +52,7 @@ def test_a_leader_that_tells_late_has_still_proposed_first() -> None:
     ]
 
 
-def test_what_is_told_long_after_is_another_story() -> None:
+def test_much_later_events_are_not_reordered() -> None:
     """A deposed leader says, when it is a learner, what it committed then."""
     records = told(
         (1.0, 1, COMMITTED(E1 + 1, E1 + 1, 1)),
@@ -62,7 +62,7 @@ def test_what_is_told_long_after_is_another_story() -> None:
     assert causal(records) == records
 
 
-def test_sums_that_make_a_circle_are_cut_and_nothing_is_lost() -> None:
+def test_causal_cycle_loses_no_records() -> None:
     ping, pong = "0.1", "3.1"
     one, other = told((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
     one, other = one._replace(id=pong, cause=(ping,)), other._replace(id=ping)
@@ -84,7 +84,7 @@ writes = st.lists(
 
 
 @given(writes)
-def test_each_record_has_one_place_and_each_node_its_own_order(
+def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
     drawn: list[Drawn],
 ) -> None:
     records = told(
@@ -101,7 +101,7 @@ def test_each_record_has_one_place_and_each_node_its_own_order(
     assert causal(placed) == placed
 
 
-def test_what_is_held_back_comes_in_one_order_with_what_it_waited_for() -> None:
+def test_buffered_records_are_released_in_causal_order() -> None:
     records = told(
         (1.0, 1, LOGGED(E1 + 1, E1 + 1, 1)), (15.0, 2, PROPOSED(E1 + 1, E1 + 1, 1))
     )
@@ -136,7 +136,7 @@ def check_pictures(run: Recording) -> None:
     assert times == sorted(times)
 
 
-def test_a_circle_of_sums_holds_no_node_back_beyond_its_next_start() -> None:
+def test_causal_cycle_does_not_move_a_stop_after_the_restart() -> None:
     """Under a load two sums may each hold what the other waits for."""
     stopped = events.NodeStopped("SIGTERM", 0)
     records = told(

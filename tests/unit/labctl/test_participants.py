@@ -29,7 +29,7 @@ def peer(sid: int, ballots: Ballots, *, up: bool = True) -> NodeState:
     return NodeState(sid, voter=True, up=up, ballots=ballots)
 
 
-def test_a_dead_voters_old_round_one_is_no_part_of_a_new_round_one() -> None:
+def test_stale_vote_of_a_dead_voter_is_excluded_from_a_new_election() -> None:
     after = world(
         peer(1, voted(9_000, 1, 3)),
         peer(2, voted(0, 2, 2), up=False),
@@ -41,7 +41,7 @@ def test_a_dead_voters_old_round_one_is_no_part_of_a_new_round_one() -> None:
     assert {row.voter for row in matrix(after)} == {1, 3}
 
 
-def test_the_last_election_is_the_latest_and_not_the_highest_round() -> None:
+def test_last_election_is_chosen_by_time_not_by_round_number() -> None:
     after = world(
         peer(1, voted(9_000, 1, 3)),
         peer(2, voted(0, 2, 2, number=3), up=False),
@@ -50,7 +50,7 @@ def test_the_last_election_is_the_latest_and_not_the_highest_round() -> None:
     assert set(last_election(after)) == {1, 3}
 
 
-def test_who_comes_late_takes_part_in_the_election_it_joins() -> None:
+def test_late_joiner_counts_as_an_election_participant() -> None:
     after = world(
         peer(1, voted(0, 1, 2)),
         peer(2, voted(5, 2, 2)),
@@ -59,7 +59,7 @@ def test_who_comes_late_takes_part_in_the_election_it_joins() -> None:
     assert set(last_election(after)) == {1, 2, 3}
 
 
-def test_who_died_after_the_decision_has_taken_part_in_it() -> None:
+def test_voter_that_died_after_the_decision_counts_as_a_participant() -> None:
     after = world(
         peer(1, voted(0, 1, 2)),
         peer(2, voted(5, 2, 2)),
@@ -68,5 +68,5 @@ def test_who_died_after_the_decision_has_taken_part_in_it() -> None:
     assert set(last_election(after)) == {1, 2, 3}
 
 
-def test_nobody_has_voted_yet() -> None:
+def test_last_election_is_empty_before_any_vote() -> None:
     assert last_election(world(NodeState(1, voter=True))) == {}

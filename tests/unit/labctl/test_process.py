@@ -58,7 +58,9 @@ def started(runtime: ProcessRuntime) -> None:
     tail.close()
 
 
-def test_a_node_lives_in_its_own_session_with_a_nonce(runtime: ProcessRuntime) -> None:
+def test_node_runs_in_its_own_os_session_with_a_boot_id(
+    runtime: ProcessRuntime,
+) -> None:
     started(runtime)
     run = runtime.run(1)
     assert run.condition == UP
@@ -66,7 +68,9 @@ def test_a_node_lives_in_its_own_session_with_a_nonce(runtime: ProcessRuntime) -
     assert runtime.log(1, last=1)[0] == [f"started {run.boot}"]
 
 
-def test_another_command_finds_it_again(runtime: ProcessRuntime) -> None:
+def test_second_runtime_instance_controls_the_same_process(
+    runtime: ProcessRuntime,
+) -> None:
     started(runtime)
     other = ProcessRuntime(runtime.topology, runtime.folder)
     assert other.run(1) == runtime.run(1)
@@ -80,7 +84,7 @@ def test_another_command_finds_it_again(runtime: ProcessRuntime) -> None:
     assert runtime.run(1).exit_code == 0
 
 
-def test_a_paused_node_can_be_ended(runtime: ProcessRuntime) -> None:
+def test_paused_node_can_be_terminated(runtime: ProcessRuntime) -> None:
     started(runtime)
     runtime.pause(1)
     until(PAUSED, runtime)
@@ -88,7 +92,7 @@ def test_a_paused_node_can_be_ended(runtime: ProcessRuntime) -> None:
     until(DOWN, runtime)
 
 
-def test_each_start_has_its_own_nonce(runtime: ProcessRuntime) -> None:
+def test_each_start_gets_a_new_boot_id(runtime: ProcessRuntime) -> None:
     started(runtime)
     first = runtime.run(1).boot
     runtime.kill(1)
@@ -97,7 +101,7 @@ def test_each_start_has_its_own_nonce(runtime: ProcessRuntime) -> None:
     assert runtime.run(1).boot != first
 
 
-def test_a_reused_pid_is_not_our_node_and_is_left_alone(
+def test_process_with_a_reused_pid_is_not_signalled(
     runtime: ProcessRuntime,
 ) -> None:
     idle = [sys.executable, "-c", "input()"]
@@ -113,12 +117,12 @@ def test_a_reused_pid_is_not_our_node_and_is_left_alone(
 
 
 @pytest.mark.parametrize("text", ["", "{}", "[]", "null", '{"pid": "x", "boot": 1}'])
-def test_a_spoilt_run_file_is_no_process(runtime: ProcessRuntime, text: str) -> None:
+def test_corrupt_run_file_means_node_down(runtime: ProcessRuntime, text: str) -> None:
     (runtime.folder / "n1" / "run.json").write_text(text)
     assert runtime.run(1).condition == DOWN
 
 
-def test_a_growing_file_is_followed_line_by_line(tmp_path: Path) -> None:
+def test_file_tail_returns_only_complete_lines(tmp_path: Path) -> None:
     path = tmp_path / "log"
     tail = FileTail(path)
     assert tail.read() == []
@@ -135,7 +139,7 @@ def test_a_growing_file_is_followed_line_by_line(tmp_path: Path) -> None:
     late.close()
 
 
-def test_the_last_lines_end_where_the_following_begins(tmp_path: Path) -> None:
+def test_file_tail_continues_from_where_last_lines_ended(tmp_path: Path) -> None:
     path = tmp_path / "log"
     path.write_text("".join(f"line {number}\n" for number in range(1000)) + "half")
     lines, behind = last_lines(path, 2)
@@ -148,7 +152,7 @@ def test_the_last_lines_end_where_the_following_begins(tmp_path: Path) -> None:
     assert last_lines(tmp_path / "none", 5) == ([], 0)
 
 
-def test_a_port_s_holder_is_named(tmp_path: Path) -> None:
+def test_process_holding_a_port_is_identified(tmp_path: Path) -> None:
     code = (
         "import socket, sys\n"
         "s = socket.socket(); s.bind(('127.0.0.1', 0)); s.listen()\n"
@@ -171,7 +175,7 @@ def test_a_port_s_holder_is_named(tmp_path: Path) -> None:
     assert holder(port) == ""
 
 
-def test_the_second_to_lock_is_told_the_first(tmp_path: Path) -> None:
+def test_lock_conflict_reports_the_holder(tmp_path: Path) -> None:
     with locked(tmp_path / "x", "up"):
         with pytest.raises(LabError) as refused, locked(tmp_path / "x", "kill"):
             pytest.fail("two hold the lock")
@@ -184,7 +188,7 @@ def test_the_second_to_lock_is_told_the_first(tmp_path: Path) -> None:
         pass
 
 
-def test_who_only_narrates_lets_others_change_the_lab(tmp_path: Path) -> None:
+def test_released_lock_can_be_taken_by_another_command(tmp_path: Path) -> None:
     with locked(tmp_path / "x", "pause") as lock:
         lock.release()
         with locked(tmp_path / "x", "heal"):
@@ -193,13 +197,13 @@ def test_who_only_narrates_lets_others_change_the_lab(tmp_path: Path) -> None:
                 pytest.fail("two hold the lock")
 
 
-def test_a_lock_file_s_owner_who_died_holds_nothing(tmp_path: Path) -> None:
+def test_stale_lock_file_does_not_block(tmp_path: Path) -> None:
     (tmp_path / ".x.lock").write_text('{"pid": 1, "verb": "up", "since": 0}')
     with locked(tmp_path / "x", "down"):
         pass
 
 
-def test_a_node_is_found_by_its_nonce_if_its_pid_was_never_written(
+def test_node_is_found_by_boot_id_if_its_pid_was_never_written(
     tmp_path: Path,
 ) -> None:
     lab = plan(LabSpec(nodes=1, base_port=21900), "x", "process", tmp_path)
@@ -226,7 +230,7 @@ def test_a_node_is_found_by_its_nonce_if_its_pid_was_never_written(
         child.wait(timeout=60)
 
 
-def test_the_last_lines_may_be_long(tmp_path):
+def test_last_lines_handles_long_lines(tmp_path):
     lines = [letter * 5000 for letter in "abc"]
     path = tmp_path / "node.log"
     path.write_bytes("\n".join([*lines, "half"]).encode())

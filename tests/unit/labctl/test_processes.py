@@ -37,7 +37,7 @@ def deny(*_):
     raise psutil.AccessDenied
 
 
-def test_a_process_is_known_by_its_words_and_its_start(child):
+def test_process_is_identified_by_command_line_and_start_time(child):
     command = wait_for(lambda: here.find(child.pid), "its command line shows")
     assert command.endswith("a b zoo.cfg")
     assert here.alive(child.pid, here.started(child.pid))
@@ -45,7 +45,7 @@ def test_a_process_is_known_by_its_words_and_its_start(child):
 
 
 @LINUX
-def test_its_start_is_recorded_as_running_clients_have_recorded_it(child):
+def test_process_start_time_matches_the_proc_stat_field(child):
     columns = Path(f"/proc/{child.pid}/stat").read_text().rpartition(")")[2].split()
     assert here.started(child.pid) == columns[19]
 
@@ -58,7 +58,7 @@ def test_one_resume_undoes_any_number_of_pauses(child):
     wait_for(lambda: not table.is_paused(child.pid), "it goes on")
 
 
-def test_one_that_has_ended_is_none_before_its_parent_knows(child):
+def test_unreaped_process_counts_as_exited(child):
     table.end(child.pid)
     wait_for(lambda: here.find(child.pid) is None, "it has ended")
     assert not here.alive(child.pid)
@@ -68,7 +68,9 @@ def test_one_that_has_ended_is_none_before_its_parent_knows(child):
 
 @LINUX
 @pytest.mark.parametrize("proc", ["unmounted", "of another container"])
-def test_what_is_not_shown_is_not_gone(tmp_path, monkeypatch, proc):
+def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
+    tmp_path, monkeypatch, proc
+):
     if proc != "unmounted":
         (tmp_path / "self").symlink_to("0")
     monkeypatch.setattr(psutil, "PROCFS_PATH", str(tmp_path))
@@ -80,7 +82,9 @@ def test_what_is_not_shown_is_not_gone(tmp_path, monkeypatch, proc):
         assert refused.value.hint == Text("process.unseen.proc")
 
 
-def test_a_hidden_process_may_be_a_server_only_if_it_is_python(monkeypatch, child):
+def test_unreadable_command_line_is_an_error_only_for_python_processes(
+    monkeypatch, child
+):
     monkeypatch.setattr(psutil.Process, "cmdline", deny)
     monkeypatch.setattr(psutil.Process, "name", lambda _: "svchost.exe")
     assert here.find(child.pid) == "svchost.exe"
@@ -89,14 +93,14 @@ def test_a_hidden_process_may_be_a_server_only_if_it_is_python(monkeypatch, chil
         here.find(child.pid)
 
 
-def test_a_killed_process_lives_until_it_has_closed_its_files(monkeypatch, child):
+def test_process_with_an_empty_command_line_is_still_alive(monkeypatch, child):
     """Its command line goes first, and whoever follows would find the folder locked."""
     monkeypatch.setattr(psutil.Process, "cmdline", lambda _: [])
     assert here.alive(child.pid)
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows tells everybody")
-def test_our_own_listener_is_found_where_only_root_sees_all(monkeypatch):
+def test_own_listener_is_found_without_root_privileges(monkeypatch):
     monkeypatch.setattr(psutil, "net_connections", deny)
     with socket.create_server(("127.0.0.1", 0)) as server:
         pid, _ = table.listener(server.getsockname()[1])
@@ -105,7 +109,7 @@ def test_our_own_listener_is_found_where_only_root_sees_all(monkeypatch):
 
 @LINUX
 @pytest.mark.parametrize("record", ['{"pid": %d, "boot": "b"}', "spoilt %d"])
-def test_down_deletes_nothing_while_it_cannot_see_who_runs(
+def test_down_deletes_nothing_when_it_cannot_list_processes(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
     child: subprocess.Popen[bytes],
@@ -124,7 +128,7 @@ def test_down_deletes_nothing_while_it_cannot_see_who_runs(
     assert child.poll() is None
 
 
-def test_down_deletes_no_folder_that_a_server_elsewhere_has_locked(
+def test_down_keeps_a_data_dir_locked_by_another_server(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
@@ -144,7 +148,7 @@ def test_down_deletes_no_folder_that_a_server_elsewhere_has_locked(
 
 
 @LINUX
-def test_a_process_lives_until_its_last_thread_has_let_go_of_its_files():
+def test_process_is_alive_until_its_last_thread_exits():
     program = (
         "import ctypes, os, threading\n"
         "threading.Thread(target=os.read, args=(0, 1)).start()\n"

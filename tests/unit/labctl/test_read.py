@@ -36,14 +36,14 @@ def causes(reads: list[Read]) -> list[tuple[int, str, str]]:
     ]
 
 
-def test_java_s_lines_are_known(java: list[Read]):
+def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[Read]):
     told = [one for one in java if one.line.level in ("INFO", "WARN")]
     known = [one for one in told if one.known]
     assert len(told) > 1500
     assert len(known) / len(told) >= 0.95
 
 
-def test_every_transition_of_java_s_life_has_its_cause(java: list[Read]):
+def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[Read]):
     found = causes(java)
     assert found[:2] == [(1, "looking", "start"), (2, "looking", "start")]
     assert (1, "following", "higher-id") in found
@@ -57,7 +57,7 @@ def test_every_transition_of_java_s_life_has_its_cause(java: list[Read]):
     assert not [one for one in found if one[2] == "unsaid"]
 
 
-def test_a_resumed_leader_s_successor_is_named(java: list[Read]):
+def test_successor_of_a_paused_leader_is_identified(java: list[Read]):
     after = [one for one in java if one.why and one.why.key == "logwhy.silent"]
     at = java.index(after[-1])
     elected = [
@@ -68,7 +68,7 @@ def test_a_resumed_leader_s_successor_is_named(java: list[Read]):
     assert elected[0] == 2
 
 
-def test_the_article_is_known_line_by_line():
+def test_every_line_of_the_sample_log_is_recognized():
     reads = read_files([str(VECTORS / "article.log")])
     assert summary(reads)["unknown"] == 0
     assert {one.node for one in reads} == {1, 2, 3}
@@ -95,7 +95,7 @@ OLD_AND_NEW = {
 
 
 @pytest.mark.parametrize(("message", "key"), OLD_AND_NEW.items())
-def test_the_wordings_of_all_releases_are_known(message: str, key: str):
+def test_log_messages_of_all_zookeeper_releases_are_recognized(message: str, key: str):
     known = recognise(
         parse(f"[QuorumPeer[myid=1]/0.0.0.0:2181:Follower@1] - {message}")
     )
@@ -113,19 +113,19 @@ def test_the_wordings_of_all_releases_are_known(message: str, key: str):
         "zoo1  | 2026-11-22 07:44:42,818 [myid:] - INFO  [main:a.Q$L@7] - LOOKING",
     ],
 )
-def test_every_layout_gives_the_same_line(text: str):
+def test_every_log_layout_parses_to_the_same_fields(text: str):
     line = parse(text)
     assert (line.thread, line.cls, line.message) == ("main", "Q$L", "LOOKING")
 
 
-def test_a_stack_trace_belongs_to_the_line_above():
+def test_stack_trace_is_attached_to_the_preceding_line():
     text = "[a:B@1] - x\njava.io.EOFException\n\tat a.b(C.java:1)\n[a:B@1] - y"
     first, second = read_lines(text.split("\n"))
     assert len(first.more) == 2
     assert second.message == "y"
 
 
-def test_every_key_has_a_meaning():
+def test_every_log_key_has_an_explanation():
     silent = {key for key in KEYS if f"log.{key}" not in CATALOG}
     assert not silent
 
@@ -144,7 +144,7 @@ READ: dict[str, tuple[str, ...]] = {
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("name", READ)
-def test_what_is_told_is_what_was_judged_right(
+def test_log_explanation_matches_the_golden_file(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     show_log(Console(lang), read_files(READ[name]), LineFilter())
@@ -174,23 +174,23 @@ FAILED = line("Learner", "Unexpected exception, tries=0, connecting to /1.1.1.1:
 DIFF = line("Learner", "Getting a diff from the leader 0x0", "INFO")
 
 
-def test_a_disk_that_is_slow_once_had_a_hiccup() -> None:
+def test_slow_fsync_needs_action_only_when_repeated() -> None:
     assert verdicts(SLOW) == [("depends", "depends.fsync")]
     assert verdicts(SLOW, SLOW, SLOW) == [("act", "read.often")] * 3
 
 
-def test_a_peer_that_is_heard_later_was_only_slow() -> None:
+def test_failed_peer_connection_is_expected_if_the_peer_responds_later() -> None:
     assert verdicts(OPEN, HEARD) == [("expected", "read.open.later")]
     assert verdicts(HEARD, OPEN, HEARD) == [("expected", "read.open.again")]
     assert verdicts(OPEN) == [("act", "read.open.never")]
 
 
-def test_a_leader_that_is_reached_at_last_is_no_trouble() -> None:
+def test_failed_leader_connection_is_expected_if_the_retry_succeeds() -> None:
     assert verdicts(LOOKING, FAILED, DIFF) == [("expected", "expected.retry")]
     assert verdicts(LOOKING, FAILED, LOOKING, DIFF) == [("depends", "depends.retry")]
 
 
-def test_a_gap_in_zxids_is_trouble_but_for_the_first() -> None:
+def test_zxid_gap_needs_action_except_on_the_first_proposal() -> None:
     first = line("Follower", "Got zxid 0x100000001 expected 0x1")
     gap = line("Follower", "Got zxid 0x100000007 expected 0x100000003")
     assert verdicts(first) == [("expected", "expected.first-proposal")]
@@ -202,7 +202,7 @@ _PAUSED = (
 )
 
 
-def test_who_stood_still_itself_is_not_told_that_its_leader_ended() -> None:
+def test_leader_loss_right_after_a_jvm_pause_is_blamed_on_the_pause() -> None:
     pause = line("JvmPauseMonitor", _PAUSED)
     lost = line("Follower", "Exception when following the leader", second=1)
     much_later = line("Follower", "Exception when following the leader", second=40)
@@ -213,27 +213,27 @@ def test_who_stood_still_itself_is_not_told_that_its_leader_ended() -> None:
         assert why.key == f"logwhy.{cause}"
 
 
-def test_a_line_that_nobody_knows_is_counted_and_shown() -> None:
+def test_unrecognized_error_line_is_counted_and_flagged() -> None:
     odd = line("QuorumPeer", "the quick brown fox", "ERROR")
     assert verdicts(odd) == [("depends", "read.look")]
     assert summary(explain_log(spoken(read_lines([odd]))))["unknown"] == 1
 
 
-def test_a_log_does_not_steer_the_terminal_it_is_shown_on() -> None:
+def test_terminal_escape_sequences_in_a_log_are_neutralized() -> None:
     odd = line("QuorumPeer", "\x1b]0;owned\x07 \x1b[2J \x9b1A \x1b[31mred\x1b[0m")
     (one,) = read_lines([odd])
     assert one.message == "\ufffd]0;owned\ufffd \ufffd[2J \ufffd1A red"
 
 
 @pytest.mark.parametrize("content", [b"root:x:0:0\n", bytes(range(256))])
-def test_a_file_that_is_no_log_is_told_so(tmp_path: Path, content: bytes) -> None:
+def test_file_that_is_not_a_log_is_rejected(tmp_path: Path, content: bytes) -> None:
     (tmp_path / "odd").write_bytes(content)
     with pytest.raises(LabError) as told:
         show_log(Console("en"), read_files([str(tmp_path / "odd")]), LineFilter())
     assert (told.value.message.key, told.value.code) == ("read.stranger", INCONCLUSIVE)
 
 
-def test_a_broken_gzip_is_told_so(tmp_path: Path) -> None:
+def test_corrupt_gzip_file_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "odd.gz").write_bytes(gzip.compress(b"a" * 999)[:10] + b"\xff" * 40)
     with pytest.raises(LabError) as told:
         read_files([str(tmp_path / "odd.gz")])
@@ -241,11 +241,11 @@ def test_a_broken_gzip_is_told_so(tmp_path: Path) -> None:
 
 
 @given(st.lists(st.text(max_size=200), max_size=20))
-def test_noise_never_raises(lines: list[str]):
+def test_random_input_never_crashes_the_log_reader(lines: list[str]):
     assert len(explain_log(merged([spoken(read_lines(lines))]))) <= len(lines)
 
 
-def test_a_line_that_was_there_before_is_judged_by_its_own_trace() -> None:
+def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
     said = (
         "2024-05-04 08:00:00,100 [myid:1] - ERROR [main:QuorumPeerMain@1] - Odd words"
     )
@@ -255,7 +255,7 @@ def test_a_line_that_was_there_before_is_judged_by_its_own_trace() -> None:
     assert keys == ["", "exception", ""]
 
 
-def test_the_work_for_a_line_is_bounded() -> None:
+def test_function_calls_per_log_line_are_bounded() -> None:
     """Functions called, not seconds: a hundred thousand lines must not take long."""
     lines = len(read_files(JAVA[:1]))  # what is compiled once, is by now
     counted = 0

@@ -67,7 +67,7 @@ def filled(text: str) -> str:
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
-def test_every_template_of_3_5_and_3_9_is_known(layout: str) -> None:
+def test_every_log_template_of_zookeeper_3_5_and_3_9_is_recognized(layout: str) -> None:
     unknown = []
     for row in rows():
         text = filled(row.text)
@@ -78,7 +78,7 @@ def test_every_template_of_3_5_and_3_9_is_known(layout: str) -> None:
     assert unknown == []
 
 
-def test_every_warning_and_error_gets_its_advice_or_is_not_understood() -> None:
+def test_every_warning_and_error_template_gets_a_verdict() -> None:
     lines = [
         LAYOUTS["log4j"].format(level=LEVELS[r.level], cls=r.cls, text=filled(r.text))
         for r in rows()
@@ -93,7 +93,7 @@ def test_every_warning_and_error_gets_its_advice_or_is_not_understood() -> None:
     assert {one.verdict.kind for one in reads if one.verdict} == set(KINDS)
 
 
-def test_every_theme_has_words_and_no_words_are_idle() -> None:
+def test_every_log_theme_has_a_text_and_no_text_is_unused() -> None:
     used = {template.theme for template in templates()}
     assert {theme for theme in used if f"log.{theme}" not in CATALOG} == set()
     idle = set(CATALOG.below("log.")) - used - KEYS
@@ -117,11 +117,11 @@ def test_every_theme_has_words_and_no_words_are_idle() -> None:
         "Exception in thread main java.lang.Error",
     ],
 )
-def test_what_zookeeper_never_says_stays_unknown(text: str) -> None:
+def test_non_zookeeper_message_is_not_recognized(text: str) -> None:
     assert recognise(parse(text)) is None
 
 
-def test_a_line_is_tried_against_its_own_class_only() -> None:
+def test_templates_per_java_class_are_limited_in_number() -> None:
     """A guard against trying every template on every line: work, not time."""
     from labctl.diagnosis.logs import rare_templates
 
@@ -129,7 +129,7 @@ def test_a_line_is_tried_against_its_own_class_only() -> None:
     assert most < 120
 
 
-def test_a_quota_is_no_matter_of_the_leader() -> None:
+def test_quota_warning_is_classified_as_a_quota_message() -> None:
     text = "Quota exceeded: /a bytes=30 limit=20"
     line = LAYOUTS["log4j"].format(level="WARN", cls="DataTree", text=text)
     known = recognise(parse(line))
@@ -150,7 +150,7 @@ def _lacks(
     return found
 
 
-def test_every_wording_tells_what_its_sentence_needs() -> None:
+def test_every_log_pattern_captures_the_parameters_of_its_explanation() -> None:
     assert _lacks(_RULES) == []
     assert [lacks for rules in CLASSES.values() for lacks in _lacks(rules)] == []
     assert _lacks([("cl.fails", re.compile(".*errno=104.*"))]) == [

@@ -70,14 +70,14 @@ def number_of(played: Timeline, kind: type, node: int) -> int:
 
 
 @pytest.mark.parametrize("name", ["first-quorum", "ghost", "partition"])
-def test_any_moment_is_the_same_by_seek_and_by_fold(name: str) -> None:
+def test_seeking_gives_the_same_state_as_replaying_from_the_start(name: str) -> None:
     played = timeline(name)
     for number, (_, world) in enumerate(fold(played.recording), start=1):
         assert played.at(number) == world
     assert played.at(0).alive() == []
 
 
-def test_a_kept_run_is_asked_about_its_life_not_its_end() -> None:
+def test_recording_ends_for_queries_before_the_lab_shuts_down() -> None:
     played = timeline("first-quorum")
     leader = played.at(played.end).leader()
     assert leader is not None
@@ -85,9 +85,7 @@ def test_a_kept_run_is_asked_about_its_life_not_its_end() -> None:
     assert played.at(len(played)).alive() == []
 
 
-def test_the_chain_of_an_election_goes_back_to_the_verb_that_killed_the_leader() -> (
-    None
-):
+def test_election_is_traced_back_to_the_kill_command() -> None:
     played = timeline("leader-killed")
     record = played.recording.records[number_of(played, events.ElectionDecided, 3) - 1]
     kinds = causes(played, record)
@@ -96,7 +94,7 @@ def test_the_chain_of_an_election_goes_back_to_the_verb_that_killed_the_leader()
     assert events.NotificationReceived in kinds
 
 
-def test_silence_is_traced_to_the_fault_that_caused_it() -> None:
+def test_lost_leadership_is_traced_to_the_partition() -> None:
     played = timeline("partition")
     record = played.recording.records[number_of(played, events.LeadershipLost, 2) - 1]
     kinds = causes(played, record)
@@ -105,7 +103,7 @@ def test_silence_is_traced_to_the_fault_that_caused_it() -> None:
     assert kinds[-1] is events.LeadershipLost
 
 
-def test_a_fault_stands_from_its_beginning_to_its_end() -> None:
+def test_fault_appears_in_cluster_state_only_while_active() -> None:
     worlds = [world for _, world in fold(run("partition"))]
     standing = [set(world.faults) for world in worlds]
     assert {"f1"} in standing
@@ -115,7 +113,7 @@ def test_a_fault_stands_from_its_beginning_to_its_end() -> None:
 # --- why -----------------------------------------------------------------------
 
 
-def test_why_a_leader_leads_names_votes_count_and_rule() -> None:
+def test_why_leader_shows_the_votes_tally_and_deciding_rule() -> None:
     reason = of_node(timeline("first-quorum"), 2)
     assert said(reason.state) == "n2 is ▲ LEADING in epoch 1, and serves"
     assert [(cast.voter, cast.vote.leader) for cast in reason.votes] == [(1, 2), (2, 2)]
@@ -125,19 +123,19 @@ def test_why_a_leader_leads_names_votes_count_and_rule() -> None:
     assert said(rule).endswith("higher id")
 
 
-def test_why_a_late_starter_with_the_highest_id_only_follows() -> None:
+def test_why_explains_that_a_late_starter_follows_despite_its_higher_id() -> None:
     reason = of_node(timeline("first-quorum"), 3)
     (rule,) = reason.rules
     assert "a latecomer joins, whatever its id" in said(rule)
 
 
-def test_why_the_lab_serves_is_why_its_leader_leads() -> None:
+def test_why_lab_explains_the_current_leader() -> None:
     reason = of_lab(timeline("leader-killed"))
     assert said(reason.state).startswith("quorum: yes · n3 leads epoch 2")
     assert [step.line.node for step in reason.chain][-1] == 3
 
 
-def test_why_nobody_leads_says_what_would_repair_it() -> None:
+def test_why_without_quorum_suggests_starting_a_node() -> None:
     played = timeline("first-quorum")
     ended = [
         played.recording.records[-1]._replace(
@@ -154,7 +152,7 @@ def test_why_nobody_leads_says_what_would_repair_it() -> None:
 @pytest.mark.parametrize(
     "name", ["first-quorum", "leader-killed", "ghost", "partition"]
 )
-def test_every_event_of_every_run_has_an_answer(name: str) -> None:
+def test_why_can_explain_every_recorded_event(name: str) -> None:
     played = timeline(name)
     for number in range(1, len(played) + 1):
         reason = of_event(played, number)
@@ -167,7 +165,7 @@ def test_every_event_of_every_run_has_an_answer(name: str) -> None:
 # --- votes -----------------------------------------------------------------------
 
 
-def test_the_matrix_shows_each_change_of_mind_in_order() -> None:
+def test_vote_matrix_shows_vote_changes_in_order() -> None:
     played = timeline("leader-killed")
     rows = matrix(played.at(number_of(played, events.ElectionDecided, 3)))
     assert [row.votes for row in rows][-1] == {1: 3, 3: 3}
@@ -175,14 +173,14 @@ def test_the_matrix_shows_each_change_of_mind_in_order() -> None:
     assert {row.round for row in rows} == {2}
 
 
-def test_a_node_that_never_voted_makes_no_matrix() -> None:
+def test_vote_matrix_is_empty_before_any_vote() -> None:
     assert matrix(timeline("first-quorum").at(1)) == []
 
 
 # --- the log comparison ----------------------------------------------------------
 
 
-def test_a_ghost_is_logged_then_doomed_then_cut() -> None:
+def test_uncommitted_write_goes_from_logged_to_doomed_to_truncated() -> None:
     played = timeline("ghost")
     zxid = E1 + 6
     fates: list[str] = []
@@ -194,7 +192,7 @@ def test_a_ghost_is_logged_then_doomed_then_cut() -> None:
     assert fates == ["", "logged", "doomed", "cut"]
 
 
-def test_the_log_comparison_has_a_row_for_each_zxid_and_a_fate_for_each_node() -> None:
+def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
     played = timeline("ghost")
     rows = log_rows(played.at(played.end), {}, 4)
     assert [row.zxid for row in rows] == [E1 + 6, E2 + 1, E2 + 2, E2 + 3]
@@ -202,7 +200,7 @@ def test_the_log_comparison_has_a_row_for_each_zxid_and_a_fate_for_each_node() -
     assert rows[-1].fates == dict.fromkeys((1, 2, 3), "committed")
 
 
-def test_a_hundred_thousand_writes_are_one_span() -> None:
+def test_consecutive_writes_are_stored_as_one_zxid_range() -> None:
     held = HeldLog()
     for first in range(1, 100_001, 500):
         logged = events.TxnsLogged(E1 + first, E1 + first + 499, 500)
@@ -211,13 +209,13 @@ def test_a_hundred_thousand_writes_are_one_span() -> None:
     assert count(held.logged) == 100_000
 
 
-def test_spans_of_two_epochs_stay_apart() -> None:
+def test_zxid_ranges_of_different_epochs_are_not_merged() -> None:
     assert batch(E1 + 4, E2 + 2, 4) == ((E1 + 4, E1 + 5), (E2 + 1, E2 + 2))
     assert len(joined(((E1 + 1, E1 + 2),), ((E2 + 1, E2 + 1),))) == 2
     assert without(((1, 9),), ((3, 5),)) == ((1, 2), (6, 9))
 
 
-def test_a_snapshot_stands_for_all_before_it() -> None:
+def test_snap_sync_replaces_the_tracked_log() -> None:
     held = HeldLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
     held = written(held, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
     assert fate(held, E1 + 1, (), 2) == "before"
@@ -225,7 +223,7 @@ def test_a_snapshot_stands_for_all_before_it() -> None:
     assert held.last == E2 + 5
 
 
-def test_what_was_not_yet_on_disk_is_gone_after_a_power_cut() -> None:
+def test_recovery_drops_entries_that_were_not_on_disk() -> None:
     held = HeldLog(logged=((E1 + 1, E1 + 3),))
     assert recovered(held, E1 + 2).cut == ((E1 + 3, E1 + 3),)
     assert recovered(held, E1 + 5).logged == ((E1 + 1, E1 + 5),)
@@ -233,7 +231,7 @@ def test_what_was_not_yet_on_disk_is_gone_after_a_power_cut() -> None:
     assert shortened(held, 0).logged == ()
 
 
-def test_only_what_an_older_epoch_left_behind_is_doomed() -> None:
+def test_only_uncommitted_entries_of_an_older_epoch_are_doomed() -> None:
     held = HeldLog(logged=((E1 + 1, E1 + 3),))
     assert doomed(held, ((E1 + 1, E1 + 2),), 2) == ((E1 + 3, E1 + 3),)
     assert doomed(held, ((E1 + 1, E1 + 2),), 1) == ()
@@ -242,13 +240,13 @@ def test_only_what_an_older_epoch_left_behind_is_doomed() -> None:
 # --- replay and diff ---------------------------------------------------------------
 
 
-def test_a_run_tells_the_same_story_as_itself() -> None:
+def test_recording_does_not_differ_from_itself() -> None:
     parting, alike = compare(run("ghost"), run("ghost"))
     assert parting is None
     assert alike > 30
 
 
-def test_two_runs_part_where_somebody_did_something_else() -> None:
+def test_diff_finds_the_first_differing_user_action() -> None:
     parting, _ = compare(run("leader-killed"), run("partition"))
     assert parting is not None
     assert parting.a is not None
@@ -257,7 +255,7 @@ def test_two_runs_part_where_somebody_did_something_else() -> None:
     assert parting.b.essence[0] == "FaultSet"
 
 
-def test_stepping_goes_back_and_the_nodes_with_it(
+def test_replay_can_step_backwards(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr("sys.stdin", io.StringIO("\n\nb\nq\n"))
@@ -269,7 +267,7 @@ def test_stepping_goes_back_and_the_nodes_with_it(
     assert any("back at" in line for line in out)
 
 
-def test_a_file_that_is_no_recording_is_named(tmp_path: Path) -> None:
+def test_invalid_recording_file_is_rejected(tmp_path: Path) -> None:
     path = tmp_path / "x.jsonl.gz"
     path.write_bytes(b"no gzip")
     with pytest.raises(LabError) as error:
@@ -280,7 +278,7 @@ def test_a_file_that_is_no_recording_is_named(tmp_path: Path) -> None:
 # --- the glossary ------------------------------------------------------------------
 
 
-def test_every_term_is_explained_and_leads_on() -> None:
+def test_every_glossary_term_has_text_a_source_file_and_valid_links() -> None:
     assert len(TERMS) >= 60
     assert {f"term.{name}" for name in TERMS} == {
         key for key in CATALOG if key.startswith("term.")
@@ -300,11 +298,11 @@ def test_every_term_is_explained_and_leads_on() -> None:
         ("txn", "transaction"),
     ],
 )
-def test_a_term_is_found_by_its_other_names(word: str, name: str) -> None:
+def test_glossary_term_is_found_by_alias(word: str, name: str) -> None:
     assert find_term(word) == name
 
 
-def test_a_slip_of_the_finger_is_asked_back() -> None:
+def test_misspelled_term_gets_a_suggestion() -> None:
     with pytest.raises(LabError) as error:
         find_term("trunk")
     assert error.value.hint is not None
@@ -312,7 +310,7 @@ def test_a_slip_of_the_finger_is_asked_back() -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_most_terms_have_an_example_in_a_lab(lang: str) -> None:
+def test_most_glossary_terms_have_a_live_example(lang: str) -> None:
     played = timeline("ghost")
     scene = ExampleSource(played.recording, played.at(played.end))
     examples = [found for name in TERMS if (found := live(name, scene))]

@@ -64,7 +64,7 @@ def test_log_and_events_are_kept_apart(runtime):
     assert runtime.last_words(1) == "second"
 
 
-def test_the_history_begins_with_what_was_archived(runtime, tmp_path):
+def test_event_history_includes_archived_events(runtime, tmp_path):
     runtime.save_logs(tmp_path)
     assert (tmp_path / "n1/node.log").read_bytes() == b"".join(LOG)
     assert runtime.history(1) == ['{"seq":1}'] * 2
@@ -84,7 +84,7 @@ def test_an_archived_log_keeps_unicode_line_separators(runtime, tmp_path, monkey
 
 
 @pytest.mark.parametrize("runtime", [KubernetesRuntime], indirect=True)
-def test_a_pod_is_followed_before_its_log_is_fetched(runtime):
+def test_pod_log_stream_opens_before_the_log_is_fetched(runtime):
     calls = []
     runtime.cluster.get = lambda *_: calls.append("follow")
     runtime.cluster.log = lambda _pod: calls.append("fetch") or LOG
@@ -93,6 +93,6 @@ def test_a_pod_is_followed_before_its_log_is_fetched(runtime):
 
 
 @pytest.mark.parametrize("runtime", [docker.DockerRuntime], indirect=True)
-def test_container_is_followed_from_just_after_its_last_line(runtime):
+def test_container_log_stream_starts_just_after_the_last_line(runtime):
     position = runtime._stream(1, events=True).end()
     assert 1_000_000_000.5000009 < position < 1_000_000_000.50001

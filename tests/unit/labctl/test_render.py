@@ -29,7 +29,7 @@ def lab(tmp_path: Path) -> Lab:
     return Lab.at(topology, folder, Console("en"))
 
 
-def test_compose_gives_the_image_what_the_lab_s_servers_have(
+def test_compose_file_passes_the_lab_settings_to_the_image(
     lab: Lab, tmp_path: Path
 ) -> None:
     (path,) = write(lab, "compose", tmp_path / "out")
@@ -49,7 +49,7 @@ def test_compose_gives_the_image_what_the_lab_s_servers_have(
 
 
 @pytest.mark.parametrize("form", ["procfile", "systemd"])
-def test_each_server_has_its_files_beside_the_others(
+def test_each_server_gets_its_own_config_and_data_directory(
     lab: Lab, form: str, tmp_path: Path
 ) -> None:
     folder = tmp_path / "a folder"
@@ -64,9 +64,7 @@ def test_each_server_has_its_files_beside_the_others(
         assert "quorumlab.events" not in config.extra
 
 
-def test_what_is_there_is_written_again_only_if_it_is_the_same(
-    lab: Lab, tmp_path: Path
-) -> None:
+def test_render_refuses_to_overwrite_a_modified_file(lab: Lab, tmp_path: Path) -> None:
     assert write(lab, "procfile", tmp_path) == write(lab, "procfile", tmp_path)
     (tmp_path / "Procfile").write_text("web: mine")
     (tmp_path / "n1" / "zoo.cfg").unlink()
@@ -77,7 +75,7 @@ def test_what_is_there_is_written_again_only_if_it_is_the_same(
 
 
 @pytest.mark.parametrize("form", FORMATS)
-def test_the_screen_shows_every_file(lab: Lab, form: str) -> None:
+def test_render_prints_the_files_to_the_console(lab: Lab, form: str) -> None:
     for lang in ("en", "zh"):
         lab.console.page_lang = lang
         told = list(show(lab, form))
@@ -86,7 +84,7 @@ def test_the_screen_shows_every_file(lab: Lab, form: str) -> None:
 
 
 @pytest.mark.parametrize("release", ["1.33", "1.37"])
-def test_kubernetes_objects_are_what_its_schemas_allow(
+def test_kubernetes_objects_pass_schema_validation(
     lab: Lab, release: str, tmp_path: Path
 ) -> None:
     objects = kubernetes(lab, tmp_path)
@@ -101,7 +99,7 @@ def test_kubernetes_objects_are_what_its_schemas_allow(
         kubernetes_validate.validate(objects[-1], release, strict=True)
 
 
-def test_a_pod_has_the_zoo_cfg_of_its_number(lab: Lab, tmp_path: Path) -> None:
+def test_each_pod_gets_the_zoo_cfg_for_its_ordinal(lab: Lab, tmp_path: Path) -> None:
     config_map, peers, *_, servers = kubernetes(lab, tmp_path)
     spec = servers["spec"]
     numbers = [spec["ordinals"]["start"] + at for at in range(spec["replicas"])]
@@ -124,7 +122,7 @@ def test_a_pod_has_the_zoo_cfg_of_its_number(lab: Lab, tmp_path: Path) -> None:
         assert hosts == named
 
 
-def test_pods_are_numbered_without_a_gap(lab: Lab, tmp_path: Path) -> None:
+def test_kubernetes_render_rejects_gaps_in_server_ids(lab: Lab, tmp_path: Path) -> None:
     lab.topology = lab.topology._replace(
         nodes=(lab.topology.nodes[0], lab.topology.nodes[2])
     )

@@ -19,7 +19,9 @@ WHY = Text(
 )
 
 
-def test_a_line_says_when_who_what_and_why(capsys: pytest.CaptureFixture[str]) -> None:
+def test_narration_line_shows_time_node_event_and_reason(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     console = Console("en")
     console.origin_ms = 1000.0
     console.narrate(Line(1660.0, 1, STORY, VOTE, WHY))
@@ -29,7 +31,7 @@ def test_a_line_says_when_who_what_and_why(capsys: pytest.CaptureFixture[str]) -
     )
 
 
-def test_reasons_stand_in_one_column_in_chinese_too(
+def test_reason_column_is_aligned_in_chinese(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     console = Console("zh")
@@ -37,7 +39,7 @@ def test_reasons_stand_in_one_column_in_chinese_too(
     assert " 改票 n1 → n2              n2 更好" in capsys.readouterr().out
 
 
-def test_messages_are_shown_at_their_level_only(
+def test_protocol_lines_are_hidden_at_the_default_level(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     for level, lines in ((STORY, 0), (PROTOCOL, 1)):
@@ -45,7 +47,7 @@ def test_messages_are_shown_at_their_level_only(
         assert len(capsys.readouterr().out.splitlines()) == lines
 
 
-def test_plain_is_one_event_to_a_line_without_colour_or_columns(
+def test_plain_mode_prints_one_uncoloured_line_per_event(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("FORCE_COLOR", "1")
@@ -56,7 +58,9 @@ def test_plain_is_one_event_to_a_line_without_colour_or_columns(
     assert told.count("\n") == 1
 
 
-def test_ascii_has_a_letter_for_every_state(capsys: pytest.CaptureFixture[str]) -> None:
+def test_ascii_mode_has_a_distinct_symbol_for_each_state(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     shapes = [ascii_only(shape(state)) for state in GLYPHS]
     assert all(words.isascii() for words in shapes)
     assert len({words[0] for words in shapes}) == len(set(GLYPHS.values()))
@@ -96,7 +100,7 @@ class _Left(io.StringIO):
 
 
 @pytest.mark.parametrize("number", [errno.EPIPE, errno.EIO])
-def test_a_reader_who_leaves_is_noticed_and_forgiven(number: int) -> None:
+def test_broken_pipe_is_recorded_and_ignored(number: int) -> None:
     pipe = Pipe(_Left(number))
     assert not pipe.broken
     assert pipe.write("nobody hears this\n") > 0
@@ -105,12 +109,12 @@ def test_a_reader_who_leaves_is_noticed_and_forgiven(number: int) -> None:
     pipe.flush()
 
 
-def test_a_full_disk_is_no_reader_who_leaves() -> None:
+def test_full_disk_is_not_treated_as_a_broken_pipe() -> None:
     with pytest.raises(OSError, match="No space"):
         Pipe(_Left(errno.ENOSPC)).write("lost\n")
 
 
-def test_a_program_gets_no_sentence(capsys: pytest.CaptureFixture[str]) -> None:
+def test_quiet_console_prints_only_json(capsys: pytest.CaptureFixture[str]) -> None:
     console = Console("en")
     console.quiet = True
     console.print(Text("ls.none"))
@@ -119,7 +123,7 @@ def test_a_program_gets_no_sentence(capsys: pytest.CaptureFixture[str]) -> None:
     assert capsys.readouterr().out == '{"quorum": true}\n'
 
 
-def test_a_long_list_is_printed_item_by_item(
+def test_json_list_is_streamed_item_by_item(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     printed = []
@@ -134,5 +138,5 @@ def test_a_long_list_is_printed_item_by_item(
     assert capsys.readouterr().out == '], "none": []}\n'
 
 
-def test_nobody_there_answers_no_question() -> None:
+def test_confirmation_is_declined_without_a_terminal() -> None:
     assert not Console("en").asks(Text("down.sure", {"lab": "x"}))

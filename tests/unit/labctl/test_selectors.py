@@ -44,7 +44,9 @@ LAB = [
         (["1", "leader", "voters"], (1, 2)),
     ],
 )
-def test_words_mean_nodes(words: list[str], meant: tuple[int, ...]) -> None:
+def test_selector_resolves_to_the_expected_nodes(
+    words: list[str], meant: tuple[int, ...]
+) -> None:
     assert select(words, LAB) == meant
 
 
@@ -64,7 +66,7 @@ def test_words_mean_nodes(words: list[str], meant: tuple[int, ...]) -> None:
         (["1", "follower:3"], 4),  # one of two is not silence either
     ],
 )
-def test_what_means_nobody_is_an_error_of_its_own_kind(
+def test_unmatched_or_invalid_selector_fails_with_a_hint(
     words: list[str], code: int
 ) -> None:
     with pytest.raises(LabError) as refused:
@@ -73,13 +75,13 @@ def test_what_means_nobody_is_an_error_of_its_own_kind(
     assert refused.value.hint is not None
 
 
-def test_a_leader_that_is_there_is_not_said_to_be_missing() -> None:
+def test_empty_selection_is_not_reported_as_a_missing_leader() -> None:
     with pytest.raises(LabError) as refused:
         select(["leader", "down"], LAB)
     assert refused.value.message.key == "target.empty"
 
 
-def test_no_leader_is_said_in_those_words() -> None:
+def test_leader_selector_without_a_leader_has_a_specific_error() -> None:
     with pytest.raises(LabError) as refused:
         select(["leader"], [SelectableNode(1, voter=True, up=True, state="LOOKING")])
     assert refused.value.message.key == "target.no-leader"

@@ -27,7 +27,7 @@ def sim(home: Path, *words: str) -> subprocess.CompletedProcess[str]:
     return labctl(("sim", *words), {**os.environ, **own})
 
 
-def test_a_schedule_is_told_and_judged_and_can_be_replayed(tmp_path: Path) -> None:
+def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:
     first = sim(tmp_path, "--nodes", "3", "--seed", "7")
     assert first.returncode == 0, first.stdout + first.stderr
     assert re.search(r"n\d  ▲ leads epoch 1", first.stdout)
@@ -37,14 +37,14 @@ def test_a_schedule_is_told_and_judged_and_can_be_replayed(tmp_path: Path) -> No
     assert sim(tmp_path, *command[1].split()).stdout == first.stdout
 
 
-def test_a_planted_bug_is_named_and_breaks_a_promise(tmp_path: Path) -> None:
+def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> None:
     told = sim(tmp_path, "--bug", "half-is-enough", "--seed", "0", "--schedules", "9")
     assert told.returncode == 8
     assert "A quorum is half of the voters" in told.stdout
     assert re.search(r"replay +labctl sim --seed \d --bug half-is-enough", told.stdout)
 
 
-def test_without_faults_nobody_is_hurt_and_chinese_says_so(tmp_path: Path) -> None:
+def test_run_without_faults_reports_no_violation_in_chinese(tmp_path: Path) -> None:
     told = sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
     assert told.returncode == 0
     assert "没有违反任何保证" in told.stdout
@@ -55,7 +55,9 @@ def test_a_single_voter_raises_no_false_alarm(tmp_path: Path) -> None:
     assert sim(tmp_path, "--nodes", "1", "--schedules", "3").returncode == 0
 
 
-def test_a_full_disk_is_no_broken_promise(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_full_host_disk_is_an_environment_error_not_a_violation(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def full(*_: object) -> None:
         raise OSError(errno.ENOSPC, "No space left on device")
 
@@ -64,14 +66,14 @@ def test_a_full_disk_is_no_broken_promise(monkeypatch: pytest.MonkeyPatch) -> No
         assert box.run("sim --faults partition").code == ENVIRONMENT
 
 
-def test_unknown_names_are_answered_with_the_known_ones(tmp_path: Path) -> None:
+def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
     for flag, known in (("--bug", "half-is-enough"), ("--faults", "partition")):
         told = sim(tmp_path, flag, "nonsense")
         assert told.returncode == 2
         assert known in told.stderr
 
 
-def test_every_remark_has_its_words() -> None:
+def test_every_simulator_remark_has_a_text() -> None:
     for kind in REMARKS:
         assert f"sim.{kind}" in CATALOG
         assert f"sim.{kind}.why" in CATALOG
@@ -120,7 +122,7 @@ def test_correct_servers_raise_no_alarm() -> None:
     assert result.code == 0, result.out
 
 
-def test_a_bug_that_there_is_not_is_refused_before_anything_is_said(
+def test_unknown_bug_is_rejected_before_any_output(
     tmp_path: Path,
 ) -> None:
     done = sim(tmp_path, "--bug", "nosuch")

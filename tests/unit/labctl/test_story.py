@@ -100,7 +100,9 @@ def test_every_published_event_has_a_narrator() -> None:
 
 @pytest.mark.parametrize("kind", EVENTS, ids=lambda kind: kind.__name__)
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_every_event_can_be_told_in_every_language(kind: type[Any], lang: str) -> None:
+def test_every_event_can_be_narrated_in_every_language(
+    kind: type[Any], lang: str
+) -> None:
     stream = Stream()
     stream.at(0.0, 1, sample(kind))
     (line,), _ = lines(stream, initial_state((1, 2, 3), ()))
@@ -111,14 +113,14 @@ def test_every_event_can_be_told_in_every_language(kind: type[Any], lang: str) -
 
 
 @pytest.mark.parametrize("kind", EVENTS, ids=lambda kind: kind.__name__)
-def test_a_line_on_the_screen_has_the_name_of_its_event(kind: type[Any]) -> None:
+def test_narration_key_starts_with_the_event_name(kind: type[Any]) -> None:
     stream = Stream()
     stream.at(0.0, 1, sample(kind))
     (line,), _ = lines(stream, initial_state((1, 2, 3), ()))
     assert line.what.key.split(".")[0] in (kind.__name__, "as-is")
 
 
-def test_a_phrase_that_is_given_no_facts_needs_none() -> None:
+def test_text_used_without_params_has_no_placeholders() -> None:
     for path in Path(labctl.__file__).parent.rglob("*.py"):
         source = path.read_text(encoding="utf-8")
         for key in re.findall(r'\bText\("([^"]+)"\)', source):
@@ -126,7 +128,7 @@ def test_a_phrase_that_is_given_no_facts_needs_none() -> None:
             assert "{" not in needs, f"{path.name}: {key}"
 
 
-def test_an_error_is_given_the_facts_that_its_sentences_need() -> None:
+def test_every_lab_error_call_supplies_its_placeholders() -> None:
     calls = [
         call
         for path in Path(labctl.__file__).parent.rglob("*.py")
@@ -151,7 +153,7 @@ def test_chinese_sentences_use_chinese_punctuation() -> None:
         assert not re.search(r"[\u4e00-\u9fff][,;:?]", chinese), key
 
 
-def test_a_list_of_words_has_the_comma_of_its_language() -> None:
+def test_lists_use_the_separator_of_their_language() -> None:
     near = Text("usage.no-verb.near", {"verb": "kall", "names": ("kill", "call")})
     assert "kill, call" in text(near, "en")
     assert "kill、call" in text(near, "zh")
@@ -169,7 +171,7 @@ def narrated_keys() -> set[str]:
     return {phrase.key for line in story for phrase in (line.what, line.why) if phrase}
 
 
-def test_every_phrase_is_said_somewhere() -> None:
+def test_every_catalog_text_is_used() -> None:
     root = Path(labctl.__file__).parent
     sources = [
         p for p in root.rglob("*.py") if "words" not in p.relative_to(root).parts
@@ -187,13 +189,13 @@ def test_every_phrase_is_said_somewhere() -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_first_quorum_is_told_as_approved(lang: str) -> None:
+def test_first_quorum_narration_matches_the_golden_file(lang: str) -> None:
     story = shown(first_quorum(), initial_state((1, 2, 3), ()), lang)
     _approve(f"narration-first-quorum.{lang}.txt", story)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_the_death_of_a_leader_is_told_as_approved(lang: str) -> None:
+def test_leader_crash_narration_matches_the_golden_file(lang: str) -> None:
     world = led_by(2)
     world = with_peer(world, NodeState(2, voter=True))
     _approve(f"narration-leader-killed.{lang}.txt", shown(leader_killed(), world, lang))
@@ -247,14 +249,14 @@ def test_a_lost_follower_explains_why_there_is_no_election() -> None:
     assert "2 of 3 remain, need 2: still a majority, it stays leader" in line
 
 
-def test_a_follower_that_came_back_before_its_old_connection_ended() -> None:
+def test_replaced_follower_connection_is_narrated_as_a_reconnect() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "replaced", 3, 2, 3))
     (line,) = shown(stream, led_by(2), ENGLISH)
     assert line.endswith("it reconnected; it is already back")
 
 
-def test_one_follower_too_many_explains_why_the_leader_must_go() -> None:
+def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(0.0, 2, events.LeadershipLost("no-quorum", (2,), 2))
@@ -276,7 +278,9 @@ def test_one_follower_too_many_explains_why_the_leader_must_go() -> None:
         ("a-reason-of-the-future", "SNAP", "a-reason-of-the-future"),
     ],
 )
-def test_each_way_to_synchronize_says_why(because: str, mode: str, reason: str) -> None:
+def test_each_sync_mode_is_narrated_with_its_reason(
+    because: str, mode: str, reason: str
+) -> None:
     stream = Stream()
     stream.at(0.0, 2, events.SyncPlanned(1, mode, because, 5, 1, 9, 3, 0))
     (line,) = shown(stream, led_by(2), ENGLISH)
@@ -298,7 +302,7 @@ def test_a_higher_id_does_not_overthrow_a_leader() -> None:
     assert line.endswith("n2 already leads; a higher id does not overthrow it")
 
 
-def test_messages_are_told_only_to_those_who_asked() -> None:
+def test_peer_messages_are_narrated_only_at_protocol_level() -> None:
     stream = first_quorum()
     story = shown(stream, initial_state((1, 2, 3), ()), ENGLISH)
     protocol = shown(stream, initial_state((1, 2, 3), ()), ENGLISH, level="protocol")
@@ -306,13 +310,13 @@ def test_messages_are_told_only_to_those_who_asked() -> None:
     assert any("→ n1 round 1: I am LOOKING, votes n2" in line for line in protocol)
 
 
-def test_an_event_of_an_unknown_node_is_not_ours_to_tell() -> None:
+def test_event_from_an_unknown_node_is_not_narrated() -> None:
     stream = Stream()
     stream.at(0.0, 9, events.NewLeaderReceived(1))
     assert shown(stream, led_by(2), ENGLISH, level="protocol") == []
 
 
-def test_the_fold_knows_who_leads_in_the_end() -> None:
+def test_cluster_state_tracks_the_final_leader() -> None:
     _, world = lines(first_quorum(), initial_state((1, 2, 3), ()))
     leader = world.leader()
     assert leader is not None

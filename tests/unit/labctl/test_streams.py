@@ -26,18 +26,18 @@ def told(encoding: str, write: str) -> str:
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252", "cp437", "gbk"])
-def test_what_an_encoding_lacks_is_escaped_as_json_does_it(encoding: str) -> None:
+def test_unencodable_characters_are_escaped_as_in_json(encoding: str) -> None:
     said = "né 中文 🦆"
     shown = told(encoding, json.dumps(said, ensure_ascii=False))
     assert json.loads(shown) == said
 
 
-def test_a_glyph_has_its_twin_and_a_known_character_stays() -> None:
+def test_unencodable_symbols_fall_back_to_ascii() -> None:
     assert told("cp1252", "● n1 → n2 · é") == "F n1 -> n2 · é"
     assert told("ascii", "● n1 → n2") == "F n1 -> n2"
 
 
-def test_where_chinese_cannot_be_shown_people_read_english(
+def test_console_falls_back_to_english_if_it_cannot_encode_chinese(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("sys.stdout", io.TextIOWrapper(io.BytesIO(), encoding="cp1252"))
@@ -53,7 +53,7 @@ def test_where_chinese_cannot_be_shown_people_read_english(
 @pytest.mark.parametrize(
     "locale", [{"PYTHONIOENCODING": "cp1252"}, {"LC_ALL": "C", "PYTHONUTF8": "1"}]
 )
-def test_no_verb_stumbles_over_its_own_words(
+def test_chinese_output_in_a_limited_locale_does_not_crash(
     tmp_path: Path, locale: dict[str, str]
 ) -> None:
     done = subprocess.run(

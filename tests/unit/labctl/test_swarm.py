@@ -26,7 +26,7 @@ def manager(*hosts: tuple[str, str, str], control: bool = True) -> Any:
     )
 
 
-def test_only_hosts_that_are_there_and_take_work_get_a_server():
+def test_only_ready_and_active_swarm_nodes_are_used():
     swarm = manager(
         *(("b", "ready", "active"), ("c", "down", "active")),
         *(("d", "ready", "drain"), ("a", "ready", "active")),
@@ -34,7 +34,7 @@ def test_only_hosts_that_are_there_and_take_work_get_a_server():
     assert list(hosts_of(swarm).items()) == [("a.example", "a"), ("127.0.0.1", "b")]
 
 
-def test_without_a_swarm_it_is_said_how_to_make_one():
+def test_missing_swarm_suggests_docker_swarm_init():
     with pytest.raises(LabError, match="docker swarm init") as refused:
         hosts_of(manager(control=False))
     assert refused.value.code == 3

@@ -23,7 +23,7 @@ from labctl.errors import LabError
 from node.config import load_config
 
 
-def test_the_article_s_ports_are_the_default(tmp_path: Path) -> None:
+def test_default_ports_follow_zookeeper_conventions(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "default", "process", tmp_path)
     ports = [(n.client, n.quorum, n.election, n.admin) for n in lab.nodes]
     assert ports == [
@@ -34,7 +34,7 @@ def test_the_article_s_ports_are_the_default(tmp_path: Path) -> None:
     assert lab.connection == "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"
 
 
-def test_a_base_port_moves_every_family_clear_of_the_clients(tmp_path: Path) -> None:
+def test_base_port_gives_every_node_distinct_ports(tmp_path: Path) -> None:
     lab = plan(LabSpec(nodes=9, base_port=21810), "x", "process", tmp_path)
     assert [node.client for node in lab.nodes] == list(range(21810, 21819))
     ports = [p for n in lab.nodes for p in (n.client, n.quorum, n.election, n.admin)]
@@ -44,7 +44,7 @@ def test_a_base_port_moves_every_family_clear_of_the_clients(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("base_port", [65300, 65500])
-def test_ports_that_do_not_fit_are_refused(tmp_path: Path, base_port: int) -> None:
+def test_out_of_range_base_port_is_rejected(tmp_path: Path, base_port: int) -> None:
     with pytest.raises(LabError) as refused:
         plan(LabSpec(base_port=base_port), "x", "process", tmp_path)
     assert refused.value.code == 2
@@ -56,7 +56,7 @@ def test_observers_come_after_the_voters(tmp_path: Path) -> None:
     assert lab.observers == (4, 5)
 
 
-def test_one_admin_port_for_all_is_the_article_s_trap(tmp_path: Path) -> None:
+def test_duplicate_admin_port_is_rejected_with_a_hint(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
     same = lab._replace(nodes=tuple(node._replace(admin=8080) for node in lab.nodes))
     with pytest.raises(LabError) as refused:
@@ -65,14 +65,14 @@ def test_one_admin_port_for_all_is_the_article_s_trap(tmp_path: Path) -> None:
     assert refused.value.hint.key == "port.twice.admin"
 
 
-def test_a_lab_is_remembered_whole(tmp_path: Path) -> None:
+def test_topology_round_trips_through_save_and_load(tmp_path: Path) -> None:
     lab = plan(LabSpec(nodes=3, observers=1, base_port=21000), "x", "process", tmp_path)
     lab = lab._replace(files={1: "conf/zoo_sample1.cfg"}, source="conf/*.cfg")
     save(lab, tmp_path)
     assert load(tmp_path) == lab
 
 
-def test_no_lab_is_none_and_a_spoilt_one_is_an_error(tmp_path: Path) -> None:
+def test_missing_lab_loads_as_none_and_corrupt_lab_is_an_error(tmp_path: Path) -> None:
     assert load(tmp_path) is None
     for text in ("", "[]", '{"v": 1}', '{"v": 1, "nodes": [{}], "files": {}}'):
         (tmp_path / "lab.json").write_text(text)
@@ -81,7 +81,9 @@ def test_no_lab_is_none_and_a_spoilt_one_is_an_error(tmp_path: Path) -> None:
         assert refused.value.code == 3
 
 
-def test_only_what_was_said_can_differ(tmp_path: Path) -> None:
+def test_only_specified_options_are_compared_with_the_existing_lab(
+    tmp_path: Path,
+) -> None:
     lab = plan(LabSpec(nodes=5, base_port=21000), "x", "process", tmp_path)
     assert differences(LabSpec(), lab) == []
     assert differences(LabSpec(nodes=5, runtime="process"), lab) == []
@@ -93,7 +95,7 @@ def test_only_what_was_said_can_differ(tmp_path: Path) -> None:
     ]
 
 
-def test_the_node_s_own_reader_accepts_what_we_write(tmp_path: Path) -> None:
+def test_generated_zoo_cfg_is_accepted_by_the_node(tmp_path: Path) -> None:
     lab = plan(LabSpec(nodes=3, observers=1), "x", "process", tmp_path)
     for node in lab.nodes:
         folder = tmp_path / f"n{node.sid}"
@@ -108,7 +110,7 @@ def test_the_node_s_own_reader_accepts_what_we_write(tmp_path: Path) -> None:
         assert config.extra["quorumlab.events"] == events
 
 
-def test_backslashes_in_a_path_survive_java_s_properties() -> None:
+def test_backslashes_are_escaped_for_java_properties() -> None:
     assert config_files.escape(r"D:\zookeeper\data1") == r"D:\\zookeeper\\data1"
 
 
@@ -136,7 +138,7 @@ def test_a_lab_spec_names_every_flag_that_shapes_a_lab() -> None:
     assert topology.MANY == 9
 
 
-def test_a_lab_that_can_change_has_a_superuser_and_names_every_client_port(
+def test_dynamic_lab_enables_reconfig_and_lists_every_client_port(
     tmp_path: Path,
 ) -> None:
     spec = LabSpec(nodes=3, observers=1, dynamic=True)
@@ -152,7 +154,7 @@ def test_a_lab_that_can_change_has_a_superuser_and_names_every_client_port(
         ]
 
 
-def test_who_joins_gets_the_ports_of_its_number_and_the_others_keep_theirs(
+def test_added_node_gets_ports_by_id_and_existing_nodes_keep_theirs(
     tmp_path: Path,
 ) -> None:
     lab = plan(LabSpec(base_port=21000, dynamic=True), "x", "process", tmp_path)
@@ -169,7 +171,7 @@ def load_after(lab: Topology, folder: Path) -> Topology | None:
     return load(folder)
 
 
-def test_what_an_older_lab_does_not_say_has_a_default(tmp_path: Path) -> None:
+def test_fields_missing_from_an_older_lab_file_get_defaults(tmp_path: Path) -> None:
     save(plan(LabSpec(), "x", "process", tmp_path), tmp_path)
     path = tmp_path / "lab.json"
     said = json.loads(path.read_text())
@@ -179,7 +181,7 @@ def test_what_an_older_lab_does_not_say_has_a_default(tmp_path: Path) -> None:
     assert load(tmp_path) == plan(LabSpec(), "x", "process", tmp_path)
 
 
-def test_a_newer_lab_is_refused_in_one_line(tmp_path: Path) -> None:
+def test_newer_lab_format_is_rejected_with_an_upgrade_hint(tmp_path: Path) -> None:
     save(plan(LabSpec(), "x", "process", tmp_path), tmp_path)
     path = tmp_path / "lab.json"
     said = json.loads(path.read_text())

@@ -32,7 +32,7 @@ NO_LAB = "there is no lab default"
         ("wait sent", 4, NO_LAB),
     ],
 )
-def test_words_are_taken_as_they_are_meant(
+def test_command_line_gives_the_expected_exit_code_and_message(
     tmp_path: Path, words: str, code: int, line: str
 ) -> None:
     home = {"LABCTL_HOME": str(tmp_path), "LABCTL_LANG": "en"}
@@ -40,7 +40,7 @@ def test_words_are_taken_as_they_are_meant(
     assert (done.returncode, line in done.stderr) == (code, True), done.stderr
 
 
-def test_nothing_that_is_left_out_is_refused() -> None:
+def test_every_default_is_within_the_bounds_of_its_option() -> None:
     """A default stands within the bounds of its own option."""
     for name, command in COMMANDS.items():
         for param in command.params:
@@ -52,7 +52,7 @@ def test_nothing_that_is_left_out_is_refused() -> None:
                 assert param.default <= param.spec.max, (name, param.name)
 
 
-def test_every_parameter_has_a_type_that_is_converted() -> None:
+def test_every_parameter_has_a_supported_type() -> None:
     for command in COMMANDS.values():
         for param in command.params:
             assert param.choices or param.type in (str, bool, int, float, Path), param

@@ -57,7 +57,7 @@ def lab(admin: AdminServers) -> Any:
     )
 
 
-def test_sessions_are_waited_for_until_the_last_has_ended(
+def test_wait_no_sessions_polls_until_the_last_session_ends(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     pauses: list[float] = []
@@ -69,7 +69,7 @@ def test_sessions_are_waited_for_until_the_last_has_ended(
     assert here.said == ["wait.yes"]
 
 
-def test_a_session_that_stays_is_told_when_time_is_up() -> None:
+def test_wait_no_sessions_times_out_if_a_session_remains() -> None:
     with pytest.raises(LabError) as caught:
         wait(lab(AdminServers((7,))), "no-sessions", -1.0)
     assert (caught.value.code, caught.value.message.key) == (TIMED_OUT, "wait.no")
@@ -119,7 +119,7 @@ def held(
 
 
 @pytest.mark.parametrize("after_s", [math.inf, 0.0, 3.0])
-def test_a_session_is_held_as_long_as_asked(
+def test_async_session_is_held_for_the_requested_time(
     after_s: float, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     lived: list[tuple[float, str, bool]] = []
@@ -159,7 +159,7 @@ def test_nothing_is_sent_once_the_session_has_expired(
 @pytest.mark.parametrize(
     ("last", "told"), [(SENT, ["data.send.sent"]), (None, ["data.send.ended"])]
 )
-def test_sent_is_only_told_of_a_write_that_has_left(
+def test_send_reports_success_only_after_the_write_is_sent(
     last: str | None, told: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     here = lab(AdminServers(()))
@@ -201,7 +201,9 @@ def test_a_session_that_expired_is_not_replaced() -> None:
     assert client.left
 
 
-def test_without_any_server_it_gives_up(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_keep_alive_gives_up_when_no_server_is_reachable(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(unawaited_write, "_GIVE_UP_S", -1.0)
     client: Any = Client()
     client.writer = None
@@ -218,7 +220,7 @@ def test_without_any_server_it_gives_up(monkeypatch: pytest.MonkeyPatch) -> None
         (3.0, 6.0, ("--after", "3s", "--session-timeout", "6s")),
     ],
 )
-def test_what_was_asked_is_recorded(
+def test_async_command_is_recorded_with_its_options(
     after_s: float,
     hold_s: float,
     recorded: tuple[str, ...],
@@ -247,7 +249,7 @@ def test_what_was_asked_is_recorded(
 
 
 @pytest.mark.parametrize("option", [("--hold", "5s"), ("--later",), ("--after", "3s")])
-def test_an_option_of_async_is_refused_without_it(option: tuple[str, ...]) -> None:
+def test_async_only_option_is_rejected_without_async(option: tuple[str, ...]) -> None:
     words = ["do", *option, "get /a"]
     with pytest.raises(LabError) as caught:
         execute(parse(words), Caller())

@@ -34,7 +34,7 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tmp_path
 
 
-def test_ls_lists_the_other_labs(
+def test_ls_reports_an_unreadable_lab_and_lists_the_others(
     home: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     list_report(Console("en"), everything=False)
@@ -50,7 +50,9 @@ def test_ls_lists_the_other_labs(
 
 
 @pytest.mark.usefixtures("home")
-def test_runs_lists_the_other_recordings(capsys: pytest.CaptureFixture[str]) -> None:
+def test_runs_reports_unreadable_recordings_and_lists_the_others(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     show_runs(Console("en"))
     said = capsys.readouterr().out
     assert "20260101-000000-whole" in said
@@ -64,7 +66,7 @@ def test_runs_lists_the_other_recordings(capsys: pytest.CaptureFixture[str]) -> 
     assert len(document["unread"]) == 3
 
 
-def test_a_fault_of_the_first_release_is_known(tmp_path: Path) -> None:
+def test_fault_ledger_of_the_first_release_is_read(tmp_path: Path) -> None:
     gate = {"id": "f1>3", "to": 3, "action": "cut"}
     body = {"id": "f2", "action": "full"}
     orders = {"1": {"gates": [gate], "ills": [body]}}

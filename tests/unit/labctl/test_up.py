@@ -31,12 +31,12 @@ def fail_to_start() -> None:
         up.up("default", spec, Console("en"), together=False, sure=True)
 
 
-def test_a_new_lab_that_failed_leaves_nothing(folder: Path) -> None:
+def test_failed_up_removes_a_newly_created_lab(folder: Path) -> None:
     fail_to_start()
     assert not folder.exists()
 
 
-def test_data_whose_lab_json_is_lost_outlive_a_failed_start(folder: Path) -> None:
+def test_failed_up_keeps_existing_data_without_lab_json(folder: Path) -> None:
     snapshot = folder / "n1/data/version-2/snapshot.0"
     snapshot.parent.mkdir(parents=True)
     snapshot.write_bytes(b"all that was written")

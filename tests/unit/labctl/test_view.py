@@ -109,7 +109,7 @@ def one_node(
     return view
 
 
-def test_an_answer_is_believed_if_lab_node_and_boot_are_ours(
+def test_admin_response_is_accepted_if_lab_node_and_boot_id_match(
     tmp_path: Path, servers: Any
 ) -> None:
     port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER).encode()))
@@ -121,7 +121,7 @@ def test_an_answer_is_believed_if_lab_node_and_boot_are_ours(
 @pytest.mark.parametrize(
     "other", [{"boot": "older"}, {"lab": "y"}, {"node": 2}], ids=lambda d: next(iter(d))
 )
-def test_a_stranger_s_answer_is_not_our_node_s(
+def test_admin_response_from_another_server_is_ignored(
     tmp_path: Path, servers: Any, other: dict[str, Any]
 ) -> None:
     port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER | other).encode()))
@@ -131,7 +131,7 @@ def test_a_stranger_s_answer_is_not_our_node_s(
     assert view.state == "STARTING"
 
 
-def test_what_answers_while_our_process_is_down_is_a_stranger(
+def test_response_while_our_process_is_down_is_marked_foreign(
     tmp_path: Path, servers: Any
 ) -> None:
     port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER).encode()))
@@ -141,11 +141,11 @@ def test_what_answers_while_our_process_is_down_is_a_stranger(
 
 
 @pytest.mark.parametrize("body", [b"", b"[]", b"null", b"{}", b"\xff", b'{"lab": 1}'])
-def test_what_is_no_answer_is_none(servers: Any, body: bytes) -> None:
+def test_malformed_admin_response_is_ignored(servers: Any, body: bytes) -> None:
     assert probe.ask(at(servers(ThreadingHTTPServer, admin(body)))) is None
 
 
-def test_a_node_without_admin_server_is_asked_by_four_letters(
+def test_node_without_admin_server_is_probed_with_four_letter_words(
     tmp_path: Path, servers: Any
 ) -> None:
     reply = (
@@ -158,7 +158,7 @@ def test_a_node_without_admin_server_is_asked_by_four_letters(
     assert verdict([view]).leader == 1
 
 
-def test_of_two_that_say_leader_in_four_letters_the_newer_epoch_is_followed(
+def test_newer_epoch_wins_when_two_nodes_report_leader_mode(
     tmp_path: Path, servers: Any
 ) -> None:
     said = {"leader": 1, "follower": 2, "zombie": 3}
@@ -177,7 +177,7 @@ def test_of_two_that_say_leader_in_four_letters_the_newer_epoch_is_followed(
     assert verdict(views).leader == 1
 
 
-def test_a_node_that_does_not_serve_says_so_in_four_letters(servers: Any) -> None:
+def test_not_serving_response_is_read_as_looking(servers: Any) -> None:
     reply = b"This ZooKeeper instance is not currently serving requests\n"
     answer = probe.ask_words(at(servers(socketserver.ThreadingTCPServer, words(reply))))
     assert answer is not None
@@ -228,7 +228,7 @@ def views_of(tmp_path: Path, states: str) -> list[NodeView]:
         ("FLxxx", False, 0),
     ],
 )
-def test_a_quorum_is_a_leader_with_a_majority_under_it(
+def test_quorum_requires_a_leader_with_a_majority_following(
     tmp_path: Path, states: str, quorum: bool, leader: int
 ) -> None:
     judged = verdict(views_of(tmp_path, states))
@@ -252,7 +252,7 @@ def test_the_verdict_says_what_would_restore_a_quorum(
     assert text(verdict_phrase(views), ENGLISH) == line
 
 
-def test_the_document_has_the_published_keys(tmp_path: Path) -> None:
+def test_status_json_has_the_documented_keys(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
     shown = document(lab, views_of(tmp_path, "FLx"))
     assert {"lab", "runtime", "quorum", "leader", "epoch", "nodes"} <= set(shown)
@@ -262,7 +262,7 @@ def test_the_document_has_the_published_keys(tmp_path: Path) -> None:
     assert json.loads(json.dumps(shown)) == shown
 
 
-def test_the_story_begins_from_what_the_nodes_say(tmp_path: Path) -> None:
+def test_initial_cluster_state_is_built_from_node_responses(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
     world = state_from_views(lab, views_of(tmp_path, "FL="))
     assert world.peers[2].learners == frozenset({1})
@@ -272,7 +272,7 @@ def test_the_story_begins_from_what_the_nodes_say(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("processed", "shown"), [(3 << 32, 5), (3 << 32 | 1, 3 << 32 | 1)]
 )
-def test_a_leader_shows_its_last_transaction_not_the_beginning_of_its_epoch(
+def test_leader_zxid_is_its_last_transaction_not_the_epoch_start(
     servers: Any, processed: int, shown: int
 ) -> None:
     body = json.dumps({**ANSWER, "processed_zxid": processed}).encode()

@@ -59,7 +59,7 @@ def watching(runtime: Recorded, show: Callable[[Line], None]) -> EventMonitor:
     return EventMonitor("default", recorded, StartPoint(tails, world), Hooks(show_line))
 
 
-def test_a_recorded_bring_up_is_told_in_order_and_settles() -> None:
+def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
     told: list[Line] = []
     watch = watching(Recorded(first_quorum()), told.append)
     assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
@@ -71,7 +71,7 @@ def test_a_recorded_bring_up_is_told_in_order_and_settles() -> None:
     assert leader.sid == 2
 
 
-def test_noise_and_other_labs_events_are_no_story() -> None:
+def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     other = first_quorum().records[0]._replace(lab="other")
     noise = ("not json", "{}", '{"v": 99}', encode(other), "null", '"text"')
     quiet: list[Line] = []
@@ -82,12 +82,12 @@ def test_noise_and_other_labs_events_are_no_story() -> None:
     assert noisy == quiet
 
 
-def test_it_gives_up_at_the_limit() -> None:
+def test_watch_times_out() -> None:
     watch = watching(Recorded(Stream()), lambda _line: None)
     assert not watch.until(lambda _world: False, 0.05)
 
 
-def test_a_death_nobody_asked_for_is_told_with_its_last_words() -> None:
+def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
     told: list[Line] = []
     runtime = Recorded(Stream())
     watch = watching(runtime, told.append)
@@ -100,7 +100,7 @@ def test_a_death_nobody_asked_for_is_told_with_its_last_words() -> None:
     assert text(line.why, ENGLISH) == "n2 cannot bind"
 
 
-def test_a_death_we_asked_for_is_no_surprise() -> None:
+def test_expected_exit_is_not_reported() -> None:
     told: list[Line] = []
     runtime = Recorded(Stream())
     watch = watching(runtime, told.append)
@@ -111,7 +111,7 @@ def test_a_death_we_asked_for_is_no_surprise() -> None:
     assert told == []
 
 
-def test_what_the_world_holds_already_is_not_narrated_again() -> None:
+def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
     """Tails begin before the nodes are asked: what falls between comes twice."""
     told: list[Line] = []
     watch = watching(Recorded(first_quorum()), told.append)

@@ -19,7 +19,7 @@ def names(kind: str, data: bytes) -> list[str]:
     return [name for _, name in fields(kind, data, len(data))]
 
 
-def test_a_vote_s_bytes_are_its_fields() -> None:
+def test_vote_bytes_are_annotated_with_field_names() -> None:
     payload = pack_notification(Notification(0, 3, E1 + 5, 2, 1))
     data = len(payload).to_bytes(4, "big") + payload
     assert names("NOTIFICATION", data) == [
@@ -28,7 +28,7 @@ def test_a_vote_s_bytes_are_its_fields() -> None:
     ]
 
 
-def test_a_commit_is_twenty_bytes_and_all_are_named() -> None:
+def test_every_byte_of_a_commit_packet_is_annotated() -> None:
     data = pack_packets(Batch.of(PacketType.COMMIT, E1 + 5))
     rows = list(fields("COMMIT", data, len(data)))
     assert [name for _, name in rows] == [
@@ -46,7 +46,7 @@ def test_a_proposal_shows_its_transaction() -> None:
     assert shown[-1].startswith("data, authinfo, ")
 
 
-def test_it_is_told_at_its_level_with_the_content_in_words() -> None:
+def test_tapped_message_is_narrated_at_wire_level_with_a_hex_dump() -> None:
     data = pack_packets(Batch.of(PacketType.COMMIT, E1 + 5))
     told = message_tapped(
         WORLD, 2, MessageTapped(3, "COMMIT", len(data), data.hex(), 0)
@@ -59,7 +59,7 @@ def test_it_is_told_at_its_level_with_the_content_in_words() -> None:
 
 
 @given(st.binary(max_size=80), st.sampled_from(["NOTIFICATION", "PROPOSAL", "ACK"]))
-def test_any_bytes_are_shown_in_order_and_what_is_cut_is_counted(
+def test_hex_dump_keeps_byte_order_and_counts_omitted_bytes(
     data: bytes, kind: str
 ) -> None:
     told = message_tapped(WORLD, 2, MessageTapped(3, kind, len(data), data.hex(), 0))

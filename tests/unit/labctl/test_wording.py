@@ -10,7 +10,7 @@ from labctl.i18n.text import CATALOG, Text, text
 
 
 @pytest.mark.parametrize(("count", "noun"), [(0, "lines"), (1, "line"), (11, "lines")])
-def test_a_noun_agrees_with_its_count_and_facts_stay_as_they_are(count, noun):
+def test_noun_is_pluralized_by_count_and_params_are_untouched(count, noun):
     phrase = Text("read.folded", {"count": count, "what": "{count} file(s)"})
     assert text(phrase, "en") == f"{count} {noun}: {{count}} file(s)"
 

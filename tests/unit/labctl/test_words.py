@@ -8,17 +8,17 @@ from labctl.i18n.catalog import phrases
 from labctl.i18n.text import Text, text
 
 
-def test_a_phrase_has_a_key_and_both_languages() -> None:
+def test_catalog_entry_has_a_key_and_both_languages() -> None:
     written = "# verdicts\n\nyes\nen quorum: {up}\nzh 法定人数：{up}\n"
     assert phrases(written, "lab.txt") == {"yes": ("quorum: {up}", "法定人数：{up}")}
 
 
-def test_what_follows_the_mark_is_said_as_it_stands() -> None:
+def test_multiline_entry_keeps_its_whitespace() -> None:
     written = "two\nen    indented\nen\nen third\nzh 一\nzh 二\nzh 三\n"
     assert phrases(written, "")["two"] == ("   indented\n\nthird", "一\n二\n三")
 
 
-def test_a_record_holds_its_patterns_and_its_parts() -> None:
+def test_catalog_entry_can_have_patterns_and_sub_entries() -> None:
     written = "full\n~ act No space\nen full\nzh 满\n.repair\nen df\nzh df\n"
     assert phrases(written, "") == {"full": ("full", "满"), "full.repair": ("df", "df")}
 
@@ -40,19 +40,19 @@ def test_an_english_sentence_is_its_own_key() -> None:
         ("a\nen {b} {c}\nzh {c} {d}\n", "lab.txt:1: 'a' names b, d in one language"),
     ],
 )
-def test_a_mistake_is_named_with_file_and_line(written: str, message: str) -> None:
+def test_catalog_error_gives_the_file_and_line(written: str, message: str) -> None:
     with pytest.raises(ValueError, match="lab.txt") as error:
         catalog.check(written, "lab.txt")
     assert str(error.value) == message
 
 
-def test_no_file_has_a_mistake() -> None:
+def test_all_catalog_files_are_valid_and_keys_are_unique() -> None:
     keys: list[str] = []
     for path in catalog.FILES:
         keys += catalog.check(path.read_text(encoding="utf-8"), path.name)
     assert len(keys) == len(set(keys)), "a phrase stands in two files"
 
 
-def test_a_fact_that_is_not_given_is_named_with_its_place() -> None:
+def test_missing_parameter_error_gives_the_catalog_file_and_line() -> None:
     with pytest.raises(KeyError, match=r"labctl/i18n/lab\.txt:\d+: plan is given no"):
         text(Text("plan", {"voters": 3}), phrase.ENGLISH)

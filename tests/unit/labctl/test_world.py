@@ -19,7 +19,7 @@ def after(stream: Stream, world: ClusterState | None = None) -> ClusterState:
     return world
 
 
-def test_one_voter_alone_settles_by_looking() -> None:
+def test_lone_voter_is_settled_once_it_is_looking() -> None:
     stream = Stream()
     stream.at(0.0, 1, started(1))
     assert not looking(after(stream), 1)
@@ -29,7 +29,7 @@ def test_one_voter_alone_settles_by_looking() -> None:
     assert settled(world)
 
 
-def test_a_majority_settles_when_everybody_who_lives_serves() -> None:
+def test_majority_is_settled_when_every_live_node_serves() -> None:
     stream = first_quorum()
     everything = stream.records
     for length in range(len(everything)):
@@ -42,12 +42,12 @@ def test_a_majority_settles_when_everybody_who_lives_serves() -> None:
     assert settled(after(stream))
 
 
-def test_a_dead_leader_unsettles_its_followers() -> None:
+def test_cluster_is_not_settled_right_after_the_leader_dies() -> None:
     world = with_node_down(after(first_quorum()), 2)
     assert not settled(world)
 
 
-def test_a_dead_follower_unsettles_until_the_leader_has_noticed() -> None:
+def test_cluster_settles_once_the_leader_notices_a_dead_follower() -> None:
     world = with_node_down(after(first_quorum()), 1)
     assert not settled(world)
     stream = Stream()
@@ -72,11 +72,11 @@ def test_without_a_majority_it_settles_when_nobody_serves() -> None:
     assert settled(after(stream, world))
 
 
-def test_nobody_alive_is_settled() -> None:
+def test_cluster_with_no_live_node_is_settled() -> None:
     assert settled(initial_state((1, 2, 3), ()))
 
 
-def test_a_new_boot_begins_from_nothing() -> None:
+def test_restart_resets_the_node_state() -> None:
     stream = Stream()
     stream.at(3.0, 2, started(2))
     peer = after(stream, after(first_quorum())).peers[2]
@@ -88,7 +88,7 @@ def test_a_new_boot_begins_from_nothing() -> None:
     )
 
 
-def test_of_two_who_claim_to_lead_the_newer_epoch_is_believed() -> None:
+def test_newer_epoch_wins_when_two_nodes_claim_to_lead() -> None:
     stream = first_quorum()
     stream.at(2.0, 3, events.StateChanged("FOLLOWING", "LEADING", "elected"))
     stream.at(2.1, 3, events.ServingClients("LEADING", 2))
@@ -99,7 +99,7 @@ def test_of_two_who_claim_to_lead_the_newer_epoch_is_believed() -> None:
     assert not settled(world)
 
 
-def test_an_orderly_end_is_an_end() -> None:
+def test_clean_stop_marks_the_node_down() -> None:
     stream = first_quorum()
     stream.at(2.0, 3, events.NodeStopped("SIGTERM", 0))
     assert not after(stream).peers[3].up
