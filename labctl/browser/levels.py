@@ -30,13 +30,13 @@ class Game:
         self.box = box
         for line in self.puzzle.setup:
             box.run(words_of(line, {})[1:], mute=True)
-        self.setup_length = len(box.verbs)
+        self.setup_length = len(box.commands)
         self.setup_ids = {record.id for record in box.records()}
 
     @property
     def played(self) -> list[tuple[str, ...]]:
         """The player's moves so far."""
-        return [command.words for command in self.box.verbs[self.setup_length :]]
+        return [command.args for command in self.box.commands[self.setup_length :]]
 
     def play(self, args: Sequence[str]) -> str:
         """Make a move or undo one; return the error message if it fails."""
@@ -51,7 +51,7 @@ class Game:
         *_, (_, _, cluster) = replay_states(records)
         own = [record for record in records if record.id not in self.setup_ids]
         state = StepState(own, cluster, {}, records)
-        used = " ".join(arg for command in self.box.verbs for arg in command.words)
+        used = " ".join(arg for command in self.box.commands for arg in command.args)
         unused = (value for value in ascii_uppercase if f"/x {value}" not in used)
         return {
             "played": [shlex.join(args) for args in self.played],

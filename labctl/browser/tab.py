@@ -32,7 +32,7 @@ from labctl.i18n.quoting import typed
 from labctl.i18n.text import ENGLISH, Text, text
 from labctl.runtimes.sim_script import Script, read_script
 from labctl.shipped import SHIPPED, at_hand
-from labctl.simulation.checkpoint import KEPT, SHELVED
+from labctl.simulation.checkpoint import KEPT, KEPT_IN_MEMORY
 from labctl.web.feed import Feed
 from labctl.web.guard import target_parts
 
@@ -141,9 +141,9 @@ class Tab:
         stamps = self._stamps()
         display = SpanStream()
         keyboard = Keyboard(lines, display)
-        earlier = self.box.verbs
+        earlier = self.box.commands
         code = self.box.run(words, stdin=keyboard, out=display).code
-        pairs = zip(earlier, self.box.verbs, strict=False)
+        pairs = zip(earlier, self.box.commands, strict=False)
         written = sorted(path for path, _ in self._stamps() - stamps)
         return _shown(display, code, keyboard.waits_at) | {
             "differs": any(old.digest != new.digest for old, new in pairs),
@@ -202,7 +202,7 @@ class Tab:
         """Feed what the last verbs recorded; after `undo`, from a bookmark on."""
         folder = self.box.folder
         fed = self.script
-        self.script = read_script(folder) if self.box.verbs else Script(self.seed)
+        self.script = read_script(folder) if self.box.commands else Script(self.seed)
         marks = [one for one in self.bookmarks if self.script.begins_with(one.script)]
         if not marks:
             self.offsets.clear()
@@ -221,12 +221,12 @@ class Tab:
             self.feed = Feed(_LAB, run.voters, run.observers)
         for record in run.records:
             self.feed.take(record)
-        if self.script.verbs and not (marks and marks[-1].script == self.script):
+        if self.script.commands and not (marks and marks[-1].script == self.script):
             marks.append(_Bookmark(self.script, self.feed.fork(), dict(self.offsets)))
-        self.bookmarks = marks[-SHELVED:]
+        self.bookmarks = marks[-KEPT_IN_MEMORY:]
 
     def _waiting(self) -> Json:
-        if self.script.verbs:
+        if self.script.commands:
             with self.box.entered():
                 lab = open_lab(_LAB, Console(self.lang))
                 if stepping.stepping(lab):
@@ -238,7 +238,7 @@ class Tab:
     # --- links and saved labs ---------------------------------------------------
 
     def _link(self) -> Link:
-        commands = (Command(verb.words, verb.stdin) for verb in self.script.verbs)
+        commands = (Command(verb.args, verb.stdin) for verb in self.script.commands)
         return Link(self.script.seed, tuple(commands), self.script.origin_ms)
 
     def _shareable(self, _request: Json) -> Json:
@@ -250,10 +250,10 @@ class Tab:
 
     def _needs_own_files(self) -> bool:
         """Whether `up` read one of the reader's files, or a zoo.cfg was edited."""
-        for index, verb in enumerate(self.script.verbs):
-            if index and verb.files and verb.words[0] != "add":
+        for index, verb in enumerate(self.script.commands):
+            if index and verb.files and verb.args[0] != "add":
                 return True
-            for word in () if index else verb.words:
+            for word in () if index else verb.args:
                 paths = terminal.paths(word.rpartition("=")[2])
                 if any(Path(one).absolute().is_relative_to(self.root) for one in paths):
                     return True

@@ -48,7 +48,7 @@ from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.cluster.lab import open_lab
-from labctl.cluster.runs import present
+from labctl.cluster.runs import current_recording
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, NO_MATCH, USAGE, LabError
 from labctl.events.lab_events import LabOpened
@@ -402,4 +402,4 @@ def _event_numbers(active: Attempt, console: Console) -> dict[str, int]:
     """Return the event numbers that `labctl why --event` accepts."""
     if not active.lab_is_up or is_paused(active.journal):
         return {}
-    return numbers(present(open_lab(active.lab, console)).records)
+    return numbers(current_recording(open_lab(active.lab, console)).records)

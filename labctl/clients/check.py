@@ -17,7 +17,7 @@ from labctl.clients.history import WRITES, Call, History
 from labctl.clients.history import load as read_history
 from labctl.clients.txn_logs import Contradiction, Entries, entries_in, final_history
 from labctl.clients.zxid_order import Txn
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import (
     BROKEN,
     CONFLICT,
@@ -69,7 +69,7 @@ class Judgement(NamedTuple):
         return INCONCLUSIVE if self.doubts else DONE
 
 
-def newest(lab: Lab) -> Path:
+def newest(lab: OpenLab) -> Path:
     """Return the lab's newest history, ignoring loads that are still running."""
     if any(helper.what == "load" for helper in running(lab.folder)):
         raise LabError.of("data.check.running", CONFLICT)
@@ -165,14 +165,14 @@ def _newest_by_time(writes: list[Call]) -> tuple[list[float], list[Call]]:
     return [write.returned or 0.0 for write in ordered], latest
 
 
-def check_history(lab: Lab, file: Path | None) -> int:
+def check_history(lab: OpenLab, file: Path | None) -> int:
     """Check a history, print the result, and return the exit code."""
     path = file or newest(lab)
     logs = [entries_in(lab.runtime.txn_logs(sid)) for sid in lab.topology.sids]
     return report(lab, path, judge(path, logs))
 
 
-def report(lab: Lab, path: Path, judgement: Judgement) -> int:
+def report(lab: OpenLab, path: Path, judgement: Judgement) -> int:
     """Print the judgement as text or JSON."""
     console = lab.console
     history = judgement.history
@@ -221,7 +221,7 @@ def report(lab: Lab, path: Path, judgement: Judgement) -> int:
     return judgement.code
 
 
-def _print_result(lab: Lab, judge_name: str, problems: list[str]) -> None:
+def _print_result(lab: OpenLab, judge_name: str, problems: list[str]) -> None:
     params = {"count": len(problems)}
     key = f"data.check.{judge_name}"
     lab.console.print(Text(f"{key}.bad" if problems else f"{key}.good", params))

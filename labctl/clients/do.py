@@ -28,7 +28,7 @@ from labctl.clients.execute import CommandAnswer, has_planted_bug, place, senten
 from labctl.clients.grammar import Command, as_lines, understand
 from labctl.clients.node_reads import read
 from labctl.clients.unawaited_write import WriteSpec, leave_behind
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import (
     ASKED_FALSE,
     DONE,
@@ -55,7 +55,7 @@ class Asked(NamedTuple):
     timeout_ms: int
 
 
-def do(lab: Lab, asked: Asked) -> int:
+def do(lab: OpenLab, asked: Asked) -> int:
     """Carry out each line in one session; exit 1 if a server refused one."""
     commands = [understand(line) for line in asked.lines]
     sids = reachable(lab, asked.node)
@@ -69,7 +69,7 @@ def do(lab: Lab, asked: Asked) -> int:
 
 
 async def _run_commands(
-    lab: Lab, commands: Sequence[Command], sids: Sequence[int], timeout_ms: int
+    lab: OpenLab, commands: Sequence[Command], sids: Sequence[int], timeout_ms: int
 ) -> list[CommandAnswer]:
     answers = []
     async with visiting(lab, sids, timeout_ms) as client:
@@ -83,7 +83,7 @@ async def _run_commands(
     return answers
 
 
-def _explain_write_path(lab: Lab, answers: Sequence[CommandAnswer]) -> None:
+def _explain_write_path(lab: OpenLab, answers: Sequence[CommandAnswer]) -> None:
     """Print once how a write travels from the contacted node to the leader."""
     written = [answer for answer in answers if answer.command.writes and answer.ok]
     if not written or lab.console.quiet or has_planted_bug():
@@ -96,7 +96,7 @@ def _explain_write_path(lab: Lab, answers: Sequence[CommandAnswer]) -> None:
         lab.console.print(Text(key, {"node": node, "leader": leader}))
 
 
-def do_async(lab: Lab, asked: Asked, hold_s: float, after_s: float = 0) -> None:
+def do_async(lab: OpenLab, asked: Asked, hold_s: float, after_s: float = 0) -> None:
     """Send one write without waiting for its outcome.
 
     It is sent at once, or after a delay; `inf` waits for `send`.
@@ -133,7 +133,7 @@ def do_async(lab: Lab, asked: Asked, hold_s: float, after_s: float = 0) -> None:
     lab.console.print(Text("data.async.held" if helper.pid else "sim.held", params))
 
 
-def send(lab: Lab) -> None:
+def send(lab: OpenLab) -> None:
     """Send what `do --async --later` has prepared; return once it is sent."""
     prepared = [helper for helper in running(lab.folder) if helper.stage == OPEN]
     if not prepared:
@@ -170,7 +170,7 @@ def _session_of(helper: Started, path: Path, stages: Sequence[str], node: int) -
     return str(entry["session"])
 
 
-def call(lab: Lab, words: Sequence[str]) -> int:
+def call(lab: OpenLab, words: Sequence[str]) -> int:
     """Ask every node directly, and say where and why they differ."""
     line, *more = as_lines(words)
     if more:
@@ -190,7 +190,7 @@ def call(lab: Lab, words: Sequence[str]) -> int:
     return DONE if all(replies.values()) else PARTLY
 
 
-def _read_all_nodes(lab: Lab, command: Command) -> Replies:
+def _read_all_nodes(lab: OpenLab, command: Command) -> Replies:
     replies: Replies = {}
     for view in lab.look():
         sid = view.node.sid
@@ -201,7 +201,7 @@ def _read_all_nodes(lab: Lab, command: Command) -> Replies:
     return replies
 
 
-def _show_table(lab: Lab, replies: Replies, *, same: bool) -> None:
+def _show_table(lab: OpenLab, replies: Replies, *, same: bool) -> None:
     console = lab.console
     views = {view.node.sid: view for view in lab.look()}
     table = console.table("node", "state", "zxid", "answer")

@@ -9,7 +9,7 @@ from labctl.clients.client import Client, Gone, Lost
 from labctl.clients.execute import CommandAnswer, carry_out
 from labctl.clients.grammar import Command
 from labctl.clients.history import History
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import candidates, verdict_phrase
 from labctl.config.selectors import select
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
@@ -23,18 +23,18 @@ SESSION_MS = 10_000
 LIMIT_S = 10.0  # how long a person waits for one answer
 
 
-def ports(lab: Lab) -> dict[int, int]:
+def ports(lab: OpenLab) -> dict[int, int]:
     """Return the node id for each client port."""
     return {node.client: node.sid for node in lab.topology.nodes}
 
 
-def addresses(lab: Lab, sids: Iterable[int]) -> list[tuple[str, int]]:
+def addresses(lab: OpenLab, sids: Iterable[int]) -> list[tuple[str, int]]:
     """Return the client addresses of these nodes."""
     nodes = (lab.topology.node(sid) for sid in sids)
     return [(node.host, node.client) for node in nodes]
 
 
-def chosen(lab: Lab, target: str | None) -> tuple[int, ...]:
+def chosen(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     """Return the selected nodes; by default, those that are serving."""
     views = lab.look()
     if target is not None:
@@ -46,7 +46,7 @@ def chosen(lab: Lab, target: str | None) -> tuple[int, ...]:
     return serving
 
 
-def reachable(lab: Lab, target: str | None) -> tuple[int, ...]:
+def reachable(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     """Return the nodes to try in turn: the named one, or else all of them.
 
     Serving nodes come first; the others are a fallback in case those go down.
@@ -56,7 +56,7 @@ def reachable(lab: Lab, target: str | None) -> tuple[int, ...]:
     return (*sids, *others)
 
 
-def dead(lab: Lab) -> Callable[[int], bool]:
+def dead(lab: OpenLab) -> Callable[[int], bool]:
     """Return a test for whether the process behind a port has exited."""
     nodes = ports(lab)
     return lambda port: lab.condition(nodes[port]) == DOWN
@@ -64,7 +64,7 @@ def dead(lab: Lab) -> Callable[[int], bool]:
 
 @contextlib.asynccontextmanager
 async def visiting(
-    lab: Lab, sids: Sequence[int], timeout_ms: int = SESSION_MS
+    lab: OpenLab, sids: Sequence[int], timeout_ms: int = SESSION_MS
 ) -> AsyncIterator[Client]:
     """Yield a client connected to one of these nodes; close its session afterwards."""
     client = await connect(lab, sids, timeout_ms)
@@ -74,7 +74,7 @@ async def visiting(
         await client.leave()
 
 
-async def connect(lab: Lab, sids: Sequence[int], timeout_ms: int) -> Client:
+async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
     client = Client(0, addresses(lab, sids), History(), timeout_ms, dead(lab))
     try:
@@ -86,7 +86,7 @@ async def connect(lab: Lab, sids: Sequence[int], timeout_ms: int) -> Client:
     return client
 
 
-def _no_session_hint(lab: Lab, sids: Sequence[int]) -> Text:
+def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
     views = [view for view in lab.look() if view.node.sid in sids]
     if any(view.answer and view.answer.stepping for view in views):
         return Text("data.silent.step", {"lab": lab.suffix})
@@ -96,7 +96,7 @@ def _no_session_hint(lab: Lab, sids: Sequence[int]) -> Text:
 
 
 async def answered(
-    lab: Lab, client: Client, command: Command, who: str
+    lab: OpenLab, client: Client, command: Command, who: str
 ) -> CommandAnswer:
     """Run a command with a timeout; a read may fail over, a write is sent once.
 
@@ -136,7 +136,7 @@ async def in_time(
         raise LabError.of("data.gone", TIMED_OUT, **params) from None
 
 
-def note(lab: Lab, answer: CommandAnswer, client: str) -> None:
+def note(lab: OpenLab, answer: CommandAnswer, client: str) -> None:
     """Record what a client did."""
     event = ClientDid(
         client,
@@ -151,7 +151,7 @@ def note(lab: Lab, answer: CommandAnswer, client: str) -> None:
     lab.recorder.record(event)
 
 
-def note_unknown(lab: Lab, command: Command, node: int, client: str) -> None:
+def note_unknown(lab: OpenLab, command: Command, node: int, client: str) -> None:
     """Record a request that got no answer."""
     now_ms = clock.now_ms()
     event = ClientDid(

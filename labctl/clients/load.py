@@ -21,7 +21,7 @@ from labctl.clients.background import end_all, registered, running, start
 from labctl.clients.client import Client, Lost
 from labctl.clients.endpoints import addresses, ports
 from labctl.clients.history import READS, History
-from labctl.cluster.lab import Lab, open_lab
+from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.i18n.text import Text
@@ -84,7 +84,7 @@ class Journal:
         self.file.close()
 
 
-async def load(lab: Lab, plan: LoadPlan) -> LoadSummary:
+async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     """Generate the load and return its summary."""
     moment = time.strftime("%H%M%S", time.gmtime(clock.now_ms() / 1000))
     name = f"{moment}-{clock.token(2)}"
@@ -123,7 +123,7 @@ def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSumm
 class _LoadRunner:
     """Runs the clients of one load."""
 
-    lab: Lab
+    lab: OpenLab
     plan: LoadPlan
     history: History
     root: str
@@ -234,7 +234,7 @@ class _LoadRunner:
         self.lab.console.pipe.flush()
 
 
-async def in_foreground(lab: Lab, plan: LoadPlan) -> None:
+async def in_foreground(lab: OpenLab, plan: LoadPlan) -> None:
     """Run the load until its time is up or Ctrl-C, then summarise it."""
     seen = await load(lab, plan)
     if lab.console.quiet:
@@ -255,7 +255,7 @@ async def in_foreground(lab: Lab, plan: LoadPlan) -> None:
         lab.console.print(Text(key, params))
 
 
-def in_background(lab: Lab, plan: LoadPlan) -> None:
+def in_background(lab: OpenLab, plan: LoadPlan) -> None:
     """Start the same command in a session of its own, and say how to end it."""
     limit = _FOREVER_S if math.isinf(plan.seconds) else plan.seconds
     before = {helper.path for helper in running(lab.folder)}
@@ -285,7 +285,7 @@ def in_background(lab: Lab, plan: LoadPlan) -> None:
     raise LabError.of("data.load.failed", TIMED_OUT, log=log)
 
 
-def stop_loads(lab: Lab) -> None:
+def stop_loads(lab: OpenLab) -> None:
     """End every load that runs."""
     if not end_all(lab.folder, "load"):
         raise LabError.of("load.none", NO_MATCH)

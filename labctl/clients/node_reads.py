@@ -11,13 +11,15 @@ from labctl.clients.endpoints import answered, visiting
 from labctl.clients.execute import CommandAnswer
 from labctl.clients.grammar import Command
 from labctl.clients.history import READS, Call, Seen
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import LabError
 from labctl.system import clock
 from node.wire.client import Err
 
 
-def look(lab: Lab, sid: int, path: str, *, deep: bool = False) -> dict[str, Any] | None:
+def look(
+    lab: OpenLab, sid: int, path: str, *, deep: bool = False
+) -> dict[str, Any] | None:
     """Return the node's zxid and its znodes by path; None if it cannot be asked."""
     try:
         glance: dict[str, Any] = lab.admin.send(
@@ -28,7 +30,7 @@ def look(lab: Lab, sid: int, path: str, *, deep: bool = False) -> dict[str, Any]
     return glance
 
 
-def read(lab: Lab, sid: int, command: Command) -> CommandAnswer | None:
+def read(lab: OpenLab, sid: int, command: Command) -> CommandAnswer | None:
     """Return what this node answers; None if it does not answer at all."""
     began = clock.monotonic()
     seen = look(lab, sid, command.path) if command.kind in READS else None
@@ -38,7 +40,9 @@ def read(lab: Lab, sid: int, command: Command) -> CommandAnswer | None:
     return CommandAnswer(command, call, sid, (clock.monotonic() - began) * 1000)
 
 
-async def _read_as_client(lab: Lab, sid: int, command: Command) -> CommandAnswer | None:
+async def _read_as_client(
+    lab: OpenLab, sid: int, command: Command
+) -> CommandAnswer | None:
     try:
         async with visiting(lab, [sid]) as client:
             return await answered(lab, client, command, "call")

@@ -12,7 +12,7 @@ from labctl.clients.client import Client
 from labctl.clients.endpoints import addresses, chosen, in_time
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Event, History
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import BROKEN, DONE
 from labctl.events.lab_events import RecipeDone
 from labctl.i18n.text import Text
@@ -37,7 +37,7 @@ class Cost(NamedTuple):
 class _Round:
     """One round of the recipe, in which each client takes the lock once."""
 
-    def __init__(self, lab: Lab, count: int) -> None:
+    def __init__(self, lab: OpenLab, count: int) -> None:
         self.history = History()
         endpoints = addresses(lab, chosen(lab, None))
         self.clients = [
@@ -120,7 +120,7 @@ class _Round:
             self.woken[-1] = self.notified - sum(self.woken[:-1])
 
 
-def lock(lab: Lab, count: int, *, good: bool) -> int:
+def lock(lab: OpenLab, count: int, *, good: bool) -> int:
     """Run one round and show the herd, or that there is none."""
     console = lab.console
     name = "good" if good else "bad"

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from labctl.clients.client import Client, Gone, Lost
 from labctl.clients.endpoints import in_time, visiting
 from labctl.clients.execute import NAMES
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.config.config_files import member
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
@@ -36,7 +36,7 @@ class Members(NamedTuple):
     roles: Mapping[int, str]  # participant | observer, by sid
 
 
-def members(lab: Lab, sids: Sequence[int]) -> Members:
+def members(lab: OpenLab, sids: Sequence[int]) -> Members:
     """Read the ensemble's active configuration from one of these nodes."""
 
     async def ask() -> Members:
@@ -46,7 +46,7 @@ def members(lab: Lab, sids: Sequence[int]) -> Members:
     return clock.run(ask())
 
 
-def agree(lab: Lab, sids: Sequence[int], target: Topology) -> Members | None:
+def agree(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members | None:
     """Reconfigure the ensemble to these members; return the new configuration.
 
     Return None if it already had them.
@@ -58,7 +58,7 @@ def agree(lab: Lab, sids: Sequence[int], target: Topology) -> Members | None:
 
 
 async def _reconfigure(
-    lab: Lab, sids: Sequence[int], target: Topology
+    lab: OpenLab, sids: Sequence[int], target: Topology
 ) -> Members | None:
     roles = {node.sid: node.role for node in target.nodes}
     err = 0

@@ -2,7 +2,7 @@
 
 from typing import Any, NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.i18n.text import Text
 
 _ID_MASK = 0xFFFFFFFFFFFFFFFF
@@ -19,14 +19,14 @@ class SessionSeen(NamedTuple):
     known_to: tuple[int, ...]
 
 
-def _query_all(lab: Lab, name: str) -> dict[int, dict[str, Any]]:
+def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
     documents = {sid: lab.admin.look_at(sid, name) for sid in lab.topology.sids}
     return {
         sid: document for sid, document in documents.items() if document is not None
     }
 
 
-def sessions(lab: Lab) -> list[SessionSeen]:
+def sessions(lab: OpenLab) -> list[SessionSeen]:
     """Return every session that any node knows."""
     dumps = _query_all(lab, "dump")
     for dump in dumps.values():  # Java names a timeout only with the connection
@@ -70,7 +70,7 @@ def _hex_id(session: int | str) -> str:
     return f"0x{int(session) & _ID_MASK:x}"
 
 
-def show_sessions(lab: Lab) -> None:
+def show_sessions(lab: OpenLab) -> None:
     """Print a table with one row per session."""
     console = lab.console
     open_sessions = sessions(lab)
@@ -91,7 +91,7 @@ def show_sessions(lab: Lab) -> None:
     console.print(Text("data.sessions.why"))
 
 
-def show_watches(lab: Lab) -> None:
+def show_watches(lab: OpenLab) -> None:
     """Print a table with one row per watched path and node."""
     console = lab.console
     watches = {

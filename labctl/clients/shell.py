@@ -13,7 +13,7 @@ from labctl.clients.endpoints import answered, connect, note, ports, reachable
 from labctl.clients.execute import place, sentence
 from labctl.clients.grammar import understand
 from labctl.clients.history import EVENT_NAMES, Event
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import ASKED_FALSE, DONE, LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
@@ -23,7 +23,7 @@ _SESSION_MS = 30_000
 
 
 def shell(
-    lab: Lab, node: str | None, on_line: Callable[[str], None] | None = None
+    lab: OpenLab, node: str | None, on_line: Callable[[str], None] | None = None
 ) -> int:
     """Read lines until the end; exit 1 if one of them failed."""
     sids = reachable(lab, node)
@@ -48,7 +48,7 @@ def shell(
     return DONE if all(done) else ASKED_FALSE
 
 
-def _run_line(lab: Lab, run: clock.Runner, client: Client, line: str) -> bool:
+def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
     if simulated := clock.virtual():
         simulated.typed.append(line)
     if line == "help":
@@ -68,7 +68,7 @@ def _run_line(lab: Lab, run: clock.Runner, client: Client, line: str) -> bool:
     return bool(answer.ok)
 
 
-def _print_event(lab: Lab, event: Event) -> None:
+def _print_event(lab: OpenLab, event: Event) -> None:
     key = f"data.event.{EVENT_NAMES.get(event.kind, 'changed')}"
     lab.console.print(Text(key, {"path": event.path}))
     lab.console.pipe.flush()

@@ -6,7 +6,7 @@ from typing import Any, NamedTuple
 from labctl.clients.client import Client
 from labctl.clients.endpoints import chosen, in_time, visiting
 from labctl.clients.node_reads import look
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
@@ -33,7 +33,7 @@ class Tree(NamedTuple):
     znodes: Mapping[str, Znode]
 
 
-def fetch(lab: Lab, sid: int, top: str) -> Tree:
+def fetch(lab: OpenLab, sid: int, top: str) -> Tree:
     """Read every znode below `top` from this very node."""
     seen = look(lab, sid, top, deep=True)
     if seen is not None:
@@ -70,7 +70,7 @@ async def _walk(client: Client, sid: int, top: str) -> Tree:
     return Tree(sid, zxid, znodes)
 
 
-def show_tree(lab: Lab, top: str, node: str | None) -> None:
+def show_tree(lab: OpenLab, top: str, node: str | None) -> None:
     """Print one node's tree."""
     tree = fetch(lab, chosen(lab, node)[0], top)
     if not tree.znodes:
@@ -107,7 +107,7 @@ def differences(one: Tree, other: Tree) -> dict[str, tuple[Znode | None, Znode |
     return {path: pair for path, pair in pairs.items() if pair[0] != pair[1]}
 
 
-def diff_trees(lab: Lab, pair: tuple[str, str], top: str) -> int:
+def diff_trees(lab: OpenLab, pair: tuple[str, str], top: str) -> int:
     """Print where two nodes' trees differ; exit 1 if they do."""
     one, other = (fetch(lab, chosen(lab, target)[0], top) for target in pair)
     differing = differences(one, other)

@@ -33,7 +33,7 @@ from labctl.clients.endpoints import addresses, note, note_unknown, ports
 from labctl.clients.execute import CommandAnswer, carry_out
 from labctl.clients.grammar import understand
 from labctl.clients.history import History
-from labctl.cluster.lab import Lab, open_lab
+from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.system import clock
 
@@ -119,7 +119,7 @@ async def _keep_alive(
     return True
 
 
-async def _send(lab: Lab, client: Client, spec: WriteSpec) -> None:
+async def _send(lab: OpenLab, client: Client, spec: WriteSpec) -> None:
     """Ask once; record the answer, if one comes."""
     command = understand(spec.line)
     try:

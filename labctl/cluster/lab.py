@@ -30,7 +30,7 @@ if TYPE_CHECKING:  # read-only verbs need no narrator, which saves 60 modules
 LOG_FILE_BYTES = 64 << 20  # preAllocSize: what a new log file takes
 
 
-class Lab:
+class OpenLab:
     """A lab that commands operate on."""
 
     def __init__(
@@ -47,7 +47,7 @@ class Lab:
         self.suffix = in_lab(topology.lab)
 
     @classmethod
-    def at(cls, topology: Topology, folder: Path, console: Console) -> "Lab":
+    def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
         """Return the lab in this folder, on the runtime that its topology names."""
         return cls(topology, make_runtime(topology, folder), folder, console)
 
@@ -239,13 +239,13 @@ def known(name: str, folder: Path) -> Topology | None:
     return recovered(name, folder)
 
 
-def open_lab(name: str, console: Console) -> Lab:
+def open_lab(name: str, console: Console) -> OpenLab:
     """Open the lab that exists under this name."""
     folder = lab_folder(name)
     topology = known(name, folder)
     if topology is None:
         raise no_such_lab(name)
-    return Lab.at(topology, folder, console)
+    return OpenLab.at(topology, folder, console)
 
 
 def make_runtime(topology: Topology, folder: Path) -> Runtime:
@@ -272,7 +272,7 @@ def make_runtime(topology: Topology, folder: Path) -> Runtime:
 
 
 @contextmanager
-def changing(name: str, verb: str, console: Console) -> Iterator[Lab]:
+def changing(name: str, verb: str, console: Console) -> Iterator[OpenLab]:
     """Open and lock a lab for a command that changes it.
 
     A verb that has only narration left calls `lab.changed()` to release the lock.

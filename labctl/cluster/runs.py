@@ -12,7 +12,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from labctl.cluster.lab import Lab, open_lab
+from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, newer_format
 from labctl.events.lab_events import NodeEnded
@@ -42,7 +42,7 @@ class RecordingSummary(NamedTuple):
     """One row of `labctl runs`."""
 
     id: str  # a run's, or a lab's name if it is up
-    present: bool
+    present: bool  # the lab still exists
     began_ms: float
     took_ms: float
     nodes: int
@@ -55,9 +55,9 @@ def folder() -> Path:
     return home() / "runs"
 
 
-def archive_lab(lab: Lab) -> Path | None:
+def archive_lab(lab: OpenLab) -> Path | None:
     """Save the lab's recording to a file; None if it is empty."""
-    recording = present(lab)
+    recording = current_recording(lab)
     return archive(recording) if recording.records else None
 
 
@@ -112,7 +112,7 @@ def find(
     """
     newest = name == LATEST
     if (newest or not name) and lab_folder(lab).joinpath("lab.json").exists():
-        return present(open_lab(lab, console), parser)
+        return current_recording(open_lab(lab, console), parser)
     if newest and kept():
         return load(kept()[-1])
     if newest or not name:
@@ -121,7 +121,7 @@ def find(
     if path.suffix in (".gz", ".jsonl") and path.is_file():
         return load(path)
     if name in lab_names():
-        return present(open_lab(name, console))
+        return current_recording(open_lab(name, console))
     return _by_id(name)
 
 
@@ -172,7 +172,7 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
             unreadable[run_id(path)] = error.message
     for name in lab_names():
         try:
-            recording = present(open_lab(name, console))
+            recording = current_recording(open_lab(name, console))
         except LabError as error:
             unreadable[name] = error.message
             continue
@@ -181,7 +181,7 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
     return rows, unreadable
 
 
-def present(lab: Lab, parser: Parser | None = None) -> Recording:
+def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
     """Return what was recorded of a lab that still exists."""
     lines: list[str] = []
     path = lab.folder / FILE
@@ -201,14 +201,14 @@ def present(lab: Lab, parser: Parser | None = None) -> Recording:
 
 
 def follow(
-    lab: Lab, hooks: "Hooks", *, brief: bool
+    lab: OpenLab, hooks: "Hooks", *, brief: bool
 ) -> tuple[Recording, "EventMonitor"]:
     """Return the recording so far, and a monitor of all later events."""
     from labctl.cluster.monitor import StartPoint
     from labctl.narration.timeline import Timeline
 
     tails = lab.tails() | {LAB: FileTail(lab.folder / FILE)}
-    recording = present(lab)
+    recording = current_recording(lab)
     cluster = Timeline(recording).at(len(recording.records))
     start = StartPoint(
         tails, cluster, known={record.id for record in recording.records}
@@ -216,7 +216,7 @@ def follow(
     return recording, lab.event_monitor(start, hooks, brief=brief)
 
 
-def _unrecorded_exits(lab: Lab, recording: Recording) -> Iterator[Record]:
+def _unrecorded_exits(lab: OpenLab, recording: Recording) -> Iterator[Record]:
     """Yield an exit record for each node that is down without one."""
     alive: set[int] = set()
     for record in recording.records:

@@ -78,16 +78,16 @@ def undo(
     simulation = simulation_of(ctx)
     with simulation.locked("undo"):
         script = read_script(folder)
-        kept = script.verbs[:-count]
+        kept = script.commands[:-count]
         if not kept:
-            raise LabError.of("undo.too-far", NO_MATCH, most=len(script.verbs) - 1)
+            raise LabError.of("undo.too-far", NO_MATCH, most=len(script.commands) - 1)
         if has_attempts():
             from labctl.classroom.attempts.sim_time import go_back
 
             go_back(ctx.lab, kept[-1].at_ms, count)
-        simulation.rewind(script._replace(verbs=kept), ctx.console)
-    for undone in reversed(script.verbs[-count:]):
-        ctx.console.print(Text("undo.done", {"verb": shlex.join(undone.words)}))
+        simulation.rewind(script._replace(commands=kept), ctx.console)
+    for undone in reversed(script.commands[-count:]):
+        ctx.console.print(Text("undo.done", {"verb": shlex.join(undone.args)}))
     with clock.using(CachedClock(folder)):
         ctx.open_lab().conclude()
 

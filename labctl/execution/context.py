@@ -14,7 +14,7 @@ from labctl.i18n.text import LANGUAGES, Text
 from labctl.system.home import lab_folder
 
 if TYPE_CHECKING:  # help and completion need none of these
-    from labctl.cluster.lab import Lab
+    from labctl.cluster.lab import OpenLab
     from labctl.console.console import Console
     from labctl.simulation.resident import ResidentLabs
     from node.wording.line import Release
@@ -91,13 +91,13 @@ class Context:
             console.remark(Text("lang.unshown", {"encoding": console.pipe.encoding}))
         return console
 
-    def open_lab(self) -> "Lab":
+    def open_lab(self) -> "OpenLab":
         """Open the lab without locking it."""
         from labctl.cluster.lab import open_lab
 
         return open_lab(self.lab, self.console)
 
-    def changing(self) -> "AbstractContextManager[Lab]":
+    def changing(self) -> "AbstractContextManager[OpenLab]":
         """Open the lab and lock it, for a command that changes it."""
         from labctl.cluster.lab import changing
 

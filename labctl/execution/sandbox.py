@@ -26,9 +26,9 @@ from labctl.i18n.text import ENGLISH
 from labctl.runtimes.sim_script import (
     CachedClock,
     Script,
-    Verb,
+    ScriptEntry,
+    read_cached_status,
     read_script,
-    read_still,
     simulated,
 )
 from labctl.simulation.resident import ResidentLabs
@@ -103,9 +103,9 @@ class Sandbox(ResidentLabs):
         return Captured(result.code, stdout.getvalue(), stderr.getvalue(), result.error)
 
     @property
-    def verbs(self) -> list[Verb]:
+    def commands(self) -> list[ScriptEntry]:
         """The commands in the lab's script, `up` first."""
-        return list(read_script(self.folder).verbs) if simulated(self.folder) else []
+        return list(read_script(self.folder).commands) if simulated(self.folder) else []
 
     @property
     def seed(self) -> int:
@@ -116,7 +116,7 @@ class Sandbox(ResidentLabs):
     @property
     def now_ms(self) -> float:
         """The lab's time; 0 without a lab."""
-        return read_still(self.folder).now_ms
+        return read_cached_status(self.folder).now_ms
 
     def records(self) -> tuple[Record, ...]:
         """Return the lab's recording; it is empty without a lab."""

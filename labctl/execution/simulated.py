@@ -10,7 +10,12 @@ from labctl.execution.context import Caller, Context
 from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
 from labctl.i18n.text import Text
-from labctl.runtimes.sim_script import CachedClock, Script, read_script, read_still
+from labctl.runtimes.sim_script import (
+    CachedClock,
+    Script,
+    read_cached_status,
+    read_script,
+)
 from labctl.system import clock
 
 if TYPE_CHECKING:
@@ -86,9 +91,9 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
         except LabError:
             if ctx.command.name != "down":  # a damaged lab can still be removed
                 raise
-            script = Script(0, origin_ms=read_still(simulation.folder).now_ms)
+            script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
         if script.rules and ctx.command.name == "down":  # the code may be gone
-            script = Script(0, origin_ms=read_still(simulation.folder).now_ms)
+            script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
         monitored = script.bug or script.rules
         with _printing_verdicts(ctx) if monitored else nullcontext():
             return simulation.perform(script, ctx.invocation.args, action, console)

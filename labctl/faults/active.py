@@ -3,7 +3,7 @@
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.spent_faults import used_up_client_faults
 from labctl.config.fault_ledger import CLIENT_FAULTS, REAL, Ledger
 from labctl.runtimes.base import PAUSED, UP
@@ -42,7 +42,7 @@ class Fault(NamedTuple):
     unapplied: tuple[int, ...] = ()  # the nodes in which it is recorded, not in force
 
 
-def rows(lab: Lab) -> list[FaultRow]:
+def rows(lab: OpenLab) -> list[FaultRow]:
     """Return every part of every fault."""
     ledger = Ledger(lab.folder)
     parts: list[FaultRow] = []
@@ -65,7 +65,7 @@ def rows(lab: Lab) -> list[FaultRow]:
     return [row for row in parts if row.fault not in used_up]
 
 
-def faults(lab: Lab) -> tuple[Fault, ...]:
+def faults(lab: OpenLab) -> tuple[Fault, ...]:
     """Return every active fault, oldest first."""
     return merged(rows(lab))
 
@@ -79,7 +79,7 @@ def merged(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
     return tuple(sorted(joined, key=lambda fault: _age(fault.id)))
 
 
-def blocked_links(lab: Lab) -> frozenset[tuple[int, int]]:
+def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     """Return the directions in which no message gets through."""
     cuts = (row for row in rows(lab) if row.action == "cut" and row.in_force)
     return frozenset(row.link for row in cuts)

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator, Sequence
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.errors import USAGE, LabError
 from labctl.events.cluster_state import ClusterState
@@ -39,7 +39,7 @@ class ChaosStep(NamedTuple):
     for_ms: int
 
 
-Action = Callable[[Lab, EventMonitor, ChaosStep], None]
+Action = Callable[[OpenLab, EventMonitor, ChaosStep], None]
 
 
 class ChaosSpec(NamedTuple):
@@ -112,7 +112,7 @@ def document(spec: ChaosSpec, steps: Sequence[ChaosStep]) -> dict[str, Any]:
     }
 
 
-def say_plan(lab: Lab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
+def say_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
     """Print the plan before carrying it out."""
     params = {"seed": spec.seed, "n": len(steps), "for": f"{spec.for_ms / 1000:g}"}
     lab.console.print(Text("chaos.plan", params))
@@ -126,7 +126,7 @@ def say_plan(lab: Lab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
         lab.console.print(Text("chaos.step", params))
 
 
-def run(lab: Lab, steps: Sequence[ChaosStep], for_ms: int) -> None:
+def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
     """Carry out the plan while narrating; heal everything; say how it ended."""
     if java := lab.topology.java:
         cuts = len(java) == 1 or lab.topology.runtime == "docker"
@@ -197,7 +197,7 @@ def _moments(steps: Sequence[ChaosStep]) -> Iterator[tuple[int, Action, ChaosSte
             yield step.at_ms + step.for_ms, _end, step
 
 
-def _begin(lab: Lab, watch: EventMonitor, step: ChaosStep) -> None:
+def _begin(lab: OpenLab, watch: EventMonitor, step: ChaosStep) -> None:
     up = lab.nodes(UP, among=step.nodes)
     if step.kind == "kill":
         for sid in up:
@@ -220,13 +220,13 @@ def _begin(lab: Lab, watch: EventMonitor, step: ChaosStep) -> None:
         watch.note(0, Text("chaos.does", params))
 
 
-def _await_exit(lab: Lab, watch: EventMonitor, sid: int) -> None:
+def _await_exit(lab: OpenLab, watch: EventMonitor, sid: int) -> None:
     """Wait for a node to exit; otherwise its restart would be skipped."""
     watch.until(lambda _world: lab.condition(sid) == DOWN, SETTLE_LIMIT_S)
     watch.mark_down(sid)
 
 
-def _inject(lab: Lab, step: ChaosStep, up: Sequence[int]) -> str:
+def _inject(lab: OpenLab, step: ChaosStep, up: Sequence[int]) -> str:
     """Set a fault on a disk, a clock or some links; return its id."""
     amount = step.detail.partition(" ")[0]
     if step.kind == "disk":
@@ -240,7 +240,7 @@ def _inject(lab: Lab, step: ChaosStep, up: Sequence[int]) -> str:
     return set_links(lab, wanted)
 
 
-def _end(lab: Lab, watch: EventMonitor, step: ChaosStep) -> None:
+def _end(lab: OpenLab, watch: EventMonitor, step: ChaosStep) -> None:
     """Restart the node that a step killed, or wait for a paused one to resume."""
     (sid,) = step.nodes
     if step.kind == "pause":
@@ -252,7 +252,7 @@ def _end(lab: Lab, watch: EventMonitor, step: ChaosStep) -> None:
         watch.expect_running(sid)
 
 
-def _heal_all(lab: Lab, watch: EventMonitor) -> None:
+def _heal_all(lab: OpenLab, watch: EventMonitor) -> None:
     """Heal every fault, and resume or start every node."""
     watch.note(0, Text("chaos.heals"))
     heal(lab, [fault.id for fault in faults(lab)])

@@ -5,7 +5,7 @@ Every node gets the same fault, so it follows a client to whichever server it mo
 
 from typing import Any, NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import verdict
 from labctl.config.fault_ledger import CLIENT_FAULTS, TRACING
@@ -73,7 +73,7 @@ class ClientFaultSpec(NamedTuple):
         return f"{self.action}-{self.messages}"
 
 
-def set_client_fault(lab: Lab, spec: ClientFaultSpec) -> str:
+def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
     """Set a fault in every node, say what to expect, and return its id."""
     _validate(spec)
     lab.topology.require_ours(lab.topology.sids, spec.kind)
@@ -105,7 +105,7 @@ def set_client_fault(lab: Lab, spec: ClientFaultSpec) -> str:
     return fault
 
 
-def expire_sessions(lab: Lab, client: str) -> list[str]:
+def expire_sessions(lab: OpenLab, client: str) -> list[str]:
     """End sessions now, as their timeout would; return their ids once they are gone."""
     lab.topology.require_ours(lab.topology.sids, "expire")
     session = resolve_client(lab, client)
@@ -133,7 +133,7 @@ def expire_sessions(lab: Lab, client: str) -> list[str]:
     return [*map(session_name, ended)]
 
 
-def disconnect_clients(lab: Lab, client: str) -> list[str]:
+def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
     """Drop connections once; return the ids of their sessions."""
     lab.topology.require_ours(lab.topology.sids, "disconnect")
     session = resolve_client(lab, client)
@@ -153,14 +153,16 @@ def disconnect_clients(lab: Lab, client: str) -> list[str]:
     return [*map(session_name, dropped)]
 
 
-def trace_clients(lab: Lab) -> None:
+def trace_clients(lab: OpenLab) -> None:
     """Make the nodes publish every client's writes and watches from now on."""
     (lab.folder / TRACING).touch()
     for sid in lab.nodes(UP):
         lab.admin.send(sid, "client-trace", {"on": True})
 
 
-def _send_sessions(lab: Lab, sid: int, action: str, sessions: list[int]) -> list[int]:
+def _send_sessions(
+    lab: OpenLab, sid: int, action: str, sessions: list[int]
+) -> list[int]:
     """Send a list of sessions in pieces that fit a command; return those affected."""
     affected: list[int] = []
     for start in range(0, len(sessions), COUNT_MAX):
@@ -169,7 +171,7 @@ def _send_sessions(lab: Lab, sid: int, action: str, sessions: list[int]) -> list
     return affected
 
 
-def _await_expiry(lab: Lab, watch: EventMonitor, sessions: list[int]) -> None:
+def _await_expiry(lab: OpenLab, watch: EventMonitor, sessions: list[int]) -> None:
     """Wait until the sessions' end is applied, wherever no link fault holds it up."""
     behind = {row.link[1] for row in rows(lab) if row.to}
     behind.discard(verdict(watch.before).leader)
@@ -200,7 +202,7 @@ def _validate(spec: ClientFaultSpec) -> None:
         raise LabError.of("client.count", USAGE, most=COUNT_MAX)
 
 
-def _command(lab: Lab, spec: ClientFaultSpec, session: int) -> dict[str, Any]:
+def _command(lab: OpenLab, spec: ClientFaultSpec, session: int) -> dict[str, Any]:
     in_containers = lab.topology.runtime in CONTAINERS
     admin_ports = {
         str(node.sid): _CONTAINER_ADMIN_PORT if in_containers else node.admin

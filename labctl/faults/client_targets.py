@@ -4,7 +4,7 @@ import re
 from collections.abc import Container
 from typing import Any
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import verdict
 from labctl.errors import NO_MATCH, USAGE, LabError
 
@@ -25,7 +25,7 @@ def session_name(session: int) -> str:
     return f"{session % _ID_RANGE:#x}"
 
 
-def resolve_client(lab: Lab, target: str) -> int:
+def resolve_client(lab: OpenLab, target: str) -> int:
     """Return the session that a target selects now, or EVERY_CLIENT."""
     if target in (ALL_CLIENTS, "all"):
         return EVERY_CLIENT
@@ -41,7 +41,7 @@ def resolve_client(lab: Lab, target: str) -> int:
     return session
 
 
-def live_sessions(lab: Lab, except_at: Container[int] = ()) -> dict[int, list[str]]:
+def live_sessions(lab: OpenLab, except_at: Container[int] = ()) -> dict[int, list[str]]:
     """Return the sessions that any serving node knows, with their ephemeral znodes."""
     sessions: dict[int, list[str]] = {}
     for sid, dump in _from_serving_nodes(lab, "dump").items():
@@ -53,7 +53,7 @@ def live_sessions(lab: Lab, except_at: Container[int] = ()) -> dict[int, list[st
     return sessions
 
 
-def connected_sessions(lab: Lab) -> dict[int, int]:
+def connected_sessions(lab: OpenLab) -> dict[int, int]:
     """Return the node that each connected session is at."""
     return {
         int(connection["session_id"]): sid
@@ -66,13 +66,13 @@ def connected_sessions(lab: Lab) -> dict[int, int]:
     }
 
 
-def _from_serving_nodes(lab: Lab, command: str) -> dict[int, dict[str, Any]]:
+def _from_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
     serving = [view.node.sid for view in lab.look() if view.serving]
     responses = {sid: lab.admin.look_at(sid, command) for sid in serving}
     return {sid: response for sid, response in responses.items() if response}
 
 
-def _owner_of(lab: Lab, path: str) -> int:
+def _owner_of(lab: OpenLab, path: str) -> int:
     """Return the owner of an ephemeral znode, or of a znode's oldest ephemeral child.
 
     In the lock and election recipes, the oldest child is the holder's.

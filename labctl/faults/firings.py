@@ -1,6 +1,6 @@
 """Finds out whether a client fault has affected a message yet."""
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.runtimes.base import wait_until
 from node import fault_events
 from node.events import decode
@@ -14,7 +14,7 @@ _FIRINGS = (
 _POLL_S = 0.02
 
 
-def has_fired(lab: Lab, fault: str, timeout_s: float = 0.0) -> bool:
+def has_fired(lab: OpenLab, fault: str, timeout_s: float = 0.0) -> bool:
     """Return whether any node has reported that it fired, waiting so long for it."""
     field = f'"fault":"{fault}"'
 

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple
 
-from labctl.cluster.lab import Lab, open_lab
+from labctl.cluster.lab import OpenLab, open_lab
 from labctl.config.fault_ledger import REAL, Entry, Ledger
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, LabError
@@ -43,12 +43,12 @@ class LinkFaultSpec(NamedTuple):
         return tuple(sorted({sid for link in self.links for sid in link}))
 
 
-def next_id(lab: Lab) -> str:
+def next_id(lab: OpenLab) -> str:
     """Return the id for a new fault."""
     return Ledger(lab.folder).next_id(row.fault for row in rows(lab))
 
 
-def inject(lab: Lab, fault: FaultSet, command: str, bodies: Bodies) -> None:
+def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
     """Send each node its part of a fault; if one refuses, none keeps its part.
 
     A node that is down or paused gets its part when it starts or resumes.
@@ -75,7 +75,7 @@ def inject(lab: Lab, fault: FaultSet, command: str, bodies: Bodies) -> None:
     ledger.mark_applied(name)
 
 
-def _lift(lab: Lab, sid: int, command: str, name: str) -> None:
+def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
     """Clear a node's part of a fault that was removed from the ledger."""
     if command == REAL:
         enforce(lab, [sid])
@@ -83,7 +83,7 @@ def _lift(lab: Lab, sid: int, command: str, name: str) -> None:
         lab.admin.clear(sid, command, name)
 
 
-def set_links(lab: Lab, wanted: LinkFaultSpec) -> str:
+def set_links(lab: OpenLab, wanted: LinkFaultSpec) -> str:
     """Set the fault in every node that sends on these links; return its id."""
     wanted = feasible(lab, wanted)
     name = next_id(lab)
@@ -97,7 +97,7 @@ def set_links(lab: Lab, wanted: LinkFaultSpec) -> str:
     return name
 
 
-def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
+def feasible(lab: OpenLab, wanted: LinkFaultSpec) -> LinkFaultSpec:
     """Adapt the fault to links on which Java servers send, or refuse it."""
     if wanted.real:
         return wanted
@@ -111,20 +111,20 @@ def feasible(lab: Lab, wanted: LinkFaultSpec) -> LinkFaultSpec:
     return wanted
 
 
-def enforce(lab: Lab, sids: Iterable[int]) -> None:
+def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
     """Make these nodes' containers match the faults in the ledger."""
     ledger = Ledger(lab.folder)
     for sid in lab.nodes(UP, among=sids):
         lab.runtime.impair(sid, ledger.parts_of(sid).get(REAL, []))
 
 
-def enforce_again(lab: Lab) -> None:
+def enforce_again(lab: OpenLab) -> None:
     """Impair all containers again after one was started: addresses may have changed."""
     if any(REAL in kinds for e in Ledger(lab.folder) for kinds in e.commands.values()):
         enforce(lab, lab.topology.sids)
 
 
-def heal(lab: Lab, names: Sequence[str]) -> None:
+def heal(lab: OpenLab, names: Sequence[str]) -> None:
     """Heal these faults; a node that one of them paused is resumed."""
     ledger = Ledger(lab.folder)
     parts = [row for row in rows(lab) if row.fault in names]
@@ -146,7 +146,7 @@ def heal(lab: Lab, names: Sequence[str]) -> None:
         raise LabError(unreached[0].message, unreached[0].hint, PARTLY)
 
 
-def heal_links(lab: Lab, links: Iterable[Link]) -> None:
+def heal_links(lab: OpenLab, links: Iterable[Link]) -> None:
     """Lift all faults from these directions, leaving other links as they are."""
     ledger = Ledger(lab.folder)
     before = {row.fault for row in rows(lab)}
@@ -159,13 +159,13 @@ def heal_links(lab: Lab, links: Iterable[Link]) -> None:
         lab.record_event(FaultHealed(name, "asked"))
 
 
-def resume_process(lab: Lab, sid: int) -> None:
+def resume_process(lab: OpenLab, sid: int) -> None:
     """Resume a node, and record that as the cause of what it does next."""
     lab.record_event(NodeResumed(sid))
     lab.runtime.resume(sid)
 
 
-def reconcile(lab: Lab, sid: int) -> None:
+def reconcile(lab: OpenLab, sid: int) -> None:
     """Send a node the changes to faults that it missed while it was unreachable."""
     wanted = Ledger(lab.folder).commands_for(sid)
     known = {entry.id for entry in Ledger(lab.folder)}
@@ -209,7 +209,7 @@ def deadline(for_ms: int) -> float:
     return clock.now_ms() + for_ms if for_ms else 0.0
 
 
-def end_in_time(lab: Lab, fault: str) -> None:
+def end_in_time(lab: OpenLab, fault: str) -> None:
     """Schedule the fault's end, in a background process or in virtual time."""
     if acting := clock.virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
@@ -226,7 +226,7 @@ def _time_is_up(name: str, fault: str) -> None:
             expire(lab, entry)
 
 
-def expire(lab: Lab, entry: Entry) -> None:
+def expire(lab: OpenLab, entry: Entry) -> None:
     """Record that a fault's time is up, and resume the nodes that it paused."""
     paused = lab.nodes(PAUSED, among=entry.paused)
     for sid in paused:

@@ -4,7 +4,7 @@ import math
 import re
 from collections.abc import Sequence
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import candidates, verdict
 from labctl.config.fault_ledger import CLIENT_FAULTS
@@ -37,7 +37,7 @@ MESSAGES = (
 
 
 def partition(
-    lab: Lab, words: Sequence[str], for_ms: int, *, real: bool = False
+    lab: OpenLab, words: Sequence[str], for_ms: int, *, real: bool = False
 ) -> None:
     """Cut the network into groups, and narrate until each side has settled."""
     groups = grammar.groups(words, _candidates(lab))
@@ -48,7 +48,7 @@ def partition(
     _break(lab, wanted, Text("partition.set", {"groups": _named(groups)}), why)
 
 
-def cut(lab: Lab, link: str, for_ms: int, *, real: bool = False) -> None:
+def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
     """Cut links, and say who notices."""
     links = grammar.links(link, _candidates(lab))
     wanted = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
@@ -58,7 +58,7 @@ def cut(lab: Lab, link: str, for_ms: int, *, real: bool = False) -> None:
     _break(lab, wanted, Text("cut.set", params), why)
 
 
-def unplug(lab: Lab, targets: Sequence[str], for_ms: int) -> None:
+def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
     """Disconnect nodes from the network, so no peer or client reaches them."""
     nodes = _candidates(lab)
     chosen = select(targets, nodes)
@@ -68,7 +68,7 @@ def unplug(lab: Lab, targets: Sequence[str], for_ms: int) -> None:
     _break(lab, wanted, Text("unplug.set", {"nodes": chosen}), Text("unplug.why"))
 
 
-def lose(lab: Lab, link: str, kind: str, times: int, *, for_ms: int) -> None:
+def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     """Lose single messages, which TCP never does."""
     links = grammar.links(link, _candidates(lab))
     kind = message(kind)
@@ -79,7 +79,7 @@ def lose(lab: Lab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     _announce(lab, wanted, Text("lose.set", params), Text("lose.why"))
 
 
-def hold(lab: Lab, link: str, kind: str, for_ms: int) -> None:
+def hold(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
     """Hold messages back, in order, and say what to expect."""
     links = grammar.links(link, _candidates(lab))
     kind = message(kind) if kind else ""
@@ -96,7 +96,7 @@ def hold(lab: Lab, link: str, kind: str, for_ms: int) -> None:
 
 
 def delay(
-    lab: Lab, link: str, how_long: str, for_ms: int, *, real: bool = False
+    lab: OpenLab, link: str, how_long: str, for_ms: int, *, real: bool = False
 ) -> None:
     """Delay messages without reordering them."""
     late = grammar.wait(how_long)
@@ -111,7 +111,7 @@ def delay(
     _announce(lab, wanted, Text("delay.set", params), why)
 
 
-def heal_faults(lab: Lab, what: str) -> None:
+def heal_faults(lab: OpenLab, what: str) -> None:
     """Heal one fault, every fault on a link, or all of them."""
     active = faults(lab)
     names = [fault.id for fault in active]
@@ -137,7 +137,7 @@ def heal_faults(lab: Lab, what: str) -> None:
     _heal(lab, Text("heal.done", {"faults": tuple(chosen)}), names=chosen)
 
 
-def _heal_clients(lab: Lab, target: str, active: Sequence[Fault]) -> None:
+def _heal_clients(lab: OpenLab, target: str, active: Sequence[Fault]) -> None:
     """Heal all client faults, or those of one session, which may have expired."""
     session = target.lower()
     if not session.startswith("0x"):
@@ -160,7 +160,7 @@ def message(word: str) -> str:
     return name
 
 
-def _candidates(lab: Lab) -> list[SelectableNode]:
+def _candidates(lab: OpenLab) -> list[SelectableNode]:
     """Look up the nodes' roles once, and say which one leads."""
     views = lab.look()
     if leader := verdict(views).leader:
@@ -168,7 +168,7 @@ def _candidates(lab: Lab) -> list[SelectableNode]:
     return candidates(views)
 
 
-def _break(lab: Lab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
+def _break(lab: OpenLab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
     """Set the fault, narrate until it settles, say how each side ended."""
     with lab.monitor() as watch:
         fault = _set(lab, watch, wanted, what, why)
@@ -194,7 +194,7 @@ def _break(lab: Lab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
     lab.conclude()
 
 
-def _announce(lab: Lab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
+def _announce(lab: OpenLab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
     """Set a fault that has no immediate effect, and say how it will end."""
     with lab.monitor() as watch:
         fault = _set(lab, watch, wanted, what, why)
@@ -206,7 +206,7 @@ def _announce(lab: Lab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
 
 
 def _set(
-    lab: Lab, watch: EventMonitor, wanted: LinkFaultSpec, what: Text, why: Text
+    lab: OpenLab, watch: EventMonitor, wanted: LinkFaultSpec, what: Text, why: Text
 ) -> str:
     wanted = feasible(lab, wanted)  # what is refused is not recorded
     lab.record_command(*_typed(wanted), wanted.ends)
@@ -233,7 +233,7 @@ def _typed(wanted: LinkFaultSpec) -> tuple[str, tuple[str, ...]]:
 
 
 def _heal(
-    lab: Lab,
+    lab: OpenLab,
     what: Text,
     *,
     names: Sequence[str] = (),

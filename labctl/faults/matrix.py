@@ -6,7 +6,7 @@ from typing import Any
 
 from rich.table import Table
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import NodeView
 from labctl.config.fault_ledger import CLIENT_FAULTS
 from labctl.console.glyphs import GLYPHS
@@ -17,7 +17,7 @@ MARKS: Mapping[str, str] = {"cut": "⊘", "hold": "❚", "delay": "~", "lose": "
 OPEN = "─"
 
 
-def net_report(lab: Lab) -> None:
+def net_report(lab: OpenLab) -> None:
     """Print the matrix of links and the faults, as text or JSON."""
     views = lab.look()
     parts = rows(lab)
@@ -33,7 +33,7 @@ def net_report(lab: Lab) -> None:
     say_faults(lab, merged(parts))
 
 
-def fault_report(lab: Lab) -> None:
+def fault_report(lab: OpenLab) -> None:
     """Print the active faults, as text or JSON."""
     active = merged(rows(lab))
     if lab.console.quiet:
@@ -43,7 +43,7 @@ def fault_report(lab: Lab) -> None:
     say_faults(lab, active)
 
 
-def say_faults(lab: Lab, active: Sequence[Fault]) -> None:
+def say_faults(lab: OpenLab, active: Sequence[Fault]) -> None:
     """Print one line per fault, with the time it has left."""
     for fault in active:
         lab.console.print(line(fault))
@@ -79,7 +79,7 @@ def document(fault: Fault) -> dict[str, Any]:
 
 
 def net_document(
-    lab: Lab, views: Sequence[NodeView], parts: Sequence[FaultRow]
+    lab: OpenLab, views: Sequence[NodeView], parts: Sequence[FaultRow]
 ) -> dict[str, Any]:
     """Return the matrix for programs: one object per direction."""
     links = []
@@ -94,7 +94,9 @@ def net_document(
     return {**head, "nodes": nodes, "links": links, "faults": faults}
 
 
-def _matrix(lab: Lab, views: Sequence[NodeView], parts: Sequence[FaultRow]) -> Table:
+def _matrix(
+    lab: OpenLab, views: Sequence[NodeView], parts: Sequence[FaultRow]
+) -> Table:
     fit = lab.console.fit
     table = Table(box=None, pad_edge=False, padding=(0, 1))
     table.add_column(lab.console.text(Text("net.from")), no_wrap=True)

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import NodeView
 from labctl.config.fault_ledger import REAL
@@ -44,7 +44,7 @@ class NodeFaultSpec(NamedTuple):
         return f"{self.action} {self.ms} ms" if self.ms else self.action
 
 
-def set_node_fault(lab: Lab, sids: Sequence[int], fault: NodeFaultSpec) -> str:
+def set_node_fault(lab: OpenLab, sids: Sequence[int], fault: NodeFaultSpec) -> str:
     """Set the fault in these nodes; return its id.
 
     A node that is down or paused gets its part when it starts or resumes.
@@ -61,7 +61,7 @@ def set_node_fault(lab: Lab, sids: Sequence[int], fault: NodeFaultSpec) -> str:
 
 
 def cut_power(
-    lab: Lab, watch: EventMonitor, sids: Sequence[int], *, torn: bool
+    lab: OpenLab, watch: EventMonitor, sids: Sequence[int], *, torn: bool
 ) -> list[int]:
     """Make running nodes lose unsynced data and exit; return their ids."""
     lab.topology.require_ours(sids, "crash")
@@ -81,7 +81,7 @@ def cut_power(
     return living
 
 
-def wipe(lab: Lab, sids: Sequence[int], what: str) -> None:
+def wipe(lab: OpenLab, sids: Sequence[int], what: str) -> None:
     """Empty the disks of nodes that are down."""
     for sid in sids:
         gone = lab.runtime.wipe(sid, WIPES[what])
@@ -148,7 +148,7 @@ def limits(memory: str, cpus: float | None) -> Limits:
     return Limits(size, cpus or 0.0)
 
 
-def limit(lab: Lab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str:
+def limit(lab: OpenLab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str:
     """Limit these nodes' containers; return the fault's id."""
     name = next_id(lab)
     fault = FaultSet(name, "limit", tuple(sids), (), wanted.detail, for_ms)

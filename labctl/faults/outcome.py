@@ -4,7 +4,7 @@ import math
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor, state_from_views
 from labctl.cluster.status import LabVerdict, verdict
 from labctl.errors import TIMED_OUT, LabError
@@ -32,7 +32,9 @@ RIPPLE_S = 1.5  # lets connections that were abandoned during a fault close
 class Rest:
     """Checks whether a lab has settled while some links are blocked."""
 
-    def __init__(self, lab: Lab, world: ClusterState, blocked_links: Blocked) -> None:
+    def __init__(
+        self, lab: OpenLab, world: ClusterState, blocked_links: Blocked
+    ) -> None:
         self.blocked = blocked_links
         self.partial = islands(world, blocked_links) is None
         patience = lab.topology.sync_limit_s
@@ -54,7 +56,7 @@ class Rest:
         return before == self.seen
 
 
-def say_noticed(lab: Lab, watch: EventMonitor) -> None:
+def say_noticed(lab: OpenLab, watch: EventMonitor) -> None:
     """Say which running nodes noticed a fault, how soon, and by which rule.
 
     A connection that ends is noticed at once, and the event's own line says so.
@@ -80,7 +82,7 @@ def _rule(event: Any, patience: float) -> Text:
     return known_or(f"rule.{event.why}", event.why, params)
 
 
-def reacquaint(lab: Lab, watch: EventMonitor, sids: Sequence[int]) -> None:
+def reacquaint(lab: OpenLab, watch: EventMonitor, sids: Sequence[int]) -> None:
     """Ask resumed nodes for their state; what they learn later comes as events."""
     end = clock.monotonic() + 5.0
     while clock.monotonic() < end:
@@ -104,7 +106,7 @@ def _report_zombies(watch: EventMonitor) -> None:
 
 
 def settle(
-    lab: Lab,
+    lab: OpenLab,
     watch: EventMonitor,
     blocked_links: Blocked = FREE,
     *,
@@ -143,7 +145,7 @@ def settle(
     raise LabError.of("settle.slow", TIMED_OUT, limit=int(rest.limit_s), lab=lab.suffix)
 
 
-def by_hand(lab: Lab, watch: EventMonitor) -> bool:
+def by_hand(lab: OpenLab, watch: EventMonitor) -> bool:
     """Return whether not to wait: the caller says so, or step mode is on."""
     if not lab.settles:
         return True
@@ -154,13 +156,13 @@ def by_hand(lab: Lab, watch: EventMonitor) -> bool:
     return True
 
 
-def say_end(lab: Lab, fault: str, left_s: float | None) -> None:
+def say_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
     """Say when a fault will end, or how to heal one that has no time limit."""
     params = {"fault": fault, "lab": lab.suffix, "left": f"{max(0.0, left_s or 0):.1f}"}
     lab.console.print(Text("fault.active" if left_s is None else "fault.ends", params))
 
 
-def say_sides(lab: Lab, world: ClusterState, blocked_links: Blocked) -> None:
+def say_sides(lab: OpenLab, world: ClusterState, blocked_links: Blocked) -> None:
     """Report the outcome on each side of a partition, if there is one."""
     parts = islands(world, blocked_links)
     if parts is None:
@@ -180,7 +182,7 @@ def say_sides(lab: Lab, world: ClusterState, blocked_links: Blocked) -> None:
         lab.console.print(Text("side.leads" if leader else "side.mute", params))
 
 
-def say_outcome(lab: Lab, watch: EventMonitor, *, always: bool = True) -> None:
+def say_outcome(lab: OpenLab, watch: EventMonitor, *, always: bool = True) -> None:
     """Say who leads now: another, none, or the same and why there was no election.
 
     Without `always`, report only a change from one leader to another.
@@ -217,7 +219,7 @@ def _outcome(watch: EventMonitor, before: LabVerdict, now: NodeState | None) -> 
     return "again" if before.leader == now.sid else "new"
 
 
-def _say_partial(lab: Lab, world: ClusterState) -> None:
+def _say_partial(lab: OpenLab, world: ClusterState) -> None:
     leader = world.leader()
     alive = [peer.sid for peer in world.alive()]
     if leader is None:

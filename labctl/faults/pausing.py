@@ -8,7 +8,7 @@ gone.
 from collections.abc import Sequence
 from contextlib import suppress
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.errors import LabError
 from labctl.events.lab_events import FaultHealed, FaultSet, NodePaused
@@ -22,7 +22,7 @@ from labctl.faults.inject import (
 from labctl.runtimes.base import PAUSED
 
 
-def pause_nodes(lab: Lab, sids: Sequence[int], for_ms: int) -> Entry | None:
+def pause_nodes(lab: OpenLab, sids: Sequence[int], for_ms: int) -> Entry | None:
     """Pause these nodes as one fault, which is written to the ledger first."""
     if not sids:
         return None
@@ -39,7 +39,7 @@ def pause_nodes(lab: Lab, sids: Sequence[int], for_ms: int) -> Entry | None:
     return entry
 
 
-def resume_node(lab: Lab, sid: int) -> None:
+def resume_node(lab: OpenLab, sid: int) -> None:
     """Resume a node, and send it the commands that it missed."""
     resume_process(lab, sid)
     forget_pause(lab, sid)
@@ -47,7 +47,7 @@ def resume_node(lab: Lab, sid: int) -> None:
         reconcile(lab, sid)
 
 
-def forget_pause(lab: Lab, sid: int) -> None:
+def forget_pause(lab: OpenLab, sid: int) -> None:
     """End the fault that paused this node, unless it still pauses another."""
     ledger = Ledger(lab.folder)
     for entry in ledger:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.config.fault_ledger import STEPPING
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
@@ -43,12 +43,12 @@ class HeldMessages(NamedTuple):
     timers: tuple[Timer, ...]  # earliest first
 
 
-def stepping(lab: Lab) -> bool:
+def stepping(lab: OpenLab) -> bool:
     """Return whether the lab is in step mode."""
     return (lab.folder / STEPPING).exists()
 
 
-def look(lab: Lab) -> HeldMessages:
+def look(lab: OpenLab) -> HeldMessages:
     """Ask every running node what it is holding."""
     on: list[int] = []
     waiting: list[Message] = []
@@ -65,7 +65,7 @@ def look(lab: Lab) -> HeldMessages:
     return HeldMessages(tuple(on), tuple(waiting), tuple(timers))
 
 
-def step(lab: Lab, count: int | None) -> None:
+def step(lab: OpenLab, count: int | None) -> None:
     """Enter step mode, or deliver the oldest messages; then list the rest."""
     fresh = _enter(lab)
     if fresh:
@@ -84,7 +84,7 @@ def step(lab: Lab, count: int | None) -> None:
     show(lab)
 
 
-def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
+def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> None:
     """Deliver one message by its id; before older messages only with --out-of-model."""
     match = re.fullmatch(r"n?(\d+)>n?(\d+)#(\d+)", name.replace(" ", ""))
     if match is None:
@@ -108,7 +108,7 @@ def deliver(lab: Lab, name: str, *, out_of_model: bool) -> None:
     show(lab)
 
 
-def go(lab: Lab) -> None:
+def go(lab: OpenLab) -> None:
     """Leave step mode; the timers continue from where they were frozen."""
     held = look(lab)
     was = stepping(lab) or bool(held.on)
@@ -125,7 +125,7 @@ def go(lab: Lab) -> None:
     lab.conclude()
 
 
-def show(lab: Lab) -> None:
+def show(lab: OpenLab) -> None:
     """List the pending messages, oldest first, or else the next timer."""
     held = look(lab)
     if lab.console.quiet:
@@ -148,7 +148,7 @@ def show(lab: Lab) -> None:
     lab.console.print(Text(key, {"id": tuple(ready[-1:]), "lab": lab.suffix}))
 
 
-def document(lab: Lab, held: HeldMessages) -> dict[str, Any]:
+def document(lab: OpenLab, held: HeldMessages) -> dict[str, Any]:
     """Return the pending messages and timers as a JSON document."""
     return {
         "v": 1,
@@ -176,7 +176,7 @@ def calm(watch: EventMonitor) -> None:
 
 
 @contextmanager
-def _narrating(lab: Lab) -> Iterator[EventMonitor]:
+def _narrating(lab: OpenLab) -> Iterator[EventMonitor]:
     """Narrate individual messages, as step mode requires."""
 
     def show(line: Line, _record: Record | None) -> None:
@@ -193,7 +193,7 @@ def _narrating(lab: Lab) -> Iterator[EventMonitor]:
         lab.console.level = level
 
 
-def _deliver(lab: Lab, watch: EventMonitor, message: Message) -> None:
+def _deliver(lab: OpenLab, watch: EventMonitor, message: Message) -> None:
     what = Text("step.delivers", _facts(message))
     lab.console.narrate(Line(clock.now_ms(), 0, STORY, what, content(message)))
     body = {"deliver": message.number, "to": message.to}
@@ -203,7 +203,7 @@ def _deliver(lab: Lab, watch: EventMonitor, message: Message) -> None:
     calm(watch)
 
 
-def _pass_time(lab: Lab, watch: EventMonitor, held: HeldMessages) -> bool:
+def _pass_time(lab: OpenLab, watch: EventMonitor, held: HeldMessages) -> bool:
     """Advance every clock to the next timeout; False if there is none."""
     if not held.timers:
         return False
@@ -217,7 +217,7 @@ def _pass_time(lab: Lab, watch: EventMonitor, held: HeldMessages) -> bool:
     return True
 
 
-def _enter(lab: Lab) -> list[int]:
+def _enter(lab: OpenLab) -> list[int]:
     """Put every running node in step mode; return those that were not in it."""
     lab.topology.require_ours(lab.topology.sids, "step")
     (lab.folder / STEPPING).touch()
@@ -229,7 +229,7 @@ def _enter(lab: Lab) -> list[int]:
     return fresh
 
 
-def _running(lab: Lab) -> list[int]:
+def _running(lab: OpenLab) -> list[int]:
     ours = (sid for sid in lab.topology.sids if sid not in lab.topology.java)
     return lab.nodes(UP, among=ours)
 

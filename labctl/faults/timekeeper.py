@@ -9,7 +9,7 @@ import sys
 import time
 from pathlib import Path
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.config.topology import load
 from labctl.console.console import Console
@@ -26,7 +26,7 @@ def main(folder: Path, fault: str) -> None:
     topology = load(folder)
     if topology is None:
         return
-    lab = Lab.at(topology, folder, Console("en"))
+    lab = OpenLab.at(topology, folder, Console("en"))
     lab.console.quiet = True
     while entry := Ledger(folder).get(fault):
         left_s = entry.until_ms / 1000 - time.time()
@@ -38,7 +38,7 @@ def main(folder: Path, fault: str) -> None:
         time.sleep(min(left_s, _LOOK_S))
 
 
-def _enforced(lab: Lab, entry: Entry) -> bool:
+def _enforced(lab: OpenLab, entry: Entry) -> bool:
     """Lift container faults, unless another command is changing the lab."""
     if not lab.folder.exists():
         return True

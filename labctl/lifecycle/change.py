@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import NodeView, candidates, verdict
 from labctl.config.fault_ledger import Entry
@@ -31,12 +31,12 @@ from labctl.system import clock
 STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
 
 
-def kill(lab: Lab, targets: Sequence[str]) -> None:
+def kill(lab: OpenLab, targets: Sequence[str]) -> None:
     """Kill nodes with SIGKILL; what they wrote survives in the page cache."""
     _stop_or_kill(lab, targets, gently=False)
 
 
-def crash(lab: Lab, targets: Sequence[str], *, torn: bool) -> None:
+def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
     """Cut the power to nodes: anything not yet synced is lost."""
     with lab.monitor() as monitor:
         words = ("--torn-tail",) if torn else ()
@@ -48,12 +48,12 @@ def crash(lab: Lab, targets: Sequence[str], *, torn: bool) -> None:
         _settle(lab, monitor)
 
 
-def stop(lab: Lab, targets: Sequence[str]) -> None:
+def stop(lab: OpenLab, targets: Sequence[str]) -> None:
     """Shut nodes down cleanly, keeping their data."""
     _stop_or_kill(lab, targets, gently=True)
 
 
-def pause(lab: Lab, targets: Sequence[str], for_ms: int = 0) -> None:
+def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
     """Pause nodes, perhaps for a time; say who notices, and after how long."""
     with lab.monitor() as monitor:
         chosen = _resolve_targets(lab, "pause", targets, monitor.before)
@@ -69,7 +69,7 @@ def pause(lab: Lab, targets: Sequence[str], for_ms: int = 0) -> None:
         _settle(lab, monitor, pause=fault)
 
 
-def resume(lab: Lab, targets: Sequence[str]) -> None:
+def resume(lab: OpenLab, targets: Sequence[str]) -> None:
     """Resume nodes."""
     with lab.monitor() as monitor:
         chosen = _resolve_targets(lab, "resume", targets, monitor.before)
@@ -84,7 +84,7 @@ def resume(lab: Lab, targets: Sequence[str]) -> None:
         _settle(lab, monitor, stable_s=RIPPLE_S)
 
 
-def start(lab: Lab, targets: Sequence[str], *, together: bool) -> None:
+def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
     """Start nodes that are down, in order."""
     with lab.monitor() as monitor:
         words = ("--together",) if together else ()
@@ -96,7 +96,7 @@ def start(lab: Lab, targets: Sequence[str], *, together: bool) -> None:
     lab.conclude()
 
 
-def restart(lab: Lab, targets: Sequence[str], *, rolling: bool = False) -> None:
+def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> None:
     """Stop nodes cleanly, then start them again; `rolling`: one at a time."""
     with lab.monitor() as monitor:
         batches = [targets]
@@ -115,7 +115,7 @@ def restart(lab: Lab, targets: Sequence[str], *, rolling: bool = False) -> None:
     lab.conclude()
 
 
-def _stop_or_kill(lab: Lab, targets: Sequence[str], *, gently: bool) -> None:
+def _stop_or_kill(lab: OpenLab, targets: Sequence[str], *, gently: bool) -> None:
     with lab.monitor() as monitor:
         chosen = _resolve_targets(
             lab, "stop" if gently else "kill", targets, monitor.before
@@ -125,7 +125,7 @@ def _stop_or_kill(lab: Lab, targets: Sequence[str], *, gently: bool) -> None:
 
 
 def _resolve_targets(
-    lab: Lab,
+    lab: OpenLab,
     verb: str,
     targets: Sequence[str],
     views: Sequence[NodeView],
@@ -141,7 +141,7 @@ def _resolve_targets(
 
 
 def _start_down(
-    lab: Lab, monitor: EventMonitor, chosen: Sequence[int], *, together: bool
+    lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, together: bool
 ) -> None:
     down = lab.nodes(DOWN, among=chosen)
     for sid in chosen:
@@ -156,7 +156,7 @@ def _start_down(
 
 
 def stop_nodes(
-    lab: Lab, monitor: EventMonitor, chosen: Sequence[int], *, gently: bool
+    lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, gently: bool
 ) -> None:
     """Stop or kill the processes, and wait until they have exited."""
     running = lab.nodes(UP, PAUSED, among=chosen)
@@ -182,12 +182,12 @@ def stop_nodes(
         monitor.mark_down(sid)
 
 
-def _await_exit(lab: Lab, monitor: EventMonitor, sids: Sequence[int]) -> bool:
+def _await_exit(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> bool:
     return monitor.until(lambda _: not lab.nodes(UP, PAUSED, among=sids), STOP_LIMIT_S)
 
 
 def _settle(
-    lab: Lab,
+    lab: OpenLab,
     monitor: EventMonitor,
     *,
     stable_s: float = 0.0,

@@ -11,7 +11,7 @@ from labctl.clients.endpoints import in_time, ports, visiting
 from labctl.clients.execute import NAMES, carry_out
 from labctl.clients.grammar import Command, understand
 from labctl.clients.history import EVENT_NAMES, Call, Event
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, innermost
@@ -111,7 +111,7 @@ def report(outcomes: Mapping[str, Outcome], console: Console) -> int:
 
 
 @contextmanager
-def _temporary_lab(spec: LabSpec) -> Iterator[Lab]:
+def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
     silent = Console("en")
     silent.quiet = True
     lab, _ = up(f"compare-{token_hex(3)}", spec, silent, together=False, sure=True)
@@ -124,7 +124,7 @@ def _temporary_lab(spec: LabSpec) -> Iterator[Lab]:
             lock.remove()
 
 
-async def _run_script(lab: Lab, script: Script, *, strict: bool) -> Outcome:
+async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
     outcome: Outcome = {}
     fired: list[Event] = []
     async with visiting(lab, [1], _SESSION_MS) as client:

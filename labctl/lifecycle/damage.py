@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import candidates
 from labctl.config.selectors import select
 from labctl.faults import node_faults
@@ -15,7 +15,9 @@ from labctl.runtimes.base import PAUSED, UP
 _ARRIVAL_S = 1.0  # a fault has reached its node by then
 
 
-def wipe(lab: Lab, targets: Sequence[str], kind: str, *, out_of_model: bool) -> None:
+def wipe(
+    lab: OpenLab, targets: Sequence[str], kind: str, *, out_of_model: bool
+) -> None:
     """Empty the disks of nodes; running nodes are killed first."""
     views = lab.look()
     sids = select(targets, candidates(views))
@@ -33,7 +35,9 @@ def wipe(lab: Lab, targets: Sequence[str], kind: str, *, out_of_model: bool) -> 
     lab.console.print(Text("wipe.next", params))
 
 
-def inject(lab: Lab, targets: Sequence[str], fault: node_faults.NodeFaultSpec) -> None:
+def inject(
+    lab: OpenLab, targets: Sequence[str], fault: node_faults.NodeFaultSpec
+) -> None:
     """Inject a fault, narrate the nodes' reaction, and say what to expect."""
     views = lab.look()
     sids = select(targets, candidates(views))

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from labctl.clients.background import end_all as end_helpers
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.resources import Inventory, find
 from labctl.cluster.runs import archive_lab, run_id
 from labctl.config.topology import SIM, Topology, load
@@ -94,7 +94,7 @@ def _take_down(
     if not consents(console, "down", question, sure=sure):
         console.print(Text("down.kept", {"lab": name}))
         return False
-    lab = Lab.at(topology, folder, console)
+    lab = OpenLab.at(topology, folder, console)
     lab.ending.touch()
     try:
         end_helpers(folder)

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 
 from labctl.clients import reconfig
 from labctl.clients.endpoints import reachable
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor, state_from_views
 from labctl.cluster.status import NodeView, candidates, verdict
 from labctl.config.selectors import select
@@ -28,7 +28,7 @@ VOTERS_MIN = 2  # ZooKeeper's minimum
 ROLES: Mapping[str, str] = {"voter": VOTER, VOTER: VOTER, OBSERVER: OBSERVER}
 
 
-def add(lab: Lab, words: Sequence[str], *, observer: bool) -> None:
+def add(lab: OpenLab, words: Sequence[str], *, observer: bool) -> None:
     """Start new servers and make them members."""
     _check_dynamic(lab)
     current = _roles(lab.topology)
@@ -58,7 +58,7 @@ def add(lab: Lab, words: Sequence[str], *, observer: bool) -> None:
     lab.conclude()
 
 
-def remove(lab: Lab, targets: Sequence[str]) -> None:
+def remove(lab: OpenLab, targets: Sequence[str]) -> None:
     """Take servers out of the ensemble, then end them; their disks stay."""
     _check_dynamic(lab)
     with lab.monitor() as monitor:
@@ -75,7 +75,7 @@ def remove(lab: Lab, targets: Sequence[str]) -> None:
     lab.conclude()
 
 
-def change(lab: Lab, words: Sequence[str]) -> None:
+def change(lab: OpenLab, words: Sequence[str]) -> None:
     """Turn voters into observers and back: `4=observer 5=voter`."""
     _check_dynamic(lab)
     roles = _roles(lab.topology)
@@ -90,7 +90,7 @@ def change(lab: Lab, words: Sequence[str]) -> None:
     lab.conclude()
 
 
-def show_members(lab: Lab) -> None:
+def show_members(lab: OpenLab) -> None:
     """Print the active configuration and its quorum size."""
     config = reconfig.members(lab, reachable(lab, None))
     voters = sorted(sid for sid, role in config.roles.items() if role == VOTER)
@@ -107,7 +107,7 @@ def show_members(lab: Lab) -> None:
     lab.console.print(Text(key, params))
 
 
-def _reconfigure(lab: Lab, monitor: EventMonitor, target: Topology) -> None:
+def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
     """Request the new membership, and narrate until the ensemble has settled."""
     staying = [sid for sid in reachable(lab, None) if sid in target.sids]
     config = reconfig.agree(lab, staying, target)
@@ -123,7 +123,7 @@ def _reconfigure(lab: Lab, monitor: EventMonitor, target: Topology) -> None:
     say_outcome(lab, monitor)
 
 
-def _check_dynamic(lab: Lab) -> None:
+def _check_dynamic(lab: OpenLab) -> None:
     if not lab.topology.dynamic:
         raise LabError.of("static", CONFLICT, lab=lab.suffix)
 

@@ -13,8 +13,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from labctl.cluster.lab import Lab
-from labctl.cluster.runs import present
+from labctl.cluster.lab import OpenLab
+from labctl.cluster.runs import current_recording
 from labctl.config.topology import SIM, LabSpec, plan
 from labctl.console.console import Console
 from labctl.console.line import STORY, Line
@@ -52,7 +52,7 @@ def scheduled(
         clock.using(clock.VirtualClock(virtual)),
         closing(virtual),
     ):
-        lab = Lab.at(
+        lab = OpenLab.at(
             plan(spec, f"sim-{seed}", SIM, Path(folder)), Path(folder), console
         )
         world = ScheduledLab(lab, virtual, scenario)
@@ -68,7 +68,9 @@ def scheduled(
 class ScheduledLab(World):
     """A schedule's simulation that uses a lab's nodes as its servers."""
 
-    def __init__(self, lab: Lab, virtual: VirtualMachine, scenario: Scenario) -> None:
+    def __init__(
+        self, lab: OpenLab, virtual: VirtualMachine, scenario: Scenario
+    ) -> None:
         super().__init__(virtual.seed, scenario, _LabHost)
         self.lab = lab
         self.virtual = virtual
@@ -113,7 +115,7 @@ class ScheduledLab(World):
         """Return what the lab has recorded."""
         for server in self.virtual.servers.values():
             server.save()
-        return present(self.lab)
+        return current_recording(self.lab)
 
 
 class _LabNetwork(Network):

@@ -7,7 +7,7 @@ highest id in the first majority leads, as in the article: n2 of three.
 
 from collections.abc import Sequence
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.spent_faults import full_disk
 from labctl.config.fault_ledger import Ledger
@@ -24,7 +24,7 @@ STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
 
 
 def start_nodes(
-    lab: Lab, monitor: EventMonitor, sids: Sequence[int], *, together: bool
+    lab: OpenLab, monitor: EventMonitor, sids: Sequence[int], *, together: bool
 ) -> None:
     """Start these nodes and narrate until all of them serve."""
     order = sorted(sids, key=lambda sid: sid not in lab.topology.voters)
@@ -43,7 +43,7 @@ def _stalled_by_bug() -> bool:
     return monitor is not None and "stalled" in monitor.verdicts
 
 
-def _await(lab: Lab, monitor: EventMonitor, sids: Sequence[int]) -> None:
+def _await(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
     """Wait until these nodes have started and the ensemble has settled."""
     links = blocked_links(lab)
     # In step mode nothing settles by itself.

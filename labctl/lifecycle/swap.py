@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import candidates, verdict
 from labctl.config.selectors import select
 from labctl.errors import CONFLICT, USAGE, LabError
@@ -16,7 +16,7 @@ from labctl.runtimes.java.choice import assign, parse
 from labctl.runtimes.java.distribution import prepare
 
 
-def swap(lab: Lab, targets: Sequence[str], impl: str) -> None:
+def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
     """Swap these nodes one by one, the leader last, so that there is one election."""
     choice = parse(impl)
     if choice.nodes:

@@ -7,7 +7,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from labctl.cluster.lab import Lab, known, open_lab
+from labctl.cluster.lab import OpenLab, known, open_lab
 from labctl.cluster.status import NodeView, connect_phrase, verdict
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
@@ -32,7 +32,7 @@ _KILL_TIMEOUT_S = 30.0  # how long a killed process may take to disappear
 
 def up(
     name: str, spec: LabSpec, console: Console, *, together: bool, sure: bool
-) -> tuple[Lab, list[NodeView]]:
+) -> tuple[OpenLab, list[NodeView]]:
     """Bring up the lab, or its missing nodes; return it with the nodes' states.
 
     `sure` skips the confirmation that a large lab needs.
@@ -42,7 +42,7 @@ def up(
         local = spec.runtime in ("process", SIM)
         existing = plans.load(folder) if local else known(name, folder)
         if existing is not None:
-            lab = Lab.at(existing, folder, console)
+            lab = OpenLab.at(existing, folder, console)
             lab.ending.unlink(missing_ok=True)  # of a `down` that was killed
             return lab, _converge(lab, spec, together=together)
         _check_size(spec, console, sure=sure)
@@ -58,7 +58,9 @@ def up(
         return lab, _bring_up(lab, fresh=True, together=together)
 
 
-def _planned_lab(name: str, spec: LabSpec, console: Console, *, together: bool) -> Lab:
+def _planned_lab(
+    name: str, spec: LabSpec, console: Console, *, together: bool
+) -> OpenLab:
     """Plan a new lab, print the plan, and check that its ports are free."""
     lab = _new_lab(name, spec, lab_folder(name), console)
     _print_plan(lab, together=together)
@@ -68,7 +70,7 @@ def _planned_lab(name: str, spec: LabSpec, console: Console, *, together: bool) 
     return lab
 
 
-def _may_use_processes(spec: LabSpec, failed: Lab) -> bool:
+def _may_use_processes(spec: LabSpec, failed: OpenLab) -> bool:
     """Return whether processes can replace containers that did not start.
 
     They cannot if the user asked for containers, or if the rollback left the lab's
@@ -90,7 +92,7 @@ def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
         raise LabError.of("up.many", USAGE, n=count)
 
 
-def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
+def _converge(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[NodeView]:
     """Start the nodes that are down; refuse a spec that describes another lab."""
     existing = lab.topology
     console = lab.console
@@ -112,7 +114,7 @@ def _converge(lab: Lab, spec: LabSpec, *, together: bool) -> list[NodeView]:
     return _bring_up(lab, fresh=False, together=together)
 
 
-def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> Lab:
+def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLab:
     if spec.config is not None:
         if spec.runtime in plans.CONTAINERS:
             raise LabError.of("config.docker", USAGE)
@@ -136,7 +138,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> Lab:
     if topology.runtime == "process":
         find(os.getpid())  # if we cannot see processes, we could never stop these
     plans.check_ports(topology)
-    return Lab.at(topology, folder, console)
+    return OpenLab.at(topology, folder, console)
 
 
 def _simulated(topology: Topology, folder: Path) -> Topology:
@@ -213,7 +215,7 @@ def check_ports_free(
                 raise LabError.of(key, ENVIRONMENT, hint, port=port, sid=sid, who=owner)
 
 
-def _print_plan(lab: Lab, *, together: bool) -> None:
+def _print_plan(lab: OpenLab, *, together: bool) -> None:
     topology = lab.topology
     console = lab.console
     clients = [node.client for node in topology.nodes]
@@ -280,7 +282,7 @@ def _format_ports(ports: list[int]) -> str:
     return ", ".join(map(str, ports))
 
 
-def prepare(lab: Lab, sids: Sequence[int], *, fresh: bool, together: bool) -> None:
+def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -> None:
     """Record the `up`, and create what these nodes need in order to start."""
     topology = lab.topology
     if fresh:
@@ -295,7 +297,7 @@ def prepare(lab: Lab, sids: Sequence[int], *, fresh: bool, together: bool) -> No
         lab.console.print(step)
 
 
-def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
+def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
     """Create and start; roll back on any failure or on Ctrl-C."""
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
@@ -321,7 +323,7 @@ def _bring_up(lab: Lab, *, fresh: bool, together: bool) -> list[NodeView]:
     return views
 
 
-def _roll_back(lab: Lab, started: list[int], *, fresh: bool) -> None:
+def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
     """Stop what we started; keep the logs; remove a lab that never ran."""
     stamp = time.strftime("%Y%m%d-%H%M%S")
     log_folder = home() / "failed" / f"{lab.topology.lab}-{stamp}"
@@ -337,7 +339,7 @@ def _roll_back(lab: Lab, started: list[int], *, fresh: bool) -> None:
     lab.console.print(Text("up.rolled-back", {"folder": log_folder}))
 
 
-def end_all(lab: Lab, sids: Sequence[int]) -> None:
+def end_all(lab: OpenLab, sids: Sequence[int]) -> None:
     """Kill these nodes and wait until they are gone; a LabError if one stays."""
     for sid in sids:
         lab.runtime.kill(sid)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 from labctl.clients.background import SENT, running
 from labctl.clients.sessions import sessions
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import STATES, NodeView, verdict, verdict_phrase
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
@@ -26,7 +26,7 @@ _CONDITIONS: dict[str, Condition] = {
 }
 
 
-def wait(lab: Lab, condition: str, timeout_s: float) -> None:
+def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
     """Return as soon as the condition holds; raise (exit 6) when time is up."""
     if re.fullmatch(r"[\d.]+[a-z]+", condition):
         _pass_time(lab, span_ms(condition) / 1000)
@@ -47,7 +47,7 @@ def wait(lab: Lab, condition: str, timeout_s: float) -> None:
     lab.console.print(Text("wait.yes", {"condition": condition}))
 
 
-def _pass_time(lab: Lab, seconds: float) -> None:
+def _pass_time(lab: OpenLab, seconds: float) -> None:
     """Narrate events for this long."""
     with lab.monitor() as monitor:
         poll_s = seconds / math.ceil(4 * seconds) + 1e-6
@@ -55,7 +55,7 @@ def _pass_time(lab: Lab, seconds: float) -> None:
     lab.console.print(Text("wait.passed", {"seconds": f"{seconds:g}"}))
 
 
-def _parse_condition(condition: str, lab: Lab) -> Condition:
+def _parse_condition(condition: str, lab: OpenLab) -> Condition:
     if condition in _CONDITIONS:
         return _CONDITIONS[condition]
     if condition == "sent":  # every `do --async` has its request on the socket

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.config.config_files import ensemble_settings, zoo_cfg
 from labctl.config.topology import Topology
 from labctl.i18n.text import Text, text
@@ -46,7 +46,7 @@ class Blueprint(NamedTuple):
             yield f"{name}/data/myid", f"{node.sid}\n"
 
 
-def blueprint(lab: Lab, folder: Path) -> Blueprint:
+def blueprint(lab: OpenLab, folder: Path) -> Blueprint:
     """Read the lab's own files; LabError if one cannot be read."""
     settings = {sid: ensemble_settings(lab.folder, sid) for sid in lab.topology.sids}
     return Blueprint(lab.topology, settings, folder, lab.console.page_lang)

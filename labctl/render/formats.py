@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.render import compose, kubernetes, procfile, systemd
@@ -18,7 +18,7 @@ FORMATS: Mapping[str, Callable[[Blueprint], Files]] = {
 }
 
 
-def show(lab: Lab, form: str) -> Iterator[str]:
+def show(lab: OpenLab, form: str) -> Iterator[str]:
     """Yield the lines of all files, as they would be in the present folder."""
     files = FORMATS[form](blueprint(lab, Path.cwd()))
     for name, text in files.items():
@@ -27,7 +27,7 @@ def show(lab: Lab, form: str) -> Iterator[str]:
         yield from text.splitlines()
 
 
-def write(lab: Lab, form: str, folder: Path) -> list[Path]:
+def write(lab: OpenLab, form: str, folder: Path) -> list[Path]:
     """Write the files, but never overwrite one that differs."""
     target = folder.absolute()
     files = FORMATS[form](blueprint(lab, target))

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from rich.cells import cell_len
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
@@ -27,7 +27,7 @@ def explain_key(name: str) -> Iterator[Text]:
     yield Text(f"key.{key.fate}")
 
 
-def explain(lab: Lab, sid: int, *, comments: bool) -> Iterator[str]:
+def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     """Yield the lines of zoo.cfg and myid, as the node was started with them."""
     if sid not in lab.topology.sids:
         sids = lab.topology.sids
@@ -44,13 +44,13 @@ def explain(lab: Lab, sid: int, *, comments: bool) -> Iterator[str]:
     yield _beside(lab, str(sid), Text("set.myid")) if comments else str(sid)
 
 
-def _commented(lab: Lab, line: str) -> str:
+def _commented(lab: OpenLab, line: str) -> str:
     key = line.partition("=")[0].strip()
     known = find_key(key) if key and not key.startswith("#") else None
     return line if known is None else _beside(lab, line, Text(f"set.{known.name}"))
 
 
-def _beside(lab: Lab, line: str, note: Text) -> str:
+def _beside(lab: OpenLab, line: str, note: Text) -> str:
     """Return the line with its comment, which a terminal shows in a column."""
     out = lab.console.out
     words = lab.console.text(note)

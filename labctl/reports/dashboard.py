@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from contextlib import nullcontext
 
 from labctl.cluster import runs
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.console.line import Line
 from labctl.events.recording import Parser
 from labctl.i18n.text import Text
@@ -15,7 +15,7 @@ from labctl.system import clock
 _REFRESH_S = 1.0
 
 
-def watch_status(lab: Lab, targets: Sequence[str], *, full_screen: bool) -> None:
+def watch_status(lab: OpenLab, targets: Sequence[str], *, full_screen: bool) -> None:
     """Show the status every second, until Ctrl-C or the end of the lab."""
     console = lab.console
     parser = Parser()

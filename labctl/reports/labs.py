@@ -5,7 +5,7 @@ from typing import Any
 
 from rich.table import Table
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.resources import LEFT_OVER, Inventory, find, of_home, ownership
 from labctl.cluster.status import document
 from labctl.config.topology import load
@@ -51,7 +51,7 @@ def _labs(console: Console) -> tuple[list[dict[str, Any]], list[dict[str, str]]]
         try:
             if (topology := load(folder)) is None:
                 continue
-            lab = Lab.at(topology, folder, console)
+            lab = OpenLab.at(topology, folder, console)
             documents.append(document(topology, lab.look()))
         except LabError as error:  # its file is damaged, or its engine does not answer
             console.print(Text("ls.unseen", {"lab": name, "why": error.message}))

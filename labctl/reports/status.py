@@ -6,7 +6,7 @@ from rich.table import Table
 from rich.text import Text as RichText
 
 from labctl.clients.background import running
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import (
     NodeView,
     candidates,
@@ -29,7 +29,7 @@ from labctl.system import clock
 _POLL_S = 0.05
 
 
-def status_report(lab: Lab, targets: Sequence[str] = ()) -> None:
+def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> None:
     """Print the verdict and a row for each target (default: all), or JSON."""
     views = lab.look()
     sids = select(targets, candidates(views)) if targets else lab.topology.sids
@@ -62,7 +62,7 @@ def status_report(lab: Lab, targets: Sequence[str] = ()) -> None:
         say_faults(lab, active)
 
 
-def _verdict_document(lab: Lab, event: GuaranteeBroken) -> dict[str, object]:
+def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]:
     return {
         "kind": event.kind,
         "nodes": event.nodes,
@@ -71,7 +71,7 @@ def _verdict_document(lab: Lab, event: GuaranteeBroken) -> dict[str, object]:
     }
 
 
-def show_logs(lab: Lab, targets: list[str], *, last: int, follow: bool) -> None:
+def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> None:
     """Print the ends of the logs; then, if asked, what comes, across restarts."""
     chosen = select(targets, candidates(lab.look()))
     tails = {}
@@ -92,7 +92,7 @@ def show_logs(lab: Lab, targets: list[str], *, last: int, follow: bool) -> None:
             tail.close()
 
 
-def _table(lab: Lab, views: Sequence[NodeView], active: Sequence[Fault]) -> Table:
+def _table(lab: OpenLab, views: Sequence[NodeView], active: Sequence[Fault]) -> Table:
     """Return one row per node; faults have a column if there are any."""
     console = lab.console
     columns = ["node", "state", "phase", "epoch", "zxid", "client", "admin"]

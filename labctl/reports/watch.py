@@ -6,7 +6,7 @@ from contextlib import closing
 from rich.cells import cell_len
 from rich.text import Text as RichText
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import Hooks
 from labctl.cluster.runs import follow
 from labctl.console.console import Console
@@ -24,7 +24,7 @@ _TIME_CELLS = 9
 class Watch:
     """One lab on the screen, from now on."""
 
-    def __init__(self, lab: Lab, topics: Sequence[str], *, columns: bool) -> None:
+    def __init__(self, lab: OpenLab, topics: Sequence[str], *, columns: bool) -> None:
         """Follow every node and the lab; no topics means all of them."""
         self.lab = lab
         self.topics = frozenset(topics)

@@ -16,7 +16,7 @@ from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
 from labctl.runtimes.local import LocalFiles
-from labctl.runtimes.sim_script import CachedStatus, read_still
+from labctl.runtimes.sim_script import CachedStatus, read_cached_status
 from labctl.system.clock import VirtualClock, virtual
 
 if TYPE_CHECKING:  # a command that only looks imports no server
@@ -86,7 +86,7 @@ class SimRuntime(LocalFiles):
         """Return the state of the node's process."""
         if acting := virtual():
             return _run(acting.world.servers.get(sid))
-        return NodeRun(*read_still(self.folder).runs.get(str(sid), [DOWN]))
+        return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
     def exchange(
         self,
@@ -100,7 +100,7 @@ class SimRuntime(LocalFiles):
         sid = node.sid
         method, target = words
         if not virtual():
-            answers = read_still(self.folder).answers.get(str(sid), {})
+            answers = read_cached_status(self.folder).answers.get(str(sid), {})
             if method != "GET" or target not in answers:
                 raise TimeoutError("virtual time stands still")
             return HTTPStatus.OK, answers[target].encode()

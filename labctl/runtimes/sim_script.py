@@ -20,10 +20,10 @@ CACHED_STATUS = "sim/still.json"
 FORMAT = 1
 
 
-class Verb(NamedTuple):
+class ScriptEntry(NamedTuple):
     """One command that changed the lab, with everything that it read."""
 
-    words: tuple[str, ...]
+    args: tuple[str, ...]
     stdin: str = ""  # what was typed into `sh`
     files: Mapping[str, str] = {}  # configurations that came from outside
     digest: str = ""  # of the events that it led to
@@ -37,12 +37,12 @@ class Script(NamedTuple):
     bug: str = ""
     origin_ms: float = 0.0  # when its recording begins; 0: when all of them do
     version: str = ""  # of the labctl that made the digests
-    verbs: tuple[Verb, ...] = ()
+    commands: tuple[ScriptEntry, ...] = ()
     rules: str = ""  # of `up --rules`: see `labctl.simulation.student_rules`
 
     def begins_with(self, prefix: "Script") -> bool:
         """Return whether this is the other script, or a continuation of it."""
-        return self._replace(verbs=self.verbs[: len(prefix.verbs)]) == prefix
+        return self._replace(commands=self.commands[: len(prefix.commands)]) == prefix
 
 
 class CachedStatus(NamedTuple):
@@ -62,7 +62,7 @@ class CachedClock(Clock):
 
     def now_ms(self) -> float:
         """Return when the last command was over."""
-        return read_still(self.folder).now_ms
+        return read_cached_status(self.folder).now_ms
 
 
 def simulated(folder: Path) -> bool:
@@ -77,11 +77,11 @@ def read_script(folder: Path) -> Script:
         document = json.loads(path.read_bytes())
         if (version := document.pop("v")) > FORMAT:
             raise newer_format(path, version, FORMAT)
-        verbs = [
-            Verb(**{**verb, "words": tuple(verb["words"])})
-            for verb in document.pop("verbs")
+        commands = [
+            ScriptEntry(tuple(entry.pop("words")), **entry)
+            for entry in document.pop("verbs")
         ]
-        return Script(**document, verbs=tuple(verbs))
+        return Script(**document, commands=tuple(commands))
     except (OSError, ValueError, KeyError, TypeError, AttributeError) as error:
         raise LabError.of(
             "lab.unreadable", ENVIRONMENT, hint="sim.anew", path=path, why=error
@@ -90,14 +90,16 @@ def read_script(folder: Path) -> Script:
 
 def write_script(folder: Path, script: Script) -> None:
     """Write the lab's script."""
-    verbs = [verb._asdict() for verb in script.verbs]
-    document = {"v": FORMAT, **script._asdict(), "verbs": verbs}
+    document: dict[str, Any] = {"v": FORMAT, **script._asdict()}
+    document["verbs"] = [entry._asdict() for entry in document.pop("commands")]
+    for entry in document["verbs"]:
+        entry["words"] = entry.pop("args")
     if not script.rules:
         del document["rules"]  # earlier releases can then read the script
     write_whole(folder / SCRIPT, json.dumps(document).encode())
 
 
-def read_still(folder: Path) -> CachedStatus:
+def read_cached_status(folder: Path) -> CachedStatus:
     """Return how the lab was left; without a cached status nothing runs."""
     try:
         return CachedStatus(**json.loads((folder / CACHED_STATUS).read_bytes()))

@@ -18,7 +18,7 @@ from node import VERSION
 from simulator.lab.machine import VirtualMachine
 
 KEPT = 4  # the newest ones, so that `undo` is quick too
-SHELVED = 12  # the same in memory, where they cost less
+KEPT_IN_MEMORY = 12  # the same in memory, where they cost less
 Files = dict[str, bytes]  # by their paths in the lab
 # What verbs and servers write into a lab's folder.
 _WRITTEN = "lab.json* faults.json stepping wire load.log clients/* histories/* n*/**/*"
@@ -29,7 +29,7 @@ _BLOCK_BYTES = 1 << 14
 class Checkpoint(NamedTuple):
     """A world and its files after the first commands of a script."""
 
-    verbs: int
+    commands: int
     world: VirtualMachine
     files: Files
 
@@ -61,7 +61,9 @@ class CheckpointCache:
             name: [known.get(block, block) for block in _blocks(data)]
             for name, data in read_files(folder).items()
         }
-        self._kept = [*earlier, _CachedCheckpoint(script, pickled, blocks)][-SHELVED:]
+        self._kept = [*earlier, _CachedCheckpoint(script, pickled, blocks)][
+            -KEPT_IN_MEMORY:
+        ]
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest checkpoint of a prefix of this script."""
@@ -69,7 +71,7 @@ class CheckpointCache:
             return None
         prefix, pickled, blocks = earlier[-1]
         files = {name: b"".join(file) for name, file in blocks.items()}
-        return Checkpoint(len(prefix.verbs), pickle.loads(pickled), files)  # noqa: S301
+        return Checkpoint(len(prefix.commands), pickle.loads(pickled), files)  # noqa: S301
 
     def _leading_to(self, script: Script) -> list[_CachedCheckpoint]:
         return [kept for kept in self._kept if script.begins_with(kept.script)]
@@ -85,7 +87,7 @@ def save(folder: Path, script: Script, world: VirtualMachine) -> None:
 
     if (pickled := dump_machine(world)) is not None:
         body = pickle.dumps((pickled, read_files(folder)))
-        count = len(script.verbs)
+        count = len(script.commands)
         write_whole(_path(folder, count), _signature(folder, script, body) + body)
         for old in [n for n in range(count) if _path(folder, n).exists()][: 1 - KEPT]:
             _path(folder, old).unlink()
@@ -93,19 +95,21 @@ def save(folder: Path, script: Script, world: VirtualMachine) -> None:
 
 def load(folder: Path, script: Script) -> Checkpoint | None:
     """Return our newest checkpoint of a prefix of this script."""
-    for count in range(len(script.verbs), 0, -1):
+    for count in range(len(script.commands), 0, -1):
         if _path(folder, count).exists():
             data = _path(folder, count).read_bytes()
             body = data[_SIGNATURE_BYTES:]
-            due = _signature(folder, script._replace(verbs=script.verbs[:count]), body)
+            due = _signature(
+                folder, script._replace(commands=script.commands[:count]), body
+            )
             if hmac.compare_digest(data[:_SIGNATURE_BYTES], due):
                 pickled, files = pickle.loads(body)  # noqa: S301  (signed by us)
                 return Checkpoint(count, pickle.loads(pickled), files)  # noqa: S301
     return None
 
 
-def _path(folder: Path, verbs: int) -> Path:
-    return folder / f"sim/{verbs}.snapshot"
+def _path(folder: Path, commands: int) -> Path:
+    return folder / f"sim/{commands}.snapshot"
 
 
 def _signature(folder: Path, script: Script, body: bytes) -> bytes:

@@ -32,8 +32,8 @@ from labctl.runtimes.sim import CONFIGS, cached_status_of, texts
 from labctl.runtimes.sim_script import (
     CACHED_STATUS,
     Script,
-    Verb,
-    read_still,
+    ScriptEntry,
+    read_cached_status,
     write_script,
 )
 from labctl.simulation import checkpoint, student_rules
@@ -72,10 +72,10 @@ class Simulation:
         self.limit_s = math.inf  # of virtual time for one command
 
     @contextmanager
-    def locked(self, verb: str) -> Iterator[None]:
+    def locked(self, command: str) -> Iterator[None]:
         """Hold the lab for one command: there is only one virtual time."""
         place = self.folder.parents[1] / "simulations"
-        with locked(place / self.folder.name, verb) as lock:
+        with locked(place / self.folder.name, command) as lock:
             try:
                 yield
             finally:
@@ -92,7 +92,7 @@ class Simulation:
     def perform(
         self,
         script: Script,
-        words: Sequence[str],
+        args: Sequence[str],
         act: Callable[[], int],
         console: Console,
     ) -> int:
@@ -101,14 +101,14 @@ class Simulation:
         with self._modified(script):
             self._reach(script, console)
             try:
-                return self._act(Verb(tuple(words), files=edits), act)
+                return self._act(ScriptEntry(tuple(args), files=edits), act)
             except LabError:
                 raise
             except BaseException as error:
                 self.close()
                 if self.given_rules is not None:  # a trial: nobody needs its lab
                     raise
-                if self.script.verbs and self.folder.exists():
+                if self.script.commands and self.folder.exists():
                     self._reach(self.script, console)
                     self._write(edits)
                 if isinstance(error, TimeLimitExceeded):
@@ -127,7 +127,7 @@ class Simulation:
 
     def cache_checkpoint(self) -> None:
         """Cache a checkpoint in memory, unless the lab's files were edited."""
-        if self.world is not None and self.script.verbs and not self._edits():
+        if self.world is not None and self.script.commands and not self._edits():
             with self._modified(self.script):
                 self.cache.save(self.folder, self.script, self.world)
 
@@ -157,11 +157,11 @@ class Simulation:
             except CodeError as error:
                 raise student_rules.as_lab_error(error, script.rules) from None
 
-    def _act(self, verb: Verb, act: Callable[[], int]) -> int:
+    def _act(self, entry: ScriptEntry, act: Callable[[], int]) -> int:
         (self.folder / _BUSY).touch()
-        played, outcome = self._play(verb, act)
+        played, outcome = self._play(entry, act)
         if (self.folder / "lab.json").exists() and played is not None:
-            self.script = self.script._replace(verbs=(*self.script.verbs, played))
+            self.script = self.script._replace(commands=(*self.script.commands, played))
             self._save()
         (self.folder / _BUSY).unlink(missing_ok=True)
         if isinstance(outcome, LabError):
@@ -169,12 +169,12 @@ class Simulation:
         return outcome
 
     def _play(
-        self, verb: Verb, act: Callable[[], int]
-    ) -> tuple[Verb | None, int | LabError]:
+        self, entry: ScriptEntry, act: Callable[[], int]
+    ) -> tuple[ScriptEntry | None, int | LabError]:
         """Return the command for the script (None if read-only), and how it ended."""
         world = self.world
         assert world is not None
-        self._write(verb.files)
+        self._write(entry.files)
         sizes = {path: path.stat().st_size for path in self._streams()}
         began_s = world.now_s
         world.deadline_s = began_s + self.limit_s
@@ -198,9 +198,9 @@ class Simulation:
         if (self.folder / "lab.json").exists():
             record_verdicts(world, self.folder)  # they only observe: not in the digest
         typed = "".join(f"{line}\n" for line in virtual.typed)
-        files = {**verb.files, **virtual.files}
+        files = {**entry.files, **virtual.files}
         digest = story.hexdigest()[:16]
-        return Verb(verb.words, typed, files, digest, world.now_ms), outcome
+        return ScriptEntry(entry.args, typed, files, digest, world.now_ms), outcome
 
     def _reach(self, script: Script, console: Console) -> None:
         """Bring world and folder to where this script leads."""
@@ -215,17 +215,17 @@ class Simulation:
         start = start or checkpoint.Checkpoint(0, self._new_world(script), {})
         self.world = start.world
         self.script = script._replace(version=VERSION)
-        if not script.verbs:
+        if not script.commands:
             return
         recorded = b"".join(path.read_bytes() for path in self._streams())
         (self.folder / _BUSY).touch()
         checkpoint.restore_files(self.folder, start.files)
-        replayed = map(self._replay, script.verbs[start.verbs :])
-        verbs = (*script.verbs[: start.verbs], *replayed)
-        self.script = self.script._replace(verbs=verbs)
-        if self.script.verbs != script.verbs:
+        replayed = map(self._replay, script.commands[start.commands :])
+        commands = (*script.commands[: start.commands], *replayed)
+        self.script = self.script._replace(commands=commands)
+        if self.script.commands != script.commands:
             self._report_difference(script, recorded, console)
-        if start.verbs < len(verbs):
+        if start.commands < len(commands):
             self._save()
         (self.folder / _BUSY).unlink(missing_ok=True)
 
@@ -242,26 +242,26 @@ class Simulation:
             world.process = partial(CheckedProcess, world.lab_checker)
         return world
 
-    def _replay(self, verb: Verb) -> Verb:
+    def _replay(self, entry: ScriptEntry) -> ScriptEntry:
         def act() -> int:
-            if (code := self.replay(verb.words)) == INTERRUPTED:
+            if (code := self.replay(entry.args)) == INTERRUPTED:
                 raise KeyboardInterrupt
             return code
 
-        with redirected(verb.stdin, io.StringIO(), io.StringIO()):
-            played, _ = self._play(verb, act)
-        return played or verb._replace(digest="")
+        with redirected(entry.stdin, io.StringIO(), io.StringIO()):
+            played, _ = self._play(entry, act)
+        return played or entry._replace(digest="")
 
     def _report_difference(
         self, script: Script, recorded: bytes, console: Console
     ) -> None:
         """Say where the replay left the old story, which is kept as a recording."""
-        pairs = zip(script.verbs, self.script.verbs, strict=True)
+        pairs = zip(script.commands, self.script.commands, strict=True)
         index = next(n for n, (old, new) in enumerate(pairs) if old != new)
         lines = recorded.decode("utf-8", "replace").splitlines()
         params = {
             "number": index + 1,
-            "verb": shlex.join(script.verbs[index].words),
+            "verb": shlex.join(script.commands[index].args),
             "old": script.version,
             "new": VERSION,
             "id": runs.run_id(runs.archive(parse(self.folder.name, lines))),
@@ -280,7 +280,7 @@ class Simulation:
         """Return each zoo.cfg that somebody has changed since the last command."""
         if (self.folder / _BUSY).exists():
             return {}
-        known = read_still(self.folder).configs
+        known = read_cached_status(self.folder).configs
         configs = texts(self.folder, CONFIGS).items()
         return {name: text for name, text in configs if known.get(name, text) != text}
 

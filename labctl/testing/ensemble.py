@@ -13,7 +13,7 @@ from tempfile import mkdtemp
 from threading import Lock
 from typing import Any
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.spent_faults import forget_spent
 from labctl.cluster.status import candidates, verdict
 from labctl.config.fault_ledger import Ledger
@@ -56,7 +56,7 @@ class Ensemble:
         self.changing = Lock()  # one change at a time, as for `labctl` itself
         console = Console(language, plain=True)
         console.unsaid = _HINTS
-        self.lab = Lab(topology, _runtime(topology, folder), folder, console)
+        self.lab = OpenLab(topology, _runtime(topology, folder), folder, console)
         try:
             for step in self.lab.runtime.create():
                 console.print(step)
@@ -83,7 +83,7 @@ def _check_settings(spec: LabSpec) -> None:
             raise LabError(Text(message, {"key": key, "near": near}), None, USAGE)
 
 
-def _client_fault(lab: Lab, fields: dict[str, Any]) -> None:
+def _client_fault(lab: OpenLab, fields: dict[str, Any]) -> None:
     latency = fields.pop("latency")
     delay = grammar.wait(latency) if latency else grammar.Wait(0, 0)
     selection = RequestFilter(*fields.pop("filter"))
@@ -92,19 +92,19 @@ def _client_fault(lab: Lab, fields: dict[str, Any]) -> None:
     )
 
 
-def _heal_one(lab: Lab, fault_id: str) -> None:
+def _heal_one(lab: OpenLab, fault_id: str) -> None:
     if any(fault.id == fault_id for fault in faults(lab)):
         link_faults.heal_faults(lab, fault_id)
 
 
-def _child(lab: Lab, sid: int) -> tuple[int, int | None]:
+def _child(lab: OpenLab, sid: int) -> tuple[int, int | None]:
     """Return the pid and exit code of a node that is a process."""
     assert isinstance(lab.runtime, ProcessRuntime)
     child = lab.runtime.children[sid]
     return child.pid, child.poll()
 
 
-def _connection_to(lab: Lab, nodes: list[str]) -> str:
+def _connection_to(lab: OpenLab, nodes: list[str]) -> str:
     chosen = select(nodes, candidates(lab.look()))
     return ",".join(f"{LOOPBACK}:{lab.topology.node(sid).client}" for sid in chosen)
 
@@ -160,7 +160,7 @@ def ask(folder: str, verb: str, words: tuple[Any, ...]) -> Any:
         return _change(ensemble.lab, verb, words)
 
 
-def _change(lab: Lab, command: str, args: tuple[Any, ...]) -> str:
+def _change(lab: OpenLab, command: str, args: tuple[Any, ...]) -> str:
     """Run a command that changes the lab; return the id of its fault, if it set one."""
     lab.settles = command != "no_wait"
     if not lab.settles:

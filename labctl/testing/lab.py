@@ -21,7 +21,7 @@ from labctl.shipped import SHIPPED
 from labctl.testing.keeper import keeper
 
 if TYPE_CHECKING:
-    from labctl.cluster.lab import Lab
+    from labctl.cluster.lab import OpenLab
     from labctl.config.topology import LabSpec
 
 # A silent server is noticed after 3 s; sessions may last as long as by ZooKeeper's
@@ -80,7 +80,7 @@ class ZooKeeperLab:
             self._client_faults.clear()
 
     @property
-    def lab(self) -> "Lab":
+    def lab(self) -> "OpenLab":
         """The underlying lab, as `labctl` uses it internally.
 
         This imports quorumlab's `node` package into the test's own process.

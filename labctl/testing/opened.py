@@ -6,7 +6,7 @@ It needs quorumlab's `node` package, so it is imported only when a test uses `.l
 from dataclasses import dataclass
 from pathlib import Path
 
-from labctl.cluster.lab import Lab, make_runtime
+from labctl.cluster.lab import OpenLab, make_runtime
 from labctl.config.topology import load
 from labctl.console.console import Console
 from labctl.runtimes.process import Child, ProcessRuntime
@@ -36,10 +36,10 @@ class _KeptRuntime(ProcessRuntime):
         return _Kept(*keeper().ask(str(self.folder), "child", sid))
 
 
-def opened(folder: Path, language: str) -> Lab:
+def opened(folder: Path, language: str) -> OpenLab:
     """Open the lab in this folder."""
     topology = load(folder)
     assert topology is not None
     forked = topology.runtime == "process"
     runtime = (_KeptRuntime if forked else make_runtime)(topology, folder)
-    return Lab(topology, runtime, folder, Console(language, plain=True))
+    return OpenLab(topology, runtime, folder, Console(language, plain=True))

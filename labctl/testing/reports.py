@@ -2,8 +2,8 @@
 
 from pathlib import Path
 
-from labctl.cluster.lab import Lab
-from labctl.cluster.runs import present
+from labctl.cluster.lab import OpenLab
+from labctl.cluster.runs import current_recording
 from labctl.i18n.text import Text
 from labctl.narration.client_timeline import client_timeline
 from node.fault_events import ClientWrote
@@ -11,9 +11,9 @@ from node.fault_events import ClientWrote
 LINES_MAX = 200
 
 
-def timeline(lab: Lab) -> str:
+def timeline(lab: OpenLab) -> str:
     """Return the latest sessions, writes, watches and faults, one to a line."""
-    lines = list(client_timeline(present(lab)))
+    lines = list(client_timeline(current_recording(lab)))
     text = lab.console.text
     rows = []
     if len(lines) > LINES_MAX:
@@ -26,16 +26,19 @@ def timeline(lab: Lab) -> str:
     return "\n".join(rows)
 
 
-def write_count(lab: Lab) -> int:
+def write_count(lab: OpenLab) -> int:
     """Return how many writes clients have made."""
-    return sum(isinstance(record.event, ClientWrote) for record in present(lab).records)
+    return sum(
+        isinstance(record.event, ClientWrote)
+        for record in current_recording(lab).records
+    )
 
 
-def save_page(lab: Lab, path: str) -> None:
+def save_page(lab: OpenLab, path: str) -> None:
     """Write the page of the run."""
     from labctl.pictures.html import html
     from labctl.pictures.spacetime import Scope
 
-    recording = present(lab)
+    recording = current_recording(lab)
     page = html(recording, Scope(1, len(recording.records)), lab.console.page_lang, 0)
     Path(path).write_text(page, encoding="utf-8")

@@ -11,7 +11,7 @@ from ipaddress import ip_address
 from threading import Event, Thread
 from typing import NamedTuple
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import Hooks
 from labctl.cluster.runs import follow
 from labctl.errors import ENVIRONMENT, LabError
@@ -59,12 +59,12 @@ class Address(NamedTuple):
         return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
 
 
-def serve(lab: Lab, address: Address) -> None:
+def serve(lab: OpenLab, address: Address) -> None:
     """Serve the page until the lab is gone or somebody interrupts."""
     asyncio.run(_serve(lab, address))
 
 
-async def _serve(lab: Lab, address: Address) -> None:
+async def _serve(lab: OpenLab, address: Address) -> None:
     topology = lab.topology
     loop = asyncio.get_running_loop()
     feed = Feed(topology.lab, topology.voters, topology.observers)
@@ -111,7 +111,7 @@ async def listen(server: HttpServer, address: Address) -> int:
     return port
 
 
-def _say_link(lab: Lab, address: Address, guard: Guard) -> None:
+def _say_link(lab: OpenLab, address: Address, guard: Guard) -> None:
     link = f"{address.link(guard.port)}/?token={guard.token}"
     lab.console.print(Text("web.link", {"link": link}))
     if address.read_only:
@@ -132,7 +132,7 @@ def reachable() -> str:
             return socket.gethostname()
 
 
-async def _until_over(lab: Lab, feed: Feed, site: Site) -> None:
+async def _until_over(lab: OpenLab, feed: Feed, site: Site) -> None:
     """Poll what step mode holds back, as long as somebody watches."""
     while not feed.over:
         await asyncio.sleep(_WAITING_S)
@@ -146,7 +146,7 @@ async def _until_over(lab: Lab, feed: Feed, site: Site) -> None:
             await site.unwatched.wait()  # every page learns that the lab is gone
 
 
-def held(lab: Lab) -> dict[str, object]:
+def held(lab: OpenLab) -> dict[str, object]:
     """Return the messages that step mode holds back."""
     try:
         queues = stepping.look(lab)
@@ -163,7 +163,7 @@ class LabStream:
     """Follows the lab in a thread of its own, which waits for no reader."""
 
     def __init__(
-        self, lab: Lab, take: Callable[[Record], None], over: Callable[[], object]
+        self, lab: OpenLab, take: Callable[[Record], None], over: Callable[[], object]
     ) -> None:
         """Keep what is published from now on; `past` is what was before."""
         self.lab = lab

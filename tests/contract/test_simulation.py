@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.errors import CONFLICT, ENVIRONMENT, INTERRUPTED, NO_MATCH, USAGE
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
@@ -52,7 +52,7 @@ def replayed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     replay = Simulation._replay
 
     def counted(simulation, verb):
-        verbs.append(verb.words[0])
+        verbs.append(verb.args[0])
         return replay(simulation, verb)
 
     monkeypatch.setattr(Simulation, "_replay", counted)
@@ -131,12 +131,12 @@ def test_another_version_replays_and_says_what_differs(monkeypatch, capsys):
 
 
 def test_an_interrupted_verb_has_not_happened(folder: Path, monkeypatch) -> None:
-    def interrupt(_lab: Lab) -> None:
+    def interrupt(_lab: OpenLab) -> None:
         raise KeyboardInterrupt
 
     typed(UP)
     before = recording(folder)
-    monkeypatch.setattr(Lab, "conclude", interrupt)
+    monkeypatch.setattr(OpenLab, "conclude", interrupt)
     typed("kill leader", code=INTERRUPTED)
     assert recording(folder) == before
 
@@ -177,7 +177,7 @@ def test_refusals_leave_no_trace(folder: Path, tmp_path: Path) -> None:
     typed(UP, UP)
     typed("up --seed 8", code=CONFLICT)
     typed("kill 9", code=NO_MATCH)
-    assert len(read_script(folder).verbs) == 1
+    assert len(read_script(folder).commands) == 1
     typed("cut 1-2 --real", "limit 1 --cpus 0.5 --for 1s", code=USAGE)
 
 

@@ -54,9 +54,9 @@ def test_a_link_leads_to_the_same_leaders_and_data(tab):
 
 def test_a_link_gives_the_very_events_that_the_release_recorded(tab):
     restore(tab, json.loads(RECORD)["state"])
-    recorded = [verb.digest for verb in tab.box.verbs]
+    recorded = [verb.digest for verb in tab.box.commands]
     ask(tab, "follow", link=json.loads(RECORD)["link"])
-    assert [verb.digest for verb in tab.box.verbs] == recorded
+    assert [verb.digest for verb in tab.box.commands] == recorded
 
 
 @pytest.mark.parametrize("changed", [False, True])
@@ -64,6 +64,6 @@ def test_the_page_learns_whether_a_saved_lab_replays_differently(tab, changed):
     restore(tab, json.loads(RECORD)["state"])
     if changed:
         script = read_script(tab.box.folder)
-        verbs = (script.verbs[0]._replace(digest="0" * 16), *script.verbs[1:])
-        write_script(tab.box.folder, script._replace(verbs=verbs))
+        verbs = (script.commands[0]._replace(digest="0" * 16), *script.commands[1:])
+        write_script(tab.box.folder, script._replace(commands=verbs))
     assert ask(tab, "do", line="kill 1")["differs"] is changed

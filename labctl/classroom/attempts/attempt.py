@@ -48,7 +48,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.cluster.lab import open_lab
-from labctl.cluster.runs import kept, load, present, run_id, saved_ms, write
+from labctl.cluster.runs import current_recording, kept, load, run_id, saved_ms, write
 from labctl.config.topology import SIM
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
@@ -56,7 +56,7 @@ from labctl.events.lab_events import LabOpened
 from labctl.events.order import causal
 from labctl.events.recorder import FILE, Recorder
 from labctl.events.recording import Recording
-from labctl.runtimes.sim_script import read_still, simulated
+from labctl.runtimes.sim_script import read_cached_status, simulated
 from labctl.system import clock
 from labctl.system.atomic import write_whole
 from labctl.system.clock import Clock
@@ -436,7 +436,7 @@ def keep(attempt: Attempt, recording: Sequence[Record]) -> None:
 def _lab_records(attempt: Attempt, console: Console) -> list[Record]:
     recording = [record for run in _saved_runs(attempt) for record in run.records]
     if attempt.lab_is_up:
-        recording += present(open_lab(attempt.lab, console)).records
+        recording += current_recording(open_lab(attempt.lab, console)).records
     return recording
 
 
@@ -465,7 +465,7 @@ class AttemptClock(Clock):
         folder = lab_folder(attempt.lab)
         moments = [record.at_ms + NOTE_MS for record in attempt.journal[-1:]]
         if simulated(folder):
-            moments.append(read_still(folder).now_ms - QUIET_MS)
+            moments.append(read_cached_status(folder).now_ms - QUIET_MS)
         elif folder.exists():
             moments.append(super().now_ms())
         else:

@@ -14,7 +14,7 @@ from typing import Any
 from labctl.classroom.attempts.attempt import NOTE_MS, QUIET_MS, merged
 from labctl.classroom.journal import events_of
 from labctl.cluster import runs
-from labctl.cluster.lab import Lab, open_lab
+from labctl.cluster.lab import OpenLab, open_lab
 from labctl.cluster.status import verdict
 from labctl.config.topology import MANY, free_base_port, load
 from labctl.console.console import Console
@@ -168,8 +168,8 @@ class RealStage(Stage):
         folder = self.box.folder
         if (topology := load(folder)) is None:
             return ()
-        lab = Lab.at(topology, folder, Console("en"))
-        return runs.present(lab).records
+        lab = OpenLab.at(topology, folder, Console("en"))
+        return runs.current_recording(lab).records
 
 
 def parse_allowed(args: Sequence[str]) -> Invocation:

@@ -7,7 +7,7 @@ import kubernetes_validate
 import pytest
 import yaml
 
-from labctl.cluster.lab import Lab
+from labctl.cluster.lab import OpenLab
 from labctl.config import config_files
 from labctl.config.topology import LabSpec, plan
 from labctl.console.console import Console
@@ -18,7 +18,7 @@ from node.image.variables import read
 
 
 @pytest.fixture
-def lab(tmp_path: Path) -> Lab:
+def lab(tmp_path: Path) -> OpenLab:
     """Three voters and an observer that never started; n2 has a setting of its own."""
     folder = tmp_path / "home" / "labs" / "x"
     topology = plan(LabSpec(observers=1, base_port=21000), "x", "process", folder)
@@ -26,11 +26,11 @@ def lab(tmp_path: Path) -> Lab:
         config = config_files.zoo_cfg(topology, node, folder)
         config += "snapCount=500\n" if node.sid == 2 else ""
         config_files.write_node(folder / f"n{node.sid}", node, config)
-    return Lab.at(topology, folder, Console("en"))
+    return OpenLab.at(topology, folder, Console("en"))
 
 
 def test_compose_file_passes_the_lab_settings_to_the_image(
-    lab: Lab, tmp_path: Path
+    lab: OpenLab, tmp_path: Path
 ) -> None:
     (path,) = write(lab, "compose", tmp_path / "out")
     services: Any = yaml.safe_load(path.read_text(encoding="utf-8"))["services"]
@@ -50,7 +50,7 @@ def test_compose_file_passes_the_lab_settings_to_the_image(
 
 @pytest.mark.parametrize("form", ["procfile", "systemd"])
 def test_each_server_gets_its_own_config_and_data_directory(
-    lab: Lab, form: str, tmp_path: Path
+    lab: OpenLab, form: str, tmp_path: Path
 ) -> None:
     folder = tmp_path / "a folder"
     write(lab, form, folder)
@@ -64,7 +64,9 @@ def test_each_server_gets_its_own_config_and_data_directory(
         assert "quorumlab.events" not in config.extra
 
 
-def test_render_refuses_to_overwrite_a_modified_file(lab: Lab, tmp_path: Path) -> None:
+def test_render_refuses_to_overwrite_a_modified_file(
+    lab: OpenLab, tmp_path: Path
+) -> None:
     assert write(lab, "procfile", tmp_path) == write(lab, "procfile", tmp_path)
     (tmp_path / "Procfile").write_text("web: mine")
     (tmp_path / "n1" / "zoo.cfg").unlink()
@@ -75,7 +77,7 @@ def test_render_refuses_to_overwrite_a_modified_file(lab: Lab, tmp_path: Path) -
 
 
 @pytest.mark.parametrize("form", FORMATS)
-def test_render_prints_the_files_to_the_console(lab: Lab, form: str) -> None:
+def test_render_prints_the_files_to_the_console(lab: OpenLab, form: str) -> None:
     for lang in ("en", "zh"):
         lab.console.page_lang = lang
         told = list(show(lab, form))
@@ -85,7 +87,7 @@ def test_render_prints_the_files_to_the_console(lab: Lab, form: str) -> None:
 
 @pytest.mark.parametrize("release", ["1.33", "1.37"])
 def test_kubernetes_objects_pass_schema_validation(
-    lab: Lab, release: str, tmp_path: Path
+    lab: OpenLab, release: str, tmp_path: Path
 ) -> None:
     objects = kubernetes(lab, tmp_path)
     assert [one["kind"] for one in objects] == [
@@ -99,7 +101,9 @@ def test_kubernetes_objects_pass_schema_validation(
         kubernetes_validate.validate(objects[-1], release, strict=True)
 
 
-def test_each_pod_gets_the_zoo_cfg_for_its_ordinal(lab: Lab, tmp_path: Path) -> None:
+def test_each_pod_gets_the_zoo_cfg_for_its_ordinal(
+    lab: OpenLab, tmp_path: Path
+) -> None:
     config_map, peers, *_, servers = kubernetes(lab, tmp_path)
     spec = servers["spec"]
     numbers = [spec["ordinals"]["start"] + at for at in range(spec["replicas"])]
@@ -122,7 +126,9 @@ def test_each_pod_gets_the_zoo_cfg_for_its_ordinal(lab: Lab, tmp_path: Path) -> 
         assert hosts == named
 
 
-def test_kubernetes_render_rejects_gaps_in_server_ids(lab: Lab, tmp_path: Path) -> None:
+def test_kubernetes_render_rejects_gaps_in_server_ids(
+    lab: OpenLab, tmp_path: Path
+) -> None:
     lab.topology = lab.topology._replace(
         nodes=(lab.topology.nodes[0], lab.topology.nodes[2])
     )
@@ -130,7 +136,7 @@ def test_kubernetes_render_rejects_gaps_in_server_ids(lab: Lab, tmp_path: Path) 
         kubernetes(lab, tmp_path)
 
 
-def kubernetes(lab: Lab, folder: Path) -> list[Any]:
+def kubernetes(lab: OpenLab, folder: Path) -> list[Any]:
     """Return the objects of the file that `render kubernetes` writes."""
     (path,) = write(lab, "kubernetes", folder / "out")
     return list(yaml.safe_load_all(path.read_text(encoding="utf-8")))

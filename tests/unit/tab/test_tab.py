@@ -62,7 +62,7 @@ def test_a_shell_is_answered_line_by_line_and_its_link_repeats_it(tab, other):
     lines = ["create /a 1", "get /a", None]
     waits = [ask(tab, "do", line="sh", input=lines[:n])["waits"] for n in range(4)]
     assert waits == [True, True, True, False]
-    assert [verb.stdin for verb in tab.box.verbs] == ["", "create /a 1\nget /a\n"]
+    assert [verb.stdin for verb in tab.box.commands] == ["", "create /a 1\nget /a\n"]
     ask(other, "follow", **ask(tab, "link"))
     assert other.box.records() == tab.box.records()
 
@@ -122,7 +122,7 @@ def test_a_question_does_not_go_through_the_history_again(tab):
 )
 def test_a_real_runtime_is_refused(tab, line):
     assert "needs a real machine" in do(tab, line)
-    assert not tab.box.verbs
+    assert not tab.box.commands
 
 
 def test_a_saved_lab_goes_on(tab, other):
@@ -170,7 +170,7 @@ def test_no_link_is_offered_for_a_run_that_it_would_not_repeat(tab):
 )
 def test_a_link_with_anything_else_is_refused_whole(tab, part):
     assert ask(tab, "follow", link=f"do=up&{part}")["code"] == USAGE
-    assert tab.box.verbs == []
+    assert tab.box.commands == []
 
 
 @pytest.mark.parametrize("line", ["status | less", 'do "get', "cat none", "doctor"])

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from kazoo.client import KazooClient
 
-from labctl.cluster.lab import Lab, open_lab
+from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.events.lab_events import FaultHealed, FaultSet
 from tests.e2e.labs import Cli, labs
@@ -32,7 +32,7 @@ def write(cli: Cli, sid: int, *paths: str) -> None:
     link.close()
 
 
-def cut(lab: Lab, fault: str, links: list[str], **more: object) -> None:
+def cut(lab: OpenLab, fault: str, links: list[str], **more: object) -> None:
     for link in links:
         sender, _, receiver = link.partition(">")
         gate = {"id": f"{fault}>{receiver}", "to": int(receiver), "action": "cut"}
@@ -42,24 +42,24 @@ def cut(lab: Lab, fault: str, links: list[str], **more: object) -> None:
     lab.record_event(FaultSet(fault, "cut", nodes, tuple(links), detail, 0))
 
 
-def heal(lab: Lab, fault: str, senders: list[int]) -> None:
+def heal(lab: OpenLab, fault: str, senders: list[int]) -> None:
     lab.record_event(FaultHealed(fault, "asked"))
     for sid in senders:
         lab.admin.clear(sid, "link-faults", fault)
 
 
-def first_quorum(cli: Cli, _lab: Lab) -> None:
+def first_quorum(cli: Cli, _lab: OpenLab) -> None:
     write(cli, 1, "/a", "/a/b")
 
 
-def leader_killed(cli: Cli, _lab: Lab) -> None:
+def leader_killed(cli: Cli, _lab: OpenLab) -> None:
     write(cli, 1, "/a", "/b")
     cli.ok("kill", "leader")
     write(cli, 1, "/c")
     cli.ok("start", "2")
 
 
-def ghost(cli: Cli, lab: Lab) -> None:
+def ghost(cli: Cli, lab: OpenLab) -> None:
     write(cli, 1, "/agreed", "/agreed/too")
     doomed = client(cli, 2)
     cut(lab, "f1", ["2>1", "2>3"], from_type="PROPOSAL")
@@ -73,7 +73,7 @@ def ghost(cli: Cli, lab: Lab) -> None:
     write(cli, 2, "/after")
 
 
-def partition(cli: Cli, lab: Lab) -> None:
+def partition(cli: Cli, lab: OpenLab) -> None:
     links = ["2>1", "2>3", "1>2", "3>2"]
     cut(lab, "f1", links)
     cli.ok("wait", "n3=LEADING", "--timeout", "40")
@@ -83,7 +83,7 @@ def partition(cli: Cli, lab: Lab) -> None:
     cli.ok("wait", "n2=FOLLOWING", "--timeout", "40")
 
 
-RUNS: dict[str, Callable[[Cli, Lab], None]] = {
+RUNS: dict[str, Callable[[Cli, OpenLab], None]] = {
     "first-quorum": first_quorum,
     "leader-killed": leader_killed,
     "ghost": ghost,
