@@ -1,13 +1,13 @@
 """What `labctl code new` and `labctl code check` do."""
 
-import shlex
+from collections.abc import Callable
 from contextlib import suppress
 from io import StringIO
 from pathlib import Path
 
 from labctl.code import show
 from labctl.code.check import TRACKS, check
-from labctl.code.report import Failure, Status
+from labctl.code.report import Failure, Report, Status
 from labctl.console.streams import redirected
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context
@@ -19,6 +19,9 @@ from labctl.usercode.source import Source, read_source
 
 LAB = "code"  # holds the latest counterexample
 _POLL_S = 0.3
+
+# Called after a check has been shown, so that an exercise can record it.
+OnReport = Callable[[Source, Report], None]
 
 
 def write_starter(ctx: Context, name: str) -> None:
@@ -35,7 +38,7 @@ def write_starter(ctx: Context, name: str) -> None:
     ctx.console.print(Text("code.written.next", {"path": str(path)}))
 
 
-def check_file(ctx: Context, path: Path, source: Source) -> int:
+def check_file(ctx: Context, path: Path, source: Source, on_report: OnReport) -> int:
     """Check a file, report, and leave a failing run open; return the exit code."""
     console = ctx.console
     with show.progress_bar(console) as progress:
@@ -44,16 +47,17 @@ def check_file(ctx: Context, path: Path, source: Source) -> int:
         console.print(line)
     if report.failure and report.failure.commands:
         _open_lab(ctx, path, report.failure)
+    on_report(source, report)
     if console.quiet:
         console.document(show.document(report, console))
     return DONE if report.status is Status.PASSED else ASKED_FALSE
 
 
-def watch_file(ctx: Context, path: Path) -> None:
+def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
     """Check a file again whenever its text changes, until interrupted."""
     source = read_source(path)
     while True:
-        check_file(ctx, path, source)
+        check_file(ctx, path, source, on_report)
         ctx.console.print(Text("code.watching", {"path": str(path)}))
         checked = source
         while source == checked or not source.text:
@@ -66,9 +70,7 @@ def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:
     """Repeat the failing run in a lab; only a lab that runs rules is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)
     folder = lab_folder(name)
-    up, *commands = map(shlex.split, failure.commands)
-    up += ["--runtime", "sim", "--seed", str(failure.seed), "--rules", str(path)]
-    commands.insert(0, up)
+    commands = failure.lab_commands(str(path))
     if (folder / "lab.json").exists():
         if not simulated(folder) or not read_script(folder).rules:
             ctx.console.print(Text("code.lab-taken", {"name": name}))

@@ -1,5 +1,6 @@
 """The result of checking a student's file: the same types for every track."""
 
+import shlex
 from collections.abc import Mapping
 from enum import StrEnum
 from types import MappingProxyType
@@ -48,6 +49,15 @@ class Failure(NamedTuple):
     line: int = 0  # where the program failed
     commands: tuple[str, ...] = ()  # repeat the run on a simulated lab; `up` first
     seed: int = 1
+    uses_rules: bool = False  # the lab's servers must run the student's file
+
+    def lab_commands(self, path: str) -> list[list[str]]:
+        """Return the commands that repeat this run of the file at `path`."""
+        up, *commands = map(shlex.split, self.commands)
+        up += ["--runtime", "sim", "--seed", str(self.seed)]
+        if self.uses_rules:
+            up += ["--rules", path]
+        return [up, *commands]
 
 
 class Report(NamedTuple):
@@ -58,6 +68,7 @@ class Report(NamedTuple):
     tried: Text | None = None  # how much was explored, for a pass
     failure: Failure | None = None
     answers: Answers = MappingProxyType({})
+    stages: tuple[str, ...] = ()  # those of `Track.stages` that the file passes
 
 
 def error_report(error: CodeError, written: tuple[str, ...] = ()) -> Report:

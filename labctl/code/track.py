@@ -25,3 +25,4 @@ class Track(NamedTuple):
     # Repeats a check from `Report.answers` and runs no student code.  The answers are
     # untrusted: ValueError if they are malformed or incomplete.
     replay: Callable[[Answers, Progress], Report]
+    stages: tuple[str, ...]  # the parts that an exercise can give points for

@@ -40,7 +40,10 @@ def check(
     from labctl.code.assignment import check_file, watch_file
     from labctl.usercode.source import read_source
 
+    def on_report(_source: object, _report: object) -> None:
+        pass
+
     if watch:
-        watch_file(ctx, file)
+        watch_file(ctx, file, on_report)
         return DONE
-    return check_file(ctx, file, read_source(file))
+    return check_file(ctx, file, read_source(file), on_report)

@@ -31,6 +31,7 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
         hint=Text(f"rules.hint.{question.name}") if question else None,
         commands=trial.commands[:-1] if without_lab else trial.commands,
         seed=SEED,
+        uses_rules=True,
     )
 
 

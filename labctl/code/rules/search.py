@@ -72,7 +72,10 @@ def _passed(student: StudentRules, commands: int) -> Report:
         "calls": len(student.answers),
     }
     tried = Text("rules.tried", params)
-    return Report(Status.PASSED, student.written, tried, answers=student.answers)
+    written = student.written
+    return Report(
+        Status.PASSED, written, tried, answers=student.answers, stages=written
+    )
 
 
 def _most_promising_first(student: StudentRules) -> list[Scenario]:

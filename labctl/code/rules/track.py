@@ -12,4 +12,4 @@ def starter(lang: str) -> str:
     return Path(__file__).with_name(f"starter.{lang}.txt").read_text("utf-8")
 
 
-TRACK = Track("rules", tuple(RULES), starter, check, replay)
+TRACK = Track("rules", tuple(RULES), starter, check, replay, stages=tuple(RULES))
