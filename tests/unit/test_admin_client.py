@@ -48,13 +48,15 @@ def test_a_fault_waits_until_its_node_listens(tmp_path: Path) -> None:
     assert node.asked == 1
 
 
-def test_a_proxy_that_closes_without_an_answer_is_no_listener(tmp_path: Path) -> None:
+def test_request_is_retried_when_a_proxy_closes_without_responding(
+    tmp_path: Path,
+) -> None:
     node = Starting(tmp_path, unheard=2)
     assert node.client.clear(1, "node-faults", "f1") is True
     assert node.asked == 3
 
 
-def test_who_only_looks_does_not_wait(tmp_path: Path) -> None:
+def test_listing_faults_does_not_wait_for_the_node(tmp_path: Path) -> None:
     node = Starting(tmp_path)
     with pytest.raises(LabError):
         node.client.listed(1, "step")

@@ -98,7 +98,7 @@ def test_unused_acls_are_dropped_and_used_ones_stay() -> None:
         assert tree.acls.entries(tree.nodes["/kept"].acl) == READ_ONLY
 
 
-def test_a_change_in_flight_keeps_an_acl_that_is_dropped_meanwhile() -> None:
+def test_pending_change_keeps_an_acl_evicted_from_the_cache() -> None:
     leader = Leader()
     writable = (ACL(3, Id("world", "anyone")),)
     leader.create("/old", acl=writable)

@@ -29,7 +29,7 @@ def found(name: str, text: str) -> list[str]:
     ]
 
 
-def test_a_lab_is_no_room_and_a_quorum_no_arbiter() -> None:
+def test_no_discouraged_chinese_term_is_used() -> None:
     tops = [ROOT / name for name in READ]
     files = [path for top in tops for path in (top, *top.rglob("*")) if path.is_file()]
     texts = {path: path.read_text("utf-8") for path in files if path.suffix in SUFFIXES}
@@ -37,7 +37,7 @@ def test_a_lab_is_no_room_and_a_quorum_no_arbiter() -> None:
     assert not [one for path, text in texts.items() for one in found(str(path), text)]
 
 
-def test_a_word_is_found_with_its_place() -> None:
+def test_discouraged_term_is_reported_with_file_and_line() -> None:
     assert found("page.yaml", "en: end\nzh: 结束实验室\n") == [
         "page.yaml:2: 实验室 → 实验"
     ]

@@ -19,7 +19,7 @@ def write(folder: Path, text: str, myid: str | None = "1\n") -> str:
     return str(path)
 
 
-def test_the_articles_own_file_is_read_with_its_java_escapes(
+def test_sample_config_with_java_escapes_is_read(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     article = Path("conf/zoo_sample2.cfg").resolve()
@@ -97,7 +97,7 @@ def test_the_articles_own_file_is_read_with_its_java_escapes(
         (BASE + "dataDir=DATA\nclientPort=99999\n", "1", ":6: clientPort 99999 is out"),
     ],
 )
-def test_a_wrong_file_ends_with_one_line_that_names_the_place(
+def test_invalid_config_gives_a_one_line_error_with_its_path(
     tmp_path: Path, text: str, myid: str | None, complaint: str
 ) -> None:
     with pytest.raises(ConfigError) as caught:
@@ -122,7 +122,7 @@ def test_the_member_list_is_the_text_that_zookeeper_sends(tmp_path: Path) -> Non
     )
 
 
-def test_an_observer_line_and_a_client_address_in_the_server_line(
+def test_ipv6_observer_line_with_a_client_address_is_parsed(
     tmp_path: Path,
 ) -> None:
     text = SERVERS + "server.4=[::1]:2884:3884:observer;[::1]:2184\n"
@@ -138,7 +138,7 @@ def test_unknown_keys_are_kept_as_zookeepers_properties(tmp_path: Path) -> None:
     assert config.role == "standalone"
 
 
-def test_two_servers_draw_the_warning_that_nothing_is_gained(tmp_path: Path) -> None:
+def test_two_servers_trigger_a_no_fault_tolerance_warning(tmp_path: Path) -> None:
     two = "".join(SERVERS.splitlines(keepends=True)[:2])
     config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + two))
     assert config.warnings == (
@@ -160,7 +160,7 @@ def test_a_file_in_utf_16_is_refused(tmp_path: Path) -> None:
         load_config(str(path))
 
 
-def test_a_myid_that_powershell_wrote_is_there_and_no_number(tmp_path: Path) -> None:
+def test_utf_16_myid_is_reported_as_not_a_number(tmp_path: Path) -> None:
     path = write(tmp_path, BASE + "dataDir=DATA\n" + SERVERS)
     (tmp_path / "myid").write_bytes("1\r\n".encode("utf-16"))
     with pytest.raises(ConfigError, match="myid:1: serverid .* is not a number"):

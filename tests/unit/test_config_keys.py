@@ -43,7 +43,7 @@ def written(tmp_path: Path):
     "key",
     [k for k in KEYS.values() if k.fate in (IGNORED, JVM_ONLY) and k.name != RULES],
 )
-def test_what_has_no_effect_is_named_in_a_warning(written: Write, key: Key):
+def test_key_without_effect_produces_a_warning(written: Write, key: Key):
     name = key.name.replace(".*", ".some")
     flipped = {"true": "false", "false": "true"}.get(key.default, "13")
     path = written(f"{name}={flipped}")
@@ -79,15 +79,13 @@ def test_a_secure_client_port_in_a_server_line_is_obeyed(written: Write):
         (";2184", "secureClientPort is 2190, but server.2 says 2184"),
     ],
 )
-def test_two_ports_for_the_same_clients_are_refused(
-    written: Write, line: str, said: str
-):
+def test_conflicting_client_ports_are_rejected(written: Write, line: str, said: str):
     servers = SERVERS.replace("3882", f"3882;{line}")
     with pytest.raises(ConfigError, match=said):
         secure_endpoint(load_config(written("secureClientPort=2190", servers=servers)))
 
 
-def test_a_client_address_may_stand_in_our_line_too(written: Write):
+def test_client_address_is_read_from_the_own_server_line(written: Write):
     servers = SERVERS.replace("3882", "3882;127.0.0.1:2181")
     config = load_config(written(servers=servers))
     assert (config.client_host, config.client_port) == ("127.0.0.1", 2181)
@@ -102,7 +100,7 @@ def test_a_client_address_may_stand_in_our_line_too(written: Write):
         ("127.0.0.1", "127.0.0.1", False),
     ],
 )
-def test_two_names_of_a_client_address_may_be_one(
+def test_equivalent_client_addresses_are_accepted(
     written: Write, host: str, line: str, warned: bool
 ):
     servers = SERVERS.replace("3882", f"3882;{line}:2181")
@@ -112,19 +110,19 @@ def test_two_names_of_a_client_address_may_be_one(
     assert len(named) == warned
 
 
-def test_two_client_addresses_are_refused(written: Write):
+def test_conflicting_client_addresses_are_rejected(written: Write):
     servers = SERVERS.replace("3882", "3882;10.0.0.1:2181")
     with pytest.raises(ConfigError, match=r"10\.0\.0\.2:2181 in clientPort"):
         load_config(written("clientPortAddress=10.0.0.2", servers=servers))
 
 
-def test_a_line_that_a_later_one_replaces_is_named(written: Write):
+def test_overridden_line_produces_a_warning(written: Write):
     path = written("server.3=127.0.0.1:2884:3884", "tickTime=2000")
     said = "server.3 is ignored here: line 10 sets it"
     assert load_config(path).warnings == (f"{path}:6: {said}",)
 
 
-def test_no_key_counts_with_the_prefix_of_javas_command_line(written: Write):
+def test_key_with_the_zookeeper_prefix_is_ignored_with_a_warning(written: Write):
     names = ("server.4", "peerType", "skipACL", "snapCount", "superUser.2")
     path = written(*(f"zookeeper.{name}=yes" for name in names), "zookeeper.nio.x=1")
     config = load_config(path)
@@ -141,13 +139,13 @@ def test_no_key_counts_with_the_prefix_of_javas_command_line(written: Write):
 @pytest.mark.parametrize(
     "name", ["enforce.auth.enabled", "sslQuorum", "quorum.auth.enableSasl"]
 )
-def test_a_lock_that_would_stay_open_is_refused(written: Write, name: str):
+def test_security_key_with_the_zookeeper_prefix_is_rejected(written: Write, name: str):
     with pytest.raises(ConfigError, match=f"cfg:6: .*did you mean {name}\\?"):
         load_config(written(f"zookeeper.{name}=true"))
     assert load_config(written(f"zookeeper.{name}=false")).warnings
 
 
-def test_the_members_may_stand_in_a_dynamic_file(written: Write, tmp_path: Path):
+def test_members_are_read_from_a_dynamic_file(written: Write, tmp_path: Path):
     dynamic = tmp_path / "zoo.cfg.dynamic"
     dynamic.write_text(SERVERS.replace("3883", "3883:observer;2183"))
     config = load_config(written(f"dynamicConfigFile={dynamic}", servers=""))
@@ -169,7 +167,7 @@ def test_the_members_may_stand_in_a_dynamic_file(written: Write, tmp_path: Path)
         (f"{SERVERS}group.1=1:2\n", "", "dynamic:4: Server 3 is not in a group"),
     ],
 )
-def test_a_dynamic_file_that_is_wrong_is_blamed(
+def test_invalid_dynamic_file_is_reported(
     written: Write, tmp_path: Path, dynamic: str | None, static: str, complaint: str
 ):
     path = tmp_path / "dynamic"

@@ -24,16 +24,16 @@ def record(event: object) -> Record:
     return Record("1.b.7", "lab", 1, "b", 7, 1.5, ("m:a>b#1",), "node/x.py:3", event)
 
 
-def test_what_is_encoded_decodes_to_the_same() -> None:
+def test_event_round_trips_through_encoding() -> None:
     assert decode(encode(record(VOTE))) == record(VOTE)
 
 
-def test_fault_events_are_of_the_same_language() -> None:
+def test_fault_event_round_trips_through_encoding() -> None:
     lost = record(MessageLost("f1>3", 3, "COMMIT"))
     assert decode(encode(lost)) == lost
 
 
-def test_an_unknown_event_and_an_unknown_version_are_passed_over() -> None:
+def test_unknown_event_or_version_decodes_to_none() -> None:
     document = json.loads(encode(record(VOTE)))
     assert decode(json.dumps({**document, "event": "Newfangled"})) is None
     assert decode(json.dumps({**document, "v": 99})) is None
@@ -79,7 +79,7 @@ def test_a_line_that_was_recorded_under_version_1_decodes(
     assert decode(line) == record(event)
 
 
-def test_every_old_name_leads_to_an_event_of_today() -> None:
+def test_every_old_event_name_maps_to_a_current_event() -> None:
     for name, fields in events.OLD_NAMES.values():
         assert set(fields.values()) <= set(events.EVENTS[name]._fields)
 
@@ -90,10 +90,10 @@ def test_a_field_that_this_version_does_not_know_is_dropped() -> None:
 
 
 @given(st.text())
-def test_any_line_is_an_event_or_nothing(line: str) -> None:
+def test_garbage_line_decodes_to_none(line: str) -> None:
     assert decode(line) is None
 
 
-def test_no_field_hides_what_tuples_can_do() -> None:
+def test_event_fields_do_not_shadow_tuple_methods() -> None:
     for kind in events.EVENTS.values():
         assert not set(kind._fields) & {"count", "index"}, kind

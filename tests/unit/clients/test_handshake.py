@@ -33,7 +33,7 @@ from tests.unit.clients.standalone import (
 @pytest.mark.parametrize(
     ("wanted", "given"), [(10_000, 10_000), (1, 4000), (10**9, 40_000), (-5, 4000)]
 )
-def test_the_time_out_is_clamped(wanted: int, given: int) -> None:
+def test_session_timeout_is_clamped(wanted: int, given: int) -> None:
     here = Standalone()
     conn = here.connect(timeout_ms=wanted)
 
@@ -43,13 +43,15 @@ def test_the_time_out_is_clamped(wanted: int, given: int) -> None:
 
 
 @pytest.mark.parametrize(("flag", "size"), [(False, 37), (None, 36)])
-def test_only_who_sends_the_flag_gets_one(flag: bool | None, size: int) -> None:
+def test_connect_response_has_the_read_only_flag_only_if_the_request_did(
+    flag: bool | None, size: int
+) -> None:
     conn = Standalone().connect(read_only=flag)
 
     assert len(take(conn)[0]) == 4 + size
 
 
-def test_a_hello_is_read_when_its_last_byte_has_come() -> None:
+def test_connect_request_is_parsed_only_when_complete() -> None:
     here, greeting = Standalone(), hello(read_only=False)
     conn = here.service.connect("127.0.0.1:5000", 0)
     assert conn is not None
@@ -61,7 +63,7 @@ def test_a_hello_is_read_when_its_last_byte_has_come() -> None:
     assert len(take(conn)[0]) == 4 + 37, "the last byte was its flag"
 
 
-def test_sessions_are_counted_from_the_servers_number_and_the_clock() -> None:
+def test_session_ids_are_sequential_and_contain_the_server_id() -> None:
     here = Standalone()
     first, second = here.connect(), here.connect()
 
@@ -72,7 +74,7 @@ def test_sessions_are_counted_from_the_servers_number_and_the_clock() -> None:
     )
 
 
-def test_who_saw_the_future_is_sent_away_without_a_word() -> None:
+def test_client_with_a_newer_zxid_is_disconnected_without_a_response() -> None:
     here = Standalone()
     conn = here.connect(last_zxid_seen=5)
 
@@ -81,7 +83,7 @@ def test_who_saw_the_future_is_sent_away_without_a_word() -> None:
     assert here.service.notes == [SessionRefused(0, "127.0.0.1:5000", "saw-newer-zxid")]
 
 
-def test_a_wrong_password_gets_zeros_and_the_connection_ends() -> None:
+def test_wrong_password_gets_an_empty_response_and_is_disconnected() -> None:
     here = Standalone()
     conn = here.connect(session=77, password=b"x" * 16)
 
@@ -91,7 +93,7 @@ def test_a_wrong_password_gets_zeros_and_the_connection_ends() -> None:
     assert here.service.notes == [SessionRefused(77, "127.0.0.1:5000", "bad-password")]
 
 
-def test_a_wrong_password_leaves_the_session_alone() -> None:
+def test_wrong_password_does_not_affect_the_session_owner() -> None:
     here = Standalone()
     owner = here.connect()
     stranger = here.connect(session=owner.session, password=b"x" * 16)
@@ -105,7 +107,7 @@ def test_a_wrong_password_leaves_the_session_alone() -> None:
     assert heads(owner) == [(3, 1, 0)]
 
 
-def test_a_session_comes_back_when_the_leader_says_so() -> None:
+def test_session_resumes_after_the_leader_revalidates_it() -> None:
     here = Standalone()
     conn = here.connect(session=77, password=password_of(77), timeout_ms=5000)
     assert here.service.revalidations == [(77, 5000)]
@@ -131,7 +133,7 @@ def test_multi_that_a_java_leader_refuses_as_moved_closes_the_connection() -> No
     assert take(conn) == []
 
 
-def test_the_answer_for_an_earlier_connection_opens_no_later_one():
+def test_stale_revalidation_does_not_open_a_newer_connection():
     here = Standalone()
     here.connect(session=77, password=password_of(77))
     later = here.connect(session=77, password=password_of(77))
@@ -142,7 +144,7 @@ def test_the_answer_for_an_earlier_connection_opens_no_later_one():
     assert greeted(later)[0] == 77
 
 
-def test_no_answer_is_awaited_from_a_leader_that_is_gone():
+def test_pending_revalidations_are_dropped_when_the_service_restarts():
     here = Standalone()
     here.connect(session=77, password=password_of(77))
     here.service.stop()
@@ -153,7 +155,7 @@ def test_no_answer_is_awaited_from_a_leader_that_is_gone():
     assert greeted(later)[0] == 77
 
 
-def test_an_expired_session_gets_zeros_and_the_connection_ends() -> None:
+def test_expired_session_gets_timeout_zero_and_is_disconnected() -> None:
     here = Standalone()
     conn = here.connect(session=77, password=password_of(77))
 
@@ -164,7 +166,7 @@ def test_an_expired_session_gets_zeros_and_the_connection_ends() -> None:
     assert here.service.notes == [SessionRefused(77, "127.0.0.1:5000", "expired")]
 
 
-def test_a_session_that_comes_back_closes_its_other_connection() -> None:
+def test_resuming_a_session_closes_its_old_connection() -> None:
     here = Standalone()
     old = here.connect()
     new = here.connect(session=old.session, password=password_of(old.session))
@@ -176,7 +178,7 @@ def test_a_session_that_comes_back_closes_its_other_connection() -> None:
     assert not any(isinstance(note, ClientLost) for note in here.service.notes)
 
 
-def test_requests_that_come_before_the_welcome_wait_for_it() -> None:
+def test_requests_sent_during_the_handshake_wait_for_it_to_finish() -> None:
     here = Standalone()
     conn = here.service.connect("127.0.0.1:1", 0)
     assert conn is not None
@@ -191,7 +193,7 @@ def test_requests_that_come_before_the_welcome_wait_for_it() -> None:
     assert heads(conn) == [(Xid.PING, 1, 0)]  # whatever the client called it
 
 
-def test_no_host_gets_more_connections_than_allowed() -> None:
+def test_connections_per_host_are_limited() -> None:
     here = Standalone(SETTINGS._replace(max_client_cnxns=2))
     conns = [here.service.connect("10.0.0.1:1", 0) for _ in range(3)]
 
@@ -202,7 +204,7 @@ def test_no_host_gets_more_connections_than_allowed() -> None:
     assert here.service.connect("10.0.0.1:2", 0) is not None
 
 
-def test_who_connects_is_not_compared_with_all_others() -> None:
+def test_per_host_limit_check_does_not_scan_all_connections() -> None:
     class Many(dict[Connection, None]):
         def __iter__(self) -> NoReturn:
             raise AssertionError("with ten thousand clients this takes milliseconds")
@@ -215,13 +217,13 @@ def test_who_connects_is_not_compared_with_all_others() -> None:
 
 
 @pytest.mark.parametrize("said", [0, -1])
-def test_no_number_of_connections_is_no_limit(said: int) -> None:
+def test_non_positive_max_client_cnxns_means_no_limit(said: int) -> None:
     config = read_config("zoo.cfg", f"dataDir=data\nmaxClientCnxns={said}\n")
     here = Standalone(client_settings(config))
     assert here.service.connect("10.0.0.1:1", 0) is not None
 
 
-def test_there_are_no_more_connections_than_allowed() -> None:
+def test_total_connections_are_limited() -> None:
     here = Standalone(SETTINGS._replace(max_cnxns=2))
     conns = [here.service.connect(f"10.0.0.{host}:1", 0) for host in range(3)]
 
@@ -229,7 +231,7 @@ def test_there_are_no_more_connections_than_allowed() -> None:
 
 
 @pytest.mark.parametrize("leading", [True, False])
-def test_a_leader_may_leave_all_clients_to_others(leading: bool) -> None:
+def test_leader_rejects_clients_when_leader_serves_is_off(leading: bool) -> None:
     here = Standalone(SETTINGS._replace(leader_serves=False))
     here.service.start(leading=leading)
     conn = here.service.connect("10.0.0.1:1", 0)
@@ -240,7 +242,7 @@ def test_a_leader_may_leave_all_clients_to_others(leading: bool) -> None:
     assert here.service.serving
 
 
-def test_who_opens_no_session_in_time_is_closed() -> None:
+def test_connection_without_a_handshake_times_out() -> None:
     here = Standalone()
     conn, guest = here.connect(), here.service.connect("h:1", 0)
     assert guest is not None
@@ -253,7 +255,7 @@ def test_who_opens_no_session_in_time_is_closed() -> None:
 
 
 @pytest.mark.parametrize("word", sorted(FOUR_LETTER_WORDS))
-def test_four_letters_are_left_to_the_shell(word: bytes) -> None:
+def test_four_letter_word_is_passed_to_the_io_layer(word: bytes) -> None:
     here = Standalone()
     conn = here.service.connect("h:1", 0)
     assert conn is not None
@@ -266,7 +268,7 @@ def test_four_letters_are_left_to_the_shell(word: bytes) -> None:
     assert conn in here.service.dirty
 
 
-def test_a_trace_mask_comes_behind_its_word() -> None:
+def test_stmk_command_reads_its_trace_mask() -> None:
     here = Standalone()
     conn = here.service.connect("h:1", 0)
     assert conn is not None
@@ -274,7 +276,7 @@ def test_a_trace_mask_comes_behind_its_word() -> None:
     assert (conn.command, conn.argument) == ("stmk", 290)
 
 
-def test_who_does_not_serve_answers_four_letters_only() -> None:
+def test_non_serving_server_accepts_only_four_letter_words() -> None:
     here = Standalone()
     here.service.stop()
     conn, guest = here.service.connect("h:1", 0), here.service.connect("h:2", 0)

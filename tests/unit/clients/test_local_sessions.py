@@ -37,7 +37,7 @@ def errs(conn: Connection) -> list[tuple[int, int]]:
     return [(xid, err) for xid, _, err in heads(conn)]
 
 
-def test_a_session_begins_without_a_transaction() -> None:
+def test_local_session_opens_without_a_transaction() -> None:
     here, conn = local()
 
     assert conn.state == OPEN
@@ -47,7 +47,7 @@ def test_a_session_begins_without_a_transaction() -> None:
     assert here.service.touched() == {}, "the leader need not hear of it"
 
 
-def test_it_reads_and_writes_like_any_other() -> None:
+def test_local_session_can_read_and_write() -> None:
     here, conn = local()
     here.ask(conn, Op.CREATE, create("/a"), xid=1)
     here.ask(conn, Op.SET_DATA, set_data("/a", b"x"), xid=2)
@@ -55,7 +55,7 @@ def test_it_reads_and_writes_like_any_other() -> None:
     assert errs(conn) == [(1, 0), (2, 0), (3, 0)]
 
 
-def test_without_upgrading_it_makes_no_ephemeral() -> None:
+def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
     here, conn = local()
     here.ask(conn, Op.CREATE, create("/e", flags=1), xid=1)
     member = (Op.CREATE, CreateRequest("/e", b"", OPEN_ACL, 3))
@@ -65,7 +65,7 @@ def test_without_upgrading_it_makes_no_ephemeral() -> None:
     assert not conn.closing
 
 
-def test_a_refusal_waits_for_the_writes_before_it() -> None:
+def test_ephemeral_rejection_is_ordered_after_earlier_writes() -> None:
     here, conn = local()
     frames = [(1, Op.CREATE, create("/a")), (2, Op.CREATE, create("/e", flags=1))]
     for frame in frames:
@@ -75,7 +75,7 @@ def test_a_refusal_waits_for_the_writes_before_it() -> None:
     assert errs(conn) == [(1, 0), (2, Err.EPHEMERAL_ON_LOCAL_SESSION)]
 
 
-def test_its_first_ephemeral_makes_it_everybodys() -> None:
+def test_first_ephemeral_upgrades_the_session_to_global() -> None:
     here, conn = local(UPGRADING)
     here.service.feed(conn, asked(1, Op.CREATE, create("/e", flags=1)), 0)
     here.service.feed(conn, asked(2, Op.CREATE, create("/f", flags=1)), 0)
@@ -95,7 +95,7 @@ def test_its_first_ephemeral_makes_it_everybodys() -> None:
     assert here.tree.sessions == {}
 
 
-def test_it_comes_back_to_its_server_and_is_unknown_to_the_leader() -> None:
+def test_local_session_resumes_although_the_leader_does_not_know_it() -> None:
     here, conn = local()
     own = {"session": conn.session, "password": password_of(conn.session)}
     here.service.disconnect(conn)
@@ -105,7 +105,7 @@ def test_it_comes_back_to_its_server_and_is_unknown_to_the_leader() -> None:
     assert here.tracker.touch(conn.session, 10_000, 0) is False
 
 
-def test_its_end_is_no_transaction_and_comes_behind_its_writes() -> None:
+def test_local_session_closes_after_its_writes_without_a_transaction() -> None:
     here, conn = local()
     here.service.feed(conn, asked(1, Op.CREATE, create("/a")), 0)
     here.service.feed(conn, asked(2, Op.CLOSE_SESSION, b""), 0)
@@ -120,7 +120,7 @@ def asked(xid: int, op: int, body: bytes) -> bytes:
     return request(xid, op, body)
 
 
-def test_the_leader_takes_a_stranger_at_its_word_but_gives_it_no_ephemeral() -> None:
+def test_tracker_accepts_a_local_session_except_where_global_is_required() -> None:
     tracker = SessionTracker(2000, may_be_local=lambda session, _: session == 7)
     owner = object()
     assert tracker.check(7, owner) == Err.OK
@@ -133,7 +133,7 @@ def test_the_leader_takes_a_stranger_at_its_word_but_gives_it_no_ephemeral() -> 
 
 
 @pytest.mark.parametrize("sid", [0, 1, 127, 128, 254, 255])
-def test_an_id_says_which_server_made_it(sid: int) -> None:
+def test_session_id_contains_the_server_id(sid: int) -> None:
     assert server_of(make_session_id(sid, 0x123456789AB)) == sid
 
 
@@ -152,5 +152,7 @@ def test_an_id_says_which_server_made_it(sid: int) -> None:
         (Op.MULTI, multi((Op.CREATE, CreateRequest("/a", b"", OPEN_ACL, 1))), True),
     ],
 )
-def test_what_makes_an_ephemeral(op: int, body: bytes, makes: bool) -> None:
+def test_requests_that_create_ephemerals_are_detected(
+    op: int, body: bytes, makes: bool
+) -> None:
     assert makes_ephemeral(op, body) is makes

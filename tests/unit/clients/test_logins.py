@@ -58,7 +58,7 @@ def _chance(monkeypatch: pytest.MonkeyPatch) -> None:
     )
 
 
-def test_who_knows_the_password_is_known_by_its_name() -> None:
+def test_successful_sasl_login_adds_the_user_id() -> None:
     login = Login(users=USERS)
     assert login.log_in("ada", "secret") == ([0, 0], b"")
     assert login.conn.ids == (IP, Id("sasl", "ada"))
@@ -70,7 +70,9 @@ def test_who_knows_the_password_is_known_by_its_name() -> None:
     ("user", "password", "why"),
     [("ada", "guess", "wrong-password"), ("eve", "secret", "unknown-user")],
 )
-def test_a_wrong_login_ends_the_connection(user: str, password: str, why: str) -> None:
+def test_failed_sasl_login_closes_the_connection(
+    user: str, password: str, why: str
+) -> None:
     login = Login(users=USERS)
     assert login.log_in(user, password) == ([0, Err.AUTH_FAILED], None)
     assert login.conn.closing
@@ -81,7 +83,7 @@ def test_a_wrong_login_ends_the_connection(user: str, password: str, why: str) -
     assert login.notes == [refused]
 
 
-def test_a_wrong_login_goes_on_as_nobody_if_zoo_cfg_says_so() -> None:
+def test_failed_login_continues_anonymously_if_configured() -> None:
     login = Login(users=USERS, keeps_refused=True)
     assert login.log_in("ada", "guess") == ([0, 0], None)
     assert login.errors(Op.EXISTS, ROOT) == [0]
@@ -90,14 +92,14 @@ def test_a_wrong_login_goes_on_as_nobody_if_zoo_cfg_says_so() -> None:
     assert login.conn.closing
 
 
-def test_without_users_every_step_of_a_login_is_empty() -> None:
+def test_sasl_returns_a_null_token_when_no_users_are_configured() -> None:
     login = Login()
     login.ask(login.conn, Op.SASL, buffer_bytes(b""))
     assert take(login.conn)[0][-8:] == b"\0\0\0\0" + buffer_bytes(None)
     assert login.errors(Op.EXISTS, ROOT) == [0]
 
 
-def test_who_must_log_in_is_answered_nothing_before() -> None:
+def test_enforced_auth_rejects_requests_before_login() -> None:
     for op, body in ((Op.EXISTS, ROOT), (Op.PING, b""), (Op.CLOSE_SESSION, b"")):
         login = Login(users=USERS, enforced=frozenset(["sasl"]))
         assert login.errors(op, body) == [Err.LOGIN_REQUIRED]
@@ -115,7 +117,7 @@ def test_one_of_the_enforced_schemes_is_enough() -> None:
     assert login.errors(Op.EXISTS, ROOT) == [0]
 
 
-def test_who_looks_for_another_ensemble_is_hung_up_on_without_a_word() -> None:
+def test_wrong_ensemble_name_closes_the_connection() -> None:
     login = Login(ensembles=frozenset(["one", "two"]))
     for name in (b"one", b""):
         assert login.errors(Op.AUTH, pack(AuthPacket(0, "ensemble", name))) == [0]
@@ -125,14 +127,14 @@ def test_who_looks_for_another_ensemble_is_hung_up_on_without_a_word() -> None:
 
 
 @pytest.mark.parametrize("scheme", ["digest", "sasl", "ensemble"])
-def test_a_scheme_that_is_not_in_use_proves_nothing(scheme: str) -> None:
+def test_disabled_auth_scheme_fails(scheme: str) -> None:
     login = Login(AclRules(frozenset(("ip", "world"))))
     packet = pack(AuthPacket(0, scheme, b"x:y"))
     assert login.errors(Op.AUTH, packet) == [Err.AUTH_FAILED]
     assert login.conn.closing
 
 
-def test_bytes_that_are_no_request_end_the_connection() -> None:
+def test_malformed_auth_or_sasl_request_closes_the_connection() -> None:
     for op, body in ((Op.AUTH, b"\0"), (Op.SASL, b"\0"), (Op.SASL, buffer_bytes(None))):
         login = Login(users=USERS)
         conn: Connection = login.conn

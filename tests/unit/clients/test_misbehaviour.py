@@ -22,7 +22,7 @@ from tests.unit.clients.standalone import (
 
 
 @pytest.mark.parametrize("op", [0, 77, -10, -1, -1001, -1002])
-def test_an_unknown_request_is_answered_and_hung_up(op: int) -> None:
+def test_unknown_opcode_gets_unimplemented_and_closes_the_connection(op: int) -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -33,7 +33,7 @@ def test_an_unknown_request_is_answered_and_hung_up(op: int) -> None:
 
 
 @pytest.mark.parametrize("op", [3, 4, 8, 12, 6, 22, 101, 105, 106, 17, 18, 103, 104])
-def test_a_body_that_does_not_parse_is_an_error_and_no_more(op: int) -> None:
+def test_malformed_body_gets_a_marshalling_error_and_stays_connected(op: int) -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -43,7 +43,7 @@ def test_a_body_that_does_not_parse_is_an_error_and_no_more(op: int) -> None:
     assert not conn.closing
 
 
-def test_a_sync_that_does_not_parse_is_an_error_and_no_more() -> None:
+def test_malformed_sync_gets_a_marshalling_error() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -53,7 +53,7 @@ def test_a_sync_that_does_not_parse_is_an_error_and_no_more() -> None:
 
 
 @pytest.mark.parametrize("length", [-1, 0, 7, BUFFER_MAX + 1, 0x7FFFFFFF])
-def test_a_length_that_cannot_be_closes_that_connection_only(length: int) -> None:
+def test_invalid_frame_length_closes_only_that_connection(length: int) -> None:
     here = Standalone()
     conn, other = here.connect(), here.connect()
     here.service.feed(conn, INT.pack(length), 0)
@@ -112,14 +112,14 @@ def play(pieces: list[bytes]) -> bytes:
 
 
 @given(st.integers(1, len(SCRIPT)))
-def test_pieces_of_any_size_give_the_same_answers(size: int) -> None:
+def test_replies_do_not_depend_on_how_the_input_is_split(size: int) -> None:
     pieces = [SCRIPT[at : at + size] for at in range(0, len(SCRIPT), size)]
 
     assert play(pieces) == play([SCRIPT])
 
 
 @given(st.lists(st.binary(max_size=60), max_size=5))
-def test_no_bytes_break_the_server(chunks: list[bytes]) -> None:
+def test_random_bytes_do_not_affect_other_clients(chunks: list[bytes]) -> None:
     here = Standalone()
     conn, other = here.connect(), here.connect()
     for chunk in chunks:
@@ -132,7 +132,7 @@ def test_no_bytes_break_the_server(chunks: list[bytes]) -> None:
 
 
 @given(st.integers(-12, 110), st.binary(max_size=60))
-def test_no_request_breaks_the_server(op: int, body: bytes) -> None:
+def test_arbitrary_request_is_answered_or_disconnected(op: int, body: bytes) -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)

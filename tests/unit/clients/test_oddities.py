@@ -11,7 +11,9 @@ from tests.unit.clients.standalone import Standalone, heads, request, take
 
 
 @pytest.mark.parametrize("body", [b"", INT.pack(3_600_000)])
-def test_a_session_is_opened_by_the_handshake_alone(body: bytes) -> None:
+def test_create_session_request_after_the_handshake_is_unimplemented(
+    body: bytes,
+) -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -22,14 +24,14 @@ def test_a_session_is_opened_by_the_handshake_alone(body: bytes) -> None:
     assert here.tree.sessions == before, "its time-out is what it was"
 
 
-def test_deleting_a_container_has_no_place_in_a_multi() -> None:
+def test_delete_container_in_a_multi_is_rejected() -> None:
     leader = Leader()
     leader.ask(Op.CREATE_CONTAINER, CreateRequest("/box", b"", OPEN, 4))
     body = multi((Op.DELETE_CONTAINER, CreateRequest("/box", b"", OPEN, 4)))
     assert err_of(leader.ask(Op.MULTI, body)) == Err.MARSHALLING
 
 
-def test_a_client_that_deletes_a_container_takes_a_zxid_and_its_turn() -> None:
+def test_rejected_delete_container_uses_a_zxid_and_keeps_reply_order() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -44,7 +46,7 @@ def test_a_client_that_deletes_a_container_takes_a_zxid_and_its_turn() -> None:
     assert heads(conn) == [(1, 2, 0), (2, 3, Err.BAD_ARGUMENTS), (3, 3, 0)]
 
 
-def test_nothing_behind_the_end_of_a_session_is_answered() -> None:
+def test_requests_after_close_session_are_ignored() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -64,7 +66,7 @@ def test_nothing_behind_the_end_of_a_session_is_answered() -> None:
     assert here.service.outstanding == 0
 
 
-def test_who_one_is_counts_at_once_before_a_write_that_waits() -> None:
+def test_auth_is_answered_ahead_of_a_pending_write() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -84,7 +86,7 @@ def test_who_one_is_counts_at_once_before_a_write_that_waits() -> None:
     ("scheme", "auth"),
     [("world", b"anyone"), ("sasl", b""), ("", b""), (None, None), ("digest", None)],
 )
-def test_who_proves_nothing_is_told_so_and_hung_up(
+def test_invalid_auth_gets_auth_failed_and_is_disconnected(
     scheme: str | None, auth: bytes | None
 ) -> None:
     here = Standalone()
@@ -100,7 +102,7 @@ def test_who_proves_nothing_is_told_so_and_hung_up(
     assert conn.closing
 
 
-def test_an_auth_that_does_not_parse_is_hung_up_without_a_word() -> None:
+def test_malformed_auth_is_disconnected_without_a_reply() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)

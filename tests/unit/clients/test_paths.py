@@ -8,7 +8,7 @@ from node.clients.paths import is_valid
 @pytest.mark.parametrize(
     "path", ["/", "/a", "/a/b", "/..a", "/a.", "/a/b.c", "/日本語"]
 )
-def test_ordinary_paths(path: str) -> None:
+def test_valid_paths_are_accepted(path: str) -> None:
     assert is_valid(path)
 
 
@@ -37,5 +37,5 @@ def test_ordinary_paths(path: str) -> None:
         "/\U0001f600",
     ],
 )
-def test_odd_paths(path: str) -> None:
+def test_invalid_paths_are_rejected(path: str) -> None:
     assert not is_valid(path)

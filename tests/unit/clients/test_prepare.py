@@ -38,7 +38,7 @@ from tests.unit.clients.preparing import (
 )
 
 
-def test_what_is_on_its_way_counts_as_done() -> None:
+def test_requests_are_validated_against_uncommitted_changes() -> None:
     leader = Leader()
 
     assert err_of(leader.create("/a")) == 0
@@ -51,7 +51,7 @@ def test_what_is_on_its_way_counts_as_done() -> None:
     assert "/a" not in leader.tree.nodes
 
 
-def test_versions_count_on_before_they_are_committed() -> None:
+def test_versions_increase_across_uncommitted_writes() -> None:
     leader = Leader()
     leader.create("/a")
     versions = [
@@ -65,7 +65,7 @@ def test_versions_count_on_before_they_are_committed() -> None:
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/a", b"", 3))) == 0
 
 
-def test_after_the_greatest_version_comes_the_least_and_minus_one_is_skipped() -> None:
+def test_version_wraps_around_and_skips_minus_one() -> None:
     leader = Leader()
     leader.create("/a")
     leader.commit()
@@ -99,7 +99,7 @@ def test_a_set_data_transaction_is_the_requests_bytes_and_the_new_version() -> N
     assert entry[HEADER_BYTES:] == body[:-4] + INT.pack(1)
 
 
-def test_the_forgotten_never_was() -> None:
+def test_forget_discards_uncommitted_changes() -> None:
     leader = Leader()
     leader.create("/a")
     leader.preparer.forget()
@@ -140,7 +140,7 @@ def test_a_committed_change_does_not_hide_a_later_one() -> None:
         ("/e/x", 0, OPEN, Err.NO_CHILDREN_FOR_EPHEMERALS),
     ],
 )
-def test_creations_are_refused_in_this_order(
+def test_invalid_create_returns_the_expected_error(
     path: str, flags: int, acl: tuple[ACL, ...], err: int
 ) -> None:
     leader = Leader()
@@ -163,7 +163,9 @@ def test_creations_are_refused_in_this_order(
         ("/a", 0, Err.NOT_EMPTY),
     ],
 )
-def test_deletions_are_refused_in_this_order(path: str, version: int, err: int) -> None:
+def test_invalid_delete_returns_the_expected_error(
+    path: str, version: int, err: int
+) -> None:
     leader = Leader()
     leader.create("/a")
     leader.create("/a/b")
@@ -175,13 +177,13 @@ def test_deletions_are_refused_in_this_order(path: str, version: int, err: int) 
     ("path", "err"),
     [("", -8), ("x", -8), ("/a/", -8), ("/none", -101), ("/zookeeper/config", -102)],
 )
-def test_set_data_is_refused(path: str, err: int) -> None:
+def test_invalid_set_data_returns_the_expected_error(path: str, err: int) -> None:
     leader = Leader()
 
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest(path, b"", -1))) == err
 
 
-def test_permissions_follow_an_acl_that_is_on_its_way() -> None:
+def test_permissions_are_checked_against_an_uncommitted_acl() -> None:
     leader = Leader()
     leader.create("/a", ids=(BOB,), acl=(ACL(31, Id("auth", "")),))
     wanted = SetDataRequest("/a", b"", -1)
@@ -195,14 +197,14 @@ def test_permissions_follow_an_acl_that_is_on_its_way() -> None:
     assert err_of(leader.ask(Op.SET_ACL, SetACLRequest("/a", OPEN, 0))) == -103
 
 
-def test_the_root_has_one_acl_by_both_of_its_names() -> None:
+def test_root_acl_applies_to_creating_a_child() -> None:
     leader = Leader()
     leader.ask(Op.SET_ACL, SetACLRequest("/", READ_ONLY, -1))
 
     assert err_of(leader.create("/x")) == Err.NO_AUTH
 
 
-def test_preparing_numbers_no_acls() -> None:
+def test_preparing_a_request_does_not_add_to_the_acl_cache() -> None:
     leader = Leader()
     before = leader.tree.acls.last_id
     leader.create("/a", acl=READ_ONLY + OPEN)
@@ -210,7 +212,7 @@ def test_preparing_numbers_no_acls() -> None:
     assert leader.tree.acls.last_id == before
 
 
-def test_closing_a_session_names_its_ephemerals_on_their_way_too() -> None:
+def test_close_session_includes_uncommitted_ephemerals() -> None:
     leader = Leader()
     leader.create("/p")
     leader.create("/p/old", 1)
@@ -230,7 +232,7 @@ def test_closing_a_session_names_its_ephemerals_on_their_way_too() -> None:
     assert err_of(leader.ask(Op.DELETE, DeleteRequest("/p", -1), session=7)) == 0
 
 
-def test_sessions_are_checked_before_anything_they_ask() -> None:
+def test_expired_or_moved_session_is_rejected() -> None:
     tracker = SessionTracker(2000)
     leader = Leader(tracker)
     assert err_of(leader.create("/a")) == Err.SESSION_EXPIRED
@@ -255,7 +257,7 @@ def test_sessions_are_checked_before_anything_they_ask() -> None:
         (Op.CREATE_SESSION, b"", Err.MARSHALLING),
     ],
 )
-def test_what_we_do_not_do_is_refused_and_takes_its_zxid(
+def test_unsupported_request_fails_and_consumes_a_zxid(
     op: int, body: bytes, err: int
 ) -> None:
     entry = Leader().ask(op, body)
@@ -268,7 +270,7 @@ def test_what_we_do_not_do_is_refused_and_takes_its_zxid(
     st.sampled_from([1, 2, 5, 7, 13, 14, 15, 16, 19, 21, -10, -11, 99]),
     st.binary(max_size=80),
 )
-def test_any_request_becomes_an_entry_that_can_be_applied(op: int, body: bytes) -> None:
+def test_any_request_produces_an_applicable_transaction(op: int, body: bytes) -> None:
     leader = Leader()
     leader.ask(op, body)
     leader.commit()
@@ -291,7 +293,7 @@ OPERATIONS = st.one_of(
 
 
 @given(st.lists(st.one_of(OPERATIONS, st.lists(OPERATIONS, max_size=4)), max_size=20))
-def test_preparing_ahead_gives_the_entries_of_preparing_one_by_one(
+def test_pipelined_and_sequential_preparation_give_the_same_transactions(
     steps: list[object],
 ) -> None:
     """The overlay is right if it cannot be told from an up-to-date tree."""
@@ -310,7 +312,7 @@ def test_preparing_ahead_gives_the_entries_of_preparing_one_by_one(
     }
 
 
-def test_an_entry_begins_with_who_asked_when_and_its_place() -> None:
+def test_transaction_header_has_session_cxid_zxid_time_and_type() -> None:
     entry = Leader().create("/a")
 
     assert struct.unpack_from(">qiqqi", entry) == (5, 1, 1, 1000, Op.CREATE)

@@ -39,7 +39,7 @@ def test_the_operations_of_a_multi_build_on_each_other() -> None:
     assert "/m" not in leader.tree.nodes
 
 
-def test_a_multi_that_fails_leaves_nothing_behind() -> None:
+def test_failed_multi_is_rolled_back() -> None:
     leader = Leader()
     leader.create("/a")
     entry = leader.ask(
@@ -62,7 +62,7 @@ def test_a_multi_that_fails_leaves_nothing_behind() -> None:
     assert leader.preparer._outstanding._latest == {}
 
 
-def test_a_multi_that_cannot_be_parsed_half_way_leaves_nothing_behind() -> None:
+def test_malformed_multi_is_rolled_back() -> None:
     leader = Leader()
     entry = leader.ask(
         Op.MULTI,
@@ -76,7 +76,7 @@ def test_a_multi_that_cannot_be_parsed_half_way_leaves_nothing_behind() -> None:
     assert err_of(leader.create("/m/x")) == Err.NO_NODE
 
 
-def test_a_multi_that_grows_beyond_what_servers_read_is_refused() -> None:
+def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
     """`auth` in an ACL stands for all that the client is, in every operation."""
     leader = Leader()
     ids = tuple(Id("digest", f"user{n}:" + "x" * 28) for n in range(100))
@@ -92,13 +92,13 @@ def test_a_multi_that_grows_beyond_what_servers_read_is_refused() -> None:
     assert err_of(leader.create("/m0")) == Err.NODE_EXISTS
 
 
-def test_reads_have_no_place_in_a_multi() -> None:
+def test_read_operation_in_a_multi_is_rejected() -> None:
     body = MULTI_HEADER.pack(Op.GET_DATA, False, -1) + MULTI_END
 
     assert err_of(Leader().ask(Op.MULTI, body)) == Err.MARSHALLING
 
 
-def test_a_version_is_checked_only_for_who_may_read() -> None:
+def test_version_check_requires_read_permission() -> None:
     leader = Leader()
     write_only = (ACL(2, Id("world", "anyone")),)
     leader.create("/hidden", acl=write_only)

@@ -29,7 +29,7 @@ def reader() -> tuple[Standalone, Connection]:
     return here, conn
 
 
-def test_a_session_is_opened_without_a_transaction_and_the_client_is_told() -> None:
+def test_read_only_session_opens_without_a_transaction() -> None:
     here = leaderless()
     conn = here.connect(read_only=True)
 
@@ -41,7 +41,7 @@ def test_a_session_is_opened_without_a_transaction_and_the_client_is_told() -> N
 
 
 @pytest.mark.parametrize("flag", [False, None])
-def test_who_does_not_ask_for_read_only_is_sent_away(flag: bool | None) -> None:
+def test_client_without_the_read_only_flag_is_rejected(flag: bool | None) -> None:
     here = leaderless()
     conn = here.connect(read_only=flag)
 
@@ -50,7 +50,7 @@ def test_who_does_not_ask_for_read_only_is_sent_away(flag: bool | None) -> None:
     assert here.service.notes == [SessionRefused(0, conn.address, "not-read-only")]
 
 
-def test_the_sessions_of_the_ensemble_stay_away() -> None:
+def test_global_session_cannot_resume_on_a_read_only_server() -> None:
     here = leaderless()
     (session,) = here.tree.sessions
     conn = here.connect(session=session, password=password_of(session), read_only=True)
@@ -59,7 +59,7 @@ def test_the_sessions_of_the_ensemble_stay_away() -> None:
     assert take(conn) == []
 
 
-def test_an_unknown_session_has_expired_and_our_own_comes_back() -> None:
+def test_unknown_session_expires_and_read_only_session_resumes() -> None:
     here, conn = reader()
     gone = here.connect(session=77, password=password_of(77), read_only=True)
     assert greeted(gone) == (0, 0)
@@ -88,7 +88,7 @@ def test_reads_are_answered_and_everything_else_is_refused() -> None:
     assert not conn.closing
 
 
-def test_a_session_ends_here_alone() -> None:
+def test_read_only_session_closes_locally() -> None:
     here, conn = reader()
     here.service.notes.clear()
     here.ask(conn, Op.CLOSE_SESSION, xid=5)
@@ -116,7 +116,7 @@ def test_a_silent_session_expires() -> None:
     ]
 
 
-def test_with_a_leader_all_of_it_is_over() -> None:
+def test_read_only_sessions_end_when_a_leader_is_available() -> None:
     here, conn = reader()
     here.service.stop()
     assert conn.closing

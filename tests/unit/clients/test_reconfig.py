@@ -94,11 +94,11 @@ def test_version_line_of_a_member_file_is_ignored() -> None:
         {"whole": "server.1=h1:2888:3888;2181"},
     ],
 )
-def test_what_makes_no_sense_is_bad_arguments(asked: dict[str, Any]) -> None:
+def test_invalid_reconfig_returns_bad_arguments(asked: dict[str, Any]) -> None:
     assert err_of(Judging().ask(**asked)) == Err.BAD_ARGUMENTS
 
 
-def test_the_first_reason_to_refuse_is_the_one_that_is_said() -> None:
+def test_reconfig_errors_are_checked_in_priority_order() -> None:
     nonsense = "nonsense"
     off = Judging(dynamic=False)
     assert err_of(off.ask(joining=nonsense)) == Err.RECONFIG_DISABLED

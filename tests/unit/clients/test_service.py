@@ -63,7 +63,7 @@ def test_sessions_do_not_wait_for_each_other() -> None:
     assert heads(quick) == [(1, 2, Err.NO_NODE)]
 
 
-def test_a_reply_bears_the_zxid_of_its_write_and_a_read_that_of_the_tree() -> None:
+def test_write_reply_has_its_own_zxid_and_read_reply_the_latest() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -109,7 +109,7 @@ def test_a_sync_behind_a_write_waits_for_both() -> None:
     assert [xid for xid, _, _ in heads(conn)] == [1, 2]
 
 
-def test_a_sync_of_one_who_left_keeps_its_place_in_the_line() -> None:
+def test_sync_of_a_disconnected_client_keeps_its_queue_position() -> None:
     here = Standalone()
     ann, bob = here.connect(), here.connect()
     take(bob)
@@ -123,7 +123,7 @@ def test_a_sync_of_one_who_left_keeps_its_place_in_the_line() -> None:
     assert len(take(bob)) == 1
 
 
-def test_a_transaction_of_another_session_with_the_same_number_is_not_ours() -> None:
+def test_reply_requires_a_matching_session_and_cxid() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -169,7 +169,7 @@ def test_a_client_with_too_many_requests_in_flight_is_paused_until_half_are_done
 # --- the end of sessions ------------------------------------------------------
 
 
-def test_a_closed_session_is_answered_first_and_then_hung_up() -> None:
+def test_close_session_is_answered_before_disconnecting() -> None:
     here = Standalone()
     conn, other = here.connect(), here.connect()
     here.ask(conn, Op.CREATE, create("/e", flags=1))
@@ -187,7 +187,7 @@ def test_a_closed_session_is_answered_first_and_then_hung_up() -> None:
     assert here.tree.sessions == {other.session: 10_000}
 
 
-def test_an_expired_session_is_hung_up_without_a_word() -> None:
+def test_expired_session_is_disconnected_without_a_reply() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -199,7 +199,7 @@ def test_an_expired_session_is_hung_up_without_a_word() -> None:
     assert take(conn) == []
 
 
-def test_a_moved_session_is_hung_up_and_told_nothing() -> None:
+def test_moved_session_is_disconnected_without_a_reply() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -211,7 +211,7 @@ def test_a_moved_session_is_hung_up_and_told_nothing() -> None:
     assert take(conn) == []
 
 
-def test_a_lost_client_is_noted_and_its_session_lives_on() -> None:
+def test_disconnect_is_reported_once_and_keeps_the_session() -> None:
     here = Standalone()
     conn = here.connect()
     here.service.disconnect(conn)
@@ -223,7 +223,7 @@ def test_a_lost_client_is_noted_and_its_session_lives_on() -> None:
     assert here.service.connections == {}
 
 
-def test_stopping_hangs_up_on_everybody_and_forgets_what_they_asked() -> None:
+def test_stop_closes_all_connections_and_drops_pending_requests() -> None:
     here = Standalone()
     conn = here.connect()
     here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
@@ -243,7 +243,7 @@ def test_stopping_hangs_up_on_everybody_and_forgets_what_they_asked() -> None:
 # --- the books ----------------------------------------------------------------
 
 
-def test_the_books_count_what_came_and_went() -> None:
+def test_packet_counts_and_latency_are_tracked() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/a"), 7)
@@ -274,14 +274,14 @@ def test_each_answer_of_the_leader_completes_one_sync() -> None:
     assert [xid for xid, _, _ in heads(conn)] == [2]
 
 
-def test_the_last_zxid_that_a_client_was_told_is_kept() -> None:
+def test_connection_records_the_last_zxid_sent() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.SYNC, ustring_bytes("/"))
     assert conn.last_zxid == here.zxid > 0
 
 
-def test_what_a_client_that_left_had_asked_for_is_no_longer_outstanding() -> None:
+def test_disconnect_clears_the_outstanding_requests_of_the_client() -> None:
     here = Standalone()
     conn = here.connect()
     here.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)

@@ -44,7 +44,7 @@ def test_an_event_comes_before_the_reply_to_the_write_that_caused_it() -> None:
     assert heads(conn) == [(-1, 2, 0), (4, 2, 0)]
 
 
-def test_only_reads_that_find_the_node_leave_a_watch_except_exists() -> None:
+def test_only_exists_sets_a_watch_on_a_missing_node() -> None:
     here = Standalone()
     conn = here.connect()
     for op in (Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2):
@@ -54,7 +54,7 @@ def test_only_reads_that_find_the_node_leave_a_watch_except_exists() -> None:
     assert here.service.watches.count() == 1
 
 
-def test_events_go_to_those_who_may_read_the_node() -> None:
+def test_watch_events_require_read_permission() -> None:
     here = Standalone()
     bob, ann = here.connect(), here.connect()
     here.ask(bob, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
@@ -69,7 +69,7 @@ def test_events_go_to_those_who_may_read_the_node() -> None:
     assert events(ann) == []
 
 
-def test_watches_die_with_the_connection() -> None:
+def test_watches_are_removed_on_disconnect() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.EXISTS, reading("/a", watch=True))
@@ -78,7 +78,7 @@ def test_watches_die_with_the_connection() -> None:
     assert here.service.watches.count() == 0
 
 
-def test_a_new_connection_is_told_what_the_old_one_missed() -> None:
+def test_set_watches_fires_the_events_missed_while_disconnected() -> None:
     here = Standalone()
     conn = here.connect()
     for path in ("/same", "/changed", "/born", "/kids"):
@@ -108,7 +108,7 @@ def test_a_new_connection_is_told_what_the_old_one_missed() -> None:
     assert here.service.watches.count() == 5
 
 
-def test_what_a_client_has_seen_is_not_missed() -> None:
+def test_set_watches_does_not_fire_for_changes_already_seen() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/kids"))
@@ -148,7 +148,7 @@ def test_a_recursive_watch_follows_a_whole_subtree() -> None:
 # --- who may, and who is who --------------------------------------------------
 
 
-def test_who_am_i_lists_what_was_proved() -> None:
+def test_who_am_i_lists_the_authenticated_ids() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
@@ -175,7 +175,7 @@ def test_authentication_is_answered_at_once_with_zxid_zero() -> None:
     assert heads(conn) == [(-4, 0, 0)]
 
 
-def test_an_unknown_scheme_is_refused_and_hung_up() -> None:
+def test_unknown_auth_scheme_fails_and_disconnects() -> None:
     here = Standalone()
     conn = here.connect()
     take(conn)
@@ -185,7 +185,7 @@ def test_an_unknown_scheme_is_refused_and_hung_up() -> None:
     assert conn.closing
 
 
-def test_the_super_user_may_do_everything() -> None:
+def test_super_user_bypasses_acls() -> None:
     here = Standalone(SETTINGS._replace(auth=AuthSettings(digest_id("root:pw").id)))
     conn = here.connect()
     here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"root:pw")), -4)
@@ -195,7 +195,7 @@ def test_the_super_user_may_do_everything() -> None:
     assert heads(conn) == [(1, 2, 0)]
 
 
-def test_without_read_there_is_nothing_to_see() -> None:
+def test_reads_without_read_permission_get_no_auth() -> None:
     here = Standalone()
     conn = here.connect()
     hidden = (ACL(16, Id("world", "anyone")),)
@@ -209,7 +209,7 @@ def test_without_read_there_is_nothing_to_see() -> None:
     assert heads(conn) == [(1, 2, 0)]
 
 
-def test_the_root_under_its_empty_name_counts_its_other_name_too() -> None:
+def test_descendant_count_of_the_empty_path_includes_the_root_alias() -> None:
     here = Standalone()
     conn = here.connect()
     counts = []

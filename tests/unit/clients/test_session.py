@@ -9,7 +9,7 @@ from node.wire.client import Err
 ANN, BOB = object(), object()
 
 
-def test_the_password_is_what_java_util_random_gives() -> None:
+def test_session_password_matches_java_util_random() -> None:
     expected = "470f1b387533fd95d06152b54872e646"
     assert password_of(0x1000016EB160005).hex() == expected
 
@@ -23,7 +23,7 @@ def test_the_password_is_what_java_util_random_gives() -> None:
         (128, 1, -(1 << 63) + 0x10000),
     ],
 )
-def test_a_session_id_is_the_server_and_the_time(
+def test_session_id_encodes_the_server_id_and_time(
     sid: int, now_ms: int, session: int
 ) -> None:
     assert make_session_id(sid, now_ms) == session
@@ -37,7 +37,7 @@ def test_session_id_never_looks_like_a_ttl_or_container(sid: int, now_ms: int) -
     assert session >> 56 & 0xFF == sid
 
 
-def test_an_end_is_rounded_up_to_the_next_tick() -> None:
+def test_session_expiry_is_rounded_up_to_the_next_tick() -> None:
     tracker = SessionTracker(2000)
     tracker.add(1, 4000, 500)
 
@@ -57,7 +57,7 @@ def test_a_session_expires_once_and_is_closing_until_it_is_removed() -> None:
     assert len(tracker) == 0
 
 
-def test_touching_moves_the_end() -> None:
+def test_touch_extends_the_session() -> None:
     tracker = SessionTracker(2000)
     tracker.add(1, 4000, 0)
     tracker.add(2, 4000, 0)
@@ -67,11 +67,11 @@ def test_touching_moves_the_end() -> None:
     assert tracker.expired(10_000, 9) == [1]
 
 
-def test_a_session_nobody_knows_cannot_be_touched() -> None:
+def test_unknown_session_cannot_be_touched() -> None:
     assert not SessionTracker(2000).touch(9, 4000, 0)
 
 
-def test_the_first_who_speaks_for_a_session_owns_it() -> None:
+def test_first_server_to_use_a_session_becomes_its_owner() -> None:
     tracker = SessionTracker(2000)
     tracker.add(1, 4000, 0)
 
@@ -82,7 +82,7 @@ def test_the_first_who_speaks_for_a_session_owns_it() -> None:
     assert tracker.check(2, BOB) == Err.SESSION_EXPIRED
 
 
-def test_an_addition_without_a_time_counts_from_the_latest_known() -> None:
+def test_session_added_without_a_time_uses_the_latest_known_time() -> None:
     tracker = SessionTracker(2000)
     tracker.expired(50_000, 9)
     tracker.add(1, 4000)

@@ -167,7 +167,7 @@ def a_snapshot(count: int) -> Work:
         ),
     ],
 )
-def test_ten_times_as_many_take_ten_times_the_work(
+def test_work_scales_linearly_with_load(
     crowd: Callable[[int], Work], many: int
 ) -> None:
     tenth, whole = effort(crowd(many // 10)), effort(crowd(many))

@@ -10,7 +10,7 @@ from tests.unit.clients.asking import create, reading
 from tests.unit.clients.standalone import SETTINGS, Standalone, heads, request, take
 
 
-def test_the_bucket_gives_what_it_holds_and_then_what_drips_in() -> None:
+def test_token_bucket_allows_a_burst_and_then_refills() -> None:
     bucket = TokenBucket(ThrottleLimits(3, fill_ms=100, fill_count=2))
 
     def come(now_ms: int) -> bool:
@@ -22,7 +22,7 @@ def test_the_bucket_gives_what_it_holds_and_then_what_drips_in() -> None:
     assert [come(100_000) for _ in range(4)] == [True, True, True, False]
 
 
-def test_without_a_limit_everybody_may_come() -> None:
+def test_unlimited_token_bucket_always_admits() -> None:
     bucket = TokenBucket(ThrottleLimits())
     assert all(bucket.take(0, renews=False, local=False) for _ in range(1000))
 
@@ -31,13 +31,15 @@ def test_without_a_limit_everybody_may_come() -> None:
     ("renews", "local", "sessions"),
     [(False, False, 2), (True, False, 3), (True, True, 3), (False, True, 6)],
 )
-def test_a_session_costs_its_weight(renews: bool, local: bool, sessions: int) -> None:
+def test_weighted_throttle_charges_by_session_type(
+    renews: bool, local: bool, sessions: int
+) -> None:
     bucket = TokenBucket(ThrottleLimits(2, 3_600_000, 1, weighted=True))
     taken = [bucket.take(0, renews=renews, local=local) for _ in range(sessions + 1)]
     assert taken == [True] * sessions + [False]
 
 
-def test_who_comes_too_fast_is_turned_away() -> None:
+def test_connection_over_the_rate_limit_is_rejected() -> None:
     throttle = ThrottleLimits(1, fill_ms=10_000)
     here = Standalone(SETTINGS._replace(throttle=throttle))
     assert not here.connect().closing
@@ -52,7 +54,7 @@ def busy(most: int) -> Standalone:
     return Standalone(SETTINGS._replace(requests_max=most))
 
 
-def test_requests_wait_until_there_is_room_and_keep_their_order() -> None:
+def test_throttled_requests_are_queued_in_order() -> None:
     here = busy(2)
     conn, other = here.connect(), here.connect()
     take(conn)
@@ -77,7 +79,7 @@ def test_requests_wait_until_there_is_room_and_keep_their_order() -> None:
     assert len(here.service.notes) == 1
 
 
-def test_a_sync_that_waits_is_not_sent_before_its_turn() -> None:
+def test_throttled_sync_keeps_its_order() -> None:
     here = busy(1)
     conn = here.connect()
     take(conn)
@@ -90,7 +92,7 @@ def test_a_sync_that_waits_is_not_sent_before_its_turn() -> None:
     assert [xid for xid, _, _ in heads(conn)] == [1, 2]
 
 
-def test_what_waits_for_a_client_that_has_gone_is_dropped() -> None:
+def test_throttled_requests_of_a_disconnected_client_are_dropped() -> None:
     here = busy(1)
     gone, stays = here.connect(), here.connect()
     take(stays)
@@ -106,7 +108,7 @@ def test_what_waits_for_a_client_that_has_gone_is_dropped() -> None:
     assert here.service.outstanding == 0
 
 
-def test_who_stops_serving_forgets_what_waits() -> None:
+def test_stop_drops_throttled_requests() -> None:
     here = busy(1)
     conn = here.connect()
     for xid in (1, 2, 3):

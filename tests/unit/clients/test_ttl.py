@@ -34,7 +34,9 @@ def asked(path: str, ttl_ms: int, flags: int = TTL) -> CreateTTLRequest:
 
 @pytest.mark.parametrize("flags", [TTL, TTL_SEQUENTIAL])
 @pytest.mark.parametrize("op", [Op.CREATE_TTL, Op.CREATE, Op.CREATE2])
-def test_without_extended_types_they_are_unimplemented(op: int, flags: int) -> None:
+def test_ttl_create_is_unimplemented_without_extended_types(
+    op: int, flags: int
+) -> None:
     leader = Leader()
     wanted = CreateRequest("/t", b"", OPEN, flags)
     record = asked("/t", 9, flags) if op == Op.CREATE_TTL else wanted
@@ -43,7 +45,7 @@ def test_without_extended_types_they_are_unimplemented(op: int, flags: int) -> N
 
 
 @pytest.mark.parametrize("ttl_ms", [1, 5000, TTL_MAX_MS])
-def test_the_owner_of_a_ttl_node_is_its_time_to_live(ttl_ms: int) -> None:
+def test_ttl_is_encoded_in_the_ephemeral_owner(ttl_ms: int) -> None:
     leader = Leader(ttl_nodes=True)
     entry = leader.ask(Op.CREATE_TTL, asked("/t", ttl_ms))
     txn = read(CreateTTLTxn, entry, HEADER_BYTES)[0]
@@ -72,7 +74,7 @@ def test_the_owner_of_a_ttl_node_is_its_time_to_live(ttl_ms: int) -> None:
         (1000, -1),
     ],
 )
-def test_a_time_or_a_mode_out_of_range_is_a_bad_argument(
+def test_invalid_ttl_or_create_mode_returns_bad_arguments(
     ttl_ms: int, flags: int
 ) -> None:
     leader = Leader(ttl_nodes=True)
@@ -82,7 +84,7 @@ def test_a_time_or_a_mode_out_of_range_is_a_bad_argument(
     assert "/t" not in leader.tree.nodes
 
 
-def test_a_plain_creation_cannot_ask_for_a_time_to_live() -> None:
+def test_plain_create_with_a_ttl_mode_returns_bad_arguments() -> None:
     leader = Leader(ttl_nodes=True)
     assert err_of(leader.create("/t", TTL)) == Err.BAD_ARGUMENTS
     assert err_of(leader.create("/t", TTL_SEQUENTIAL)) == Err.BAD_ARGUMENTS
@@ -96,13 +98,13 @@ def test_a_sequential_ttl_node_gets_its_number() -> None:
     assert path_of(entry) == "/p/t0000000001"
 
 
-def test_a_request_that_ends_before_its_time_to_live_cannot_be_parsed() -> None:
+def test_truncated_ttl_request_is_a_marshalling_error() -> None:
     leader = Leader(ttl_nodes=True)
     cut = pack(asked("/t", 9))[:-1]
     assert err_of(leader.ask(Op.CREATE_TTL, cut)) == Err.MARSHALLING
 
 
-def test_clients_see_no_owner_and_no_ephemeral() -> None:
+def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:
     server = Standalone(SETTINGS._replace(cleaner=CleanerLimits(ttl_nodes=True)))
     conn = server.connect()
     take(conn)
@@ -120,7 +122,7 @@ def test_clients_see_no_owner_and_no_ephemeral() -> None:
     assert "/t" in server.tree.nodes
 
 
-def test_without_extended_types_a_client_reads_unimplemented_and_stays() -> None:
+def test_unimplemented_ttl_create_keeps_the_connection_open() -> None:
     server = Standalone()
     conn = server.connect()
     take(conn)
@@ -129,7 +131,7 @@ def test_without_extended_types_a_client_reads_unimplemented_and_stays() -> None
     assert not conn.closing
 
 
-def test_in_a_multi_the_flags_decide_what_is_made() -> None:
+def test_create_flags_select_the_node_type_in_a_multi() -> None:
     leader = Leader(ttl_nodes=True)
     entry = leader.ask(
         Op.MULTI,
@@ -145,7 +147,7 @@ def test_in_a_multi_the_flags_decide_what_is_made() -> None:
     assert owners == [-(1 << 56) + 9, 0, -(1 << 63)]
 
 
-def test_a_multi_that_gives_no_time_to_live_cannot_be_parsed() -> None:
+def test_ttl_mode_without_a_ttl_in_a_multi_is_a_marshalling_error() -> None:
     leader = Leader(ttl_nodes=True)
     wanted = (Op.CREATE, CreateRequest("/t", b"", OPEN, TTL))
     first = (Op.CREATE, CreateRequest("/a", b"", OPEN, PLAIN))
@@ -153,7 +155,7 @@ def test_a_multi_that_gives_no_time_to_live_cannot_be_parsed() -> None:
     assert err_of(leader.create("/a")) == 0
 
 
-def test_a_refused_ttl_node_refuses_its_multi() -> None:
+def test_rejected_ttl_create_fails_the_whole_multi() -> None:
     leader = Leader()
     entry = leader.ask(
         Op.MULTI,
@@ -168,7 +170,7 @@ def test_a_refused_ttl_node_refuses_its_multi() -> None:
     assert "/a" not in leader.tree.nodes
 
 
-def test_setting_and_deleting_treat_it_as_any_node() -> None:
+def test_ttl_node_can_be_set_and_deleted() -> None:
     leader = Leader(ttl_nodes=True)
     leader.ask(Op.CREATE_TTL, asked("/t", 9))
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/t", b"x", 0))) == 0
@@ -195,9 +197,7 @@ def config(tmp_path: Path, my_id: int, line: str) -> Config:
         ("extendedTypesEnabled=false", False),
     ],
 )
-def test_zoo_cfg_says_whether_there_are_ttl_nodes(
-    tmp_path: Path, line: str, on: bool
-) -> None:
+def test_zoo_cfg_enables_ttl_nodes(tmp_path: Path, line: str, on: bool) -> None:
     made = config(tmp_path, 254, line)
     assert client_settings(made).cleaner.ttl_nodes is on
     assert made.warnings == ()
@@ -210,7 +210,7 @@ def test_zoo_cfg_says_whether_there_are_ttl_nodes(
         (3, "extendedTypesEnabled=maybe", "must be true or false"),
     ],
 )
-def test_what_cannot_be_is_refused_with_its_line(
+def test_invalid_extended_types_setting_is_reported_with_its_line(
     tmp_path: Path, my_id: int, line: str, why: str
 ) -> None:
     with pytest.raises(ConfigError, match=rf"^zoo.cfg:4: extendedTypes.*{why}"):

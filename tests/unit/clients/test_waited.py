@@ -40,7 +40,7 @@ BOBS = (ACL(31, Id("digest", "bob:x")),)
 
 
 @pytest.mark.parametrize("name", READS)
-def test_a_read_behind_a_write_is_answered_like_one_alone(name: str) -> None:
+def test_read_queued_behind_a_write_gets_the_same_reply(name: str) -> None:
     op, body = READS[name]
     write, read = request(1, Op.SET_DATA, set_data("/a", b"two")), request(2, op, body)
     here, conn = prepared()
@@ -58,7 +58,7 @@ def test_a_read_behind_a_write_is_answered_like_one_alone(name: str) -> None:
     assert len(alone) == 2
 
 
-def test_reads_that_waited_are_counted_with_the_time_they_waited() -> None:
+def test_queued_read_latency_includes_the_wait() -> None:
     here, conn = prepared()
     state = here.service.state
     before = conn.sent, state.read_latency.count

@@ -20,7 +20,7 @@ def seen(times: WriteTimes) -> dict[str, tuple[int, float]]:
     return {name: (one.count, one.maximum) for name, one in found if one.count}
 
 
-def test_a_follower_times_proposals_commits_and_the_tree() -> None:
+def test_follower_records_proposal_and_commit_latencies() -> None:
     answered = Summary()
     times = WriteTimes(lambda: 1_040, answered)
     answered.add(3)
@@ -39,14 +39,14 @@ def test_a_follower_times_proposals_commits_and_the_tree() -> None:
     }
 
 
-def test_a_leader_times_until_a_majority_has_it() -> None:
+def test_leader_records_quorum_ack_latency() -> None:
     times = WriteTimes(lambda: 1_040, Summary())
     times.applied(made(1_000), 4, leads=True)
     assert seen(times)["quorum_ack_latency"] == (1, 36)
     assert "commit_propagation_latency" not in seen(times)
 
 
-def test_a_leader_whose_clock_is_ahead_is_not_timed() -> None:
+def test_latency_is_not_recorded_when_the_leader_clock_is_ahead() -> None:
     times = WriteTimes(lambda: 1_000, Summary())
     times.proposed(made(1_001))
     times.applied(made(1_001), 0, leads=False)

@@ -54,7 +54,7 @@ def test_an_interrupt_passes_through_a_retry_loop_that_catches_everything():
     assert lines == [3]
 
 
-def test_imports_get_the_stand_ins_of_the_track():
+def test_imports_resolve_to_the_substitute_modules():
     errors = SimpleNamespace(Lost=7)
     modules = {"kit": SimpleNamespace(errors=errors), "kit.errors": errors}
     code = "import math, kit.errors\nfrom kit.errors import Lost\n"

@@ -34,11 +34,11 @@ from tests.unit.election.voting import (
 FINALIZE, RESEND = TimerFired("finalize"), TimerFired("resend")
 
 
-def test_the_waits_are_zookeepers() -> None:
+def test_election_timeouts_match_zookeeper_defaults() -> None:
     assert Waits() == Waits(finalize_ms=200, resend_min_ms=200, resend_max_ms=60_000)
 
 
-def test_an_election_begins_with_a_vote_for_oneself_told_to_all_others() -> None:
+def test_election_starts_by_broadcasting_a_vote_for_self() -> None:
     it = election(2)
     effects = it.handle(Start(Vote(2, LAST, 1), 1000))
     assert of(Tell, effects) == [Tell(1, said(2)), Tell(3, said(2))]
@@ -47,7 +47,7 @@ def test_an_election_begins_with_a_vote_for_oneself_told_to_all_others() -> None
     assert StopTimer("finalize") in effects, "one of three agrees with itself"
 
 
-def test_each_election_has_the_next_round_and_counts_no_old_ballot() -> None:
+def test_new_election_increments_the_round_and_discards_old_votes() -> None:
     it = started(1)
     it.handle(heard(2, said(2)))
     it.handle(FINALIZE)
@@ -57,7 +57,7 @@ def test_each_election_has_the_next_round_and_counts_no_old_ballot() -> None:
     assert it.handle(FINALIZE) == [], "nobody has agreed in this round"
 
 
-def test_who_hears_nothing_asks_again_after_growing_waits() -> None:
+def test_vote_is_resent_with_exponential_backoff() -> None:
     it = started()
     waits = []
     for _ in range(10):
@@ -70,13 +70,13 @@ def test_who_hears_nothing_asks_again_after_growing_waits() -> None:
     assert waits[8:] == [60_000, 60_000]
 
 
-def test_the_next_election_asks_in_small_waits_again() -> None:
+def test_new_election_resets_the_resend_backoff() -> None:
     it = started()
     it.handle(RESEND)
     assert timers(it.handle(Start(Vote(1, LAST, 1), 2000))) == {"resend": 200}
 
 
-def test_hearing_of_a_vote_begins_the_wait_anew() -> None:
+def test_received_vote_restarts_the_resend_timer() -> None:
     it = started()
     it.handle(RESEND)
     assert timers(it.handle(heard(2, said(1))))["resend"] == 400
@@ -104,7 +104,7 @@ def test_a_quorum_waits_two_hundred_milliseconds_for_a_better_vote() -> None:
     assert causes(VoteChanged, effects) == [("n2@1010",)]
 
 
-def test_the_decision_names_its_voters_and_how_long_it_took() -> None:
+def test_decision_event_reports_the_voters_and_duration() -> None:
     it = started(1, voters=(1, 2, 3, 4, 5), now_ms=1000)
     it.handle(heard(3, said(5), 1020))
     it.handle(heard(5, said(5), 1050))
@@ -120,7 +120,7 @@ def test_the_decision_names_its_voters_and_how_long_it_took() -> None:
     assert effects[:2] == [StopTimer("resend"), StopTimer("finalize")]
 
 
-def test_the_greatest_vote_makes_its_owner_the_leader() -> None:
+def test_server_with_the_best_vote_becomes_leader() -> None:
     it = started(3)
     it.handle(heard(1, said(3), 1030))
     effects = it.handle(FINALIZE)
@@ -128,7 +128,7 @@ def test_the_greatest_vote_makes_its_owner_the_leader() -> None:
     assert events(ElectionDecided, effects)[0].took_ms == 230
 
 
-def test_a_majority_that_melted_away_elects_nobody_and_may_form_again() -> None:
+def test_quorum_lost_during_finalize_elects_nobody_and_can_form_again() -> None:
     it = started(1)
     it.handle(heard(2, said(1)))
     assert it.agreed
@@ -142,7 +142,7 @@ def test_a_majority_that_melted_away_elects_nobody_and_may_form_again() -> None:
     assert decided.vote.leader == 3
 
 
-def test_a_supporter_that_follows_another_melts_the_majority_too() -> None:
+def test_quorum_is_lost_when_a_supporter_follows_another_leader() -> None:
     it = started(1)
     it.handle(heard(2, said(2)))
     it.handle(heard(2, said(3, FOLLOWING)))
@@ -151,7 +151,7 @@ def test_a_supporter_that_follows_another_melts_the_majority_too() -> None:
     assert timers(effects)["finalize"] == 200, "the wait begins again"
 
 
-def test_a_better_vote_during_the_wait_begins_it_anew() -> None:
+def test_better_vote_restarts_the_finalize_wait() -> None:
     it = started(1, voters=(1, 2, 3, 4, 5))
     it.handle(heard(2, said(3)))
     it.handle(heard(3, said(3)))
@@ -164,7 +164,7 @@ def test_a_better_vote_during_the_wait_begins_it_anew() -> None:
     assert events(QuorumAgreed, it.handle(heard(3, said(4)))) == []
 
 
-def test_a_repeated_vote_does_not_begin_the_last_wait_anew() -> None:
+def test_repeated_vote_does_not_restart_the_finalize_wait() -> None:
     it = started(1)
     it.handle(heard(2, said(2)))
     assert "finalize" not in timers(it.handle(heard(2, said(2), 1100)))
@@ -173,7 +173,7 @@ def test_a_repeated_vote_does_not_begin_the_last_wait_anew() -> None:
 # --- rounds ---------------------------------------------------------------------
 
 
-def test_a_newer_round_is_joined_as_far_as_an_ensemble_can_be_ahead() -> None:
+def test_newer_round_is_joined_unless_implausibly_far_ahead() -> None:
     far = 1 + (1 << 32)
     it = started()
     effects = it.handle(heard(2, said(2, round_=far + 1)))
@@ -194,7 +194,7 @@ def test_a_newer_round_dissolves_a_quorum_and_keeps_the_better_vote() -> None:
     assert events(VoteChanged, effects) == [], "it votes as before, in round 2"
 
 
-def test_a_newer_round_brings_ones_own_vote_back() -> None:
+def test_newer_round_resets_the_vote_to_self() -> None:
     it = started(2, voters=(1, 2, 3, 4, 5))
     it.handle(heard(4, said(4)))
     effects = it.handle(heard(1, said(1, round_=2), 1500))
@@ -203,7 +203,7 @@ def test_a_newer_round_brings_ones_own_vote_back() -> None:
     assert changed.because == "newer round"
 
 
-def test_who_lags_is_shown_the_newer_round() -> None:
+def test_peer_in_an_older_round_is_sent_the_current_round() -> None:
     it = started(1)
     it.handle(heard(2, said(2, round_=4)))
     effects = it.handle(heard(3, said(3, round_=3)))
@@ -237,14 +237,14 @@ def test_a_server_without_history_does_not_lead_its_former_followers() -> None:
 
 
 @pytest.mark.parametrize("zxid", [0, 1, -2])
-def test_any_other_history_is(zxid: int) -> None:
+def test_vote_with_a_valid_zxid_is_compared(zxid: int) -> None:
     it = election(1)
     it.handle(Start(Vote(1, zxid, 1), 0))
     it.handle(heard(2, Notification(LOOKING, 2, zxid, 1, 1)))
     assert it.vote == Vote(2, zxid, 1)
 
 
-def test_who_lost_its_own_history_compares_nothing() -> None:
+def test_server_without_history_does_not_change_its_vote() -> None:
     it = election(1)
     it.handle(Start(Vote(1, -1, 1), 0))
     it.handle(heard(2, said(2)))
@@ -269,7 +269,7 @@ def test_a_vote_for_an_observer_does_not_count() -> None:
     assert not it.ballots
 
 
-def test_an_observer_is_answered_by_voters_and_counts_for_nothing() -> None:
+def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
     it = started(1, observers=(4, 5))
     effects = it.handle(heard(4, said(NOBODY)))
     assert of(Tell, effects) == [Tell(4, said(1))]
@@ -277,7 +277,7 @@ def test_an_observer_is_answered_by_voters_and_counts_for_nothing() -> None:
     assert told(started(5, observers=(4, 5)).handle(heard(4, said(NOBODY)))) == []
 
 
-def test_who_cannot_be_elected_goes_back_to_an_older_round_once_in_a_while() -> None:
+def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
     """Between two rounds that both went on it called for ever, ever more often."""
     it = started(4, observers=(4,))
     for sid, calls in ((2, True), (1, True), (2, True), (1, False), (2, False)):
@@ -287,7 +287,7 @@ def test_who_cannot_be_elected_goes_back_to_an_older_round_once_in_a_while() -> 
     assert told(it.handle(heard(1, said(1, round_=3)))) == [1, 2, 3]
 
 
-def test_an_observer_votes_for_nobody_and_follows_whom_a_quorum_chose() -> None:
+def test_observer_casts_no_vote_and_follows_the_elected_leader() -> None:
     it = election(4, observers=(4,))
     effects = it.handle(Start(Vote(4, LAST, 1), 1000))
     assert {t.notification.leader for t in of(Tell, effects)} == {NOBODY}
@@ -321,7 +321,7 @@ def test_a_late_starter_joins_in_the_leaders_round() -> None:
     assert it.round == 7
 
 
-def test_followers_that_name_a_silent_leader_are_not_enough() -> None:
+def test_joining_requires_a_notification_from_the_leader_itself() -> None:
     it = started(1, voters=(1, 2, 3, 4, 5))
     for sender in (2, 3, 4):
         effects = it.handle(heard(sender, said(5, FOLLOWING, round_=7)))
@@ -330,7 +330,7 @@ def test_followers_that_name_a_silent_leader_are_not_enough() -> None:
     assert elected(it.handle(heard(5, said(5, LEADING, round_=7)))) is not None
 
 
-def test_deciders_of_the_same_round_count_with_candidates() -> None:
+def test_decided_peers_of_the_same_round_count_toward_the_quorum() -> None:
     """Three of five: two that have decided, and one that still looks."""
     it = started(1, voters=(1, 2, 3, 4, 5))
     it.handle(heard(2, said(5)))
@@ -338,21 +338,21 @@ def test_deciders_of_the_same_round_count_with_candidates() -> None:
     assert elected(it.handle(heard(3, said(5, FOLLOWING)))) is not None
 
 
-def test_deciders_of_another_round_are_no_ballots() -> None:
+def test_decided_peer_of_another_round_is_not_counted_as_a_vote() -> None:
     it = started(1)
     it.handle(heard(3, said(3, LEADING, round_=7)))
     assert not it.ballots
     assert not it.agreed
 
 
-def test_a_decision_of_an_older_round_is_no_ballot_of_this_one() -> None:
+def test_decision_from_an_older_round_is_not_counted() -> None:
     it = started(1, voters=(1, 2, 3, 4, 5))
     it.handle(heard(5, said(5, LEADING)))
     it.handle(heard(2, said(5, round_=2)))
     assert elected(it.handle(heard(3, said(5, FOLLOWING, round_=2)))) is None
 
 
-def test_what_was_decided_before_the_last_election_is_forgotten() -> None:
+def test_new_election_discards_earlier_decisions() -> None:
     """Its leader may be the one that has just died."""
     it = started(1, voters=(1, 2, 3, 4, 5))
     it.handle(heard(2, said(5, FOLLOWING, round_=7)))
@@ -362,7 +362,7 @@ def test_what_was_decided_before_the_last_election_is_forgotten() -> None:
     assert elected(it.handle(heard(4, said(5, FOLLOWING, round_=7)))) is None
 
 
-def test_who_is_named_by_others_leads_only_in_its_own_round() -> None:
+def test_server_accepts_leadership_only_from_followers_of_its_own_round() -> None:
     it = started(3)
     it.handle(heard(1, said(3, FOLLOWING, round_=2)))
     assert elected(it.handle(heard(2, said(3, FOLLOWING, round_=2)))) is None
@@ -370,7 +370,7 @@ def test_who_is_named_by_others_leads_only_in_its_own_round() -> None:
     assert elected(effects) == Elected(LEADING, Vote(3, LAST, 1))
 
 
-def test_who_observes_a_leader_says_nothing_of_it() -> None:
+def test_observing_notifications_are_ignored() -> None:
     it = started(1)
     it.handle(heard(2, said(3, OBSERVING)))
     it.handle(heard(3, said(3, OBSERVING)))

@@ -20,7 +20,7 @@ LOOKING, FOLLOWING, LEADING = PeerState.LOOKING, PeerState.FOLLOWING, PeerState.
         (Vote(0, 0, 0), Vote(NOBODY, NOBODY, NOBODY), "newer epoch"),
     ],
 )
-def test_epoch_comes_before_zxid_and_zxid_before_id(
+def test_votes_are_ordered_by_epoch_then_zxid_then_id(
     better: Vote, worse: Vote, reason: str
 ) -> None:
     assert vote_beats(better, worse)
@@ -29,7 +29,7 @@ def test_epoch_comes_before_zxid_and_zxid_before_id(
     assert reason_over(better, worse) == reason
 
 
-def test_an_observer_votes_for_the_least_that_eight_bytes_can_say() -> None:
+def test_observer_vote_is_the_minimum_int64() -> None:
     assert NOBODY == -9_223_372_036_854_775_808
 
 
@@ -38,20 +38,22 @@ BASE = Notification(LOOKING, 2, 5, 7, 1)
 
 @pytest.mark.parametrize("change", [{"leader": 3}, {"zxid": 6}, {"round": 8},
                                     {"peer_epoch": 2}])  # fmt: skip
-def test_votes_of_candidates_must_match_in_everything(change: dict[str, Any]) -> None:
+def test_looking_votes_are_equal_only_if_all_vote_fields_match(
+    change: dict[str, Any],
+) -> None:
     assert same(BASE, BASE._replace(state=FOLLOWING, version=0, config="x"))
     assert not same(BASE, BASE._replace(**change))
     assert not same(BASE._replace(state=LEADING, **change), BASE)
 
 
-def test_deciders_must_agree_on_leader_and_epoch() -> None:
+def test_decided_votes_are_equal_if_leader_and_epoch_match() -> None:
     one, other = BASE._replace(state=FOLLOWING), BASE._replace(state=LEADING)
     assert same(one, other._replace(zxid=9, round=9))
     assert not same(one, other._replace(leader=3))
     assert not same(one, other._replace(peer_epoch=2))
 
 
-def test_an_old_release_does_not_carry_epochs_properly() -> None:
+def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
     """A decider of version 0 and a newer one need only name the same leader."""
     new, old = BASE._replace(state=FOLLOWING, version=1), BASE._replace(
         state=FOLLOWING, version=0, peer_epoch=9

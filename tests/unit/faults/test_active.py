@@ -19,7 +19,7 @@ def kept() -> ActiveFaults[Fault]:
     return ActiveFaults("faults", 3, lambda _name, _why: None)
 
 
-def test_a_name_means_a_fault_in_all_its_places_and_no_other() -> None:
+def test_fault_id_matches_all_its_links_but_not_longer_ids() -> None:
     faults = kept()
     faults.add([Fault("f1>2"), Fault("f1>3"), Fault("f10")])
     assert faults.take("f1>2") == [Fault("f1>2")]
@@ -28,7 +28,7 @@ def test_a_name_means_a_fault_in_all_its_places_and_no_other() -> None:
     assert faults.take("*") == [Fault("f10")]
 
 
-def test_of_too_many_none_is_kept() -> None:
+def test_batch_over_the_fault_limit_is_rejected_entirely() -> None:
     faults = kept()
     faults.add([Fault("f1"), Fault("f2")])
     with pytest.raises(CommandRefused, match="more than 3 faults"):
@@ -36,7 +36,7 @@ def test_of_too_many_none_is_kept() -> None:
     assert list(faults.by_id) == ["f1", "f2"]
 
 
-def test_whoever_replaces_a_fault_replaces_its_end() -> None:
+def test_replacing_a_fault_cancels_its_expiry_timer() -> None:
     async def live() -> None:
         ended: list[tuple[str, str]] = []
         faults: ActiveFaults[Fault] = ActiveFaults(
@@ -55,13 +55,13 @@ def test_whoever_replaces_a_fault_replaces_its_end() -> None:
 
 
 @pytest.mark.parametrize("value", [-1, 4, 1.5, "2", True])
-def test_a_number_of_an_order_has_its_bounds(value: object) -> None:
+def test_numeric_command_field_is_range_checked(value: object) -> None:
     with pytest.raises(CommandRefused, match="n .* is no number from 0 to 3"):
         number({"n": value}, "n", 3)
     assert number({}, "n", 3) == 0
 
 
-def test_words_are_few() -> None:
+def test_text_command_field_is_length_limited() -> None:
     assert text({"kind": "cut"}, "kind") == "cut"
     with pytest.raises(CommandRefused, match="kind has at most"):
         text({"kind": "x" * 101}, "kind")

@@ -94,36 +94,36 @@ def test_a_link_fault_is_set_and_listed():
 
 
 @pytest.mark.parametrize("method", ["GET", "DELETE"])
-def test_none_are_listed_when_there_are_none(method: str):
+def test_fault_list_is_initially_empty(method: str):
     status, body, _ = ask(method)
     assert (status, json.loads(body)) == (200, [])
 
 
-def test_a_command_that_makes_no_sense_is_refused_in_one_line():
+def test_invalid_fault_command_gets_a_one_line_400():
     status, body, faults = ask("POST", b'{"to": 9, "action": "cut"}')
     assert (status, body) == (400, b"there is no other server 9\n")
     assert faults.listed() == []
 
 
 @pytest.mark.parametrize("host", ["10.1.2.3", "fe80::1%eth0", "?"])
-def test_nobody_injects_faults_from_afar(host: str):
+def test_fault_command_from_a_remote_address_is_forbidden(host: str):
     status, _, faults = ask("POST", CUT, host=host)
     assert status == 403
     assert faults.listed() == []
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "127.8.8.8", "::1"])
-def test_this_machine_gives_orders_by_any_of_its_own_addresses(host: str):
+def test_fault_commands_are_accepted_from_local_addresses(host: str):
     assert ask("GET", host=host)[0] == 200
 
 
-def test_no_web_page_gives_orders():
+def test_fault_command_with_an_origin_header_is_forbidden():
     status, _, faults = ask("POST", CUT, "Origin: http://evil.example")
     assert status == 403
     assert faults.listed() == []
 
 
-def test_who_asks_for_the_head_alone_gets_it_even_when_refused():
+def test_head_response_has_no_body_even_on_errors():
     assert ask("HEAD", name="evil.example")[:2] == (421, b"")
     assert ask("HEAD", host="10.1.2.3")[:2] == (403, b"")
     assert ask("HEAD")[:2] == (200, b"")
@@ -144,41 +144,41 @@ def test_who_asks_for_the_head_alone_gets_it_even_when_refused():
         ("", 421),
     ],
 )
-def test_a_host_that_is_no_name_of_ours_is_answered_nothing(name: str, status: int):
+def test_host_header_is_validated(name: str, status: int):
     assert ask("GET", name=name)[0] == status
 
 
-def test_without_a_lab_there_is_nothing_to_order():
+def test_fault_commands_are_disabled_outside_a_lab():
     status, _, faults = ask("POST", CUT, lab="")
     assert status == 405
     assert faults.listed() == []
     assert b"Unknown command" in ask("GET", lab="")[1]
 
 
-def test_orders_are_short():
+def test_oversized_fault_command_is_rejected():
     status, _, faults = ask("POST", b" " * (70 * 1024))
     assert status == 413
     assert faults.listed() == []
 
 
-def test_the_labs_secret_opens_the_way_from_afar() -> None:
+def test_lab_token_authorizes_a_remote_fault_command() -> None:
     status, _, faults = ask("POST", CUT, "X-Quorumlab-Token: secret", host="172.17.0.1")
     assert status == 200
     assert faults.cut(2)
 
 
 @pytest.mark.parametrize("shown", ["", "Secret", "secret ü"])
-def test_a_wrong_secret_opens_nothing(shown: str) -> None:
+def test_wrong_lab_token_is_rejected(shown: str) -> None:
     header = f"X-Quorumlab-Token: {shown}"
     assert ask("POST", CUT, header, host="172.17.0.1")[0] in (400, 403)
 
 
-def test_no_web_page_gives_orders_even_with_the_secret() -> None:
+def test_origin_header_is_forbidden_even_with_the_lab_token() -> None:
     origin, secret = "Origin: http://evil.example", "X-Quorumlab-Token: secret"
     assert ask("POST", CUT, origin, secret)[0] == 403
 
 
-def test_what_stood_before_this_boot_stands_again() -> None:
+def test_faults_are_restored_after_a_restart() -> None:
     async def boot() -> list[str]:
         faults = LinkFaults("lab", {2, 3})
         text = '{"link-faults": [{"to": 2, "action": "cut", "id": "f1>2"}]}'

@@ -32,7 +32,7 @@ def lab() -> tuple[LinkFaults, Wire, Any]:
     return faults, wire, line
 
 
-def test_without_a_lab_no_connection_is_touched() -> None:
+def test_connections_are_not_wrapped_outside_a_lab() -> None:
     faults, wire = LinkFaults("", {2}), Wire()
     wrapped: object = faults.wrap(wire, packets_in)
     assert wrapped is wire
@@ -40,7 +40,7 @@ def test_without_a_lab_no_connection_is_touched() -> None:
 
 
 @in_a_loop
-async def test_a_cut_is_silence_and_what_was_written_waits_in_its_order() -> None:
+async def test_cut_link_holds_packets_and_releases_them_in_order() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "cut", "id": "x"}')
     line.write(PROPOSAL)
@@ -53,7 +53,7 @@ async def test_a_cut_is_silence_and_what_was_written_waits_in_its_order() -> Non
 
 
 @in_a_loop
-async def test_whoever_hangs_up_behind_a_cut_is_not_heard_and_hears_nothing() -> None:
+async def test_close_is_deferred_until_the_cut_is_healed() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "cut"}')
     line.close()
@@ -64,7 +64,7 @@ async def test_whoever_hangs_up_behind_a_cut_is_not_heard_and_hears_nothing() ->
 
 
 @in_a_loop
-async def test_a_link_fault_before_one_server_is_none_before_another() -> None:
+async def test_link_fault_does_not_affect_other_peers() -> None:
     faults, _, _ = lab()
     other = Wire()
     line = faults.wrap(other, packets_in)
@@ -75,7 +75,7 @@ async def test_a_link_fault_before_one_server_is_none_before_another() -> None:
 
 
 @in_a_loop
-async def test_from_the_first_commit_on_nothing_overtakes() -> None:
+async def test_hold_from_commit_also_holds_every_later_packet() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "hold", "from_type": "COMMIT", "id": "g"}')
     line.write(PROPOSAL + COMMIT + PROPOSAL)
@@ -86,7 +86,7 @@ async def test_from_the_first_commit_on_nothing_overtakes() -> None:
 
 
 @in_a_loop
-async def test_a_link_fault_for_packets_lets_votes_through() -> None:
+async def test_hold_on_a_packet_type_lets_votes_through() -> None:
     faults, _, _ = lab()
     wire = Wire()
     votes = faults.wrap(wire, one_notification)
@@ -109,7 +109,7 @@ async def test_a_delay_keeps_the_order_and_the_close_comes_last() -> None:
 
 
 @in_a_loop
-async def test_a_link_fault_opens_by_itself_when_its_time_is_up() -> None:
+async def test_link_fault_expires_after_its_duration() -> None:
     faults, wire, line = lab()
     answer = faults.handle(b'{"to": 2, "action": "hold", "for_ms": 20}')
     assert answer[0]["left_ms"] == 20
@@ -122,7 +122,7 @@ async def test_a_link_fault_opens_by_itself_when_its_time_is_up() -> None:
 
 
 @in_a_loop
-async def test_a_caller_waits_while_the_cable_is_cut() -> None:
+async def test_outgoing_connection_waits_while_the_link_is_cut() -> None:
     faults, _, _ = lab()
     faults.handle(b'{"to": 2, "action": "cut", "id": "g"}')
     calling = asyncio.create_task(faults.reachable(2))
@@ -133,7 +133,7 @@ async def test_a_caller_waits_while_the_cable_is_cut() -> None:
 
 
 @in_a_loop
-async def test_who_calls_us_through_our_cut_is_not_heard_and_may_call_again() -> None:
+async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> None:
     faults, _, _ = lab()
     faults.handle(b'{"to": 3, "action": "cut", "id": "g"}')
     wire = Wire()
@@ -159,7 +159,7 @@ async def test_who_calls_us_through_our_cut_is_not_heard_and_may_call_again() ->
         (b'[{"to": 2, "action": "cut"}, {"to": 9, "action": "cut"}]', "9"),
     ],
 )
-def test_an_order_that_makes_no_sense_changes_nothing(order: bytes, why: str) -> None:
+def test_invalid_link_fault_command_changes_nothing(order: bytes, why: str) -> None:
     faults = LinkFaults("lab", {2})
     with pytest.raises(CommandRefused, match=why):
         faults.handle(order)
@@ -167,7 +167,7 @@ def test_an_order_that_makes_no_sense_changes_nothing(order: bytes, why: str) ->
 
 
 @in_a_loop
-async def test_a_lost_message_vanishes_and_the_rest_goes_on() -> None:
+async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "lose", "from_type": "COMMIT", "id": "f1>2"}')
     line.write(PROPOSAL + COMMIT + PROPOSAL)
@@ -178,7 +178,7 @@ async def test_a_lost_message_vanishes_and_the_rest_goes_on() -> None:
 
 
 @in_a_loop
-async def test_a_fault_is_cleared_by_its_name_in_all_its_places() -> None:
+async def test_clearing_a_fault_id_clears_all_its_links() -> None:
     told: list[Any] = []
     faults = LinkFaults("lab", {2, 3}, lambda said: told.append(said.event))
     order = '{"to": %d, "action": "cut", "id": "f%d>%d"}'

@@ -66,7 +66,7 @@ def read(folder: Path) -> tuple[list[int], bool]:
     return [zxid for zxid, _ in log.read(0)], log.torn
 
 
-def test_a_power_cut_takes_what_no_sync_covers_and_nothing_else(tmp_path: Path) -> None:
+def test_power_cut_loses_only_unsynced_transactions(tmp_path: Path) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
     size = disk.size("log.1")
     unsynced(log, disk, range(4, 6))
@@ -76,7 +76,7 @@ def test_a_power_cut_takes_what_no_sync_covers_and_nothing_else(tmp_path: Path) 
     assert read(tmp_path) == ([1, 2, 3], False)
 
 
-def test_a_file_that_no_sync_covers_was_never_there(tmp_path: Path) -> None:
+def test_power_cut_removes_a_file_that_was_never_synced(tmp_path: Path) -> None:
     disk = FaultyFiles(Files(tmp_path), no_faults())
     disk.write("snapshot.5.tmp", 0, b"half a tree")
     disk.lose_power(torn=False)
@@ -92,7 +92,7 @@ def test_a_torn_tail_is_seen_and_dropped(tmp_path: Path, more: range) -> None:
     assert read(tmp_path) == ([1, 2, 3], True)
 
 
-def test_a_full_disk_says_so_as_the_system_would(tmp_path: Path) -> None:
+def test_full_disk_fault_raises_enospc_until_cleared(tmp_path: Path) -> None:
     faults = no_faults()
     log, _ = logged(tmp_path, faults, range(1, 2))
     ask(faults, action="full")
@@ -126,7 +126,7 @@ def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
     ]
 
 
-def test_a_node_fault_ends_by_the_nodes_own_timer() -> None:
+def test_node_fault_expires_after_its_duration() -> None:
     async def live() -> None:
         happened: list[Any] = []
         faults = NodeFaults(lambda note: happened.append(note.event))
@@ -154,7 +154,7 @@ def test_a_node_fault_ends_by_the_nodes_own_timer() -> None:
         {"action": "full", "colour": "red"},
     ],
 )
-def test_an_order_that_makes_no_sense_is_refused_as_a_whole(
+def test_batch_with_an_invalid_fault_is_rejected_entirely(
     order: dict[str, Any],
 ) -> None:
     faults = no_faults()

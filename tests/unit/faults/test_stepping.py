@@ -45,7 +45,7 @@ def ask(node: Stepping, **order: Any) -> dict[str, Any]:
     return node.handle(json.dumps(order).encode())
 
 
-def test_messages_wait_one_by_one_and_are_shown() -> None:
+def test_held_messages_are_listed_and_delivered_one_at_a_time() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
         waiting = node.listed()["waiting"]
@@ -60,7 +60,7 @@ def test_messages_wait_one_by_one_and_are_shown() -> None:
         assert [m["number"] for m in node.listed()["waiting"]] == [2]
 
 
-def test_a_message_overtakes_another_only_when_that_is_wanted() -> None:
+def test_out_of_order_delivery_must_be_requested_explicitly() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
         with pytest.raises(CommandRefused, match="#1"):
@@ -70,7 +70,7 @@ def test_a_message_overtakes_another_only_when_that_is_wanted() -> None:
         assert wire.sent == COMMIT
 
 
-def test_at_the_end_everything_goes_in_order() -> None:
+def test_leaving_step_mode_releases_held_messages_in_order() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
         ask(node, on=False)
@@ -80,13 +80,13 @@ def test_at_the_end_everything_goes_in_order() -> None:
         assert node.listed() == {"on": False, "waiting": [], "timers": {}}
 
 
-def test_a_greeting_never_waits() -> None:
+def test_handshake_is_never_held() -> None:
     with stepping() as (node, line, wire):
         line.write(b"\xff\xff\xff\xff")
         assert (wire.sent, node.listed()["waiting"]) == (b"\xff\xff\xff\xff", [])
 
 
-def test_a_connection_that_is_given_up_closes_behind_its_last_message() -> None:
+def test_close_waits_for_the_last_held_message() -> None:
     with stepping() as (node, line, wire):
         line.write(COMMIT)
         line.close()
@@ -95,7 +95,7 @@ def test_a_connection_that_is_given_up_closes_behind_its_last_message() -> None:
         assert (wire.sent, wire.closed) == (COMMIT, True)
 
 
-def test_what_waits_on_a_connection_that_broke_is_gone() -> None:
+def test_held_messages_are_dropped_when_the_connection_is_lost() -> None:
     with stepping() as (node, line, _wire):
         line.write(COMMIT)
         node.lost(line)
@@ -114,14 +114,14 @@ def test_what_waits_on_a_connection_that_broke_is_gone() -> None:
         b'{"advance_ms": 99999999999}',
     ],
 )
-def test_an_order_that_makes_no_sense_changes_nothing(body: bytes) -> None:
+def test_invalid_step_command_changes_nothing(body: bytes) -> None:
     with stepping() as (node, _line, wire):
         with pytest.raises(CommandRefused):
             node.handle(body)
         assert (node.on, wire.sent) == (True, b"")
 
 
-def test_the_clock_is_moved_only_while_it_stands() -> None:
+def test_clock_can_be_advanced_only_in_step_mode() -> None:
     with stepping() as (node, _line, _wire):
         timers = cast(Timers, node.clock)
         timers.set("tick", 500)

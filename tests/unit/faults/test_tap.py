@@ -27,7 +27,7 @@ class Setting:
         return [event for event in events if isinstance(event, MessageTapped)]
 
 
-def test_it_is_closed_until_it_is_ordered_open_and_after_its_time() -> None:
+def test_tap_is_open_only_for_the_requested_duration() -> None:
     here = Setting()
     assert not here.tap.open
     here.ask(for_ms=1000)
@@ -41,7 +41,7 @@ def test_it_is_closed_until_it_is_ordered_open_and_after_its_time() -> None:
     assert not here.tap.open
 
 
-def test_it_tells_type_size_and_the_first_bytes() -> None:
+def test_tap_reports_message_type_size_and_first_bytes() -> None:
     here = Setting()
     here.tap.sent(3, [("COMMIT", b"\x00\x01"), ("PING", b"\x02"), ("", b"a tree")])
     here.tap.sent(2, [("PROPOSAL", bytes(1000))])
@@ -50,7 +50,7 @@ def test_it_tells_type_size_and_the_first_bytes() -> None:
     assert (second.size, len(second.data)) == (1000, 2 * SHOWN_BYTES)
 
 
-def test_of_very_many_it_tells_some_and_counts_the_rest() -> None:
+def test_tap_is_rate_limited_and_counts_skipped_messages() -> None:
     here = Setting()
     here.tap.sent(2, [("COMMIT", b"x")] * (MOST * 10))
     assert len(here.told) == MOST
@@ -61,7 +61,9 @@ def test_of_very_many_it_tells_some_and_counts_the_rest() -> None:
 
 
 @pytest.mark.parametrize("order", [{}, {"for_ms": 0}, {"for_ms": 10**9}, {"on": True}])
-def test_an_order_without_a_time_is_refused(order: dict[str, object]) -> None:
+def test_tap_command_without_a_valid_duration_is_rejected(
+    order: dict[str, object],
+) -> None:
     here = Setting()
     with pytest.raises(CommandRefused):
         here.ask(**order)

@@ -37,7 +37,7 @@ def folders(tmp_path: Path) -> dict[str, str]:
     }
 
 
-def test_clients_and_servers_log_in_as_the_variables_say(folders: dict[str, str]):
+def test_auth_variables_configure_client_and_quorum_logins(folders: dict[str, str]):
     path = prepare({**folders, **CLIENTS, **SERVERS}, "")
     config = load_config(str(path))
     clients = auth_settings(config)
@@ -50,19 +50,19 @@ def test_clients_and_servers_log_in_as_the_variables_say(folders: dict[str, str]
     assert path.with_name("jaas.conf").stat().st_mode & 0o077 == 0
 
 
-def test_strangers_may_come_where_that_is_said(folders: dict[str, str]):
+def test_allow_anonymous_login_disables_enforced_auth(folders: dict[str, str]):
     path = prepare({**folders, **CLIENTS, "ALLOW_ANONYMOUS_LOGIN": "yes"}, "")
     clients = auth_settings(load_config(str(path)))
     assert (clients.enforced, set(clients.users or ())) == (frozenset(), {"ada", "bob"})
 
 
-def test_the_client_in_the_container_finds_its_own_login() -> None:
+def test_client_credentials_are_written_to_the_jaas_file() -> None:
     own = {"ZOO_CLIENT_USER": "ada", "ZOO_CLIENT_PASSWORD": "x"}
     assert 'username="ada"' in logins({**CLIENTS, **own}).jaas
     assert "Client {" not in logins(CLIENTS).jaas
 
 
-def test_passwords_may_come_in_files(tmp_path: Path) -> None:
+def test_passwords_can_be_read_from_files(tmp_path: Path) -> None:
     (tmp_path / "secret").write_text("x,y\n")
     name = "ZOO_SERVER_PASSWORDS"
     said = {"ZOO_SERVER_ID": "1", f"{name}_FILE": f"{tmp_path}/secret"}

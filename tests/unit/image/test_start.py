@@ -49,7 +49,7 @@ def folder(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def test_what_is_written_is_written_anew_with_the_same_words(folder: Path) -> None:
+def test_zoo_cfg_is_regenerated_from_the_variables_on_each_start(folder: Path) -> None:
     said = variables(folder, ZOO_SERVERS=TWO, ZOO_MY_ID="2")
     config = image.prepare(said, "host")
     first = config.read_text()
@@ -59,7 +59,7 @@ def test_what_is_written_is_written_anew_with_the_same_words(folder: Path) -> No
     assert "tickTime=9" in image.prepare({**said, "ZOO_TICK_TIME": "9"}, "").read_text()
 
 
-def test_a_mounted_zoo_cfg_wins_and_the_variables_are_said_to_be_idle(
+def test_mounted_zoo_cfg_overrides_variables_with_a_warning(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     mounted = folder / "conf" / "zoo.cfg"
@@ -72,7 +72,7 @@ def test_a_mounted_zoo_cfg_wins_and_the_variables_are_said_to_be_idle(
     assert "it counts, not ZOO_DATA_LOG_DIR, ZOO_TICK_TIME" in shown
 
 
-def test_where_conf_cannot_be_written_zoo_cfg_stands_beside_the_data(
+def test_zoo_cfg_falls_back_to_the_data_dir_if_conf_is_unwritable(
     folder: Path,
 ) -> None:
     said = variables(folder) | {"ZOO_CONF_DIR": str(folder / "missing")}
@@ -93,7 +93,7 @@ def reconfigured(config: Path, *lines: str, version: int = 0x100000005) -> None:
 THREE = f"{TWO} server.3=c:2888:3888;2181"
 
 
-def test_a_restart_keeps_the_members_and_obeys_every_other_variable(
+def test_restart_keeps_reconfigured_members_and_applies_other_variables(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
@@ -116,7 +116,7 @@ def test_a_restart_keeps_the_members_and_obeys_every_other_variable(
     assert "reconfig" not in capsys.readouterr().err, "nothing is idle"
 
 
-def test_until_a_reconfig_a_changed_list_of_servers_counts(folder: Path) -> None:
+def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> None:
     said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
     said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     config = image.prepare(said, "")
@@ -125,7 +125,7 @@ def test_until_a_reconfig_a_changed_list_of_servers_counts(folder: Path) -> None
     assert load_config(str(again)).voters == {1, 2, 3}
 
 
-def test_who_is_no_member_any_more_comes_back_without_a_vote(
+def test_removed_member_restarts_as_an_observer(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Two of them must not elect a leader by the list that they once had."""
@@ -139,7 +139,7 @@ def test_who_is_no_member_any_more_comes_back_without_a_vote(
         assert "server.3 is none of them" in capsys.readouterr().err
 
 
-def test_members_that_cannot_be_read_are_not_replaced_by_others(folder: Path) -> None:
+def test_unreadable_dynamic_config_is_an_error(folder: Path) -> None:
     said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
     (folder / "conf" / "zoo.cfg.dynamic.100000005").write_text("what?\n")
     with pytest.raises(ImageError, match="that a reconfig left, cannot be read"):
@@ -147,7 +147,7 @@ def test_members_that_cannot_be_read_are_not_replaced_by_others(folder: Path) ->
 
 
 @pytest.mark.parametrize("mounted", [False, True])
-def test_a_server_without_data_says_so_at_its_start(
+def test_empty_data_dir_is_reported_at_startup(
     folder: Path, capsys: pytest.CaptureFixture[str], mounted: bool
 ) -> None:
     if mounted:
@@ -162,7 +162,7 @@ def test_a_server_without_data_says_so_at_its_start(
     assert "has no data" not in capsys.readouterr().err
 
 
-def test_a_secret_may_come_in_a_file(tmp_path: Path) -> None:
+def test_secret_can_be_read_from_a_file(tmp_path: Path) -> None:
     (tmp_path / "secret").write_text("hush\n")
     name = "ZOO_TLS_CLIENT_KEYSTORE_PASSWORD"
     said = image.with_file_variables(
@@ -171,7 +171,7 @@ def test_a_secret_may_come_in_a_file(tmp_path: Path) -> None:
     assert said == {"ZOO_SERVER_ID": "1", name: "hush"}
 
 
-def test_a_trap_ends_it_with_a_line_and_no_traceback(
+def test_invalid_variables_exit_with_a_one_line_error(
     folder: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(image, "_drop_root", lambda *_: None)  # we may be root here
@@ -195,7 +195,7 @@ def test_a_command_is_run_as_the_official_image_would() -> None:
     )
 
 
-def test_a_folder_that_cannot_be_made_is_an_error_of_one_line(folder: Path) -> None:
+def test_uncreatable_data_dir_raises_an_error(folder: Path) -> None:
     (folder / "file").write_text("")
     said = variables(folder, ZOO_MY_ID="1") | {"ZOO_DATA_DIR": f"{folder}/file/data"}
     with pytest.raises((ImageError, OSError)):
@@ -237,7 +237,7 @@ def answering(tmp_path: Path) -> Iterator[Callable[[str], str]]:
         ("srvr is not executed because it is not in the whitelist.\n", SERVING),
     ],
 )
-def test_to_serve_in_a_quorum_is_more_than_to_be_alive(
+def test_health_distinguishes_serving_from_merely_alive(
     answering: Callable[[str], str], answer: str, state: str
 ) -> None:
     assert health(answering(answer))[0] == state
@@ -245,7 +245,7 @@ def test_to_serve_in_a_quorum_is_more_than_to_be_alive(
 
 @pytest.mark.parametrize("words", [[], ["alive"]])
 @pytest.mark.parametrize("answer", ["x\nMode: leader\ny\n", "not currently serving\n"])
-def test_the_quick_health_check_says_the_same(
+def test_quick_health_check_agrees_with_the_full_one(
     answering: Callable[[str], str], answer: str, words: list[str]
 ) -> None:
     folder = str(Path(answering(answer)).parent)
@@ -258,7 +258,7 @@ def test_the_quick_health_check_says_the_same(
     assert (done.returncode, done.stdout) == (slow.returncode, slow.stdout)
 
 
-def test_a_server_that_is_no_member_yet_can_be_asked(
+def test_health_check_works_before_the_server_is_a_member(
     answering: Callable[[str], str],
 ) -> None:
     config = Path(answering("Zookeeper version: x\nMode: follower\n"))
@@ -271,7 +271,7 @@ def test_a_server_that_is_no_member_yet_can_be_asked(
     assert health(str(config)) == (SERVING, "serves as follower")
 
 
-def test_nobody_there_is_silent_and_so_is_who_has_no_zoo_cfg(tmp_path: Path) -> None:
+def test_health_fails_without_a_listener_or_a_zoo_cfg(tmp_path: Path) -> None:
     config = tmp_path / "zoo.cfg"
     config.write_text(f"dataDir={tmp_path}\nclientPort=1\n")
     assert health(str(config))[0] == SILENT
@@ -279,7 +279,7 @@ def test_nobody_there_is_silent_and_so_is_who_has_no_zoo_cfg(tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize(("words", "code"), [([], 1), (["alive"], 0)])
-def test_alive_is_enough_for_who_asks_for_no_more(
+def test_liveness_check_passes_without_a_quorum_while_the_default_fails(
     answering: Callable[[str], str], words: list[str], code: int
 ) -> None:
     config = answering("This ZooKeeper instance is not currently serving requests\n")

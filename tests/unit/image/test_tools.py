@@ -44,7 +44,9 @@ def test_nc_sends_a_word_and_probes_a_port(server):
 @pytest.mark.parametrize(
     ("words", "code"), [(("curl", "-sf"), 22), (("wget", "-qO-"), 8)]
 )
-def test_the_admin_server_is_fetched(server, capsys, words, code):
+def test_curl_and_wget_substitutes_fetch_from_the_admin_server(
+    server, capsys, words, code
+):
     url = f"http://127.0.0.1:{server.ports.admin}"
     assert run(*words, f"{url}/commands/ruok") == 0
     assert '"ruok"' in capsys.readouterr().out
@@ -74,7 +76,7 @@ def test_zkcli_runs_a_script(server):
 
 
 @pytest.mark.parametrize("line", ["zkServer.sh stop", "nc -l", "curl", "wget -r"])
-def test_what_a_stand_in_lacks_is_one_line(line, capsys):
+def test_unsupported_tool_usage_prints_a_one_line_error(line, capsys):
     assert run(*line.split()) == 2
     (complaint,) = capsys.readouterr().err.splitlines()
     assert "stand-in" in complaint

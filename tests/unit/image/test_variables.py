@@ -17,7 +17,7 @@ def of_trio(**variables: str) -> GeneratedConfig:
     return read({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "1", **variables})
 
 
-def test_without_variables_it_is_the_official_images_zoo_cfg() -> None:
+def test_defaults_match_the_official_image() -> None:
     assert read({}).lines == (
         *("dataDir=/data", "dataLogDir=/datalog", "tickTime=2000", "initLimit=5"),
         *("syncLimit=2", "maxClientCnxns=60", "standaloneEnabled=true"),
@@ -36,18 +36,18 @@ def test_each_official_variable_sets_its_key(setting: Setting) -> None:
     assert sheet.warnings == ()
 
 
-def test_extra_lines_come_behind_the_settings_and_so_they_win() -> None:
+def test_zoo_cfg_extra_overrides_other_settings() -> None:
     lines = of_trio(ZOO_CFG_EXTRA="snapCount=1000 tickTime=500").lines
     assert lines.index("tickTime=500") > lines.index("tickTime=2000")
     assert "snapCount=1000" in lines
     assert lines[-3:] == tuple(TRIO.split())
 
 
-def test_an_empty_variable_is_as_good_as_none() -> None:
+def test_empty_variable_uses_the_default() -> None:
     assert "tickTime=2000" in read({"ZOO_TICK_TIME": ""}).lines
 
 
-def test_a_server_without_a_client_port_in_its_line_gets_the_usual_one() -> None:
+def test_client_port_defaults_to_2181_if_the_server_line_has_none() -> None:
     old = "server.1=a:2888:3888 server.2=b:2888:3888;2181"
     assert "clientPort=2181" in read({"ZOO_SERVERS": old, "ZOO_MY_ID": "1"}).lines
     assert "clientPort=2181" not in read({"ZOO_SERVERS": old, "ZOO_MY_ID": "2"}).lines
@@ -83,7 +83,9 @@ def test_a_server_without_a_client_port_in_its_line_gets_the_usual_one() -> None
         ),
     ],
 )
-def test_a_trap_is_refused_in_one_line(variables: dict[str, str], words: str) -> None:
+def test_invalid_variables_raise_a_one_line_error(
+    variables: dict[str, str], words: str
+) -> None:
     with pytest.raises(ImageError) as caught:
         read(variables)
     assert words in str(caught.value)
@@ -96,7 +98,7 @@ def test_a_volume_of_another_server_is_refused() -> None:
         read({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "1"}, kept_id="3\n")
 
 
-def test_who_is_not_told_its_id_knows_it_by_its_volume_or_by_its_name() -> None:
+def test_missing_id_is_taken_from_myid_or_the_host_name() -> None:
     assert read({"ZOO_SERVERS": TRIO}, kept_id="2\n").my_id == "2"
     by_name = read({"ZOO_SERVERS": TRIO}, host="zoo3")
     assert by_name.my_id == "3"
@@ -105,14 +107,12 @@ def test_who_is_not_told_its_id_knows_it_by_its_volume_or_by_its_name() -> None:
     assert read({"ZOO_SERVERS": pods}, host="zk-2").my_id == "2"
 
 
-def test_an_address_that_others_cannot_call_is_named() -> None:
+def test_wildcard_peer_address_produces_a_warning() -> None:
     sheet = of_trio(ZOO_SERVERS=TRIO.replace("zoo1", "0.0.0.0"))
     assert [text[:19] for text in sheet.warnings] == ["server.1 is 0.0.0.0"]
 
 
-def test_what_has_no_effect_is_named_and_a_misspelt_name_is_shown_the_right_one() -> (
-    None
-):
+def test_ignored_or_misspelled_variables_produce_warnings() -> None:
     sheet = of_trio(ZOO_HEAP_SIZE="9", ZOO_SERVER="x", ZOO_LOG_DIR="/logs", HOME="/")
     assert sheet.warnings == (
         "ZOO_HEAP_SIZE has no effect here: there is no JVM",
@@ -121,7 +121,7 @@ def test_what_has_no_effect_is_named_and_a_misspelt_name_is_shown_the_right_one(
     )
 
 
-def test_a_system_property_of_zookeeper_is_a_setting_whoever_gives_it() -> None:
+def test_zookeeper_properties_in_jvmflags_become_settings() -> None:
     sheet = of_trio(JVMFLAGS="-Xmx1g -Dzookeeper.snapCount=12 -Djute.maxbuffer=9")
     assert sheet.lines[:2] == ("snapCount=12", "jute.maxbuffer=9")
     assert [text.split()[1] for text in sheet.warnings] == ["-Xmx1g"]
@@ -158,7 +158,7 @@ def test_bitnamis_servers_may_carry_their_ids() -> None:
     assert sheet.lines[-2:] == ("server.4=a:2888:3888", "server.2=b:2888:3888")
 
 
-def test_bitnamis_tls_takes_the_plain_port_away() -> None:
+def test_bitnami_tls_disables_the_plain_client_port() -> None:
     lines = bitnamis(
         ZOO_TLS_CLIENT_ENABLE="true",
         ZOO_TLS_CLIENT_KEYSTORE_FILE="/k.jks",
@@ -171,7 +171,7 @@ def test_bitnamis_tls_takes_the_plain_port_away() -> None:
     assert not [line for line in lines if line.startswith("clientPort=")]
 
 
-def test_bitnamis_free_form_and_its_metrics() -> None:
+def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
     lines = bitnamis(
         ZOO_CFG_commitLogCount="9", ZOO_ENABLE_PROMETHEUS_METRICS="yes"
     ).lines
@@ -180,13 +180,13 @@ def test_bitnamis_free_form_and_its_metrics() -> None:
     assert [line for line in lines if line.endswith(".PrometheusMetricsProvider")]
 
 
-def test_the_official_id_decides_whose_variables_they_are() -> None:
+def test_zoo_my_id_selects_the_official_image_defaults() -> None:
     """Who copied one name of Bitnami's keeps the official image's rules."""
     sheet = of_trio(ALLOW_ANONYMOUS_LOGIN="yes")
     assert "dataDir=/data" in sheet.lines
 
 
-def test_what_is_refused_in_a_zoo_cfg_is_refused_in_a_variable(tmp_path: Path) -> None:
+def test_invalid_setting_in_zoo_cfg_extra_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "myid").write_text("1\n")
     refused = "quorumListenOnAllIPs=perhaps"
     sheet = of_trio(ZOO_CFG_EXTRA=refused, ZOO_DATA_DIR=str(tmp_path))
@@ -194,14 +194,14 @@ def test_what_is_refused_in_a_zoo_cfg_is_refused_in_a_variable(tmp_path: Path) -
         read_config("zoo.cfg", "\n".join(sheet.lines))
 
 
-def test_no_variable_is_in_two_tables() -> None:
+def test_variable_tables_have_no_duplicates() -> None:
     names = [one.variable for one in BITNAMI.settings]
     assert len(names) == len(set(names))
     assert not NO_EFFECT & set(names)
 
 
 @pytest.mark.parametrize("name", ["ZOO_TLS_QUORUM_CLIENT_AUTH", "ZOO_TLS_QUORUM_AUTH"])
-def test_quorum_tls_obeys_bitnamis_name_and_our_older_one(name: str) -> None:
+def test_quorum_tls_client_auth_accepts_both_variable_names(name: str) -> None:
     sheet = read({"ZOO_SERVER_ID": "1", "ZOO_TLS_QUORUM_ENABLE": "yes", name: "want"})
     assert "ssl.quorum.clientAuth=want" in sheet.lines
     assert sheet.warnings == ()

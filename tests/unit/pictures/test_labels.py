@@ -18,7 +18,7 @@ STYLES = Path(__file__).parents[3] / "labctl" / "frontend"
 @pytest.mark.stories
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("first", range(0, SEEDS, TOGETHER))
-def test_no_two_words_of_200_generated_runs_collide(first: int) -> None:
+def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = named = 0
     for seed in range(first, first + TOGETHER):
         run = drawn_run(seed, EVENTS)

@@ -33,7 +33,9 @@ def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
         "1l 1c 2p 2l 2c 3l 3c",  # n1 tells both before the leader tells anything
     ],
 )
-def test_every_message_arrives_in_whatever_order_nodes_publish(published: str) -> None:
+def test_arrows_are_delivered_regardless_of_event_publication_order(
+    published: str,
+) -> None:
     kinds = {"p": TxnsProposed, "l": TxnsLogged, "c": TxnsCommitted}
     world = initial_state((1, 2, 3), ())
     world = with_peer(world, world.peers[2]._replace(learners=frozenset({1, 3})))

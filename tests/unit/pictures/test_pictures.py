@@ -28,7 +28,7 @@ def run(request: pytest.FixtureRequest) -> Recording:
     return load(RUNS / f"{request.param}.jsonl.gz")
 
 
-def test_every_message_that_arrived_falls_from_one_node_to_another(
+def test_delivered_arrows_point_downward_between_different_nodes(
     run: Recording,
 ) -> None:
     drawn = layout(run, whole(run)).arrows
@@ -40,7 +40,7 @@ def test_every_message_that_arrived_falls_from_one_node_to_another(
             assert found.y2 > found.y1
 
 
-def test_a_layout_depends_on_the_run_alone(run: Recording) -> None:
+def test_layout_is_deterministic(run: Recording) -> None:
     assert layout(run, whole(run)) == layout(run, whole(run))
 
 
@@ -69,7 +69,7 @@ def test_every_arrow_of_the_svg_has_a_title_and_a_description(
         assert group.findtext(f"{space}desc")
 
 
-def test_the_tail_of_a_dead_leader_is_doomed_and_then_cut() -> None:
+def test_uncommitted_tail_of_a_dead_leader_is_doomed_then_truncated() -> None:
     run = load(RUNS / "pictures-snap.jsonl.gz")
     changes = [entry.get("changes", {}).get("logs", {}) for entry in entries(run)]
     logs = [change[2] for change in changes if 2 in change]
@@ -78,7 +78,7 @@ def test_the_tail_of_a_dead_leader_is_doomed_and_then_cut() -> None:
     assert "doomed" not in logs[-1]
 
 
-def test_a_disk_holds_what_came_by_snap() -> None:
+def test_transaction_count_includes_those_received_by_snap() -> None:
     run = load(RUNS / "pictures-snap.jsonl.gz")
     held = {}
     for entry in entries(run):
@@ -92,13 +92,13 @@ def entries(run: Recording) -> list[Entry]:
     return [made.add(record) for record in run.records]
 
 
-def test_entries_are_small_changes(run: Recording) -> None:
+def test_many_entries_carry_no_state_change(run: Recording) -> None:
     made = entries(run)
     assert len(made) == len(run.records)
     assert sum("changes" not in entry for entry in made) > len(made) / 4
 
 
-def test_the_cause_of_an_entry_is_the_one_that_why_names(run: Recording) -> None:
+def test_entry_cause_matches_the_chain_shown_by_why(run: Recording) -> None:
     timeline = Timeline(run)
     for number, entry in enumerate(entries(run), start=1):
         chain = timeline.chain(number)
@@ -110,7 +110,7 @@ def test_three_columns_fit_a_terminal(run: Recording) -> None:
     assert max(map(len, lines)) <= 80
 
 
-def test_a_mermaid_diagram_is_capped_and_says_so() -> None:
+def test_mermaid_diagram_limits_the_number_of_arrows() -> None:
     run = load(RUNS / "pictures-snap.jsonl.gz")
     lines = plain.mermaid(run, whole(run), "en").splitlines()
     assert lines[0] == "sequenceDiagram"
@@ -118,14 +118,14 @@ def test_a_mermaid_diagram_is_capped_and_says_so() -> None:
     assert count <= plain.ARROWS_MAX
 
 
-def test_a_cast_has_a_header_and_no_long_silence(run: Recording) -> None:
+def test_asciicast_has_a_header_and_no_long_pauses(run: Recording) -> None:
     head, *events = map(json.loads, plain.cast(run, whole(run), "zh").splitlines())
     assert head["version"] == 2
     times = [event[0] for event in events]
     assert max(b - a for a, b in pairwise(times)) <= 2.001
 
 
-def test_the_page_needs_nothing_from_elsewhere(run: Recording) -> None:
+def test_exported_page_has_no_external_references(run: Recording) -> None:
     page = html(run, whole(run), "en")
     assert "<!--" not in page
     assert "https://" not in page

@@ -18,7 +18,7 @@ def acceptor() -> DigestServer:
     return DigestServer({"chris": "secret"}, "OA6MG9tEQGm2hh", URI)
 
 
-def test_the_example_of_the_rfc() -> None:
+def test_exchange_matches_the_rfc_2831_example() -> None:
     accepting = acceptor()
     calling = DigestClient("chris", "secret", "OA6MHXh6VqTrRk", URI)
     answer = calling.answer(accepting.answer(b""))
@@ -55,7 +55,7 @@ def after_the_challenge(answer: bytes) -> str:
         (RESPONSE, b"\xff\xfe=,=", "malformed"),
     ],
 )
-def test_what_is_not_right_is_refused(old: bytes, new: bytes, why: str) -> None:
+def test_invalid_digest_response_is_rejected(old: bytes, new: bytes, why: str) -> None:
     assert after_the_challenge(RESPONSE.replace(old, new)) == why
 
 
@@ -68,7 +68,7 @@ def test_a_login_cannot_be_used_twice() -> None:
             accepting.answer(again)
 
 
-def test_a_server_that_does_not_know_the_password_is_found_out() -> None:
+def test_client_detects_a_server_that_does_not_know_the_password() -> None:
     calling = DigestClient("chris", "secret", "c", URI)
     impostor = DigestServer({"chris": "guess"}, "n", URI)
     calling.answer(impostor.answer(b""))
@@ -76,7 +76,7 @@ def test_a_server_that_does_not_know_the_password_is_found_out() -> None:
         calling.answer(PROOF)
 
 
-def test_quotes_and_other_letters_survive() -> None:
+def test_credentials_may_contain_quotes_and_non_ascii_characters() -> None:
     user = 'a "b" \\ 名'
     accepting = DigestServer({user: "密码"}, "n", URI)
     calling = DigestClient(user, "密码", "c", URI)

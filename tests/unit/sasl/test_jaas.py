@@ -16,7 +16,7 @@ QuorumLearner { a.B optional username=x password="y"; c.D Sufficient debug=true;
 """
 
 
-def test_sections_modules_and_options() -> None:
+def test_jaas_sections_modules_and_options_are_parsed() -> None:
     module = "org.apache.zookeeper.server.auth.DigestLoginModule"
     assert read_jaas(TEXT) == {
         "Server": Login(
@@ -45,7 +45,9 @@ def test_sections_modules_and_options() -> None:
         ('Server { a.B required x="1\n"; };', 1, "unexpected character"),
     ],
 )
-def test_what_is_wrong_is_named_with_its_line(text: str, line: int, why: str) -> None:
+def test_jaas_syntax_error_gives_the_line_number(
+    text: str, line: int, why: str
+) -> None:
     with pytest.raises(JaasError, match=why) as error:
         read_jaas(text)
     assert error.value.line == line

@@ -15,7 +15,7 @@ def calling(password: str = "secret") -> PeerLogin:
 
 
 @pytest.mark.parametrize("piece", [1, 7, 1000])
-def test_both_sides_are_done_and_keep_what_comes_behind(piece: int) -> None:
+def test_handshake_completes_and_preserves_trailing_bytes(piece: int) -> None:
     there, here = accepting(), calling()
     to_there, to_here = packet(IN_PROGRESS, b""), b""
     while not (there.done and here.done):
@@ -30,7 +30,7 @@ def test_both_sides_are_done_and_keep_what_comes_behind(piece: int) -> None:
     assert here.rest + here.feed(b"") == b"more"
 
 
-def test_a_wrong_password_and_a_refusal() -> None:
+def test_wrong_password_is_rejected_on_both_sides() -> None:
     there, here = accepting(), calling("guess")
     answer = here.feed(there.feed(packet(IN_PROGRESS, b"")))
     with pytest.raises(LoginRefused, match="wrong-password"):
@@ -39,7 +39,7 @@ def test_a_wrong_password_and_a_refusal() -> None:
         here.feed(packet(REFUSED, b""))
 
 
-def test_a_leader_that_only_says_it_is_done_is_not_believed() -> None:
+def test_success_without_a_valid_server_proof_is_rejected() -> None:
     here = calling()
     with pytest.raises(LoginRefused):
         here.feed(packet(DONE, b""))
@@ -57,6 +57,6 @@ def test_a_leader_that_only_says_it_is_done_is_not_believed() -> None:
         (packet(7, b""), "malformed"),
     ],
 )
-def test_what_is_no_login_is_seen_at_once(data: bytes, why: str) -> None:
+def test_non_sasl_data_is_rejected_immediately(data: bytes, why: str) -> None:
     with pytest.raises(LoginRefused, match=why):
         accepting().feed(data)

@@ -25,7 +25,7 @@ class Counting(asyncio.Protocol):
         self.made(transport)
 
 
-def test_the_second_address_is_called_where_the_first_is_dead() -> None:
+def test_connect_falls_back_to_the_second_address() -> None:
     port = free_ports().quorum
 
     async def meet() -> tuple[str, int]:
@@ -44,7 +44,7 @@ def test_the_second_address_is_called_where_the_first_is_dead() -> None:
     assert asyncio.run(meet()) == ("127.0.0.1", port)
 
 
-def test_one_listens_at_those_addresses_of_a_name_that_the_machine_has(
+def test_listen_skips_resolved_addresses_that_are_not_local(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """`localhost` names ::1 in a container that has no IPv6."""
@@ -65,13 +65,13 @@ def test_one_listens_at_those_addresses_of_a_name_that_the_machine_has(
     asyncio.run(meet())
 
 
-def test_who_answers_nowhere_is_not_reached() -> None:
+def test_connect_fails_when_every_address_refuses() -> None:
     places = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", free_ports().quorum)]
     with pytest.raises(ConnectionRefusedError):
         asyncio.run(connect(SOCKETS, asyncio.Protocol, places))
 
 
-def test_one_listens_at_all_addresses_or_at_none() -> None:
+def test_listen_binds_all_addresses_or_none() -> None:
     taken, free = free_ports().quorum, free_ports().quorum
 
     async def meet() -> None:

@@ -36,7 +36,7 @@ class Owner:
         """Drop it."""
 
 
-def test_strangers_do_not_use_up_our_files(tmp_path: Path) -> None:
+def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None:
     (tmp_path / "myid").write_text("900")
     (tmp_path / "zoo.cfg").write_text(
         f"dataDir={tmp_path}\ninitLimit=5\nsyncLimit=5\nreconfigEnabled=true\n"

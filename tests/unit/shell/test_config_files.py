@@ -85,7 +85,7 @@ def test_a_start_by_a_relative_path_can_be_repeated_from_anywhere(
     assert membership(again).committed.config == dated.config
 
 
-def test_nothing_half_done_stays_beside_a_zoo_cfg_that_is_mounted(
+def test_failed_save_leaves_no_temporary_files(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     config = load_config(str(configured(tmp_path)))
@@ -104,7 +104,7 @@ def test_nothing_half_done_stays_beside_a_zoo_cfg_that_is_mounted(
     assert not list(tmp_path.glob("*.tmp"))
 
 
-def test_a_zoo_cfg_that_cannot_be_replaced_forgets_no_reconfig(tmp_path: Path) -> None:
+def test_reconfig_is_remembered_when_zoo_cfg_cannot_be_replaced(tmp_path: Path) -> None:
     """So it is with a single file that is mounted, but not with its folder."""
     path = configured(tmp_path)
     (tmp_path / "zoo.cfg.tmp").mkdir()

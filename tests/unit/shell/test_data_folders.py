@@ -22,7 +22,7 @@ def config(folder: Path, *lines: str) -> Config:
     return load_config(str(path))
 
 
-def test_a_second_server_hears_who_is_there(tmp_path: Path) -> None:
+def test_locked_data_dir_error_names_the_owning_process(tmp_path: Path) -> None:
     first = config(tmp_path)
     with locked_data_folders(first) as warnings:
         assert warnings == ()
@@ -32,7 +32,7 @@ def test_a_second_server_hears_who_is_there(tmp_path: Path) -> None:
     assert str(refused.value).startswith(f"{said} already: process {os.getpid()} on ")
 
 
-def test_two_servers_with_one_folder_for_the_log_are_kept_apart(tmp_path: Path) -> None:
+def test_two_servers_cannot_share_a_data_log_dir(tmp_path: Path) -> None:
     one = config(tmp_path, f"dataLogDir={tmp_path}/log")
     (tmp_path / "other").mkdir()
     other = config(tmp_path / "other", f"dataLogDir={tmp_path}/log")
@@ -44,7 +44,9 @@ def test_two_servers_with_one_folder_for_the_log_are_kept_apart(tmp_path: Path) 
 
 
 @pytest.mark.parametrize("log", ["data", "data/", "data/../data", "link"])
-def test_one_folder_with_two_names_is_one(tmp_path: Path, log: str) -> None:
+def test_data_and_log_dirs_may_be_aliases_of_one_directory(
+    tmp_path: Path, log: str
+) -> None:
     (tmp_path / "link").symlink_to(tmp_path / "data")
     with locked_data_folders(config(tmp_path)):
         pass
@@ -69,7 +71,7 @@ def test_a_killed_server_leaves_no_lock(tmp_path: Path) -> None:
         assert str(os.getpid()) in (tmp_path / "data/version-2" / LOCK).read_text()
 
 
-def test_where_nobody_can_lock_a_server_runs_and_says_so(
+def test_unsupported_file_locking_produces_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object) -> None:
@@ -80,7 +82,7 @@ def test_where_nobody_can_lock_a_server_runs_and_says_so(
         assert "cannot be locked: No locks available" in warning
 
 
-def test_a_folder_that_cannot_be_written_is_named(
+def test_read_only_data_dir_error_names_the_setting(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(path: Path, *_: object) -> int:
@@ -92,7 +94,9 @@ def test_a_folder_that_cannot_be_written_is_named(
         pass
 
 
-def test_a_log_that_was_elsewhere_is_not_forgotten(tmp_path: Path) -> None:
+def test_changing_data_log_dir_without_moving_the_logs_is_rejected(
+    tmp_path: Path,
+) -> None:
     apart = config(tmp_path, f"dataLogDir={tmp_path}/log")
     with locked_data_folders(apart):
         (tmp_path / "log/version-2/log.1").touch()
@@ -107,7 +111,7 @@ def test_a_log_that_was_elsewhere_is_not_forgotten(tmp_path: Path) -> None:
         pass
 
 
-def test_a_log_that_is_not_mounted_is_missed(tmp_path: Path) -> None:
+def test_missing_data_log_dir_produces_a_warning(tmp_path: Path) -> None:
     apart = config(tmp_path, f"dataLogDir={tmp_path}/log")
     with locked_data_folders(apart):
         (tmp_path / "log/version-2/log.1").touch()
@@ -116,7 +120,9 @@ def test_a_log_that_is_not_mounted_is_missed(tmp_path: Path) -> None:
         assert f"cfg:2: the log was in {tmp_path}/log/version-2, and that is" in warning
 
 
-def test_a_log_that_moves_home_is_noted(tmp_path: Path) -> None:
+def test_moving_logs_into_the_data_dir_updates_the_recorded_location(
+    tmp_path: Path,
+) -> None:
     with locked_data_folders(config(tmp_path, f"dataLogDir={tmp_path}/log")):
         (tmp_path / "log/version-2/log.1").touch()
     (tmp_path / "log/version-2/log.1").rename(tmp_path / "data/version-2/log.1")
@@ -127,7 +133,7 @@ def test_a_log_that_moves_home_is_noted(tmp_path: Path) -> None:
         pass
 
 
-def test_a_full_disk_stops_nobody_here(
+def test_locking_succeeds_on_a_full_disk(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(*_: object, **__: object) -> None:
@@ -141,7 +147,7 @@ def test_a_full_disk_stops_nobody_here(
         assert warnings == ()
 
 
-def test_who_only_reads_needs_no_lock(tmp_path: Path) -> None:
+def test_doctor_can_inspect_a_locked_data_dir(tmp_path: Path) -> None:
     with locked_data_folders(config(tmp_path)):
         (tmp_path / "data/myid").write_text("1\n")
         (found,) = examine(tmp_path / "data")
@@ -178,7 +184,7 @@ def test_initialize_allows_one_start_without_data(tmp_path: Path, folder: str) -
 
 
 @pytest.mark.parametrize("line", ["", "db.autocreate=true", "db.autocreate=maybe"])
-def test_no_data_is_expected_unless_asked_for(tmp_path: Path, line: str) -> None:
+def test_existing_data_is_not_required_by_default(tmp_path: Path, line: str) -> None:
     member = member_config(tmp_path, line)
     assert not expects_data(member)
     assert any("db.autocreate" in one for one in config_warnings(member)) == (

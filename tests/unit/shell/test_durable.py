@@ -30,7 +30,7 @@ def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Asked:
     return asked
 
 
-def test_macos_is_asked_to_empty_the_drives_cache(
+def test_macos_sync_uses_full_fsync(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     files = Files(tmp_path)
@@ -43,7 +43,7 @@ def test_macos_is_asked_to_empty_the_drives_cache(
 
 
 @pytest.mark.parametrize("error", [errno.EINVAL, errno.ENOTSUP, errno.ENOTTY])
-def test_a_drive_that_knows_no_such_order_is_synced_as_elsewhere(
+def test_unsupported_full_fsync_falls_back_to_fsync(
     monkeypatch: pytest.MonkeyPatch, error: int
 ) -> None:
     asked = macos(monkeypatch, error)
@@ -52,7 +52,7 @@ def test_a_drive_that_knows_no_such_order_is_synced_as_elsewhere(
     assert asked == ["full", "fsync"] * 2
 
 
-def test_a_disk_that_fails_is_not_asked_again(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_failed_sync_is_not_retried(monkeypatch: pytest.MonkeyPatch) -> None:
     """A second sync might succeed, though what the first one lost stays lost."""
     asked = macos(monkeypatch, errno.EIO)
     with pytest.raises(OSError, match="Input/output"):
@@ -60,7 +60,7 @@ def test_a_disk_that_fails_is_not_asked_again(monkeypatch: pytest.MonkeyPatch) -
     assert asked == ["full"]
 
 
-def test_what_a_power_cut_left_of_a_longer_draft_is_no_part_of_the_next(
+def test_replace_ignores_the_contents_of_a_stale_temp_file(
     tmp_path: Path,
 ) -> None:
     (tmp_path / "zoo.cfg.tmp").write_bytes(b"server.1=a, and much more")
@@ -69,7 +69,7 @@ def test_what_a_power_cut_left_of_a_longer_draft_is_no_part_of_the_next(
     assert files.read("zoo.cfg") == b"server.1=a"
 
 
-def test_a_folder_is_made_to_last_unless_it_has_lasted(
+def test_new_or_empty_directory_is_synced_to_its_parent(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """An empty one may be what a killed process has just made."""
@@ -86,7 +86,7 @@ def test_a_folder_is_made_to_last_unless_it_has_lasted(
     assert len(asked) == 3
 
 
-def test_a_folder_that_we_may_not_look_into_is_not_ours(
+def test_existing_unreadable_directory_is_left_alone(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def refuse(path: Path) -> None:
@@ -97,7 +97,7 @@ def test_a_folder_that_we_may_not_look_into_is_not_ours(
     durable.make_folder(tmp_path)
 
 
-def test_a_system_that_takes_a_part_gets_the_rest(
+def test_short_writes_are_continued(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     whole = os.pwrite
@@ -107,7 +107,7 @@ def test_a_system_that_takes_a_part_gets_the_rest(
     assert files.read("a") == b"\0\0piece by piece"
 
 
-def test_who_may_read_a_file_is_for_the_umask_to_say(tmp_path: Path) -> None:
+def test_file_permissions_follow_the_umask(tmp_path: Path) -> None:
     files = Files(tmp_path)
     before = os.umask(0)
     try:

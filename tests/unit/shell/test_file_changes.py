@@ -42,7 +42,7 @@ def _writes(args: list[ast.expr]) -> bool:
             return False
 
 
-def test_nobody_else_changes_what_must_survive() -> None:
+def test_durable_file_changes_happen_only_in_the_storage_modules() -> None:
     places = ("node/system/durable.py", "node/shell/files.py")
     found = {
         f"{path.relative_to(ROOT).as_posix()} {change}"

@@ -18,7 +18,7 @@ def synced(monkeypatch: pytest.MonkeyPatch) -> list[int]:
 
 
 @pytest.mark.parametrize("forced", [True, False])
-def test_a_sync_goes_to_the_disk_unless_zoo_cfg_forbids_it(
+def test_fsync_is_skipped_only_when_force_sync_is_off(
     tmp_path: Path,
     synced: list[int],
     forced: bool,

@@ -32,7 +32,7 @@ def test_events_that_a_full_disk_refuses_are_dropped(tmp_path: Path) -> None:
     assert log.seq == 3
 
 
-def test_events_end_where_their_file_cannot_be_opened_any_more(tmp_path: Path) -> None:
+def test_events_are_dropped_when_their_file_cannot_be_reopened(tmp_path: Path) -> None:
     folder = tmp_path / "gone"
     folder.mkdir()
     (folder / "events.jsonl").symlink_to(FULL)
@@ -51,7 +51,7 @@ class Full(io.StringIO):
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 
 
-def test_a_log_that_a_full_disk_refuses_raises_nothing() -> None:
+def test_logging_to_a_full_disk_does_not_raise() -> None:
     full = Full()
     log = ZkLog(LogContext(V3_5, 1, "", {}), full)
     log.say(Line("main", "QuorumPeerConfig", "a line"))

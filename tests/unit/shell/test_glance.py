@@ -23,25 +23,25 @@ def asked(**asked_for: object) -> dict[str, object]:
     return said
 
 
-def test_one_znode_is_shown_with_its_stat_and_the_names_below():
+def test_znode_is_returned_with_its_stat_and_children():
     said = asked(path="/a")
     assert said["zxid"] == 6
     znode = said["znodes"]["/a"]  # type: ignore[index]  # JSON
     assert (znode["data"], znode["names"], znode["mzxid"]) == ("one", ["b"], 5)
 
 
-def test_deep_shows_everything_below():
+def test_deep_query_returns_all_descendants():
     assert set(asked(path="/a", deep=True)["znodes"]) == {"/a", "/a/b"}  # type: ignore[call-overload]
     assert "/zookeeper/config" in asked(path="/", deep=True)["znodes"]  # type: ignore[operator]
 
 
-def test_what_is_not_there_is_not_shown():
+def test_missing_path_returns_no_znodes():
     assert asked(path="/nobody")["znodes"] == {}
 
 
 @pytest.mark.parametrize(
     "body", [b"", b"[]", b'{"path": 3}', b'{"path": "a"}', b"\xff"]
 )
-def test_nonsense_is_refused(body: bytes):
+def test_invalid_query_is_rejected(body: bytes):
     with pytest.raises(CommandRefused):
         glance().handle(body)

@@ -88,13 +88,13 @@ def tls(tmp_path_factory):
     return sockets
 
 
-def test_trust_store_with_only_the_issuing_ca(run, tls):
+def test_trusting_only_the_issuing_ca_is_sufficient(run, tls):
     issuer = Authority("issuer", by=ROOT)
     both = [tls(issuer.sign(name), issuer) for name in ("a", "b")]
     assert run(connect(*both)) == (GREETING, b"welcome")
 
 
-def test_trust_store_with_only_the_peers_certificate(run, tls):
+def test_trusting_only_the_peer_certificate_is_sufficient(run, tls):
     a, b = ROOT.sign("a"), ROOT.sign("b")
     assert run(connect(tls(a, b), tls(b, a))) == (GREETING, b"welcome")
 
@@ -129,7 +129,9 @@ def test_both_sides_learn_that_tls_versions_differ(run, tls):
 @pytest.mark.parametrize(
     ("allowed", "outcome"), [("true", GREETING), ("false", "wrong-host")]
 )
-def test_allow_reverse_dns_lookup(run, tls, allowed, outcome):
+def test_reverse_dns_lookup_setting_controls_host_name_verification(
+    run, tls, allowed, outcome
+):
     setting = f"ssl.quorum.allowReverseDnsLookup={allowed}"
     accepting = tls(ROOT.sign("a"), ROOT, setting)
     assert run(connect(accepting, tls(ROOT.sign_name_only("b"), ROOT)))[0] == outcome
@@ -141,7 +143,7 @@ def test_greeting_survives_a_disconnect_during_the_reverse_lookup(run, tls):
 
 
 @pytest.mark.parametrize("required", [False, True])
-def test_caller_that_only_greets_gets_in_unless_sasl_is_required(
+def test_peer_without_sasl_is_accepted_unless_sasl_is_required(
     run, monkeypatch, required
 ):
     monkeypatch.setattr(peer_login, "DETECTION_S", 0)

@@ -85,20 +85,18 @@ def admin(config: Config) -> AdminPort:
 
 
 @pytest.mark.parametrize("name", STRANGE)
-def test_metrics_are_scraped_under_any_name(config: Config, name: str) -> None:
+def test_metrics_accept_any_host_header(config: Config, name: str) -> None:
     port = MetricsPort(config, lambda: "znode_count 5.0\n", lambda _note: None)
     assert ask(port, "/metrics", name) == 200
 
 
 @pytest.mark.parametrize("name", STRANGE)
-def test_how_a_server_is_may_be_read_under_any_name(
-    admin: AdminPort, name: str
-) -> None:
+def test_status_commands_accept_any_host_header(admin: AdminPort, name: str) -> None:
     for command in ("", "mntr", "nosuch", *READ):
         assert ask(admin, f"/commands/{command}", name) == 200
 
 
-def test_whatever_else_there_is_needs_a_name_that_no_page_can_have(
+def test_other_commands_require_localhost_or_an_ip_as_host_header(
     admin: AdminPort,
 ) -> None:
     for command in {*admin.commands.names(), "srst", "snap", "icfg"} - {*READ}:

@@ -32,7 +32,7 @@ from node.config import load_config
         ("extendedTypesEnabled=perhaps", "must be true or false"),
     ],
 )
-def test_it_is_said_with_file_and_line_and_the_process_ends(
+def test_invalid_setting_exits_with_its_file_and_line(
     line: str, said: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "zoo.cfg"

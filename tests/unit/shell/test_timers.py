@@ -15,7 +15,7 @@ def the_loops_clock(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shell, "monotonic_ms", leaping.now_ms)
 
 
-def test_no_timer_fires_while_the_clock_stands_and_none_is_late_behind_it() -> None:
+def test_paused_clock_fires_no_timers_and_resumes_where_it_stopped() -> None:
     async def live() -> None:
         fired: list[str] = []
         timers = Timers(fired.append)
@@ -34,7 +34,7 @@ def test_no_timer_fires_while_the_clock_stands_and_none_is_late_behind_it() -> N
     leaping.run(live())
 
 
-def test_a_clock_moved_by_hand_fires_what_is_due_and_nothing_else() -> None:
+def test_advancing_the_clock_fires_only_due_timers() -> None:
     async def live() -> None:
         fired: list[str] = []
         timers = Timers(fired.append)
@@ -50,7 +50,7 @@ def test_a_clock_moved_by_hand_fires_what_is_due_and_nothing_else() -> None:
     leaping.run(live())
 
 
-def test_a_timer_that_another_one_stops_does_not_fire() -> None:
+def test_timer_cancelled_by_another_timer_does_not_fire() -> None:
     async def live() -> None:
         fired: list[str] = []
 

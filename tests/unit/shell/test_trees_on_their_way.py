@@ -61,7 +61,7 @@ def connected(owner: Any) -> tuple[QuorumPort, Link, Deaf]:
     return port, link, deaf
 
 
-def test_each_piece_of_a_tree_that_leaves_is_a_sign_of_life() -> None:
+def test_each_sent_snapshot_chunk_reports_progress() -> None:
     async def send() -> list[int]:
         owner = Server()
         _, link, _ = connected(owner)
@@ -74,7 +74,9 @@ def test_each_piece_of_a_tree_that_leaves_is_a_sign_of_life() -> None:
 
 
 @pytest.mark.parametrize("gets_a_tree", [False, True])
-def test_it_is_hung_up_on(monkeypatch: pytest.MonkeyPatch, gets_a_tree: bool) -> None:
+def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
+    monkeypatch: pytest.MonkeyPatch, gets_a_tree: bool
+) -> None:
     monkeypatch.setattr(quorum_port, "UNSENT_MAX", 999)
 
     def tree() -> Iterator[bytes]:

@@ -46,7 +46,7 @@ def link(monkeypatch: pytest.MonkeyPatch) -> Any:
     return link
 
 
-def test_after_a_large_piece_others_have_their_turn(link: Any) -> None:
+def test_large_read_pauses_reading_for_one_loop_iteration(link: Any) -> None:
     async def turns() -> list[bool]:
         link.data_received(bytes(TURN_BYTES - 1))
         seen = [link.socket.reading]
@@ -58,7 +58,7 @@ def test_after_a_large_piece_others_have_their_turn(link: Any) -> None:
     assert asyncio.run(turns()) == [True, False, True]
 
 
-def test_a_link_that_has_ended_meanwhile_is_not_read_again(link: Any) -> None:
+def test_closed_link_does_not_resume_reading(link: Any) -> None:
     async def turns() -> bool:
         link.data_received(bytes(TURN_BYTES))
         link.socket.closing = True

@@ -23,11 +23,11 @@ def test_an_epoch_is_ascii_without_a_newline_and_survives_a_crash() -> None:
     assert read_epoch(disk, ACCEPTED) == 12
 
 
-def test_a_missing_file_is_no_epoch() -> None:
+def test_missing_epoch_file_reads_as_none() -> None:
     assert read_epoch(MemoryDisk(), CURRENT) is None
 
 
-def test_what_is_no_number_is_refused_by_name() -> None:
+def test_non_numeric_epoch_error_names_the_file() -> None:
     disk = MemoryDisk()
     disk.replace(CURRENT, b"soon")
 
@@ -36,14 +36,14 @@ def test_what_is_no_number_is_refused_by_name() -> None:
 
 
 @pytest.mark.parametrize("text", [b"7\n", b"7\r\n", b"0", b"2147483647"])
-def test_a_person_may_have_edited_the_file(text: bytes) -> None:
+def test_hand_edited_epoch_file_is_accepted(text: bytes) -> None:
     disk = MemoryDisk()
     disk.replace(CURRENT, text)
     assert read_epoch(disk, CURRENT) == int(text)
 
 
 @pytest.mark.parametrize("text", [b"2147483648", b"-1", b"", b"\n", b"1" * 400])
-def test_what_is_no_epoch_is_refused(text: bytes) -> None:
+def test_invalid_epoch_is_rejected_with_a_short_message(text: bytes) -> None:
     disk = MemoryDisk()
     disk.replace(CURRENT, text)
     with pytest.raises(StorageError, match="currentEpoch: not an epoch") as error:
@@ -69,7 +69,7 @@ def with_epochs(accepted: int | None, current: int | None) -> MemoryDisk:
         (9, None, (9, 5)),
     ],
 )
-def test_a_missing_epoch_is_that_of_the_log(
+def test_missing_epoch_is_derived_from_the_log(
     accepted: int | None, current: int | None, found: tuple[int, int]
 ) -> None:
     disk = with_epochs(accepted, current)
@@ -81,7 +81,7 @@ def test_a_missing_epoch_is_that_of_the_log(
     ("accepted", "current", "older"),
     [(5, 4, CURRENT), (4, 5, ACCEPTED), (None, 6, ACCEPTED), (4, None, ACCEPTED)],
 )
-def test_epochs_that_contradict_the_log_are_refused_and_stay(
+def test_epochs_that_contradict_the_log_are_rejected_and_left_unchanged(
     accepted: int | None, current: int | None, older: str
 ) -> None:
     disk = with_epochs(accepted, current)
@@ -93,12 +93,12 @@ def test_epochs_that_contradict_the_log_are_refused_and_stay(
     assert disk.durable == files
 
 
-def test_who_is_alone_goes_by_the_newest() -> None:
+def test_standalone_server_uses_the_newest_epoch() -> None:
     assert recover_epochs(with_epochs(1, 2), 0x500000003, alone=True) == (5, 5)
     assert recover_epochs(with_epochs(1, 6), 0x500000003, alone=True) == (6, 6)
 
 
-def test_a_crash_on_the_way_into_an_epoch_is_no_contradiction() -> None:
+def test_crash_during_an_epoch_change_is_recovered() -> None:
     disk = with_epochs(6, 4)
     save_epoch(disk, PENDING_EPOCH, 5)
     assert recover_epochs(disk, 0x500000003, alone=False) == (6, 5)

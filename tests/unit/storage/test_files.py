@@ -33,11 +33,11 @@ def exercise(disk: Disk) -> list[object]:
     return seen
 
 
-def test_files_and_memory_agree(tmp_path: Path) -> None:
+def test_real_files_behave_like_the_memory_disk(tmp_path: Path) -> None:
     assert exercise(Files(tmp_path / "made" / "for")) == exercise(MemoryDisk())
 
 
-def test_a_file_that_was_replaced_is_not_written_through_the_old_one(
+def test_write_after_replace_goes_to_the_new_file(
     tmp_path: Path,
 ) -> None:
     files = Files(tmp_path)
@@ -50,7 +50,7 @@ def test_a_file_that_was_replaced_is_not_written_through_the_old_one(
     assert (tmp_path / "a").read_bytes() == b"New"
 
 
-def test_a_file_that_was_deleted_is_not_written_to(tmp_path: Path) -> None:
+def test_write_after_remove_creates_a_new_file(tmp_path: Path) -> None:
     files = Files(tmp_path)
     files.write("a", 0, b"old and gone")
     files.remove("a")
@@ -58,7 +58,9 @@ def test_a_file_that_was_deleted_is_not_written_to(tmp_path: Path) -> None:
     assert files.read("a") == b"new"
 
 
-def test_one_file_stays_open(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_only_the_last_written_file_stays_open(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     files = Files(tmp_path)
     shut: list[int] = []
     monkeypatch.setattr(os, "close", shut.append)

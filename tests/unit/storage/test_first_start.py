@@ -15,7 +15,7 @@ def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
     assert it.store.recover().snapshot_zxid == 0
 
 
-def test_a_log_without_a_snapshot_is_believed_on_request(tmp_path: Path) -> None:
+def test_log_without_a_snapshot_is_accepted_with_trust_empty(tmp_path: Path) -> None:
     """Its end may still be cut off, so the snapshot that it gets is the empty one."""
     it = Bench(tmp_path)
     it.store.recover()

@@ -51,7 +51,7 @@ def read(file: bytes, chance: Random) -> Tree:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_what_changes_meanwhile_is_in_the_file_as_it_was(seed: int) -> None:
+def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     tree, chance = grown(3000), Random(seed)
     for _ in range(500):
         change(tree, chance)
@@ -86,7 +86,7 @@ def test_what_changes_meanwhile_is_in_the_file_as_it_was(seed: int) -> None:
     ],
     ids=["another kind", "no end", "hardly begun", "a bent byte", "more behind it"],
 )
-def test_a_file_that_is_not_whole_is_refused(spoil: Callable[[bytes], bytes]) -> None:
+def test_damaged_image_is_rejected(spoil: Callable[[bytes], bytes]) -> None:
     file = spoil(b"".join(file_chunks(grown(20), 0)))
     with pytest.raises((StorageError, MalformedRecord)):
         read(file, Random(1))

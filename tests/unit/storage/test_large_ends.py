@@ -43,7 +43,7 @@ def named_in(entry: bytes) -> tuple[str, ...]:
     return read(CloseSessionTxn, entry, HEADER_BYTES)[0].paths
 
 
-def test_its_end_is_no_longer_than_what_every_server_reads(crowded: Past) -> None:
+def test_close_session_transaction_stays_within_the_size_limit(crowded: Past) -> None:
     entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     assert len(entry) < 1024 + 50
     assert {path.rpartition("/")[0] for path in named_in(entry)} == set(PARENTS)
@@ -51,7 +51,7 @@ def test_its_end_is_no_longer_than_what_every_server_reads(crowded: Past) -> Non
     assert unpack_packets(pack_packets(run))[0] == [run]
 
 
-def test_all_of_its_nodes_go_named_or_not(crowded: Past) -> None:
+def test_close_session_deletes_listed_and_unlisted_ephemerals(crowded: Past) -> None:
     before = crowded.zxid
     crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     changing = crowded.preparer.changing()
@@ -65,7 +65,9 @@ def test_all_of_its_nodes_go_named_or_not(crowded: Past) -> None:
     assert all_of(recover(disk, disk).tree) == all_of(crowded.tree)
 
 
-def test_a_log_in_which_all_are_named_is_read_and_sent_on(crowded: Past) -> None:
+def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
+    crowded: Past,
+) -> None:
     """Java writes such a log, and cannot read it again."""
     before = crowded.zxid
     entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)

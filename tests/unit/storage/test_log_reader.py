@@ -37,12 +37,12 @@ def read(log: LogReader, first: int, last: int) -> list[int]:
 
 
 @pytest.mark.parametrize("txns", [3, CHUNK_TXNS, 2 * CHUNK_TXNS + 1])
-def test_it_is_read_to_the_end_however_long_it_is(txns: int) -> None:
+def test_reader_returns_the_whole_requested_range(txns: int) -> None:
     last = FIRST + txns - 1
     assert read(reader(txns), FIRST + 1, last) == list(range(FIRST + 1, last + 1))
 
 
-def test_nothing_comes_when_the_learners_last_one_is_not_in_the_log() -> None:
+def test_reader_returns_nothing_if_the_learner_zxid_is_not_in_the_log() -> None:
     log = reader(10)
     assert read(log, FIRST + 10, FIRST + 20) == []
     log.log_disk.remove(f"log.{FIRST:x}")  # purged
@@ -55,7 +55,7 @@ def test_nothing_comes_when_the_learners_last_one_is_not_in_the_log() -> None:
     ]
 
 
-def test_nothing_comes_of_what_may_be_another_trees_past() -> None:
+def test_reader_returns_nothing_before_the_start_of_trusted_history() -> None:
     log = reader(10)
     log.since = FIRST + 4
     assert read(log, FIRST + 3, FIRST + 9) == []
@@ -63,5 +63,7 @@ def test_nothing_comes_of_what_may_be_another_trees_past() -> None:
 
 
 @pytest.mark.parametrize(("tree_bytes", "share"), [(1000, 0.33), (10_000_000, -1)])
-def test_nothing_comes_when_the_tree_is_cheaper(tree_bytes: int, share: float) -> None:
+def test_reader_returns_nothing_when_a_snapshot_is_cheaper(
+    tree_bytes: int, share: float
+) -> None:
     assert read(reader(50, tree_bytes, share), FIRST, FIRST + 49) == []

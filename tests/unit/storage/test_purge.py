@@ -24,17 +24,17 @@ HOUR_MS = 3_600_000
 DAILY = "autopurge.purgeInterval=24"
 
 
-def test_older_snapshots_go_and_logs_that_end_before_the_oldest_kept() -> None:
+def test_purge_removes_old_snapshots_and_the_logs_before_them() -> None:
     # 20, 30 and 40 stay; the log that begins at 18 holds 21 and on.
     old = PurgePlan(["snapshot.0", "snapshot.a"], ["log.1", "log.b"], 20)
     assert plan_purge(NAMES, 3) == old
 
 
-def test_never_fewer_than_three_are_kept() -> None:
+def test_at_least_three_snapshots_are_kept() -> None:
     assert plan_purge(NAMES, 1) == plan_purge(NAMES, 3)
 
 
-def test_without_snapshots_nothing_goes() -> None:
+def test_nothing_is_purged_without_a_valid_snapshot() -> None:
     assert plan_purge(["log.1", "log.9"], 3) == ([], [], -1)
     assert plan_purge(NAMES, 3, [name for name in NAMES if "snap" in name]) == (
         [],
@@ -43,20 +43,20 @@ def test_without_snapshots_nothing_goes() -> None:
     )
 
 
-def test_the_only_log_stays() -> None:
+def test_only_log_file_is_never_purged() -> None:
     assert plan_purge(["snapshot.5", "log.1"], 3) == ([], [], 5)
 
 
-def test_more_than_three_are_kept_if_asked() -> None:
+def test_retain_count_above_three_is_honoured() -> None:
     assert plan_purge(NAMES, 4) == (["snapshot.0"], [], 10)
 
 
-def test_a_log_that_begins_with_the_oldest_kept_snapshot_stays_alone() -> None:
+def test_earlier_log_is_purged_if_a_log_starts_at_the_oldest_kept_snapshot() -> None:
     names = ["snapshot.14", "log.1", "log.14", "log.15"]
     assert plan_purge(names, 3) == ([], ["log.1"], 20)
 
 
-def test_a_snapshot_of_nothing_keeps_every_log() -> None:
+def test_keeping_snapshot_zero_keeps_every_log() -> None:
     names = ["snapshot.0", "snapshot.a", "log.1", "log.b"]
     assert plan_purge(names, 3) == ([], [], 0)
 
@@ -68,7 +68,7 @@ def test_a_broken_snapshot_does_not_count_among_those_that_are_kept() -> None:
     )
 
 
-def test_zxids_are_numbers_not_words() -> None:
+def test_snapshots_are_ordered_numerically_by_zxid() -> None:
     names = [f"snapshot.{zxid:x}" for zxid in (9, 16, 255, 256, 4096)]
     assert plan_purge(names, 3).snapshots == ["snapshot.9", "snapshot.10"]
 
@@ -84,7 +84,7 @@ def test_zxids_are_numbers_not_words() -> None:
         ("snapshot.5.snappy", b"", False),
     ],
 )
-def test_a_snapshot_is_whole_if_it_has_its_end(
+def test_snapshot_is_complete_if_it_has_its_end_marker(
     name: str, data: bytes, whole: bool
 ) -> None:
     disk = MemoryDisk()
@@ -92,7 +92,7 @@ def test_a_snapshot_is_whole_if_it_has_its_end(
     assert looks_complete(disk, name) is whole
 
 
-def test_a_snapshot_that_somebody_else_removes_is_not_whole() -> None:
+def test_concurrently_deleted_snapshot_is_not_complete() -> None:
     class Vanishing(MemoryDisk):
         def size(self, name: str) -> int:
             return 1000
@@ -115,7 +115,7 @@ KEPT = ["snapshot.3", "snapshot.4", "snapshot.5"]
 LOGS_KEPT = ["log.3", "log.4", "log.5"]
 
 
-def test_it_purges_both_folders_at_start_and_after_every_interval(
+def test_purge_runs_at_startup_and_after_every_interval(
     tmp_path: Path,
 ) -> None:
     bench = Bench(tmp_path, DAILY)
@@ -157,7 +157,7 @@ def test_more_snapshots_are_kept_if_zoo_cfg_says_so(tmp_path: Path) -> None:
     assert bench.logs.names() == ["log.2", *LOGS_KEPT]
 
 
-def test_it_waits_while_a_snapshot_is_being_written(tmp_path: Path) -> None:
+def test_purge_waits_while_a_snapshot_is_written(tmp_path: Path) -> None:
     bench = Bench(tmp_path, DAILY)
     filled(bench)
     bench.store.save_tree(wide(3, 10), 9)
@@ -171,7 +171,7 @@ def test_it_waits_while_a_snapshot_is_being_written(tmp_path: Path) -> None:
     assert [type(event) for event in bench.said] == [SnapshotTaken, OldFilesRemoved]
 
 
-def test_it_waits_while_a_snap_is_received_and_until_it_is_adopted(
+def test_purge_waits_until_a_received_snapshot_is_adopted(
     tmp_path: Path,
 ) -> None:
     bench = Bench(tmp_path, DAILY)
@@ -190,7 +190,7 @@ def test_it_waits_while_a_snap_is_received_and_until_it_is_adopted(
     assert bench.said == [OldFilesRemoved(0, 0, 9)]
 
 
-def test_a_snapshot_does_not_wait_for_a_purge_which_goes_on_later(
+def test_snapshot_interrupts_a_purge_which_resumes_later(
     tmp_path: Path,
 ) -> None:
     bench = Bench(tmp_path, DAILY)
@@ -208,7 +208,7 @@ def test_a_snapshot_does_not_wait_for_a_purge_which_goes_on_later(
     assert bench.said[1:] == [OldFilesRemoved(2, 3, 4)]
 
 
-def test_a_purge_ends_before_the_log_is_cut(tmp_path: Path) -> None:
+def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
     bench = Bench(tmp_path, DAILY)
     bench.disk.replace("snapshot.0", WHOLE)
     filled(bench)
@@ -229,7 +229,7 @@ def test_a_purge_ends_before_the_log_is_cut(tmp_path: Path) -> None:
     assert bench.disk.names() == ["snapshot.2", "snapshot.3", "snapshot.4"]
 
 
-def test_a_purge_that_fails_ends_the_process(tmp_path: Path) -> None:
+def test_failed_purge_is_fatal(tmp_path: Path) -> None:
     bench = Bench(tmp_path, DAILY)
     filled(bench)
     bench.store.purge()
@@ -243,7 +243,7 @@ def test_a_purge_that_fails_ends_the_process(tmp_path: Path) -> None:
     assert bench.snapper.jobs == []
 
 
-def test_too_few_to_keep_are_said_and_not_obeyed(tmp_path: Path) -> None:
+def test_retain_count_below_three_produces_a_warning(tmp_path: Path) -> None:
     lines = f"dataDir={tmp_path}\nclientPort=1\nautopurge.snapRetainCount="
     config = read_config("zoo.cfg", lines + "2\n")
     said = "zoo.cfg:3: Invalid autopurge.snapRetainCount: 2. Defaulting to 3"

@@ -44,7 +44,7 @@ def test_an_empty_disk_is_an_empty_tree() -> None:
     assert set(found.tree.nodes) == set(Tree().nodes)
 
 
-def test_the_log_continues_where_the_snapshot_ends() -> None:
+def test_log_is_replayed_on_top_of_the_latest_snapshot() -> None:
     disk = disk_with([0, 5], range(1, 10))
     found = recover(disk, disk)
 
@@ -54,7 +54,7 @@ def test_the_log_continues_where_the_snapshot_ends() -> None:
     assert not found.torn
 
 
-def test_what_java_left_is_recovered() -> None:
+def test_java_data_dir_is_recovered() -> None:
     disk = MemoryDisk()
     disk.replace("snapshot.0", snapshot_at(0))
     disk.replace("log.1", LOG + bytes(4096))
@@ -65,13 +65,13 @@ def test_what_java_left_is_recovered() -> None:
     assert found.last_zxid >= 0x5D
 
 
-def test_only_the_last_five_hundred_are_kept_for_followers() -> None:
+def test_recovery_keeps_only_the_last_500_transactions_in_memory() -> None:
     disk = disk_with([0], range(1, 700))
 
     assert len(recover(disk, disk).recent) == RECENT_MAX
 
 
-def test_a_broken_snapshot_gives_way_to_the_one_before() -> None:
+def test_corrupt_snapshot_falls_back_to_the_previous_one() -> None:
     disk = disk_with([0, 5], range(1, 10))
     disk.files["snapshot.5"][40] ^= 1
 
@@ -80,7 +80,7 @@ def test_a_broken_snapshot_gives_way_to_the_one_before() -> None:
     assert (found.snapshot_zxid, found.replayed) == (0, 9)
 
 
-def test_nothing_but_broken_snapshots_is_refused_by_name() -> None:
+def test_recovery_fails_if_every_snapshot_is_corrupt() -> None:
     disk = MemoryDisk()
     disk.replace("snapshot.5", b"ZKSN")
     with pytest.raises(StorageError, match=r"snapshot\.5"):
@@ -100,7 +100,7 @@ def test_a_record_that_does_not_fit_its_checksum_is_refused() -> None:
         recover(disk, disk)
 
 
-def test_a_torn_tail_is_dropped_and_said_so() -> None:
+def test_torn_tail_is_dropped_and_reported() -> None:
     disk = disk_with([0], range(1, 5))
     whole = bytes(disk.files["log.1"]).rstrip(b"\0")
     disk.replace("log.1", whole[:-3])
@@ -118,7 +118,7 @@ def test_an_empty_log_file_at_the_end_is_deleted() -> None:
     assert "log.5" not in disk.names()
 
 
-def test_snapshots_and_logs_may_lie_on_two_disks() -> None:
+def test_snapshots_and_logs_can_be_on_separate_disks() -> None:
     both = disk_with([0], range(1, 5))
     snaps, logs = MemoryDisk(), MemoryDisk()
     snaps.replace("snapshot.0", both.read("snapshot.0"))
@@ -127,7 +127,7 @@ def test_snapshots_and_logs_may_lie_on_two_disks() -> None:
     assert recover(snaps, logs).last_zxid == 4
 
 
-def test_a_record_that_is_no_transaction_is_refused_by_its_zxid() -> None:
+def test_malformed_transaction_error_gives_its_zxid() -> None:
     disk = disk_with([0], range(1, 3))
     log = TxnLog(disk, preallocate_bytes=0)
     log.append([(3, pack_entry(TxnHeader(5, 1, 3, 10, Op.CREATE), b"?"))])
@@ -139,7 +139,7 @@ def test_a_record_that_is_no_transaction_is_refused_by_its_zxid() -> None:
 
 
 @pytest.mark.parametrize(("broken", "found"), [(99, True), (100, False)])
-def test_a_hundred_snapshots_are_tried(broken: int, *, found: bool) -> None:
+def test_recovery_tries_at_most_100_snapshots(broken: int, *, found: bool) -> None:
     disk = disk_with([0], range(1, 3))
     for zxid in range(10, 10 + broken):
         disk.replace(f"snapshot.{zxid:x}", b"ZKSN")
@@ -150,7 +150,7 @@ def test_a_hundred_snapshots_are_tried(broken: int, *, found: bool) -> None:
             recover(disk, disk)
 
 
-def test_the_last_zxid_is_the_snapshots_where_the_log_says_no_more() -> None:
+def test_last_zxid_comes_from_the_snapshot_if_the_log_ends_earlier() -> None:
     disk = disk_with([0, 5], range(1, 4))
     found = recover(disk, disk)
     assert (found.last_zxid, found.replayed, found.recent) == (5, 0, [])

@@ -42,7 +42,7 @@ def stream(*blocks: bytes) -> bytes:
 @pytest.mark.parametrize(
     "size", [1, 60, 61, 127, 128, 256, 257, 65_536, 65_537, 1 << 24]
 )
-def test_a_literal_of_any_length(size: int) -> None:
+def test_literals_of_any_length_are_decoded(size: int) -> None:
     data = bytes(range(256)) * (size // 256 + 1)
     data = data[:size]
     assert decompress_block(varint(size) + literal(data)) == data
@@ -50,7 +50,7 @@ def test_a_literal_of_any_length(size: int) -> None:
 
 @pytest.mark.parametrize("back", [1, 2, 7, 2047, 2048, 65_535, 65_536, 70_000])
 @pytest.mark.parametrize("length", [4, 11, 12, 64])
-def test_a_copy_from_near_and_far(back: int, length: int) -> None:
+def test_copies_with_short_and_long_offsets_are_decoded(back: int, length: int) -> None:
     data = bytes(number * 7 % 251 for number in range(70_000))
     expected = bytearray(data)
     for _ in range(length):
@@ -59,7 +59,7 @@ def test_a_copy_from_near_and_far(back: int, length: int) -> None:
     assert decompress_block(block) == expected
 
 
-def test_blocks_and_streams_follow_one_another() -> None:
+def test_concatenated_blocks_and_streams_are_decoded() -> None:
     one = varint(3) + literal(b"abc")
     two = varint(8) + literal(b"de") + copy(2, 6)
     assert decompress(stream(one, two)) == b"abcdedededed"[:11]
@@ -82,7 +82,7 @@ def test_blocks_and_streams_follow_one_another() -> None:
         (b"\xff" * 9, "unreasonable"),
     ],
 )
-def test_a_block_that_is_wrong_is_refused(block: bytes, why: str) -> None:
+def test_malformed_block_is_rejected(block: bytes, why: str) -> None:
     with pytest.raises(MalformedSnappy, match=why):
         decompress_block(block)
 
@@ -104,14 +104,14 @@ def test_a_stream_that_is_cut_off_is_refused(data: bytes) -> None:
 
 
 @given(st.binary(max_size=200))
-def test_bytes_by_chance_are_refused_or_decoded(noise: bytes) -> None:
+def test_random_bytes_are_decoded_or_rejected_cleanly(noise: bytes) -> None:
     try:
         assert isinstance(decompress(stream(noise)), bytes)
     except MalformedSnappy as error:
         assert str(error)
 
 
-def test_a_stream_of_javas_is_decoded() -> None:
+def test_java_snappy_snapshot_is_decoded() -> None:
     (path,) = COMPRESSED.glob("*.snappy")
     plain = decompress(path.read_bytes())
     assert plain.startswith(b"ZKSN")

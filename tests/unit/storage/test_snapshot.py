@@ -70,7 +70,7 @@ def same(one: Tree, other: Tree) -> None:
     assert all_of(one) == all_of(other)
 
 
-def test_a_snapshot_of_java_is_the_tree_that_its_log_makes() -> None:
+def test_java_snapshot_equals_the_replay_of_its_log() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, LOG)
     tree = Tree()
@@ -80,7 +80,7 @@ def test_a_snapshot_of_java_is_the_tree_that_its_log_makes() -> None:
     same(load_file(SNAPSHOT), tree)
 
 
-def test_a_snapshot_comes_back_as_it_was() -> None:
+def test_snapshot_round_trips() -> None:
     tree = grown(1000)
     chunks = list(file_chunks(tree, tree.processed_zxid))
 
@@ -88,7 +88,7 @@ def test_a_snapshot_comes_back_as_it_was() -> None:
     same(load_file(b"".join(chunks)), tree)
 
 
-def test_a_snapshot_ends_in_a_seal_over_all_before_it() -> None:
+def test_snapshot_ends_with_a_checksum_of_its_contents() -> None:
     data = b"".join(file_chunks(grown(1), 3))
 
     assert data.startswith(b"ZKSN\0\0\0\2" + b"\xff" * 8)
@@ -97,7 +97,7 @@ def test_a_snapshot_ends_in_a_seal_over_all_before_it() -> None:
 
 
 @pytest.mark.parametrize("extra", [(), (20,), (8,), (20, 8)])
-def test_the_parts_behind_the_nodes_may_be_missing_but_not_wrong(
+def test_trailing_sections_are_optional_but_checksummed(
     extra: tuple[int, ...],
 ) -> None:
     tree = grown(3)
@@ -112,7 +112,7 @@ def test_the_parts_behind_the_nodes_may_be_missing_but_not_wrong(
         load_file(data[:-6] + b"\1" + data[-5:])
 
 
-def test_a_snapshot_tells_the_digest_that_its_tree_must_have_in_the_end() -> None:
+def test_snapshot_digest_is_verified_after_replay() -> None:
     tree = grown(300)
     chunks = file_chunks(tree, tree.processed_zxid)
     data = next(chunks) + next(chunks)  # the header, and the first nodes
@@ -164,7 +164,7 @@ def test_a_stream_without_the_signature_is_malformed() -> None:
 
 
 @given(st.binary(max_size=200))
-def test_any_stream_is_read_or_malformed(data: bytes) -> None:
+def test_random_stream_is_incomplete_or_malformed(data: bytes) -> None:
     reader = StreamReader()
     try:
         rest = reader.feed(data)
@@ -174,12 +174,12 @@ def test_any_stream_is_read_or_malformed(data: bytes) -> None:
 
 
 @pytest.mark.parametrize("count", [b"\xff\xff\xff\xfe", b"\x80\0\0\0"])
-def test_a_count_below_zero_is_malformed(count: bytes) -> None:
+def test_negative_count_in_a_stream_is_malformed(count: bytes) -> None:
     with pytest.raises(MalformedRecord):
         StreamReader().feed(count)
 
 
-def test_an_orphan_is_malformed() -> None:
+def test_znode_without_a_parent_is_malformed() -> None:
     tree = grown(1)
     del tree.nodes["/deep/er"]
     stream = b"".join(stream_chunks(tree)).replace(b"\0\0\0\5/deep", b"\0\0\0\5/d/ep")
@@ -187,7 +187,7 @@ def test_an_orphan_is_malformed() -> None:
         StreamReader().feed(stream)
 
 
-def test_a_fuzzy_snapshot_and_the_log_after_it_make_the_tree() -> None:
+def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
     """Transactions go on between the pieces; replay from the start repairs it."""
     tree = grown(600)
     zxid = begin = tree.processed_zxid
@@ -222,7 +222,7 @@ def test_a_fuzzy_snapshot_and_the_log_after_it_make_the_tree() -> None:
     same(loaded, tree)
 
 
-def test_what_is_made_meanwhile_has_a_list_from_the_table_or_is_left_out() -> None:
+def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
     """Java's replay leaves to a node that is there already the number that it has."""
     tree = grown(600)
     pieces = stream_chunks(tree)
@@ -239,7 +239,7 @@ def test_what_is_made_meanwhile_has_a_list_from_the_table_or_is_left_out() -> No
     same(reader.tree, tree)
 
 
-def test_a_znode_whose_list_nobody_knows_stays() -> None:
+def test_znode_with_an_unknown_acl_id_is_kept() -> None:
     tree = grown(1)
     tree.nodes["/deep"].acl = 77
     for _ in range(2):
@@ -248,7 +248,7 @@ def test_a_znode_whose_list_nobody_knows_stays() -> None:
     assert tree.nodes["/deep"].children
 
 
-def test_lists_that_no_znode_has_are_forgotten_with_the_next_start() -> None:
+def test_unused_acls_are_dropped_on_load() -> None:
     tree = grown(1)
     for number in range(100):
         tree.acls.number(acl_bytes((ACL(1, Id("ip", f"10.0.0.{number}")),)))
@@ -270,7 +270,7 @@ def test_the_header_is_sixteen_bytes() -> None:
     assert len(HEADER) == 16
 
 
-def test_a_tree_without_a_root_blames_whoever_sent_it() -> None:
+def test_snapshot_without_a_root_is_rejected() -> None:
     nothing = b"\0\0\0\0" * 2 + b"\0\0\0\1/"
     with pytest.raises(MalformedRecord, match="without a root"):
         StreamReader().feed(nothing + b"\0\0\0\x0aBenWasHere")

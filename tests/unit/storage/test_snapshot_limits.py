@@ -46,7 +46,7 @@ def read(stream: bytes) -> Tree:
     return reader.tree
 
 
-def test_every_field_has_its_place() -> None:
+def test_every_znode_field_is_parsed() -> None:
     tree = read(body(node("", b""), node("/a", b"data", 7)))
     it = tree.nodes["/a"]
     assert (it.data, it.acl) == (b"data", 7)
@@ -57,14 +57,14 @@ def test_every_field_has_its_place() -> None:
     assert tree.nodes[""] is tree.nodes["/"]
 
 
-def test_data_may_be_empty_and_may_be_missing() -> None:
+def test_znode_data_may_be_empty_or_null() -> None:
     tree = read(body(node("", None), node("/a", b""), node("/b", None)))
     assert tree.nodes["/a"].data == b""
     assert tree.nodes["/b"].data is None
     assert tree.nodes["/"].data is None
 
 
-def test_nodes_below_nodes_are_written_parents_first() -> None:
+def test_parents_are_written_before_children() -> None:
     tree = Tree()
     for path in ("/b", "/a", "/a/2", "/a/1", "/a/1/x"):
         tree.insert(path, Znode(path.encode(), -1, 0, 1))
@@ -87,7 +87,7 @@ def test_a_node_that_is_deleted_meanwhile_is_left_out() -> None:
     assert read(stream + b"".join(chunks)).nodes.keys() == tree.nodes.keys()
 
 
-def test_a_piece_holds_a_few_hundred_nodes() -> None:
+def test_chunk_holds_a_few_hundred_znodes() -> None:
     tree = Tree()
     before = len(tree.nodes) - 2  # the root has two names, and is not counted
     for number in range(512 - before):
@@ -104,7 +104,7 @@ def test_a_piece_holds_a_few_hundred_nodes() -> None:
         ("//x", "no parent"), ("/x", "twice"), ("", "twice"),
     ],
 )  # fmt: skip
-def test_a_path_that_fits_nowhere_is_malformed(path: str, why: str) -> None:
+def test_misplaced_znode_path_is_malformed(path: str, why: str) -> None:
     with pytest.raises(MalformedRecord, match=why):
         read(body(node("", b""), node("/x", b""), node(path, b"")))
 
@@ -135,7 +135,7 @@ def test_an_acl_of_an_absurd_size_is_malformed(entries: int) -> None:
         read(NOTHING + acl(5, entries, given=0))
 
 
-def test_the_largest_acl_is_waited_for() -> None:
+def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
     begun = NOTHING + acl(5, LARGEST_ACL, given=2)
     assert StreamReader().feed(begun) is None
 
@@ -148,12 +148,12 @@ def test_an_absurd_length_is_malformed(length: int, why: str) -> None:
         StreamReader().feed(path)
 
 
-def test_the_greatest_length_is_waited_for() -> None:
+def test_reader_waits_for_the_rest_of_a_maximum_length_field() -> None:
     path = NOTHING * 2 + struct.pack(">i", 2 * BUFFER_MAX)
     assert StreamReader().feed(path) is None
 
 
-def test_a_file_is_read_whatever_jute_maxbuffer_is_by_now(
+def test_jute_maxbuffer_limits_streams_but_not_snapshot_files(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     tree = Tree()
@@ -182,7 +182,7 @@ def pieces(data: bytes, size: int) -> Iterator[bytes]:
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7])
-def test_sessions_and_acls_may_be_cut_anywhere(size: int) -> None:
+def test_sessions_and_acls_can_be_split_at_any_byte(size: int) -> None:
     sessions = struct.pack(">iqiqi", 2, 77, 4000, -78, 5000)
     stream = sessions + acl(5, 3) + node("", b"", 5) + END + SIGNATURE
     reader = StreamReader()
@@ -193,7 +193,7 @@ def test_sessions_and_acls_may_be_cut_anywhere(size: int) -> None:
     assert len(reader.tree.acls.entries(5)) == 3
 
 
-def test_what_follows_the_signature_is_given_back() -> None:
+def test_bytes_after_the_signature_are_returned() -> None:
     assert StreamReader().feed(body(node("", b"")) + b"x") == b"x"
 
 
@@ -208,7 +208,7 @@ def without_digest() -> bytes:
 
 
 @pytest.mark.parametrize("more", [1, 8, 13, 20, 34, 100])
-def test_what_no_release_puts_behind_the_seal_is_refused(more: int) -> None:
+def test_unexpected_bytes_after_the_checksum_are_rejected(more: int) -> None:
     data = without_digest()
     with pytest.raises(StorageError, match=f"snapshot.5: {more} bytes after the seal"):
         load_file(data + bytes(more), "snapshot.5")
@@ -216,7 +216,7 @@ def test_what_no_release_puts_behind_the_seal_is_refused(more: int) -> None:
 
 @pytest.mark.parametrize("extra", [(20,), (8,), (20, 8)])
 @pytest.mark.parametrize("seal", [0, 1, 2])
-def test_every_seal_is_verified(extra: tuple[int, ...], seal: int) -> None:
+def test_every_section_checksum_is_verified(extra: tuple[int, ...], seal: int) -> None:
     data = without_digest()
     seals = [len(data) - 13]
     for size in extra:
@@ -230,7 +230,7 @@ def test_every_seal_is_verified(extra: tuple[int, ...], seal: int) -> None:
             load_file(data[:at] + bytes([data[at] ^ 1]) + data[at + 1 :])
 
 
-def test_a_file_that_ends_early_says_so() -> None:
+def test_truncated_snapshot_error_names_the_file() -> None:
     data = b"".join(file_chunks(Tree(), 0))
     with pytest.raises(StorageError, match=r"snapshot\.7: it ends early"):
         load_file(data[:40], "snapshot.7")
@@ -238,12 +238,12 @@ def test_a_file_that_ends_early_says_so() -> None:
         load_file(data[1:], "snapshot.7")
 
 
-def test_old_releases_lack_the_system_nodes_and_they_are_added() -> None:
+def test_missing_system_znodes_are_added_on_load() -> None:
     tree = read(body(node("", b"")))
     assert tree.nodes.keys() >= Tree().nodes.keys()
 
 
-def test_a_snapshot_of_nothing_is_one() -> None:
+def test_snapshot_zero_is_a_valid_snapshot_name() -> None:
     assert zxid_in("snapshot.0") == 0
     assert zxid_in("snapshot.0.tmp") is None
     assert snapshot_names(["snapshot.0", "snapshot.1"]) == ["snapshot.1", "snapshot.0"]

@@ -27,7 +27,7 @@ def test_a_snapshot_is_due_after_half_to_all_of_snapcount(
 
 
 @pytest.mark.parametrize(("limit_kb", "due"), [(4, True), (9, False), (-1, False)])
-def test_a_snapshot_is_due_after_half_to_all_of_a_size(
+def test_snapshot_is_due_when_the_log_reaches_the_size_limit(
     tmp_path: Path, limit_kb: int, *, due: bool
 ) -> None:
     it = Bench(tmp_path, f"snapSizeLimitInKb={limit_kb}")
@@ -42,7 +42,7 @@ def test_a_snapshot_is_due_after_half_to_all_of_a_size(
 @pytest.mark.parametrize(
     ("setting", "most"), [("a=b", 150_000), ("snapCount=100000", 100_000)]
 )
-def test_a_large_tree_waits_for_as_many_transactions_unless_snapcount_is_set(
+def test_default_snapcount_grows_with_the_tree_size(
     tmp_path: Path, setting: str, most: int
 ) -> None:
     it = Bench(tmp_path, setting)
@@ -60,5 +60,5 @@ def test_a_snapcount_of_less_than_two_is_two(tmp_path: Path) -> None:
     assert it.drawn == [1]
 
 
-def test_the_default_is_a_snapshot_each_hundred_thousand(tmp_path: Path) -> None:
+def test_default_snapcount_is_100000(tmp_path: Path) -> None:
     assert Bench(tmp_path).drawn == [50_000]

@@ -26,7 +26,7 @@ def promise(it: Bench, name: str) -> Callable[[], None]:
 # --- group commit --------------------------------------------------------------------
 
 
-def test_a_promise_waits_for_its_sync_and_is_sent_at_once_then(bench: Bench) -> None:
+def test_durable_callback_runs_right_after_the_sync(bench: Bench) -> None:
     bench.append(1, 2)
     bench.store.when_durable(promise(bench, "ack"))
     bench.store.sync()
@@ -37,7 +37,7 @@ def test_a_promise_waits_for_its_sync_and_is_sent_at_once_then(bench: Bench) -> 
     assert bench.logged() == [1, 2]
 
 
-def test_what_arrives_during_a_sync_shares_the_next_one(bench: Bench) -> None:
+def test_appends_during_a_sync_are_batched_into_the_next_one(bench: Bench) -> None:
     store = bench.store
     bench.append(1)
     store.when_durable(promise(bench, "1"))
@@ -56,7 +56,7 @@ def test_what_arrives_during_a_sync_shares_the_next_one(bench: Bench) -> None:
     assert bench.syncer.jobs == [], "nobody waits"
 
 
-def test_a_promise_with_nothing_to_write_is_kept_at_once(bench: Bench) -> None:
+def test_durable_callback_runs_immediately_if_nothing_is_pending(bench: Bench) -> None:
     bench.store.when_durable(promise(bench, "nothing"))
     bench.store.sync()
     assert bench.said == ["nothing", "settle"]
@@ -66,14 +66,14 @@ def test_a_promise_with_nothing_to_write_is_kept_at_once(bench: Bench) -> None:
     assert len(bench.syncer.jobs) == 1, "the next sync is not held up"
 
 
-def test_without_a_promise_nothing_is_synced(bench: Bench) -> None:
+def test_nothing_is_synced_without_a_durable_callback(bench: Bench) -> None:
     bench.append(1)
     bench.store.sync()
     assert bench.syncer.jobs == []
 
 
 @pytest.mark.parametrize(("took_ms", "slow"), [(1000, []), (1001, [SlowSync(1001)])])
-def test_a_slow_sync_is_told_of(
+def test_slow_sync_is_reported(
     bench: Bench, took_ms: int, slow: list[SlowSync]
 ) -> None:
     bench.now_ms = 500
@@ -85,7 +85,7 @@ def test_a_slow_sync_is_told_of(
     assert bench.said == [(1, 1, 1), *slow, "ack", "settle"]
 
 
-def test_a_failed_sync_ends_the_server_and_keeps_no_promise(bench: Bench) -> None:
+def test_failed_sync_is_fatal_and_runs_no_callbacks(bench: Bench) -> None:
     bench.append(1)
     bench.store.when_durable(promise(bench, "ack"))
     bench.store.sync()
@@ -95,7 +95,7 @@ def test_a_failed_sync_ends_the_server_and_keeps_no_promise(bench: Bench) -> Non
     assert bench.said == []
 
 
-def test_a_flush_writes_everything_and_voids_the_promises(bench: Bench) -> None:
+def test_flush_writes_everything_and_drops_pending_callbacks(bench: Bench) -> None:
     store = bench.store
     bench.append(1)
     store.when_durable(promise(bench, "1"))
@@ -127,7 +127,7 @@ def test_closing_writes_what_is_left_and_ends_the_workers(bench: Bench) -> None:
 # --- recovery and epochs -----------------------------------------------------------
 
 
-def test_what_is_read_is_made_durable_first(tmp_path: Path) -> None:
+def test_recovery_syncs_the_newest_files_it_read(tmp_path: Path) -> None:
     it = Bench(tmp_path)
     it.store.recover()
     it.append(1)
@@ -149,7 +149,7 @@ def test_missing_epochs_come_from_the_log_and_are_kept(bench: Bench) -> None:
     assert bench.store.epochs(0x500000007) == (8, 5)
 
 
-def test_history_of_a_newer_epoch_is_announced_before_it_is_written(
+def test_pending_epoch_is_saved_before_transactions_of_a_newer_epoch(
     bench: Bench,
 ) -> None:
     """Else a crash before `currentEpoch` is saved would look like an older copy."""
@@ -165,7 +165,7 @@ def test_history_of_a_newer_epoch_is_announced_before_it_is_written(
     assert bench.disk.durable["currentEpoch.tmp"] == b"8"
 
 
-def test_the_log_reserves_what_zoo_cfg_says(bench: Bench, tmp_path: Path) -> None:
+def test_log_preallocation_follows_zoo_cfg(bench: Bench, tmp_path: Path) -> None:
     bench.append(1)
     bench.store.flush()
     # A reserve of 1 KiB is less than the margin, so it takes several.
@@ -181,7 +181,7 @@ def test_the_log_reserves_what_zoo_cfg_says(bench: Bench, tmp_path: Path) -> Non
 # --- snapshots beside serving -----------------------------------------------------
 
 
-def test_a_snapshot_is_written_piece_by_piece_and_named_when_whole(
+def test_snapshot_is_written_in_chunks_and_renamed_when_complete(
     bench: Bench,
 ) -> None:
     tree = wide(600, 10)
@@ -204,7 +204,7 @@ def test_a_snapshot_is_written_piece_by_piece_and_named_when_whole(
     assert bench.said == [SnapshotTaken(1, 0, len(whole))]
 
 
-def test_how_long_a_snapshot_took_is_told(bench: Bench) -> None:
+def test_snapshot_duration_is_reported(bench: Bench) -> None:
     bench.now_ms = 100
     bench.store.save_tree(Tree(), 3)
     bench.now_ms = 130
@@ -213,7 +213,7 @@ def test_how_long_a_snapshot_took_is_told(bench: Bench) -> None:
     assert (taken.zxid, taken.took_ms) == (3, 30)
 
 
-def test_one_snapshot_at_a_time(bench: Bench) -> None:
+def test_only_one_snapshot_is_written_at_a_time(bench: Bench) -> None:
     bench.store.save_tree(Tree(), 3)
     bench.store.save_tree(Tree(), 4)
     bench.snapper.work_all()
@@ -232,7 +232,7 @@ def test_a_snapshot_that_is_there_is_not_written_again(bench: Bench) -> None:
     assert bench.logs.names() == ["log.1"], "and the log goes on in its file"
 
 
-def test_the_log_goes_on_in_a_new_file_behind_a_snapshot(bench: Bench) -> None:
+def test_log_rolls_after_a_snapshot(bench: Bench) -> None:
     bench.append(1)
     bench.store.save_tree(Tree(), 1)
     bench.append(2)
@@ -240,7 +240,7 @@ def test_the_log_goes_on_in_a_new_file_behind_a_snapshot(bench: Bench) -> None:
     assert bench.logs.names() == ["log.1", "log.2"]
 
 
-def test_a_snapshot_that_is_given_up_is_not_told_of(bench: Bench) -> None:
+def test_cancelled_snapshot_is_not_reported(bench: Bench) -> None:
     bench.store.save_tree(Tree(), 3)
     bench.store.drop_snapshot()
     assert bench.snapper.jobs == [], "the piece that was being written is waited for"
@@ -254,7 +254,7 @@ def test_a_snapshot_that_is_given_up_is_not_told_of(bench: Bench) -> None:
 # --- what a leader orders -------------------------------------------------------------
 
 
-def test_a_cut_log_is_read_again(bench: Bench) -> None:
+def test_truncate_reloads_the_tree_from_the_shortened_log(bench: Bench) -> None:
     bench.append(1, 2, 3)
     found = bench.store.truncate(2)
     assert found is not None
@@ -262,7 +262,7 @@ def test_a_cut_log_is_read_again(bench: Bench) -> None:
     assert bench.logged() == [1, 2]
 
 
-def test_a_cut_deletes_snapshots_of_what_is_cut_off(bench: Bench) -> None:
+def test_truncate_deletes_newer_snapshots(bench: Bench) -> None:
     bench.append(1, 2, 3)
     bench.store.flush()
     for zxid in (2, 3):
@@ -273,7 +273,7 @@ def test_a_cut_deletes_snapshots_of_what_is_cut_off(bench: Bench) -> None:
     assert bench.disk.names() == ["snapshot.0", "snapshot.2"]
 
 
-def test_a_snapshot_in_the_making_does_not_survive_a_cut(bench: Bench) -> None:
+def test_truncate_cancels_a_snapshot_in_progress(bench: Bench) -> None:
     bench.append(1, 2)
     bench.store.save_tree(Tree(), 1)
     bench.store.truncate(1)
@@ -281,7 +281,7 @@ def test_a_snapshot_in_the_making_does_not_survive_a_cut(bench: Bench) -> None:
     assert "snapshot.1" not in bench.disk.names()
 
 
-def test_a_log_is_not_cut_before_every_snapshot(bench: Bench) -> None:
+def test_truncate_before_the_oldest_snapshot_is_refused(bench: Bench) -> None:
     bench.append(1, 2, 3)
     bench.store.flush()
     bench.disk.replace("snapshot.2", b"".join(file_chunks(Tree(), 2)))
@@ -290,7 +290,7 @@ def test_a_log_is_not_cut_before_every_snapshot(bench: Bench) -> None:
     assert bench.logged() == [1, 2, 3]
 
 
-def test_a_log_is_not_cut_where_it_does_not_lead(bench: Bench) -> None:
+def test_truncate_is_refused_where_the_log_has_a_gap(bench: Bench) -> None:
     """A whole tree came as 5, and only what followed it was logged."""
     bench.store.adopt(Tree(), 5)
     bench.append(6, 7)
@@ -302,7 +302,7 @@ def test_a_log_is_not_cut_where_it_does_not_lead(bench: Bench) -> None:
     assert [zxid for zxid, _ in bench.store.log.read(5)] == [6]
 
 
-def test_an_adopted_tree_is_all_that_is_left(bench: Bench) -> None:
+def test_adopting_a_tree_removes_all_older_data(bench: Bench) -> None:
     bench.append(1, 2, 3)
     bench.store.flush()
     for zxid in (2, 9):
@@ -318,7 +318,7 @@ def test_an_adopted_tree_is_all_that_is_left(bench: Bench) -> None:
     assert len(found.tree.nodes) == len(tree.nodes)
 
 
-def test_a_snapshot_in_the_making_does_not_survive_an_adopted_tree(
+def test_adopting_a_tree_cancels_a_snapshot_in_progress(
     bench: Bench,
 ) -> None:
     bench.append(7)
@@ -346,7 +346,7 @@ def test_a_large_tree_is_written_in_pieces_of_a_megabyte(
     assert written[0][0] == 0
 
 
-def test_what_was_logged_after_a_restart_is_read_behind_what_was_before(
+def test_transactions_logged_after_a_restart_follow_the_earlier_ones(
     bench: Bench, tmp_path: Path
 ) -> None:
     bench.append(1, 2)

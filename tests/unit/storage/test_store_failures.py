@@ -59,25 +59,21 @@ def opened(folder: Path) -> Store:
     return store
 
 
-def test_a_log_that_cannot_be_cut_ends_the_server(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-):
+def test_failed_truncation_is_fatal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     store = opened(tmp_path)
     monkeypatch.setattr(store.log_disk, "truncate", broken)
     with pytest.raises(Ended):
         store.truncate(1)
 
 
-def test_a_tree_that_cannot_replace_what_was_there_ends_the_server(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-):
+def test_failed_tree_adoption_is_fatal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     store = opened(tmp_path)
     monkeypatch.setattr(store.log_disk, "truncate", broken)
     with pytest.raises(Ended):
         store.adopt(Tree(), 1)
 
 
-def test_a_snapshot_that_cannot_be_written_ends_the_server(
+def test_failed_snapshot_write_is_fatal(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     store = opened(tmp_path)
@@ -86,7 +82,7 @@ def test_a_snapshot_that_cannot_be_written_ends_the_server(
         store.save_tree(Tree(), 2)
 
 
-def test_what_was_read_and_cannot_be_made_durable_ends_the_server(
+def test_failed_sync_during_recovery_is_fatal(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     store = opened(tmp_path)
@@ -110,7 +106,7 @@ class Slow(AtOnce):
             AtOnce().start(job, done)
 
 
-def test_a_snapshot_that_is_dropped_while_it_is_written_never_has_a_name(
+def test_cancelled_snapshot_never_gets_its_final_name(
     tmp_path: Path,
 ):
     store = opened(tmp_path)

@@ -30,7 +30,7 @@ def zxids_in(disk: MemoryDisk, after: int = 0) -> list[int]:
     return [zxid for zxid, _ in TxnLog(disk).read(after)]
 
 
-def test_a_log_of_java_is_read_and_written_again_byte_for_byte() -> None:
+def test_java_log_round_trips_byte_for_byte() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, LOG + bytes(1000))
     entries = list(TxnLog(disk).read(0))
@@ -47,7 +47,7 @@ def test_a_log_of_java_is_read_and_written_again_byte_for_byte() -> None:
     assert copy.read("log.1") == LOG
 
 
-def test_a_fresh_log_is_header_plus_reserve_as_in_zookeeper() -> None:
+def test_new_log_is_preallocated_as_in_zookeeper() -> None:
     disk = MemoryDisk()
     log = TxnLog(disk)
     log.append([(0x700000001, entry(0x700000001))])
@@ -86,7 +86,7 @@ def test_one_sync_serves_a_whole_batch() -> None:
     assert zxids_in(disk) == list(range(1, 50))
 
 
-def test_the_reserve_grows_ahead_of_the_records() -> None:
+def test_preallocation_grows_with_the_log() -> None:
     disk = MemoryDisk()
     log = TxnLog(disk, preallocate_bytes=8192)
     for zxid in range(1, 40):
@@ -125,7 +125,7 @@ def test_a_restart_begins_a_new_file() -> None:
     assert zxids_in(disk) == [1, 2, 3]
 
 
-def test_a_failed_sync_goes_up() -> None:
+def test_sync_error_is_propagated() -> None:
     disk = written(1)
     disk.fail_sync = True
     with pytest.raises(OSError, match="planned"):
@@ -148,7 +148,7 @@ def test_reading_stops_at_the_zxid_that_is_known_to_be_durable() -> None:
     assert zxids_in(disk, after=2) == [3]
 
 
-def test_reading_up_to_where_it_begins_yields_nothing() -> None:
+def test_empty_zxid_range_yields_nothing() -> None:
     disk = written(3, 4, disk=written(1, 2))
     assert list(TxnLog(disk).read(2, up_to_zxid=2)) == []
 
@@ -178,7 +178,7 @@ def test_a_tail_torn_at_any_byte_loses_only_the_record_it_tears(
 
 
 @given(st.integers(0, (len(FOUR) - len(HEADER)) * 8 - 1))
-def test_a_flipped_bit_is_found_or_ends_the_log_but_invents_nothing(bit: int) -> None:
+def test_flipped_bit_never_yields_a_wrong_record(bit: int) -> None:
     data = bytearray(FOUR + bytes(50))
     data[len(HEADER) + bit // 8] ^= 1 << bit % 8
     disk = MemoryDisk()
@@ -193,7 +193,7 @@ def test_a_flipped_bit_is_found_or_ends_the_log_but_invents_nothing(bit: int) ->
     assert all(one == entry(zxid) for zxid, one in entries)
 
 
-def test_after_a_torn_record_the_next_file_follows() -> None:
+def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[: ENDS[2] + 20])
     written(3, 4, disk=disk)
@@ -244,7 +244,7 @@ def test_after_truncation_the_next_append_begins_a_new_file() -> None:
     assert zxids_in(disk) == [1, 2, 0x100000001]
 
 
-def test_an_empty_file_at_the_end_may_go_and_nowhere_else() -> None:
+def test_empty_log_file_is_tolerated_only_at_the_end() -> None:
     disk = written(1)
     disk.write("log.2", 0, bytes(5000))
     assert check_files(disk) == "log.2"
@@ -256,7 +256,7 @@ def test_an_empty_file_at_the_end_may_go_and_nowhere_else() -> None:
 
 @pytest.mark.parametrize("kept", range(len(HEADER.rstrip(b"\0"))))
 @pytest.mark.parametrize("zeros", [0, 5000])
-def test_a_torn_header_at_the_end_may_go(kept: int, zeros: int) -> None:
+def test_torn_header_is_tolerated_in_the_last_file(kept: int, zeros: int) -> None:
     """Seed 733908391: a header is durable before any record, so nothing is lost."""
     disk = written(1)
     disk.write("log.2", 0, HEADER[:kept] + bytes(zeros))
@@ -271,7 +271,7 @@ def test_a_torn_header_with_records_behind_it_is_refused() -> None:
         check_files(disk)
 
 
-def test_a_file_that_is_no_log_is_refused() -> None:
+def test_file_that_is_not_a_log_is_rejected() -> None:
     disk = written(1)
     disk.write("log.2", 0, b"#!/bin/sh")
 
@@ -279,7 +279,7 @@ def test_a_file_that_is_no_log_is_refused() -> None:
         check_files(disk)
 
 
-def test_records_larger_than_what_is_read_at_once_are_read() -> None:
+def test_records_larger_than_the_read_buffer_are_read() -> None:
     disk = MemoryDisk()
     log = TxnLog(disk, preallocate_bytes=0)
     for zxid in range(1, 8):

@@ -34,12 +34,12 @@ def test_the_next_zxid_is_one_more_or_the_first_of_a_newer_epoch() -> None:
     assert not follows(0x200000004, 0x100000001)
 
 
-def test_a_hole_is_decay_and_refused() -> None:
+def test_gap_in_zxids_is_rejected() -> None:
     with pytest.raises(StorageError, match=r"log\.1: zxid 0x4 after 0x2"):
         zxids_in(written(1, 2, 4))
 
 
-def test_a_log_is_known_by_its_name() -> None:
+def test_log_file_name_encodes_its_first_zxid() -> None:
     assert is_log("log.1f")
     assert not is_log("log.zz")
     assert not is_log("snapshot.1")
@@ -63,7 +63,7 @@ def test_the_end_of_the_log_is_behind_its_last_whole_record() -> None:
     assert end_of_log(disk) == ("log.9", len(HEADER))
 
 
-def test_records_are_counted_and_halved() -> None:
+def test_helpers_count_whole_records_and_build_torn_ones() -> None:
     records = FOUR[len(HEADER) :]
     assert whole_records(records) == 4
     assert whole_records(b"") == 0
@@ -92,7 +92,7 @@ def test_half_a_record_at_the_end_is_a_torn_tail(tear: bytes) -> None:
 
 
 @pytest.mark.parametrize("length", [1, 31, entry_max() + 1, -1])
-def test_a_length_that_no_record_has_is_refused(length: int) -> None:
+def test_invalid_record_length_is_rejected(length: int) -> None:
     disk = written(1)
     field = (7).to_bytes(8, "big") + length.to_bytes(4, "big", signed=True)
     disk.write("log.1", ENDS[1], field)
@@ -114,7 +114,7 @@ def test_the_smallest_and_the_largest_record_are_read(size: int) -> None:
     assert [len(one) for _, one in entries] == [32 + size] * 2
 
 
-def test_a_checksum_that_is_wrong_names_the_place() -> None:
+def test_checksum_error_gives_the_offset() -> None:
     disk = written(1, 2)
     disk.files["log.1"][ENDS[1] + 20] ^= 1
     with pytest.raises(StorageError, match=f"CRC check failed at offset {ENDS[1]}"):
@@ -138,7 +138,7 @@ def reserved(disk: MemoryDisk, *sizes: int) -> list[int]:
 MARGIN = 4096
 
 
-def test_the_reserve_grows_before_the_margin_is_used_up() -> None:
+def test_preallocation_grows_before_the_margin_is_used_up() -> None:
     """A file with less than 4096 bytes of reserve left is extended first."""
     left = 10_000 - 5000 - MARGIN
     assert reserved(MemoryDisk(), 5000, left - 1) == [10_000, 10_000]
@@ -162,7 +162,7 @@ def test_nothing_is_left_of_a_torn_file_that_is_written_over() -> None:
     assert not log.torn
 
 
-def test_truncation_forgets_what_was_not_written() -> None:
+def test_truncation_discards_unwritten_appends() -> None:
     disk = written(1, 2, 3)
     log = TxnLog(disk, preallocate_bytes=0)
     log.append([(4, entry(4))])
@@ -202,7 +202,7 @@ def test_reading_stops_in_the_file_that_holds_the_last_durable_zxid() -> None:
     assert [zxid for zxid, _ in TxnLog(disk).read(0, up_to_zxid=2)] == [1, 2]
 
 
-def test_what_torn_says_is_of_the_last_reading() -> None:
+def test_torn_flag_reflects_the_latest_read() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[:-3])
     log = TxnLog(disk)

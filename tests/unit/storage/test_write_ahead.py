@@ -32,7 +32,7 @@ class Written:
         self.ends += 1
 
 
-def test_a_tree_is_written_in_pieces_and_has_no_name_until_adopted(
+def test_received_tree_stays_in_a_temp_file_until_adopted(
     tmp_path: Path,
 ) -> None:
     store, tree = opened(tmp_path), large()
@@ -50,7 +50,7 @@ def test_a_tree_is_written_in_pieces_and_has_no_name_until_adopted(
     assert found.nodes["/n0"].data == b"x", "it was not written a second time"
 
 
-def test_a_tree_that_is_dropped_is_neither_announced_nor_adopted(
+def test_cancelled_write_ahead_is_rewritten_on_adopt(
     tmp_path: Path,
 ) -> None:
     store, tree = opened(tmp_path), large()
@@ -65,7 +65,7 @@ def test_a_tree_that_is_dropped_is_neither_announced_nor_adopted(
     assert found.nodes["/n0"].data == b"changed since", "it was written now"
 
 
-def test_a_snapshot_may_begin_in_the_moment_in_which_a_tree_is_written(
+def test_snapshot_can_start_from_the_write_ahead_callback(
     tmp_path: Path,
 ) -> None:
     store, tree = opened(tmp_path), large()
@@ -81,7 +81,7 @@ def test_a_snapshot_may_begin_in_the_moment_in_which_a_tree_is_written(
     assert set(store.snap_disk.names()) >= {"snapshot.9", "snapshot.a"}
 
 
-def test_what_a_killed_process_was_writing_is_removed_at_the_next_start(
+def test_leftover_temp_snapshot_is_removed_on_recovery(
     tmp_path: Path,
 ) -> None:
     store = opened(tmp_path)

@@ -46,7 +46,7 @@ def do(tab, line, **more):
     return "".join(words for words, _ in ask(tab, "do", line=line, **more)["spans"])
 
 
-def test_events_come_verb_by_verb_as_the_whole_recording_has_them(tab):
+def test_incremental_events_match_the_full_recording(tab):
     for line in ("up", "kill 1", "undo", 'do "create /a 1"', "kill leader", "start 2"):
         do(tab, line)
     entries = Entries(initial_state((1, 2, 3), ()))
@@ -55,7 +55,7 @@ def test_events_come_verb_by_verb_as_the_whole_recording_has_them(tab):
     assert ask(tab, "window")["entries"] == json.loads(json.dumps(whole))
 
 
-def test_a_shell_is_answered_line_by_line_and_its_link_repeats_it(tab, other):
+def test_shell_session_is_interactive_and_reproducible_from_a_link(tab, other):
     do(tab, "ex start kill-leader --student ada")  # it moves the lab's clock
     do(tab, "ex predict 3")
     do(tab, 'up --config "conf/zoo_sample*.cfg"')
@@ -74,7 +74,7 @@ def counting(owner, name):
 HISTORY = ("up", "kill leader", 'do "create /a 1"', "start down", "pause 1", "resume 1")
 
 
-def test_undo_and_the_shell_replay_nothing_and_end_as_a_replay_does(tab):
+def test_undo_and_shell_avoid_a_replay_but_give_the_same_records(tab):
     lines = (*HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
     with counting(Simulation, "_replay") as replay, Sandbox(tab.seed) as box:
         for line in lines:
@@ -89,7 +89,7 @@ def test_undo_and_the_shell_replay_nothing_and_end_as_a_replay_does(tab):
         assert box.records() == tab.box.records()
 
 
-def test_undo_takes_the_feed_back_without_reading_it_again(tab, other, monkeypatch):
+def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypatch):
     monkeypatch.setattr("labctl.web.feed.CHUNK", 20)  # most chunks go to the file
     for line in HISTORY:
         do(tab, line)
@@ -105,7 +105,7 @@ def test_undo_takes_the_feed_back_without_reading_it_again(tab, other, monkeypat
         assert tab.feed.window(before) == other.feed.window(before)
 
 
-def test_a_question_does_not_go_through_the_history_again(tab):
+def test_queries_do_not_reprocess_the_whole_history(tab):
     for line in (*HISTORY, "undo 3", "start down", "kill leader"):
         do(tab, line)
     with counting(run, "causal") as order, counting(timeline, "fold") as fold:
@@ -120,12 +120,12 @@ def test_a_question_does_not_go_through_the_history_again(tab):
 @pytest.mark.parametrize(
     "line", ["up --runtime docker", "up --nodes 5 --runtime=process"]
 )
-def test_a_real_runtime_is_refused(tab, line):
+def test_non_simulated_runtime_is_rejected(tab, line):
     assert "needs a real machine" in do(tab, line)
     assert not tab.box.commands
 
 
-def test_a_saved_lab_goes_on(tab, other):
+def test_saved_lab_can_be_restored(tab, other):
     do(tab, "up")
     do(tab, 'do "create /a kept"')
     ask(other, "restore", **ask(tab, "save"))
@@ -143,7 +143,7 @@ def test_a_reload_keeps_an_earlier_lab_out_of_the_score(tab, other):
     assert [ask(one, "exercise")["score"] for one in (tab, other)] == [6, 6]
 
 
-def test_no_link_is_offered_for_a_run_that_it_would_not_repeat(tab):
+def test_link_is_refused_after_a_config_file_was_edited(tab):
     for line in ("up --dynamic", "add 4", "restart 1", "remove 4", "wipe 1 --yes"):
         do(tab, line)
     assert "do=add+4" in ask(tab, "link")["link"]
@@ -168,17 +168,17 @@ def test_no_link_is_offered_for_a_run_that_it_would_not_repeat(tab):
         pytest.param("do=do+" + "x" * 16_000, id="long"),
     ],
 )
-def test_a_link_with_anything_else_is_refused_whole(tab, part):
+def test_link_with_an_invalid_part_runs_nothing(tab, part):
     assert ask(tab, "follow", link=f"do=up&{part}")["code"] == USAGE
     assert tab.box.commands == []
 
 
 @pytest.mark.parametrize("line", ["status | less", 'do "get', "cat none", "doctor"])
-def test_what_the_terminal_cannot_do_is_said(tab, line):
+def test_unsupported_terminal_input_prints_an_error(tab, line):
     assert do(tab, line).startswith("✕")
 
 
-def test_words_colours_and_completion(tab):
+def test_terminal_splits_arguments_colours_output_and_completes(tab):
     assert terminal.split('deliver n1>n2#3 "a; *" # why') == [
         "deliver",
         "n1>n2#3",
@@ -206,7 +206,7 @@ OUTCOMES = {
 
 
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
-def test_each_story_shows_the_rule_that_it_tells(story):
+def test_each_story_recording_has_its_expected_outcome_and_reason(story):
     outcome, reason = OUTCOMES[story.name]
     played = recorded(story)
     assert played["outcome"][0] == outcome
@@ -216,7 +216,7 @@ def test_each_story_shows_the_rule_that_it_tells(story):
     assert not any(term in captions for term in ("zxid", "quorum", "number"))
 
 
-def test_a_new_chapter_has_buttons_by_itself(tmp_path):
+def test_chapter_commands_are_rendered_as_buttons(tmp_path):
     path = tmp_path / "09-new.md"
     path.write_text(
         '# 9. New\n\n```console\n$ labctl cut "1->2"\n sample\n```\n\n'
@@ -239,7 +239,7 @@ def test_a_new_chapter_has_buttons_by_itself(tmp_path):
         ("site new --pyodide .", ENVIRONMENT),
     ],
 )
-def test_site_refuses_before_it_writes(tmp_path, monkeypatch, line, code):
+def test_rejected_site_command_writes_nothing(tmp_path, monkeypatch, line, code):
     monkeypatch.chdir(tmp_path)
     for name in ("index.html", "pyodide.mjs"):
         (tmp_path / name).write_text("theirs")
@@ -248,7 +248,7 @@ def test_site_refuses_before_it_writes(tmp_path, monkeypatch, line, code):
     assert [path.read_text() for path in tmp_path.iterdir()] == ["theirs"] * 2
 
 
-def test_a_class_gets_a_short_link_and_its_code(capsys):
+def test_read_only_server_prints_a_short_link_and_a_qr_code(capsys):
     announce(Address("teacher", 8180, read_only=True), Console("en"))
     printed = capsys.readouterr().out
     assert "http://teacher:8180\n" in printed
