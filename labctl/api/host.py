@@ -12,7 +12,7 @@ from tempfile import TemporaryDirectory
 
 import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import MANY, free_base_port
+from labctl.config.topology import MAX_NODES_UNCONFIRMED, free_base_port
 from labctl.console.streams import redirected
 from labctl.execution.context import Caller, Context
 from labctl.execution.execute import run_command_line
@@ -30,7 +30,7 @@ def _caller_for(up: list[str], sandbox: Sandbox) -> Caller:
     if not any(arg.startswith(("--base-port", "--config")) for arg in up):
         # Labs that start at the same time begin their search at different ports.
         first = 21_000 + 400 * (os.getpid() % 20)
-        up.insert(1, f"--base-port={free_base_port(MANY, first)}")
+        up.insert(1, f"--base-port={free_base_port(MAX_NODES_UNCONFIRMED, first)}")
     return Caller(f"api-{token_hex(3)}")  # it names the containers, too
 
 

@@ -9,7 +9,7 @@ from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, Question
 from labctl.classroom.journal import PredictionLocked
 from labctl.console.console import Console
 from labctl.errors import LabError
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 
 
 def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
@@ -50,7 +50,7 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
         ],
         "commands": commands(exercise, step, params, mine.lab),
         "files": [
-            (path.relative_to(mine.files).as_posix(), typed(("edit", str(path))))
+            (path.relative_to(mine.files).as_posix(), join_command(("edit", str(path))))
             for path in sorted(filter(Path.is_file, mine.files.rglob("*")))
         ],
         "hints": [hint.text.render(lang, params) for hint in step.hints[:taken]],

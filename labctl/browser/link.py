@@ -11,7 +11,7 @@ from urllib.parse import parse_qsl, urlencode
 
 from labctl.errors import USAGE, LabError
 from labctl.execution import parser
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 
 SEED = 7
 VERBS_MAX = 200
@@ -38,7 +38,7 @@ class Link(NamedTuple):
         if self.origin_ms:
             fields.append(("clock", str(self.origin_ms)))
         for words, stdin in self.commands:
-            fields.append(("do", typed(words)))
+            fields.append(("do", join_command(words)))
             if stdin:
                 fields.append(("in", stdin))
         return urlencode(fields, safe="/,")

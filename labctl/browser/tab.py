@@ -28,7 +28,7 @@ from labctl.events.recording import parse
 from labctl.execution import parser
 from labctl.execution.sandbox import Sandbox, environment
 from labctl.faults import stepping
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
 from labctl.runtimes.sim_script import Script, read_script
 from labctl.shipped import SHIPPED, at_hand
@@ -229,7 +229,7 @@ class Tab:
         if self.script.commands:
             with self.box.entered():
                 lab = open_lab(_LAB, Console(self.lang))
-                if stepping.stepping(lab):
+                if stepping.is_step_mode(lab):
                     from labctl.web.serve import held
 
                     return held(lab)
@@ -270,7 +270,7 @@ class Tab:
             if index >= len(commands) - KEPT:
                 self.box.checkpoint(self.box.folder)
             result = self.box.run(words, stdin=stdin, mute=True)
-            lines.append(f"$ labctl {typed(words)}\n{result.err}")
+            lines.append(f"$ labctl {join_command(words)}\n{result.err}")
         return _printed("".join(lines))
 
     def _save(self, _request: Json) -> Json:

@@ -52,7 +52,7 @@ from labctl.cluster.runs import current_recording
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, NO_MATCH, USAGE, LabError
 from labctl.events.lab_events import LabOpened
-from labctl.i18n.quoting import in_lab
+from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from node.events import Record
 
@@ -125,7 +125,7 @@ def _recommend(console: Console, *, after_level: bool = False) -> None:
 
 
 def _print_ending(active: Attempt, console: Console) -> None:
-    params = {"id": active.exercise.id, "lab": in_lab(active.lab)}
+    params = {"id": active.exercise.id, "lab": lab_option(active.lab)}
     if attempt.is_complete(active):
         console.print(Text("ex.after.last", params))
         _recommend(console, after_level=bool(active.exercise.puzzle))
@@ -247,7 +247,7 @@ def check(console: Console) -> int:
     )
     show_marks(step_marks, marks, evidence, console)
     if any(item.name.startswith("e") for item in evidence.values()):
-        console.print(Text("ex.evidence.how", {"lab": in_lab(active.lab)}))
+        console.print(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))
     if step.puzzle and not _checks_passed(step, marks):
         console.print(Text("level.how", {"par": step.puzzle.par}))
         return ASKED_FALSE

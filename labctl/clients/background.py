@@ -14,8 +14,8 @@ from typing import Any, NamedTuple, Protocol
 
 from labctl.shipped import python
 from labctl.system import clock
-from labctl.system.atomic import write_whole
-from labctl.system.processes.here import alive, started
+from labctl.system.atomic import write_atomically
+from labctl.system.processes.here import is_alive, start_time
 from labctl.system.processes.spawn import spawn
 from node.system.sharing import retry_while_in_use
 
@@ -23,11 +23,11 @@ _GONE_S = 3.0
 _POLL_S = 0.05
 # The stages of an unawaited write: session open, told to send, sent.
 OPEN = "open"
-ASKED = "asked"
+SEND_REQUESTED = "asked"
 SENT = "sent"
 
 
-class Helper(NamedTuple):
+class BackgroundClient(NamedTuple):
     """A background client of the lab."""
 
     path: Path
@@ -37,7 +37,7 @@ class Helper(NamedTuple):
     stage: str = ""  # async: OPEN, ASKED or SENT
 
 
-class Started(Protocol):
+class ClientProcess(Protocol):
     """A helper's process, real or simulated."""
 
     pid: int
@@ -51,7 +51,7 @@ class Started(Protocol):
 
 def start(
     work: Callable[[], Coroutine[Any, Any, None]], module: Sequence[str], log: Path
-) -> Started:
+) -> ClientProcess:
     """Start a background client: `work` in a simulation, else the module."""
     if simulated := clock.virtual():
         return simulated.world.spawn(work())
@@ -59,7 +59,7 @@ def start(
         return spawn(python("-m", *module), stdout=out, stderr=out)
 
 
-def file_of(folder: Path, what: str, name: str) -> Path:
+def status_path(folder: Path, what: str, name: str) -> Path:
     """Return where the helper of this name keeps its file."""
     return folder / "clients" / f"{what}-{name}.json"
 
@@ -67,11 +67,13 @@ def file_of(folder: Path, what: str, name: str) -> Path:
 @contextlib.contextmanager
 def registered(folder: Path, what: str, detail: str, name: str = "") -> Iterator[Path]:
     """Create this client's status file, and remove it when the client is done."""
-    path = file_of(folder, what, name or clock.token(3))
+    path = status_path(folder, what, name or clock.token(3))
     path.parent.mkdir(parents=True, exist_ok=True)
     pid = 0 if clock.virtual() else os.getpid()
-    identity = {"pid": pid, "started": pid and started(pid), "since": clock.now_ms()}
-    write_whole(path, json.dumps({**identity, "what": what, "detail": detail}).encode())
+    identity = {"pid": pid, "started": pid and start_time(pid), "since": clock.now_ms()}
+    write_atomically(
+        path, json.dumps({**identity, "what": what, "detail": detail}).encode()
+    )
     try:
         yield path
     finally:
@@ -79,14 +81,16 @@ def registered(folder: Path, what: str, detail: str, name: str = "") -> Iterator
             path.unlink(missing_ok=True)
 
 
-def advance(path: Path, stage: str, **more: str) -> None:
+def set_stage(path: Path, stage: str, **more: str) -> None:
     """Record the stage of an unawaited write; `send` and its helper take turns."""
-    if entry := entry_of(path):
+    if entry := read_status(path):
         with contextlib.suppress(OSError):
-            write_whole(path, json.dumps({**entry, "stage": stage, **more}).encode())
+            write_atomically(
+                path, json.dumps({**entry, "stage": stage, **more}).encode()
+            )
 
 
-def entry_of(path: Path) -> dict[str, Any]:
+def read_status(path: Path) -> dict[str, Any]:
     """Read a background client's status file; empty if it is gone."""
     with contextlib.suppress(OSError, ValueError, TypeError):
         return dict(json.loads(retry_while_in_use(path.read_bytes)))
@@ -95,24 +99,26 @@ def entry_of(path: Path) -> dict[str, Any]:
 
 def stage_of(path: Path) -> str:
     """Return a background client's stage; "" if it has been cancelled."""
-    return str(entry_of(path).get("stage", ""))
+    return str(read_status(path).get("stage", ""))
 
 
-def running(folder: Path) -> list[Helper]:
+def running(folder: Path) -> list[BackgroundClient]:
     """Return the living helpers, oldest first; a dead one's file is removed."""
     helpers = []
-    entries = {path: entry_of(path) for path in folder.glob("clients/*.json")}
+    entries = {path: read_status(path) for path in folder.glob("clients/*.json")}
     for path, entry in sorted(entries.items(), key=lambda e: e[1].get("since", 0)):
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-            helper = Helper(path, int(entry["pid"]), entry["what"], entry["detail"])
-            if not helper.pid or alive(helper.pid, str(entry.get("started", ""))):
+            helper = BackgroundClient(
+                path, int(entry["pid"]), entry["what"], entry["detail"]
+            )
+            if not helper.pid or is_alive(helper.pid, str(entry.get("started", ""))):
                 helpers.append(helper._replace(stage=str(entry.get("stage", ""))))
             else:
                 path.unlink(missing_ok=True)
     return helpers
 
 
-def end_all(folder: Path, what: str = "") -> int:
+def stop_all(folder: Path, what: str = "") -> int:
     """End the helpers of one kind, or all, and wait for them; return how many."""
     helpers = [helper for helper in running(folder) if what in ("", helper.what)]
     for helper in helpers:
@@ -121,7 +127,7 @@ def end_all(folder: Path, what: str = "") -> int:
     def lingering() -> bool:
         if simulated := clock.virtual():
             return len(simulated.world.living_clients()) > len(running(folder))
-        return any(helper.pid and alive(helper.pid) for helper in helpers)
+        return any(helper.pid and is_alive(helper.pid) for helper in helpers)
 
     deadline = clock.monotonic() + _GONE_S
     while lingering() and clock.monotonic() < deadline:

@@ -46,7 +46,7 @@ class StaleRead(NamedTuple):
         return (self.read.called - (self.missed.returned or 0.0)) * 1000
 
 
-class Judgement(NamedTuple):
+class CheckResult(NamedTuple):
     """What both checkers found, and the stale reads."""
 
     history: History
@@ -69,7 +69,7 @@ class Judgement(NamedTuple):
         return INCONCLUSIVE if self.doubts else DONE
 
 
-def newest(lab: OpenLab) -> Path:
+def newest_history(lab: OpenLab) -> Path:
     """Return the lab's newest history, ignoring loads that are still running."""
     if any(helper.what == "load" for helper in running(lab.folder)):
         raise LabError.of("data.check.running", CONFLICT)
@@ -80,7 +80,7 @@ def newest(lab: OpenLab) -> Path:
     return latest
 
 
-def judge(path: Path, servers: Sequence[Entries]) -> Judgement:
+def check_file(path: Path, servers: Sequence[Entries]) -> CheckResult:
     """Judge a history file against what the servers' logs hold."""
     try:
         history = read_history(path)
@@ -106,7 +106,7 @@ def judge(path: Path, servers: Sequence[Entries]) -> Judgement:
     if _has_other_writers(servers, str(load.get("root", "")), sessions):
         doubts.append(Text("data.doubt.strangers", {"root": load["root"]}))
     stale, synced = stale_reads(history)
-    return Judgement(
+    return CheckResult(
         history, by_zxid, linearizability.check(history), stale, synced, doubts
     )
 
@@ -167,12 +167,12 @@ def _newest_by_time(writes: list[Call]) -> tuple[list[float], list[Call]]:
 
 def check_history(lab: OpenLab, file: Path | None) -> int:
     """Check a history, print the result, and return the exit code."""
-    path = file or newest(lab)
+    path = file or newest_history(lab)
     logs = [entries_in(lab.runtime.txn_logs(sid)) for sid in lab.topology.sids]
-    return report(lab, path, judge(path, logs))
+    return report(lab, path, check_file(path, logs))
 
 
-def report(lab: OpenLab, path: Path, judgement: Judgement) -> int:
+def report(lab: OpenLab, path: Path, judgement: CheckResult) -> int:
     """Print the judgement as text or JSON."""
     console = lab.console
     history = judgement.history

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from labctl.clients.grammar import Command
-from labctl.clients.history import WRITES, Call, Event, History, Seen
+from labctl.clients.history import WRITES, Call, Event, History, ZnodeStat
 from labctl.system import clock
 from node.wire import client as wire
 from node.wire.client import Err, EventType, Op
@@ -38,11 +38,11 @@ _WATCHES_FIRED = {
 }
 
 
-class Lost(Exception):
+class ConnectionLost(Exception):
     """The connection closed; requests in flight may or may not have taken effect."""
 
 
-class Gone(Exception):
+class AllServersDown(Exception):
     """All of the client's servers have exited."""
 
 
@@ -134,7 +134,7 @@ class Client:
     async def leave(self, limit_s: float = 2.0) -> None:
         """Close the session cleanly, so that its ephemerals go at once."""
         if self.writer is not None:
-            with contextlib.suppress(Lost, Gone, TimeoutError):
+            with contextlib.suppress(ConnectionLost, AllServersDown, TimeoutError):
                 async with asyncio.timeout(limit_s):
                     await self.ask(Op.CLOSE_SESSION, b"")
         await self.close()
@@ -159,7 +159,7 @@ class Client:
         self.addresses.append(self.addresses.pop(0))
         if self.dead is not None and self.dead(port):
             if all(self.dead(other) for _, other in self.addresses):
-                raise Gone
+                raise AllServersDown
             return
         writer = None
         try:
@@ -265,7 +265,7 @@ class Client:
         self.history.calls += [c for c in self.calls.values() if c.kind in WRITES]
         for answer in self.answers.values():
             if not answer.done():
-                answer.set_exception(Lost())
+                answer.set_exception(ConnectionLost())
                 answer.exception()  # so that asyncio does not warn
         self.calls.clear()
         self.answers.clear()
@@ -366,6 +366,6 @@ def _with_reply(call: Call, body: bytes) -> Call:
             return call
 
 
-def _read_stat(body: bytes, at: int) -> Seen:
+def _read_stat(body: bytes, at: int) -> ZnodeStat:
     stat = wire.Stat(*wire.STAT.unpack_from(body, at))
-    return Seen.of(stat._asdict())
+    return ZnodeStat.of(stat._asdict())

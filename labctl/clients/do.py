@@ -6,28 +6,33 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.clients.background import (
-    ASKED,
     OPEN,
+    SEND_REQUESTED,
     SENT,
-    Started,
-    advance,
-    entry_of,
-    file_of,
+    ClientProcess,
+    read_status,
     running,
+    set_stage,
     stage_of,
+    status_path,
 )
 from labctl.clients.endpoints import (
     LIMIT_S,
-    answered,
-    chosen,
-    note,
-    reachable,
-    visiting,
+    client_session,
+    nodes_to_try,
+    record_result,
+    run_command,
+    select_nodes,
 )
-from labctl.clients.execute import CommandAnswer, has_planted_bug, place, sentence
-from labctl.clients.grammar import Command, as_lines, understand
+from labctl.clients.execute import (
+    CommandResult,
+    has_planted_bug,
+    result_text,
+    zxid_text,
+)
+from labctl.clients.grammar import Command, as_lines, parse_command
 from labctl.clients.node_reads import read
-from labctl.clients.unawaited_write import WriteSpec, leave_behind
+from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.cluster.lab import OpenLab
 from labctl.errors import (
     ASKED_FALSE,
@@ -44,10 +49,10 @@ from labctl.system import clock
 from node.zxid import show
 
 _POLL_S = 0.02
-Replies = dict[int, CommandAnswer | None]  # by node
+Replies = dict[int, CommandResult | None]  # by node
 
 
-class Asked(NamedTuple):
+class DoOptions(NamedTuple):
     """The options of `do`."""
 
     lines: Sequence[str]
@@ -55,10 +60,10 @@ class Asked(NamedTuple):
     timeout_ms: int
 
 
-def do(lab: OpenLab, asked: Asked) -> int:
+def do(lab: OpenLab, asked: DoOptions) -> int:
     """Carry out each line in one session; exit 1 if a server refused one."""
-    commands = [understand(line) for line in asked.lines]
-    sids = reachable(lab, asked.node)
+    commands = [parse_command(line) for line in asked.lines]
+    sids = nodes_to_try(lab, asked.node)
     for line, command in zip(asked.lines, commands, strict=True):
         if command.flags or command.version >= 0:  # its answer does not say so
             lab.record_command("do", [line], sids if asked.node else ())
@@ -70,20 +75,20 @@ def do(lab: OpenLab, asked: Asked) -> int:
 
 async def _run_commands(
     lab: OpenLab, commands: Sequence[Command], sids: Sequence[int], timeout_ms: int
-) -> list[CommandAnswer]:
+) -> list[CommandResult]:
     answers = []
-    async with visiting(lab, sids, timeout_ms) as client:
+    async with client_session(lab, sids, timeout_ms) as client:
         for command in commands:
-            answer = await answered(lab, client, command, "do")
-            note(lab, answer, "do")
-            lab.console.print(sentence(answer))
-            lab.console.print(place(answer))
+            answer = await run_command(lab, client, command, "do")
+            record_result(lab, answer, "do")
+            lab.console.print(result_text(answer))
+            lab.console.print(zxid_text(answer))
             answers.append(answer)
     _explain_write_path(lab, answers)
     return answers
 
 
-def _explain_write_path(lab: OpenLab, answers: Sequence[CommandAnswer]) -> None:
+def _explain_write_path(lab: OpenLab, answers: Sequence[CommandResult]) -> None:
     """Print once how a write travels from the contacted node to the leader."""
     written = [answer for answer in answers if answer.command.writes and answer.ok]
     if not written or lab.console.quiet or has_planted_bug():
@@ -96,7 +101,7 @@ def _explain_write_path(lab: OpenLab, answers: Sequence[CommandAnswer]) -> None:
         lab.console.print(Text(key, {"node": node, "leader": leader}))
 
 
-def do_async(lab: OpenLab, asked: Asked, hold_s: float, after_s: float = 0) -> None:
+def do_async(lab: OpenLab, asked: DoOptions, hold_s: float, after_s: float = 0) -> None:
     """Send one write without waiting for its outcome.
 
     It is sent at once, or after a delay; `inf` waits for `send`.
@@ -104,8 +109,8 @@ def do_async(lab: OpenLab, asked: Asked, hold_s: float, after_s: float = 0) -> N
     if len(asked.lines) != 1:
         raise LabError.of("data.async.one", USAGE)
     (line,) = asked.lines
-    understand(line)
-    node = chosen(lab, asked.node or "leader")[0]
+    parse_command(line)
+    node = select_nodes(lab, asked.node or "leader")[0]
     later = math.isinf(after_s)
     delay_args: tuple[str, ...] = ("--later",) if later else ()
     if after_s and not later:
@@ -119,9 +124,9 @@ def do_async(lab: OpenLab, asked: Asked, hold_s: float, after_s: float = 0) -> N
     lab.record_command("do", ["--async", *delay_args, *session_args, line], [node])
     spec = WriteSpec(lab.topology.lab, line, node, asked.timeout_ms, after_s, hold_s)
     name = clock.token(3)
-    helper = leave_behind(spec, name)
-    stages = (OPEN, ASKED, SENT) if after_s else (SENT,)
-    session = _session_of(helper, file_of(lab.folder, "async", name), stages, node)
+    helper = start_writer(spec, name)
+    stages = (OPEN, SEND_REQUESTED, SENT) if after_s else (SENT,)
+    session = _session_of(helper, status_path(lab.folder, "async", name), stages, node)
     params = {"line": line, "node": node, "session": session, "pid": helper.pid}
     params |= {"hold": f"{hold_s:g}", "after": f"{after_s:g}"}
     if later:
@@ -141,9 +146,9 @@ def send(lab: OpenLab) -> None:
     lab.record_command("send", (), ())
     deadline = clock.monotonic() + LIMIT_S
     for helper in prepared:
-        advance(helper.path, ASKED)
+        set_stage(helper.path, SEND_REQUESTED)
     for helper in prepared:
-        while (stage := stage_of(helper.path)) == ASKED:
+        while (stage := stage_of(helper.path)) == SEND_REQUESTED:
             if clock.monotonic() > deadline:
                 raise LabError.of(
                     "data.send.late",
@@ -157,10 +162,12 @@ def send(lab: OpenLab) -> None:
         lab.console.print(Text("data.send.sent", {"line": helper.detail}))
 
 
-def _session_of(helper: Started, path: Path, stages: Sequence[str], node: int) -> str:
+def _session_of(
+    helper: ClientProcess, path: Path, stages: Sequence[str], node: int
+) -> str:
     """Wait until the helper is at one of these stages; return its session."""
     deadline = clock.monotonic() + LIMIT_S
-    while (entry := entry_of(path)).get("stage") not in stages:
+    while (entry := read_status(path)).get("stage") not in stages:
         if clock.monotonic() > deadline:
             helper.kill()
             raise LabError.of(
@@ -177,7 +184,7 @@ def call(lab: OpenLab, words: Sequence[str]) -> int:
         raise LabError.of(
             "data.too-much", USAGE, hint="data.grammar", word=more[0], line=line
         )
-    command = understand(line)
+    command = parse_command(line)
     if command.writes:
         raise LabError.of("data.call.reads", USAGE)
     replies = _read_all_nodes(lab, command)
@@ -197,7 +204,7 @@ def _read_all_nodes(lab: OpenLab, command: Command) -> Replies:
         replies[sid] = read(lab, sid, command) if view.serving else None
     for answer in replies.values():
         if answer is not None:
-            note(lab, answer, "call")
+            record_result(lab, answer, "call")
     return replies
 
 
@@ -208,7 +215,7 @@ def _show_table(lab: OpenLab, replies: Replies, *, same: bool) -> None:
     newest = max((a.call.zxid for a in replies.values() if a), default=0)
     usual = _most_common(replies)
     for sid, answer in replies.items():
-        shown = console.text(sentence(answer) if answer else Text("data.call.none"))
+        shown = console.text(result_text(answer) if answer else Text("data.call.none"))
         differs = answer is not None and _comparison_key(answer) != usual
         mark = console.fit(" ≠" if differs else "")
         zxid = show(answer.call.zxid) if answer else "-"
@@ -226,7 +233,7 @@ def _show_table(lab: OpenLab, replies: Replies, *, same: bool) -> None:
     console.print(Text(key, {"nodes": behind, "zxid": show(newest)}))
 
 
-def _comparison_key(answer: CommandAnswer) -> tuple[object, ...]:
+def _comparison_key(answer: CommandResult) -> tuple[object, ...]:
     call = answer.call
     return call.err, call.value, call.names, call.stat
 
@@ -238,7 +245,7 @@ def _most_common(replies: Replies) -> tuple[object, ...]:
     return max(keys, key=keys.count, default=())
 
 
-def document(answer: CommandAnswer) -> dict[str, Any]:
+def document(answer: CommandResult) -> dict[str, Any]:
     """Return the answer as JSON data."""
     call = answer.call
     stat = call.stat

@@ -5,8 +5,8 @@ import contextlib
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Sequence
 from typing import Any, TypeVar
 
-from labctl.clients.client import Client, Gone, Lost
-from labctl.clients.execute import CommandAnswer, carry_out
+from labctl.clients.client import AllServersDown, Client, ConnectionLost
+from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import Command
 from labctl.clients.history import History
 from labctl.cluster.lab import OpenLab
@@ -23,7 +23,7 @@ SESSION_MS = 10_000
 LIMIT_S = 10.0  # how long a person waits for one answer
 
 
-def ports(lab: OpenLab) -> dict[int, int]:
+def nodes_by_port(lab: OpenLab) -> dict[int, int]:
     """Return the node id for each client port."""
     return {node.client: node.sid for node in lab.topology.nodes}
 
@@ -34,7 +34,7 @@ def addresses(lab: OpenLab, sids: Iterable[int]) -> list[tuple[str, int]]:
     return [(node.host, node.client) for node in nodes]
 
 
-def chosen(lab: OpenLab, target: str | None) -> tuple[int, ...]:
+def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     """Return the selected nodes; by default, those that are serving."""
     views = lab.look()
     if target is not None:
@@ -46,24 +46,24 @@ def chosen(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     return serving
 
 
-def reachable(lab: OpenLab, target: str | None) -> tuple[int, ...]:
+def nodes_to_try(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     """Return the nodes to try in turn: the named one, or else all of them.
 
     Serving nodes come first; the others are a fallback in case those go down.
     """
-    sids = chosen(lab, target)
+    sids = select_nodes(lab, target)
     others = () if target else tuple(s for s in lab.topology.sids if s not in sids)
     return (*sids, *others)
 
 
-def dead(lab: OpenLab) -> Callable[[int], bool]:
+def exit_check(lab: OpenLab) -> Callable[[int], bool]:
     """Return a test for whether the process behind a port has exited."""
-    nodes = ports(lab)
+    nodes = nodes_by_port(lab)
     return lambda port: lab.condition(nodes[port]) == DOWN
 
 
 @contextlib.asynccontextmanager
-async def visiting(
+async def client_session(
     lab: OpenLab, sids: Sequence[int], timeout_ms: int = SESSION_MS
 ) -> AsyncIterator[Client]:
     """Yield a client connected to one of these nodes; close its session afterwards."""
@@ -76,9 +76,9 @@ async def visiting(
 
 async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
-    client = Client(0, addresses(lab, sids), History(), timeout_ms, dead(lab))
+    client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_check(lab))
     try:
-        await in_time(client.join(), sids)
+        await with_timeout(client.join(), sids)
     except LabError as error:
         if error.message.key != "data.silent":
             raise
@@ -95,30 +95,30 @@ def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
     return Text("data.silent.unsent", {"lab": lab.suffix})
 
 
-async def answered(
+async def run_command(
     lab: OpenLab, client: Client, command: Command, who: str
-) -> CommandAnswer:
+) -> CommandResult:
     """Run a command with a timeout; a read may fail over, a write is sent once.
 
     A write whose answer was lost may have happened; sent again it might happen
     twice.
     """
-    nodes = ports(lab)
+    nodes = nodes_by_port(lab)
     sids = [nodes[port] for _, port in client.addresses]
 
-    async def until_answered() -> CommandAnswer:
+    async def until_answered() -> CommandResult:
         while True:
             try:
-                return await carry_out(client, command, nodes)
-            except Lost:
+                return await execute_command(client, command, nodes)
+            except ConnectionLost:
                 if command.writes:
-                    note_unknown(lab, command, nodes.get(client.endpoint, 0), who)
+                    record_unknown(lab, command, nodes.get(client.endpoint, 0), who)
                     raise
 
-    return await in_time(until_answered(), sorted(sids))
+    return await with_timeout(until_answered(), sorted(sids))
 
 
-async def in_time(
+async def with_timeout(
     answer: Awaitable[T], sids: Sequence[int], limit_s: float = LIMIT_S
 ) -> T:
     """Await a reply; raise LabError (exit 6) on a timeout or a lost connection."""
@@ -128,15 +128,15 @@ async def in_time(
             return await answer
     except TimeoutError:
         raise LabError.of("data.silent", TIMED_OUT, **params) from None
-    except Lost:
+    except ConnectionLost:
         raise LabError.of(
             "data.lost", TIMED_OUT, "data.silent.hint", **params
         ) from None
-    except Gone:
+    except AllServersDown:
         raise LabError.of("data.gone", TIMED_OUT, **params) from None
 
 
-def note(lab: OpenLab, answer: CommandAnswer, client: str) -> None:
+def record_result(lab: OpenLab, answer: CommandResult, client: str) -> None:
     """Record what a client did."""
     event = ClientDid(
         client,
@@ -151,7 +151,7 @@ def note(lab: OpenLab, answer: CommandAnswer, client: str) -> None:
     lab.recorder.record(event)
 
 
-def note_unknown(lab: OpenLab, command: Command, node: int, client: str) -> None:
+def record_unknown(lab: OpenLab, command: Command, node: int, client: str) -> None:
     """Record a request that got no answer."""
     now_ms = clock.now_ms()
     event = ClientDid(

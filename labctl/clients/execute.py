@@ -5,7 +5,7 @@ from typing import NamedTuple
 from labctl.clients.client import Client, request_body
 from labctl.clients.grammar import Command
 from labctl.clients.history import Call
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from labctl.system import clock
 from node.wire import client as wire
 from node.wire.client import Err, Op
@@ -13,10 +13,10 @@ from node.wire.jute import INT, read_ustring
 from node.zxid import counter_of, epoch_of, show
 
 _MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
-NAMES = {code: name for name, code in vars(Err).items() if isinstance(code, int)}
+ERROR_NAMES = {code: name for name, code in vars(Err).items() if isinstance(code, int)}
 
 
-class CommandAnswer(NamedTuple):
+class CommandResult(NamedTuple):
     """The result of a client command, and the node that replied."""
 
     command: Command
@@ -32,12 +32,12 @@ class CommandAnswer(NamedTuple):
     @property
     def result(self) -> str:
         """ZooKeeper's name for the outcome: OK, NO_NODE, BAD_VERSION …"""
-        return NAMES.get(self.call.err, str(self.call.err))
+        return ERROR_NAMES.get(self.call.err, str(self.call.err))
 
 
-async def carry_out(
+async def execute_command(
     client: Client, command: Command, nodes: dict[int, int]
-) -> CommandAnswer:
+) -> CommandResult:
     """Execute a command; `nodes` maps ports to ids. Raise Lost if no reply comes."""
     began = clock.monotonic()
     if command.kind == "check":  # Java answers it only inside a multi
@@ -55,7 +55,7 @@ async def carry_out(
         }
         call = await client.call(command.kind, command.path, **fields)
     took_ms = (clock.monotonic() - began) * 1000
-    return CommandAnswer(command, call, nodes.get(client.endpoint, 0), took_ms)
+    return CommandResult(command, call, nodes.get(client.endpoint, 0), took_ms)
 
 
 async def _watch(client: Client, command: Command) -> Call:
@@ -105,7 +105,7 @@ def _multi_outcome(command: Command, body: bytes) -> tuple[int, str]:
 # --- words -----------------------------------------------------------------------
 
 
-def sentence(answer: CommandAnswer) -> Text:
+def result_text(answer: CommandResult) -> Text:
     """Return one line that says what happened."""
     call = answer.call
     command = answer.command
@@ -132,13 +132,13 @@ def sentence(answer: CommandAnswer) -> Text:
     params |= {"path": path, "parent": path.rpartition("/")[0]}
     orphan = (kind, call.err) == ("create", Err.NO_NODE)
     reason = "NO_PARENT" if orphan else answer.result
-    why = known_or(f"data.err.{reason}", answer.result, params)
+    why = text_or_literal(f"data.err.{reason}", answer.result, params)
     failed = {"result": answer.result, "why": why, "part": part}
     key = "data.failed.multi" if command.kind == "multi" else "data.failed"
     return Text(key, {**params, **failed})
 
 
-def place(answer: CommandAnswer) -> Text:
+def zxid_text(answer: CommandResult) -> Text:
     """Return the explanatory line: the parts of the zxid, and who answered."""
     zxid = answer.call.zxid
     params: dict[str, object] = {

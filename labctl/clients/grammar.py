@@ -60,7 +60,7 @@ def as_lines(words: Sequence[str]) -> list[str]:
     return [shlex.join(words)] if bare else [*words]
 
 
-def understand(line: str) -> Command:
+def parse_command(line: str) -> Command:
     """Return the command; a LabError (exit 2) says what is wrong with the line."""
     try:
         words = shlex.split(line)
@@ -101,7 +101,7 @@ def _parse_single(kind: str, words: list[str], line: str) -> Command:
 
 
 def _parse_multi(words: list[str], line: str) -> Command:
-    parts = tuple(understand(word) for word in words)
+    parts = tuple(parse_command(word) for word in words)
     if not parts:
         raise _usage_error("data.empty-multi")
     for part in parts:

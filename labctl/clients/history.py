@@ -15,7 +15,7 @@ READS = frozenset({"get", "exists", "children"})
 EVENT_NAMES = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 
 
-class Seen(NamedTuple):
+class ZnodeStat(NamedTuple):
     """The part of a Stat that history determines: all but clocks and ACLs."""
 
     czxid: int
@@ -27,7 +27,7 @@ class Seen(NamedTuple):
     pzxid: int
 
     @classmethod
-    def of(cls, stat: Mapping[str, Any]) -> "Seen":
+    def of(cls, stat: Mapping[str, Any]) -> "ZnodeStat":
         """Pick these fields from a whole Stat."""
         fields = {**stat, "owner": stat["ephemeral_owner"]}
         return cls._make(fields[name] for name in cls._fields)
@@ -52,7 +52,7 @@ class Call(NamedTuple):
     flags: int = 0  # of a create: 1 ephemeral, 2 sequential
     value: str | None = None  # data read, or the path that was made
     names: tuple[str, ...] = ()  # children
-    stat: Seen | None = None
+    stat: ZnodeStat | None = None
     watch: bool = False
     behind: int = 0  # cxid of the own write this read was sent right behind
     endpoint: int = 0  # port of the server that was asked
@@ -121,7 +121,7 @@ def load(path: Path) -> History:
         elif "call" in document:
             call = document["call"]
             call["names"] = tuple(call["names"])
-            call["stat"] = call["stat"] and Seen(*call["stat"])
+            call["stat"] = call["stat"] and ZnodeStat(*call["stat"])
             if "door" in call:  # the older name of endpoint
                 call["endpoint"] = call.pop("door")
             history.calls.append(Call(**call))

@@ -17,9 +17,9 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple, TextIO
 
-from labctl.clients.background import end_all, registered, running, start
-from labctl.clients.client import Client, Lost
-from labctl.clients.endpoints import addresses, ports
+from labctl.clients.background import registered, running, start, stop_all
+from labctl.clients.client import Client, ConnectionLost
+from labctl.clients.endpoints import addresses, nodes_by_port
 from labctl.clients.history import READS, History
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
@@ -100,7 +100,7 @@ async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
         run = _LoadRunner(lab, plan, history, root, file.exists)
         with contextlib.closing(journal):
             await run.all(journal.save)
-    return summary(history, clock.monotonic() - began, ports(lab))
+    return summary(history, clock.monotonic() - began, nodes_by_port(lab))
 
 
 def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSummary:
@@ -167,7 +167,7 @@ class _LoadRunner:
         """Create the znodes, retrying when a reply is lost."""
         for path in (self.root, *map(self._key, range(KEYS))):
             while True:
-                with contextlib.suppress(Lost):
+                with contextlib.suppress(ConnectionLost):
                     await client.call("create", path, data="0")
                     break
 
@@ -180,7 +180,7 @@ class _LoadRunner:
             await asyncio.sleep(max(0.0, due - clock.monotonic()))
             due = max(due + interval_s, clock.monotonic())
             count += 1
-            with contextlib.suppress(Lost):
+            with contextlib.suppress(ConnectionLost):
                 await self._random_request(client, rng, f"{client.number}.{count}")
 
     async def _random_request(self, client: Client, rng: Random, data: str) -> None:
@@ -287,6 +287,6 @@ def in_background(lab: OpenLab, plan: LoadPlan) -> None:
 
 def stop_loads(lab: OpenLab) -> None:
     """End every load that runs."""
-    if not end_all(lab.folder, "load"):
+    if not stop_all(lab.folder, "load"):
         raise LabError.of("load.none", NO_MATCH)
     lab.console.print(Text("load.stopped"))

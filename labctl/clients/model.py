@@ -9,11 +9,11 @@ from collections import defaultdict
 from itertools import takewhile
 
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
-from labctl.clients.history import Call, Seen
+from labctl.clients.history import Call, ZnodeStat
 from node.wire.client import Err
 
-View = tuple[str, Seen] | None  # data and stat; None: there is no such znode
-Result = tuple[int, str | None, Seen | None]  # err, path made, stat
+View = tuple[str, ZnodeStat] | None  # data and stat; None: there is no such znode
+Result = tuple[int, str | None, ZnodeStat | None]  # err, path made, stat
 
 
 class ZnodeHistory:
@@ -134,8 +134,8 @@ class Model:
         self.znodes.views[path].append(self.nodes.get(path))
 
 
-def _new_stat(zxid: int, owner: int) -> Seen:
-    return Seen(zxid, zxid, 0, 0, owner, num_children=0, pzxid=zxid)
+def _new_stat(zxid: int, owner: int) -> ZnodeStat:
+    return ZnodeStat(zxid, zxid, 0, 0, owner, num_children=0, pzxid=zxid)
 
 
 def _parent_path(path: str) -> str:

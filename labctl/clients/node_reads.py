@@ -7,17 +7,17 @@ a client.
 
 from typing import Any
 
-from labctl.clients.endpoints import answered, visiting
-from labctl.clients.execute import CommandAnswer
+from labctl.clients.endpoints import client_session, run_command
+from labctl.clients.execute import CommandResult
 from labctl.clients.grammar import Command
-from labctl.clients.history import READS, Call, Seen
+from labctl.clients.history import READS, Call, ZnodeStat
 from labctl.cluster.lab import OpenLab
 from labctl.errors import LabError
 from labctl.system import clock
 from node.wire.client import Err
 
 
-def look(
+def inspect_znodes(
     lab: OpenLab, sid: int, path: str, *, deep: bool = False
 ) -> dict[str, Any] | None:
     """Return the node's zxid and its znodes by path; None if it cannot be asked."""
@@ -30,22 +30,22 @@ def look(
     return glance
 
 
-def read(lab: OpenLab, sid: int, command: Command) -> CommandAnswer | None:
+def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
     """Return what this node answers; None if it does not answer at all."""
     began = clock.monotonic()
-    seen = look(lab, sid, command.path) if command.kind in READS else None
+    seen = inspect_znodes(lab, sid, command.path) if command.kind in READS else None
     if seen is None:
         return clock.run(_read_as_client(lab, sid, command))
     call = _as_call(command, seen, began)
-    return CommandAnswer(command, call, sid, (clock.monotonic() - began) * 1000)
+    return CommandResult(command, call, sid, (clock.monotonic() - began) * 1000)
 
 
 async def _read_as_client(
     lab: OpenLab, sid: int, command: Command
-) -> CommandAnswer | None:
+) -> CommandResult | None:
     try:
-        async with visiting(lab, [sid]) as client:
-            return await answered(lab, client, command, "call")
+        async with client_session(lab, [sid]) as client:
+            return await run_command(lab, client, command, "call")
     except LabError:
         return None
 
@@ -58,4 +58,4 @@ def _as_call(command: Command, seen: dict[str, Any], began: float) -> Call:
         return call._replace(err=Err.NO_NODE)
     value = znode["data"] if command.kind == "get" else None
     names = tuple(znode["names"]) if command.kind == "children" else ()
-    return call._replace(value=value, names=names, stat=Seen.of(znode))
+    return call._replace(value=value, names=names, stat=ZnodeStat.of(znode))

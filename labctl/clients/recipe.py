@@ -9,7 +9,7 @@ import asyncio
 from typing import NamedTuple
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import addresses, chosen, in_time
+from labctl.clients.endpoints import addresses, select_nodes, with_timeout
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Event, History
 from labctl.cluster.lab import OpenLab
@@ -39,7 +39,7 @@ class _Round:
 
     def __init__(self, lab: OpenLab, count: int) -> None:
         self.history = History()
-        endpoints = addresses(lab, chosen(lab, None))
+        endpoints = addresses(lab, select_nodes(lab, None))
         self.clients = [
             Client(n, [endpoints[n % len(endpoints)]], self.history, _SESSION_MS)
             for n in range(count)
@@ -128,7 +128,7 @@ def lock(lab: OpenLab, count: int, *, good: bool) -> int:
     async def run() -> Cost:
         return await _Round(lab, count).run(good=good)
 
-    limited = in_time(run(), lab.topology.sids, 15 + count * 0.5)
+    limited = with_timeout(run(), lab.topology.sids, 15 + count * 0.5)
     cost = clock.run(limited)
     total = sum(cost.woken)
     event = RecipeDone(

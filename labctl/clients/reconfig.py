@@ -4,15 +4,15 @@ import asyncio
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
-from labctl.clients.client import Client, Gone, Lost
-from labctl.clients.endpoints import in_time, visiting
-from labctl.clients.execute import NAMES
+from labctl.clients.client import AllServersDown, Client, ConnectionLost
+from labctl.clients.endpoints import client_session, with_timeout
+from labctl.clients.execute import ERROR_NAMES
 from labctl.cluster.lab import OpenLab
-from labctl.config.config_files import member
+from labctl.config.config_files import server_line
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
 from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
-from labctl.i18n.text import known_or
+from labctl.i18n.text import text_or_literal
 from labctl.system import clock
 from node.members import parse_server
 from node.wire.client import Err, Op, PathRequest, ReconfigRequest
@@ -40,13 +40,13 @@ def members(lab: OpenLab, sids: Sequence[int]) -> Members:
     """Read the ensemble's active configuration from one of these nodes."""
 
     async def ask() -> Members:
-        async with visiting(lab, sids) as client:
-            return await in_time(_read_config(client), sids)
+        async with client_session(lab, sids) as client:
+            return await with_timeout(_read_config(client), sids)
 
     return clock.run(ask())
 
 
-def agree(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members | None:
+def reconfigure(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members | None:
     """Reconfigure the ensemble to these members; return the new configuration.
 
     Return None if it already had them.
@@ -63,7 +63,7 @@ async def _reconfigure(
     roles = {node.sid: node.role for node in target.nodes}
     err = 0
     tried = False
-    async with visiting(lab, sids) as client:
+    async with client_session(lab, sids) as client:
         try:
             async with asyncio.timeout(LIMIT_S):
                 while True:
@@ -75,15 +75,15 @@ async def _reconfigure(
                         request = _request(target, roles, current)
                         tried = True
                         err = (await client.ask(Op.RECONFIG, pack(request))).err
-                    except Lost:
+                    except ConnectionLost:
                         continue
                     if err and err not in _TRANSIENT_ERRORS:
                         break
                     await asyncio.sleep(_RETRY_S if err else 0)
-        except (TimeoutError, Gone):
+        except (TimeoutError, AllServersDown):
             pass
-    name = NAMES.get(err, str(err))
-    why = known_or(f"reconfig.err.{name}", name)
+    name = ERROR_NAMES.get(err, str(err))
+    why = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE
     raise LabError.of("reconfig.refused", code, why=why, limit=f"{LIMIT_S:g}")
 
@@ -108,7 +108,7 @@ def _request(
     joining = [sid for sid, role in roles.items() if current.roles.get(sid) != role]
     leaving = [sid for sid in current.roles if sid not in roles]
     return ReconfigRequest(
-        ",".join(member(target, target.node(sid)) for sid in joining) or None,
+        ",".join(server_line(target, target.node(sid)) for sid in joining) or None,
         ",".join(map(str, leaving)) or None,
         None,
         current.version,

@@ -8,7 +8,7 @@ from labctl.i18n.text import Text
 _ID_MASK = 0xFFFFFFFFFFFFFFFF
 
 
-class SessionSeen(NamedTuple):
+class SessionInfo(NamedTuple):
     """One session, put together from what all nodes say."""
 
     session: str
@@ -26,7 +26,7 @@ def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
     }
 
 
-def sessions(lab: OpenLab) -> list[SessionSeen]:
+def sessions(lab: OpenLab) -> list[SessionInfo]:
     """Return every session that any node knows."""
     dumps = _query_all(lab, "dump")
     for dump in dumps.values():  # Java names a timeout only with the connection
@@ -49,7 +49,7 @@ def sessions(lab: OpenLab) -> list[SessionSeen]:
 
 def _merge_session(
     session: str, dumps: dict[int, dict[str, Any]], home: tuple[int, str]
-) -> SessionSeen:
+) -> SessionInfo:
     timeouts = {
         sid: dump["session_id_to_timeout_ms"][session]
         for sid, dump in dumps.items()
@@ -62,7 +62,7 @@ def _merge_session(
     }
     timeout_ms = max(timeouts.values())
     held = tuple(sorted(paths))
-    return SessionSeen(_hex_id(session), timeout_ms, *home, held, tuple(timeouts))
+    return SessionInfo(_hex_id(session), timeout_ms, *home, held, tuple(timeouts))
 
 
 def _hex_id(session: int | str) -> str:

@@ -9,9 +9,15 @@ from collections.abc import Callable, Iterable, Iterator
 from importlib import import_module
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import answered, connect, note, ports, reachable
-from labctl.clients.execute import place, sentence
-from labctl.clients.grammar import understand
+from labctl.clients.endpoints import (
+    connect,
+    nodes_by_port,
+    nodes_to_try,
+    record_result,
+    run_command,
+)
+from labctl.clients.execute import result_text, zxid_text
+from labctl.clients.grammar import parse_command
 from labctl.clients.history import EVENT_NAMES, Event
 from labctl.cluster.lab import OpenLab
 from labctl.errors import ASKED_FALSE, DONE, LabError
@@ -26,12 +32,12 @@ def shell(
     lab: OpenLab, node: str | None, on_line: Callable[[str], None] | None = None
 ) -> int:
     """Read lines until the end; exit 1 if one of them failed."""
-    sids = reachable(lab, node)
+    sids = nodes_to_try(lab, node)
     interactive = sys.stdin.isatty() and lab.console.out.is_terminal
     with clock.current().runner() as run:
         client = run(connect(lab, sids, _SESSION_MS))
         client.on_event = lambda event: _print_event(lab, event)
-        sid = ports(lab).get(client.endpoint, 0)
+        sid = nodes_by_port(lab).get(client.endpoint, 0)
         if interactive:
             params = {"node": sid, "timeout": client.timeout_ms}
             lab.console.print(Text("data.sh.hello", params))
@@ -55,15 +61,15 @@ def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> boo
         lab.console.print(Text("data.sh.help"))
         return True
     try:
-        command = understand(line)
-        answer = run(answered(lab, client, command, "sh"))
+        command = parse_command(line)
+        answer = run(run_command(lab, client, command, "sh"))
     except LabError as error:
         lab.console.fail(error)
         return False
-    note(lab, answer, "sh")
-    lab.console.print(sentence(answer))
+    record_result(lab, answer, "sh")
+    lab.console.print(result_text(answer))
     if answer.command.writes:
-        lab.console.print(place(answer))
+        lab.console.print(zxid_text(answer))
     lab.console.pipe.flush()
     return bool(answer.ok)
 

@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import chosen, in_time, visiting
-from labctl.clients.node_reads import look
+from labctl.clients.endpoints import client_session, select_nodes, with_timeout
+from labctl.clients.node_reads import inspect_znodes
 from labctl.cluster.lab import OpenLab
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
@@ -35,7 +35,7 @@ class Tree(NamedTuple):
 
 def fetch(lab: OpenLab, sid: int, top: str) -> Tree:
     """Read every znode below `top` from this very node."""
-    seen = look(lab, sid, top, deep=True)
+    seen = inspect_znodes(lab, sid, top, deep=True)
     if seen is not None:
         znodes = {
             path: Znode(z["data"], z["version"], z["ephemeral_owner"], z["mzxid"])
@@ -44,8 +44,8 @@ def fetch(lab: OpenLab, sid: int, top: str) -> Tree:
         return Tree(sid, seen["zxid"], znodes)
 
     async def read() -> Tree:
-        async with visiting(lab, [sid]) as client:
-            return await in_time(_walk(client, sid, top), [sid])
+        async with client_session(lab, [sid]) as client:
+            return await with_timeout(_walk(client, sid, top), [sid])
 
     return clock.run(read())
 
@@ -72,7 +72,7 @@ async def _walk(client: Client, sid: int, top: str) -> Tree:
 
 def show_tree(lab: OpenLab, top: str, node: str | None) -> None:
     """Print one node's tree."""
-    tree = fetch(lab, chosen(lab, node)[0], top)
+    tree = fetch(lab, select_nodes(lab, node)[0], top)
     if not tree.znodes:
         raise LabError.of("data.tree.none", NO_MATCH, path=top, node=tree.node)
     if lab.console.quiet:
@@ -109,7 +109,7 @@ def differences(one: Tree, other: Tree) -> dict[str, tuple[Znode | None, Znode |
 
 def diff_trees(lab: OpenLab, pair: tuple[str, str], top: str) -> int:
     """Print where two nodes' trees differ; exit 1 if they do."""
-    one, other = (fetch(lab, chosen(lab, target)[0], top) for target in pair)
+    one, other = (fetch(lab, select_nodes(lab, target)[0], top) for target in pair)
     differing = differences(one, other)
     console = lab.console
     if console.quiet:

@@ -19,19 +19,24 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.clients.background import (
-    ASKED,
     OPEN,
+    SEND_REQUESTED,
     SENT,
-    Started,
-    advance,
+    ClientProcess,
     registered,
+    set_stage,
     stage_of,
     start,
 )
-from labctl.clients.client import Client, Lost
-from labctl.clients.endpoints import addresses, note, note_unknown, ports
-from labctl.clients.execute import CommandAnswer, carry_out
-from labctl.clients.grammar import understand
+from labctl.clients.client import Client, ConnectionLost
+from labctl.clients.endpoints import (
+    addresses,
+    nodes_by_port,
+    record_result,
+    record_unknown,
+)
+from labctl.clients.execute import CommandResult, execute_command
+from labctl.clients.grammar import parse_command
 from labctl.clients.history import History
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
@@ -52,13 +57,13 @@ class WriteSpec(NamedTuple):
     hold_s: float  # from the request until the session is left alone
 
 
-def leave_behind(spec: WriteSpec, name: str) -> Started:
+def start_writer(spec: WriteSpec, name: str) -> ClientProcess:
     """Start the helper, which reports its stage in the file of this name."""
     module = (__name__, json.dumps(spec), name)
-    return start(lambda: hold(spec, name), module, Path(os.devnull))
+    return start(lambda: run_writer(spec, name), module, Path(os.devnull))
 
 
-async def hold(spec: WriteSpec, name: str) -> None:
+async def run_writer(spec: WriteSpec, name: str) -> None:
     """Open a session, send, keep it alive; at the end do not close the session."""
     lab = open_lab(spec.lab, Console("en"))
     first = addresses(lab, [spec.node])
@@ -67,7 +72,7 @@ async def hold(spec: WriteSpec, name: str) -> None:
         await client.join()
         later = math.isinf(spec.after_s)
         session = f"0x{client.session & 0xFFFFFFFFFFFFFFFF:x}"
-        advance(path, OPEN if later else ASKED, session=session)
+        set_stage(path, OPEN if later else SEND_REQUESTED, session=session)
 
         def too_early() -> bool:
             return stage_of(path) == OPEN if later else path.exists()
@@ -85,7 +90,7 @@ async def hold(spec: WriteSpec, name: str) -> None:
             return
         request = asyncio.create_task(_send(lab, client, spec))
         await asyncio.sleep(_POLL_S)  # the request is on the socket
-        advance(path, SENT)
+        set_stage(path, SENT)
         await _keep_alive(client, path.exists, spec.hold_s)
         request.cancel()
         with contextlib.suppress(asyncio.CancelledError):
@@ -121,14 +126,16 @@ async def _keep_alive(
 
 async def _send(lab: OpenLab, client: Client, spec: WriteSpec) -> None:
     """Ask once; record the answer, if one comes."""
-    command = understand(spec.line)
+    command = parse_command(spec.line)
     try:
-        answer: CommandAnswer = await carry_out(client, command, ports(lab))
-    except (Lost, asyncio.CancelledError):
-        note_unknown(lab, command, spec.node, "async")
+        answer: CommandResult = await execute_command(
+            client, command, nodes_by_port(lab)
+        )
+    except (ConnectionLost, asyncio.CancelledError):
+        record_unknown(lab, command, spec.node, "async")
         return
-    note(lab, answer, "async")
+    record_result(lab, answer, "async")
 
 
 if __name__ == "__main__":
-    clock.run(hold(WriteSpec(*json.loads(sys.argv[1])), sys.argv[2]))
+    clock.run(run_writer(WriteSpec(*json.loads(sys.argv[1])), sys.argv[2]))

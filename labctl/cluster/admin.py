@@ -136,7 +136,7 @@ class AdminClient:
 
     def _request(self, sid: int, method: str, kind: str, body: object = None) -> Any:
         node = self.topology.node(sid)
-        self.topology.require_ours([sid], kind)
+        self.topology.require_python([sid], kind)
         if not node.admin:
             raise LabError.of("admin.no-admin", ENVIRONMENT, sid=sid)
         text = b"" if body is None else json.dumps(body).encode()

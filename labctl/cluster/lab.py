@@ -15,11 +15,11 @@ from labctl.config.topology import SIM, Topology, load, save
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged
-from labctl.i18n.quoting import in_lab
+from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.base import UP, Runtime
 from labctl.system import clock
-from labctl.system.home import lab_folder, no_such_lab, usual_runtime
+from labctl.system.home import default_runtime, lab_folder, no_such_lab
 from labctl.system.lock import locked
 
 if TYPE_CHECKING:  # read-only verbs need no narrator, which saves 60 modules
@@ -44,7 +44,7 @@ class OpenLab:
         self.changed: Callable[[], None] = lambda: None  # lets others change it
         self.verb_id = ""  # of the latest verb
         self.settles = True  # False: a change returns without waiting for its outcome
-        self.suffix = in_lab(topology.lab)
+        self.suffix = lab_option(topology.lab)
 
     @classmethod
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
@@ -232,7 +232,7 @@ class OpenLab:
 
 def known(name: str, folder: Path) -> Topology | None:
     """Return the lab's description, from its folder or else from the engine."""
-    if (topology := load(folder)) is not None or usual_runtime() == SIM:
+    if (topology := load(folder)) is not None or default_runtime() == SIM:
         return topology
     from labctl.cluster.recovery import recovered  # the docker SDK: 270 ms
 

@@ -21,7 +21,7 @@ from labctl.events.cluster_state import (
     with_pause,
 )
 from labctl.events.lab_events import LAB_EVENTS, NodeAdded
-from labctl.events.order import Hold
+from labctl.events.order import ReorderBuffer
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
 from labctl.narration.narrator.java import JavaLog
@@ -86,7 +86,7 @@ class EventMonitor:
         self.start = start
         self.hooks = hooks
         self.cluster = start.cluster
-        self.hold = Hold(_HOLD_MS)
+        self.hold = ReorderBuffer(_HOLD_MS)
         self.expected = {view.node.sid for view in start.views if view.up}  # to run
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import TOKEN
-from labctl.config.topology import Topology, from_text, save
+from labctl.config.topology import Topology, from_json, save
 from labctl.errors import LabError
 from labctl.runtimes.owner import marks_of
 from labctl.system.atomic import write_secret
@@ -37,7 +37,7 @@ def _from_engine(name: str, folder: Path) -> tuple[Topology, str]:
 
     with closing(engine.connect()) as client:
         text, token = labels.description(client, marks_of(name, folder))
-        return from_text(text)._replace(engine=engine.endpoint()), token
+        return from_json(text)._replace(engine=engine.endpoint()), token
 
 
 def _from_kubernetes(name: str, folder: Path) -> tuple[Topology, str]:
@@ -50,4 +50,4 @@ def _from_kubernetes(name: str, folder: Path) -> tuple[Topology, str]:
         for context in sorted(objects.places())
     ]
     text, token = next((found for found in descriptions if found[0]), ("", ""))
-    return from_text(text), token
+    return from_json(text), token

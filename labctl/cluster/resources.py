@@ -105,7 +105,7 @@ def remove(resource: Resource) -> None:
         from labctl.system.processes import table
 
         if resource in _processes():  # its pid may have been reused
-            table.end_and_wait(int(resource.name))
+            table.kill_and_wait(int(resource.name))
     elif resource.kind == "folder":
         retry_while_in_use(lambda: shutil.rmtree(resource.name))
     elif resource.kind == "object":

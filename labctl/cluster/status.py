@@ -12,7 +12,7 @@ from labctl.events.quorum import Quorum, rule_text
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
-from labctl.system.ports import LOOPBACK, taken
+from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.groups import Groups, parse_groups
 from node.zxid import show
 
@@ -80,7 +80,7 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
         foreign = node.host == LOOPBACK and not topology.forwarded
-        held = answer is not None or (foreign and taken(node.client))
+        held = answer is not None or (foreign and is_port_in_use(node.client))
         return NodeView(node, run, None, stranger=held)
     if answer is None:
         return NodeView(node, run, probe.ask_words(node))  # no AdminServer

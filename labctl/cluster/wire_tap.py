@@ -4,7 +4,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from labctl.cluster.admin import AdminClient
-from labctl.config.fault_ledger import TAP_MS, watched
+from labctl.config.fault_ledger import TAP_MS, is_wire_watched
 from labctl.errors import LabError
 from labctl.runtimes.base import UP, Runtime
 from labctl.system import clock
@@ -29,7 +29,7 @@ class Wiretap:
         now_s = clock.monotonic()
         if now_s >= self.mark_s:
             self.mark_s = now_s + _RENEW_S
-            watched(self.folder, now=True)
+            is_wire_watched(self.folder, now=True)
         for sid in self.admin.topology.sids:
             if now_s < self.due_s.get(sid, 0.0):
                 continue

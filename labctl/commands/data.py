@@ -12,7 +12,7 @@ from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 
 client = partial(command, topic="data", access=Access.CHANGE)
 
@@ -70,11 +70,11 @@ def do(
     if later and after:
         raise LabError.of("data.async.when", USAGE)
     lab = ctx.open_lab()
-    requests = do.Asked(as_lines(lines), node, span_ms(session_timeout))
+    requests = do.DoOptions(as_lines(lines), node, parse_duration_ms(session_timeout))
     if not is_async:
         return do.do(lab, requests)
-    hold_ms = span_ms(hold) if hold else requests.timeout_ms
-    after_s = math.inf if later else span_ms(after) / 1000
+    hold_ms = parse_duration_ms(hold) if hold else requests.timeout_ms
+    after_s = math.inf if later else parse_duration_ms(after) / 1000
     do.do_async(lab, requests, hold_ms / 1000, after_s)
     return DONE
 
@@ -179,7 +179,7 @@ def load(
         return
     limit_s = math.inf if background else 10.0
     if duration:
-        limit_s = span_ms(duration) / 1000
+        limit_s = parse_duration_ms(duration) / 1000
     plan = LoadPlan(clients, rate, read_percentage(mix), seed, limit_s)
     if background:
         in_background(lab, plan)

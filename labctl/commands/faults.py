@@ -16,7 +16,7 @@ from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option, one_of
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 
 if TYPE_CHECKING:
     from labctl.faults.client_faults import ClientFaultSpec
@@ -88,7 +88,7 @@ def partition(
     """Split the network into groups; clients still reach every node."""
     from labctl.faults import link_faults
 
-    for_ms = span_ms(duration)
+    for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
         link_faults.partition(lab, groups, for_ms, real=real)
 
@@ -113,7 +113,7 @@ def heal(
     if everything or (ctx.options.yes and not what):
         what = "all"
     with ctx.changing() as lab:
-        if everything and stepping.stepping(lab):
+        if everything and stepping.is_step_mode(lab):
             stepping.go(lab)
         link_faults.heal_faults(lab, what)
 
@@ -123,7 +123,7 @@ def pause(ctx: Context, targets: Targets, duration: For = "") -> None:
     """Pause nodes with SIGSTOP."""
     from labctl.lifecycle import change
 
-    for_ms = span_ms(duration)
+    for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
         change.pause(lab, targets, for_ms)
 
@@ -199,7 +199,7 @@ def cut(
     from labctl.faults import link_faults
     from labctl.faults.client_faults import ClientFaultSpec, RequestFilter
 
-    for_ms = span_ms(duration)
+    for_ms = parse_duration_ms(duration)
     if _names_client(ctx, link, "op", "path", "skip"):
         ctx.refuse_options("client.link-option", "real", "out_of_model")
         if not lose:
@@ -248,7 +248,7 @@ def hold(
     from labctl.faults import link_faults
     from labctl.faults.client_faults import ClientFaultSpec, RequestFilter
 
-    for_ms = span_ms(duration)
+    for_ms = parse_duration_ms(duration)
     if _names_client(ctx, link, *_CLIENT_OPTIONS):
         ctx.refuse_options("client.link-option", "first_type")
         selection = RequestFilter(op, path, count, skip)
@@ -276,11 +276,11 @@ def delay(
     from labctl.faults import grammar, link_faults
     from labctl.faults.client_faults import ClientFaultSpec, RequestFilter
 
-    for_ms = span_ms(duration)
+    for_ms = parse_duration_ms(duration)
     if _names_client(ctx, link, *_CLIENT_OPTIONS):
         ctx.refuse_options("client.link-option", "real")
         selection = RequestFilter(op, path, count, skip)
-        late = grammar.wait(latency)
+        late = grammar.parse_delay(latency)
         spec = ClientFaultSpec("delay", link, messages, selection, late, for_ms)
         _set_client_fault(ctx, spec)
         return
@@ -350,7 +350,9 @@ def disk(
     actions = [action for action, given in options.items() if given]
     if len(actions) != 1:
         raise LabError.of("disk.one", USAGE)
-    spec = NodeFaultSpec("disk", actions[0], span_ms(fsync_delay), span_ms(duration))
+    spec = NodeFaultSpec(
+        "disk", actions[0], parse_duration_ms(fsync_delay), parse_duration_ms(duration)
+    )
     spec = spec._replace(after_syncs=full_after or 0)
     with ctx.changing() as lab:
         inject(lab, targets, spec)
@@ -368,8 +370,8 @@ def clock(ctx: Context, targets: Targets, duration: For = "") -> None:
         raise no_targets()
     if len(offsets) != 1:
         raise LabError.of("clock.none", USAGE)
-    offset_ms = span_ms(offsets[0], signed=True)
-    spec = NodeFaultSpec("clock", "clock", offset_ms, span_ms(duration))
+    offset_ms = parse_duration_ms(offsets[0], signed=True)
+    spec = NodeFaultSpec("clock", "clock", offset_ms, parse_duration_ms(duration))
     with ctx.changing() as lab:
         inject(lab, nodes, spec)
 
@@ -397,8 +399,8 @@ def limit(
     from labctl.faults import node_faults
     from labctl.i18n.text import Text
 
-    limits = node_faults.limits(memory, cpus)
-    for_ms = span_ms(duration)
+    limits = node_faults.parse_limits(memory, cpus)
+    for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
         sids = select(targets, candidates(lab.look()))
         lab.record_command("limit", [*targets, limits.detail], sids)
@@ -438,18 +440,18 @@ def chaos(
     from labctl.config.selectors import select
     from labctl.faults import chaos
 
-    kinds = chaos.kinds(faults)
-    every_ms = span_ms(every)
-    for_ms = span_ms(duration)
+    kinds = chaos.parse_kinds(faults)
+    every_ms = parse_duration_ms(every)
+    for_ms = parse_duration_ms(duration)
     if seed is None:
-        seed = chaos.some_seed()
+        seed = chaos.random_seed()
     with ctx.changing() as lab:
         spared = select([spare], candidates(lab.look())) if spare else ()
         spec = chaos.ChaosSpec(seed, kinds, every_ms, for_ms, spared)
         steps = chaos.plan(spec, lab.topology.sids)
         if ctx.console.quiet:
             ctx.console.document(chaos.document(spec, steps))
-        chaos.say_plan(lab, spec, steps)
+        chaos.print_plan(lab, spec, steps)
         if not dry_run:
             chaos.run(lab, steps, for_ms)
 

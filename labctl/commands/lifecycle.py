@@ -11,7 +11,7 @@ from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
-from labctl.system.home import has_attempts, usual_runtime
+from labctl.system.home import default_runtime, has_attempts
 
 if TYPE_CHECKING:
     from labctl.runtimes.sim_script import Script
@@ -143,7 +143,7 @@ def up(
 
 def _default_runtime() -> str | None:
     """Return the runtime that LABCTL_RUNTIME names."""
-    name = usual_runtime() or "auto"
+    name = default_runtime() or "auto"
     if name not in get_args(RuntimeName):
         raise LabError.of(
             "runtime.unknown", USAGE, name=name, names=get_args(RuntimeName)

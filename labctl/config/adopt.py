@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.config.config_files import escape, ours
+from labctl.config.config_files import escape, lab_lines
 from labctl.config.topology import LabSpec, Node, Topology
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
@@ -81,7 +81,7 @@ def adopted_cfg(topology: Topology, node: Node, events: str) -> str:
     added = [
         *([f"clientPortAddress={LOOPBACK}"] if "clientPort" in file.settings else []),
         f"admin.serverAddress={LOOPBACK}",
-        *ours(topology.lab, escape(events)),
+        *lab_lines(topology.lab, escape(events)),
     ]
     lines.append("# added by labctl")
     file_keys = {key for key in file.settings if not key.startswith(_LAB_KEY_PREFIX)}

@@ -48,7 +48,7 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
     )
 
 
-def ours(lab: str, events: str) -> list[str]:
+def lab_lines(lab: str, events: str) -> list[str]:
     """Return the lines that every node of a lab gets; Java ZooKeeper ignores them."""
     return [
         "4lw.commands.whitelist=*",
@@ -57,7 +57,7 @@ def ours(lab: str, events: str) -> list[str]:
     ]
 
 
-def member(topology: Topology, node: Node) -> str:
+def server_line(topology: Topology, node: Node) -> str:
     """Return a node's line `server.N=…`.
 
     With dynamic membership it also names the client port, which clients read to
@@ -135,9 +135,9 @@ def _full_config(
     lines = [
         *unless_set(lines),
         *(f"{key}={escape(value)}" for key, value in own.items()),
-        *(member(topology, peer) for peer in topology.nodes),
+        *(server_line(topology, peer) for peer in topology.nodes),
         *(_reconfig_lines(folder) if topology.dynamic else ()),
-        *unless_set(ours(topology.lab, escape(events))),
+        *unless_set(lab_lines(topology.lab, escape(events))),
     ]
     return "\n".join(lines) + "\n"
 

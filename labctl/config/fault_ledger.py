@@ -13,14 +13,14 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.system import clock
-from labctl.system.atomic import secret, write_whole
+from labctl.system.atomic import load_or_create_secret, write_atomically
 
 FILE = "faults.json"
 TOKEN = "token"  # noqa: S105  (a file's name)
 STEPPING = "stepping"  # this file exists while step mode is on
 TRACING = "tracing"  # this file exists while clients are traced
 CLIENT_FAULTS = "client-faults"  # every node gets the same commands of this kind
-REAL = "impairments"  # commands for a node's container rather than the node
+CONTAINER_FAULTS = "impairments"  # commands for a node's container rather than the node
 
 # One node's commands, by their kind ("link-faults", …), in the form that it accepts.
 Commands = dict[str, list[dict[str, Any]]]
@@ -111,7 +111,7 @@ class Ledger:
         """Record that the fault was sent to the nodes."""
         self._write([e._replace(applied=True) if e.id == fault else e for e in self])
 
-    def drop_one(self, fault: str, sid: int, command_id: str) -> None:
+    def drop_command(self, fault: str, sid: int, command_id: str) -> None:
         """Remove one command of one node; the rest of the fault stays."""
         self._write(
             [_without_command(e, sid, command_id) if e.id == fault else e for e in self]
@@ -124,7 +124,7 @@ class Ledger:
     def commands_for(self, sid: int) -> Commands:
         """Return the fault commands that this node gets, with the time that is left."""
         parts = self.parts_of(sid)
-        parts.pop(REAL, None)
+        parts.pop(CONTAINER_FAULTS, None)
         return parts
 
     def parts_of(self, sid: int) -> Commands:
@@ -150,15 +150,15 @@ class Ledger:
             "faults": [entry._asdict() for entry in self.entries],
         }
         self.path.parent.mkdir(parents=True, exist_ok=True)
-        write_whole(self.path, json.dumps(document, indent=1).encode())
+        write_atomically(self.path, json.dumps(document, indent=1).encode())
 
 
-def watched(folder: Path, *, now: bool = False) -> bool:
+def is_wire_watched(folder: Path, *, now: bool = False) -> bool:
     """Return whether the wire is being watched; `now` marks it as watched."""
     marker = folder / "wire"
     with suppress(OSError, ValueError):
         if now:
-            write_whole(marker, str(clock.now_ms()).encode())
+            write_atomically(marker, str(clock.now_ms()).encode())
         return clock.now_ms() - float(marker.read_bytes()) < TAP_MS
     return False
 
@@ -167,7 +167,7 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
     """Return the variables that give a starting node its token and its faults."""
     variables = {"QUORUMLAB_TOKEN": token(folder)}
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
-    if watched(folder):
+    if is_wire_watched(folder):
         commands["tap"] = {"for_ms": TAP_MS}
     if (folder / STEPPING).exists():
         commands["step"] = {"on": True}
@@ -180,7 +180,7 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
 
 def token(folder: Path) -> str:
     """Return the token that the lab's nodes ask for."""
-    return secret(folder / TOKEN)
+    return load_or_create_secret(folder / TOKEN)
 
 
 def _migrate_v1(old: dict[str, Any]) -> dict[str, Any]:

@@ -7,8 +7,8 @@ from typing import NamedTuple
 
 from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format
 from labctl.i18n.text import Text
-from labctl.system.atomic import write_whole
-from labctl.system.ports import LOOPBACK, taken
+from labctl.system.atomic import write_atomically
+from labctl.system.ports import LOOPBACK, is_port_in_use
 
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields
 # that they lack; newer files are refused.
@@ -19,7 +19,7 @@ PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 CONTAINERS = ("docker", "swarm", "kubernetes")  # runtimes with their own network
 SIM = "sim"  # the runtime in virtual time
-MANY = 9  # more nodes than this need confirmation
+MAX_NODES_UNCONFIRMED = 9  # more nodes than this need confirmation
 TICK_MS = 2000  # these three as in ZooKeeper's own sample
 INIT_LIMIT = 10
 SYNC_LIMIT = 5
@@ -79,7 +79,7 @@ class Topology(NamedTuple):
         """The ids that run Apache ZooKeeper."""
         return tuple(node.sid for node in self.nodes if node.impl == JAVA)
 
-    def require_ours(self, sids: Iterable[int], what: str) -> None:
+    def require_python(self, sids: Iterable[int], what: str) -> None:
         """Raise LabError if one of these nodes runs Java, which lacks the feature."""
         for sid in sorted({*sids} & {*self.java}):
             raise LabError.of("java.cannot", USAGE, sid=sid, what=what)
@@ -157,7 +157,7 @@ def free_base_port(nodes: int = 3, first: int = 21_000) -> int:
     last = 31_000  # below the ports that systems hand out
     for base_port in range(first, last, 400):
         topology = plan(LabSpec(nodes, base_port=base_port), "", "process", Path())
-        if not any(map(taken, topology.ports)):
+        if not any(map(is_port_in_use, topology.ports)):
             return base_port
     raise LabError.of("port.none", ENVIRONMENT, first=first, last=last)
 
@@ -231,7 +231,7 @@ def check_ports(topology: Topology) -> None:
             owners[port] = name
 
 
-def as_text(topology: Topology, indent: int | None = None) -> str:
+def to_json(topology: Topology, indent: int | None = None) -> str:
     """Return the whole description as JSON."""
     document = topology._asdict()
     document["nodes"] = [node._asdict() for node in topology.nodes]
@@ -243,7 +243,7 @@ def as_text(topology: Topology, indent: int | None = None) -> str:
     return json.dumps({"v": 1, **document}, indent=indent)
 
 
-def from_text(text: str) -> Topology:
+def from_json(text: str) -> Topology:
     """Read a description; ValueError, KeyError or TypeError if it is invalid."""
     document = json.loads(text)
     if (version := document.pop("v")) > FORMAT:
@@ -257,14 +257,14 @@ def from_text(text: str) -> Topology:
 def save(topology: Topology, folder: Path) -> None:
     """Write `lab.json`, whole or not at all."""
     folder.mkdir(parents=True, exist_ok=True)
-    write_whole(folder / "lab.json", as_text(topology, indent=1).encode())
+    write_atomically(folder / "lab.json", to_json(topology, indent=1).encode())
 
 
 def load(folder: Path) -> Topology | None:
     """Read `lab.json`; None if there is no lab in this folder."""
     path = folder / "lab.json"
     try:
-        return from_text(path.read_text(encoding="utf-8"))
+        return from_json(path.read_text(encoding="utf-8"))
     except FileNotFoundError:
         return None
     except (ValueError, KeyError, TypeError, AttributeError) as error:

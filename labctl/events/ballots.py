@@ -75,7 +75,7 @@ def reason_for(event: events.VoteChanged) -> str:
     return "newer round" if event.because == "newer round" else "changed rule"
 
 
-def heard(ballots: Ballots, record: events.Record) -> Ballots:
+def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
     """Return a node's election state after one of its records."""
     event = record.event
     match event:

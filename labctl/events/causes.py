@@ -29,8 +29,8 @@ def latest_cause(
         return fault
     earlier = [cause for cause in named if cause < index]
     if not earlier:
-        return implied(records, index)
-    unblocked_at = released(records, max(earlier), index)
+        return inferred_cause(records, index)
+    unblocked_at = unblocking_event(records, max(earlier), index)
     return max(earlier) if unblocked_at is None else max(*earlier, unblocked_at)
 
 
@@ -65,7 +65,7 @@ class Causes:
         self.forgotten += self.kept
 
 
-def implied(records: Sequence[Record], index: int) -> int | None:
+def inferred_cause(records: Sequence[Record], index: int) -> int | None:
     """Infer a record's cause from the earlier records; return its index."""
     record = records[index]
     is_cause = _node_cause_filter(record) or _fault_cause_filter(record)
@@ -86,7 +86,7 @@ def implied(records: Sequence[Record], index: int) -> int | None:
     return fallback
 
 
-def released(records: Sequence[Record], sent: int, received: int) -> int | None:
+def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int | None:
     """Return the index of the event that unblocked a delayed message, if any.
 
     `sent` and `received` are the indices of the message's two ends.

@@ -8,8 +8,8 @@ from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 from labctl.events import lab_events
-from labctl.events.ballots import Ballots, heard
-from labctl.events.log_comparison import HeldLog, Spans, joined, written
+from labctl.events.ballots import Ballots, advance_ballots
+from labctl.events.log_comparison import NodeLog, Spans, advance_log, union_spans
 from labctl.events.quorum import Quorum
 from labctl.events.states import LEADING, LOOKING
 from node import events, fault_events, service_events
@@ -42,7 +42,7 @@ class NodeState(NamedTuple):
     ballots: Ballots = Ballots()  # of its last election
     accepted_epoch: int = 0  # on disk: promised to follow no older one
     current_epoch: int = 0  # on disk: the history is of this epoch
-    log: HeldLog = HeldLog()  # on disk: the rows of the log comparison
+    log: NodeLog = NodeLog()  # on disk: the rows of the log comparison
 
     @property
     def word(self) -> str:
@@ -81,7 +81,7 @@ class ClusterState(NamedTuple):
         return Quorum(self.voters, self.groups).applicable(self.rule)
 
     @property
-    def servers_need(self) -> int:
+    def effective_quorum_size(self) -> int:
         """The quorum size that the servers use, which a planted bug may change."""
         return self.changed_rule.need if self.changed_rule else self.need
 
@@ -181,8 +181,8 @@ def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
     """Return a node's state after its own event."""
     event = record.event
     peer = _track_role(_track_connections(_track_learners(peer, event), event), event)
-    ballots = heard(peer.ballots, record)
-    log = written(peer.log, event)
+    ballots = advance_ballots(peer.ballots, record)
+    log = advance_log(peer.log, event)
     if ballots is peer.ballots and log is peer.log:
         return peer
     return peer._replace(ballots=ballots, log=log)
@@ -202,7 +202,7 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
         case _:
             return cluster
     committed = cluster.peers[record.node].log.committed
-    return cluster._replace(agreed=joined(cluster.agreed, committed))
+    return cluster._replace(agreed=union_spans(cluster.agreed, committed))
 
 
 def _reconfigured(
@@ -248,10 +248,10 @@ def _healed(cluster: ClusterState, fault: str) -> ClusterState:
 
 def _wiped(peer: NodeState, what: str) -> NodeState:
     if what == "all":
-        return peer._replace(log=HeldLog(), accepted_epoch=0, current_epoch=0)
+        return peer._replace(log=NodeLog(), accepted_epoch=0, current_epoch=0)
     if what == "epochs":
         return peer._replace(accepted_epoch=0, current_epoch=0)
-    return peer._replace(log=HeldLog())  # what is left, the next Recovered says
+    return peer._replace(log=NodeLog())  # what is left, the next Recovered says
 
 
 def _track_role(peer: NodeState, event: object) -> NodeState:

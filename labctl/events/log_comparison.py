@@ -18,7 +18,7 @@ CUT = "cut"  # was on this disk until TRUNC, SNAP or a power cut removed it
 BEFORE = "before"  # in the snapshot that came by SNAP: not a record of its own
 
 
-class HeldLog(NamedTuple):
+class NodeLog(NamedTuple):
     """One node's log as its events describe it; it outlives the process."""
 
     logged: Spans = ()
@@ -32,7 +32,7 @@ class HeldLog(NamedTuple):
         return max(self.logged[-1][1] if self.logged else 0, self.base)
 
 
-def joined(spans: Spans, more: Spans) -> Spans:
+def union_spans(spans: Spans, more: Spans) -> Spans:
     """Return the union of spans, merging neighbours within an epoch."""
     merged: list[tuple[int, int]] = []
     for first, last in sorted((*spans, *more)):
@@ -47,7 +47,7 @@ def joined(spans: Spans, more: Spans) -> Spans:
     return tuple(merged)
 
 
-def without(spans: Spans, less: Spans) -> Spans:
+def subtract_spans(spans: Spans, less: Spans) -> Spans:
     """Return the zxids of `spans` that are not in `less`."""
     for low, high in less:
         rest: list[tuple[int, int]] = []
@@ -68,7 +68,7 @@ def up_to(spans: Spans, zxid: int) -> Spans:
     return tuple((first, min(last, zxid)) for first, last in spans if first <= zxid)
 
 
-def inside(spans: Spans, zxid: int) -> bool:
+def spans_contain(spans: Spans, zxid: int) -> bool:
     """Return whether the zxid is in one of the spans."""
     return any(first <= zxid <= last for first, last in spans)
 
@@ -78,7 +78,7 @@ def count(spans: Spans) -> int:
     return sum(last - first + 1 for first, last in spans)
 
 
-def batch(first: int, last: int, txns: int) -> Spans:
+def batch_spans(first: int, last: int, txns: int) -> Spans:
     """Return the spans of one group commit; it may reach into the next epoch."""
     if epoch_of(first) == epoch_of(last):
         return ((first, last),)
@@ -87,23 +87,23 @@ def batch(first: int, last: int, txns: int) -> Spans:
     return ((first, first + before - 1), (start, last))
 
 
-def written(log: HeldLog, event: object) -> HeldLog:
+def advance_log(log: NodeLog, event: object) -> NodeLog:
     """Return the log after this event of its node."""
     match event:
         case events.TxnsLogged(first=first, last=last, txns=txns):
-            new = batch(first, last, txns)
-            logged = joined(log.logged, new)
-            return log._replace(logged=logged, cut=without(log.cut, new))
+            new = batch_spans(first, last, txns)
+            logged = union_spans(log.logged, new)
+            return log._replace(logged=logged, cut=subtract_spans(log.cut, new))
         case events.TxnsCommitted(first=first, last=last, txns=txns):
-            agreed = joined(log.committed, batch(first, last, txns))
+            agreed = union_spans(log.committed, batch_spans(first, last, txns))
             return log._replace(committed=agreed)
         case events.LeaderEstablished() | events.UpToDate():
-            return log._replace(committed=joined(log.committed, log.logged))
+            return log._replace(committed=union_spans(log.committed, log.logged))
         case events.SyncReceived(mode="TRUNC", zxid=zxid):
-            return shortened(log, zxid)
+            return truncated(log, zxid)
         case events.SyncReceived(mode="SNAP", zxid=zxid):
-            lost = without(log.logged, log.committed)
-            return HeldLog(cut=joined(log.cut, lost), base=zxid)
+            lost = subtract_spans(log.logged, log.committed)
+            return NodeLog(cut=union_spans(log.cut, lost), base=zxid)
         case events.Recovered(last_zxid=last, replayed=txns) if txns and not log.last:
             first = max(last - txns + 1, make_zxid(epoch_of(last), 1))  # Java wrote it
             return log._replace(logged=((first, last),), base=first - 1)
@@ -113,43 +113,45 @@ def written(log: HeldLog, event: object) -> HeldLog:
             return log
 
 
-def shortened(log: HeldLog, zxid: int) -> HeldLog:
+def truncated(log: NodeLog, zxid: int) -> NodeLog:
     """Return the log truncated after this zxid."""
     kept = up_to(log.logged, zxid)
-    lost = without(log.logged, kept)
-    return HeldLog(
+    lost = subtract_spans(log.logged, kept)
+    return NodeLog(
         logged=kept,
         committed=up_to(log.committed, zxid),
-        cut=joined(log.cut, lost),
+        cut=union_spans(log.cut, lost),
         base=min(log.base, zxid),
     )
 
 
-def recovered(log: HeldLog, last: int) -> HeldLog:
+def recovered(log: NodeLog, last: int) -> NodeLog:
     """Return the log as a starting node found it on its disk."""
     if last <= log.last:
-        return shortened(log, last)
+        return truncated(log, last)
     previous_last = log.last
     if epoch_of(previous_last) == epoch_of(last) and previous_last:
-        return log._replace(logged=joined(log.logged, ((previous_last + 1, last),)))
-    if log == HeldLog():
-        return HeldLog(base=last)  # an older history that no event mentioned
+        return log._replace(
+            logged=union_spans(log.logged, ((previous_last + 1, last),))
+        )
+    if log == NodeLog():
+        return NodeLog(base=last)  # an older history that no event mentioned
     start = make_zxid(epoch_of(last), 1)
-    return log._replace(logged=joined(log.logged, ((start, last),)))
+    return log._replace(logged=union_spans(log.logged, ((start, last),)))
 
 
-def doomed(log: HeldLog, agreed: Spans, epoch: int) -> Spans:
+def doomed(log: NodeLog, agreed: Spans, epoch: int) -> Spans:
     """Return the logged zxids that `epoch` began without, which will be dropped."""
-    rest = without(log.logged, joined(agreed, log.committed))
+    rest = subtract_spans(log.logged, union_spans(agreed, log.committed))
     return tuple(span for span in rest if epoch_of(span[1]) < epoch)
 
 
-def fate(log: HeldLog, zxid: int, agreed: Spans, epoch: int) -> str:
+def fate(log: NodeLog, zxid: int, agreed: Spans, epoch: int) -> str:
     """Return what became of this zxid on this node; "" if it never had it."""
-    if inside(log.logged, zxid):
-        if inside(log.committed, zxid):
+    if spans_contain(log.logged, zxid):
+        if spans_contain(log.committed, zxid):
             return COMMITTED
-        return DOOMED if inside(doomed(log, agreed, epoch), zxid) else LOGGED
-    if inside(log.cut, zxid):
+        return DOOMED if spans_contain(doomed(log, agreed, epoch), zxid) else LOGGED
+    if spans_contain(log.cut, zxid):
         return CUT
     return BEFORE if zxid <= log.base else ""

@@ -19,7 +19,7 @@ STUCK_MS = 2 * LATE_MS  # a longer wait means a cycle
 _WRITES = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
 
 
-def causal(records: Iterable[Record]) -> list[Record]:
+def causal_order(records: Iterable[Record]) -> list[Record]:
     """Return the records by time, moved where an effect came before its cause.
 
     Batches of writes may name one another as causes.  Such a cycle is broken at its
@@ -55,7 +55,7 @@ def causal(records: Iterable[Record]) -> list[Record]:
     return ordered
 
 
-class Hold:
+class ReorderBuffer:
     """A reorder buffer: it delays records, since a slower file may add earlier ones."""
 
     def __init__(self, hold_ms: float) -> None:
@@ -70,7 +70,7 @@ class Hold:
         """Return, in order, the records that have been held long enough."""
         if not self.held:
             return []
-        self.held = causal(self.held)
+        self.held = causal_order(self.held)
         due = [
             at
             for at, record in enumerate(self.held, start=1)

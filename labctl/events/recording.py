@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded
-from labctl.events.order import causal
+from labctl.events.order import causal_order
 from node.events import Record, decode
 
 
@@ -45,7 +45,7 @@ class Parser:
 
 
 def _build_recording(name: str, decoded: Iterable[Record | None]) -> Recording:
-    records = causal(record for record in decoded if record is not None)
+    records = causal_order(record for record in decoded if record is not None)
     opened = [r.event for r in records if isinstance(r.event, LabOpened)]
     voters = opened[0].voters if opened else tuple({r.node for r in records if r.node})
     added = {r.event.sid for r in records if isinstance(r.event, NodeAdded)}

@@ -10,10 +10,10 @@ from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.states import LOOKING
 
 Blocked = frozenset[tuple[int, int]]  # what the first says, the second never hears
-FREE: Blocked = frozenset()
+NONE_BLOCKED: Blocked = frozenset()
 
 
-def looking(cluster: ClusterState, sid: int) -> bool:
+def has_started_voting(cluster: ClusterState, sid: int) -> bool:
     """Return whether this node is up and votes, or already went beyond that."""
     return bool(cluster.peers[sid].up and cluster.peers[sid].state)
 
@@ -23,7 +23,7 @@ def serving(cluster: ClusterState) -> tuple[int, ...]:
     return tuple(peer.sid for peer in cluster.alive() if peer.serving)
 
 
-def settled(cluster: ClusterState, blocked: Blocked = FREE) -> bool:
+def settled(cluster: ClusterState, blocked: Blocked = NONE_BLOCKED) -> bool:
     """Return whether nothing more will happen unless somebody acts.
 
     An island with a majority: one leader, and every living node serves under it.

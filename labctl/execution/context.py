@@ -70,7 +70,7 @@ class Context:
     def console(self) -> "Console":
         """The console, set up by the shared options and the output format."""
         from labctl.console.console import Console, MuteConsole
-        from labctl.i18n.quoting import in_lab
+        from labctl.i18n.quoting import lab_option
 
         options = self.options
         level = self._level()
@@ -85,7 +85,7 @@ class Context:
         console_class = MuteConsole if self.caller.mute else Console
         console = console_class(lang, level, plain=options.plain, bare=options.ascii)
         console.release = self._release()
-        console.lab = in_lab(self.lab)
+        console.lab = lab_option(self.lab)
         console.quiet = output == "json" or self.invocation.gives("json")
         if console.lacks_chinese and not console.quiet:
             console.remark(Text("lang.unshown", {"encoding": console.pipe.encoding}))

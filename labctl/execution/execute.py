@@ -126,10 +126,10 @@ def _version() -> str:
 
 def _fail(error: LabError, args: Sequence[str], caller: Caller) -> Result:
     from labctl.console.console import Console
-    from labctl.i18n.quoting import in_lab
+    from labctl.i18n.quoting import lab_option
 
     console = Console(usable_language(_option_value("--lang", args)))
-    console.lab = in_lab(lab_name(_option_value("--lab", args), caller))
+    console.lab = lab_option(lab_name(_option_value("--lab", args), caller))
     console.fail(error)
     return Result(error.code, error)
 

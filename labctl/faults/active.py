@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.spent_faults import used_up_client_faults
-from labctl.config.fault_ledger import CLIENT_FAULTS, REAL, Ledger
+from labctl.config.fault_ledger import CLIENT_FAULTS, CONTAINER_FAULTS, Ledger
 from labctl.runtimes.base import PAUSED, UP
 
 
@@ -42,7 +42,7 @@ class Fault(NamedTuple):
     unapplied: tuple[int, ...] = ()  # the nodes in which it is recorded, not in force
 
 
-def rows(lab: OpenLab) -> list[FaultRow]:
+def fault_rows(lab: OpenLab) -> list[FaultRow]:
     """Return every part of every fault."""
     ledger = Ledger(lab.folder)
     parts: list[FaultRow] = []
@@ -54,7 +54,7 @@ def rows(lab: OpenLab) -> list[FaultRow]:
         kinds = ledger.parts_of(sid)
         # A node that has just started cannot answer yet, so trust the ledger.
         if condition == UP and (answer := lab.admin.active_faults(sid)) is not None:
-            kinds = answer | {REAL: kinds.get(REAL, [])}
+            kinds = answer | {CONTAINER_FAULTS: kinds.get(CONTAINER_FAULTS, [])}
             listings.append(answer)
         for command, listed in kinds.items():
             parts += [_row(sid, command, one) for one in listed]
@@ -67,10 +67,10 @@ def rows(lab: OpenLab) -> list[FaultRow]:
 
 def faults(lab: OpenLab) -> tuple[Fault, ...]:
     """Return every active fault, oldest first."""
-    return merged(rows(lab))
+    return merge_rows(fault_rows(lab))
 
 
-def merged(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
+def merge_rows(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
     """Join the parts that have the same name."""
     together: dict[str, list[FaultRow]] = {}
     for row in parts:
@@ -81,7 +81,7 @@ def merged(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
 
 def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     """Return the directions in which no message gets through."""
-    cuts = (row for row in rows(lab) if row.action == "cut" and row.in_force)
+    cuts = (row for row in fault_rows(lab) if row.action == "cut" and row.in_force)
     return frozenset(row.link for row in cuts)
 
 
@@ -138,5 +138,5 @@ def _row(sid: int, command: str, listed: dict[str, Any]) -> FaultRow:
         left_ms=left if isinstance(left, int) else None,
         place=place,
         to=int(listed.get("to") or 0),
-        action=action if command in ("link-faults", REAL) else "",
+        action=action if command in ("link-faults", CONTAINER_FAULTS) else "",
     )

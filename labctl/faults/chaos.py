@@ -10,9 +10,9 @@ from labctl.cluster.monitor import EventMonitor
 from labctl.errors import USAGE, LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import NodeEnded
-from labctl.events.settled import looking
+from labctl.events.settled import has_started_voting
 from labctl.faults.active import faults
-from labctl.faults.grammar import Link, Wait, apart, shown
+from labctl.faults.grammar import Delay, Link, format_groups, links_between
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
 from labctl.faults.outcome import RIPPLE_S, SETTLE_LIMIT_S, settle
@@ -20,7 +20,7 @@ from labctl.faults.pausing import pause_nodes
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.system import clock
-from labctl.system.durations import no_span
+from labctl.system.durations import duration_error
 
 KINDS = tuple("kill crash pause partition cut hold delay disk clock".split())
 
@@ -52,7 +52,7 @@ class ChaosSpec(NamedTuple):
     spare: tuple[int, ...]  # never killed, paused or put on a side of its own
 
 
-def kinds(words: str) -> tuple[str, ...]:
+def parse_kinds(words: str) -> tuple[str, ...]:
     """Return the faults that `kill,pause` names."""
     names = tuple(word.strip() for word in words.split(",") if word.strip())
     wrong = [word for word in names if word not in KINDS]
@@ -62,7 +62,7 @@ def kinds(words: str) -> tuple[str, ...]:
     return names
 
 
-def some_seed() -> int:
+def random_seed() -> int:
     """Return a random seed that is short enough to type."""
     return int(clock.token(4), 16) % 100_000
 
@@ -70,7 +70,7 @@ def some_seed() -> int:
 def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
     """Return the faults, in order; they depend only on the spec and the ids."""
     if not spec.every_ms:
-        raise no_span("", "800ms, 8s, 2m")
+        raise duration_error("", "800ms, 8s, 2m")
     dice = random.Random(f"{spec}|{sorted(sids)}")
     targets = [sid for sid in sorted(sids) if sid not in spec.spare]
     if not targets:
@@ -87,8 +87,8 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
             size = dice.randint(1, min(len(targets), max(1, len(sids) // 2)))
             nodes = tuple(sorted(dice.sample(targets, size)))
             sides = (nodes, sorted({*sids} - {*nodes}))
-            links = apart(sides)
-            detail = shown(sides)
+            links = links_between(sides)
+            detail = format_groups(sides)
         elif kind in ("cut", "hold", "delay"):
             links = ((nodes[0], dice.choice(sorted({*sids} - {*nodes}))),)
         if kind in ("disk", "delay"):
@@ -112,7 +112,7 @@ def document(spec: ChaosSpec, steps: Sequence[ChaosStep]) -> dict[str, Any]:
     }
 
 
-def say_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
+def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:
     """Print the plan before carrying it out."""
     params = {"seed": spec.seed, "n": len(steps), "for": f"{spec.for_ms / 1000:g}"}
     lab.console.print(Text("chaos.plan", params))
@@ -136,7 +136,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
     with lab.monitor() as watch:
         lab.record_command("chaos", (), lab.topology.sids)
         began = clock.monotonic()
-        leaderless = Leaderless()
+        leaderless = LeaderlessTimer()
         try:
             for moment, act, step in sorted(_moments(steps), key=itemgetter(0)):
                 _until(watch, began + moment / 1000, leaderless)
@@ -153,7 +153,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
 
 def _all_begun(watch: EventMonitor, world: ClusterState) -> bool:
     """Whether every node that should be running has started to vote."""
-    return all(looking(world, sid) for sid in watch.expected)
+    return all(has_started_voting(world, sid) for sid in watch.expected)
 
 
 def _where(step: ChaosStep) -> str:
@@ -164,7 +164,7 @@ def _where(step: ChaosStep) -> str:
     return " ".join((*whom, step.detail)).strip()
 
 
-class Leaderless:
+class LeaderlessTimer:
     """Measures the longest stretch without a leader."""
 
     def __init__(self) -> None:
@@ -181,7 +181,7 @@ class Leaderless:
         self.longest_s = max(self.longest_s, now - self.since)
 
 
-def _until(watch: EventMonitor, moment: float, leaderless: Leaderless) -> None:
+def _until(watch: EventMonitor, moment: float, leaderless: LeaderlessTimer) -> None:
     def come(world: ClusterState) -> bool:
         leaderless.look(leader=world.leader() is not None)
         return clock.monotonic() >= moment
@@ -235,7 +235,7 @@ def _inject(lab: OpenLab, step: ChaosStep, up: Sequence[int]) -> str:
     if step.kind == "clock":
         wrong = NodeFaultSpec("clock", "clock", int(amount) * 1000, step.for_ms)
         return set_node_fault(lab, up, wrong)
-    wait = Wait(int(amount) if step.kind == "delay" else 0, 0)
+    wait = Delay(int(amount) if step.kind == "delay" else 0, 0)
     wanted = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=wait)
     return set_links(lab, wanted)
 

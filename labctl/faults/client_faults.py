@@ -12,7 +12,7 @@ from labctl.config.fault_ledger import CLIENT_FAULTS, TRACING
 from labctl.config.topology import CONTAINERS
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.lab_events import FaultHealed, FaultSet
-from labctl.faults.active import rows
+from labctl.faults.active import fault_rows
 from labctl.faults.client_targets import (
     ALL_CLIENTS,
     EVERY_CLIENT,
@@ -21,9 +21,9 @@ from labctl.faults.client_targets import (
     resolve_client,
     session_name,
 )
-from labctl.faults.grammar import Wait
+from labctl.faults.grammar import Delay
 from labctl.faults.inject import inject, next_id
-from labctl.faults.outcome import by_hand, say_end
+from labctl.faults.outcome import print_fault_end, skips_settling
 from labctl.i18n.text import Text
 from labctl.runtimes.base import UP
 from node.wire.operations import SELECTORS
@@ -60,7 +60,7 @@ class ClientFaultSpec(NamedTuple):
     client: str  # clients | 0x… | owner:/path
     messages: str = "requests"  # requests | replies | events
     filter: RequestFilter = RequestFilter()
-    delay: Wait = Wait(0, 0)
+    delay: Delay = Delay(0, 0)
     for_ms: int = 0
 
     @property
@@ -76,7 +76,7 @@ class ClientFaultSpec(NamedTuple):
 def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
     """Set a fault in every node, say what to expect, and return its id."""
     _validate(spec)
-    lab.topology.require_ours(lab.topology.sids, spec.kind)
+    lab.topology.require_python(lab.topology.sids, spec.kind)
     session = resolve_client(lab, spec.client)
     who = session_name(session) if session else ALL_CLIENTS
     late = f"{spec.delay.ms} ms" if spec.delay.ms else ""
@@ -101,13 +101,13 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
     if spec.action == "lose":
         lab.console.print(Text("fault.spends", {"fault": fault, "lab": lab.suffix}))
     else:
-        say_end(lab, fault, spec.for_ms / 1000 or None)
+        print_fault_end(lab, fault, spec.for_ms / 1000 or None)
     return fault
 
 
 def expire_sessions(lab: OpenLab, client: str) -> list[str]:
     """End sessions now, as their timeout would; return their ids once they are gone."""
-    lab.topology.require_ours(lab.topology.sids, "expire")
+    lab.topology.require_python(lab.topology.sids, "expire")
     session = resolve_client(lab, client)
     ephemerals = live_sessions(lab)
     sessions = [session]
@@ -122,7 +122,7 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
             ended += _send_sessions(lab, sid, "expire", sessions)
         if not ended:
             raise LabError.of("client.no-leader", NO_MATCH)
-        if by_hand(lab, watch):
+        if skips_settling(lab, watch):
             return [*map(session_name, ended)]
         _await_expiry(lab, watch, ended)
     for session in ended:
@@ -135,7 +135,7 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
 
 def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
     """Drop connections once; return the ids of their sessions."""
-    lab.topology.require_ours(lab.topology.sids, "disconnect")
+    lab.topology.require_python(lab.topology.sids, "disconnect")
     session = resolve_client(lab, client)
     by_node: dict[int, list[int]] = {}
     for connected, sid in connected_sessions(lab).items():
@@ -173,7 +173,7 @@ def _send_sessions(
 
 def _await_expiry(lab: OpenLab, watch: EventMonitor, sessions: list[int]) -> None:
     """Wait until the sessions' end is applied, wherever no link fault holds it up."""
-    behind = {row.link[1] for row in rows(lab) if row.to}
+    behind = {row.link[1] for row in fault_rows(lab) if row.to}
     behind.discard(verdict(watch.before).leader)
 
     def gone(_state: object) -> bool:

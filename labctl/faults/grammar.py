@@ -6,34 +6,36 @@ from typing import NamedTuple
 
 from labctl.config.selectors import SelectableNode, select
 from labctl.errors import NO_MATCH, USAGE, LabError
-from labctl.system.durations import no_span, span_ms
+from labctl.system.durations import duration_error, parse_duration_ms
 
 Link = tuple[int, int]  # sender, receiver
 
 
-class Wait(NamedTuple):
+class Delay(NamedTuple):
     """A delay with jitter."""
 
     ms: int
     jitter_ms: int
 
 
-def wait(words: str) -> Wait:
+def parse_delay(words: str) -> Delay:
     """Parse a delay such as `300ms` or `300ms±50ms`; `+-` is accepted for ±."""
     middle, sign, spread = words.replace("+-", "±").partition("±")
-    delay = Wait(span_ms(middle), span_ms(spread))
+    delay = Delay(parse_duration_ms(middle), parse_duration_ms(spread))
     if not delay.ms or delay.jitter_ms > delay.ms or (sign and not spread):
-        raise no_span(words, "300ms, 300ms±50ms")
+        raise duration_error(words, "300ms, 300ms±50ms")
     return delay
 
 
-def links(word: str, nodes: Sequence[SelectableNode]) -> tuple[Link, ...]:
+def parse_links(word: str, nodes: Sequence[SelectableNode]) -> tuple[Link, ...]:
     """Return the directions that `3->1`, `3-1`, `leader->*` mean."""
     text = word.replace("→", "->").replace(" ", "")
     parts = text.split(",")
     mark = "->" if "->" in text else "-"
     if len(parts) > 1 and all(mark in part for part in parts):  # 2->1,2->3 or 1-2,3-4
-        return tuple(sorted({one for part in parts for one in links(part, nodes)}))
+        return tuple(
+            sorted({one for part in parts for one in parse_links(part, nodes)})
+        )
     both = re.fullmatch(r"([^<>]+?)(?:<->|-)([^<>-]+)", text)
     match = re.fullmatch(r"([^<>]+?)->([^<>]+)", text) or both
     if match is None:
@@ -51,7 +53,7 @@ def _end(word: str, nodes: Sequence[SelectableNode]) -> tuple[int, ...]:
     return select(["all" if word == "*" else word], nodes)
 
 
-def groups(
+def parse_groups(
     words: Sequence[str], nodes: Sequence[SelectableNode]
 ) -> tuple[tuple[int, ...], ...]:
     """Return the groups of `1,2 / 3`; the rest joins the last.
@@ -70,12 +72,12 @@ def groups(
     place = named.index(None) if None in named else len(named) - 1
     named[place] = tuple(sorted({*(named[place] or ()), *others}))
     sides = tuple(group for group in named if group)
-    if not apart(sides):
+    if not links_between(sides):
         raise LabError.of("group.whole", NO_MATCH, hint="group.hint")
     return sides
 
 
-def apart(parts: Sequence[Sequence[int]]) -> tuple[Link, ...]:
+def links_between(parts: Sequence[Sequence[int]]) -> tuple[Link, ...]:
     """Return the directions between nodes that share no group."""
     everyone = sorted({sid for part in parts for sid in part})
     return tuple(
@@ -86,6 +88,6 @@ def apart(parts: Sequence[Sequence[int]]) -> tuple[Link, ...]:
     )
 
 
-def shown(parts: Sequence[Sequence[int]]) -> str:
+def format_groups(parts: Sequence[Sequence[int]]) -> str:
     """Format groups as on the command line."""
     return " / ".join(",".join(map(str, part)) for part in parts)

@@ -5,12 +5,12 @@ from contextlib import suppress
 from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab, open_lab
-from labctl.config.fault_ledger import REAL, Entry, Ledger
+from labctl.config.fault_ledger import CONTAINER_FAULTS, Entry, Ledger
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, LabError
 from labctl.events.lab_events import FaultHealed, FaultSet, NodeResumed
-from labctl.faults.active import rows
-from labctl.faults.grammar import Link, Wait
+from labctl.faults.active import fault_rows
+from labctl.faults.grammar import Delay, Link
 from labctl.runtimes.base import PAUSED, UP
 from labctl.shipped import python
 from labctl.system import clock
@@ -27,7 +27,7 @@ class LinkFaultSpec(NamedTuple):
     detail: str = ""
     for_ms: int = 0
     from_type: str = ""
-    wait: Wait = Wait(0, 0)
+    wait: Delay = Delay(0, 0)
     times: int = 1
     unplug: tuple[int, ...] = ()  # nodes that are cut off from clients, too
     real: bool = False  # applied to the containers, without the nodes' knowledge
@@ -45,7 +45,7 @@ class LinkFaultSpec(NamedTuple):
 
 def next_id(lab: OpenLab) -> str:
     """Return the id for a new fault."""
-    return Ledger(lab.folder).next_id(row.fault for row in rows(lab))
+    return Ledger(lab.folder).next_id(row.fault for row in fault_rows(lab))
 
 
 def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
@@ -57,19 +57,21 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
     ledger = Ledger(lab.folder)
     commands = {sid: {command: own} for sid, own in bodies.items()}
     ledger.add(Entry(name, fault.kind, fault.detail, deadline(fault.for_ms), commands))
-    if command == REAL and fault.for_ms:  # first: we may be killed at any moment
-        end_in_time(lab, name)
+    if (
+        command == CONTAINER_FAULTS and fault.for_ms
+    ):  # first: we may be killed at any moment
+        schedule_expiry(lab, name)
     reached: list[int] = []
     try:
         for sid in lab.nodes(UP, among=bodies):
             reached.append(sid)
-            if command == REAL:
+            if command == CONTAINER_FAULTS:
                 enforce(lab, [sid])
             else:
                 lab.admin.send(sid, command, bodies[sid])
     except LabError:
         ledger.drop(name)
-        for sid in reached if command == REAL else reached[:-1]:
+        for sid in reached if command == CONTAINER_FAULTS else reached[:-1]:
             _lift(lab, sid, command, name)
         raise
     ledger.mark_applied(name)
@@ -77,7 +79,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
 
 def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
     """Clear a node's part of a fault that was removed from the ledger."""
-    if command == REAL:
+    if command == CONTAINER_FAULTS:
         enforce(lab, [sid])
     elif lab.condition(sid) == UP:
         lab.admin.clear(sid, command, name)
@@ -85,24 +87,24 @@ def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
 
 def set_links(lab: OpenLab, wanted: LinkFaultSpec) -> str:
     """Set the fault in every node that sends on these links; return its id."""
-    wanted = feasible(lab, wanted)
+    wanted = adapt_to_java(lab, wanted)
     name = next_id(lab)
     links = tuple(f"{a}>{b}" for a, b in wanted.links)
     fault = FaultSet(
         name, wanted.kind, wanted.ends, links, wanted.detail, wanted.for_ms
     )
     bodies = _commands(name, wanted, () if wanted.real else lab.topology.java)
-    inject(lab, fault, REAL if wanted.real else "link-faults", bodies)
+    inject(lab, fault, CONTAINER_FAULTS if wanted.real else "link-faults", bodies)
     lab.record_event(fault)
     return name
 
 
-def feasible(lab: OpenLab, wanted: LinkFaultSpec) -> LinkFaultSpec:
+def adapt_to_java(lab: OpenLab, wanted: LinkFaultSpec) -> LinkFaultSpec:
     """Adapt the fault to links on which Java servers send, or refuse it."""
     if wanted.real:
         return wanted
     if wanted.action != "cut":
-        lab.topology.require_ours((sender for sender, _ in wanted.links), wanted.kind)
+        lab.topology.require_python((sender for sender, _ in wanted.links), wanted.kind)
     for one, other in wanted.links:
         if {one, other} <= {*lab.topology.java}:
             if lab.topology.runtime == "docker":
@@ -115,19 +117,23 @@ def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
     """Make these nodes' containers match the faults in the ledger."""
     ledger = Ledger(lab.folder)
     for sid in lab.nodes(UP, among=sids):
-        lab.runtime.impair(sid, ledger.parts_of(sid).get(REAL, []))
+        lab.runtime.impair(sid, ledger.parts_of(sid).get(CONTAINER_FAULTS, []))
 
 
 def enforce_again(lab: OpenLab) -> None:
     """Impair all containers again after one was started: addresses may have changed."""
-    if any(REAL in kinds for e in Ledger(lab.folder) for kinds in e.commands.values()):
+    if any(
+        CONTAINER_FAULTS in kinds
+        for e in Ledger(lab.folder)
+        for kinds in e.commands.values()
+    ):
         enforce(lab, lab.topology.sids)
 
 
 def heal(lab: OpenLab, names: Sequence[str]) -> None:
     """Heal these faults; a node that one of them paused is resumed."""
     ledger = Ledger(lab.folder)
-    parts = [row for row in rows(lab) if row.fault in names]
+    parts = [row for row in fault_rows(lab) if row.fault in names]
     for name in names:
         ledger.drop(name)
     unreached = []  # a silent node must not keep the others from being healed
@@ -149,12 +155,12 @@ def heal(lab: OpenLab, names: Sequence[str]) -> None:
 def heal_links(lab: OpenLab, links: Iterable[Link]) -> None:
     """Lift all faults from these directions, leaving other links as they are."""
     ledger = Ledger(lab.folder)
-    before = {row.fault for row in rows(lab)}
-    for row in rows(lab):
+    before = {row.fault for row in fault_rows(lab)}
+    for row in fault_rows(lab):
         if row.link in set(links):
-            ledger.drop_one(row.fault, row.sid, row.place)
+            ledger.drop_command(row.fault, row.sid, row.place)
             _lift(lab, row.sid, row.command, row.place)
-    for name in sorted(before - {row.fault for row in rows(lab)}):
+    for name in sorted(before - {row.fault for row in fault_rows(lab)}):
         ledger.drop(name)
         lab.record_event(FaultHealed(name, "asked"))
 
@@ -209,7 +215,7 @@ def deadline(for_ms: int) -> float:
     return clock.now_ms() + for_ms if for_ms else 0.0
 
 
-def end_in_time(lab: OpenLab, fault: str) -> None:
+def schedule_expiry(lab: OpenLab, fault: str) -> None:
     """Schedule the fault's end, in a background process or in virtual time."""
     if acting := clock.virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)

@@ -12,19 +12,25 @@ from labctl.config.selectors import SelectableNode, select
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
 from labctl.faults import grammar
-from labctl.faults.active import Fault, blocked_links, faults, rows
+from labctl.faults.active import Fault, blocked_links, fault_rows, faults
 from labctl.faults.client_targets import is_client_target, resolve_client, session_name
-from labctl.faults.inject import LinkFaultSpec, feasible, heal, heal_links, set_links
-from labctl.faults.matrix import say_faults
+from labctl.faults.inject import (
+    LinkFaultSpec,
+    adapt_to_java,
+    heal,
+    heal_links,
+    set_links,
+)
+from labctl.faults.matrix import print_faults
 from labctl.faults.outcome import (
     RIPPLE_S,
-    by_hand,
-    reacquaint,
-    say_end,
-    say_noticed,
-    say_outcome,
-    say_sides,
+    print_detections,
+    print_fault_end,
+    print_outcome,
+    print_sides,
+    refresh_resumed_nodes,
     settle,
+    skips_settling,
 )
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, UP
@@ -40,9 +46,11 @@ def partition(
     lab: OpenLab, words: Sequence[str], for_ms: int, *, real: bool = False
 ) -> None:
     """Cut the network into groups, and narrate until each side has settled."""
-    groups = grammar.groups(words, _candidates(lab))
-    shown = grammar.shown(groups)
-    wanted = LinkFaultSpec("partition", grammar.apart(groups), shown, for_ms, real=real)
+    groups = grammar.parse_groups(words, _candidates(lab))
+    shown = grammar.format_groups(groups)
+    wanted = LinkFaultSpec(
+        "partition", grammar.links_between(groups), shown, for_ms, real=real
+    )
     overlap = sum(map(len, groups)) > len({sid for group in groups for sid in group})
     why = Text("partition.overlap" if overlap else "partition.why")
     _break(lab, wanted, Text("partition.set", {"groups": _named(groups)}), why)
@@ -50,7 +58,7 @@ def partition(
 
 def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
     """Cut links, and say who notices."""
-    links = grammar.links(link, _candidates(lab))
+    links = grammar.parse_links(link, _candidates(lab))
     wanted = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
     params = {"links": _arrows(links)}
     one_way = any((b, a) not in links for a, b in links)
@@ -63,15 +71,15 @@ def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
     nodes = _candidates(lab)
     chosen = select(targets, nodes)
     rest = [node.sid for node in nodes if node.sid not in chosen]
-    links = grammar.apart([rest, *([sid] for sid in chosen)])
+    links = grammar.links_between([rest, *([sid] for sid in chosen)])
     wanted = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=chosen, real=True)
     _break(lab, wanted, Text("unplug.set", {"nodes": chosen}), Text("unplug.why"))
 
 
 def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     """Lose single messages, which TCP never does."""
-    links = grammar.links(link, _candidates(lab))
-    kind = message(kind)
+    links = grammar.parse_links(link, _candidates(lab))
+    kind = parse_message_type(kind)
     detail = f"{times} × {kind}"
     wanted = LinkFaultSpec("lose", links, detail, for_ms, from_type=kind, times=times)
     params = {"links": _arrows(links), "type": kind, "times": times}
@@ -81,8 +89,8 @@ def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None
 
 def hold(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
     """Hold messages back, in order, and say what to expect."""
-    links = grammar.links(link, _candidates(lab))
-    kind = message(kind) if kind else ""
+    links = grammar.parse_links(link, _candidates(lab))
+    kind = parse_message_type(kind) if kind else ""
     detail = f"from {kind}" if kind else ""
     wanted = LinkFaultSpec("hold", links, detail, for_ms, from_type=kind)
     params: dict[str, object] = {"links": _arrows(links), "type": kind}
@@ -99,8 +107,8 @@ def delay(
     lab: OpenLab, link: str, how_long: str, for_ms: int, *, real: bool = False
 ) -> None:
     """Delay messages without reordering them."""
-    late = grammar.wait(how_long)
-    links = grammar.links(link, _candidates(lab))
+    late = grammar.parse_delay(how_long)
+    links = grammar.parse_links(link, _candidates(lab))
     spread = f" ± {late.jitter_ms} ms" if late.jitter_ms else ""
     detail = f"{late.ms} ms{spread}"
     wanted = LinkFaultSpec("delay", links, detail, for_ms, wait=late, real=real)
@@ -126,12 +134,12 @@ def heal_faults(lab: OpenLab, what: str) -> None:
         _heal_clients(lab, what, active)
         return
     if what and what not in ("all", *names):
-        links = grammar.links(what, candidates(lab.look()))
+        links = grammar.parse_links(what, candidates(lab.look()))
         _heal(lab, Text("heal.links", {"links": _arrows(links)}), links=links)
         return
     chosen = names if what in ("", "all") else [what]
     if not what:
-        say_faults(lab, active)
+        print_faults(lab, active)
         if not lab.console.asks(Text("heal.sure")):
             raise LabError.of("heal.which", USAGE, hint="heal.hint")
     _heal(lab, Text("heal.done", {"faults": tuple(chosen)}), names=chosen)
@@ -151,7 +159,7 @@ def _heal_clients(lab: OpenLab, target: str, active: Sequence[Fault]) -> None:
     _heal(lab, Text("heal.done", {"faults": tuple(names)}), names=names)
 
 
-def message(word: str) -> str:
+def parse_message_type(word: str) -> str:
     """Return the message's name in capitals; `fle` is NOTIFICATION, too."""
     name = "NOTIFICATION" if word.lower() in ("fle", "vote") else word.upper()
     if name not in MESSAGES:
@@ -178,19 +186,21 @@ def _break(lab: OpenLab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
         def over() -> bool:
             return end < clock.monotonic()
 
-        if not by_hand(lab, watch):
+        if not skips_settling(lab, watch):
             links = blocked_links(lab)
             if not settle(lab, watch, links, over=over) and over():
                 watch.note(0, Text("fault.over", {"fault": fault}))
                 links = blocked_links(lab)
                 settle(lab, watch, links, stable_s=RIPPLE_S)
-            say_noticed(lab, watch)
+            print_detections(lab, watch)
             if not watch.losses:
                 lab.console.print(Text("noticed.nobody"))
-            say_outcome(lab, watch, always=False)
-            say_sides(lab, watch.cluster, links)
+            print_outcome(lab, watch, always=False)
+            print_sides(lab, watch.cluster, links)
         if not over():
-            say_end(lab, fault, end - clock.monotonic() if wanted.for_ms else None)
+            print_fault_end(
+                lab, fault, end - clock.monotonic() if wanted.for_ms else None
+            )
     lab.conclude()
 
 
@@ -202,13 +212,13 @@ def _announce(lab: OpenLab, wanted: LinkFaultSpec, what: Text, why: Text) -> Non
     if wanted.kind == "lose":
         lab.console.print(Text("fault.spends", {"fault": fault, "lab": lab.suffix}))
     else:
-        say_end(lab, fault, wanted.for_ms / 1000 or None)
+        print_fault_end(lab, fault, wanted.for_ms / 1000 or None)
 
 
 def _set(
     lab: OpenLab, watch: EventMonitor, wanted: LinkFaultSpec, what: Text, why: Text
 ) -> str:
-    wanted = feasible(lab, wanted)  # what is refused is not recorded
+    wanted = adapt_to_java(lab, wanted)  # what is refused is not recorded
     lab.record_command(*_typed(wanted), wanted.ends)
     fault = set_links(lab, wanted)
     watch.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
@@ -240,7 +250,7 @@ def _heal(
     links: Sequence[grammar.Link] = (),
 ) -> None:
     """Heal, then narrate until the ensemble has settled again."""
-    parts = [row for row in rows(lab) if row.fault in names]
+    parts = [row for row in fault_rows(lab) if row.fault in names]
     paused = [row.sid for row in parts if not row.command]
     reconnects = links or paused or any(row.to for row in parts)  # not a disk or clock
     with lab.monitor() as watch:
@@ -253,14 +263,14 @@ def _heal(
         for sid in lab.nodes(UP, DOWN, among=paused):
             watch.set_paused(sid, paused=False)
         if paused:
-            reacquaint(lab, watch, paused)
+            refresh_resumed_nodes(lab, watch, paused)
         lab.changed()
         still_blocked = blocked_links(lab)
         only_clients = {row.command for row in parts} == {CLIENT_FAULTS}
-        if not only_clients and not by_hand(lab, watch):
+        if not only_clients and not skips_settling(lab, watch):
             settle(lab, watch, still_blocked, stable_s=RIPPLE_S)
-        say_outcome(lab, watch, always=False)
-        say_sides(lab, watch.cluster, still_blocked)
+        print_outcome(lab, watch, always=False)
+        print_sides(lab, watch.cluster, still_blocked)
         if left := tuple(fault.id for fault in faults(lab)):
             lab.console.print(Text("heal.left", {"faults": left}))
         elif settled(watch.cluster):

@@ -10,7 +10,7 @@ from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import NodeView
 from labctl.config.fault_ledger import CLIENT_FAULTS
 from labctl.console.glyphs import GLYPHS
-from labctl.faults.active import Fault, FaultRow, merged, rows
+from labctl.faults.active import Fault, FaultRow, fault_rows, merge_rows
 from labctl.i18n.text import Text
 
 MARKS: Mapping[str, str] = {"cut": "⊘", "hold": "❚", "delay": "~", "lose": "?"}
@@ -20,7 +20,7 @@ OPEN = "─"
 def net_report(lab: OpenLab) -> None:
     """Print the matrix of links and the faults, as text or JSON."""
     views = lab.look()
-    parts = rows(lab)
+    parts = fault_rows(lab)
     in_force = [row for row in parts if row.in_force]
     if lab.console.quiet:
         lab.console.document(net_document(lab, views, parts))
@@ -30,28 +30,28 @@ def net_report(lab: OpenLab) -> None:
     lab.console.print(Text("net.legend"))
     if not any(row.command == CLIENT_FAULTS for row in parts):
         lab.console.print(Text("net.clients"))
-    say_faults(lab, merged(parts))
+    print_faults(lab, merge_rows(parts))
 
 
 def fault_report(lab: OpenLab) -> None:
     """Print the active faults, as text or JSON."""
-    active = merged(rows(lab))
+    active = merge_rows(fault_rows(lab))
     if lab.console.quiet:
         shown = [document(fault) for fault in active]
         lab.console.document({"v": 1, "lab": lab.topology.lab, "faults": shown})
         return
-    say_faults(lab, active)
+    print_faults(lab, active)
 
 
-def say_faults(lab: OpenLab, active: Sequence[Fault]) -> None:
+def print_faults(lab: OpenLab, active: Sequence[Fault]) -> None:
     """Print one line per fault, with the time it has left."""
     for fault in active:
-        lab.console.print(line(fault))
+        lab.console.print(fault_line(fault))
     if not active:
         lab.console.print(Text("fault.none"))
 
 
-def line(fault: Fault) -> Text:
+def fault_line(fault: Fault) -> Text:
     """Return a fault as one line."""
     where = " ".join(link.replace(">", "→") for link in fault.links)
     if fault.kind == "partition" or not where:  # its groups already imply the links
@@ -89,7 +89,7 @@ def net_document(
         names = [row.fault for row in between]
         links.append({"from": a, "to": b, "state": state, "faults": names})
     nodes = [{"id": view.node.sid, "state": view.state} for view in views]
-    faults = [document(fault) for fault in merged(parts)]
+    faults = [document(fault) for fault in merge_rows(parts)]
     head = {"v": 1, "lab": lab.topology.lab}
     return {**head, "nodes": nodes, "links": links, "faults": faults}
 

@@ -7,7 +7,7 @@ from typing import NamedTuple
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import NodeView
-from labctl.config.fault_ledger import REAL
+from labctl.config.fault_ledger import CONTAINER_FAULTS
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.events.lab_events import FaultSet, NodeEnded, NodeWiped
 from labctl.faults.inject import inject, next_id
@@ -49,7 +49,7 @@ def set_node_fault(lab: OpenLab, sids: Sequence[int], fault: NodeFaultSpec) -> s
 
     A node that is down or paused gets its part when it starts or resumes.
     """
-    lab.topology.require_ours(sids, fault.kind)
+    lab.topology.require_python(sids, fault.kind)
     name = next_id(lab)
     event = FaultSet(name, fault.kind, tuple(sids), (), fault.detail, fault.for_ms)
     body = {"id": name, **fault._asdict(), "detail": fault.detail}
@@ -64,7 +64,7 @@ def cut_power(
     lab: OpenLab, watch: EventMonitor, sids: Sequence[int], *, torn: bool
 ) -> list[int]:
     """Make running nodes lose unsynced data and exit; return their ids."""
-    lab.topology.require_ours(sids, "crash")
+    lab.topology.require_python(sids, "crash")
     runs = {sid: lab.condition(sid) for sid in sids}
     for sid, condition in runs.items():
         if condition == PAUSED:  # it loses power the moment it resumes
@@ -97,7 +97,7 @@ def wipe_kind(what: str) -> str:
     return what
 
 
-def check_majority_remembers(
+def check_wipe_is_safe(
     views: Sequence[NodeView], wiped: Sequence[int], *, out_of_model: bool
 ) -> Text | None:
     """Refuse a wipe that could lose an acknowledged write.
@@ -137,7 +137,7 @@ class Limits(NamedTuple):
         return " · ".join(filter(None, (memory, cpus)))
 
 
-def limits(memory: str, cpus: float | None) -> Limits:
+def parse_limits(memory: str, cpus: float | None) -> Limits:
     """Parse a memory size such as `64m` or `1g`, and a share of the CPUs."""
     match = re.fullmatch(r"(\d+)([kmg])b?", memory.lower())
     if (memory and not match) or not (memory or cpus):
@@ -154,6 +154,6 @@ def limit(lab: OpenLab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str
     fault = FaultSet(name, "limit", tuple(sids), (), wanted.detail, for_ms)
     body = {"id": name, "to": 0, "action": "limit", **wanted._asdict()}
     body |= {"kind": "limit", "detail": wanted.detail}
-    inject(lab, fault, REAL, {sid: [body] for sid in sids})
+    inject(lab, fault, CONTAINER_FAULTS, {sid: [body] for sid in sids})
     lab.record_event(fault)
     return name

@@ -11,7 +11,7 @@ from labctl.errors import TIMED_OUT, LabError
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.quorum import rule_text
 from labctl.events.settled import (
-    FREE,
+    NONE_BLOCKED,
     Blocked,
     fingerprint,
     islands,
@@ -20,7 +20,7 @@ from labctl.events.settled import (
 )
 from labctl.events.states import LEADING
 from labctl.faults import stepping
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from labctl.runtimes.base import DOWN
 from labctl.system import clock
 from node import events
@@ -29,7 +29,7 @@ SETTLE_LIMIT_S = 40.0
 RIPPLE_S = 1.5  # lets connections that were abandoned during a fault close
 
 
-class Rest:
+class SettledCheck:
     """Checks whether a lab has settled while some links are blocked."""
 
     def __init__(
@@ -56,7 +56,7 @@ class Rest:
         return before == self.seen
 
 
-def say_noticed(lab: OpenLab, watch: EventMonitor) -> None:
+def print_detections(lab: OpenLab, watch: EventMonitor) -> None:
     """Say which running nodes noticed a fault, how soon, and by which rule.
 
     A connection that ends is noticed at once, and the event's own line says so.
@@ -75,14 +75,16 @@ def _rule(event: Any, patience: float) -> Text:
     params: dict[str, object] = {"limit": f"{patience:g}"}
     if isinstance(event, events.LeadershipLost):
         params |= {"have": len(event.synced), "need": event.need}
-        return known_or(f"rule.{event.why}", event.why, params)
+        return text_or_literal(f"rule.{event.why}", event.why, params)
     params["peer"] = event.leader if isinstance(event, events.LeaderLost) else event.sid
     if isinstance(event, events.LearnerLost) and event.why == "silent":
         return Text("rule.unanswered", params)  # it may answer PINGs but not PROPOSALs
-    return known_or(f"rule.{event.why}", event.why, params)
+    return text_or_literal(f"rule.{event.why}", event.why, params)
 
 
-def reacquaint(lab: OpenLab, watch: EventMonitor, sids: Sequence[int]) -> None:
+def refresh_resumed_nodes(
+    lab: OpenLab, watch: EventMonitor, sids: Sequence[int]
+) -> None:
     """Ask resumed nodes for their state; what they learn later comes as events."""
     end = clock.monotonic() + 5.0
     while clock.monotonic() < end:
@@ -108,7 +110,7 @@ def _report_zombies(watch: EventMonitor) -> None:
 def settle(
     lab: OpenLab,
     watch: EventMonitor,
-    blocked_links: Blocked = FREE,
+    blocked_links: Blocked = NONE_BLOCKED,
     *,
     stable_s: float = 0.0,
     over: Callable[[], bool] = lambda: False,
@@ -118,7 +120,7 @@ def settle(
     Return whether it settled. LabError if neither happens in time, except in a partial
     partition, where that is only reported.
     """
-    rest = Rest(lab, watch.cluster, blocked_links)
+    rest = SettledCheck(lab, watch.cluster, blocked_links)
     still = max(stable_s, rest.stable_s)
     ended = False
     since = math.inf  # when it came to rest
@@ -145,24 +147,24 @@ def settle(
     raise LabError.of("settle.slow", TIMED_OUT, limit=int(rest.limit_s), lab=lab.suffix)
 
 
-def by_hand(lab: OpenLab, watch: EventMonitor) -> bool:
+def skips_settling(lab: OpenLab, watch: EventMonitor) -> bool:
     """Return whether not to wait: the caller says so, or step mode is on."""
     if not lab.settles:
         return True
-    if not stepping.stepping(lab):
+    if not stepping.is_step_mode(lab):
         return False
-    stepping.calm(watch)
+    stepping.wait_until_quiet(watch)
     lab.console.print(Text("step.stands", {"lab": lab.suffix}))
     return True
 
 
-def say_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
+def print_fault_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
     """Say when a fault will end, or how to heal one that has no time limit."""
     params = {"fault": fault, "lab": lab.suffix, "left": f"{max(0.0, left_s or 0):.1f}"}
     lab.console.print(Text("fault.active" if left_s is None else "fault.ends", params))
 
 
-def say_sides(lab: OpenLab, world: ClusterState, blocked_links: Blocked) -> None:
+def print_sides(lab: OpenLab, world: ClusterState, blocked_links: Blocked) -> None:
     """Report the outcome on each side of a partition, if there is one."""
     parts = islands(world, blocked_links)
     if parts is None:
@@ -174,7 +176,7 @@ def say_sides(lab: OpenLab, world: ClusterState, blocked_links: Blocked) -> None
         params = {
             "part": part,
             "have": len([peer for peer in peers if peer.voter]),
-            "need": world.servers_need,
+            "need": world.effective_quorum_size,
             "voters": len(world.voters),
             "leader": leader.sid if leader else 0,
             "epoch": leader.epoch if leader else 0,
@@ -182,7 +184,7 @@ def say_sides(lab: OpenLab, world: ClusterState, blocked_links: Blocked) -> None
         lab.console.print(Text("side.leads" if leader else "side.mute", params))
 
 
-def say_outcome(lab: OpenLab, watch: EventMonitor, *, always: bool = True) -> None:
+def print_outcome(lab: OpenLab, watch: EventMonitor, *, always: bool = True) -> None:
     """Say who leads now: another, none, or the same and why there was no election.
 
     Without `always`, report only a change from one leader to another.
@@ -198,7 +200,7 @@ def say_outcome(lab: OpenLab, watch: EventMonitor, *, always: bool = True) -> No
         "old_epoch": before.epoch,
         "epoch": now.epoch if now else 0,
         "have": len([p for p in watch.cluster.alive() if p.voter]),
-        "need": watch.cluster.servers_need,
+        "need": watch.cluster.effective_quorum_size,
         "voters": len(watch.cluster.voters),
     }
     if now is None and (rule := watch.cluster.changed_rule):

@@ -14,10 +14,10 @@ from labctl.errors import LabError
 from labctl.events.lab_events import FaultHealed, FaultSet, NodePaused
 from labctl.faults.inject import (
     deadline,
-    end_in_time,
     next_id,
     reconcile,
     resume_process,
+    schedule_expiry,
 )
 from labctl.runtimes.base import PAUSED
 
@@ -30,7 +30,7 @@ def pause_nodes(lab: OpenLab, sids: Sequence[int], for_ms: int) -> Entry | None:
     entry = Entry(next_id(lab), "pause", "", deadline(for_ms), paused=tuple(sids))
     ledger.add(entry)
     if for_ms:  # before the pause: this command may be killed at any moment
-        end_in_time(lab, entry.id)
+        schedule_expiry(lab, entry.id)
     for sid in sids:
         lab.record_event(NodePaused(sid))
         lab.runtime.pause(sid)

@@ -15,7 +15,7 @@ from labctl.config.fault_ledger import STEPPING
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.peer_message import Message, content
 from labctl.runtimes.base import UP
 from labctl.system import clock
@@ -43,12 +43,12 @@ class HeldMessages(NamedTuple):
     timers: tuple[Timer, ...]  # earliest first
 
 
-def stepping(lab: OpenLab) -> bool:
+def is_step_mode(lab: OpenLab) -> bool:
     """Return whether the lab is in step mode."""
     return (lab.folder / STEPPING).exists()
 
 
-def look(lab: OpenLab) -> HeldMessages:
+def held_messages(lab: OpenLab) -> HeldMessages:
     """Ask every running node what it is holding."""
     on: list[int] = []
     waiting: list[Message] = []
@@ -71,11 +71,11 @@ def step(lab: OpenLab, count: int | None) -> None:
     if fresh:
         lab.console.print(Text("step.entered", {"nodes": tuple(fresh)}))
     words = [] if count is None else [str(count)]
-    lab.record_command("step", words, look(lab).on)
+    lab.record_command("step", words, held_messages(lab).on)
     number = count if count is not None else (0 if fresh else 1)
     with _narrating(lab) as watch:
         for _ in range(number):
-            held = look(lab)
+            held = held_messages(lab)
             ready = [message for message in held.waiting if message.first]
             if ready:
                 _deliver(lab, watch, ready[0])
@@ -89,11 +89,11 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> None:
     match = re.fullmatch(r"n?(\d+)>n?(\d+)#(\d+)", name.replace(" ", ""))
     if match is None:
         raise LabError.of("deliver.unknown", USAGE, id=name)
-    if not stepping(lab):
+    if not is_step_mode(lab):
         raise LabError.of("step.not", CONFLICT)
     _enter(lab)
     wanted = tuple(int(part) for part in match.groups())
-    waiting = look(lab).waiting
+    waiting = held_messages(lab).waiting
     message = next((m for m in waiting if (m.sender, m.to, m.number) == wanted), None)
     if message is None:
         raise LabError.of("deliver.gone", NO_MATCH, id=name)
@@ -110,8 +110,8 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> None:
 
 def go(lab: OpenLab) -> None:
     """Leave step mode; the timers continue from where they were frozen."""
-    held = look(lab)
-    was = stepping(lab) or bool(held.on)
+    held = held_messages(lab)
+    was = is_step_mode(lab) or bool(held.on)
     lab.record_command("go", [], held.on)
     with lab.monitor() as watch:
         (lab.folder / STEPPING).unlink(missing_ok=True)
@@ -127,7 +127,7 @@ def go(lab: OpenLab) -> None:
 
 def show(lab: OpenLab) -> None:
     """List the pending messages, oldest first, or else the next timer."""
-    held = look(lab)
+    held = held_messages(lab)
     if lab.console.quiet:
         lab.console.document(document(lab, held))
         return
@@ -170,7 +170,7 @@ def document(lab: OpenLab, held: HeldMessages) -> dict[str, Any]:
     }
 
 
-def calm(watch: EventMonitor) -> None:
+def wait_until_quiet(watch: EventMonitor) -> None:
     """Narrate until the nodes have been quiet for a moment."""
     watch.until(lambda _world: True, QUIET_LIMIT_S, stable_s=QUIET_S)
 
@@ -200,7 +200,7 @@ def _deliver(lab: OpenLab, watch: EventMonitor, message: Message) -> None:
     if not message.first:
         body["out_of_order"] = True
     lab.admin.send(message.sender, "step", body)
-    calm(watch)
+    wait_until_quiet(watch)
 
 
 def _pass_time(lab: OpenLab, watch: EventMonitor, held: HeldMessages) -> bool:
@@ -209,17 +209,17 @@ def _pass_time(lab: OpenLab, watch: EventMonitor, held: HeldMessages) -> bool:
         return False
     timer = held.timers[0]
     params = _timer_facts(held)
-    why = known_or(f"timer.{timer.name}", timer.name, params)
+    why = text_or_literal(f"timer.{timer.name}", timer.name, params)
     lab.console.narrate(Line(clock.now_ms(), 0, STORY, Text("step.time", params), why))
     for sid in sorted(held.on, key=lambda sid: sid == timer.sid):
         lab.admin.send(sid, "step", {"advance_ms": timer.left_ms})
-    calm(watch)
+    wait_until_quiet(watch)
     return True
 
 
 def _enter(lab: OpenLab) -> list[int]:
     """Put every running node in step mode; return those that were not in it."""
-    lab.topology.require_ours(lab.topology.sids, "step")
+    lab.topology.require_python(lab.topology.sids, "step")
     (lab.folder / STEPPING).touch()
     fresh = []
     for sid in _running(lab):
@@ -266,5 +266,5 @@ def _timer_facts(held: HeldMessages) -> dict[str, object]:
     return {
         "nodes": tuple(t.sid for t in held.timers if (t.name, t.left_ms) == same),
         "ms": timer.left_ms,
-        "name": known_or(f"timer-name.{timer.name}", timer.name),
+        "name": text_or_literal(f"timer-name.{timer.name}", timer.name),
     }

@@ -15,7 +15,7 @@ from labctl.config.topology import load
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.faults.inject import enforce, expire
-from labctl.system.lock import IN_TIME, locked
+from labctl.system.lock import TIMEKEEPER_COMMAND, locked
 
 _LOOK_S = 1.0  # how often to check whether the fault was healed early
 _BUSY_S = 0.2
@@ -43,7 +43,7 @@ def _enforced(lab: OpenLab, entry: Entry) -> bool:
     if not lab.folder.exists():
         return True
     try:
-        with locked(lab.folder, IN_TIME) as lock:
+        with locked(lab.folder, TIMEKEEPER_COMMAND) as lock:
             enforce(lab, entry.commands)
             if not lab.folder.exists():  # the lab has been removed
                 lock.remove()

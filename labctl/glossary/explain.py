@@ -12,7 +12,7 @@ from labctl.events.log_comparison import count, doomed
 from labctl.events.recording import Recording
 from labctl.glossary.questions import best_term, matches
 from labctl.glossary.terms import EXPERIMENTS, TERMS, THEMES
-from labctl.i18n.text import LANGUAGES, Text, known_or, text
+from labctl.i18n.text import LANGUAGES, Text, text, text_or_literal
 from node import events
 from node.zxid import counter_of, epoch_of, show
 
@@ -49,7 +49,7 @@ def find_term(word: str, others: Iterable[str] = ()) -> str:
 
 def suggestion(name: str) -> dict[str, Any]:
     """Return the params of a "did you mean" line."""
-    return {"term": name, "title": known_or(f"heading.{name}", name)}
+    return {"term": name, "title": text_or_literal(f"heading.{name}", name)}
 
 
 def term_in(question: str) -> str | None:

@@ -36,17 +36,17 @@ FILES = tuple(
     dict.fromkeys([*(FOLDER / f"{name}.txt" for name in _READ_FIRST), *_ALL_FILES])
 )
 
-Sentences = tuple[str, str]  # English, 简体中文
+Translations = tuple[str, str]  # English, 简体中文
 
 
-class Catalog(Mapping[str, Sentences]):
+class Catalog(Mapping[str, Translations]):
     """English and Chinese texts by key; files are read until the key is found."""
 
     def __init__(self) -> None:
-        self._known: dict[str, Sentences] = {}
+        self._known: dict[str, Translations] = {}
         self._unread = iter(FILES)
 
-    def __getitem__(self, key: str) -> Sentences:
+    def __getitem__(self, key: str) -> Translations:
         """Return a text in both languages; KeyError if no file has it."""
         while key not in self._known and self._read_one():
             pass
@@ -73,11 +73,13 @@ class Catalog(Mapping[str, Sentences]):
     def _read_one(self) -> bool:
         path = next(self._unread, None)
         if path is not None:
-            self._known.update(phrases(path.read_text(encoding="utf-8"), path.name))
+            self._known.update(
+                parse_catalog(path.read_text(encoding="utf-8"), path.name)
+            )
         return path is not None
 
 
-def phrases(source: str, file: str) -> dict[str, Sentences]:
+def parse_catalog(source: str, file: str) -> dict[str, Translations]:
     """Parse a catalog file; ValueError names the invalid line."""
     entries: dict[str, list[str | None]] = {}
     columns: list[str | None] = []
@@ -98,7 +100,7 @@ def phrases(source: str, file: str) -> dict[str, Sentences]:
             if key in entries:
                 raise ValueError(f"{file}:{number}: {key!r} stands here twice")
             entries[key] = columns = [None, None]
-    texts: dict[str, Sentences] = {}
+    texts: dict[str, Translations] = {}
     for key, pair in entries.items():
         english, chinese = pair
         if english is None and " " in key:
@@ -113,7 +115,7 @@ def phrases(source: str, file: str) -> dict[str, Sentences]:
 
 def check(source: str, file: str) -> list[str]:
     """Return a file's keys; ValueError if the languages use different parameters."""
-    entries = phrases(source, file)
+    entries = parse_catalog(source, file)
     for key, columns in entries.items():
         params = [
             {name for _, name, _, _ in Formatter().parse(column)} for column in columns
@@ -124,7 +126,7 @@ def check(source: str, file: str) -> list[str]:
     return list(entries)
 
 
-def place(key: str) -> str:
+def key_location(key: str) -> str:
     """Return the file and line where a key is defined."""
     for path in FILES:
         if number := _line_number(key, path.read_text(encoding="utf-8")):

@@ -9,20 +9,20 @@ _NEEDS_NO_QUOTES = re.compile(r"[\w.,:/=+±…-]+")
 _QUOTED = re.compile(r'(?:[^"$`!\\]|\\(?!["$`\\]|$))*')
 
 
-def typed(args: Iterable[object]) -> str:
+def join_command(args: Iterable[object]) -> str:
     """Join arguments into a command line, quoted where necessary."""
     return " ".join(_quote(str(arg)) for arg in args)
 
 
-def retyped(line: str) -> str:
+def requote(line: str) -> str:
     """Convert a bash command line into one that all three shells accept."""
     try:
-        return typed(shlex.split(line))
+        return join_command(shlex.split(line))
     except ValueError:  # a quote is left open: its author will see it as it is
         return line
 
 
-def in_lab(name: str) -> str:
+def lab_option(name: str) -> str:
     """Return the option that points a command at this lab."""
     return "" if name == "default" else f" --lab {_quote(name)}"
 

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 from functools import cache
 from typing import NamedTuple
 
-from labctl.i18n.catalog import Catalog, place
+from labctl.i18n.catalog import Catalog, key_location
 
 ENGLISH = "en"
 CHINESE = "zh"
@@ -37,7 +37,9 @@ class Text(NamedTuple):
     params: Mapping[str, object] = _NO_PARAMS
 
 
-def known_or(key: str, plain: str, params: Mapping[str, object] = _NO_PARAMS) -> Text:
+def text_or_literal(
+    key: str, plain: str, params: Mapping[str, object] = _NO_PARAMS
+) -> Text:
     """Return the text for `key`, or `plain` if the catalog has no such key."""
     return Text(key, params) if key in CATALOG else Text("as-is", {"text": plain})
 
@@ -65,7 +67,7 @@ def text(phrase: Text, lang: str, lab: str = "") -> str:
     try:
         return sentence.format_map(params)
     except KeyError as value:
-        raise KeyError(f"{place(key)}: {key} is given no {value}") from value
+        raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
 
 
 @cache
@@ -80,10 +82,10 @@ def _sentence(key: str, lang: str) -> str:
 
 def _quoted_params(params: Mapping[str, object]) -> dict[str, str]:
     """Return the parameters shell-quoted; a tuple gives one argument per item."""
-    from labctl.i18n.quoting import typed  # few texts need it
+    from labctl.i18n.quoting import join_command  # few texts need it
 
     return {
-        f"typed {name}": typed(value if isinstance(value, tuple) else (value,))
+        f"typed {name}": join_command(value if isinstance(value, tuple) else (value,))
         for name, value in params.items()
     }
 

@@ -13,16 +13,16 @@ from labctl.faults.active import blocked_links
 from labctl.faults.node_faults import cut_power
 from labctl.faults.outcome import (
     RIPPLE_S,
-    by_hand,
-    reacquaint,
-    say_end,
-    say_noticed,
-    say_outcome,
-    say_sides,
+    print_detections,
+    print_fault_end,
+    print_outcome,
+    print_sides,
+    refresh_resumed_nodes,
     settle,
+    skips_settling,
 )
 from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
-from labctl.faults.stepping import stepping
+from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.lifecycle.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP
@@ -80,7 +80,7 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
             monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.why"))
             resume_node(lab, sid)
             monitor.set_paused(sid, paused=False)
-        reacquaint(lab, monitor, chosen)
+        refresh_resumed_nodes(lab, monitor, chosen)
         _settle(lab, monitor, stable_s=RIPPLE_S)
 
 
@@ -92,7 +92,7 @@ def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
         _start_down(lab, monitor, chosen, together=together)
         lab.changed()
         if lab.settles:
-            say_outcome(lab, monitor)
+            print_outcome(lab, monitor)
     lab.conclude()
 
 
@@ -107,11 +107,11 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
         for words in batches:
             chosen = _resolve_targets(lab, "restart", words, monitor.before)
             stop_nodes(lab, monitor, chosen, gently=True)
-            if not by_hand(lab, monitor):
+            if not skips_settling(lab, monitor):
                 settle(lab, monitor, blocked_links(lab))
             _start_down(lab, monitor, chosen, together=False)
         if lab.settles:
-            say_outcome(lab, monitor)
+            print_outcome(lab, monitor)
     lab.conclude()
 
 
@@ -148,7 +148,7 @@ def _start_down(
         if sid not in down:
             monitor.note(sid, Text("already", {"sid": sid}))
     start_nodes(lab, monitor, down, together=together)
-    if not down or not lab.settles or stepping(lab):
+    if not down or not lab.settles or is_step_mode(lab):
         return
     links = blocked_links(lab)
     if islands(monitor.cluster, links) is None:
@@ -199,7 +199,7 @@ def _settle(
         return bool(pause and pause.over and not lab.nodes(PAUSED, among=pause.paused))
 
     lab.changed()
-    if by_hand(lab, monitor):
+    if skips_settling(lab, monitor):
         return
     links = blocked_links(lab)
     at_rest = settle(lab, monitor, links, stable_s=stable_s, over=resumed)
@@ -207,13 +207,13 @@ def _settle(
         for sid in pause.paused:
             monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))
             monitor.set_paused(sid, paused=False)
-        reacquaint(lab, monitor, pause.paused)
+        refresh_resumed_nodes(lab, monitor, pause.paused)
         links = blocked_links(lab)
         settle(lab, monitor, links, stable_s=RIPPLE_S)
-    say_noticed(lab, monitor)
+    print_detections(lab, monitor)
     if pause and not resumed():
         left_s = (pause.until_ms - clock.now_ms()) / 1000
-        say_end(lab, pause.id, left_s if pause.until_ms else None)
-    say_outcome(lab, monitor)
-    say_sides(lab, monitor.cluster, links)
+        print_fault_end(lab, pause.id, left_s if pause.until_ms else None)
+    print_outcome(lab, monitor)
+    print_sides(lab, monitor.cluster, links)
     lab.conclude()

@@ -7,9 +7,9 @@ from secrets import token_hex
 from typing import NamedTuple
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import in_time, ports, visiting
-from labctl.clients.execute import NAMES, carry_out
-from labctl.clients.grammar import Command, understand
+from labctl.clients.endpoints import client_session, nodes_by_port, with_timeout
+from labctl.clients.execute import ERROR_NAMES, execute_command
+from labctl.clients.grammar import Command, parse_command
 from labctl.clients.history import EVENT_NAMES, Call, Event
 from labctl.cluster.lab import OpenLab
 from labctl.config.topology import JAVA, LabSpec, free_base_port
@@ -73,7 +73,7 @@ def read_script(path: Path) -> Script:
         if not line or line.startswith("#"):
             continue
         try:
-            command = understand(line)
+            command = parse_command(line)
         except LabError as error:
             params = {"path": f"{path}:{number}", "why": error.message}
             message = Text("compare.unreadable", params)
@@ -127,40 +127,44 @@ def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
 async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
     outcome: Outcome = {}
     fired: list[Event] = []
-    async with visiting(lab, [1], _SESSION_MS) as client:
+    async with client_session(lab, [1], _SESSION_MS) as client:
         client.on_event = fired.append
         for place, command in script.items():
             try:
-                answer = await in_time(carry_out(client, command, ports(lab)), [1])
+                answer = await with_timeout(
+                    execute_command(client, command, nodes_by_port(lab)), [1]
+                )
                 outcome[ANSWER, place] = _describe_reply(answer.call, strict=strict)
             except LabError:
                 outcome[ANSWER, place] = "CONNECTION_LOSS"
-            await in_time(client.call("sync", "/"), [1])  # its events come before this
+            await with_timeout(
+                client.call("sync", "/"), [1]
+            )  # its events come before this
             if fired:
                 outcome[EVENTS, place] = _events(fired, strict=strict)
                 fired.clear()
         for sid in lab.topology.sids:  # while the script's ephemerals are alive
-            async with visiting(lab, [sid], _SESSION_MS) as reader:
+            async with client_session(lab, [sid], _SESSION_MS) as reader:
                 outcome |= await _tree(reader, sid)
     return outcome
 
 
 async def _tree(client: Client, sid: int) -> Outcome:
-    await in_time(client.call("sync", "/"), [sid])
+    await with_timeout(client.call("sync", "/"), [sid])
     outcome: Outcome = {}
     paths = ["/"]
     while paths:
         path = paths.pop()
-        znode = await in_time(client.call("get", path), [sid])
+        znode = await with_timeout(client.call("get", path), [sid])
         outcome[TREE, f"n{sid} {path}"] = _describe_reply(znode, strict=False)
-        children = await in_time(client.call("children", path), [sid])
+        children = await with_timeout(client.call("children", path), [sid])
         paths += [f"{path.rstrip('/')}/{name}" for name in sorted(children.names)]
     return outcome
 
 
 def _describe_reply(call: Call, *, strict: bool) -> str:
     """Describe a reply without what varies by run: times, session ids, the epoch."""
-    words = [NAMES.get(call.err, str(call.err))]
+    words = [ERROR_NAMES.get(call.err, str(call.err))]
     if call.value:
         words.append(repr(call.value))
     if call.names:

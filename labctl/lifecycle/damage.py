@@ -7,7 +7,7 @@ from labctl.cluster.status import candidates
 from labctl.config.selectors import select
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
-from labctl.faults.outcome import by_hand, say_outcome, settle
+from labctl.faults.outcome import print_outcome, settle, skips_settling
 from labctl.i18n.text import Text
 from labctl.lifecycle import change
 from labctl.runtimes.base import PAUSED, UP
@@ -22,9 +22,7 @@ def wipe(
     views = lab.look()
     sids = select(targets, candidates(views))
     lab.record_command("wipe", targets, sids)
-    warning = node_faults.check_majority_remembers(
-        views, sids, out_of_model=out_of_model
-    )
+    warning = node_faults.check_wipe_is_safe(views, sids, out_of_model=out_of_model)
     if running := lab.nodes(UP, PAUSED, among=sids):
         lab.console.print(Text("wipe.kills", {"nodes": tuple(running)}))
         change.kill(lab, [str(sid) for sid in running])
@@ -51,9 +49,9 @@ def inject(
         were_up = [view.node.sid for view in views if view.up and view.node.sid in sids]
         died = tuple(sid for sid in were_up if sid not in watch.expected)
         if died:  # they had to write at once
-            if not by_hand(lab, watch):
+            if not skips_settling(lab, watch):
                 settle(lab, watch, blocked_links(lab))
-            say_outcome(lab, watch)
+            print_outcome(lab, watch)
     params = {"fault": fault_id, "lab": lab.suffix, "s": f"{fault.for_ms / 1000:g}"}
     if died:
         lab.console.print(Text("fault.struck", {**params, "nodes": died}))

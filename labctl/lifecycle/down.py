@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from labctl.clients.background import end_all as end_helpers
+from labctl.clients.background import stop_all as end_helpers
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.resources import Inventory, find
 from labctl.cluster.runs import archive_lab, run_id
@@ -15,7 +15,7 @@ from labctl.lifecycle.prune import clear, consents, print_resources, tidy
 from labctl.lifecycle.up import end_all
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
-from labctl.system.home import lab_folder, usual_runtime
+from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import locked
 
 
@@ -39,7 +39,7 @@ def down(name: str, console: Console, *, sure: bool) -> None:
 
 def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     """Remove resources that carry the lab's name but have lost their folder."""
-    inventory = Inventory(()) if usual_runtime() == SIM else find(name)
+    inventory = Inventory(()) if default_runtime() == SIM else find(name)
     for unasked in inventory.unasked:
         console.print(unasked)
     resources = inventory.left_over()

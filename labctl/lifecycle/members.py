@@ -9,15 +9,21 @@ import re
 from collections.abc import Mapping, Sequence
 
 from labctl.clients import reconfig
-from labctl.clients.endpoints import reachable
+from labctl.clients.endpoints import nodes_to_try
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor, state_from_views
 from labctl.cluster.status import NodeView, candidates, verdict
 from labctl.config.selectors import select
-from labctl.config.topology import MANY, OBSERVER, VOTER, Topology, with_roles
+from labctl.config.topology import (
+    MAX_NODES_UNCONFIRMED,
+    OBSERVER,
+    VOTER,
+    Topology,
+    with_roles,
+)
 from labctl.errors import ASKED_FALSE, CONFLICT, USAGE, LabError
 from labctl.events.lab_events import NodeAdded
-from labctl.faults.outcome import say_outcome, settle
+from labctl.faults.outcome import print_outcome, settle
 from labctl.i18n.text import Text
 from labctl.lifecycle.change import stop_nodes
 from labctl.lifecycle.start import start_nodes
@@ -33,8 +39,8 @@ def add(lab: OpenLab, words: Sequence[str], *, observer: bool) -> None:
     _check_dynamic(lab)
     current = _roles(lab.topology)
     joining = _new_sids(words) or (max(current) + 1,)
-    if len({*current, *joining}) > MANY:
-        raise LabError.of("add.many", USAGE, n=MANY)
+    if len({*current, *joining}) > MAX_NODES_UNCONFIRMED:
+        raise LabError.of("add.many", USAGE, n=MAX_NODES_UNCONFIRMED)
     role = OBSERVER if observer else VOTER
     target = with_roles(
         lab.topology, {**current, **dict.fromkeys(joining, role)}, lab.folder
@@ -92,7 +98,7 @@ def change(lab: OpenLab, words: Sequence[str]) -> None:
 
 def show_members(lab: OpenLab) -> None:
     """Print the active configuration and its quorum size."""
-    config = reconfig.members(lab, reachable(lab, None))
+    config = reconfig.members(lab, nodes_to_try(lab, None))
     voters = sorted(sid for sid, role in config.roles.items() if role == VOTER)
     observers = sorted(config.roles.keys() - voters)
     params = {
@@ -109,8 +115,8 @@ def show_members(lab: OpenLab) -> None:
 
 def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
     """Request the new membership, and narrate until the ensemble has settled."""
-    staying = [sid for sid in reachable(lab, None) if sid in target.sids]
-    config = reconfig.agree(lab, staying, target)
+    staying = [sid for sid in nodes_to_try(lab, None) if sid in target.sids]
+    config = reconfig.reconfigure(lab, staying, target)
     if config is None:
         lab.console.print(Text("members.already"))
         return
@@ -120,7 +126,7 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
         )
     monitor.until(lambda cluster: cluster.config >= config.version, reconfig.LIMIT_S)
     settle(lab, monitor, stable_s=0.3)
-    say_outcome(lab, monitor)
+    print_outcome(lab, monitor)
 
 
 def _check_dynamic(lab: OpenLab) -> None:

@@ -20,7 +20,7 @@ from labctl.console.console import Console
 from labctl.console.line import STORY, Line
 from labctl.events.lab_events import GuaranteeBroken, NodeEnded
 from labctl.events.recording import Recording
-from labctl.faults.grammar import Wait
+from labctl.faults.grammar import Delay
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, set_node_fault
 from labctl.faults.pausing import forget_pause, pause_nodes, resume_node
@@ -155,7 +155,7 @@ class _LabNetwork(Network):
         if delay_max_ms > NORMAL_DELAY_MS:
             ms = delay_max_ms // 2
             self._set(
-                "delay", "delay", pairs, wait=Wait(ms, ms), detail=f"{ms} ± {ms} ms"
+                "delay", "delay", pairs, wait=Delay(ms, ms), detail=f"{ms} ± {ms} ms"
             )
         lossy = [pair for pair in pairs if self.rng.random() < loss]
         self._set(

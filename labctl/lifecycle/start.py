@@ -13,10 +13,10 @@ from labctl.cluster.spent_faults import full_disk
 from labctl.config.fault_ledger import Ledger
 from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
 from labctl.events.cluster_state import ClusterState
-from labctl.events.settled import looking, settled
+from labctl.events.settled import has_started_voting, settled
 from labctl.faults.active import blocked_links
 from labctl.faults.inject import enforce_again
-from labctl.faults.stepping import stepping
+from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.system import clock
 
@@ -47,11 +47,11 @@ def _await(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
     """Wait until these nodes have started and the ensemble has settled."""
     links = blocked_links(lab)
     # In step mode nothing settles by itself.
-    must_settle = lab.settles and not stepping(lab)
+    must_settle = lab.settles and not is_step_mode(lab)
 
     def done(cluster: ClusterState) -> bool:
         died = not monitor.expected.issuperset(sids)
-        begun = all(looking(cluster, sid) for sid in sids)
+        begun = all(has_started_voting(cluster, sid) for sid in sids)
         return died or (begun and (not must_settle or settled(cluster, links)))
 
     if not monitor.until(done, STEP_LIMIT_S) and not _stalled_by_bug():

@@ -7,8 +7,8 @@ from labctl.cluster.status import candidates, verdict
 from labctl.config.selectors import select
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.faults.active import faults
-from labctl.faults.outcome import say_outcome, settle
-from labctl.faults.stepping import stepping
+from labctl.faults.outcome import print_outcome, settle
+from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.lifecycle.change import stop_nodes
 from labctl.lifecycle.start import start_nodes
@@ -21,7 +21,7 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
     choice = parse(impl)
     if choice.nodes:
         raise LabError.of("swap.form", USAGE, word=impl)
-    if stepping(lab) or faults(lab):  # our node may be carrying them out
+    if is_step_mode(lab) or faults(lab):  # our node may be carrying them out
         raise LabError.of("swap.faults", CONFLICT)
     with lab.monitor() as monitor:
         before = verdict(monitor.before)
@@ -41,5 +41,5 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
             lab.set_topology(assign(lab.topology, [sid], choice)._replace(blind=False))
             monitor.note(sid, Text("swap.now", params), Text("swap.now.why"))
             start_nodes(lab, monitor, [sid], together=False)
-        say_outcome(lab, monitor)
+        print_outcome(lab, monitor)
     lab.conclude()

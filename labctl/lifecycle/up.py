@@ -11,7 +11,7 @@ from labctl.cluster.lab import OpenLab, known, open_lab
 from labctl.cluster.status import NodeView, connect_phrase, verdict
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
-from labctl.config.topology import MANY, SIM, LabSpec, Topology
+from labctl.config.topology import MAX_NODES_UNCONFIRMED, SIM, LabSpec, Topology
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
@@ -21,10 +21,10 @@ from labctl.lifecycle.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
 from labctl.runtimes.java.choice import choose, runtime_for
 from labctl.system import clock
-from labctl.system.ephemeral_ports import ephemeral
+from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder
 from labctl.system.lock import locked
-from labctl.system.ports import holder, taken
+from labctl.system.ports import describe_listener, is_port_in_use
 from labctl.system.processes.here import find
 
 _KILL_TIMEOUT_S = 30.0  # how long a killed process may take to disappear
@@ -86,7 +86,7 @@ def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
     if spec.nodes == 1:
         raise LabError.of("up.few", USAGE)
     count = (spec.nodes or 3) + (spec.observers or 0)
-    if count <= MANY or sure:
+    if count <= MAX_NODES_UNCONFIRMED or sure:
         return
     if console.quiet or not console.asks(Text("up.many.sure", {"n": count})):
         raise LabError.of("up.many", USAGE, n=count)
@@ -209,8 +209,8 @@ def check_ports_free(
     """Raise LabError if a port of these nodes is already in use."""
     for sid in sids:
         for port in topology.node(sid).listens(topology.runtime):
-            if taken(port):
-                owner = holder(port)
+            if is_port_in_use(port):
+                owner = describe_listener(port)
                 key = "port.holder" if owner else "port.taken"
                 raise LabError.of(key, ENVIRONMENT, hint, port=port, sid=sid, who=owner)
 
@@ -266,7 +266,7 @@ def _print_java(topology: Topology, console: Console) -> None:
 
 def warn_of_ephemeral_ports(topology: Topology, console: Console) -> None:
     """Warn if the system may give one of these ports to an outgoing connection."""
-    kernel = ephemeral()
+    kernel = ephemeral_range()
     if kernel is not None and (risky := kernel.of(topology.ports)):
         params = kernel.params(risky)
         if topology.files:

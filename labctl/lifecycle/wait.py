@@ -11,7 +11,7 @@ from labctl.cluster.status import STATES, NodeView, verdict, verdict_phrase
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 
 Condition = Callable[[Sequence[NodeView]], bool]
 _POLL_S = 0.1
@@ -29,7 +29,7 @@ _CONDITIONS: dict[str, Condition] = {
 def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
     """Return as soon as the condition holds; raise (exit 6) when time is up."""
     if re.fullmatch(r"[\d.]+[a-z]+", condition):
-        _pass_time(lab, span_ms(condition) / 1000)
+        _pass_time(lab, parse_duration_ms(condition) / 1000)
         return
     holds = _parse_condition(condition, lab)
     deadline = clock.monotonic() + timeout_s

@@ -10,7 +10,7 @@ from node import events
 T = TypeVar("T")  # a phrase, or its key
 
 
-def counted(cluster: ClusterState, by_heads: T, sids: Collection[int]) -> T | Text:
+def count_text(cluster: ClusterState, by_heads: T, sids: Collection[int]) -> T | Text:
     """Return `by_heads`, or its variant if votes are counted by groups."""
     groups = cluster.groups
     if groups is None:

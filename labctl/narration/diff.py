@@ -57,7 +57,7 @@ class Divergence(NamedTuple):
     b: Milestone | None
 
 
-def beats(recording: Recording) -> Mapping[int, list[Milestone]]:
+def milestones(recording: Recording) -> Mapping[int, list[Milestone]]:
     """Return each node's steps in order; 0 is the lab itself."""
     began = recording.records[0].at_ms if recording.records else 0.0
     lines = {number: line for number, _, line in narrated(recording)}
@@ -73,8 +73,8 @@ def beats(recording: Recording) -> Mapping[int, list[Milestone]]:
 
 def compare(a: Recording, b: Recording) -> tuple[Divergence | None, int]:
     """Return the first difference, if any, and how many steps were alike."""
-    steps_a = beats(a)
-    steps_b = beats(b)
+    steps_a = milestones(a)
+    steps_b = milestones(b)
     divergences: list[Divergence] = []
     matching = 0
     for node in sorted({*steps_a, *steps_b}):

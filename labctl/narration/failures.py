@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from labctl.events.cluster_state import ClusterState
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from node import events, login_events
 
 _OLDER_EPOCH = re.compile(r"Leaders epoch, (\d+) is less than accepted epoch, (\d+)")
@@ -23,11 +23,11 @@ def failure_reason(why: str) -> Text:
         case "unreachable":
             return failure_reason(detail)
         case "TLS":
-            return known_or(f"TlsRefused.{detail}", why)
+            return text_or_literal(f"TlsRefused.{detail}", why)
         case "SASL":
-            return known_or(f"lost.sasl.{detail}", why)
+            return text_or_literal(f"lost.sasl.{detail}", why)
         case _:
-            return known_or(f"lost.{kind}", why, {"rule": detail})
+            return text_or_literal(f"lost.{kind}", why, {"rule": detail})
 
 
 def join_failures(

@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 from labctl.events.lab_events import LAB_EVENTS, GuaranteeBroken, LabOpened
 from labctl.events.recorder import FILE, LAB
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from node.events import Record, decode, encode
 from node.zxid import show
 
@@ -16,19 +16,19 @@ _BOOT = "verdict"
 _DELAY_MS = 0.003  # a verdict comes after the event that led to it
 
 
-def sentence(event: GuaranteeBroken) -> Text:
+def guarantee_text(event: GuaranteeBroken) -> Text:
     """Describe a broken guarantee as a client would notice it."""
     params = {
         **event._asdict(),
         "session": show(event.session),
         "zxid": show(event.zxid),
     }
-    return known_or(f"guarantee.{event.kind}", event.kind, params)
+    return text_or_literal(f"guarantee.{event.kind}", event.kind, params)
 
 
 def verdict_line(event: GuaranteeBroken) -> Text:
     """Return the sentence as a line of its own."""
-    return Text("guarantee.line", {"verdict": sentence(event)})
+    return Text("guarantee.line", {"verdict": guarantee_text(event)})
 
 
 def recorded_verdicts(folder: Path) -> list[GuaranteeBroken]:

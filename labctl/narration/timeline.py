@@ -21,20 +21,20 @@ from node.events import Record
 _CHECKPOINT_EVERY = 25  # records between two checkpoints
 
 
-def beginning(recording: Recording) -> ClusterState:
+def start_state(recording: Recording) -> ClusterState:
     """Return the state before the first record."""
     return recording.before or initial_state(recording.voters, recording.observers)
 
 
 def fold(recording: Recording) -> Iterator[tuple[Record, ClusterState]]:
     """Yield each record with the state after it."""
-    cluster = beginning(recording)
+    cluster = start_state(recording)
     for record in recording.records:
         cluster = advance(cluster, record)
         yield record, cluster
 
 
-def life_end(recording: Recording) -> int:
+def last_before_down(recording: Recording) -> int:
     """Return the number of the last record before the lab's `down`, or of the last."""
     for number in range(len(recording.records), 0, -1):
         event = recording.records[number - 1].event
@@ -50,7 +50,7 @@ def narrated(
 
     With `java` a line brings what ZooKeeper would have logged.
     """
-    before = beginning(recording)
+    before = start_state(recording)
     for number, (record, cluster) in enumerate(fold(recording), start=1):
         line = narrate(before, record)
         if line is not None and java is not None:
@@ -66,7 +66,7 @@ class Timeline:
     def __init__(self, recording: Recording, earlier: "Timeline | None" = None) -> None:
         """Replay the recording, reusing the checkpoints shared with `earlier`."""
         self.recording = recording
-        self.checkpoints = [beginning(recording)]
+        self.checkpoints = [start_state(recording)]
         if earlier and earlier.checkpoints[0] == self.checkpoints[0]:
             shared = sum(
                 takewhile(bool, map(is_, earlier.recording.records, recording.records))
@@ -87,7 +87,7 @@ class Timeline:
     @property
     def end(self) -> int:
         """The number of the last record before the lab's `down`."""
-        return life_end(self.recording)
+        return last_before_down(self.recording)
 
     def at(self, cursor: int) -> ClusterState:
         """Return the state after the first `cursor` records; 0 is the beginning."""

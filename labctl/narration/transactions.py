@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from labctl.console.console import Console
 from labctl.events.cluster_state import ClusterState
-from labctl.events.log_comparison import Spans, fate, inside, joined
+from labctl.events.log_comparison import Spans, fate, spans_contain, union_spans
 from labctl.i18n.text import Text
 from node.wire.client import Op
 from node.wire.jute import read_ustring
@@ -52,12 +52,14 @@ def log_rows(
     """
     known: Spans = ()
     for peer in cluster.peers.values():
-        known = joined(known, joined(peer.log.logged, peer.log.cut))
+        known = union_spans(known, union_spans(peer.log.logged, peer.log.cut))
     on_disk = {zxid: entry for log in entries.values() for zxid, entry in log.items()}
     zxids = sorted({*_newest(known, last), *on_disk})[-last:]
     return [
         LogRow(
-            zxid, *described(on_disk.get(zxid)), _status_by_node(cluster, entries, zxid)
+            zxid,
+            *describe_txn(on_disk.get(zxid)),
+            _status_by_node(cluster, entries, zxid),
         )
         for zxid in zxids
     ]
@@ -79,12 +81,12 @@ def _status_by_node(
     for sid, peer in sorted(cluster.peers.items()):
         outcome = fate(peer.log, zxid, cluster.agreed, cluster.epoch)
         if not outcome and zxid in entries.get(sid, {}):
-            outcome = "committed" if inside(cluster.agreed, zxid) else "logged"
+            outcome = "committed" if spans_contain(cluster.agreed, zxid) else "logged"
         fates[sid] = outcome
     return fates
 
 
-def described(entry: bytes | None) -> tuple[str, str]:
+def describe_txn(entry: bytes | None) -> tuple[str, str]:
     """Return the transaction's type and its path, as far as it has them."""
     if entry is None:
         return "", ""

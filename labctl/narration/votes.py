@@ -7,7 +7,7 @@ from labctl.events.ballots import VoteChange
 from labctl.events.cluster_state import ClusterState
 from labctl.events.participants import last_election
 from labctl.i18n.text import CATALOG, Text
-from labctl.narration.counting import counted
+from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
 from node.zxid import show
 
@@ -68,7 +68,7 @@ def show_votes(cluster: ClusterState, console: Console) -> None:
                 with_deviation(cluster, by_heads, found) if found else by_heads
             )
             if cluster.groups:
-                console.print(counted(cluster, by_heads, decided.votes))
+                console.print(count_text(cluster, by_heads, decided.votes))
 
 
 def _cell(row: VoteRow, sid: int) -> str:

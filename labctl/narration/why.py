@@ -11,7 +11,7 @@ from labctl.events.participants import participants
 from labctl.events.quorum import rule_text
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
-from labctl.narration.counting import counted
+from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
 from labctl.narration.timeline import Timeline
 from node import events
@@ -47,7 +47,7 @@ _DECISIONS = (
 )
 
 
-class Cast(NamedTuple):
+class CastVote(NamedTuple):
     """One row of the table of votes."""
 
     voter: int
@@ -69,7 +69,7 @@ class Reason(NamedTuple):
     sid: int  # 0: the lab
     number: int  # of the event that decided; 0: there was none
     state: Text
-    votes: tuple[Cast, ...] = ()
+    votes: tuple[CastVote, ...] = ()
     tally: Text | None = None
     rules: tuple[Text, ...] = ()
     chain: tuple[ChainStep, ...] = ()
@@ -77,19 +77,21 @@ class Reason(NamedTuple):
     failures: tuple[Text, ...] = ()  # failed connections that keep a node out
 
 
-def of_node(timeline: Timeline, sid: int) -> Reason:
+def explain_node(timeline: Timeline, sid: int) -> Reason:
     """Explain a node's state at the end of the timeline."""
     cluster = timeline.at(timeline.end)
     state = state_of(cluster, sid)
     number = _deciding_event(timeline, sid)
-    reason = of_event(timeline, number, sid) if number else Reason(sid, 0, state)
+    reason = explain_event(timeline, number, sid) if number else Reason(sid, 0, state)
     chain = (*reason.chain, *_consequences(timeline, sid, number))
     if cluster.peers[sid].word == LOOKING and reason.votes:  # its election goes on
-        reason = reason._replace(votes=ballots(cluster, sid), rules=rules(cluster, sid))
-    return reason._replace(state=state, chain=chain, repair=repair(cluster))
+        reason = reason._replace(
+            votes=ballots(cluster, sid), rules=vote_comparisons(cluster, sid)
+        )
+    return reason._replace(state=state, chain=chain, repair=repair_advice(cluster))
 
 
-def of_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
+def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
     """Return why this event happened."""
     record = timeline.recording.records[number - 1]
     cluster = timeline.at(number)
@@ -105,24 +107,24 @@ def of_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
         state=what,
         votes=ballots(cluster, who) if election else (),
         tally=_tally(cluster, record),
-        rules=rules(cluster, who) if election else (),
+        rules=vote_comparisons(cluster, who) if election else (),
         chain=tuple(steps),
     )
 
 
-def of_lab(timeline: Timeline) -> Reason:
+def explain_lab(timeline: Timeline) -> Reason:
     """Explain why the leader leads, or why there is none."""
     cluster = timeline.at(timeline.end)
     state = _quorum_text(cluster)
     if leader := cluster.backed_leader():
-        return of_node(timeline, leader.sid)._replace(sid=0, state=state)
+        return explain_node(timeline, leader.sid)._replace(sid=0, state=state)
     for number in range(timeline.end, 0, -1):
         if isinstance(
             timeline.recording.records[number - 1].event, _LEADER_LOSS_EVENTS
         ):
-            reason = of_event(timeline, number)
-            return reason._replace(sid=0, state=state, repair=repair(cluster))
-    return Reason(0, 0, state, repair=repair(cluster))
+            reason = explain_event(timeline, number)
+            return reason._replace(sid=0, state=state, repair=repair_advice(cluster))
+    return Reason(0, 0, state, repair=repair_advice(cluster))
 
 
 def state_of(cluster: ClusterState, sid: int) -> Text:
@@ -143,20 +145,21 @@ def state_of(cluster: ClusterState, sid: int) -> Text:
     return Text(key, params)
 
 
-def ballots(cluster: ClusterState, sid: int) -> tuple[Cast, ...]:
+def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
     """Return each voter's vote, as this node received it."""
     election = cluster.peers[sid].ballots
     rows = {
-        peer: Cast(peer, vote, heard=True) for peer, vote in election.received.items()
+        peer: CastVote(peer, vote, heard=True)
+        for peer, vote in election.received.items()
     }
     for peer in participants(cluster, sid).values():
         vote = peer.ballots.vote
         if peer.sid not in rows and vote is not None:
-            rows[peer.sid] = Cast(peer.sid, vote, heard=peer.sid == sid)
+            rows[peer.sid] = CastVote(peer.sid, vote, heard=peer.sid == sid)
     return tuple(rows[peer] for peer in cluster.voters if peer in rows)
 
 
-def rules(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
+def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     """Return which rivals this node's vote beats and why, and whom it has not heard."""
     election = cluster.peers[sid].ballots
     decided = election.decided
@@ -212,17 +215,17 @@ def _tally(cluster: ClusterState, record: Record) -> Text | None:
         return with_deviation(cluster, Text("why.counted", params), found)
     enough = len(votes) >= event.need
     by_heads = Text("why.enough" if enough else "why.few", params)
-    return counted(cluster, by_heads, votes)
+    return count_text(cluster, by_heads, votes)
 
 
-def repair(cluster: ClusterState) -> Text | None:
+def repair_advice(cluster: ClusterState) -> Text | None:
     """Return what would restore the quorum; None if there is one."""
     if cluster.backed_leader():
         return None
     voters = [peer for peer in cluster.peers.values() if peer.voter]
     down = tuple(peer.sid for peer in voters if not peer.up)
     paused = tuple(peer.sid for peer in voters if peer.up and peer.paused)
-    short = cluster.servers_need - (len(voters) - len(down) - len(paused))
+    short = cluster.effective_quorum_size - (len(voters) - len(down) - len(paused))
     params = {
         "short": short,
         "pick": ",".join(map(str, (down or paused)[:short])),

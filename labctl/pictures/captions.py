@@ -14,7 +14,7 @@ from labctl.events.settled import blocked_by, islands, leader_of
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
 from labctl.narration.deviations import deviation
-from labctl.narration.guarantees import sentence
+from labctl.narration.guarantees import guarantee_text
 from labctl.pictures.write_captions import Caption, caption, of_sync, of_write
 from labctl.pictures.writes import Writes, holders
 from node import events, service_events
@@ -213,7 +213,7 @@ def _of_lab(before: ClusterState, state: ClusterState, event: object) -> Caption
         case lab_events.FaultHealed(fault=fault) if not resumed:
             return Caption(Text("caption.healed", {"fault": fault}), None)
         case lab_events.GuaranteeBroken():
-            return Caption(Text("caption.verdict"), sentence(event))
+            return Caption(Text("caption.verdict"), guarantee_text(event))
         case _:
             pass
     return None

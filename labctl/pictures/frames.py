@@ -10,7 +10,14 @@ from typing import Any
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet
-from labctl.events.log_comparison import Spans, count, doomed, joined, up_to, without
+from labctl.events.log_comparison import (
+    Spans,
+    count,
+    doomed,
+    subtract_spans,
+    union_spans,
+    up_to,
+)
 from labctl.events.states import LOOKING
 from labctl.pictures.writes import Writes, blocks
 from node.zxid import show
@@ -104,7 +111,9 @@ def _fault(fault: FaultSet) -> dict[str, Any]:
 
 def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
     vote = _vote(peer)
-    stored = joined(peer.log.logged, up_to(agreed, peer.log.base))  # log and snapshot
+    stored = union_spans(
+        peer.log.logged, up_to(agreed, peer.log.base)
+    )  # log and snapshot
     return {
         "state": peer.word,
         "phase": peer.phase if peer.up else "",
@@ -141,13 +150,13 @@ def _ballots(peer: NodeState) -> dict[str, str]:
 def _log(peer: NodeState, state: ClusterState) -> dict[str, Any]:
     """Return a log's zxid ranges by status, and the last zxid of its snapshot."""
     log = peer.log
-    pending = without(log.logged, log.committed)
+    pending = subtract_spans(log.logged, log.committed)
     lost = doomed(log, state.agreed, state.epoch)
     ranges = {
-        "committed": without(log.logged, pending),
+        "committed": subtract_spans(log.logged, pending),
         "doomed": lost,
-        "logged": without(pending, lost),
-        "cut": without(log.cut, log.logged),
+        "logged": subtract_spans(pending, lost),
+        "cut": subtract_spans(log.cut, log.logged),
         "snapshot": log.base,
     }
     return {status: value for status, value in ranges.items() if value}

@@ -8,7 +8,7 @@ from typing import Any
 from labctl.events.recording import Recording
 from labctl.events.settled import blocked_by, settled
 from labctl.i18n.text import LANGUAGES, Text, text
-from labctl.narration.timeline import beginning, fold, life_end
+from labctl.narration.timeline import fold, last_before_down, start_state
 from labctl.pictures.entries import Entries
 from labctl.pictures.log_rows import LogRows
 from labctl.pictures.page import page
@@ -37,7 +37,7 @@ def html(
 
 
 def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any]:
-    entries = Entries(beginning(run))
+    entries = Entries(start_state(run))
     timeline = [entries.add(record) for record in run.records]
     for entry in timeline[: scope.first - 1]:
         entry.pop("line", None)
@@ -56,7 +56,7 @@ def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any
 
 def opening_moment(run: Recording) -> int:
     """Return the last record, before the lab's end, after which all had settled."""
-    end = life_end(run)
+    end = last_before_down(run)
     calm = [
         number
         for number, (_, world) in enumerate(fold(run), start=1)

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.recording import Recording
-from labctl.narration.timeline import beginning, fold
+from labctl.narration.timeline import fold, start_state
 from labctl.pictures.messages import Arrow, arrows, folded
 
 ROW = 24  # pixels
@@ -96,7 +96,7 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
         arrow for arrow in folded(arrows(run)) if scope.first <= arrow.sent <= last
     ]
     messages = [a if a.got <= last else a._replace(got=0) for a in messages]
-    worlds = [beginning(run), *(world for _, world in fold(run))]
+    worlds = [start_state(run), *(world for _, world in fold(run))]
     span = Scope(scope.first, last)
     y_of = _rows(run, span, messages, worlds, real=real)
     sids = sorted((*run.voters, *run.observers))

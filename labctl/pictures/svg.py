@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.console.glyphs import GLYPHS, shape
-from labctl.i18n.text import Text, known_or, text
+from labctl.i18n.text import Text, text, text_or_literal
 from labctl.pictures.boxes import Box, Boxes, width_of
 from labctl.pictures.spacetime import LANE, ROW, Band, Drawn, Layout, Mark
 
@@ -179,7 +179,7 @@ def band_name(band: Band, lang: str) -> str:
     if band.kind == "fault":
         name, kind, where = (*band.label.split(" ", 2), "")[:3]
         params = {"fault": name, "where": where}
-        kind_ = known_or(f"page.fault.{kind}", kind)
+        kind_ = text_or_literal(f"page.fault.{kind}", kind)
         return text(Text("picture.fault", {**params, "kind": kind_}), lang)
     return text(Text(f"picture.{band.kind}", {"node": band.sid}), lang)
 

@@ -10,7 +10,13 @@ from typing import Any, NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid
-from labctl.events.log_comparison import count, inside, joined, up_to, without
+from labctl.events.log_comparison import (
+    count,
+    spans_contain,
+    subtract_spans,
+    union_spans,
+    up_to,
+)
 from labctl.pictures.requests import request_of
 from node import events
 from node.zxid import epoch_of
@@ -85,8 +91,10 @@ class Writes:
         """Count the transactions in a server's log after its last write."""
         log = state.peers[sid].log
         held = self.held_by(sid, state)
-        stored = joined(log.logged, up_to(state.agreed, log.base))
-        return count(without(stored, up_to(stored, held[-1].zxid if held else 0)))
+        stored = union_spans(log.logged, up_to(state.agreed, log.base))
+        return count(
+            subtract_spans(stored, up_to(stored, held[-1].zxid if held else 0))
+        )
 
     def _add(self, writes: Iterable[Write]) -> None:
         for write in writes:
@@ -113,7 +121,9 @@ class Writes:
         for write in list(self.by_zxid.values()):
             if write.safe or not state.agree(holders(write, state)):
                 continue
-            if epoch_of(write.zxid) >= state.epoch or inside(state.agreed, write.zxid):
+            if epoch_of(write.zxid) >= state.epoch or spans_contain(
+                state.agreed, write.zxid
+            ):
                 self.became_safe.append(write._replace(safe=True))
         self._add(self.became_safe)
 
@@ -157,8 +167,8 @@ def label_of(request: str) -> str:
 
 def _holds(sid: int, write: Write, state: ClusterState) -> bool:
     log = state.peers[sid].log
-    in_snapshot = write.zxid <= log.base and inside(state.agreed, write.zxid)
-    return in_snapshot or inside(log.logged, write.zxid)
+    in_snapshot = write.zxid <= log.base and spans_contain(state.agreed, write.zxid)
+    return in_snapshot or spans_contain(log.logged, write.zxid)
 
 
 def _proposed(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:

@@ -11,9 +11,9 @@ from labctl.console.console import Console
 from labctl.errors import BROKEN, DONE, USAGE, LabError
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.events.recording import Recording
-from labctl.i18n.text import CATALOG, Text, known_or
+from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.lifecycle.schedule import ScheduledLab, scheduled
-from labctl.narration.guarantees import sentence
+from labctl.narration.guarantees import guarantee_text
 from labctl.reports.replay import Part, lines_of
 from simulator.bugs.bug import Bug
 from simulator.bugs.plant import BUGS, planted
@@ -98,8 +98,8 @@ def _describe(bug: Bug) -> dict[str, object]:
     source_name = bug.source.replace(",", "").replace(" ", "-")
     return {
         "name": bug.name,
-        "sentence": known_or(bug.sentence, bug.sentence),
-        "source": known_or(f"bug.source.{source_name}", bug.source),
+        "sentence": text_or_literal(bug.sentence, bug.sentence),
+        "source": text_or_literal(f"bug.source.{source_name}", bug.source),
     }
 
 
@@ -141,7 +141,9 @@ def _conclude(
         if wanted.bug is None:
             console.print(Text("sim.broken", {"seed": last.seed, "why": last.broken}))
         else:
-            harm = sentence(verdicts[0]) if verdicts else _broken_rule(last.broken)
+            harm = (
+                guarantee_text(verdicts[0]) if verdicts else _broken_rule(last.broken)
+            )
             console.print(Text("sim.broken", {"seed": last.seed, "why": harm}))
             console.print(Text("sim.check", {"check": last.broken}))
         console.print(Text("sim.replay", {"command": wanted.command(last.seed)}))

@@ -21,9 +21,9 @@ from labctl.console.glyphs import shape
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import document as fault_document
-from labctl.faults.matrix import say_faults
+from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
-from labctl.narration.guarantees import dated_verdicts, sentence
+from labctl.narration.guarantees import dated_verdicts, guarantee_text
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -45,7 +45,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> None:
         return
     lab.console.print(verdict_phrase(views, lab.changed_rule()))
     for after_s, event in broken:
-        dated = {"after": f"{after_s:.0f}", "verdict": sentence(event)}
+        dated = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
         lab.console.print(Text("guarantee.earlier", dated))
     shown = [view for view in views if view.node.sid in sids]
     lab.console.show(_table(lab, shown, active))
@@ -59,7 +59,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> None:
         params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
         lab.console.print(Text("data.clients" if helper.pid else "sim.clients", params))
     if active:
-        say_faults(lab, active)
+        print_faults(lab, active)
 
 
 def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]:
@@ -67,7 +67,7 @@ def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]
         "kind": event.kind,
         "nodes": event.nodes,
         "path": event.path or None,
-        "text": lab.console.text(sentence(event)),
+        "text": lab.console.text(guarantee_text(event)),
     }
 
 

@@ -13,7 +13,14 @@ from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import Text, text
 from labctl.narration.failures import join_failures
 from labctl.narration.timeline import Timeline
-from labctl.narration.why import Cast, ChainStep, Reason, of_event, of_lab, of_node
+from labctl.narration.why import (
+    CastVote,
+    ChainStep,
+    Reason,
+    explain_event,
+    explain_lab,
+    explain_node,
+)
 from node.zxid import show
 
 _SELECTOR = re.compile(
@@ -35,12 +42,14 @@ def is_question(targets: Sequence[str]) -> bool:
 def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reason]:
     """Return the answers to what was asked: an event, some nodes, or the lab."""
     if event:
-        return [of_event(timeline, event)]
+        return [explain_event(timeline, event)]
     world = timeline.at(timeline.end)
     if targets:
-        answers = [of_node(timeline, sid) for sid in select(targets, people(world))]
+        answers = [
+            explain_node(timeline, sid) for sid in select(targets, people(world))
+        ]
     else:
-        answers = [of_lab(timeline)]
+        answers = [explain_lab(timeline)]
     records = timeline.recording.records
     return [
         answer._replace(failures=join_failures(world, records, answer.sid))
@@ -89,7 +98,7 @@ def _worth_showing(chain: Sequence[ChainStep], console: Console) -> list[ChainSt
     return [first, *(step for step in between if step.line.level == STORY), last]
 
 
-def _table(votes: Sequence[Cast], console: Console) -> Table:
+def _table(votes: Sequence[CastVote], console: Console) -> Table:
     table = console.table(
         "voter", "votes-for", "epoch", "zxid", "round", "heard", no_wrap=True
     )

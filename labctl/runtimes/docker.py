@@ -23,7 +23,7 @@ from requests import RequestException
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import environment as lab_environment
-from labctl.config.topology import Topology, as_text
+from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import impairment
@@ -232,7 +232,7 @@ class DockerRuntime(RemoteFiles):
                     self.driver,
                     check_duplicate=True,
                     attachable=self.driver != "bridge",  # a bridge always is
-                    labels={**self.labels, TOPOLOGY: as_text(self.topology)},
+                    labels={**self.labels, TOPOLOGY: to_json(self.topology)},
                 )
             )
 
@@ -260,7 +260,7 @@ class DockerRuntime(RemoteFiles):
             image,
             name=f"{self.prefix}-{sid}",
             hostname=f"n{sid}",
-            labels={**labels, BOOT: boot, TOPOLOGY: as_text(self.topology)},
+            labels={**labels, BOOT: boot, TOPOLOGY: to_json(self.topology)},
             environment={**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot},
             ports=[_CLIENT, _ADMIN],
             host_config=api.create_host_config(

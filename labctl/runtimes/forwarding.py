@@ -50,7 +50,7 @@ def ensure(folder: Path) -> None:
 def end(folder: Path) -> None:
     """Release the ports."""
     if pid := _pid(folder):
-        table.ask_to_end(pid)
+        table.terminate(pid)
         wait_until(lambda: not _pid(folder), _END_S, _POLL_S)
 
 

@@ -16,7 +16,7 @@ from typing import Any
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import environment as lab_environment
-from labctl.config.topology import Topology, as_text
+from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import cluster, forwarding, manifests, objects
@@ -71,7 +71,7 @@ class KubernetesRuntime(RemoteFiles):
             self.configure(sid)
         texts = {sid: self._zoo_cfg(sid) for sid in self.topology.sids}
         objects.remember(self.cluster)
-        described = {TOPOLOGY: as_text(self.topology)}
+        described = {TOPOLOGY: to_json(self.topology)}
         self._apply(manifests.config_map(self.topology, texts), described)
         for make in (manifests.peers, manifests.clients, manifests.network_policy):
             self._apply(make(self.topology))
@@ -175,7 +175,7 @@ class KubernetesRuntime(RemoteFiles):
 
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)
-        ours = config_files.ours(self.topology.lab, "stderr")
+        ours = config_files.lab_lines(self.topology.lab, "stderr")
         own = [line for line in ours if line.partition("=")[0] not in settings]
         return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(own) + "\n"
 

@@ -8,7 +8,7 @@ from labctl.config.topology import Topology
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail
 from labctl.runtimes.files import FileTail, last_lines, log_files
-from labctl.system.lock import held
+from labctl.system.lock import lock_holder
 from node.system.folder_lock import LOCK
 from node.system.sharing import EXCLUSIVE, retry_while_in_use
 
@@ -97,7 +97,7 @@ class LocalFiles:
         if not self.folder.exists():
             return []
         for lock in self.folder.glob(f"n*/data/version-2/{LOCK}"):
-            if who := held(lock):
+            if who := lock_holder(lock):
                 raise LabError.of("data.held", CONFLICT, folder=lock.parent, who=who)
         gone = self.folder.with_name(f".{self.folder.name}.gone")
         shutil.rmtree(gone, ignore_errors=True)  # of a `down` that was killed

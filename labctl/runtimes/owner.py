@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from pathlib import Path
 
 from labctl.runtimes.base import Resource
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 
 LAB = "quorumlab.lab"
 NODE = "quorumlab.node"
@@ -50,7 +50,7 @@ def stored_owner(folder: Path) -> str:
 def store_owner(folder: Path, marks: Mapping[str, str]) -> None:
     """Store the owner of these marks in the lab's folder."""
     owner, _ = split_mark(marks)
-    write_whole(folder / OWNER_FILE, owner.encode())
+    write_atomically(folder / OWNER_FILE, owner.encode())
 
 
 def _machine() -> str:

@@ -20,7 +20,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
 from labctl.runtimes.local import LocalFiles
 from labctl.shipped import our_environment, python
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.system.processes import table
 from labctl.system.processes.here import BOOT, nodes
 from labctl.system.processes.spawn import spawn
@@ -99,11 +99,11 @@ class ProcessRuntime(LocalFiles):
 
     def terminate(self, sid: int) -> None:
         """Ask the node's process to shut down cleanly."""
-        self._act(sid, table.ask_to_end)
+        self._act(sid, table.terminate)
 
     def kill(self, sid: int) -> None:
         """Kill the node's process."""
-        self._act(sid, table.end)
+        self._act(sid, table.kill)
 
     def pause(self, sid: int) -> None:
         """Pause the node's process."""
@@ -151,7 +151,7 @@ class ProcessRuntime(LocalFiles):
 
     def _record(self, sid: int, pid: int, boot: str) -> None:
         run = json.dumps({"pid": pid, "boot": boot})
-        write_whole(self._folder(sid) / "run.json", run.encode())
+        write_atomically(self._folder(sid) / "run.json", run.encode())
 
     def _pid_of(self, sid: int, boot: str) -> int:
         """Find a process by its nonce, if labctl was killed before saving the pid.

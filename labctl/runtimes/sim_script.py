@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.errors import ENVIRONMENT, LabError, newer_format
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
 
 SCRIPT = "sim/script.json"
@@ -96,7 +96,7 @@ def write_script(folder: Path, script: Script) -> None:
         entry["words"] = entry.pop("args")
     if not script.rules:
         del document["rules"]  # earlier releases can then read the script
-    write_whole(folder / SCRIPT, json.dumps(document).encode())
+    write_atomically(folder / SCRIPT, json.dumps(document).encode())
 
 
 def read_cached_status(folder: Path) -> CachedStatus:

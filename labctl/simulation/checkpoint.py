@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 import simulator
 from labctl.runtimes.sim_script import Script
-from labctl.system.atomic import secret, write_whole
+from labctl.system.atomic import load_or_create_secret, write_atomically
 from node import VERSION
 from simulator.lab.machine import VirtualMachine
 
@@ -88,7 +88,7 @@ def save(folder: Path, script: Script, world: VirtualMachine) -> None:
     if (pickled := dump_machine(world)) is not None:
         body = pickle.dumps((pickled, read_files(folder)))
         count = len(script.commands)
-        write_whole(_path(folder, count), _signature(folder, script, body) + body)
+        write_atomically(_path(folder, count), _signature(folder, script, body) + body)
         for old in [n for n in range(count) if _path(folder, n).exists()][: 1 - KEPT]:
             _path(folder, old).unlink()
 
@@ -114,7 +114,7 @@ def _path(folder: Path, commands: int) -> Path:
 
 def _signature(folder: Path, script: Script, body: bytes) -> bytes:
     path = folder / "sim/key"
-    key = secret(path)
+    key = load_or_create_secret(path)
     made = path.stat()
     if hasattr(os, "getuid") and made.st_uid != os.getuid():
         key = os.urandom(16).hex()  # its owner could sign anything

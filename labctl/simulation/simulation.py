@@ -38,7 +38,7 @@ from labctl.runtimes.sim_script import (
 )
 from labctl.simulation import checkpoint, student_rules
 from labctl.system import clock
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.system.lock import locked
 from labctl.usercode.rules import StudentRules
 from labctl.usercode.source import CodeError
@@ -272,7 +272,9 @@ class Simulation:
         assert self.world is not None
         write_script(self.folder, self.script)
         status = cached_status_of(self.world, self.folder)
-        write_whole(self.folder / CACHED_STATUS, json.dumps(status._asdict()).encode())
+        write_atomically(
+            self.folder / CACHED_STATUS, json.dumps(status._asdict()).encode()
+        )
         if not self.resident:
             checkpoint.save(self.folder, self.script, self.world)
 
@@ -287,7 +289,7 @@ class Simulation:
     def _write(self, files: Mapping[str, str]) -> None:
         for name in filter(_CONFIG.fullmatch, files):
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
-            write_whole(self.folder / name, files[name].encode())
+            write_atomically(self.folder / name, files[name].encode())
 
     def _streams(self) -> list[Path]:
         return [path for name in _STREAMS for path in sorted(self.folder.glob(name))]

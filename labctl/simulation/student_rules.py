@@ -10,7 +10,7 @@ from pathlib import Path
 
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.system.home import home
 from labctl.usercode.rules import StudentRules
 from labctl.usercode.source import CodeError, Source
@@ -20,7 +20,7 @@ def keep(source: Source) -> str:
     """Store a file, and return the reference for `Script.rules`."""
     digest = sha256(source.text.encode()).hexdigest()
     _path(digest).parent.mkdir(parents=True, exist_ok=True)
-    write_whole(_path(digest), source.text.encode())
+    write_atomically(_path(digest), source.text.encode())
     return f"{digest}/{source.filename}"
 
 

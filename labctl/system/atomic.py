@@ -6,14 +6,14 @@ from pathlib import Path
 from node.system.sharing import retry_while_in_use
 
 
-def write_whole(path: Path, data: bytes) -> None:
+def write_atomically(path: Path, data: bytes) -> None:
     """Write a file atomically."""
     draft = path.with_suffix(".new")
     draft.write_bytes(data)
     retry_while_in_use(lambda: draft.replace(path))
 
 
-def secret(path: Path) -> str:
+def load_or_create_secret(path: Path) -> str:
     """Return the secret stored in this file, creating it on first use.
 
     The file is written atomically: an empty secret would let everybody in.

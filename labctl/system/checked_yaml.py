@@ -13,7 +13,7 @@ from fastjsonschema import JsonSchemaValueException, JsonSchemaValuesException
 
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import CATALOG, Text
-from labctl.system.yaml_lines import Lines, Unreadable, read
+from labctl.system.yaml_lines import Lines, YamlError, read
 
 Field = tuple[str, ...]
 # Look-alikes of a space or a colon, before a key or right after it.
@@ -48,7 +48,7 @@ class CheckedYaml:
         try:
             text = path.read_text(encoding="utf-8")
             self.data, self.lines = read(text)
-        except Unreadable as error:
+        except YamlError as error:
             why = Text("ex.yaml", {"why": error.why})
             lookalike = self._lookalike(text, range(error.line - 2, error.line + 1))
             raise lookalike or self._error_at(error.line, "", why) from None

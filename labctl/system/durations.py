@@ -8,7 +8,7 @@ _UNITS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000}
 _LONGEST_MS = 24 * 3_600_000
 
 
-def span_ms(text: str | None, *, signed: bool = False) -> int:
+def parse_duration_ms(text: str | None, *, signed: bool = False) -> int:
     """Parse a duration into milliseconds; an empty one is 0."""
     if not text:
         return 0
@@ -17,10 +17,10 @@ def span_ms(text: str | None, *, signed: bool = False) -> int:
         ms = round(float(match[2]) * _UNITS[match[3]])
         if 1 <= ms <= _LONGEST_MS:
             return -ms if match[1] == "-" else ms
-    raise no_span(text, "+30s, -5m" if signed else "800ms, 8s, 2m")
+    raise duration_error(text, "+30s, -5m" if signed else "800ms, 8s, 2m")
 
 
-def no_span(text: str, example: str) -> LabError:
+def duration_error(text: str, example: str) -> LabError:
     """Return the error for an invalid duration."""
     return LabError.of(
         "span.unknown", USAGE, hint="span.hint", words=text, example=example
@@ -29,4 +29,8 @@ def no_span(text: str, example: str) -> LabError:
 
 def seconds(duration: str) -> float:
     """Parse a duration that may be zero into seconds."""
-    return 0.0 if re.fullmatch(r"0+(ms|s|m|h)", duration) else span_ms(duration) / 1000
+    return (
+        0.0
+        if re.fullmatch(r"0+(ms|s|m|h)", duration)
+        else parse_duration_ms(duration) / 1000
+    )

@@ -42,7 +42,7 @@ class EphemeralRange(NamedTuple):
         return {**params, "instead": instead}
 
 
-def ephemeral(kernel: Path = _KERNEL) -> EphemeralRange | None:
+def ephemeral_range(kernel: Path = _KERNEL) -> EphemeralRange | None:
     """Return this system's ephemeral port range; None if it is unknown."""
     if sys.platform in ("darwin", "win32") and kernel == _KERNEL:
         return EphemeralRange(49_152, 65_535)  # the default of both

@@ -39,7 +39,7 @@ def home() -> Path:
     return Path(state) / "quorumlab"
 
 
-def usual_runtime() -> str:
+def default_runtime() -> str:
     """Return where a new lab runs if `up` does not say; "": wherever it can."""
     return os.environ.get("LABCTL_RUNTIME", "")
 

@@ -12,7 +12,9 @@ from labctl.errors import CONFLICT, LabError
 from node.system.folder_lock import LockHeldError, take
 from node.system.sharing import EXCLUSIVE, retry_while_in_use
 
-IN_TIME = "heal in time"  # the timekeeper's verb; it holds the lock only briefly
+TIMEKEEPER_COMMAND = (
+    "heal in time"  # the timekeeper's verb; it holds the lock only briefly
+)
 _TIMEKEEPER_WAIT_S = 20.0
 
 
@@ -53,7 +55,7 @@ def locked(folder: Path, verb: str) -> Iterator[LabLock]:
         yield LabLock(path, file)
 
 
-def held(path: Path) -> str:
+def lock_holder(path: Path) -> str:
     """Return the file's content if it is locked, or else "".
 
     This works even if the owner is in another container or on another machine.
@@ -82,7 +84,7 @@ def _acquire(path: Path, lab: str) -> TextIO:
             file.close()
             held = _locked_error(path, lab)
             verb = held.message.params["verb"]  # "?": its owner has not written it yet
-            if verb in (IN_TIME, "?") and time.monotonic() < deadline:
+            if verb in (TIMEKEEPER_COMMAND, "?") and time.monotonic() < deadline:
                 time.sleep(0.05)
                 continue
             raise held from error

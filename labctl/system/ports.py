@@ -8,7 +8,7 @@ from node.system.ports import bind
 LOOPBACK = "127.0.0.1"
 
 
-def taken(port: int) -> bool:
+def is_port_in_use(port: int) -> bool:
     """Return whether this port is in use on the loopback interface."""
     try:
         if sys.platform != "linux":  # there we could bind beside a wildcard listener
@@ -22,7 +22,7 @@ def taken(port: int) -> bool:
     return False
 
 
-def holder(port: int) -> str:
+def describe_listener(port: int) -> str:
     """Return `pid 812 (java)` for the listener; "" if the OS hides it."""
     from labctl.system.processes.table import listener
 

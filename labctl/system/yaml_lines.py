@@ -10,7 +10,7 @@ BYTES_MAX = 256 * 1024
 _LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # the fast one
 
 
-class Unreadable(Exception):
+class YamlError(Exception):
     """A YAML error, with its line number."""
 
     def __init__(self, why: str, line: int) -> None:
@@ -25,7 +25,7 @@ def read(text: str) -> tuple[Any, Lines]:
     Aliases are refused: a few of them can expand to fill all memory.
     """
     if len(text) > BYTES_MAX:
-        raise Unreadable(f"more than {BYTES_MAX >> 10} KiB", 1)
+        raise YamlError(f"more than {BYTES_MAX >> 10} KiB", 1)
     try:
         loader = _LOADER(text)
         node = loader.get_single_node()
@@ -35,23 +35,23 @@ def read(text: str) -> tuple[Any, Lines]:
         return (None if node is None else loader.construct_document(node)), lines
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
-        raise Unreadable(str(error.problem), mark.line + 1 if mark else 1) from None
+        raise YamlError(str(error.problem), mark.line + 1 if mark else 1) from None
     except (yaml.YAMLError, ValueError, RecursionError) as error:
-        raise Unreadable(str(error).splitlines()[0], 1) from None
+        raise YamlError(str(error).splitlines()[0], 1) from None
 
 
 def _walk(node: yaml.Node, path: Path, lines: Lines, visited: set[int]) -> None:
     if id(node) in visited:
-        raise Unreadable("an alias", node.start_mark.line + 1)
+        raise YamlError("an alias", node.start_mark.line + 1)
     visited.add(id(node))
     lines.setdefault(path, node.start_mark.line + 1)
     if isinstance(node, yaml.MappingNode):
         seen = set()
         for key, value in node.value:
             if not isinstance(key, yaml.ScalarNode):  # as in an unfilled {{ template }}
-                raise Unreadable("a key that is not text", key.start_mark.line + 1)
+                raise YamlError("a key that is not text", key.start_mark.line + 1)
             if key.value in seen:
-                raise Unreadable(f"{key.value} is given twice", key.start_mark.line + 1)
+                raise YamlError(f"{key.value} is given twice", key.start_mark.line + 1)
             seen.add(key.value)
             lines[*path, str(key.value)] = key.start_mark.line + 1
             _walk(value, (*path, str(key.value)), lines, visited)

@@ -32,7 +32,7 @@ from labctl.lifecycle.up import end_all
 from labctl.lifecycle.wait import wait
 from labctl.runtimes.base import Runtime
 from labctl.runtimes.process import ProcessRuntime
-from labctl.system.ports import LOOPBACK, taken
+from labctl.system.ports import LOOPBACK, is_port_in_use
 from labctl.testing import reports
 from labctl.testing.launcher import launcher
 from node.config_keys import find_key, nearest_key
@@ -85,7 +85,7 @@ def _check_settings(spec: LabSpec) -> None:
 
 def _client_fault(lab: OpenLab, fields: dict[str, Any]) -> None:
     latency = fields.pop("latency")
-    delay = grammar.wait(latency) if latency else grammar.Wait(0, 0)
+    delay = grammar.parse_delay(latency) if latency else grammar.Delay(0, 0)
     selection = RequestFilter(*fields.pop("filter"))
     client_faults.set_client_fault(
         lab, ClientFaultSpec(filter=selection, delay=delay, **fields)
@@ -190,7 +190,7 @@ def _planned(spec: LabSpec, folder: Path) -> tuple[socket.socket, Topology]:
             continue
         asked = spec._replace(base_port=first + 1)
         topology = plan(asked, name, str(spec.runtime), folder)
-        if not any(map(taken, topology.ports)):
+        if not any(map(is_port_in_use, topology.ports)):
             return held, topology
         held.close()
     raise LabError.of(

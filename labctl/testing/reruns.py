@@ -6,7 +6,7 @@ from os.path import relpath
 import pytest
 from _pytest.runner import runtestprotocol  # as every plugin that reruns tests does
 
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.testing.lab import ZooKeeperLab, language
 
@@ -59,6 +59,6 @@ def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> No
 
 def _advice(item: pytest.Item, number: int, writes: int) -> str:
     test = f"{relpath(item.path)}::{item.nodeid.partition('::')[2]}"
-    command = typed(("pytest", test, f"--zk-lose-reply={number}"))
+    command = join_command(("pytest", test, f"--zk-lose-reply={number}"))
     params = {"number": number, "writes": writes, "command": command}
     return text(Text("testing.lost-reply", params), language())

@@ -13,7 +13,7 @@ from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import parse_qs
 
-from labctl.system.atomic import secret
+from labctl.system.atomic import load_or_create_secret
 from labctl.web.http import Answer, HttpRequest, plain
 
 _PORT_DIGITS = 5
@@ -75,7 +75,7 @@ class Guard:
 
 def token_of(folder: Path) -> str:
     """Return the token of the page of the lab in this folder."""
-    return secret(folder / FILE)
+    return load_or_create_secret(folder / FILE)
 
 
 def target_parts(target: str) -> tuple[str, dict[str, str]]:

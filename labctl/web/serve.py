@@ -136,7 +136,7 @@ async def _until_over(lab: OpenLab, feed: Feed, site: Site) -> None:
     """Poll what step mode holds back, as long as somebody watches."""
     while not feed.over:
         await asyncio.sleep(_WAITING_S)
-        if site.watchers and stepping.stepping(lab):
+        if site.watchers and stepping.is_step_mode(lab):
             feed.set_waiting(await asyncio.to_thread(held, lab))
         elif feed.waiting:
             feed.set_waiting({"stepping": False, "messages": []})
@@ -149,7 +149,7 @@ async def _until_over(lab: OpenLab, feed: Feed, site: Site) -> None:
 def held(lab: OpenLab) -> dict[str, object]:
     """Return the messages that step mode holds back."""
     try:
-        queues = stepping.look(lab)
+        queues = stepping.held_messages(lab)
     except LabError:  # a node has just ended
         return {"stepping": True, "messages": []}
     messages = [

@@ -4,7 +4,7 @@ import asyncio
 import json
 from collections.abc import AsyncIterator
 
-from labctl.i18n.quoting import in_lab
+from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text, text
 from labctl.pictures.page import page
 from labctl.web.commands import Commands, asked
@@ -69,7 +69,7 @@ class Site:
             "lang": self.lang,
             "boot": feed.boot,
             "controls": self.commands is not None,
-            "suffix": in_lab(feed.name),
+            "suffix": lab_option(feed.name),
         }
         return page("live", document, title)
 

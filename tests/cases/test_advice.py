@@ -6,13 +6,15 @@ from pathlib import Path
 import pytest
 
 from labctl import diagnosis
-from labctl.i18n.catalog import phrases
+from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import CATALOG
 
 WRITTEN = {
     key: sentences
     for path in (Path(diagnosis.__file__).parent / "i18n").glob("*.txt")
-    for key, sentences in phrases(path.read_text(encoding="utf-8"), path.name).items()
+    for key, sentences in parse_catalog(
+        path.read_text(encoding="utf-8"), path.name
+    ).items()
 }
 DESTROYS = (
     r"\b(?:delet|remov|eras|wip|discard|truncat|overwrit|reinstall)(?:e|ing)?\b"

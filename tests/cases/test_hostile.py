@@ -20,7 +20,7 @@ from labctl.diagnosis.logs.merge import spoken
 from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
 from labctl.errors import LabError
 from labctl.i18n.text import text
-from labctl.system.yaml_lines import Unreadable
+from labctl.system.yaml_lines import YamlError
 
 LOG = Path(__file__).parents[1] / "vectors/logs/java-3.8.0-1.log.gz"
 ESCAPES = ("\x1b]0;owned\x07", "\x1b[2J", "\x9b1A", "\x1bP1;2|x\x1b\\", "\u202e", "\r")
@@ -182,7 +182,7 @@ def bomb(levels: int) -> str:
 
 @pytest.mark.parametrize("levels", [6, 30])
 def test_a_yaml_bomb_is_refused(tmp_path: Path, levels: int) -> None:
-    with pytest.raises(Unreadable):
+    with pytest.raises(YamlError):
         documents(bomb(levels))
     path = tmp_path / "docker-compose.yml"
     path.write_text(bomb(levels))

@@ -120,7 +120,7 @@ def test_a_snapshot_spares_the_replay_unless_it_was_copied(folder, replayed) -> 
 def test_another_version_replays_and_says_what_differs(monkeypatch, capsys):
     typed(UP, "do 'create /a 1'", "start 1")
     monkeypatch.setattr("labctl.simulation.checkpoint.VERSION", "99")
-    monkeypatch.setattr("labctl.clients.do.note", lambda *_: None)
+    monkeypatch.setattr("labctl.clients.do.record_result", lambda *_: None)
     typed("tree")
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark

@@ -126,11 +126,11 @@ class Server:
 
     def kill(self) -> None:
         """End the process as a power cut would (SIGKILL), and wait for it."""
-        self._end(table.end)
+        self._end(table.kill)
 
     def stop(self) -> int:
         """Ask the process to end (SIGTERM) and return its exit code."""
-        return self._end(table.ask_to_end)
+        return self._end(table.terminate)
 
     def pause(self) -> None:
         """Stop the process where it stands (SIGSTOP): it looks dead, and is not.

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from labctl.shipped import our_environment
-from labctl.system.ports import taken
+from labctl.system.ports import is_port_in_use
 from labctl.system.processes import table
 from tests.forked import ROOT, labctl
 
@@ -116,7 +116,7 @@ class Cli:
         for run in self.home.glob("labs/*/*/run.json"):
             pid = json.loads(run.read_text())["pid"]
             if pid and str(self.home) in (table.find(pid) or ""):
-                table.end(pid)
+                table.kill(pid)
 
 
 def labs(home: Path) -> Iterator[Cli]:
@@ -145,7 +145,7 @@ def _is_calm(status: dict[str, Any]) -> bool:
 
 
 def _free(first: int) -> bool:
-    return not any(map(taken, range(first, first + 6)))
+    return not any(map(is_port_in_use, range(first, first + 6)))
 
 
 def article_files(folder: Path, base_port: int, *, tick_ms: int = 2000) -> str:

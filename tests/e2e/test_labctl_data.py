@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from labctl.clients.background import Helper, running
+from labctl.clients.background import BackgroundClient, running
 from labctl.errors import NO_MATCH
-from labctl.system.processes.here import alive
+from labctl.system.processes.here import is_alive
 from tests.e2e.labs import ROOT, Cli
 from tests.forked import labctl
 from tests.waiting import wait_for
@@ -21,7 +21,7 @@ def piped(cli: Cli, lines: str, *words: str) -> subprocess.CompletedProcess[str]
     return labctl(words, cli.environment, lines)
 
 
-def clients_of(cli: Cli) -> list[Helper]:
+def clients_of(cli: Cli) -> list[BackgroundClient]:
     return running(cli.home / "labs" / "default")
 
 
@@ -166,4 +166,4 @@ def test_a_write_without_an_answer_leaves_a_session_that_ends(shared: Cli) -> No
     helpers = [client.pid for client in clients_of(shared)]
     assert len(helpers) == 2
     shared.ok("down", "--yes")
-    assert not any(map(alive, helpers))
+    assert not any(map(is_alive, helpers))

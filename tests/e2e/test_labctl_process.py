@@ -11,7 +11,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from labctl.system.lock import locked
-from labctl.system.processes.here import alive
+from labctl.system.processes.here import is_alive
 from tests.e2e.labs import ROOT, Cli, article_files
 from tests.waiting import wait_for
 
@@ -270,7 +270,7 @@ def test_all_start_together_are_listed_and_taken_down_twice(cli: Cli) -> None:
     nodes = listed["labs"][0]["nodes"]
     assert [n["id"] for n in nodes if n["state"] == "LEADING"] in ([2], [3])
     assert "is gone: stopped n1, n2, n3" in cli.ok("down", "--yes", "--lab", "second")
-    assert not any(alive(node["pid"]) for node in nodes)
+    assert not any(is_alive(node["pid"]) for node in nodes)
     assert "nothing to remove" in cli.ok("down", "--yes", "--lab", "second")
     assert not list(cli.home.glob("labs/*"))
 

@@ -36,7 +36,7 @@ def pids(cli: Cli) -> list[int]:
 
 
 def alive(pids: list[int]) -> list[int]:
-    return [pid for pid in pids if here.alive(pid)]
+    return [pid for pid in pids if here.is_alive(pid)]
 
 
 def lose_the_folder(cli: Cli) -> None:

@@ -8,9 +8,9 @@ import re
 from collections import Counter
 
 from labctl.i18n.text import text
-from labctl.narration.timeline import Timeline, beginning
+from labctl.narration.timeline import Timeline, start_state
 from labctl.narration.votes import show_votes
-from labctl.narration.why import of_event, of_lab, of_node
+from labctl.narration.why import explain_event, explain_lab, explain_node
 from labctl.pictures.entries import Entries
 from labctl.reports.why import document
 from tests.reasons.claims import (
@@ -39,7 +39,7 @@ class Checker:
 
     def check(self, pauses):
         """Check every record; ask `why` and `votes` after the numbers in `pauses`."""
-        entries = Entries(beginning(self.run))
+        entries = Entries(start_state(self.run))
         for record in self.run.records:
             self.number += 1
             self.facts.take(record)
@@ -49,7 +49,7 @@ class Checker:
             self._narration(entry, record, context)
             self._page(entry, context)
             if context.kind == "ElectionDecided":
-                self._answer("why --event", of_event(self.timeline, self.number))
+                self._answer("why --event", explain_event(self.timeline, self.number))
             if self.number in pauses:
                 self._questions()
         return self.findings
@@ -91,8 +91,8 @@ class Checker:
         so_far = self.run._replace(records=self.run.records[: self.number])
         timeline = Timeline(so_far, self.timeline)
         for reason in (
-            of_lab(timeline),
-            *(of_node(timeline, s) for s in self.facts.nodes),
+            explain_lab(timeline),
+            *(explain_node(timeline, s) for s in self.facts.nodes),
         ):
             answer = self._answer("why", reason)
             for words in filter(None, (answer["state"], answer["repair"])):

@@ -159,7 +159,7 @@ def need_was_changed(c, voters, majority):
 
 
 @claim("changed rule: these servers need <#>, a majority of <#> is <#>")
-def servers_need(c, need, voters, majority):
+def effective_quorum_size(c, need, voters, majority):
     return need == c.facts.need and need_was_changed(c, voters, majority)
 
 

@@ -13,7 +13,7 @@ from labctl.errors import BROKEN
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import CATALOG, text
-from labctl.narration.guarantees import recorded_verdicts, sentence
+from labctl.narration.guarantees import guarantee_text, recorded_verdicts
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import whole
 from simulator.bugs.plant import BUGS
@@ -138,7 +138,7 @@ def test_every_kind_of_verdict_has_a_sentence():
     named = r'(?:Verdict\(|_report\(|kind = (?:"[\w-]+" if .* else )?)"([\w-]+)"'
     kinds = {*re.findall(named, "".join(sources)), "lost-update"}
     for kind in kinds:
-        assert text(sentence(GuaranteeBroken(kind, (1,))), "zh") != kind
+        assert text(guarantee_text(GuaranteeBroken(kind, (1,))), "zh") != kind
     assert {kind for kind, _ in HARMS.values()} <= kinds
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from labctl.config.topology import FORMAT, as_text, load
+from labctl.config.topology import FORMAT, load, to_json
 from node.shell.files import Files
 from node.storage.recovery import recover
 from node.tree.znodes import Tree
@@ -95,6 +95,6 @@ def test_another_format_has_a_higher_number(tmp_path: Path) -> None:
     then = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
     topology = load(folder)
     assert topology is not None
-    today = json.loads(as_text(topology))
+    today = json.loads(to_json(topology))
     same = (then.keys(), then["nodes"][0].keys())
     assert then["v"] < FORMAT or (today.keys(), today["nodes"][0].keys()) == same

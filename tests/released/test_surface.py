@@ -10,7 +10,7 @@ import pytest
 
 from labctl.config.selectors import SelectableNode, select
 from labctl.lifecycle.wait import _parse_condition
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 from node.events import SCHEMA_VERSION
 from tests.e2e.labs import Cli, labs
 from tests.released.documents import DOWN, LIVE, fields
@@ -55,7 +55,7 @@ def test_every_word_of_then_is_understood(entry: str) -> None:
         if verb == "node":
             assert select([word], nodes)
         elif word[0].isdigit():
-            assert span_ms(word) > 0
+            assert parse_duration_ms(word) > 0
         else:
             assert callable(_parse_condition(word, lab))
 

@@ -17,7 +17,7 @@ import pytest
 from labctl.classroom.grader.grading import TooSlow, cpu_limit
 from labctl.clients.background import running
 from labctl.system.lock import locked
-from labctl.system.processes.here import alive
+from labctl.system.processes.here import is_alive
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
 from tests.e2e.kazoos import connected
@@ -59,7 +59,7 @@ def test_down_removes_a_lab_that_is_loaded_and_watched(cli):
     cli.ok("do", "--async", "--later", "create /unawaited 1")
     pids = [helper.pid for helper in running(cli.home / "labs/default")]
     pids += [node["pid"] for node in cli.status()["nodes"]]
-    assert [alive(pid) for pid in pids] == [True] * 5
+    assert [is_alive(pid) for pid in pids] == [True] * 5
     with locked(cli.home / "labs/default", "a test"):
         assert "a test" in cli.run("down", "--yes").stderr
     with cli.popen("watch") as watcher:
@@ -69,7 +69,7 @@ def test_down_removes_a_lab_that_is_loaded_and_watched(cli):
         finally:
             watcher.kill()
     assert not list(cli.home.glob("labs/*"))
-    wait_for(lambda: not any(map(alive, pids)), "every process has ended")
+    wait_for(lambda: not any(map(is_alive, pids)), "every process has ended")
 
 
 def test_the_fixture_partitions_and_pauses(zookeeper_lab):

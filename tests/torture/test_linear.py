@@ -5,7 +5,7 @@ import random
 from collections.abc import Iterator
 from typing import Any
 
-from labctl.clients.history import Call, History, Seen
+from labctl.clients.history import Call, History, ZnodeStat
 from labctl.clients.linearizability import (
     Operation,
     Znode,
@@ -19,8 +19,8 @@ from node.wire.client import Err
 STEPS_MAX = 50_000  # tried for a thousand calls; a blind search needs millions
 
 
-def stat(version: int) -> Seen:
-    return Seen(1, 1, version, 0, 0, 0, 1)
+def stat(version: int) -> ZnodeStat:
+    return ZnodeStat(1, 1, version, 0, 0, 0, 1)
 
 
 def act(kind: str, called: float, returned: float, **more: object) -> Operation:

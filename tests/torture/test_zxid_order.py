@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from labctl.clients.history import Call, Event, History, Seen, load
+from labctl.clients.history import Call, Event, History, ZnodeStat, load
 from labctl.clients.zxid_order import Txn, check
 from node.wire.client import Err, EventType, Op
 
@@ -13,21 +13,21 @@ MADE = Call(
     zxid=11,
     data="a",
     value="/k",
-    stat=Seen(11, 11, 0, 0, 0, 0, 11),
+    stat=ZnodeStat(11, 11, 0, 0, 0, 0, 11),
 )
 CHANGED = Call(
     *(2, BOB, 1, "set", "/k", 2.0, 3.0),
     order=1,
     zxid=12,
     data="b",
-    stat=Seen(11, 12, 1, 0, 0, 0, 11),
+    stat=ZnodeStat(11, 12, 1, 0, 0, 0, 11),
 )
 LOOKED = Call(
     *(1, ALICE, 2, "get", "/k", 4.0, 5.0),
     order=2,
     zxid=12,
     value="b",
-    stat=Seen(11, 12, 1, 0, 0, 0, 11),
+    stat=ZnodeStat(11, 12, 1, 0, 0, 0, 11),
 )
 LOG = [Txn(11, ALICE, 1, Op.CREATE2), Txn(12, BOB, 1, Op.SET_DATA)]
 
@@ -128,7 +128,7 @@ def test_an_unanswered_write_may_have_happened_or_not() -> None:
 
 
 def test_an_ephemeral_goes_with_its_session() -> None:
-    mine = MADE._replace(flags=1, stat=Seen(11, 11, 0, 0, ALICE, 0, 11))
+    mine = MADE._replace(flags=1, stat=ZnodeStat(11, 11, 0, 0, ALICE, 0, 11))
     gone = Call(3, 0xC, 2, "get", "/k", 4.0, 5.0, order=2, err=Err.NO_NODE, zxid=12)
     seen = LOOKED._replace(session=0xC, order=1, zxid=11, value="a", stat=mine.stat)
     log = [LOG[0], Txn(12, ALICE, 0, Op.CLOSE_SESSION)]

@@ -13,7 +13,7 @@ from collections.abc import Callable, Sequence
 from random import Random
 from typing import TypeVar
 
-from labctl.clients.client import Client, Lost
+from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.history import Call, History
 from tests.e2e.ensemble import LOOPBACK, Ensemble
 from tests.waiting import wait_for
@@ -192,7 +192,7 @@ class _Worker:
         while True:
             try:
                 await self._one()
-            except Lost:
+            except ConnectionLost:
                 continue
             await asyncio.sleep(PAUSE_S)
 
@@ -251,7 +251,7 @@ class _Worker:
 async def _insist(client: Client) -> None:
     """Ask for one write after the other without waiting for any answer."""
     path, count = f"/p{client.number}", 0
-    with contextlib.suppress(Lost):
+    with contextlib.suppress(ConnectionLost):
         await client.call("create", path)
     while True:
         count += 1

@@ -53,14 +53,14 @@ from labctl.config.topology import SIM
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
 from labctl.events.lab_events import LabOpened
-from labctl.events.order import causal
+from labctl.events.order import causal_order
 from labctl.events.recorder import FILE, Recorder
 from labctl.events.recording import Recording
 from labctl.runtimes.sim_script import read_cached_status, simulated
 from labctl.system import clock
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
-from labctl.system.home import home, lab_folder, usual_runtime
+from labctl.system.home import default_runtime, home, lab_folder
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
@@ -392,7 +392,7 @@ def resume(attempt: Attempt, *, restored: bool) -> None:
     path = attempt.folder / "attempt.json"
     head = json.loads(path.read_bytes())
     head["earlier_runs"] = [run_id(run) for run in kept()]
-    write_whole(path, json.dumps(head).encode())
+    write_atomically(path, json.dumps(head).encode())
 
 
 def has_lab(attempt: Attempt, console: Console) -> bool:
@@ -442,7 +442,9 @@ def _lab_records(attempt: Attempt, console: Console) -> list[Record]:
 
 def merged(lab: Sequence[Record], journal: Sequence[Record]) -> list[Record]:
     """Merge lab and journal records by time, keeping the journal's order."""
-    return list(heapq.merge(journal, causal(lab), key=lambda record: record.at_ms))
+    return list(
+        heapq.merge(journal, causal_order(lab), key=lambda record: record.at_ms)
+    )
 
 
 def marks(attempt: Attempt, console: Console) -> tuple[Marks, list[Record]]:
@@ -469,7 +471,7 @@ class AttemptClock(Clock):
         elif folder.exists():
             moments.append(super().now_ms())
         else:
-            moments.append(EPOCH_MS if usual_runtime() == SIM else super().now_ms())
+            moments.append(EPOCH_MS if default_runtime() == SIM else super().now_ms())
             moments += [run.records[-1].at_ms + 1 for run in _saved_runs(attempt)]
         self.at_ms = max(moments)
         self.notes = len(attempt.journal)

@@ -37,7 +37,7 @@ from labctl.events.lab_events import (
     QuorumRuleChanged,
     VerbGiven,
 )
-from labctl.i18n.quoting import retyped
+from labctl.i18n.quoting import requote
 from labctl.i18n.text import Text
 from labctl.narration.narrator.narrate import narrate
 from node.events import Record
@@ -165,7 +165,7 @@ def _show_parts(parts: Sequence[Part], console: Console) -> None:
     states = replay_states(record for part in parts for record in part.records)
     console.origin_ms = EPOCH_MS
     for part in parts:
-        console.print(Text("ex.look.command", {"command": retyped(part.command)}))
+        console.print(Text("ex.look.command", {"command": requote(part.command)}))
         for cluster, record, _ in islice(states, len(part.records)):
             event = record.event
             if isinstance(event, ClientDid):

@@ -27,8 +27,8 @@ from labctl.classroom.scoring.marking import Marks, replay_states
 from labctl.classroom.scoring.moments import Moment
 from labctl.console.console import Console
 from labctl.events.cluster_state import ClusterState
-from labctl.i18n.quoting import in_lab, typed
-from labctl.i18n.text import CATALOG, Text, known_or
+from labctl.i18n.quoting import join_command, lab_option
+from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.narration.narrator.narrate import narrate
 from node.events import Record
 
@@ -150,11 +150,11 @@ def as_typed(exercise: Exercise, command: Command, lab: str) -> str:
     `up` defaults to containers when Docker is there, so an exercise may opt out.
     """
     if command[0] != "labctl":
-        return typed(command)
+        return join_command(command)
     usual = os.environ.get("LABCTL_RUNTIME") or "docker"
     if command[1] == "up" and not {usual, "docker"} & set(exercise.runtimes):
         command = [*command, "--runtime", "process"]
-    return typed(command) + in_lab(lab)
+    return join_command(command) + lab_option(lab)
 
 
 def show_marks(
@@ -274,4 +274,4 @@ def _describe_cause(why: str) -> Text:
     if mode in _SYNC_MODES:
         return Text(f"logwhy.{mode}.bare")
     own = f"ex.because.{why}"
-    return Text(own) if own in CATALOG else known_or(f"logwhy.{why}", why)
+    return Text(own) if own in CATALOG else text_or_literal(f"logwhy.{why}", why)

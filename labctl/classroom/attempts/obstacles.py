@@ -10,9 +10,9 @@ from labctl.classroom.journal import StepBegan, StepDone, events_of
 from labctl.classroom.scoring.marking import Window
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.events.lab_events import FaultSet, LabOpened, NodeEnded, VerbGiven
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 from node.events import (
     LeaderEstablished,
     LeaderLost,
@@ -97,7 +97,7 @@ def _timed_out(records: Sequence[Record]) -> bool:
                 held = True
             case VerbGiven(verb="do", words=words) if "--async" in words:
                 duration_option = "--hold" if "--hold" in words else "--session-timeout"
-                client_exit_ms = record.at_ms + span_ms(
+                client_exit_ms = record.at_ms + parse_duration_ms(
                     words[words.index(duration_option) + 1]
                 )
                 expired = False  # only the latest client matters
@@ -166,5 +166,5 @@ def _deviation(step_progress: Progress) -> Obstacle:
             cause = Text("blocked.values", {"used": str(act), "own": str(expected)})
             return Obstacle(cause, step_progress.left if changes in ([], [act]) else ())
     if changes:
-        return Obstacle(Text("blocked.skipped", {"command": typed(command)}))
+        return Obstacle(Text("blocked.skipped", {"command": join_command(command)}))
     return Obstacle(Text("blocked.remaining"), step_progress.left)

@@ -14,7 +14,7 @@ from labctl.classroom.attempts.commands import Given, commands_of_last_lab
 from labctl.classroom.journal import CommandGiven, is_paused
 from labctl.console.console import Console
 from labctl.errors import LabError
-from labctl.i18n.quoting import in_lab, typed
+from labctl.i18n.quoting import join_command, lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import simulated
 from labctl.system.home import lab_folder
@@ -57,7 +57,7 @@ def take_lab(
         script = []  # the student wants a new lab
     elif command_name != "up" and not script:
         script = None  # the student continues in the existing lab
-    params = {"name": owner.lab, "id": owner.exercise.id, "lab": in_lab(owner.lab)}
+    params = {"name": owner.lab, "id": owner.exercise.id, "lab": lab_option(owner.lab)}
     must_ask = script is not None and has_real_servers and not sure
     if must_ask and not console.asks(Text("ex.restore.sure", params)):
         console.remark(Text("ex.restore.skipped", params))
@@ -75,7 +75,7 @@ def _rebuild(
     if owner.lab_is_up:
         perform(("down", "--yes"), "")
     for command in script:
-        line = typed(("labctl", *command.words))
+        line = join_command(("labctl", *command.words))
         console.print(Text("ex.retry.runs", {"command": line}))
         perform(command.confirmed, command.stdin)
 

@@ -12,7 +12,7 @@ from labctl.cluster.lab import open_lab
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import LabOpened
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from node.events import NodeStarted, Record
 
@@ -39,7 +39,7 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
     attempt.keep(active, records)
     attempt.note(active, StepRetried(step.id, ready=False, seal=""))
     for command in commands:
-        console.print(Text("ex.retry.runs", {"command": typed(command)}))
+        console.print(Text("ex.retry.runs", {"command": join_command(command)}))
         perform([*command[1:], "--lab", active.lab])
     attempt.note(active, StepRetried(step.id, ready=True, seal=""))
     show_step(active, step, marks.variables, console)

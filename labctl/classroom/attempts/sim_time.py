@@ -18,7 +18,7 @@ from labctl.classroom.journal import (
 )
 from labctl.errors import CONFLICT, LabError
 from labctl.events.recorder import FILE
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from node.events import encode
 
 _IRREVERSIBLE_EVENTS = PredictionLocked | StepBegan | StepDone | AttemptResumed
@@ -52,7 +52,7 @@ def go_back(lab: str, at_ms: float, count: int) -> None:
         if record.at_ms > at_ms:
             moment = max(at_ms - QUIET_MS, notes[index - 1].at_ms + NOTE_MS)
             notes[index] = record._replace(at_ms=moment)
-    write_whole(
+    write_atomically(
         active.folder / FILE,
         "".join(f"{encode(record)}\n" for record in notes).encode(),
     )

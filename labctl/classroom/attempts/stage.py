@@ -16,7 +16,7 @@ from labctl.classroom.journal import events_of
 from labctl.cluster import runs
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.cluster.status import verdict
-from labctl.config.topology import MANY, free_base_port, load
+from labctl.config.topology import MAX_NODES_UNCONFIRMED, free_base_port, load
 from labctl.console.console import Console
 from labctl.errors import (
     ASKED_FALSE,
@@ -150,7 +150,7 @@ class RealStage(Stage):
                 return super()._run(words, stdin)
             words += ["--runtime", "process"]
             if "--config" not in words:
-                words += ["--base-port", str(free_base_port(MANY))]
+                words += ["--base-port", str(free_base_port(MAX_NODES_UNCONFIRMED))]
         variables = {"LABCTL_HOME": str(self.box.home), "LABCTL_LAB": ""}
         done = subprocess.run(  # noqa: S603  (our own interpreter and commands)
             python("-m", "labctl", *words),

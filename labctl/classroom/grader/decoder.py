@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from labctl.clients.grammar import Command, understand
+from labctl.clients.grammar import Command, parse_command
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import (
     ClientDid,
@@ -64,7 +64,7 @@ class Decoder:
             nodes = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
             act = blank._replace(words=words, nodes=tuple(n for n in nodes if n))
             if words[0] == "do" and "--async" not in words:
-                self.announced.append((understand(words[-1]), words))
+                self.announced.append((parse_command(words[-1]), words))
             else:
                 yield act
 

@@ -28,7 +28,7 @@ from labctl.execution.declaration import COMMANDS
 from labctl.execution.params import Param
 from labctl.i18n.text import Text
 from labctl.simulation.simulation import TYPING_S
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 from node.events import NodeStarted, Record
 
 COMMANDS_MAX = 200
@@ -195,7 +195,11 @@ def _scaled(words: Sequence[str], scale: float) -> list[str]:
     """Return the words with the durations of a `do` scaled to this pace."""
 
     def scale_duration(param: Param, value: str) -> str:
-        return f"{span_ms(value) * scale:.0f}ms" if param.spec.is_duration else value
+        return (
+            f"{parse_duration_ms(value) * scale:.0f}ms"
+            if param.spec.is_duration
+            else value
+        )
 
     return parse_allowed(words).rewritten(scale_duration)
 

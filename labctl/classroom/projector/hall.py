@@ -16,7 +16,7 @@ from urllib.parse import parse_qsl
 import segno
 
 from labctl.classroom.projector.slides import OTHER, Part, deck, page, words
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.web.http import Answer, HttpRequest, plain
 
 PHONES_MAX = 2000
@@ -109,5 +109,5 @@ class Hall:
             return words("slides.phone.full")
         votes[phone] = form["answer"]
         self.file.parent.mkdir(parents=True, exist_ok=True)
-        write_whole(self.file, json.dumps(self.votes).encode())
+        write_atomically(self.file, json.dumps(self.votes).encode())
         return ""

@@ -45,9 +45,9 @@ from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import Unresolved
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
-from labctl.i18n.quoting import retyped
+from labctl.i18n.quoting import requote
 from labctl.i18n.text import Text
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 
 SAY = "say"
 ASK = "ask"
@@ -167,7 +167,7 @@ def _show_question(
 
 
 def _show_commands(talk: Talk, step: Step, console: Console) -> None:
-    lines = [retyped(fill(command, talk.variables)) for command in step.solution]
+    lines = [requote(fill(command, talk.variables)) for command in step.solution]
     print_commands(console, "ex.do.now", lines)
     if not talk.stories.get(step.id):
         console.print(Text("present.no-story"))
@@ -293,7 +293,7 @@ def _position_file(exercise: Exercise) -> Path:
 def _save_position(exercise: Exercise, position: Position) -> None:
     path = _position_file(exercise)
     path.parent.mkdir(parents=True, exist_ok=True)
-    write_whole(path, json.dumps(position._asdict()).encode())
+    write_atomically(path, json.dumps(position._asdict()).encode())
 
 
 def _load_position(exercise: Exercise, variant: str) -> Position:

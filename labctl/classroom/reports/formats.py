@@ -11,7 +11,7 @@ from xml.etree import ElementTree as ET
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
 from labctl.classroom.scoring.mark import Mark
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 
 _NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
@@ -148,7 +148,7 @@ def as_github(graded: Sequence[Graded], lang: str) -> str:
         {
             "name": line.id,
             "setup": "",
-            "run": typed(("labctl", "grade", result.file, "--only", line.id)),
+            "run": join_command(("labctl", "grade", result.file, "--only", line.id)),
             "input": "",
             "output": "",
             "comparison": "included",

@@ -12,7 +12,7 @@ from labctl.classroom.journal import is_note
 from labctl.classroom.scoring.mark import Mark
 from labctl.events.lab_events import LabOpened
 from labctl.events.recording import Recording
-from labctl.i18n.quoting import typed
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.pictures.plain import columns
 from labctl.pictures.spacetime import EVENTS_MAX, Scope, around, layout
@@ -32,7 +32,7 @@ class Moment(NamedTuple):
     @property
     def command(self) -> str:
         """The command that draws this moment."""
-        return typed(("labctl", "export", self.file, "--at", self.name))
+        return join_command(("labctl", "export", self.file, "--at", self.name))
 
     def title(self, lang: str) -> str:
         """Return the picture's title."""

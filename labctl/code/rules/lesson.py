@@ -5,7 +5,7 @@ from labctl.code.rules.blame import blame
 from labctl.code.rules.trial import SEED, WITHOUT_LAB, Played, Trial
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.i18n.text import Text
-from labctl.narration.guarantees import sentence
+from labctl.narration.guarantees import guarantee_text
 from labctl.usercode.rules import Question, StudentRules
 from node.zxid import show
 
@@ -15,7 +15,7 @@ def summary(trial: Trial) -> Text:
     assert trial.harm is not None
     if trial.harm.kind in WITHOUT_LAB:
         return Text(f"rules.{trial.harm.kind}")
-    return sentence(GuaranteeBroken(*trial.harm))
+    return guarantee_text(GuaranteeBroken(*trial.harm))
 
 
 def lesson(student: StudentRules, trial: Trial) -> Failure:

@@ -26,7 +26,7 @@ from labctl.diagnosis.doctor.located import (
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Config, Server
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
-from labctl.system.yaml_lines import Unreadable
+from labctl.system.yaml_lines import YamlError
 
 _FILES_MAX = 500  # of one folder
 _SERVERS_MAX = 500
@@ -149,7 +149,7 @@ class Inputs:
         named = path in self.named
         try:
             every = documents(file.text, file.path)
-        except Unreadable as error:
+        except YamlError as error:
             if not named or re.search(r"\{\{-? *(?:\.Values|if |include )", file.text):
                 self.findings.append(unread(file.path))
             else:
@@ -174,7 +174,7 @@ class Inputs:
             self.servers += servers
 
 
-def _yaml_error(file: Located, error: Unreadable) -> Finding:
+def _yaml_error(file: Located, error: YamlError) -> Finding:
     """Report invalid YAML; a look-alike character may be up to two lines earlier."""
     for number, line in enumerate(file.text.split("\n")[: error.line], 1):
         if number >= error.line - 2 and (sign := lookalike(line.partition("#")[0])):

@@ -13,7 +13,7 @@ import yaml
 from labctl.diagnosis.archives.held import Place
 from labctl.diagnosis.logs.sources import encoding_of
 from labctl.errors import NO_MATCH, LabError
-from labctl.system.yaml_lines import Unreadable
+from labctl.system.yaml_lines import YamlError
 
 SIZE_MAX = 4 << 20  # bytes: no configuration is larger
 _VISITS_MAX = 20_000
@@ -110,9 +110,9 @@ def documents(text: str, path: str = "-") -> list[Located]:
         nodes = list(yaml.compose_all(text, Loader=yaml.SafeLoader))
     except yaml.MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
-        raise Unreadable(error.problem or "?", mark.line + 1 if mark else 1) from None
+        raise YamlError(error.problem or "?", mark.line + 1 if mark else 1) from None
     except (yaml.YAMLError, RecursionError, ValueError) as error:
-        raise Unreadable(type(error).__name__, 1) from None
+        raise YamlError(type(error).__name__, 1) from None
     visits = iter(range(_VISITS_MAX))
     return [_located(node, path, visits, 0) for node in nodes]
 
@@ -120,7 +120,7 @@ def documents(text: str, path: str = "-") -> list[Located]:
 def _located(node: yaml.Node, path: str, visits: Iterator[int], depth: int) -> Located:
     here = Located("", path, node.start_mark.line + 1)
     if next(visits, None) is None or depth > _DEPTH_MAX:
-        raise Unreadable("its aliases unfold to too much", here.line)
+        raise YamlError("its aliases unfold to too much", here.line)
     if isinstance(node, yaml.SequenceNode):
         items = [_located(one, path, visits, depth + 1) for one in node.value]
         return here.holding(items)

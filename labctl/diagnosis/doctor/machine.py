@@ -19,9 +19,9 @@ from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN
-from labctl.system.ephemeral_ports import ephemeral
+from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder, lab_names
-from labctl.system.ports import holder, taken
+from labctl.system.ports import describe_listener, is_port_in_use
 from node.system.durable import sync_data
 from node.system.resources import file_limits
 
@@ -67,7 +67,7 @@ def _ports() -> Iterator[Finding]:
         port: kind
         for kind, first in _PORTS.items()
         for port in range(first, first + 3)
-        if taken(port)
+        if is_port_in_use(port)
     }
     if not busy:
         yield Finding(FINE, "ports-free")
@@ -76,7 +76,7 @@ def _ports() -> Iterator[Finding]:
             facts = {"ports": ", ".join(map(str, sorted(own))), "lab": lab.lab}
             yield Finding(FINE, "ports-own", "", facts)
     for port, kind in busy.items():
-        taken_by = {"port": port, "kind": kind, "who": holder(port) or "?"}
+        taken_by = {"port": port, "kind": kind, "who": describe_listener(port) or "?"}
         yield Finding(CONSIDER, "port-taken", "", taken_by)
 
 
@@ -98,7 +98,7 @@ def _in_use(lab: Topology) -> list[int]:
 
 def _ephemeral() -> Iterator[Finding]:
     """Check the ports of the labs that exist, and of the next one."""
-    kernel = ephemeral()
+    kernel = ephemeral_range()
     if kernel is None:
         return
     ports = {port + more for port in _PORTS.values() for more in range(3)}

@@ -3,8 +3,8 @@
 from labctl.events.ballots import NO_VOTE, reason_for
 from labctl.events.cluster_state import ClusterState
 from labctl.events.states import LEADING, OBSERVING
-from labctl.i18n.text import Text, known_or
-from labctl.narration.counting import counted, vote_count
+from labctl.i18n.text import Text, text_or_literal
+from labctl.narration.counting import count_text, vote_count
 from labctl.narration.deviations import deviation, with_deviation
 from labctl.narration.failures import failure_reason
 from labctl.narration.narrator.narration import (
@@ -26,7 +26,7 @@ def _started(
     """A server looks for a leader."""
     if event.leader == NO_VOTE or not cluster.peers[me].voter:
         return story("ElectionStarted", "ElectionStarted.observer")
-    quorum = {"need": cluster.servers_need, "voters": len(cluster.voters)}
+    quorum = {"need": cluster.effective_quorum_size, "voters": len(cluster.voters)}
     if cluster.changed_rule:
         why = "ElectionStarted.changed-rule"
         return story("ElectionStarted", why, majority=cluster.need, **quorum)
@@ -81,7 +81,7 @@ def _agreed(cluster: ClusterState, me: int, event: events.QuorumAgreed) -> Narra
     if found := deviation(cluster, me, event):
         why_not = with_deviation(cluster, vote_count(event), found)
         return detail("QuorumAgreed.settles", why_not)
-    why = counted(cluster, "QuorumAgreed.why", event.votes)
+    why = count_text(cluster, "QuorumAgreed.why", event.votes)
     return detail("QuorumAgreed", why, have=len(event.votes))
 
 
@@ -96,9 +96,9 @@ def _decided(
     if found := deviation(cluster, me, event):
         return turning(what, with_deviation(cluster, vote_count(event), found))
     if event.state == LEADING and event.how != "join":
-        why = counted(cluster, "ElectionDecided.majority", event.votes)
+        why = count_text(cluster, "ElectionDecided.majority", event.votes)
     elif event.state == LEADING or event.how != "join":
-        why = counted(cluster, vote_count(event), event.votes)
+        why = count_text(cluster, vote_count(event), event.votes)
     elif me > event.leader and not observes:
         why = "ElectionDecided.no-coup"
     else:
@@ -108,7 +108,7 @@ def _decided(
 
 def _peer_lost(_cluster: ClusterState, _me: int, event: events.PeerLost) -> Narration:
     """Two servers can no longer exchange votes."""
-    return detail("PeerLost", why=known_or(f"PeerLost.{event.why}", event.why))
+    return detail("PeerLost", why=text_or_literal(f"PeerLost.{event.why}", event.why))
 
 
 def _unreachable(

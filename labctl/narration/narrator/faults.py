@@ -1,7 +1,7 @@
 """Narrates faults: of a link, a disk, a clock, the power, and step mode."""
 
 from labctl.events.cluster_state import ClusterState
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator.narration import Narration, Narrators, detail, story
 from node import fault_events
 
@@ -27,7 +27,9 @@ def _node_set(
     _cluster: ClusterState, _me: int, event: fault_events.NodeFaultSet
 ) -> Narration:
     """The disk or the wall clock is faulty from now on."""
-    why = known_or(f"NodeFaultSet.{event.action}.why", event.fault, event._asdict())
+    why = text_or_literal(
+        f"NodeFaultSet.{event.action}.why", event.fault, event._asdict()
+    )
     return story("NodeFaultSet.{action}", why, s=f"{event.ms / 1000:+g}")
 
 
@@ -35,7 +37,7 @@ def _node_cleared(
     _cluster: ClusterState, _me: int, event: fault_events.NodeFaultCleared
 ) -> Narration:
     """The disk or the wall clock works again."""
-    name = known_or(f"NodeFaultCleared.name.{event.action}", event.action)
+    name = text_or_literal(f"NodeFaultCleared.name.{event.action}", event.action)
     return story("NodeFaultCleared", "NodeFaultCleared.{why}", what=name)
 
 

@@ -2,9 +2,9 @@
 
 from labctl.events import lab_events
 from labctl.events.cluster_state import ClusterState
-from labctl.i18n.quoting import typed
-from labctl.i18n.text import known_or
-from labctl.narration.guarantees import sentence
+from labctl.i18n.quoting import join_command
+from labctl.i18n.text import text_or_literal
+from labctl.narration.guarantees import guarantee_text
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -20,7 +20,7 @@ def _opened(_cluster: ClusterState, _me: int, event: lab_events.LabOpened) -> Na
         "LabOpened.observers" if event.observers else "LabOpened",
         voters=len(event.voters),
         observers=len(event.observers),
-        runtime=known_or(f"runtime.{event.runtime}", event.runtime),
+        runtime=text_or_literal(f"runtime.{event.runtime}", event.runtime),
     )
 
 
@@ -30,7 +30,9 @@ def _command(
     """The user ran a command."""
     whole = event.verb == "do"  # its last word is a client's line
     arguments = event.words if whole else " ".join(event.words).split()
-    return story("VerbGiven", words=typed(("labctl", *event.verb.split(), *arguments)))
+    return story(
+        "VerbGiven", words=join_command(("labctl", *event.verb.split(), *arguments))
+    )
 
 
 def _fault_set(
@@ -63,7 +65,7 @@ def _guarantee_broken(
     _cluster: ClusterState, _me: int, event: lab_events.GuaranteeBroken
 ) -> Narration:
     """A planted bug broke a guarantee."""
-    return turning("GuaranteeBroken", sentence(event))
+    return turning("GuaranteeBroken", guarantee_text(event))
 
 
 NARRATORS: Narrators = {

@@ -1,7 +1,7 @@
 """Narrates a server process: its start and exit, its ports and its disk."""
 
 from labctl.events.cluster_state import ClusterState
-from labctl.i18n.text import known_or
+from labctl.i18n.text import text_or_literal
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -28,8 +28,8 @@ def _state_changed(
     _cluster: ClusterState, _me: int, event: events.StateChanged
 ) -> Narration:
     """A server changed its state, such as from LOOKING to FOLLOWING."""
-    old = known_or(f"shape.{event.old}", event.old)
-    new = known_or(f"shape.{event.new}", event.new)
+    old = text_or_literal(f"shape.{event.old}", event.old)
+    new = text_or_literal(f"shape.{event.new}", event.new)
     what = "StateChanged" if event.old else new
     return detail(what, "StateChanged.{why}", old=old, new=new)
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from labctl.console.line import Line
 from labctl.events.cluster_state import ClusterState, with_epoch
-from labctl.i18n.text import Text, known_or
+from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
     client_faults,
     clients,
@@ -70,7 +70,7 @@ def _fields(event: Any) -> dict[str, Any]:
     for name in _HEX_FIELDS.intersection(fields):
         fields[name] = show(fields[name])
     if purpose := fields.get("port_of"):
-        fields["port_of"] = known_or(f"port-of.{purpose}", purpose)
+        fields["port_of"] = text_or_literal(f"port-of.{purpose}", purpose)
     return fields
 
 
@@ -80,7 +80,7 @@ def _to_text(wording: Wording, params: dict[str, Any]) -> Text:
         return wording
     if "{" in wording:
         field = wording.partition("{")[2].partition("}")[0]
-        return known_or(wording.format_map(params), params[field], params)
+        return text_or_literal(wording.format_map(params), params[field], params)
     return Text(wording, params)
 
 

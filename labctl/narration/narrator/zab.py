@@ -2,8 +2,8 @@
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.states import FOLLOWING
-from labctl.i18n.text import Text, known_or
-from labctl.narration.counting import counted
+from labctl.i18n.text import Text, text_or_literal
+from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
 from labctl.narration.failures import failure_reason
 from labctl.narration.narrator.narration import (
@@ -26,7 +26,11 @@ def _phase_changed(
 ) -> Narration:
     """A server enters discovery, synchronization or broadcast."""
     key = f"PhaseChanged.{event.phase}"
-    return detail("PhaseChanged", known_or(f"{key}.why", ""), phase=known_or(key, ""))
+    return detail(
+        "PhaseChanged",
+        text_or_literal(f"{key}.why", ""),
+        phase=text_or_literal(key, ""),
+    )
 
 
 def _oracle_heard(
@@ -58,7 +62,7 @@ def _epoch_proposed(
     if found := deviation(cluster, me, event):
         count = _count(event.heard, len(cluster.voters), event.need)
         return story("EpochProposed", with_deviation(cluster, count, found))
-    why = counted(cluster, "EpochProposed.why", event.heard)
+    why = count_text(cluster, "EpochProposed.why", event.heard)
     return story(
         "EpochProposed", why, have=len(event.heard), voters=len(cluster.voters)
     )
@@ -87,7 +91,7 @@ def _established(
     if found := deviation(cluster, me, event):
         count = _count(event.sids, event.voters, event.need)
         return story("LeaderEstablished", with_deviation(cluster, count, found))
-    why = counted(cluster, "LeaderEstablished.why", event.sids)
+    why = count_text(cluster, "LeaderEstablished.why", event.sids)
     return story("LeaderEstablished", why, have=len(event.sids))
 
 
@@ -145,7 +149,7 @@ def _learner_lost(
         return turning("LearnerLost", with_deviation(cluster, count, found), **params)
     why = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
     rest = {me, *cluster.peers[me].learners} - {event.sid}
-    return turning("LearnerLost", counted(cluster, why, sorted(rest)), **params)
+    return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
 
 
 def _stepped_down(

@@ -32,19 +32,19 @@ def find(pid: int) -> str | None:
     return table.find(pid)
 
 
-def alive(pid: int, start: str = "") -> bool:
+def is_alive(pid: int, start: str = "") -> bool:
     """Return whether the process with this start time is running, or is hidden."""
     try:
-        return find(pid) is not None and start in ("", started(pid))
+        return find(pid) is not None and start in ("", start_time(pid))
     except LabError:
         return True
 
 
-def started(pid: int) -> str:
-    """Return a process's start time, for `alive`; "" if that is hidden."""
+def start_time(pid: int) -> str:
+    """Return a process's start time, for `is_alive`; "" if that is hidden."""
     from labctl.system.processes import table
 
-    return table.started(pid)
+    return table.start_time(pid)
 
 
 def nodes() -> Iterator[NodeProcess]:
@@ -55,5 +55,5 @@ def nodes() -> Iterator[NodeProcess]:
         mark = JAVA_NODE if JAVA_NODE in command else _NODE
         _, is_node, config = command.partition(mark)  # paths may have blanks
         if is_node and config.endswith(f"{os.sep}zoo.cfg"):
-            boot = table.variable(pid, BOOT)
-            yield NodeProcess(pid, config, boot, table.may_end(pid))
+            boot = table.environment_variable(pid, BOOT)
+            yield NodeProcess(pid, config, boot, table.can_kill(pid))

@@ -51,7 +51,7 @@ def all_processes() -> Iterator[tuple[int, str]]:
             yield pid, " ".join(psutil.Process(pid).cmdline())
 
 
-def started(pid: int) -> str:
+def start_time(pid: int) -> str:
     """Return a process's start time, to tell it from a later one with its pid."""
     with suppress(psutil.Error, OSError):
         created = psutil.Process(pid).create_time()
@@ -71,7 +71,7 @@ def is_paused(pid: int) -> bool:
     return False
 
 
-def variable(pid: int, name: str) -> str:
+def environment_variable(pid: int, name: str) -> str:
     """Return a process's environment variable; "" if it is unset or hidden."""
     with suppress(psutil.Error, OSError):
         return psutil.Process(pid).environ().get(name, "")
@@ -87,7 +87,7 @@ def listener(port: int) -> tuple[int, str] | None:
     return None
 
 
-def may_end(pid: int) -> bool:
+def can_kill(pid: int) -> bool:
     """Return whether the process is running and we are allowed to kill it."""
     with suppress(psutil.Error, OSError):
         if sys.platform == "win32":  # signal 0 would be Ctrl-C
@@ -97,7 +97,7 @@ def may_end(pid: int) -> bool:
     return False
 
 
-def ask_to_end(pid: int) -> None:
+def terminate(pid: int) -> None:
     """SIGTERM; a paused process is resumed so that it can shut down."""
     with _ignoring_exited():
         process = psutil.Process(pid)
@@ -109,15 +109,15 @@ def ask_to_end(pid: int) -> None:
         process.resume()
 
 
-def end(pid: int) -> None:
+def kill(pid: int) -> None:
     """SIGKILL, or TerminateProcess."""
     with _ignoring_exited():
         psutil.Process(pid).kill()
 
 
-def end_and_wait(pid: int) -> None:
+def kill_and_wait(pid: int) -> None:
     """Kill the process, and wait until it has released its ports and files."""
-    end(pid)
+    kill(pid)
     deadline = time.monotonic() + _EXIT_TIMEOUT_S
     while find(pid) is not None:
         if time.monotonic() > deadline:

@@ -13,7 +13,7 @@ from labctl.execution.declaration import COMMANDS, TOPICS, subcommands
 from labctl.execution.help import command_page
 from labctl.execution.sandbox import Sandbox
 from labctl.execution.shared_options import SHARED_PARAMS
-from labctl.i18n.catalog import phrases
+from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import CATALOG
 from tests import forked
 from tests.forked import ROOT
@@ -64,7 +64,7 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
     params = [param for command in COMMANDS.values() for param in command.params]
     said = {param.spec.help for param in (*params, *SHARED_PARAMS)}
     known = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
-    explained = set(phrases(known, "options.txt"))
+    explained = set(parse_catalog(known, "options.txt"))
     assert explained <= said
     assert {one for one in said - explained if re.search(r"[.\])]$", one)} == set()
     shown = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout

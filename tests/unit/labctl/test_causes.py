@@ -1,6 +1,6 @@
 """What led to an event, where no node can know it: the chain of the lab's events."""
 
-from labctl.events.causes import implied, released
+from labctl.events.causes import inferred_cause, unblocking_event
 from labctl.events.lab_events import (
     FaultHealed,
     FaultSet,
@@ -41,19 +41,19 @@ def test_healed_fault_is_not_blamed_when_a_kill_explains_the_lost_leader() -> No
         (LAB, FaultHealed("f1", "asked")),
         (1, LOST),
     )
-    assert implied(records, 3) == 0
+    assert inferred_cause(records, 3) == 0
 
 
 def test_expired_fault_is_not_blamed_when_a_pause_explains_the_lost_leader() -> None:
     records = told(
         (LAB, NodePaused(2)), (LAB, cut("f1")), (2, cleared("f1", "time-up")), (1, LOST)
     )
-    assert implied(records, 3) == 0
+    assert inferred_cause(records, 3) == 0
 
 
 def test_healed_fault_is_blamed_when_there_is_no_other_cause() -> None:
     records = told((LAB, cut("f1")), (LAB, FaultHealed("f1", "asked")), (1, LOST))
-    assert implied(records, 2) == 0
+    assert inferred_cause(records, 2) == 0
 
 
 def test_leader_loss_after_a_resume_is_traced_to_the_pause() -> None:
@@ -63,24 +63,24 @@ def test_leader_loss_after_a_resume_is_traced_to_the_pause() -> None:
         (LAB, NodeResumed(1)),
         (1, LOST),
     )
-    assert implied(records, 3) == 2
-    assert implied(records, 2) == 1
+    assert inferred_cause(records, 3) == 2
+    assert inferred_cause(records, 2) == 1
 
 
 def test_delayed_vote_is_attributed_to_the_clearing_of_the_link_fault() -> None:
     records = told((2, SENT), (2, cleared("f1", "asked")), (1, HEARD))
-    assert released(records, 0, 2) == 1
+    assert unblocking_event(records, 0, 2) == 1
 
 
 def test_clearing_an_unrelated_link_fault_does_not_explain_a_delivery() -> None:
     other = fault_events.LinkFaultCleared("f1>3", 3, "cut", "asked")
     records = told((2, SENT), (2, other), (1, HEARD))
-    assert released(records, 0, 2) is None
+    assert unblocking_event(records, 0, 2) is None
 
 
 def test_delivery_to_a_paused_node_is_attributed_to_its_resume() -> None:
     records = told((2, SENT), (LAB, NodeResumed(1)), (1, HEARD))
-    assert released(records, 0, 2) == 1
+    assert unblocking_event(records, 0, 2) == 1
 
 
 def test_peer_connection_is_attributed_to_an_election_on_either_end() -> None:
@@ -89,7 +89,7 @@ def test_peer_connection_is_attributed_to_an_election_on_either_end() -> None:
         (3, votes_for_itself(3, 1)),
         (1, events.PeerConnected(2)),
     )
-    assert implied(records, 2) == 0
+    assert inferred_cause(records, 2) == 0
 
 
 def test_cleared_link_fault_is_attributed_to_its_expiry_or_to_heal() -> None:
@@ -99,5 +99,5 @@ def test_cleared_link_fault_is_attributed_to_its_expiry_or_to_heal() -> None:
         (2, cleared("f1", "time-up")),
         (2, cleared("f2", "asked")),
     )
-    assert implied(records, 2) == 0
-    assert implied(records, 3) == 1
+    assert inferred_cause(records, 2) == 0
+    assert inferred_cause(records, 3) == 1

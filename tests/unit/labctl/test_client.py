@@ -10,9 +10,9 @@ from typing import Any
 import pytest
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import answered, dead, in_time
-from labctl.clients.execute import CommandAnswer
-from labctl.clients.grammar import understand
+from labctl.clients.endpoints import exit_check, run_command, with_timeout
+from labctl.clients.execute import CommandResult
+from labctl.clients.grammar import parse_command
 from labctl.clients.history import History
 from labctl.errors import TIMED_OUT, LabError
 from labctl.runtimes.base import DOWN, UP
@@ -75,10 +75,10 @@ class Ensemble:
 
     def client(self) -> Client:
         where = [(LOOPBACK, port) for port in self.ports]
-        return Client(0, where, History(), SESSION_MS, dead(self.lab))
+        return Client(0, where, History(), SESSION_MS, exit_check(self.lab))
 
-    async def do(self, client: Client, line: str) -> CommandAnswer:
-        return await answered(self.lab, client, understand(line), "do")
+    async def do(self, client: Client, line: str) -> CommandResult:
+        return await run_command(self.lab, client, parse_command(line), "do")
 
 
 @contextlib.asynccontextmanager
@@ -151,7 +151,7 @@ def test_connecting_fails_when_every_server_process_has_exited() -> None:
             here.ended.add(1)
             client = here.client()
             with pytest.raises(LabError) as gone:
-                await in_time(client.join(), [1])
+                await with_timeout(client.join(), [1])
             await client.leave()
             assert (gone.value.message.key, gone.value.code) == ("data.gone", TIMED_OUT)
 

@@ -17,7 +17,7 @@ from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import VerbGiven
 from labctl.execution.declaration import COMMANDS, Access
 from labctl.execution.parser import Invocation, tokenize
-from labctl.i18n.quoting import retyped, typed
+from labctl.i18n.quoting import join_command, requote
 from labctl.i18n.text import CATALOG, Text, text
 from labctl.narration.narrator.narrate import narrate
 from tests.unit.labctl.commands import offered
@@ -204,13 +204,13 @@ def bare(said: str) -> str:
     ],
 )
 def test_arguments_are_quoted_only_as_needed(word: str, written: str) -> None:
-    assert typed([word]) == written
+    assert join_command([word]) == written
 
 
 def test_single_quotes_are_rewritten_as_portable_double_quotes() -> None:
     line = "labctl do --node leader 'create /a 1'"
-    assert retyped(line) == 'labctl do --node leader "create /a 1"'
-    assert retyped("labctl do 'get /a") == "labctl do 'get /a"
+    assert requote(line) == 'labctl do --node leader "create /a 1"'
+    assert requote("labctl do 'get /a") == "labctl do 'get /a"
 
 
 @pytest.mark.parametrize(

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from labctl.clients.check import judge, stale_reads
+from labctl.clients.check import check_file, stale_reads
 from labctl.clients.client import _with_reply
-from labctl.clients.grammar import Command, as_lines, understand
-from labctl.clients.history import Call, History, Seen, load
+from labctl.clients.grammar import Command, as_lines, parse_command
+from labctl.clients.history import Call, History, ZnodeStat, load
 from labctl.clients.tree import Tree, Znode, differences
 from labctl.clients.txn_logs import entries_in
 from labctl.commands.data import read_percentage
@@ -36,11 +36,11 @@ SESSION = 7
     ],
 )
 def test_client_command_line_is_parsed(line: str, command: Command):
-    assert understand(line) == command
+    assert parse_command(line) == command
 
 
 def test_multi_command_is_parsed_into_operations():
-    multi = understand("multi 'create /a 1' 'check /b 3' 'rm /c'")
+    multi = parse_command("multi 'create /a 1' 'check /b 3' 'rm /c'")
     assert [part.kind for part in multi.parts] == ["create", "check", "delete"]
 
 
@@ -55,7 +55,7 @@ def test_multi_command_is_parsed_into_operations():
 )
 def test_invalid_client_command_is_a_usage_error(line: str):
     with pytest.raises(LabError) as caught:
-        understand(line)
+        parse_command(line)
     assert caught.value.code == USAGE
 
 
@@ -80,8 +80,8 @@ def call(cxid: int, kind: str, at: float, zxid: int, **how: object) -> Call:
     return asked._replace(**how)  # type: ignore[arg-type]  # by name
 
 
-def seen(created: int, changed: int, version: int) -> Seen:
-    return Seen(created, changed, version, 0, 0, 0, created)
+def seen(created: int, changed: int, version: int) -> ZnodeStat:
+    return ZnodeStat(created, changed, version, 0, 0, 0, created)
 
 
 def history() -> History:
@@ -116,12 +116,12 @@ def test_stale_read_is_reported_but_is_not_a_violation(tmp_path: Path):
     assert [(one.read.zxid, one.missed.zxid) for one in stale] == [(101, 102)]
     assert 899 < stale[0].late_ms < 901
     assert synced == []
-    found = judge(saved(tmp_path, history()), [log(101, 102)])
+    found = check_file(saved(tmp_path, history()), [log(101, 102)])
     assert (found.by_zxid, found.by_order, found.code) == ([], [], DONE)
 
 
 def test_acknowledged_write_missing_from_all_logs_is_a_violation(tmp_path: Path):
-    found = judge(saved(tmp_path, history()), [log(101)])
+    found = check_file(saved(tmp_path, history()), [log(101)])
     assert found.code == BROKEN
     assert found.by_zxid is not None
     assert "is lost" in found.by_zxid[0]
@@ -129,16 +129,16 @@ def test_acknowledged_write_missing_from_all_logs_is_a_violation(tmp_path: Path)
 
 def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
     path = saved(tmp_path, history())
-    assert judge(path, [log(101, 102), log(101, 102, session=9)]).by_zxid
+    assert check_file(path, [log(101, 102), log(101, 102, session=9)]).by_zxid
     # but the stranger's session wrote below our znode, so nothing is certain
-    assert judge(path, [log(101, 102), log(102, session=9)]).code == INCONCLUSIVE
+    assert check_file(path, [log(101, 102), log(102, session=9)]).code == INCONCLUSIVE
 
 
 def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
     told = history()
     wrong = call(3, "set", 4, 103, data="2", stat=seen(101, 103, 5))
     told.calls.append(wrong)
-    found = judge(saved(tmp_path, told), [log(101, 102, 103)])
+    found = check_file(saved(tmp_path, told), [log(101, 102, 103)])
     assert (len(found.by_order), found.code) == (1, BROKEN)
 
 
@@ -146,19 +146,19 @@ def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
 def test_check_is_inconclusive_without_a_complete_log(
     tmp_path: Path, servers: list[dict[int, bytes]]
 ):
-    assert judge(saved(tmp_path, history()), servers).code == INCONCLUSIVE
+    assert check_file(saved(tmp_path, history()), servers).code == INCONCLUSIVE
 
 
 def test_check_is_inconclusive_for_a_truncated_history(tmp_path: Path):
     path = saved(tmp_path, history(), ended=False)
-    assert judge(path, [log(101, 102)]).code == INCONCLUSIVE
+    assert check_file(path, [log(101, 102)]).code == INCONCLUSIVE
 
 
 def test_malformed_history_file_is_rejected(tmp_path: Path):
     path = tmp_path / "x"
     path.write_text("no json")
     with pytest.raises(LabError):
-        judge(path, [])
+        check_file(path, [])
 
 
 def test_torn_log_files_yield_no_entries():

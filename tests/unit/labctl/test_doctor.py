@@ -206,8 +206,10 @@ def test_ports_held_by_a_running_lab_are_not_reported_as_conflicts(
     runtime = SimpleNamespace(run=lambda sid: NodeRun(conditions[sid]))
     monkeypatch.setattr(machine, "_labs", lambda: iter([lab]))
     monkeypatch.setattr(machine, "make_runtime", lambda _lab, _folder: runtime)
-    monkeypatch.setattr(machine, "taken", lambda port: port in (2181, 2888, 2182))
-    monkeypatch.setattr(machine, "holder", lambda _port: "pid 7 (java)")
+    monkeypatch.setattr(
+        machine, "is_port_in_use", lambda port: port in (2181, 2888, 2182)
+    )
+    monkeypatch.setattr(machine, "describe_listener", lambda _port: "pid 7 (java)")
     own, foreign = machine._ports()
     assert (own.key, own.facts["ports"], own.facts["lab"]) == (
         "ports-own",

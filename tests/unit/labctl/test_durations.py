@@ -4,7 +4,7 @@ import pytest
 
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import LANGUAGES, text
-from labctl.system.durations import span_ms
+from labctl.system.durations import parse_duration_ms
 
 
 @pytest.mark.parametrize(
@@ -19,14 +19,14 @@ from labctl.system.durations import span_ms
     ],
 )
 def test_duration_is_parsed_to_milliseconds(words: str | None, ms: int) -> None:
-    assert span_ms(words) == ms
+    assert parse_duration_ms(words) == ms
 
 
 def test_negative_duration_is_accepted_only_when_signed() -> None:
-    assert span_ms("-5m", signed=True) == -300_000
-    assert span_ms("+30s", signed=True) == 30_000
+    assert parse_duration_ms("-5m", signed=True) == -300_000
+    assert parse_duration_ms("+30s", signed=True) == 30_000
     with pytest.raises(LabError):
-        span_ms("-5m")
+        parse_duration_ms("-5m")
 
 
 @pytest.mark.parametrize("signed", [False, True])
@@ -35,7 +35,7 @@ def test_invalid_duration_is_a_usage_error_with_an_example(
     words: str, signed: bool
 ) -> None:
     with pytest.raises(LabError) as refused:
-        span_ms(words, signed=signed)
+        parse_duration_ms(words, signed=signed)
     assert refused.value.code == USAGE
     for lang in LANGUAGES:
         assert repr(words) in text(refused.value.message, lang)

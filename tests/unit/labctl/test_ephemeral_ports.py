@@ -10,7 +10,7 @@ from labctl.diagnosis.doctor import machine
 from labctl.diagnosis.doctor.finding import CONSIDER, FINE
 from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.lifecycle import up
-from labctl.system.ephemeral_ports import EphemeralRange, ephemeral
+from labctl.system.ephemeral_ports import EphemeralRange, ephemeral_range
 
 LINUX = EphemeralRange(32768, 60999)
 
@@ -26,13 +26,13 @@ def kernel(folder: Path, reserved: str = "") -> Path:
 
 
 def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> None:
-    assert ephemeral(kernel(tmp_path)) == LINUX
-    told = ephemeral(kernel(tmp_path, "40000-40002,50000"))
+    assert ephemeral_range(kernel(tmp_path)) == LINUX
+    told = ephemeral_range(kernel(tmp_path, "40000-40002,50000"))
     assert told is not None
     assert told.of([22000, 32768, 40001, 40003, 50000, 60999, 61000]) == [
         *(32768, 40003, 60999)
     ]
-    assert ephemeral(tmp_path / "elsewhere") is None
+    assert ephemeral_range(tmp_path / "elsewhere") is None
 
 
 @pytest.mark.parametrize(
@@ -62,7 +62,7 @@ class Console:
 def test_up_warns_about_ephemeral_ports_in_one_line(
     monkeypatch: pytest.MonkeyPatch, base_port: int, warnings: int
 ) -> None:
-    monkeypatch.setattr(up, "ephemeral", lambda: LINUX)
+    monkeypatch.setattr(up, "ephemeral_range", lambda: LINUX)
     console = Console()
     up.warn_of_ephemeral_ports(planned(base_port), console)  # type: ignore[arg-type]
     assert len(console.said) == warnings
@@ -92,7 +92,7 @@ def test_doctor_checks_existing_labs_for_ephemeral_ports(
     severity: str,
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    monkeypatch.setattr(machine, "ephemeral", lambda: LINUX)
+    monkeypatch.setattr(machine, "ephemeral_range", lambda: LINUX)
     topology.save(planned(base_port), tmp_path / "labs" / "x")
     (found,) = [
         f for f in machine.examine() if f.key in ("ports-ephemeral", "ports-kept")

@@ -13,7 +13,7 @@ from labctl.events.cluster_state import ClusterState, initial_state
 from labctl.events.settled import islands, settled
 from labctl.execution.sandbox import Sandbox
 from labctl.faults import chaos, grammar, link_faults
-from labctl.faults.active import Fault, FaultRow, merged
+from labctl.faults.active import Fault, FaultRow, merge_rows
 from labctl.runtimes.base import UP
 from labctl.runtimes.sim import SimRuntime
 from labctl.system import clock
@@ -43,13 +43,13 @@ FIVE = [
 def test_link_syntax_expands_to_directed_links(
     word: str, links: set[tuple[int, int]]
 ) -> None:
-    assert set(grammar.links(word, FIVE)) == links
+    assert set(grammar.parse_links(word, FIVE)) == links
 
 
 @pytest.mark.parametrize("word", ["3->", "3-", "->1", "3", "1->1", "3->9", "a->b", ""])
 def test_invalid_link_is_rejected_with_a_hint(word: str) -> None:
     with pytest.raises(LabError) as refused:
-        grammar.links(word, FIVE)
+        grammar.parse_links(word, FIVE)
     assert refused.value.hint is not None
 
 
@@ -67,11 +67,11 @@ def test_invalid_link_is_rejected_with_a_hint(word: str) -> None:
 def test_partition_groups_cover_every_node(
     words: list[str], groups: tuple[tuple[int, ...], ...]
 ) -> None:
-    assert grammar.groups(words, FIVE) == groups
+    assert grammar.parse_groups(words, FIVE) == groups
 
 
 def test_node_in_two_partition_groups_stays_connected_to_both() -> None:
-    cut = grammar.apart(((1, 2, 3), (3, 4, 5)))
+    cut = grammar.links_between(((1, 2, 3), (3, 4, 5)))
     assert len(cut) == 8
     assert not any(3 in link for link in cut)
 
@@ -79,15 +79,19 @@ def test_node_in_two_partition_groups_stays_connected_to_both() -> None:
 @pytest.mark.parametrize("words", [["/"], ["1", "/"], ["all"], ["1-5", "/", "all"]])
 def test_partition_that_cuts_no_link_is_rejected(words: list[str]) -> None:
     with pytest.raises(LabError):
-        grammar.groups(words, FIVE)
+        grammar.parse_groups(words, FIVE)
 
 
 def test_jitter_must_not_exceed_the_delay() -> None:
-    assert grammar.wait("300ms") == (300, 0)
-    assert grammar.wait("300ms+-50ms") == grammar.wait("300ms±50ms") == (300, 50)
+    assert grammar.parse_delay("300ms") == (300, 0)
+    assert (
+        grammar.parse_delay("300ms+-50ms")
+        == grammar.parse_delay("300ms±50ms")
+        == (300, 50)
+    )
     for wrong in ("10ms±20ms", "±5ms", "soon"):
         with pytest.raises(LabError) as refused:
-            grammar.wait(wrong)
+            grammar.parse_delay(wrong)
         assert refused.value.message.key == "span.unknown"
 
 
@@ -123,7 +127,7 @@ def test_rows_of_one_fault_are_merged() -> None:
         FaultRow("f2", 1, "link-faults", "partition", "1 / 2", 500, "f2>2", 2, "cut"),
         FaultRow("f2", 2, "link-faults", "partition", "1 / 2", 400, "f2>1", 1, "cut"),
     ]
-    two, ten = merged(rows)
+    two, ten = merge_rows(rows)
     assert (two.id, two.nodes, two.links, two.left_ms) == (
         "f2",
         (1, 2),

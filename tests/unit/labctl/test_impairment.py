@@ -3,7 +3,7 @@
 import pytest
 
 from labctl.errors import LabError
-from labctl.faults.node_faults import limits
+from labctl.faults.node_faults import parse_limits
 from labctl.runtimes.impairment import script
 
 ADDRESSES = {1: "10.0.0.2", 2: "10.0.0.3", 3: ""}  # n3 is down
@@ -40,8 +40,8 @@ def test_each_delayed_link_gets_its_own_netem_band() -> None:
 
 
 def test_memory_and_cpu_limits_are_parsed() -> None:
-    assert limits("64m", 0.5) == (64 << 20, 0.5)
-    assert limits("1GB", 0.0).detail == "1024 MB"
+    assert parse_limits("64m", 0.5) == (64 << 20, 0.5)
+    assert parse_limits("1GB", 0.0).detail == "1024 MB"
     for memory in ("", "64", "much"):
         with pytest.raises(LabError):
-            limits(memory, 0.0)
+            parse_limits(memory, 0.0)

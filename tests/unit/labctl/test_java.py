@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.config.topology import LabSpec, as_text, from_text, plan
+from labctl.config.topology import LabSpec, from_json, plan, to_json
 from labctl.errors import LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.lifecycle.compare import Difference, differences, read_script
@@ -62,10 +62,10 @@ def test_random_java_node_is_chosen_only_once():
 @pytest.mark.parametrize(("word", "version"), [("random=python", 1), ("2=java", 2)])
 def test_lab_file_uses_version_2_only_with_java_nodes(word, version):
     topology = choose(LAB, [word])
-    text = as_text(topology)
+    text = to_json(topology)
     assert json.loads(text)["v"] == version
     assert ('"impl"' in text) == (version == 2)
-    assert from_text(text).nodes == topology.nodes
+    assert from_json(text).nodes == topology.nodes
 
 
 def logged(name):

@@ -19,7 +19,7 @@ def test_next_step_hint_suggests_delivering_a_held_message(
         ((), ""),
     ):
         held = stepping.HeldMessages((1, 2, 3), waiting, ())
-        monkeypatch.setattr(stepping, "look", lambda _lab, held=held: held)
+        monkeypatch.setattr(stepping, "held_messages", lambda _lab, held=held: held)
         stepping.show(lab)
         told = capsys.readouterr().out.splitlines()[-1]
         offer = f"labctl {middle} --lab class · " if middle else ""

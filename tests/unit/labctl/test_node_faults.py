@@ -8,7 +8,7 @@ from labctl.cluster.probe import NodeAnswer
 from labctl.cluster.status import NodeView
 from labctl.config.topology import OBSERVER, VOTER, Node
 from labctl.errors import CONFLICT, LabError
-from labctl.faults.node_faults import check_majority_remembers
+from labctl.faults.node_faults import check_wipe_is_safe
 from labctl.i18n.text import LANGUAGES, text
 from labctl.narration.peer_message import Message, content
 from labctl.runtimes.base import DOWN, UP, NodeRun
@@ -26,7 +26,7 @@ def view(sid: int, *, up: bool = True, role: str = VOTER) -> NodeView:
 
 def test_wiping_a_minority_of_voters_is_allowed() -> None:
     views = [view(1), view(2), view(3), view(4, role=OBSERVER)]
-    assert check_majority_remembers(views, [1, 4], out_of_model=False) is None
+    assert check_wipe_is_safe(views, [1, 4], out_of_model=False) is None
 
 
 @pytest.mark.parametrize(("wiped", "down"), [((1, 2), 0), ((1,), 3)])
@@ -35,9 +35,9 @@ def test_wiping_a_majority_requires_the_out_of_model_flag(
 ) -> None:
     views = [view(sid, up=sid != down) for sid in (1, 2, 3)]
     with pytest.raises(LabError) as refused:
-        check_majority_remembers(views, wiped, out_of_model=False)
+        check_wipe_is_safe(views, wiped, out_of_model=False)
     assert refused.value.code == CONFLICT
-    beyond = check_majority_remembers(views, wiped, out_of_model=True)
+    beyond = check_wipe_is_safe(views, wiped, out_of_model=True)
     assert beyond is not None
     assert "the disks of a majority keep" in text(beyond, "en")
 

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from labctl.clients import check, do
-from labctl.clients.background import ASKED, SENT, advance, registered
+from labctl.clients.background import SEND_REQUESTED, SENT, registered, set_stage
 from labctl.clients.history import History
 from labctl.clients.history import load as read_history
 from labctl.console.console import Console
@@ -55,7 +55,7 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
     things = [Resource(kind, "7", "gone", str(tmp_path / "gone")) for kind in kinds]
     kernel = EphemeralRange(1024, 65535)
     monkeypatch.setattr(machine, "find", lambda: SimpleNamespace(things=things))
-    monkeypatch.setattr(machine, "ephemeral", lambda: kernel)
+    monkeypatch.setattr(machine, "ephemeral_range", lambda: kernel)
     findings = [*machine._ephemeral(), *machine._leftovers()]
     monkeypatch.setattr(machine, "examine", lambda: findings)
     console = Console("en")
@@ -82,7 +82,7 @@ def test_check_json_keeps_the_old_witness_field(
 ) -> None:
     console = Console("en")
     console.quiet = True
-    found = check.Judgement(History(), ["rule 1: broken"], [], [], [], [])
+    found = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
     check.report(SimpleNamespace(console=console), Path("h.jsonl"), found)  # type: ignore[arg-type]
     said = documented(capsys)
     assert said["witness"] == said["zxid_order"] == ["rule 1: broken"]
@@ -127,12 +127,12 @@ def test_wait_sent_returns_once_the_async_write_is_sent(
     console = SimpleNamespace(print=lambda _phrase: None)
     lab: Any = SimpleNamespace(folder=tmp_path, look=lambda: (), console=console)
     with registered(tmp_path, "async", "create /a 1") as path:
-        advance(path, ASKED)
+        set_stage(path, SEND_REQUESTED)
         looked: list[float] = []
 
         def leaves(pause_s: float) -> None:
             looked.append(pause_s)
-            advance(path, SENT)
+            set_stage(path, SENT)
 
         monkeypatch.setattr("labctl.system.clock.sleep", leaves)
         wait(lab, "sent", 3600.0)

@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from labctl.cluster.runs import load
-from labctl.events.order import LATE_MS, Hold, causal
+from labctl.events.order import LATE_MS, ReorderBuffer, causal_order
 from labctl.events.recording import Recording
 from labctl.pictures.plain import columns
 from labctl.pictures.spacetime import layout, whole
@@ -46,7 +46,7 @@ def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
         (20.2, 2, COMMITTED(E1 + 1, E1 + 3, 3)),
         (21.0, 1, LOGGED(E1 + 2, E1 + 3, 2)),
     )
-    assert kinds(causal(records)) == [
+    assert kinds(causal_order(records)) == [
         *((2, PROPOSED), (1, LOGGED), (2, LOGGED), (2, COMMITTED)),
         *((1, COMMITTED), (1, LOGGED)),
     ]
@@ -59,7 +59,7 @@ def test_much_later_events_are_not_reordered() -> None:
         (LATE_MS + 2, 2, PROPOSED(E1 + 1, E1 + 1, 1)),
         (LATE_MS + 3, 2, COMMITTED(E1 + 1, E1 + 1, 1)),
     )
-    assert causal(records) == records
+    assert causal_order(records) == records
 
 
 def test_causal_cycle_loses_no_records() -> None:
@@ -67,7 +67,7 @@ def test_causal_cycle_loses_no_records() -> None:
     one, other = told((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
     one, other = one._replace(id=pong, cause=(ping,)), other._replace(id=ping)
     other = other._replace(cause=(pong,))
-    assert sorted(causal([one, other])) == sorted([one, other])
+    assert sorted(causal_order([one, other])) == sorted([one, other])
 
 
 Drawn = tuple[float, int, Any, int, int]
@@ -93,19 +93,19 @@ def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
             for at_ms, node, kind, low, more in sorted(drawn, key=lambda one: one[0])
         )
     )
-    placed = causal(records)
+    placed = causal_order(records)
     assert sorted(r.id for r in placed) == sorted(r.id for r in records)
     for node in (1, 2, 3):
         own = [record.seq for record in placed if record.node == node]
         assert own == sorted(own)
-    assert causal(placed) == placed
+    assert causal_order(placed) == placed
 
 
 def test_buffered_records_are_released_in_causal_order() -> None:
     records = told(
         (1.0, 1, LOGGED(E1 + 1, E1 + 1, 1)), (15.0, 2, PROPOSED(E1 + 1, E1 + 1, 1))
     )
-    hold = Hold(40.0)
+    hold = ReorderBuffer(40.0)
     hold.add(records[:1])
     assert hold.release(30.0) == []
     hold.add(records[1:])
@@ -149,5 +149,5 @@ def test_causal_cycle_does_not_move_a_stop_after_the_restart() -> None:
     records[0] = records[0]._replace(cause=(records[1].id,))
     records[1] = records[1]._replace(cause=(records[0].id,))
     records[3] = records[3]._replace(boot="another life", seq=1)
-    placed = [record.event for record in causal(records)]
+    placed = [record.event for record in causal_order(records)]
     assert placed.index(stopped) < placed.index(records[3].event)

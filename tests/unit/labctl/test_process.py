@@ -16,7 +16,7 @@ from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
 from labctl.runtimes.files import FileTail, last_lines
 from labctl.runtimes.process import ProcessRuntime, launch
 from labctl.system.lock import locked
-from labctl.system.ports import holder, taken
+from labctl.system.ports import describe_listener, is_port_in_use
 from tests.waiting import wait_for
 
 # What the runtime needs of a node: a line on stdout, a nonce, and to be there.
@@ -167,12 +167,12 @@ def test_process_holding_a_port_is_identified(tmp_path: Path) -> None:
     ) as squatter:
         assert squatter.stdout is not None
         port = int(squatter.stdout.readline())
-        assert taken(port)
+        assert is_port_in_use(port)
         if Path("/proc/net/tcp").exists():
-            assert holder(port).startswith(f"pid {squatter.pid} (")
+            assert describe_listener(port).startswith(f"pid {squatter.pid} (")
         squatter.communicate("")
-    assert not taken(port)
-    assert holder(port) == ""
+    assert not is_port_in_use(port)
+    assert describe_listener(port) == ""
 
 
 def test_lock_conflict_reports_the_holder(tmp_path: Path) -> None:
@@ -251,4 +251,4 @@ def test_an_interrupt_while_locking_releases_the_lock(tmp_path, monkeypatch):
         with pytest.raises(KeyboardInterrupt) as interrupt, lock.locked(folder, "kill"):
             pass
     assert interrupt.tb is not None  # its frames still refer to the lock file
-    assert lock.held(tmp_path / ".lab.lock") == ""
+    assert lock.lock_holder(tmp_path / ".lab.lock") == ""

@@ -40,14 +40,14 @@ def deny(*_):
 def test_process_is_identified_by_command_line_and_start_time(child):
     command = wait_for(lambda: here.find(child.pid), "its command line shows")
     assert command.endswith("a b zoo.cfg")
-    assert here.alive(child.pid, here.started(child.pid))
-    assert not here.alive(child.pid, "another day"), "its id is another's by now"
+    assert here.is_alive(child.pid, here.start_time(child.pid))
+    assert not here.is_alive(child.pid, "another day"), "its id is another's by now"
 
 
 @LINUX
 def test_process_start_time_matches_the_proc_stat_field(child):
     columns = Path(f"/proc/{child.pid}/stat").read_text().rpartition(")")[2].split()
-    assert here.started(child.pid) == columns[19]
+    assert here.start_time(child.pid) == columns[19]
 
 
 def test_one_resume_undoes_any_number_of_pauses(child):
@@ -59,11 +59,11 @@ def test_one_resume_undoes_any_number_of_pauses(child):
 
 
 def test_unreaped_process_counts_as_exited(child):
-    table.end(child.pid)
+    table.kill(child.pid)
     wait_for(lambda: here.find(child.pid) is None, "it has ended")
-    assert not here.alive(child.pid)
+    assert not here.is_alive(child.pid)
     child.wait()
-    table.end(child.pid)  # there is nothing to do
+    table.kill(child.pid)  # there is nothing to do
 
 
 @LINUX
@@ -74,7 +74,7 @@ def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
     if proc != "unmounted":
         (tmp_path / "self").symlink_to("0")
     monkeypatch.setattr(psutil, "PROCFS_PATH", str(tmp_path))
-    assert here.alive(os.getppid())
+    assert here.is_alive(os.getppid())
     for look in (lambda: here.find(os.getppid()), lambda: list(here.nodes())):
         with pytest.raises(LabError) as refused:
             look()
@@ -96,7 +96,7 @@ def test_unreadable_command_line_is_an_error_only_for_python_processes(
 def test_process_with_an_empty_command_line_is_still_alive(monkeypatch, child):
     """Its command line goes first, and whoever follows would find the folder locked."""
     monkeypatch.setattr(psutil.Process, "cmdline", lambda _: [])
-    assert here.alive(child.pid)
+    assert here.is_alive(child.pid)
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows tells everybody")

@@ -10,16 +10,16 @@ from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.events.lab_events import FaultSet, NodeEnded, VerbGiven
 from labctl.events.log_comparison import (
-    HeldLog,
-    batch,
+    NodeLog,
+    advance_log,
+    batch_spans,
     count,
     doomed,
     fate,
-    joined,
     recovered,
-    shortened,
-    without,
-    written,
+    subtract_spans,
+    truncated,
+    union_spans,
 )
 from labctl.events.recording import Recording
 from labctl.glossary.explain import ExampleSource, find_term, live
@@ -29,7 +29,7 @@ from labctl.narration.diff import compare
 from labctl.narration.timeline import Timeline, fold
 from labctl.narration.transactions import log_rows
 from labctl.narration.votes import matrix
-from labctl.narration.why import of_event, of_lab, of_node
+from labctl.narration.why import explain_event, explain_lab, explain_node
 from labctl.reports.replay import Part, step
 from labctl.reports.why import document
 from node import events
@@ -114,7 +114,7 @@ def test_fault_appears_in_cluster_state_only_while_active() -> None:
 
 
 def test_why_leader_shows_the_votes_tally_and_deciding_rule() -> None:
-    reason = of_node(timeline("first-quorum"), 2)
+    reason = explain_node(timeline("first-quorum"), 2)
     assert said(reason.state) == "n2 is ▲ LEADING in epoch 1, and serves"
     assert [(cast.voter, cast.vote.leader) for cast in reason.votes] == [(1, 2), (2, 2)]
     assert said(reason.tally) == "2 of 3: n1, n2; need 2: a majority"
@@ -124,13 +124,13 @@ def test_why_leader_shows_the_votes_tally_and_deciding_rule() -> None:
 
 
 def test_why_explains_that_a_late_starter_follows_despite_its_higher_id() -> None:
-    reason = of_node(timeline("first-quorum"), 3)
+    reason = explain_node(timeline("first-quorum"), 3)
     (rule,) = reason.rules
     assert "a latecomer joins, whatever its id" in said(rule)
 
 
 def test_why_lab_explains_the_current_leader() -> None:
-    reason = of_lab(timeline("leader-killed"))
+    reason = explain_lab(timeline("leader-killed"))
     assert said(reason.state).startswith("quorum: yes · n3 leads epoch 2")
     assert [step.line.node for step in reason.chain][-1] == 3
 
@@ -144,7 +144,7 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
         for sid in (1, 2)
     ]
     records = played.recording.records[: played.end] + tuple(ended)
-    reason = of_lab(Timeline(played.recording._replace(records=records)))
+    reason = explain_lab(Timeline(played.recording._replace(records=records)))
     assert "1 of 3 voters live, need 2: no leader, no service" in said(reason.state)
     assert "1 more must run, for example: labctl start 1" in said(reason.repair)
 
@@ -155,7 +155,7 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
 def test_why_can_explain_every_recorded_event(name: str) -> None:
     played = timeline(name)
     for number in range(1, len(played) + 1):
-        reason = of_event(played, number)
+        reason = explain_event(played, number)
         for lang in LANGUAGES:
             answer = document(reason, lang)
             assert answer["state"]
@@ -201,38 +201,38 @@ def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
 
 
 def test_consecutive_writes_are_stored_as_one_zxid_range() -> None:
-    held = HeldLog()
+    held = NodeLog()
     for first in range(1, 100_001, 500):
         logged = events.TxnsLogged(E1 + first, E1 + first + 499, 500)
-        held = written(written(held, logged), events.TxnsCommitted(*logged))
+        held = advance_log(advance_log(held, logged), events.TxnsCommitted(*logged))
     assert held.logged == held.committed == ((E1 + 1, E1 + 100_000),)
     assert count(held.logged) == 100_000
 
 
 def test_zxid_ranges_of_different_epochs_are_not_merged() -> None:
-    assert batch(E1 + 4, E2 + 2, 4) == ((E1 + 4, E1 + 5), (E2 + 1, E2 + 2))
-    assert len(joined(((E1 + 1, E1 + 2),), ((E2 + 1, E2 + 1),))) == 2
-    assert without(((1, 9),), ((3, 5),)) == ((1, 2), (6, 9))
+    assert batch_spans(E1 + 4, E2 + 2, 4) == ((E1 + 4, E1 + 5), (E2 + 1, E2 + 2))
+    assert len(union_spans(((E1 + 1, E1 + 2),), ((E2 + 1, E2 + 1),))) == 2
+    assert subtract_spans(((1, 9),), ((3, 5),)) == ((1, 2), (6, 9))
 
 
 def test_snap_sync_replaces_the_tracked_log() -> None:
-    held = HeldLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
-    held = written(held, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
+    held = NodeLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
+    held = advance_log(held, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
     assert fate(held, E1 + 1, (), 2) == "before"
     assert fate(held, E1 + 3, (), 2) == "cut"
     assert held.last == E2 + 5
 
 
 def test_recovery_drops_entries_that_were_not_on_disk() -> None:
-    held = HeldLog(logged=((E1 + 1, E1 + 3),))
+    held = NodeLog(logged=((E1 + 1, E1 + 3),))
     assert recovered(held, E1 + 2).cut == ((E1 + 3, E1 + 3),)
     assert recovered(held, E1 + 5).logged == ((E1 + 1, E1 + 5),)
-    assert recovered(HeldLog(), E1 + 5) == HeldLog(base=E1 + 5)
-    assert shortened(held, 0).logged == ()
+    assert recovered(NodeLog(), E1 + 5) == NodeLog(base=E1 + 5)
+    assert truncated(held, 0).logged == ()
 
 
 def test_only_uncommitted_entries_of_an_older_epoch_are_doomed() -> None:
-    held = HeldLog(logged=((E1 + 1, E1 + 3),))
+    held = NodeLog(logged=((E1 + 1, E1 + 3),))
     assert doomed(held, ((E1 + 1, E1 + 2),), 2) == ((E1 + 3, E1 + 3),)
     assert doomed(held, ((E1 + 1, E1 + 2),), 1) == ()
 

@@ -61,7 +61,7 @@ def test_full_host_disk_is_an_environment_error_not_a_violation(
     def full(*_: object) -> None:
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    monkeypatch.setattr("labctl.config.fault_ledger.write_whole", full)
+    monkeypatch.setattr("labctl.config.fault_ledger.write_atomically", full)
     with Sandbox() as box:
         assert box.run("sim --faults partition").code == ENVIRONMENT
 

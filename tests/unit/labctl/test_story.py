@@ -18,7 +18,7 @@ from labctl.events.cluster_state import (
     with_peer,
 )
 from labctl.events.lab_events import LAB_EVENTS
-from labctl.i18n.catalog import phrases
+from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import CATALOG, CHINESE, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.narrator.narrate import NARRATORS, narrate
 from node import events
@@ -181,7 +181,7 @@ def test_every_catalog_text_is_used() -> None:
     family = r'(?:f"|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
     for_pages = r'_phrases\("([a-z]+\.)"\)'  # handed to the front end whole
     families = (*set(re.findall(family, code)), *re.findall(for_pages, code))
-    options = set(phrases((root / "i18n/options.txt").read_text("utf-8"), ""))
+    options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
     bugs = {bug.sentence for bug in BUGS.values()}  # each is its own key
     for key in set(CATALOG) - options - bugs - narrated_keys():
         named = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"

@@ -135,7 +135,7 @@ def test_a_lab_spec_names_every_flag_that_shapes_a_lab() -> None:
         "dynamic",
         "settings",
     }
-    assert topology.MANY == 9
+    assert topology.MAX_NODES_UNCONFIRMED == 9
 
 
 def test_dynamic_lab_enables_reconfig_and_lists_every_client_port(

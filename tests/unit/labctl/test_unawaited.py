@@ -10,14 +10,14 @@ import pytest
 
 from labctl.clients import do, unawaited_write
 from labctl.clients.background import (
-    ASKED,
     OPEN,
+    SEND_REQUESTED,
     SENT,
-    advance,
     registered,
     running,
+    set_stage,
 )
-from labctl.clients.unawaited_write import WriteSpec, hold
+from labctl.clients.unawaited_write import WriteSpec, run_writer
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.execution.context import Caller
 from labctl.execution.execute import execute
@@ -111,10 +111,10 @@ def held(
 
     def report(path: Path, stage: str, **more: str) -> None:
         reported.append(more.get("session", stage))
-        advance(path, stage, **more)
+        set_stage(path, stage, **more)
 
-    monkeypatch.setattr(unawaited_write, "advance", report)
-    asyncio.run(hold(WriteSpec("x", "create /a 1", 1, 6000, after_s, 60.0), "a"))
+    monkeypatch.setattr(unawaited_write, "set_stage", report)
+    asyncio.run(run_writer(WriteSpec("x", "create /a 1", 1, 6000, after_s, 60.0), "a"))
     return reported
 
 
@@ -131,7 +131,7 @@ def test_async_session_is_held_for_the_requested_time(
 
     said = held(monkeypatch, tmp_path, live, after_s)
     assert said == ["0x77", SENT]
-    before = OPEN if math.isinf(after_s) else ASKED
+    before = OPEN if math.isinf(after_s) else SEND_REQUESTED
     assert lived == [
         (after_s, before, True),  # until it is asked for, or its time has come
         (math.inf, before, False),  # until there is a connection
@@ -165,13 +165,13 @@ def test_send_reports_success_only_after_the_write_is_sent(
     here = lab(AdminServers(()))
     here.folder, here.record_command = tmp_path, lambda *_: None
     with registered(tmp_path, "async", "create /a 1") as path:
-        advance(path, OPEN)
+        set_stage(path, OPEN)
 
         def helper_ends(_seconds: float) -> None:
             if last is None:
                 path.unlink()
             else:
-                advance(path, last)
+                set_stage(path, last)
 
         monkeypatch.setattr("labctl.system.clock.sleep", helper_ends)
         try:
@@ -234,15 +234,15 @@ def test_async_command_is_recorded_with_its_options(
         record_command=lambda _verb, words, _nodes: given.append(words),
         console=SimpleNamespace(print=lambda _phrase: None),
     )
-    monkeypatch.setattr(do, "chosen", lambda *_: [1])
+    monkeypatch.setattr(do, "select_nodes", lambda *_: [1])
     monkeypatch.setattr(do, "_session_of", lambda *_: "0x77")
 
     def leave_behind(spec: WriteSpec, _name: str) -> Any:
         specs.append(spec)
         return SimpleNamespace(pid=1)
 
-    monkeypatch.setattr(do, "leave_behind", leave_behind)
-    asked = do.Asked(["create /a 1"], "1", 6000)
+    monkeypatch.setattr(do, "start_writer", leave_behind)
+    asked = do.DoOptions(["create /a 1"], "1", 6000)
     do.do_async(here, asked, hold_s, after_s)
     assert given == [["--async", *recorded, "create /a 1"]]
     assert specs == [WriteSpec("x", "create /a 1", 1, 6000, after_s, hold_s)]

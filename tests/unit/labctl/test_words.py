@@ -4,27 +4,32 @@ import pytest
 
 from labctl.i18n import catalog
 from labctl.i18n import text as phrase
-from labctl.i18n.catalog import phrases
+from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import Text, text
 
 
 def test_catalog_entry_has_a_key_and_both_languages() -> None:
     written = "# verdicts\n\nyes\nen quorum: {up}\nzh 法定人数：{up}\n"
-    assert phrases(written, "lab.txt") == {"yes": ("quorum: {up}", "法定人数：{up}")}
+    assert parse_catalog(written, "lab.txt") == {
+        "yes": ("quorum: {up}", "法定人数：{up}")
+    }
 
 
 def test_multiline_entry_keeps_its_whitespace() -> None:
     written = "two\nen    indented\nen\nen third\nzh 一\nzh 二\nzh 三\n"
-    assert phrases(written, "")["two"] == ("   indented\n\nthird", "一\n二\n三")
+    assert parse_catalog(written, "")["two"] == ("   indented\n\nthird", "一\n二\n三")
 
 
 def test_catalog_entry_can_have_patterns_and_sub_entries() -> None:
     written = "full\n~ act No space\nen full\nzh 满\n.repair\nen df\nzh df\n"
-    assert phrases(written, "") == {"full": ("full", "满"), "full.repair": ("df", "df")}
+    assert parse_catalog(written, "") == {
+        "full": ("full", "满"),
+        "full.repair": ("df", "df"),
+    }
 
 
 def test_an_english_sentence_is_its_own_key() -> None:
-    assert phrases("How many voters.\nzh 几个投票节点。\n", "") == {
+    assert parse_catalog("How many voters.\nzh 几个投票节点。\n", "") == {
         "How many voters.": ("How many voters.", "几个投票节点。")
     }
 

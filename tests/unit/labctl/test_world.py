@@ -7,7 +7,7 @@ from labctl.events.cluster_state import (
     with_node_down,
     with_pause,
 )
-from labctl.events.settled import looking, serving, settled
+from labctl.events.settled import has_started_voting, serving, settled
 from node import events
 from tests.unit.labctl.streams import Stream, first_quorum, started, votes_for_itself
 
@@ -22,10 +22,10 @@ def after(stream: Stream, world: ClusterState | None = None) -> ClusterState:
 def test_lone_voter_is_settled_once_it_is_looking() -> None:
     stream = Stream()
     stream.at(0.0, 1, started(1))
-    assert not looking(after(stream), 1)
+    assert not has_started_voting(after(stream), 1)
     stream.at(0.1, 1, votes_for_itself(1, 1))
     world = after(stream)
-    assert looking(world, 1)
+    assert has_started_voting(world, 1)
     assert settled(world)
 
 

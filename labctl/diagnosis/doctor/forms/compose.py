@@ -16,7 +16,7 @@ from labctl.diagnosis.doctor.forms.environment import (
 from labctl.diagnosis.doctor.forms.zoo_cfg import FILE_NAMES
 from labctl.diagnosis.doctor.located import ABSENT, Located, documents, first_file
 from labctl.diagnosis.doctor.model import Lifetime, Port, Server, Volume
-from labctl.system.yaml_lines import Unreadable
+from labctl.system.yaml_lines import YamlError
 
 _CLIENT_VARIABLE = re.compile(r"ZOOKEEPER|(?:^|_)ZK(?:_|$)", re.IGNORECASE)
 _APPENDED = ("volumes", "ports", "configs", "secrets", "extra_hosts")
@@ -78,7 +78,7 @@ class Project:
         if name not in self.parsed:
             file = self._file(name)
             self.parsed[name] = ABSENT
-            with suppress(Unreadable, IndexError):
+            with suppress(YamlError, IndexError):
                 self.parsed[name] = documents(file.text, file.path)[0]
             if not self.parsed[name]:
                 self.used.discard(file.path)
