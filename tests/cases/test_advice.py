@@ -44,7 +44,7 @@ def dangers(advice):
     return re.findall(f"{DESTROYS}|{DISPLACES}", own) + rehoused
 
 
-def test_no_repair_touches_data_in_words_of_its_own():
+def test_no_repair_advice_contains_its_own_destructive_steps():
     advice = [
         key for key in WRITTEN if re.search(r"\.(repair|keep)$|^(act|depends)\.", key)
     ]
@@ -54,7 +54,7 @@ def test_no_repair_touches_data_in_words_of_its_own():
     ] == []
 
 
-def test_every_step_copies_first_and_deletes_nothing():
+def test_every_data_repair_step_copies_first_and_deletes_nothing():
     steps = [key for key in WRITTEN if key.startswith("step.")]
     assert steps
     for key in steps:

@@ -68,7 +68,7 @@ PACKS: Mapping[str, Pack] = {
 
 
 @pytest.mark.parametrize("pack", PACKS)
-def test_the_doctor_looks_into_an_archive(tmp_path: Path, pack: str) -> None:
+def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> None:
     path = PACKS[pack](tmp_path, ALL)
     found = report.of_files([path], lambda _: ["192.0.2.1"])
     where = {one.key: one.where for one in found}
@@ -182,7 +182,7 @@ def refused(path: Path, why: str) -> None:
 
 
 @pytest.mark.parametrize("pack", ["tar.gz", "zip"])
-def test_too_many_members_are_refused(
+def test_archive_with_too_many_members_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pack: str
 ) -> None:
     monkeypatch.setattr(archives, "MEMBERS_MAX", 50)
@@ -190,7 +190,7 @@ def test_too_many_members_are_refused(
     refused(path, "members")
 
 
-def test_a_zips_list_is_not_read_if_it_is_too_long(
+def test_oversized_zip_directory_is_rejected_before_parsing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = zipped(tmp_path, {f"{n}.log": b"" for n in range(300)})
@@ -204,14 +204,14 @@ def test_a_zips_list_is_not_read_if_it_is_too_long(
 
 
 @pytest.mark.parametrize("pack", ["tar.gz", "zip"])
-def test_a_bomb_is_not_unfolded(
+def test_decompression_bomb_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pack: str
 ) -> None:
     monkeypatch.setattr(archives, "UNFOLDED_MAX", 1 << 20)
     refused(PACKS[pack](tmp_path, {"a.log": bytes(8 << 20)}), "unfolds")
 
 
-def test_no_more_is_held_than_a_limit(
+def test_memory_held_for_archive_members_is_limited(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(held, "KEPT_MAX", 5000)
@@ -221,14 +221,14 @@ def test_no_more_is_held_than_a_limit(
     assert told.value.message.key == "archive.refused"
 
 
-def test_names_do_not_steer_the_terminal(tmp_path: Path) -> None:
+def test_escape_sequences_in_member_names_are_neutralized(tmp_path: Path) -> None:
     path = PACKS["tar"](tmp_path, {"\x1b[2J/zoo.cfg": CFG})
     found = report.of_files([path], lambda _: ["192.0.2.1"])
     assert found
     assert all(one.where.isprintable() for one in found)
 
 
-def test_a_link_inside_is_passed_over(tmp_path: Path) -> None:
+def test_link_inside_an_archive_is_skipped(tmp_path: Path) -> None:
     assert list(files_of(link("zoo.cfg.real")(tmp_path, {}))) == []
 
 
@@ -237,7 +237,7 @@ def files_of(path: Path) -> Iterator[str]:
 
 
 @pytest.mark.parametrize("folder", [True, False])
-def test_without_any_log_it_says_so(tmp_path: Path, folder: bool) -> None:
+def test_input_without_logs_is_reported(tmp_path: Path, folder: bool) -> None:
     path = tmp_path if folder else zipped(tmp_path, {"zoo.cfg": CFG})
     with pytest.raises(LabError) as told:
         read_files([str(path)])

@@ -89,13 +89,13 @@ def judge(case: Case, lang: str, folder: Path) -> set[str]:
             return ask(case, lang)
 
 
-def test_there_are_many_cases() -> None:
+def test_case_corpus_has_at_least_60_cases() -> None:
     assert len(CASES) >= 60
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("name", CASES)
-def test_the_answer_names_the_cause_and_the_repair(
+def test_each_case_is_diagnosed_with_its_cause_and_repair(
     name: str, lang: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     case = CASES[name]

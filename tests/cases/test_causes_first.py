@@ -67,7 +67,7 @@ def test_a_client_with_a_session_is_not_said_to_have_had_none(read):
     assert "never got" not in shown
 
 
-def test_another_programs_refusal_is_not_zookeepers(read):
+def test_connection_error_of_another_program_is_not_attributed_to_zookeeper(read):
     other = "2024-02-11 16:41:00 c.m.Pool [ERROR] Could not connect to db:3306"
     with pytest.raises(LabError, match="not sure"):  # so there is no finding
         read(f"{SESSION}\n{other}\njava.net.ConnectException: refused")
@@ -204,13 +204,13 @@ def test_the_root_cause_at_the_end_of_a_long_stack_trace_counts(read):
         assert [one.key for one in read(log(layout, event))[0]] == ["no-space"]
 
 
-def test_a_stall_long_ago_explains_nothing(read):
+def test_old_disk_stall_is_not_linked_to_a_later_failure(read):
     findings, _ = read(log("kafka", (-3600, *ROOTS["disk-slow"]), REFUSES))
     assert [one.after for one in findings] == [None, None]
 
 
 @LAYOUTS
-def test_one_line_is_enough_for_advice_with_its_address(layout, read):
+def test_single_log_line_yields_a_finding_with_the_client_address(layout, read):
     ahead = (
         "Refusing session request for client /192.0.2.7:42470 as it has seen zxid 0x134"
         " our last zxid is 0x3b client must try another server"
@@ -240,7 +240,7 @@ def new_close(second):
 
 
 @LAYOUTS
-def test_a_steady_beat_without_a_session_is_a_probe(layout, read):
+def test_periodic_connections_without_a_session_are_a_health_probe(layout, read):
     for close, seconds in (
         (old_close, (0, 10, 20)),
         (new_close, (0, 3, 10, 13, 20, 23)),
@@ -250,7 +250,7 @@ def test_a_steady_beat_without_a_session_is_a_probe(layout, read):
         assert not finding.act
 
 
-def test_a_client_that_is_turned_away_is_no_probe(read):
+def test_rejected_client_is_not_mistaken_for_a_health_probe(read):
     events = [one for n in (0, 10, 20) for one in ((n, *REFUSES[1:]), old_close(n))]
     assert [one.key for one in read(log("kafka", *events))[0]] == ["not-serving"]
 
@@ -279,7 +279,7 @@ def test_a_healthy_start_needs_no_action(read):
     assert "2 expected, 0 to act on" in shown
 
 
-def test_only_members_that_state_one_id_share_it(read):
+def test_duplicate_myid_is_reported_only_for_ensemble_members(read):
     member = logged("QuorumPeer", "LOOKING", "INFO")
     broker = "kafka_1 | " + logged("KafkaServer", "started", "INFO", myid="")
     assert read(f"zk | {member}{broker}")[0] == []
@@ -288,7 +288,7 @@ def test_only_members_that_state_one_id_share_it(read):
     assert read(f"a | {member}b | {member}")[0][0].key == "one-myid"
 
 
-def test_the_name_of_a_peer_that_comes_up_later_is_no_fault(read):
+def test_unresolved_peer_that_joins_later_is_not_reported(read):
     log = logged("QuorumPeer", "Failed to resolve address: b.zk") + logged(
         "QuorumCnxManager", "Cannot open channel to 2 at election address b.zk:3888"
     )
@@ -340,5 +340,5 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
         ),
     ],
 )
-def test_what_a_containers_log_is_told(log, words, read):
+def test_container_log_gets_the_expected_advice(log, words, read):
     assert words in read(log)[1]

@@ -86,17 +86,17 @@ def test_an_unknown_or_local_failure_gets_no_guesses(thrown, run):
     assert "maybe" not in reply.out
 
 
-def test_a_refusal_may_be_a_wrong_address(run):
+def test_connection_refused_suggests_a_wrong_address_or_port(run):
     log = client_fails("java.net.ConnectException: Connection refused")
     assert "the address or port is wrong" in run("read", log).out
 
 
-def test_a_missing_network_is_not_blamed_on_the_other_firewall(run):
+def test_unreachable_network_is_not_blamed_on_a_firewall(run):
     log = client_fails("java.net.SocketException: Network is unreachable")
     assert candidates(run, log) == ["no-network", "machine-off"]
 
 
-def test_a_pods_name_may_lack_its_service(run):
+def test_unresolved_pod_name_suggests_a_missing_service(run):
     for host, first in (("db-2.peers", "service"), ("db2.example.org", "name")):
         log = logged("QuorumPeer", f"Failed to resolve address: {host}")
         assert candidates(run, log)[0] == first
@@ -111,7 +111,7 @@ def test_the_servers_own_reason_removes_the_other_candidates(run):
     ]
 
 
-def test_zookeepers_error_is_read_below_another_programs_line(run):
+def test_exception_is_diagnosed_only_if_its_stack_is_in_zookeeper(run):
     thrown = "java.io.IOException: No space left on device"
     for package, code in (("org.apache.zookeeper.server", 0), ("com.example", 9)):
         frame = f"\tat {package}.Store.save(Store.java:1)"
@@ -128,7 +128,7 @@ def test_zookeepers_error_is_read_below_another_programs_line(run):
         ("this-host", "data", True),
     ],
 )
-def test_myid_is_missing_only_where_the_server_runs(
+def test_missing_myid_is_reported_only_for_a_local_server(
     own, folder, missing, run, tmp_path
 ):
     (tmp_path / "data").mkdir()
@@ -137,7 +137,7 @@ def test_myid_is_missing_only_where_the_server_runs(
     assert ("there is no" in out, "not read: myid" in out) == (missing, not missing)
 
 
-def test_the_last_line_is_no_all_clear_below_a_warning(run):
+def test_summary_mentions_warnings_instead_of_an_all_clear(run):
     for own, last in (("0.0.0.0", "the warnings (!)"), ("203.0.113.1", "no fault")):
         reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE.format(own=own))
         assert reply.code == 0
@@ -169,5 +169,5 @@ def test_the_wrong_kind_of_input_gets_one_error(verb, text, words, run):
         ("version-2 目录能删吗？", "整个数据库"),
     ],
 )
-def test_the_first_answer_fits_the_question(question, words, box):
+def test_explain_leads_with_the_relevant_answer(question, words, box):
     assert words in "".join(box.run(["explain", question]).out.splitlines()[:3])

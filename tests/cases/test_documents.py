@@ -55,7 +55,7 @@ def test_the_records_of_a_document_are_read_in_order(
     assert [finding.key for finding in find(reads)] == ["no-space"]
 
 
-def test_documents_one_after_another(tmp_path: Path) -> None:
+def test_concatenated_json_documents_are_read(tmp_path: Path) -> None:
     path = tmp_path / "journal.json"
     records = [{"_HOSTNAME": "zk2", "MESSAGE": said} for said in (FULL, CAUSE)]
     path.write_text("\n".join(json.dumps(one, indent=1) for one in records))
@@ -64,7 +64,7 @@ def test_documents_one_after_another(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("text", ['[ [ "cut', "[" * 50_000, '{\n "a": 1 }', "[[1]]"])
-def test_what_holds_no_records_is_read_as_lines(text: str, tmp_path: Path) -> None:
+def test_json_without_log_records_is_read_as_lines(text: str, tmp_path: Path) -> None:
     path = tmp_path / "odd.json"
     path.write_text(f"{text}\n{FULL}\n")
     assert read_files([str(path)])[-1].node == 2

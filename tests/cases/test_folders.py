@@ -53,7 +53,7 @@ def written(folder: Path, files: Mapping[str, bytes | None]) -> Path:
 
 
 @pytest.mark.parametrize(("key", "change"), SPOILT)
-def test_a_data_folder_is_looked_at_and_left_as_it_was(
+def test_data_dir_is_examined_without_modification(
     tmp_path: Path, key: str, change: Mapping[str, bytes | None]
 ) -> None:
     folder = written(tmp_path, {**GOOD, **change})
@@ -80,7 +80,7 @@ def looks(folder: Path) -> dict[str, tuple[object, ...]]:
 _MILD = ("data-no-my-id", "data-snapshot-bad", "data-many")  # to be considered
 
 
-def test_a_folder_of_everything_is_looked_through(tmp_path: Path) -> None:
+def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> None:
     written(tmp_path / "srv/zk1", {**GOOD, "version-2/log.200000002": b""})
     cfg = b"tickTime=2000\ndataDir=/srv\nclientPort=2181\nsynclimit=5\n"
     compose = b"services: {a: {image: zookeeper:3.9}, b: {image: zookeeper:3.9}}\n"
@@ -96,7 +96,7 @@ def test_a_folder_of_everything_is_looked_through(tmp_path: Path) -> None:
     assert {"data-log-empty", "typo", "c-no-servers"} <= found
 
 
-def test_a_configuration_comes_by_standard_input(
+def test_config_is_read_from_standard_input(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     class Standard:
@@ -108,7 +108,7 @@ def test_a_configuration_comes_by_standard_input(
     assert all(one.severity != FINE for one in found)
 
 
-def test_a_dynamic_file_and_a_myid_are_parts_of_their_zoo_cfg(tmp_path: Path) -> None:
+def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) -> None:
     cfg = b"tickTime=2000\ndataDir=/srv/zk\ndynamicConfigFile=/etc/z.cfg.dynamic\n"
     cfg += b"initLimit=10\nsyncLimit=5\nautopurge.purgeInterval=1\n"
     lines = b"".join(b"server.%d=z%d:2888:3888;2181\n" % (n, n) for n in (1, 2, 3))
@@ -134,25 +134,25 @@ def read(folder: Path, minutes: Mapping[str, tuple[int, int]]) -> list[Read]:
     return read_files([str(folder / name) for name in minutes])
 
 
-def test_the_files_of_one_server_that_follow_are_one_server(tmp_path: Path) -> None:
+def test_consecutive_rotated_logs_count_as_one_server(tmp_path: Path) -> None:
     reads = read(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
     assert "one-myid" not in {one.key for one in find(reads)}
 
 
-def test_two_files_of_one_time_and_one_id_are_two_servers(tmp_path: Path) -> None:
+def test_overlapping_logs_with_one_myid_count_as_two_servers(tmp_path: Path) -> None:
     reads = read(tmp_path, {"a.log": (0, 10), "b.log": (3, 12)})
     (found,) = [one for one in find(reads) if one.key == "one-myid"]
     assert dict(found.facts)["hosts"] == "a.log, b.log"
     assert {one.host for one in reads} == {"a.log", "b.log"}
 
 
-def test_of_a_folder_its_logs_are_read(tmp_path: Path) -> None:
+def test_only_log_files_are_read_from_a_directory(tmp_path: Path) -> None:
     read(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
     (tmp_path / "zoo.cfg").write_text("tickTime=2000\n")
     assert len(read_files([str(tmp_path)])) == 20
 
 
-def test_what_is_left_out_is_said_and_the_numbers_stay(
+def test_dropped_lines_are_reported_and_line_numbers_are_kept(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(sources, "LINES_MAX", 5)
@@ -163,7 +163,7 @@ def test_what_is_left_out_is_said_and_the_numbers_stay(
     assert "15 older ones left out" in capsys.readouterr().out
 
 
-def test_the_node_says_how_it_is_started(
+def test_node_help_prints_its_usage(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr(sys, "argv", ["node", "--help"])

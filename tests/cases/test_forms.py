@@ -55,13 +55,15 @@ def graded(form, ensemble, folder):
 
 
 @pytest.mark.parametrize("ensemble", HEALTHY)
-def test_a_healthy_ensemble_has_no_finding_in_any_form(ensemble, tmp_path):
+def test_healthy_ensemble_has_no_findings_in_any_deployment_format(ensemble, tmp_path):
     for form in FORMS:
         assert graded(form, ensemble, tmp_path) == set(), form.__name__
 
 
 @pytest.mark.parametrize(("key", "ensemble", "able"), FAULTS)
-def test_a_fault_is_the_same_finding_in_every_form(key, ensemble, able, tmp_path):
+def test_mistake_gives_the_same_finding_in_every_deployment_format(
+    key, ensemble, able, tmp_path
+):
     first = graded(able[0], ensemble, tmp_path)
     assert [one for one, _ in first] == [key]
     for form in able[1:]:
@@ -70,7 +72,7 @@ def test_a_fault_is_the_same_finding_in_every_form(key, ensemble, able, tmp_path
 
 @pytest.mark.parametrize("form", FORMS[:-1])  # a chart numbers its pods itself
 @pytest.mark.parametrize("listed", [1, 3])
-def test_servers_with_one_id_must_be_fixed(form, listed, tmp_path):
+def test_duplicate_server_id_is_an_error(form, listed, tmp_path):
     findings = graded(form, Ensemble(listed, one_id=True), tmp_path)
     assert findings & {("my-id-twice", FIX), ("c-copies", FIX)}
 
@@ -117,7 +119,7 @@ NO_SETTINGS_LEFT = {
         *((form, "zk-2", "1 of the 3 members") for form in ON_HOSTS),
     ],
 )
-def test_the_verdict_comes_with_what_was_not_read(
+def test_verdict_lists_the_files_that_were_not_read(
     form, absent, name, *, tmp_path, capsys, monkeypatch
 ):
     monkeypatch.setattr(report.addresses, "addresses_of", lambda _: ["192.0.2.1"])
@@ -134,7 +136,7 @@ def test_the_verdict_comes_with_what_was_not_read(
 @pytest.mark.parametrize("switch", ["yes", "true", "1", True])
 @pytest.mark.parametrize("auth", ["none", "need"])
 @pytest.mark.parametrize("sides", ["CLIENT", "QUORUM", "CLIENT QUORUM"])
-def test_tls_by_bitnamis_variables_needs_only_its_keys(sides, auth, switch, tmp_path):
+def test_bitnami_tls_requires_only_the_store_variables(sides, auth, switch, tmp_path):
     files = forms.bitnami(Ensemble())
     variables = files["compose.yaml"]["services"]["zk-0"]["environment"]
     variables |= {"ZOO_TLS_CLIENT_AUTH": auth, "ZOO_TLS_QUORUM_CLIENT_AUTH": auth}
@@ -147,7 +149,7 @@ def test_tls_by_bitnamis_variables_needs_only_its_keys(sides, auth, switch, tmp_
     assert examine(files, tmp_path) == []
 
 
-def test_no_variable_of_bitnamis_is_called_unread(tmp_path):
+def test_known_bitnami_variables_are_not_reported_as_ignored(tmp_path):
     files = forms.bitnami(Ensemble())
     variables = files["compose.yaml"]["services"]["zk-0"]["environment"]
     for name in (
@@ -191,7 +193,7 @@ def test_dotenv_is_read_as_compose_reads_it(line, value):
     assert dotenv(Located(f"\ufeffB=b\n{line}\n", ".env"))["A"].text == value
 
 
-def test_one_wildcard_entry_in_every_file_must_be_fixed(tmp_path):
+def test_wildcard_address_shared_by_every_config_is_an_error(tmp_path):
     cfg = Ensemble().cfg().replace("zk-2", "0.0.0.0")
     findings = examine({f"zoo{n}.cfg": cfg for n in (1, 2, 3)}, tmp_path)
     assert {one.key for one in findings if one.severity == FIX} == {"any-address-other"}
@@ -209,7 +211,7 @@ def test_two_ensembles_in_one_file_are_not_compared(tmp_path):
     "form", [forms.zoo_cfg, forms.mounted_by_override, forms.config_map]
 )
 @pytest.mark.parametrize("name", ["zoo.cfg.dynamic", "zoo.cfg.dynamic.100000000"])
-def test_a_dynamic_file_without_members(form, name, content, tmp_path):
+def test_empty_dynamic_file_is_reported(form, name, content, tmp_path):
     cfg = Ensemble().cfg(f"dynamicConfigFile=/conf/{name}")
     files = form(Ensemble(1, 1))
     holder = files["map.yaml"]["data"] if "map.yaml" in files else files
@@ -238,7 +240,7 @@ def test_a_dynamic_file_without_members(form, name, content, tmp_path):
         (forms.zoo_cfg, "dataDir=/data", r"dataDir=..\data", "backslash"),
     ],
 )
-def test_mistakes_that_only_one_form_allows(form, old, new, key, tmp_path):
+def test_format_specific_mistakes_are_found(form, old, new, key, tmp_path):
     files = form(Ensemble())
     write(files, tmp_path)
     changed = {name: (tmp_path / name).read_text().replace(old, new) for name in files}
@@ -272,13 +274,13 @@ def test_only_the_official_entrypoint_reads_its_variables(script, tmp_path):
         ("confluentinc/cp-zookeeper", ["zk:/var/lib/zookeeper/data/"], False),
     ],
 )
-def test_data_that_no_mount_keeps(image, volumes, lost, tmp_path):
+def test_data_dir_without_a_volume_is_reported(image, volumes, lost, tmp_path):
     compose = {"services": {"zk": {"image": image, "volumes": volumes}}}
     keys = {one.key for one in examine({"compose.yaml": compose}, tmp_path)}
     assert ("c-no-volume" in keys) == lost
 
 
-def test_an_operators_resource_is_not_called_a_chart(tmp_path, capsys):
+def test_operator_resource_is_reported_as_not_fully_checked(tmp_path, capsys):
     resource = {"kind": "Kafka", "spec": {"zookeeper": {"replicas": 3}}}
     report.doctor(Console("en"), [write({"zk.yaml": resource}, tmp_path)])
     assert "not read: what the operator generates" in capsys.readouterr().out

@@ -96,14 +96,14 @@ def test_escapes_in_a_question_are_not_shown() -> None:
     assert "\u202e" not in text(found.title, "en")
 
 
-def test_a_line_without_end_is_cut_and_the_rest_is_not_kept() -> None:
+def test_endless_line_is_truncated() -> None:
     stream = Stream(b"x" * (1 << 16), 2_000)  # 131 MB without a line's end
     (line,) = sources.split(io.BufferedReader(stream))
     assert stream.left == 0
     assert len(line) == sources.LINE_MAX
 
 
-def test_of_a_log_without_end_the_newest_lines_are_kept(
+def test_huge_log_keeps_only_the_newest_lines(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(sources, "LINES_MAX", 100)
@@ -139,7 +139,7 @@ def test_memory_does_not_grow_with_the_file(
     assert peaks[2] < peaks[1] * 1.2
 
 
-def test_a_line_is_tried_with_few_templates(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_few_templates_are_tried_per_line(monkeypatch: pytest.MonkeyPatch) -> None:
     """Work, not time: how many templates may begin as a line of a real log does."""
     tried = 0
 
@@ -193,7 +193,9 @@ def test_a_yaml_bomb_is_refused(tmp_path: Path, levels: int) -> None:
 @pytest.mark.parametrize(
     "content", ["[" * 900, "a: " + "{b: " * 900, "\t- x", "%", "&a *a", "a: !!x y", "?"]
 )
-def test_odd_yaml_never_raises_but_is_told(tmp_path: Path, content: str) -> None:
+def test_malformed_yaml_is_reported_without_crashing(
+    tmp_path: Path, content: str
+) -> None:
     path = tmp_path / "docker-compose.yml"
     path.write_text(content)
     try:
@@ -233,12 +235,12 @@ def nested(depth: int) -> Iterator[str]:
     yield "2024-02-11 08:20:00 " * (depth // 10)
 
 
-def test_deeply_nested_lines_end() -> None:
+def test_deeply_nested_log_lines_are_handled() -> None:
     lines = list(nested(4000))
     assert len(list(read_lines(lines))) == len(lines)
 
 
-def test_a_question_may_begin_with_a_brace() -> None:
+def test_explain_accepts_input_that_starts_with_a_brace() -> None:
     assert answer("{}") is None
     line = '{"level": "INFO", "logger": "QuorumPeer", "message": "LOOKING"}'
     assert answer(line).what.key == "log.looking"

@@ -23,12 +23,12 @@ def keys(lines: list[str]) -> list[str | None]:
     return [one.known.key if one.known else None for one in reads]
 
 
-def test_hundreds_of_layouts_are_crossed() -> None:
+def test_layout_matrix_has_at_least_250_combinations() -> None:
     assert len(CROSSED) >= 250
 
 
 @pytest.mark.parametrize("outer", OUTER)
-def test_every_prefix_around_every_pattern_is_seen_through(outer: str) -> None:
+def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
     found = {inner: keys(CROSSED[f"{outer}/{inner}"]) for inner in INNER}
     assert found == {key: list(KEYS) for key in INNER}
 
@@ -49,7 +49,7 @@ def test_an_exception_below_a_line_is_found_through_every_layout(outer: str) -> 
 
 @pytest.mark.parametrize("packed", [False, True])
 @pytest.mark.parametrize("encoding", ENCODED)
-def test_bytes_become_the_same_lines(
+def test_logs_are_read_in_any_encoding_and_with_gzip(
     tmp_path: Path, encoding: str, packed: bool
 ) -> None:
     found = {}
@@ -63,7 +63,7 @@ def test_bytes_become_the_same_lines(
 
 
 @pytest.mark.parametrize("write", ["%% {m}", "{l} :: {m}", "@{c} >> {m} <<", "({m})"])
-def test_a_layout_nobody_knows_still_yields_its_templates(write: str) -> None:
+def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
     lines = [
         write.format(l=said.level, c=said.cls, m=said.message)
         for said in LIFE
@@ -88,7 +88,7 @@ def _at(second: int) -> str:
 
 
 @pytest.mark.parametrize("words", ["%q %m", "%d %p", "cafka"])
-def test_a_layout_that_cannot_be_is_refused(words: str) -> None:
+def test_invalid_layout_is_rejected(words: str) -> None:
     with pytest.raises(LabError) as refused:
         named_layout(words)
     assert refused.value.code == USAGE
@@ -106,14 +106,16 @@ def test_a_layout_is_guessed_from_a_line(line: str, pattern: str) -> None:
     assert guess(line) == pattern
 
 
-def test_the_layout_is_told_in_one_line(capsys: pytest.CaptureFixture[str]) -> None:
+def test_detected_layout_is_reported_in_one_line(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     lines = CROSSED["compose/kafka"]
     show_log(Console("en"), explain_log(spoken(read_lines(lines))), LineFilter())
     first = capsys.readouterr().out.splitlines()[0]
     assert first == " layout   compose › kafka 6, of 6 lines"
 
 
-def test_a_line_that_was_cut_is_still_known() -> None:
+def test_truncated_line_is_still_recognized() -> None:
     whole = CROSSED["none/kafka"]
     assert keys([whole[0], f"[{STAMP}] ERROR Unable to load database on disk"]) == [
         "looking",
@@ -121,7 +123,7 @@ def test_a_line_that_was_cut_is_still_known() -> None:
     ]
 
 
-def test_few_attempts_are_made_for_lines_of_no_layout() -> None:
+def test_layout_detection_attempts_are_limited_on_noise() -> None:
     """Work, not time: beyond the sample few lines are tried with everything."""
     from labctl.diagnosis.logs import layout
 

@@ -41,7 +41,7 @@ def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, ca
 
 
 @pytest.mark.parametrize("content", [RUN, f"NAME=zk\n{RUN}"])
-def test_docker_run_commands_are_refused_with_a_way_forward(content, tmp_path):
+def test_docker_run_command_is_rejected_with_a_hint_to_use_compose(content, tmp_path):
     with pytest.raises(LabError) as refused:
         doctor(Console("en"), [saved(tmp_path / "run.sh", content)])
     assert refused.value.message.key == "doctor.is-script"

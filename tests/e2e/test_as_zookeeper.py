@@ -20,7 +20,7 @@ def below(story: str, sentence: str) -> list[str]:
     return [line.partition(" - ")[2] for line in lines[at:end] if "┊" in line]
 
 
-def test_a_live_story_has_the_log_beside_it(cli: Cli) -> None:
+def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> None:
     story = cli.up("--as", "zookeeper")
     assert below(story, "n1  ? LOOKING")[:2] == [
         "LOOKING",
@@ -46,7 +46,7 @@ def test_a_live_story_has_the_log_beside_it(cli: Cli) -> None:
     assert "┊" not in cli.ok("start", "2")
 
 
-def test_every_wording_tells_a_recorded_story(cli: Cli) -> None:
+def test_replay_supports_every_log_style(cli: Cli) -> None:
     logged = {}
     for wording in WORDINGS:
         story = cli.ok("replay", RUN, "--speed", "0", "--as", wording)
@@ -60,7 +60,7 @@ def test_every_wording_tells_a_recorded_story(cli: Cli) -> None:
     assert "Peer state changed: following - broadcast" in whole
 
 
-def test_a_plain_story_has_whole_lines(cli: Cli) -> None:
+def test_plain_mode_prints_full_log_lines(cli: Cli) -> None:
     plain = cli.ok("replay", RUN, "--speed", "0", "--plain", "--as", "zookeeper")
     thread = r"QuorumPeer\[myid=1\]\(plain=127\.0\.0\.1:\d+\)\(secure=disabled\)"
     line = rf"^n1 logs: INFO \[{thread}:o\.a\.z\.s\.q\.QuorumPeer\] - LOOKING$"
@@ -69,7 +69,7 @@ def test_a_plain_story_has_whole_lines(cli: Cli) -> None:
     assert ascii_only.isascii()
 
 
-def test_an_unknown_wording_is_one_clear_line(cli: Cli) -> None:
+def test_unknown_log_style_is_a_usage_error(cli: Cli) -> None:
     done = cli.run("replay", RUN, "--as", "etcd")
     assert done.returncode == 2
     assert "there is no log style 'etcd'" in done.stderr

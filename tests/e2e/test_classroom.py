@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
 
 @pytest.mark.stories
-def test_a_student_predicts_fails_asks_succeeds_and_hands_in(cli: Cli) -> None:
+def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     began = cli.ok("ex", "start", "kill-leader")
     path = re.findall(r"create (/\w+) 1", began)[0]
     early = cli.run("ex", "check")
@@ -80,7 +80,7 @@ def graded(cli: Cli) -> None:
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("zh", marks=pytest.mark.stories)])
-def test_playing_leaves_nothing_behind(cli: Cli, lang: str) -> None:
+def test_play_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
     port = str(cli.base_port)
     cli.environment["LABCTL_LANG"] = lang
     refused = cli.run("play", "--answer", "me")
@@ -95,9 +95,7 @@ def test_playing_leaves_nothing_behind(cli: Cli, lang: str) -> None:
 
 
 @pytest.mark.parametrize("end", [signal.SIGHUP, signal.SIGTERM])
-def test_a_game_that_is_cut_short_leaves_nothing_behind(
-    cli: Cli, end: signal.Signals
-) -> None:
+def test_interrupted_play_removes_its_lab(cli: Cli, end: signal.Signals) -> None:
     game = cli.popen("play", "--answer", "n3", "--base-port", str(cli.base_port))
     assert game.stdout is not None
     assert any("It will be killed now" in line for line in game.stdout)
@@ -115,7 +113,7 @@ os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 """
 
 
-def test_a_game_whose_terminal_is_closed_leaves_nothing_behind(cli: Cli) -> None:
+def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
     """As in `xterm -e labctl play`: the system then sends more than one signal."""
     console, terminal = os.openpty()
     game = subprocess.Popen(

@@ -22,7 +22,7 @@ def falsify(server: Server, path: str, data: bytes) -> None:
     disk.replace(name, b"".join(file_chunks(tree, tree.processed_zxid)))
 
 
-def test_a_tree_that_differs_is_found_out_and_counted(tmp_path: Path) -> None:
+def test_diverged_tree_is_detected_and_counted(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours, ours, ours]) as servers:
         servers.start()
         follower, other = servers.followers()

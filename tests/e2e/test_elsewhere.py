@@ -18,7 +18,7 @@ def on_macos(monkeypatch):
         monkeypatch.setenv(name, value)
 
 
-def test_a_server_writes_there_and_starts_again(tmp_path):
+def test_server_persists_data_and_restarts_under_emulated_macos(tmp_path):
     with Ensemble(tmp_path, [ours]) as ensemble:
         server = ensemble.start_alone()
         with connected(ensemble.hosts) as client:
@@ -32,7 +32,7 @@ def test_a_server_writes_there_and_starts_again(tmp_path):
 
 
 @pytest.mark.parametrize("use", ["os.fdatasync", "Path('/proc/stat').read_text()"])
-def test_our_code_would_fail_on_what_a_mac_lacks(use):
+def test_macos_emulation_rejects_linux_only_features(use):
     code = f"__package__ = 'node'; import os; from pathlib import Path; {use}"
     done = subprocess.run(
         [sys.executable, "-c", code], capture_output=True, check=False

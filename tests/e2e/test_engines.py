@@ -43,7 +43,9 @@ def far(cli: Cli, engine: OwnEngine) -> Cli:
     return cli
 
 
-def test_a_far_engine_is_restarted_full_and_lost(far: Cli, engine: OwnEngine) -> None:
+def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
+    far: Cli, engine: OwnEngine
+) -> None:
     assert f"engine   on {engine.host}" in far.up("--brief")
     connection = str(far.status()["connection"])
     assert connection.startswith(f"{engine.host}:")
@@ -80,7 +82,9 @@ def test_a_far_engine_is_restarted_full_and_lost(far: Cli, engine: OwnEngine) ->
     assert "rolled back" in refused.stdout
 
 
-def test_an_engine_that_dies_in_mid_command(far: Cli, engine: OwnEngine) -> None:
+def test_engine_crash_during_up_is_reported_and_down_recovers(
+    far: Cli, engine: OwnEngine
+) -> None:
     command = far.popen(
         "up", "--runtime", "docker", "--brief", "--base-port", str(far.base_port)
     )
@@ -94,7 +98,9 @@ def test_an_engine_that_dies_in_mid_command(far: Cli, engine: OwnEngine) -> None
     assert "is gone" in far.ok("down", "--yes")
 
 
-def test_a_lost_folder_and_another_home(cli: Cli, tmp_path: Path) -> None:
+def test_docker_lab_survives_a_lost_folder_and_rejects_another_home(
+    cli: Cli, tmp_path: Path
+) -> None:
     cli.runtime = "docker"
     cli.up("--brief")
     cli.ok("cut", "1-3")

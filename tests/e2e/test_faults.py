@@ -82,7 +82,7 @@ class Writer(threading.Thread):
 
 
 @pytest.mark.stories
-def test_held_commits_are_a_stale_read_and_healing_catches_up(trio: Cli) -> None:
+def test_held_commits_cause_a_stale_read_until_healed(trio: Cli) -> None:
     ahead, behind = client_of(trio, 1), client_of(trio, 3)
     ahead.create("/x", b"old")
     behind.sync("/x")
@@ -100,7 +100,7 @@ def test_held_commits_are_a_stale_read_and_healing_catches_up(trio: Cli) -> None
 
 
 @pytest.mark.stories
-def test_a_one_way_cut_is_noticed_by_who_hears_nothing(trio: Cli) -> None:
+def test_one_way_cut_is_detected_by_the_receiving_side(trio: Cli) -> None:
     story = trio.ok("cut", "3->2")
     assert "one way only" in story
     assert "noticed  n2 after" in story
@@ -113,7 +113,7 @@ def test_a_one_way_cut_is_noticed_by_who_hears_nothing(trio: Cli) -> None:
     assert "quorum: yes (3/3 voters)" in trio.ok("heal", *fault_ids(trio))
 
 
-def test_a_fault_with_a_time_ends_by_itself(trio: Cli) -> None:
+def test_timed_fault_expires(trio: Cli) -> None:
     said = trio.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
     delay = re.search(r"(f\d+) ends by itself", said)
     assert delay is not None
@@ -125,7 +125,7 @@ def test_a_fault_with_a_time_ends_by_itself(trio: Cli) -> None:
     assert "noticed  by nobody" in story
 
 
-def test_a_pause_with_a_time_ends_although_nobody_waits(trio: Cli) -> None:
+def test_timed_pause_expires_even_if_labctl_is_killed(trio: Cli) -> None:
     trio.killed_when_set("pause", "3", "--for", "2s")
     until_healed(trio)
     wait_for(lambda: trio.status()["nodes"][2]["serving"], "n3 serves", trio.status)
@@ -145,7 +145,7 @@ def test_a_partition_outlives_the_restart_of_its_nodes(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_lost_commit_needs_leave_and_is_caught(trio: Cli) -> None:
+def test_losing_a_commit_requires_out_of_model_and_the_fault_expires(trio: Cli) -> None:
     refused = trio.run("cut", "2->3", "--lose", "COMMIT")
     assert refused.returncode == 2
     assert "reliable FIFO channels" in refused.stderr
@@ -160,7 +160,7 @@ def test_a_lost_commit_needs_leave_and_is_caught(trio: Cli) -> None:
     until_healed(trio)
 
 
-def test_what_a_killed_labctl_left_is_known_and_healed(trio: Cli) -> None:
+def test_partition_set_by_a_killed_labctl_can_be_healed(trio: Cli) -> None:
     trio.killed_when_set("partition", "leader", "/", "rest")
     (fault,) = trio.status()["faults"]
     assert fault["kind"] == "partition"
@@ -194,7 +194,7 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(trio: Cli) -> None
 
 
 @pytest.mark.stories
-def test_the_same_seed_is_the_same_chaos(trio: Cli) -> None:
+def test_chaos_plan_is_reproducible_from_its_seed(trio: Cli) -> None:
     words = ("chaos", "--seed", "7", "--every", "2s", "--for", "6s", "--spare", "1")
     plans = [trio.ok(*words, "--dry-run", "-o", "json") for _ in range(2)]
     assert plans[0] == plans[1]

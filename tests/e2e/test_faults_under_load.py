@@ -91,7 +91,7 @@ def busy(cli: Cli) -> None:
     wait_for(lambda: acknowledged(cli) >= before + BUSY, "the load goes on")
 
 
-def test_no_fault_inside_the_model_breaks_a_promise(cli: Cli) -> None:
+def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> None:
     behind = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
     for case in CASES:
         busy(cli)
@@ -115,7 +115,7 @@ def test_no_fault_inside_the_model_breaks_a_promise(cli: Cli) -> None:
     assert "verdict: every guarantee held" in cli.ok("check", "history")
 
 
-def test_a_fault_whose_labctl_was_killed_is_known_and_healed(cli: Cli) -> None:
+def test_every_fault_set_by_a_killed_labctl_is_listed_and_healed(cli: Cli) -> None:
     for number, words in enumerate(DEATHS, start=1):
         cli.killed_when_set(*words.split())
         assert [f["id"] for f in cli.status()["faults"]] == [f"f{number}"], words

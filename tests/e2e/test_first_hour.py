@@ -40,7 +40,7 @@ def output_of(command: Command, window: list[str]) -> list[str]:
 
 @pytest.mark.stories
 @pytest.mark.parametrize("page", IN_A_TERMINAL)
-def test_a_newcomer_sees_what_the_page_shows(
+def test_quick_start_output_matches_the_docs_in_a_real_terminal(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
     tools = tmp_path / "bin"

@@ -42,7 +42,7 @@ def hosts(tmp_path: Path) -> Iterator[list[OwnEngine]]:
         yield engines
 
 
-def test_a_host_is_cut_off_and_the_lab_goes_on(
+def test_swarm_lab_survives_a_partitioned_host(
     cli: Cli, hosts: list[OwnEngine]
 ) -> None:
     cli.runtime = "docker"

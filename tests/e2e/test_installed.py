@@ -82,7 +82,7 @@ def elsewhere(request, tmp_path: Path, wheel: Path) -> Elsewhere:
     return where
 
 
-def test_nothing_of_ours_has_a_name_that_others_may_have(wheel: Path):
+def test_wheel_installs_only_the_labctl_top_level_package(wheel: Path):
     with zipfile.ZipFile(wheel) as files:
         top = {name.partition("/")[0] for name in files.namelist()}
     assert {name for name in top if not name.endswith(".dist-info")} == {
@@ -91,7 +91,7 @@ def test_nothing_of_ours_has_a_name_that_others_may_have(wheel: Path):
     }
 
 
-def test_the_package_is_typed_and_its_links_work_on_an_index(wheel: Path):
+def test_wheel_is_typed_and_its_readme_links_are_absolute(wheel: Path):
     with zipfile.ZipFile(wheel) as files:
         assert "labctl/py.typed" in files.namelist()
         (name,) = (name for name in files.namelist() if name.endswith("/METADATA"))
@@ -102,7 +102,7 @@ def test_the_package_is_typed_and_its_links_work_on_an_index(wheel: Path):
     assert re.findall(r"\]\((?!https://|#).*", page) == []
 
 
-def test_the_fixture_and_every_process_of_the_lab_are_ours(elsewhere: Elsewhere):
+def test_installed_lab_works_beside_another_module_named_node(elsewhere: Elsewhere):
     (elsewhere.project / "test_it.py").write_text(TEST)
     elsewhere.run("-m", "pytest", "-q", "-p", "no:cacheprovider", "test_it.py")
     for cli in labs(elsewhere.project / "home"):
@@ -153,7 +153,9 @@ def do(link: str, *words: str) -> tuple[int, str]:
     return answer["code"], answer["said"]
 
 
-def test_a_server_by_hand_and_the_articles_files_are_there(tmp_path: Path, wheel: Path):
+def test_installed_package_includes_the_server_and_sample_configs(
+    tmp_path: Path, wheel: Path
+):
     where = Elsewhere(tmp_path, wheel)
     assert "Usage: python -m node configfile" in where.run("-m", "node", "--help")
     ask = "from labctl.config.adopt import matches\n"

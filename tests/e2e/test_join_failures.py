@@ -31,7 +31,7 @@ def check_kept_out(servers, sid, logged, shown):
     assert not server.mode()
 
 
-def test_newer_accepted_epoch(tmp_path):
+def test_join_failure_explains_a_newer_accepted_epoch(tmp_path):
     with Ensemble(tmp_path, [ours] * 3) as servers:
         servers.start()
         for server in servers.servers:
@@ -46,7 +46,7 @@ def test_newer_accepted_epoch(tmp_path):
 
 
 @pytest.mark.parametrize("sid", [1, 3])
-def test_expired_certificate(tmp_path, sid):
+def test_join_failure_explains_an_expired_certificate(tmp_path, sid):
     authority = Authority()
     settings = {
         "sslQuorum": "true",
@@ -63,7 +63,7 @@ def test_expired_certificate(tmp_path, sid):
         servers.wait_for(lambda: seen in peer.log(), seen)
 
 
-def test_wrong_sasl_password(tmp_path):
+def test_join_failure_explains_a_wrong_sasl_password(tmp_path):
     def jaas(password):
         path = tmp_path / f"{password}.conf"
         path.write_text(
@@ -82,7 +82,7 @@ def test_wrong_sasl_password(tmp_path):
         )
 
 
-def test_tls_on_one_server_only(tmp_path):
+def test_join_failure_explains_a_tls_mismatch(tmp_path):
     authority = Authority()
     settings = {
         "sslQuorum": "true",

@@ -66,7 +66,7 @@ def test_a_session_and_its_ephemeral_survive_the_leaders_death(ensemble: Ensembl
         assert stat.ephemeralOwner == session == client.client_id[0]
 
 
-def test_no_acknowledged_write_is_lost_by_one_death_or_by_three(ensemble: Ensemble):
+def test_no_acknowledged_write_is_lost_when_one_or_all_servers_die(ensemble: Ensemble):
     with Writer(ensemble.hosts) as writer:
         writer.wait_for_more(ensemble, 50)
         old = ensemble.leader()
@@ -98,7 +98,7 @@ def test_a_killed_follower_costs_its_client_only_a_reconnect(ensemble: Ensemble)
         assert ensemble.leader() is leader, "no election for a dead follower"
 
 
-def test_without_a_quorum_nothing_is_answered(ensemble: Ensemble):
+def test_server_without_a_quorum_stops_serving(ensemble: Ensemble):
     for follower in ensemble.followers():
         follower.kill()
     survivor = next(server for server in ensemble.servers if server.running)
@@ -138,13 +138,15 @@ def test_nodes_are_created_read_changed_and_deleted(client: KazooClient):
         client.get("/a")
 
 
-def test_an_ephemeral_has_no_children(client: KazooClient):
+def test_ephemeral_cannot_have_children(client: KazooClient):
     client.create("/e", ephemeral=True)
     with pytest.raises(NoChildrenForEphemeralsError):
         client.create("/e/child")
 
 
-def test_ephemerals_go_with_their_session(ensemble: Ensemble, client: KazooClient):
+def test_ephemerals_are_deleted_when_the_session_closes(
+    ensemble: Ensemble, client: KazooClient
+):
     with connected(ensemble[3].address) as other:
         other.create("/goes-with-its-session", ephemeral=True)
         client.chroot = ""
@@ -216,7 +218,7 @@ def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
     assert most == [1]
 
 
-def test_an_election_among_clients_has_one_winner_after_the_other(ensemble: Ensemble):
+def test_election_recipe_elects_each_candidate_in_turn(ensemble: Ensemble):
     won: Queue[str] = Queue()
 
     def run(name: str) -> None:
@@ -231,7 +233,7 @@ def test_an_election_among_clients_has_one_winner_after_the_other(ensemble: Ense
     assert sorted([won.get(timeout=60), won.get(timeout=60)]) == ["ada", "barbara"]
 
 
-def test_all_three_servers_tell_the_same_after_a_sync(
+def test_all_servers_return_the_same_data_after_a_sync(
     ensemble: Ensemble, client: KazooClient
 ):
     for number in range(20):
@@ -244,7 +246,7 @@ def test_all_three_servers_tell_the_same_after_a_sync(
             assert reader.get(f"{path}/n7")[0] == b"x" * 7
 
 
-def test_a_request_larger_than_the_limit_costs_only_that_connection(
+def test_oversized_request_closes_only_its_connection(
     ensemble: Ensemble, client: KazooClient
 ):
     client.create("/big", b"x" * 1_000_000)
@@ -255,7 +257,7 @@ def test_a_request_larger_than_the_limit_costs_only_that_connection(
     assert client.exists("/big")
 
 
-def test_a_session_is_as_long_as_asked_within_bounds(ensemble: Ensemble):
+def test_session_timeout_is_clamped_to_the_server_limits(ensemble: Ensemble):
     for asked_ms, given_ms in ((1500, 1500), (10, 400), (ENDLESS_MS + 1, ENDLESS_MS)):
         with Client(ensemble[2], timeout_ms=asked_ms) as session:
             assert session.timeout_ms == given_ms  # 2 ticks, maxSessionTimeout

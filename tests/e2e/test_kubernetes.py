@@ -32,7 +32,9 @@ def cluster(cli: Cli, tmp_path: Path) -> Iterator[Path]:
         cli.end()  # while there is a cluster to remove it from
 
 
-def test_a_lab_and_what_render_writes_of_it(cli: Cli, cluster: Path) -> None:
+def test_lab_and_rendered_manifests_run_on_real_kubernetes(
+    cli: Cli, cluster: Path
+) -> None:
     assert "n2 ▲ leads epoch 1" in " ".join(cli.up("--observers", "1").split())
     with connected(str(cli.status()["connection"])) as client:
         client.create("/kept", b"through other pods")

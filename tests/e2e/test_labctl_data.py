@@ -25,7 +25,7 @@ def clients_of(cli: Cli) -> list[BackgroundClient]:
     return running(cli.home / "labs" / "default")
 
 
-def test_one_client_writes_and_every_node_answers(trio: Cli) -> None:
+def test_write_by_one_client_is_readable_on_every_node(trio: Cli) -> None:
     story = trio.ok("do", "create /a 1", "create -e /e x", "get /a", "ls /", "stat /a")
     assert "created /a, persistent" in story
     assert "= epoch 1, counter 2" in story
@@ -46,7 +46,7 @@ def test_one_client_writes_and_every_node_answers(trio: Cli) -> None:
     assert recorded.count("ClientDid") >= 9
 
 
-def test_a_pipe_into_the_shell_is_carried_out_line_by_line(trio: Cli) -> None:
+def test_piped_shell_input_is_executed_line_by_line(trio: Cli) -> None:
     lines = "# a comment\ncreate /p 1\nwatch /p\nset /p 2\nget /p\nfly\nget /p\n"
     lines += "quit\nrm /p\n"
     done = piped(trio, lines, "sh", "--node", "3")
@@ -57,7 +57,9 @@ def test_a_pipe_into_the_shell_is_carried_out_line_by_line(trio: Cli) -> None:
     assert piped(trio, "get /p\n", "sh").returncode == 0
 
 
-def test_a_bad_lock_wakes_the_herd_and_a_good_one_does_not(trio: Cli) -> None:
+def test_naive_lock_causes_a_herd_effect_and_the_correct_lock_does_not(
+    trio: Cli,
+) -> None:
     bad = json.loads(trio.ok("recipe", "lock", "--bad", "--clients", "8", "-o", "json"))
     good = json.loads(
         trio.ok("recipe", "lock", "--good", "--clients", "8", "-o", "json")
@@ -67,7 +69,7 @@ def test_a_bad_lock_wakes_the_herd_and_a_good_one_does_not(trio: Cli) -> None:
     assert (bad["most_inside"], good["most_inside"]) == (1, 1)
 
 
-def test_watches_are_held_where_the_client_is(trio: Cli) -> None:
+def test_watches_and_sessions_are_listed_on_the_connected_node(trio: Cli) -> None:
     watcher = subprocess.Popen(
         [sys.executable, "-m", "labctl", "sh", "--node", "3"],
         env=trio.environment,
@@ -111,7 +113,7 @@ def tell_another_truth(path: Path) -> None:
 
 
 @pytest.mark.stories
-def test_a_load_through_a_kill_keeps_every_promise_and_a_lie_is_found_out(
+def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     trio: Cli,
 ) -> None:
     assert trio.run("check", "history").returncode == 4
@@ -138,7 +140,7 @@ def test_a_load_through_a_kill_keeps_every_promise_and_a_lie_is_found_out(
     assert (done.returncode, "BROKEN" in done.stdout) == (8, True), done.stdout
 
 
-def test_nobody_serves_and_it_says_so(shared: Cli) -> None:
+def test_client_command_fails_clearly_when_no_node_is_serving(shared: Cli) -> None:
     shared.up()
     shared.ok("kill", "1,2")
     done = shared.run("do", "get /")
@@ -147,7 +149,7 @@ def test_nobody_serves_and_it_says_so(shared: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_write_without_an_answer_leaves_a_session_that_ends(shared: Cli) -> None:
+def test_async_write_keeps_a_background_session_until_down(shared: Cli) -> None:
     shared.up()
     story = shared.ok("do", "--async", "create /ghost 1", "--session-timeout", "4s")
     assert "the outcome is unknown" in story

@@ -45,7 +45,7 @@ def no_root_and_loopback_only(cli: Cli) -> None:
         client.close()
 
 
-def test_three_containers_live_a_life_and_leave_nothing(cli: Cli) -> None:
+def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     story = cli.ok("up", "--nodes", "3", *ports)
     assert "quorum: yes (3/3 voters) · leader n2 · epoch 1" in story

@@ -27,7 +27,7 @@ def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
     assert found.objections == []
 
 
-def test_pods_are_killed_paused_cut_off_wiped_and_leave_nothing(
+def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     cli: Cli, server: ApiServer
 ) -> None:
     story = " ".join(cli.up().split())
@@ -62,7 +62,7 @@ def test_pods_are_killed_paused_cut_off_wiped_and_leave_nothing(
     assert documented_role() == documented_role("kubernetes.zh.md")
 
 
-def test_what_a_cluster_lacks_or_forbids_is_one_line_and_is_rolled_back(
+def test_cluster_errors_are_one_line_and_rolled_back(
     cli: Cli, server: ApiServer, tmp_path: Path
 ) -> None:
     def refused(code: int, said: str, *words: str, **more: str) -> None:
@@ -81,7 +81,9 @@ def test_what_a_cluster_lacks_or_forbids_is_one_line_and_is_rolled_back(
     refused(3, "cannot create services")
 
 
-def test_without_the_library_it_is_said_how_to_get_it(cli: Cli, tmp_path: Path) -> None:
+def test_missing_kubernetes_library_suggests_pip_install(
+    cli: Cli, tmp_path: Path
+) -> None:
     (tmp_path / "kubernetes.py").write_text("raise ImportError")
     cli.environment["PYTHONPATH"] = f"{tmp_path}:{ROOT}"
     up = cli.popen("up", "--runtime", "kubernetes")

@@ -62,7 +62,7 @@ def until_waiting(cli: Cli, kind: str) -> dict[str, Any]:
     return wait_for(look, f"a {kind} waits", lambda: waiting(cli))[0]
 
 
-def test_a_power_cut_loses_what_was_never_acknowledged_and_nothing_else(
+def test_power_cut_loses_only_unacknowledged_writes(
     trio: Cli,
 ) -> None:
     client = client_of(trio, 3)
@@ -99,7 +99,7 @@ def test_a_power_cut_loses_what_was_never_acknowledged_and_nothing_else(
         client.stop()
 
 
-def test_a_torn_tail_is_recovered_and_a_wiped_node_is_made_whole(trio: Cli) -> None:
+def test_node_recovers_from_a_torn_log_and_from_a_wipe(trio: Cli) -> None:
     client = client_of(trio, 2)
     try:
         client.create("/kept", b"x")
@@ -123,7 +123,7 @@ def test_a_torn_tail_is_recovered_and_a_wiped_node_is_made_whole(trio: Cli) -> N
 
 
 @pytest.mark.stories
-def test_a_paused_node_can_lose_its_power_or_its_disk(trio: Cli) -> None:
+def test_paused_node_can_be_crashed_or_wiped(trio: Cli) -> None:
     paused_then_struck(trio)
 
 
@@ -143,7 +143,7 @@ def paused_then_struck(cli: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_full_disk_ends_one_node_and_the_others_serve_on(trio: Cli) -> None:
+def test_full_disk_stops_one_node_while_the_others_serve(trio: Cli) -> None:
     trio.ok("disk", "1", "--full")
     client = client_of(trio, 2)
     try:
@@ -158,7 +158,7 @@ def test_a_full_disk_ends_one_node_and_the_others_serve_on(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_wrong_wall_clock_moves_ctime_and_nothing_else(trio: Cli) -> None:
+def test_clock_skew_affects_only_ctime(trio: Cli) -> None:
     client = client_of(trio, 1)
     try:
         client.create("/before", ephemeral=True)
@@ -178,7 +178,7 @@ def test_a_wrong_wall_clock_moves_ctime_and_nothing_else(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_write_goes_by_hand_from_proposal_to_commit(trio: Cli) -> None:
+def test_write_can_be_stepped_from_proposal_to_commit(trio: Cli) -> None:
     with silent_client(trio, 2) as client:
         assert "hold their messages" in trio.ok("step")
         client.ask("create", CREATE, create("/by-hand", b""), wait=False)
@@ -206,7 +206,7 @@ def test_a_write_goes_by_hand_from_proposal_to_commit(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_an_election_goes_by_hand_vote_by_vote(trio: Cli) -> None:
+def test_election_can_be_stepped_vote_by_vote(trio: Cli) -> None:
     trio.ok("step")
     assert "the lab is stepping" in trio.ok("kill", "leader")
     assert {m["type"] for m in waiting(trio)} == {"NOTIFICATION"}

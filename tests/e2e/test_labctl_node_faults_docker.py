@@ -12,7 +12,7 @@ from tests.e2e.test_labctl_node_faults import paused_then_struck
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
-def test_containers_crash_are_wiped_and_step_as_processes_do(cli: Cli) -> None:
+def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     cli.ok("up", "--nodes", "3", *ports)
     client = KazooClient(hosts=f"127.0.0.1:{cli.base_port + 1}", timeout=20)

@@ -67,14 +67,14 @@ def test_three_nodes_start_in_order_and_the_second_leads(shared: Cli) -> None:
     assert status["nodes"][0]["client"] == f"127.0.0.1:{shared.base_port}"
 
 
-def test_another_wish_for_the_same_lab_is_a_conflict(trio: Cli) -> None:
+def test_up_with_different_options_conflicts_with_the_existing_lab(trio: Cli) -> None:
     other = trio.run("up", "--nodes", "5")
     assert other.returncode == 5
     assert "--nodes: has 3, asked for 5" in other.stdout
     assert "another --lab" in other.stderr
 
 
-def test_who_comes_second_is_told_who_works_on_the_lab(trio: Cli) -> None:
+def test_locked_lab_error_names_the_holder(trio: Cli) -> None:
     with locked(trio.home / "labs" / "default", "restart"):
         done = trio.run("kill", "1")
     assert done.returncode == 5
@@ -82,7 +82,9 @@ def test_who_comes_second_is_told_who_works_on_the_lab(trio: Cli) -> None:
     assert trio.status()["quorum"] is True
 
 
-def test_a_stranger_on_our_port_is_not_our_node(trio: Cli, tmp_path: Path) -> None:
+def test_server_of_another_lab_on_our_ports_is_marked_foreign(
+    trio: Cli, tmp_path: Path
+) -> None:
     """The same ports, another lab's processes: their boot nonces are not ours."""
     other = Cli(tmp_path / "other", trio.base_port)
     folder = other.home / "labs" / "default"
@@ -99,7 +101,7 @@ def test_a_stranger_on_our_port_is_not_our_node(trio: Cli, tmp_path: Path) -> No
     assert trio.status()["quorum"] is True
 
 
-def test_wait_answers_by_its_exit_code(trio: Cli) -> None:
+def test_wait_reports_its_result_in_the_exit_code(trio: Cli) -> None:
     assert trio.run("wait", "quorum", "--lab", "none").returncode == 4
     assert trio.run("wait", "synced", "--timeout", "60").returncode == 0
     assert trio.run("wait", "n2=LEADING").returncode == 0
@@ -108,14 +110,14 @@ def test_wait_answers_by_its_exit_code(trio: Cli) -> None:
     assert "quorum: yes" in late.stderr
 
 
-def test_json_comes_without_a_word_of_prose(trio: Cli) -> None:
+def test_json_output_contains_no_prose(trio: Cli) -> None:
     document = json.loads(trio.ok("up", "-o", "json"))
     keys = {"lab", "runtime", "quorum", "leader", "epoch", "nodes"}
     assert keys <= set(document)
     assert {"id", "state", "client", "admin", "zxid", "up"} <= set(document["nodes"][0])
 
 
-def test_logs_speak_zookeeper_s_language(trio: Cli) -> None:
+def test_logs_use_zookeeper_wording(trio: Cli) -> None:
     text = trio.ok("logs", "2", "--lines", "200")
     in_order(text, "LOOKING", "New election. My id =  2", "LEADING")
     assert all(line.startswith("n2 | ") for line in text.splitlines())
@@ -186,7 +188,7 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(trio: Cli) -> None
         client.close()
 
 
-def test_beside_a_partition_every_verb_says_how_it_ends_and_what_helps(
+def test_commands_during_a_partition_report_the_outcome_and_a_hint(
     trio: Cli,
 ) -> None:
     apart = trio.ok("partition", "1")
@@ -198,7 +200,7 @@ def test_beside_a_partition_every_verb_says_how_it_ends_and_what_helps(
     in_order(trio.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)")
 
 
-def test_a_request_that_fails_says_what_is_missing(trio: Cli) -> None:
+def test_failed_request_names_the_missing_znode(trio: Cli) -> None:
     orphan = trio.run("do", "create /x/y/z 1", "get /x")
     assert "its parent /x/y does not exist" in orphan.stdout
     assert "there is no /x\n" in orphan.stdout
@@ -235,7 +237,7 @@ def test_nothing_acknowledged_is_lost_when_all_are_killed(shared: Cli) -> None:
     assert kept == {f"n{number}": str(number).encode() for number in range(50)}
 
 
-def test_the_article_s_own_files_come_up_and_a_pause_is_noticed(
+def test_lab_from_sample_configs_starts_and_detects_a_pause(
     cli: Cli, tmp_path: Path
 ) -> None:
     files = article_files(tmp_path, cli.base_port, tick_ms=200)
@@ -262,7 +264,7 @@ def test_the_article_s_own_files_come_up_and_a_pause_is_noticed(
     )
 
 
-def test_all_start_together_are_listed_and_taken_down_twice(cli: Cli) -> None:
+def test_up_together_is_listed_and_down_is_idempotent(cli: Cli) -> None:
     story = cli.up("--lab", "second", "--together")
     in_order(story, "start together", "quorum: yes (3/3 voters)")
     listed = json.loads(cli.ok("ls", "-o", "json"))
@@ -298,7 +300,7 @@ def test_observers_serve_but_do_not_count(cli: Cli) -> None:
     in_order(story, "lost observer n4", "the majority is untouched", "no election")
 
 
-def test_ctrl_c_rolls_a_bring_up_back(cli: Cli) -> None:
+def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
     bringing = cli.popen(
         "up", "--runtime", "process", "--base-port", str(cli.base_port)
     )
@@ -331,7 +333,7 @@ def test_up_completes_what_a_killed_up_left_behind(cli: Cli) -> None:
     assert "quorum: yes (3/3 voters) · leader n" in story
 
 
-def test_a_reader_who_leaves_does_not_stop_the_bring_up(cli: Cli) -> None:
+def test_closed_stdout_does_not_interrupt_up(cli: Cli) -> None:
     bringing = cli.popen(
         "up", "--runtime", "process", "--base-port", str(cli.base_port)
     )
@@ -345,7 +347,7 @@ def test_a_reader_who_leaves_does_not_stop_the_bring_up(cli: Cli) -> None:
     assert cli.status()["quorum"] is True
 
 
-def test_a_node_that_cannot_start_is_blamed_and_the_rest_rolled_back(
+def test_invalid_node_config_is_reported_and_no_lab_remains(
     cli: Cli, tmp_path: Path
 ) -> None:
     files = article_files(tmp_path, cli.base_port)
@@ -358,11 +360,11 @@ def test_a_node_that_cannot_start_is_blamed_and_the_rest_rolled_back(
     assert cli.run("status").returncode == 4
 
 
-def test_the_project_has_the_article_s_three_files() -> None:
+def test_three_sample_config_files_are_shipped() -> None:
     assert len(list(ROOT.glob("conf/zoo_sample*.cfg"))) == 3
 
 
-def test_while_one_terminal_narrates_another_changes_the_lab(
+def test_lab_can_be_changed_while_another_command_narrates(
     cli: Cli, tmp_path: Path
 ) -> None:
     # With ticks this long, nobody notices a pause before the lab is down again.
@@ -378,7 +380,7 @@ def test_while_one_terminal_narrates_another_changes_the_lab(
     assert story.returncode == 5
 
 
-def test_what_a_killed_down_left_keeps_nobody_from_the_lab(cli: Cli) -> None:
+def test_leftovers_of_a_killed_down_do_not_block_the_lab(cli: Cli) -> None:
     cli.up()
     folder = cli.home / "labs" / "default"
     (folder / "ending").touch()

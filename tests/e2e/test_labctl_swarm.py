@@ -48,9 +48,7 @@ def swarm() -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("swarm")
-def test_services_die_come_back_are_renewed_and_leave_nothing(
-    cli: Cli, tmp_path: Path
-) -> None:
+def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> None:
     lab = cli.environment["LABCTL_LAB"]
     cli.runtime = "swarm"
     assert "n2 ▲ leads epoch 1" in " ".join(cli.up().split())

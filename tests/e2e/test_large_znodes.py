@@ -13,7 +13,7 @@ pytestmark = pytest.mark.e2e
 DATA = b"x" * 3_000_000
 
 
-def test_more_than_a_megabyte_goes_where_jute_maxbuffer_allows_it(
+def test_znode_over_one_megabyte_is_stored_with_a_larger_jute_maxbuffer(
     tmp_path: Path,
 ) -> None:
     settings = {"jute.maxbuffer": 4_000_000, "snapCount": 2}

@@ -40,7 +40,7 @@ def writing(cli: Cli) -> Iterator[None]:
         client.close()
 
 
-def test_a_full_disk_that_ends_its_node_at_once_is_told_as_that(trio: Cli) -> None:
+def test_immediate_exit_on_a_full_disk_is_reported_as_such(trio: Cli) -> None:
     with writing(trio):
         told = trio.ok("disk", "leader", "--full")
     assert "No space left on device" in told
@@ -53,7 +53,7 @@ def test_a_full_disk_that_ends_its_node_at_once_is_told_as_that(trio: Cli) -> No
     trio.ok("start", "down")
 
 
-def test_what_has_lost_its_message_is_not_healed_next(trio: Cli) -> None:
+def test_exhausted_loss_fault_is_not_suggested_for_healing(trio: Cli) -> None:
     """The leader sends PINGs all the time; the third verb finds the fault over."""
     trio.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
     told = trio.ok("cut", "1->3", "--for", "1s")

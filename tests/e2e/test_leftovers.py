@@ -43,7 +43,7 @@ def lose_the_folder(cli: Cli) -> None:
     shutil.rmtree(cli.home / "labs" / name(cli))
 
 
-def test_down_ends_processes_whose_folder_is_gone(cli: Cli) -> None:
+def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
     assert others(cli) == []
@@ -65,7 +65,7 @@ def test_down_ends_processes_whose_folder_is_gone(cli: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_prune_lists_asks_and_touches_no_lab_that_stands(cli: Cli) -> None:
+def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
     assert "nothing is left over" in cli.ok("prune", "--yes")
@@ -84,7 +84,7 @@ def test_prune_lists_asks_and_touches_no_lab_that_stands(cli: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_process_that_its_folder_no_longer_records_is_left_over(cli: Cli) -> None:
+def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
     (cli.home / "labs" / name(cli) / "n3" / "run.json").unlink()

@@ -20,7 +20,7 @@ NOTHING: dict[str, set[str]] = {
 }
 
 
-def test_down_ends_containers_whose_folder_is_gone(cli: Cli) -> None:
+def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
     import docker  # only where an engine is
 
     cli.ok("up", "--runtime", "docker", "--base-port", str(cli.base_port))
@@ -46,7 +46,7 @@ def test_down_ends_containers_whose_folder_is_gone(cli: Cli) -> None:
     assert ours(cli) == NOTHING
 
 
-def test_a_container_that_does_one_thing_leaves_no_volume() -> None:
+def test_one_shot_container_leaves_no_volume() -> None:
     """A wipe and a real fault need one; the image asks for two volumes without name."""
     from labctl.runtimes.engine import connect, run_once  # only where an engine is
 

@@ -22,7 +22,9 @@ def scrape(port: int, context: ssl.SSLContext) -> bytes:
         connection.close()
 
 
-def test_a_free_client_port_and_metrics_over_tls_only(tmp_path: Path) -> None:
+def test_server_uses_a_free_client_port_and_serves_metrics_over_tls(
+    tmp_path: Path,
+) -> None:
     authority = Authority()
     keys = authority.sign("node").pem(tmp_path / "node.pem")
     trusted = authority.trust_store(tmp_path / "ca.pem")

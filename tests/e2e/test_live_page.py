@@ -63,7 +63,7 @@ async def heard(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
     return at - start
 
 
-def test_fifty_watch_a_real_lab_and_one_never_reads(cli: Cli) -> None:
+def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
     async def scene(web: Served) -> None:
         boot, start = await newest(web)
         slow = await ask(web, f"/events?after={boot}-0")

@@ -40,7 +40,7 @@ def test_a_lab_grows_and_shrinks_under_load_and_loses_nothing(cli: Cli) -> None:
     assert "verdict: every guarantee held" in verdict, verdict
 
 
-def test_a_lab_whose_members_are_fixed_says_what_it_would_need(shared: Cli) -> None:
+def test_add_on_a_static_lab_suggests_up_dynamic(shared: Cli) -> None:
     shared.calm()
     refused = shared.run("add")
     assert refused.returncode == 5

@@ -49,7 +49,7 @@ def exposition(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
                 yield answer.read().decode()
 
 
-def test_dashboards_find_what_they_draw(exposition: str) -> None:
+def test_metrics_used_by_dashboards_are_exported(exposition: str) -> None:
     families = {one.name: one for one in text_string_to_metric_families(exposition)}
     missing = set(DRAWN) - families.keys()
     assert missing == (
@@ -66,7 +66,7 @@ def test_dashboards_find_what_they_draw(exposition: str) -> None:
 
 
 @pytest.mark.promtool
-def test_promtool_reads_it(exposition: str, tmp_path: Path) -> None:
+def test_promtool_parses_the_metrics(exposition: str, tmp_path: Path) -> None:
     said = subprocess.run(
         ["promtool", "check", "metrics"],
         input=exposition, cwd=tmp_path, capture_output=True, text=True, check=False,

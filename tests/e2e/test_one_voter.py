@@ -10,7 +10,7 @@ from tests.e2e.ensemble import ours
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
-def test_observers_of_an_only_voter_are_served(tmp_path: Path) -> None:
+def test_single_voter_serves_its_observers(tmp_path: Path) -> None:
     one_voter.observers_are_served(tmp_path, [ours] * 2)
 
 

@@ -22,7 +22,9 @@ def few_files(config: Path) -> list[str]:
     return ["sh", "-c", f'ulimit -n {FILES}; exec "$@"', "sh", *ours(config)]
 
 
-def test_callers_that_say_nothing_do_not_end_a_leader(tmp_path: Path) -> None:
+def test_idle_connections_do_not_exhaust_the_leader_file_descriptors(
+    tmp_path: Path,
+) -> None:
     with Ensemble(tmp_path, [few_files] * 3) as ensemble:
         ensemble.start()
         leader = ensemble.leader()
@@ -39,7 +41,7 @@ def test_callers_that_say_nothing_do_not_end_a_leader(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("loop", ["uvloop", "asyncio"])
-def test_a_follower_rejoins_a_leader_that_is_full_of_clients(
+def test_follower_rejoins_a_leader_at_its_open_file_limit(
     tmp_path: Path, loop: str
 ) -> None:
     def launcher(config: Path) -> list[str]:
@@ -63,7 +65,7 @@ def test_a_follower_rejoins_a_leader_that_is_full_of_clients(
         assert "Too many open files: the client port" in leader.log()
 
 
-def test_a_server_opens_as_many_files_as_the_system_grants(tmp_path: Path) -> None:
+def test_server_raises_its_open_file_limit_to_the_hard_limit(tmp_path: Path) -> None:
     def modest(config: Path) -> list[str]:
         return ["sh", "-c", 'ulimit -Sn 100; exec "$@"', "sh", *ours(config)]
 

@@ -10,7 +10,9 @@ from tests.e2e.kazoos import connected
 pytestmark = pytest.mark.e2e
 
 
-def test_one_of_two_goes_on_alone_while_the_oracle_says_so(tmp_path: Path) -> None:
+def test_one_of_two_servers_keeps_serving_while_the_oracle_allows_it(
+    tmp_path: Path,
+) -> None:
     with Ensemble(tmp_path, [ours] * 2) as servers:
         for server in servers.servers:
             with server.config.open("a") as config:

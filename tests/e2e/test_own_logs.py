@@ -31,7 +31,7 @@ def live(cli: Cli) -> None:
     cli.ok("do", "create /end 1")
 
 
-def test_every_line_and_every_cause_of_our_own_logs_is_known(cli: Cli) -> None:
+def test_log_reader_recognizes_every_line_our_node_logs(cli: Cli) -> None:
     live(cli)
     logs = sorted(str(path) for path in cli.home.glob("labs/default/n*/node.log"))
     assert len(logs) == 4

@@ -32,13 +32,17 @@ _DATA_LOST = "written but not yet synced"
 
 
 @pytest.mark.parametrize("page", sorted(set(WITH_LABS) - set(IN_A_TERMINAL)))
-def test_reader_gets_the_exact_output(page: str, cli: Cli, tmp_path: Path) -> None:
+def test_cli_output_matches_the_docs_exactly(
+    page: str, cli: Cli, tmp_path: Path
+) -> None:
     for command, printed in with_cli(page, cli, tmp_path, "sim"):
         assert matches(command.shown, printed), "\n".join([command.line, *printed])
 
 
 @pytest.mark.parametrize("page", ON_PROCESSES)
-def test_processes_reach_the_same_verdicts(page: str, cli: Cli, tmp_path: Path) -> None:
+def test_documented_verdicts_hold_on_real_processes(
+    page: str, cli: Cli, tmp_path: Path
+) -> None:
     for command, printed in with_cli(page, cli, tmp_path, "process"):
         verdicts = [line for line in command.shown if _VERDICT.match(line)]
         output = "\n".join([command.line, *printed])
@@ -50,6 +54,8 @@ def test_processes_reach_the_same_verdicts(page: str, cli: Cli, tmp_path: Path) 
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )
-def test_stories_hold_on_real_servers(runtime: str, cli: Cli, tmp_path: Path) -> None:
+def test_documented_stories_hold_on_real_servers(
+    runtime: str, cli: Cli, tmp_path: Path
+) -> None:
     for command, printed in with_cli(STORIES, cli, tmp_path, runtime):
         assert matches_real(command.shown, printed), "\n".join([command.line, *printed])

@@ -26,7 +26,7 @@ NETTY = "org.apache.zookeeper.server.NettyServerCnxnFactory"
 # --- the administrator's guide ---------------------------------------------------
 
 
-def test_clustered_setup(tmp_path):
+def test_clustered_setup_survives_a_leader_crash(tmp_path):
     with Ensemble(tmp_path, [ours] * 3) as servers:
         for server in servers.servers:
             (server.data.parent / "initialize").touch()
@@ -34,7 +34,7 @@ def test_clustered_setup(tmp_path):
             operator.kill_leader()
 
 
-def test_replace_corrupt_database(tmp_path):
+def test_corrupt_database_can_be_replaced_under_load(tmp_path):
     with Ensemble(tmp_path, [ours] * 3) as servers, under_load(servers) as operator:
         broken = servers.leader()
         broken.kill()
@@ -44,7 +44,7 @@ def test_replace_corrupt_database(tmp_path):
         operator.start(broken)
 
 
-def test_disable_data_directory_autocreation(tmp_path):
+def test_data_dir_autocreation_can_be_disabled(tmp_path):
     with Ensemble(tmp_path, [ours] * 3) as servers, under_load(servers) as operator:
         operator.rolling_restart({"datadir.autocreate": "false"})
         server = servers[1]
@@ -61,7 +61,7 @@ def test_disable_data_directory_autocreation(tmp_path):
         operator.start(server)
 
 
-def test_db_existence_validation(tmp_path):
+def test_db_existence_validation_keeps_a_wiped_server_from_voting(tmp_path):
     """A wiped server must not help elect one that lacks acknowledged writes."""
     with Ensemble(tmp_path, [ours] * 3, settings={"db.autocreate": "false"}) as servers:
         markers = [server.data.parent / "initialize" for server in servers.servers]
@@ -107,7 +107,7 @@ def wait_for_snapshots(servers, count):
     )
 
 
-def test_autopurge(tmp_path):
+def test_autopurge_removes_old_files_under_load(tmp_path):
     with (
         Ensemble(tmp_path, [ours] * 3, settings={"snapCount": 20}) as servers,
         under_load(servers) as operator,
@@ -126,7 +126,7 @@ def test_autopurge(tmp_path):
 
 
 @pytest.mark.interop
-def test_purge_with_javas_tool(tmp_path):
+def test_java_purge_tool_works_on_a_live_server(tmp_path):
     """PurgeTxnLog, as a cron job runs it beside a live server."""
     with (
         Ensemble(tmp_path, [ours] * 3, settings={"snapCount": 20}) as servers,
@@ -173,7 +173,7 @@ def test_snapshot_and_restore_after_quorum_loss(tmp_path):
             operator.kill_leader()
 
 
-def test_copy_live_files_to_standalone_server(tmp_path):
+def test_copied_live_data_files_start_a_standalone_server(tmp_path):
     with (
         Ensemble(tmp_path / "live", [ours] * 3) as servers,
         Ensemble(tmp_path / "copy", [ours]) as copy,
@@ -296,7 +296,7 @@ def reconfig(operator, joining=None, leaving=None, members=None):
 
 
 @pytest.mark.parametrize("listing", ["observers", "participant", "leader only"])
-def test_add_servers(tmp_path, listing):
+def test_servers_can_be_added_by_reconfig_under_load(tmp_path, listing):
     """The three initial configurations that a joining server may have."""
     with Ensemble(tmp_path, [ours] * 5, settings=SETTINGS) as servers:
         old, new = servers.servers[:3], servers.servers[3:]
@@ -318,7 +318,7 @@ def test_add_servers(tmp_path, listing):
             old[1].kill()  # three of five are left, and two of them are new
 
 
-def test_remove_follower_then_leader(tmp_path):
+def test_follower_and_leader_can_be_removed_by_reconfig(tmp_path):
     with (
         Ensemble(tmp_path, [ours] * 4, settings=SETTINGS) as servers,
         under_load(servers) as operator,
@@ -330,7 +330,7 @@ def test_remove_follower_then_leader(tmp_path):
             assert removed.stop() == 0
 
 
-def test_change_roles(tmp_path):
+def test_voters_can_become_observers_and_back_under_load(tmp_path):
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers,
         under_load(servers) as operator,
@@ -360,7 +360,7 @@ def test_promote_observer_by_removing_and_adding_it(tmp_path):
 
 
 @pytest.mark.parametrize("ports", ["quorum", "election", "quorum election"])
-def test_change_ports_of_all_voters(tmp_path, ports):
+def test_ports_of_all_voters_can_be_changed_by_reconfig(tmp_path, ports):
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers,
         under_load(servers) as operator,

@@ -79,7 +79,7 @@ def setting(tmp_path: Path) -> Setting:
 
 
 @pytest.mark.parametrize("loop", ["uvloop", "asyncio"])
-def test_it_looks_for_a_leader_and_ends_cleanly_on_sigterm(
+def test_lone_node_is_looking_and_exits_cleanly_on_sigterm(
     setting: Setting, loop: str
 ) -> None:
     with setting.running(QUORUMLAB_LOOP=loop) as process:
@@ -93,7 +93,7 @@ def test_it_looks_for_a_leader_and_ends_cleanly_on_sigterm(
         assert process.stderr.read() == ""
 
 
-def test_a_log_line_leads_to_the_line_of_source_that_noticed(setting: Setting) -> None:
+def test_log_line_numbers_point_to_the_right_source_lines(setting: Setting) -> None:
     with setting.running():
         setting.wait_looking()
         called = "Cannot open channel to 3"
@@ -109,7 +109,7 @@ def test_a_log_line_leads_to_the_line_of_source_that_noticed(setting: Setting) -
         assert noticed, f"{place}@{number}: {message}: {lines}"
 
 
-def test_little_is_imported_before_it_listens(setting: Setting) -> None:
+def test_node_imports_few_modules_at_startup(setting: Setting) -> None:
     """What a start costs is its imports; they are counted, for no clock is fair."""
     with setting.running(PYTHONPROFILEIMPORTTIME="1") as process:
         setting.wait_looking()
@@ -131,7 +131,7 @@ def test_a_busy_admin_port_is_a_warning(setting: Setting) -> None:
         assert "Problem starting AdminServer" in setting.log()
 
 
-def test_a_busy_client_port_ends_it_with_one_line(setting: Setting) -> None:
+def test_busy_client_port_exits_with_a_one_line_error(setting: Setting) -> None:
     """And nothing is touched: it may be Java's server, which locks no folder."""
     unfinished = setting.folder / "data/version-2/snapshot.5.tmp"
     unfinished.parent.mkdir()
@@ -148,7 +148,7 @@ def test_a_busy_client_port_ends_it_with_one_line(setting: Setting) -> None:
     assert unfinished.exists()
 
 
-def test_started_twice_the_second_ends_and_the_first_does_not_notice(
+def test_second_instance_exits_without_disturbing_the_first(
     setting: Setting,
 ) -> None:
     with setting.running() as first:
@@ -170,7 +170,7 @@ def test_started_twice_the_second_ends_and_the_first_does_not_notice(
     assert second.stderr.count("\n") == 1
 
 
-def test_a_busy_election_port_is_tried_again_then_ends_it_with_14(
+def test_busy_election_port_is_retried_then_exits_with_code_14(
     setting: Setting,
 ) -> None:
     begun = time.monotonic()
@@ -189,7 +189,7 @@ def test_a_busy_election_port_is_tried_again_then_ends_it_with_14(
 PROMETHEUS = "metricsProvider.className=PrometheusMetricsProvider\n"
 
 
-def test_a_busy_metrics_port_ends_it_with_one_line(setting: Setting) -> None:
+def test_busy_metrics_port_exits_with_a_one_line_error(setting: Setting) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
         setting.text += f"{PROMETHEUS}metricsProvider.httpHost=127.0.0.1\n"
@@ -202,7 +202,7 @@ def test_a_busy_metrics_port_ends_it_with_one_line(setting: Setting) -> None:
     assert f"{setting.folder}/zoo.cfg:15: metrics port" in said
 
 
-def test_metrics_that_need_h11_are_refused_without_it(setting: Setting) -> None:
+def test_prometheus_port_without_h11_is_a_config_error(setting: Setting) -> None:
     (setting.folder / "h11.py").write_text("raise ImportError('no h11')\n")
     setting.text += PROMETHEUS
     with setting.running(PYTHONPATH=str(setting.folder)) as process:
@@ -222,7 +222,7 @@ def test_metrics_that_need_h11_are_refused_without_it(setting: Setting) -> None:
         (("server.1", "server.9"), "My id 1 not in the peer list"),
     ],
 )
-def test_a_wrong_config_ends_it_with_one_line_and_2(
+def test_invalid_config_exits_with_one_line_and_code_2(
     setting: Setting, edit: tuple[str, str], complaint: str
 ) -> None:
     setting.text = setting.text.replace(*edit)
@@ -243,7 +243,7 @@ def test_a_missing_myid_is_named(setting: Setting) -> None:
         assert "zoo.cfg:4: myid file is missing" in process.stderr.read()
 
 
-def test_a_log_that_cannot_be_trusted_ends_it_with_one_line(setting: Setting) -> None:
+def test_corrupt_log_exits_with_a_one_line_error(setting: Setting) -> None:
     version = setting.folder / "data" / "version-2"
     version.mkdir()
     (version / "log.100000001").write_bytes(b"this is no log")
@@ -255,7 +255,7 @@ def test_a_log_that_cannot_be_trusted_ends_it_with_one_line(setting: Setting) ->
     assert said.count("\n") == 1
 
 
-def test_an_election_port_may_be_waited_for_for_ever(setting: Setting) -> None:
+def test_election_port_bind_retry_zero_retries_forever(setting: Setting) -> None:
     setting.text += "electionPortBindRetry=0\n"
     taken = socket.create_server(("127.0.0.1", setting.ports.election))
     with setting.running() as process:
@@ -265,7 +265,7 @@ def test_an_election_port_may_be_waited_for_for_ever(setting: Setting) -> None:
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="/proc says it")
-def test_connections_are_kept_alive_on_request(setting: Setting) -> None:
+def test_tcp_keepalive_is_enabled_when_configured(setting: Setting) -> None:
     """The kernel names the timer that a silent connection runs on: 2 is keepalive."""
     setting.text += "clientTcpKeepAlive=true\ntcpKeepAlive=true\n"
     ours = [setting.ports.client, setting.ports.election]

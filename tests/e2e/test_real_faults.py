@@ -51,7 +51,7 @@ def rules(cli: Cli, sid: int) -> int:
     ).stdout.count("DROP")  # fmt: skip
 
 
-def test_a_java_server_is_cut_off_limited_and_freed(cli: Cli) -> None:
+def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up("--impl", "3=java")
     told = cli.ok("cut", "3-*", "--real")
@@ -73,7 +73,7 @@ def test_a_java_server_is_cut_off_limited_and_freed(cli: Cli) -> None:
     assert docker(*asked).endswith(" -1")
 
 
-def test_a_fault_ends_in_time_although_labctl_was_killed(cli: Cli) -> None:
+def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up()
     cli.killed_when_set("cut", "2->1", "--real", "--for", "5s")
@@ -86,7 +86,7 @@ def test_a_fault_ends_in_time_although_labctl_was_killed(cli: Cli) -> None:
     cli.ok("down", "--yes")  # even in the moment in which the fault ends
 
 
-def test_what_cannot_be_is_said_in_a_line(cli: Cli) -> None:
+def test_real_fault_on_a_process_lab_is_rejected(cli: Cli) -> None:
     cli.up()
     refused = cli.run("cut", "2->1", "--real")
     assert (refused.returncode, len(refused.stderr.splitlines())) == (2, 2)

@@ -51,7 +51,7 @@ def together() -> Iterator[ThreadPoolExecutor]:
         yield threads
 
 
-def test_one_at_a_time_holds_a_lock(
+def test_lock_recipe_is_mutually_exclusive(
     clients: list[KazooClient], together: ThreadPoolExecutor
 ) -> None:
     inside: list[str] = []
@@ -66,7 +66,7 @@ def test_one_at_a_time_holds_a_lock(
     assert inside == ["in", "out"] * 15
 
 
-def test_readers_share_a_lock_that_a_writer_has_alone(
+def test_read_lock_is_shared_and_write_lock_is_exclusive(
     clients: list[KazooClient],
 ) -> None:
     readers = [client.ReadLock("/lock") for client in clients[:2]]
@@ -79,7 +79,7 @@ def test_readers_share_a_lock_that_a_writer_has_alone(
     assert not readers[0].acquire(blocking=False)
 
 
-def test_a_semaphore_has_so_many_places(clients: list[KazooClient]) -> None:
+def test_semaphore_limits_concurrent_leases(clients: list[KazooClient]) -> None:
     first, second, third = (client.Semaphore("/s", max_leases=2) for client in clients)
     assert first.acquire(timeout=PATIENCE_S)
     assert second.acquire(timeout=PATIENCE_S)
@@ -88,7 +88,7 @@ def test_a_semaphore_has_so_many_places(clients: list[KazooClient]) -> None:
     assert third.acquire(timeout=PATIENCE_S)
 
 
-def test_who_was_elected_is_followed_by_another(
+def test_election_recipe_has_one_leader_at_a_time(
     clients: list[KazooClient], together: ThreadPoolExecutor
 ) -> None:
     led: SimpleQueue[int] = SimpleQueue()
@@ -131,7 +131,7 @@ def test_each_item_of_a_queue_is_taken_once(
     assert set(taken) == items
 
 
-def test_a_barrier_lets_all_in_together(
+def test_double_barrier_waits_for_all_clients(
     clients: list[KazooClient], together: ThreadPoolExecutor
 ) -> None:
     inside = []
@@ -147,7 +147,7 @@ def test_a_barrier_lets_all_in_together(
     assert list(together.map(meet, clients)) == [3, 3, 3], "nobody leaves alone"
 
 
-def test_a_party_loses_who_goes(clients: list[KazooClient]) -> None:
+def test_party_drops_a_member_whose_session_closes(clients: list[KazooClient]) -> None:
     parties = [client.Party("/p", f"guest {n}") for n, client in enumerate(clients)]
     for party in parties:
         party.join()
@@ -158,7 +158,7 @@ def test_a_party_loses_who_goes(clients: list[KazooClient]) -> None:
     assert sorted(parties[0]) == ["guest 0", "guest 1"]
 
 
-def test_a_counter_counts_for_all(
+def test_counter_sums_increments_from_all_clients(
     clients: list[KazooClient], together: ThreadPoolExecutor
 ) -> None:
     def count(client: KazooClient) -> None:
@@ -171,7 +171,7 @@ def test_a_counter_counts_for_all(
     assert clients[0].Counter("/c").value == 15
 
 
-def test_a_lease_is_one_clients(clients: list[KazooClient]) -> None:
+def test_leases_are_limited_to_their_holders(clients: list[KazooClient]) -> None:
     day = timedelta(days=1)
     leases = [client.NonBlockingLease("/l", day, "me") for client in clients[:1]]
     assert bool(leases[0])
@@ -181,7 +181,7 @@ def test_a_lease_is_one_clients(clients: list[KazooClient]) -> None:
     assert not clients[0].MultiNonBlockingLease(2, "/m", day, "c")
 
 
-def test_a_cache_follows_a_tree(clients: list[KazooClient]) -> None:
+def test_tree_cache_tracks_changes(clients: list[KazooClient]) -> None:
     reader, writer, _ = clients
     seen: SimpleQueue[TreeEvent] = SimpleQueue()
     cache = TreeCache(reader, "/t")
@@ -198,7 +198,7 @@ def test_a_cache_follows_a_tree(clients: list[KazooClient]) -> None:
     cache.close()
 
 
-def test_a_set_is_shared_out(
+def test_set_partitioner_assigns_each_item_once(
     clients: list[KazooClient], together: ThreadPoolExecutor
 ) -> None:
     whole = tuple(range(6))

@@ -17,7 +17,7 @@ from tests.unit.labctl.test_order import check_pictures
 pytestmark = pytest.mark.e2e
 
 
-def test_each_write_of_a_quiet_lab_is_drawn_as_zab_does_it(trio: Cli) -> None:
+def test_each_write_is_drawn_as_proposal_ack_commit(trio: Cli) -> None:
     for number in range(3):
         time.sleep(WINDOW_MS / 1000)  # quiet: else a node sums up what it did
         trio.ok("do", f"create /q{number} 1")
@@ -41,7 +41,7 @@ def load_run(cli: Cli) -> Recording:
     return load(file)
 
 
-def test_why_a_restarted_node_follows_goes_back_to_its_start(trio: Cli) -> None:
+def test_why_traces_a_restarted_follower_back_to_the_start_command(trio: Cli) -> None:
     trio.ok("kill", "1")
     trio.ok("start", "1")
     (answer,) = json.loads(trio.ok("why", "1", "-o", "json"))["answers"]
@@ -49,7 +49,7 @@ def test_why_a_restarted_node_follows_goes_back_to_its_start(trio: Cli) -> None:
     assert answer["chain"][1]["kind"] == "NodeStarted"
 
 
-def test_a_pause_that_ended_by_itself_has_ended_in_the_recording(trio: Cli) -> None:
+def test_expired_pause_is_recorded_as_resumed(trio: Cli) -> None:
     trio.ok("pause", "3", "--for", "1s")
     trio.ok("wait", "synced")
     assert "PAUSED" not in trio.ok("why", "3")
@@ -58,7 +58,7 @@ def test_a_pause_that_ended_by_itself_has_ended_in_the_recording(trio: Cli) -> N
 
 
 @pytest.mark.stories
-def test_a_fault_is_recorded_in_the_words_that_ask_for_it_again(trio: Cli) -> None:
+def test_faults_are_recorded_as_repeatable_commands(trio: Cli) -> None:
     trio.ok("cut", "3->1", "--for", "1s")
     trio.ok("hold", "2->*", "--from", "COMMIT", "--for", "1s")
     trio.ok("delay", "1-2", "20ms", "--for", "1s")
@@ -76,7 +76,7 @@ def test_a_fault_is_recorded_in_the_words_that_ask_for_it_again(trio: Cli) -> No
     ]
 
 
-def test_who_watches_the_wire_sees_bytes_beside_fields(trio: Cli) -> None:
+def test_wire_level_shows_annotated_packet_bytes(trio: Cli) -> None:
     story = trio.ok("stop", "1", "--level", "wire") + trio.ok(
         "start", "1", "--level", "wire"
     )
@@ -91,7 +91,7 @@ def test_who_watches_the_wire_sees_bytes_beside_fields(trio: Cli) -> None:
     assert refused.returncode == 2
 
 
-def test_watching_follows_a_lab_and_ends_quietly(trio: Cli) -> None:
+def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(trio: Cli) -> None:
     watcher = trio.popen("watch", "--columns")
     assert watcher.stdout is not None
     assert "n1 ● FOLLOWING" in watcher.stdout.readline()
@@ -108,7 +108,7 @@ def test_watching_follows_a_lab_and_ends_quietly(trio: Cli) -> None:
     assert "Traceback" not in out + err
 
 
-def test_pictures_of_a_busy_lab_keep_the_order(shared: Cli) -> None:
+def test_diagrams_of_a_busy_lab_keep_causal_order(shared: Cli) -> None:
     shared.up()
     shared.ok(
         "load", "--clients", "4", "--rate", "400", "--mix", "r10w90", "--for", "2s"
@@ -117,7 +117,7 @@ def test_pictures_of_a_busy_lab_keep_the_order(shared: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_a_life_is_recorded_explained_kept_and_told_again(cli: Cli) -> None:
+def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     cli.up()
     assert "rule    over n1: n2's vote is better" in cli.ok("why", "leader")
     assert "a latecomer joins" in cli.ok("why", "3")

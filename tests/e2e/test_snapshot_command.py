@@ -63,7 +63,9 @@ def alone(tmp_path: Path) -> Iterator[Server]:
         yield ensemble[1]
 
 
-def test_a_new_ensemble_begins_with_it(alone: Server, tmp_path: Path) -> None:
+def test_downloaded_snapshot_seeds_a_new_ensemble(
+    alone: Server, tmp_path: Path
+) -> None:
     with connected(alone.address) as client:
         client.create("/kept", b"data")
         found = fetch(alone, "digest anybody:x")
@@ -78,7 +80,7 @@ def test_a_new_ensemble_begins_with_it(alone: Server, tmp_path: Path) -> None:
             assert client.create("/new") == "/new"
 
 
-def test_who_may_not_have_it_is_told_why(alone: Server) -> None:
+def test_snapshot_command_enforces_auth_and_rate_limits(alone: Server) -> None:
     assert fetch(alone).status == 401
     assert fetch(alone, "basic x").status == 401
     with connected(alone.address) as client:
@@ -89,7 +91,7 @@ def test_who_may_not_have_it_is_told_why(alone: Server) -> None:
     assert (again.status, b"wait" in again.body) == (429, True)
 
 
-def test_a_tree_is_put_back_on_every_server(tmp_path: Path) -> None:
+def test_restore_replaces_the_tree_on_every_server(tmp_path: Path) -> None:
     settings = {"admin.enableServer": "true", "admin.rateLimiterIntervalInMS": 0}
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as ensemble:
         leader = ensemble.start()
@@ -114,7 +116,9 @@ def test_a_tree_is_put_back_on_every_server(tmp_path: Path) -> None:
                 client.create(f"/after-{server.sid}")
 
 
-def test_shed_clients_go_on_elsewhere_with_their_sessions(tmp_path: Path) -> None:
+def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
+    tmp_path: Path,
+) -> None:
     settings = {"admin.enableServer": "true"}
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as ensemble:
         ensemble.start()

@@ -11,7 +11,7 @@ from tests.e2e.test_snapshot_command import ANYBODY, fetch
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
-def test_a_member_started_without_its_list_takes_nothing_from_the_others(
+def test_member_started_as_standalone_causes_no_data_loss(
     tmp_path: Path,
 ) -> None:
     with Ensemble(tmp_path, [ours] * 3) as servers:
@@ -37,7 +37,7 @@ def test_a_member_started_without_its_list_takes_nothing_from_the_others(
                 assert client.exists("/acknowledged")
 
 
-def test_a_tree_can_be_put_back_again_and_again(tmp_path: Path) -> None:
+def test_restore_can_be_repeated_on_a_standalone_server(tmp_path: Path) -> None:
     settings = {"admin.enableServer": "true", "admin.rateLimiterIntervalInMS": 0}
     with Ensemble(tmp_path, [ours], settings=settings) as servers:
         server = servers.start_alone()

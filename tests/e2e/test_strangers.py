@@ -69,7 +69,7 @@ FOLLOWERINFO, OBSERVERINFO = PacketType.FOLLOWERINFO, PacketType.OBSERVERINFO
 @pytest.mark.parametrize("epoch", [0, 1, 9, EPOCH_MAX, -1])
 @pytest.mark.parametrize("kind", [FOLLOWERINFO, OBSERVERINFO])
 @pytest.mark.parametrize("sid", [3, -1])
-def test_a_sid_that_is_nobodys_is_hung_up_on(
+def test_learner_with_an_invalid_sid_is_disconnected(
     leader: Server, sid: int, kind: PacketType, epoch: int
 ) -> None:
     assert leader.sid == 3
@@ -79,7 +79,7 @@ def test_a_sid_that_is_nobodys_is_hung_up_on(
 
 
 @pytest.mark.parametrize("epoch", [1, 9, 60_000])
-def test_packets_that_claim_the_followers_sids_cut_nobody_off(
+def test_spoofed_follower_sids_do_not_displace_real_followers(
     ensemble: Ensemble, leader: Server, epoch: int
 ) -> None:
     with ExitStack() as stack:
@@ -92,7 +92,7 @@ def test_packets_that_claim_the_followers_sids_cut_nobody_off(
         assert [_until_closed(link) for link in links] == [b""] * 4
 
 
-def test_a_claim_that_speaks_on_is_hung_up_on(leader: Server) -> None:
+def test_duplicate_sid_that_sends_more_packets_is_disconnected(leader: Server) -> None:
     ack = pack_packets(Batch.of(PacketType.ACKEPOCH, make_zxid(9, 9), b"\0\0\0\7"))
     with _call(leader.ports.quorum) as link:
         link.sendall(info(FOLLOWERINFO, 1, 1) + ack)
@@ -100,7 +100,7 @@ def test_a_claim_that_speaks_on_is_hung_up_on(leader: Server) -> None:
 
 
 @pytest.mark.parametrize("kind", sorted(set(PacketType) - {FOLLOWERINFO, OBSERVERINFO}))
-def test_a_first_packet_that_is_no_introduction_is_hung_up_on(
+def test_first_packet_other_than_learner_info_is_disconnected(
     leader: Server, kind: PacketType
 ) -> None:
     with _call(leader.ports.quorum) as link:
@@ -119,13 +119,17 @@ def test_a_first_packet_that_is_no_introduction_is_hung_up_on(
         pack_packets(Batch.of(777, 0)),
     ],
 )
-def test_bytes_that_are_no_packet_are_hung_up_on(leader: Server, said: bytes) -> None:
+def test_garbage_on_the_quorum_port_is_disconnected(
+    leader: Server, said: bytes
+) -> None:
     with _call(leader.ports.quorum) as link:
         link.sendall(said + bytes(32))
         assert _until_closed(link) == b""
 
 
-def test_a_stranger_with_much_to_say_is_hung_up_on(leader: Server) -> None:
+def test_oversized_first_packet_is_disconnected_without_buffering(
+    leader: Server,
+) -> None:
     before = memory_mb(leader)
     for _ in range(100):
         with _call(leader.ports.quorum) as link:
@@ -136,7 +140,7 @@ def test_a_stranger_with_much_to_say_is_hung_up_on(leader: Server) -> None:
     assert memory_mb(leader) - before < 20
 
 
-def test_half_a_packet_is_not_kept_when_its_connection_has_ended(
+def test_partial_packet_is_freed_when_its_connection_closes(
     ensemble: Ensemble, leader: Server
 ) -> None:
     before = memory_mb(leader)
@@ -149,7 +153,7 @@ def test_half_a_packet_is_not_kept_when_its_connection_has_ended(
     assert memory_mb(leader) - before < 20
 
 
-def test_a_follower_takes_no_calls_on_its_quorum_port(
+def test_follower_does_not_listen_on_its_quorum_port(
     ensemble: Ensemble, leader: Server
 ) -> None:
     for follower in ensemble.followers():
@@ -170,7 +174,9 @@ def test_a_follower_takes_no_calls_on_its_quorum_port(
         struct.pack(">qqi", -65536, 1, 4) + b"\xff\xff\xff\xff",
     ],
 )
-def test_a_greeting_of_nobody_is_hung_up_on(leader: Server, said: bytes) -> None:
+def test_election_greeting_with_an_invalid_sid_is_disconnected(
+    leader: Server, said: bytes
+) -> None:
     with _call(leader.ports.election) as link:
         link.sendall(said)
         assert _until_closed(link) == b""
@@ -178,7 +184,7 @@ def test_a_greeting_of_nobody_is_hung_up_on(leader: Server, said: bytes) -> None
 
 @pytest.mark.usefixtures("leader")
 @pytest.mark.parametrize("length", [0, -1, 524_289, 0x7FFFFFFF])
-def test_a_notification_of_no_length_ends_its_connection(
+def test_invalid_notification_length_closes_the_connection(
     ensemble: Ensemble, length: int
 ) -> None:
     with _call(ensemble[1].ports.election) as link:
@@ -190,7 +196,7 @@ def test_a_notification_of_no_length_ends_its_connection(
 @pytest.mark.usefixtures("leader")
 @pytest.mark.parametrize("state", list(PeerState))
 @pytest.mark.parametrize("round_", [-1, 1, 1 << 31, ROUND_MAX])
-def test_votes_that_claim_a_voters_sid_change_nothing_while_we_serve(
+def test_spoofed_votes_do_not_disturb_a_serving_ensemble(
     ensemble: Ensemble, state: PeerState, round_: int
 ) -> None:
     vote = Notification(state, UNKNOWN, make_zxid(EPOCH_MAX, 1), round_, EPOCH_MAX)

@@ -27,7 +27,7 @@ def terminal(shared: Cli, tmp_path: Path) -> Iterator[Terminal]:
         yield found
 
 
-def test_a_story_fits_eighty_columns(shared: Cli, terminal: Terminal) -> None:
+def test_narration_fits_80_columns(shared: Cli, terminal: Terminal) -> None:
     up = f"labctl up --runtime process --base-port {shared.base_port}"
     for command in (up, "labctl kill 2", "labctl status", "labctl down --yes"):
         code, shown = terminal.run(command)
@@ -38,7 +38,7 @@ def test_a_story_fits_eighty_columns(shared: Cli, terminal: Terminal) -> None:
             assert not line.startswith(" t+"), f"broken off by the edge: {line}"
 
 
-def test_the_log_beside_a_story_fits_eighty_columns(terminal: Terminal) -> None:
+def test_narration_with_log_lines_fits_80_columns(terminal: Terminal) -> None:
     run = "tests/vectors/runs/first-quorum.jsonl.gz"
     code, shown = terminal.run(f"labctl replay {run} --speed 0 --as zookeeper")
     assert code == 0, shown
@@ -46,7 +46,9 @@ def test_the_log_beside_a_story_fits_eighty_columns(terminal: Terminal) -> None:
     assert terminal.cut() == []
 
 
-def test_ctrl_c_ends_the_story_and_not_the_lab(shared: Cli, terminal: Terminal) -> None:
+def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
+    shared: Cli, terminal: Terminal
+) -> None:
     shared.up()
     for command, said in (
         ("labctl pause leader", "paused"),
@@ -62,7 +64,9 @@ def test_ctrl_c_ends_the_story_and_not_the_lab(shared: Cli, terminal: Terminal) 
         assert sum(node["up"] for node in shared.status()["nodes"]) == 3
 
 
-def test_a_reader_that_leaves_breaks_nothing(shared: Cli, terminal: Terminal) -> None:
+def test_closed_pipe_does_not_break_the_command(
+    shared: Cli, terminal: Terminal
+) -> None:
     shared.up()
     _, shown = terminal.run("labctl kill 2 | head -1; echo ${PIPESTATUS[*]}")
     assert "0 0" in shown

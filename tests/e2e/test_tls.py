@@ -71,7 +71,7 @@ def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
         yield secured
 
 
-def test_a_certificate_is_an_identity(secured: Secured) -> None:
+def test_client_certificate_is_usable_as_an_acl_identity(secured: Secured) -> None:
     ada = secured.client(secured.authority.sign("ada"), "ada")
     bob = secured.client(secured.authority.sign("bob"), "bob")
     ada.start()
@@ -88,7 +88,7 @@ def test_a_certificate_is_an_identity(secured: Secured) -> None:
             client.close()
 
 
-def test_the_client_port_takes_both(secured: Secured) -> None:
+def test_unified_client_port_accepts_plain_and_tls(secured: Secured) -> None:
     first = secured.ensemble[1]
     assert first.mode() in ("leader", "follower")  # without TLS
     ada = secured.authority.sign("ada").pem(secured.folder / "both.pem")
@@ -96,7 +96,7 @@ def test_the_client_port_takes_both(secured: Secured) -> None:
 
 
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
-def test_openssl_asks_a_four_letter_word(secured: Secured) -> None:
+def test_four_letter_word_works_through_openssl(secured: Secured) -> None:
     ada = str(secured.authority.sign("ada").pem(secured.folder / "openssl.pem"))
     where = f"{LOOPBACK}:{secured.port}"
     command = ["openssl", "s_client", "-quiet", "-connect", where, "-cert", ada]
@@ -113,7 +113,9 @@ STRANGERS = {
 
 
 @pytest.mark.parametrize("why", STRANGERS)
-def test_who_cannot_prove_who_he_is_hears_nothing(secured: Secured, why: str) -> None:
+def test_client_without_a_valid_certificate_is_rejected(
+    secured: Secured, why: str
+) -> None:
     server = secured.ensemble[1]
     identity = STRANGERS[why](secured)
     path = identity.pem(secured.folder / "x.pem") if identity else None
@@ -122,7 +124,7 @@ def test_who_cannot_prove_who_he_is_hears_nothing(secured: Secured, why: str) ->
     _refused(secured, server, "secure client", why)
 
 
-def test_a_peer_that_is_at_another_host_than_its_certificate_says(
+def test_peer_certificate_for_the_wrong_host_is_rejected(
     secured: Secured,
 ) -> None:
     leader = secured.ensemble.leader()
@@ -134,7 +136,7 @@ def test_a_peer_that_is_at_another_host_than_its_certificate_says(
     assert secured.ensemble.leader() is leader
 
 
-def test_a_store_that_is_not_there_is_refused_before_anything_is_written(
+def test_missing_key_store_fails_before_any_data_is_written(
     tmp_path: Path,
 ) -> None:
     config = tmp_path / "zoo.cfg"
@@ -148,7 +150,9 @@ def test_a_store_that_is_not_there_is_refused_before_anything_is_written(
 
 
 @pytest.mark.parametrize("port_of", ["secure client", "quorum", "election"])
-def test_who_speaks_no_tls_is_hung_up_on(secured: Secured, port_of: str) -> None:
+def test_plaintext_connection_to_a_tls_port_is_closed(
+    secured: Secured, port_of: str
+) -> None:
     leader = secured.ensemble.leader()
     server = secured.ensemble[1] if port_of == "secure client" else leader
     ports = {

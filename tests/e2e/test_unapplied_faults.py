@@ -46,7 +46,7 @@ def killed(cli: Cli, at: int, *words: str) -> None:
         (("pause", "3"), 1, [3]),
     ],
 )
-def test_a_fault_no_node_was_told_is_shown_and_healed(
+def test_unapplied_fault_is_shown_and_can_be_healed(
     trio: Cli, words: tuple[str, ...], at: int, unapplied: list[int]
 ) -> None:
     killed(trio, at, *words)
@@ -58,14 +58,14 @@ def test_a_fault_no_node_was_told_is_shown_and_healed(
     assert trio.status()["faults"] == []
 
 
-def test_what_was_told_is_no_longer_missed(trio: Cli) -> None:
+def test_applied_fault_is_not_listed_as_unapplied(trio: Cli) -> None:
     trio.ok("cut", "1->3", "--lose", "PING", "--out-of-model")
     (fault,) = trio.status()["faults"]
     assert fault["unapplied"] == []
     trio.ok("heal", "--all")
 
 
-def test_a_killed_verbs_fault_is_set_at_the_restart_unless_healed(trio: Cli) -> None:
+def test_unapplied_fault_is_applied_when_the_node_restarts(trio: Cli) -> None:
     killed(trio, 1, "disk", "3", "--fsync-delay", "10ms")
     trio.ok("restart", "3")
     (fault,) = trio.status()["faults"]

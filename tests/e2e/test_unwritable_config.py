@@ -10,7 +10,7 @@ from tests.e2e.reconfiguring import SETTINGS, line, superuser
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
-def test_servers_serve_whose_zoo_cfg_cannot_be_replaced(tmp_path: Path) -> None:
+def test_servers_keep_serving_when_zoo_cfg_is_unwritable(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers:
 
         def all_say(words: str) -> None:

@@ -28,7 +28,7 @@ def student(cli):
     ("turn", "cause"),
     [("leftover", "older than"), ("as-is", ""), ("skip:3", "have not been run")],
 )
-def test_broken_files_have_a_way_back(student, turn, cause):
+def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, cause):
     if turn == "leftover":
         student.type("labctl up")
     console = student.type("labctl ex start broken-ensemble")
@@ -44,7 +44,7 @@ def test_broken_files_have_a_way_back(student, turn, cause):
     assert cause in student.causes[0]
 
 
-def test_a_slow_reader_loses_nothing_and_a_lost_lab_is_rebuilt(student):
+def test_exercise_tolerates_a_slow_student_and_a_removed_lab(student):
     lines = commands(student.type("labctl ex start stale-read"))
     student.type(*lines[:-1])
     time.sleep(14)  # the reader: longer than the usual syncLimit

@@ -44,7 +44,7 @@ def run(folder: Path, name: str) -> str:
     return done.stdout
 
 
-def test_the_pages_files_run_as_they_are(tmp_path: Path):
+def test_testing_guide_examples_pass(tmp_path: Path):
     own = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
     (tmp_path / "test_five.py").write_text(own)
     assert "2 passed" in run(tmp_path, "test_my_program.py")
@@ -53,7 +53,7 @@ def test_the_pages_files_run_as_they_are(tmp_path: Path):
 
 @pytest.mark.docker
 @pytest.mark.stories
-def test_the_pages_file_for_containers_runs_as_it_is(tmp_path: Path):
+def test_testing_guide_container_example_passes(tmp_path: Path):
     assert "1 passed" in run(tmp_path, "test_in_containers.py")
 
 
@@ -61,7 +61,7 @@ def test_both_languages_show_the_same_files():
     assert shown("testing.md") == shown("testing.zh.md")
 
 
-def test_the_plugin_costs_one_small_module_until_it_is_used():
+def test_pytest_plugin_imports_little_until_used():
     """Whoever has quorumlab installed imports the plugin in every run of pytest."""
     code = (
         "import sys, pytest; before = set(sys.modules); import labctl.testing.plugin;"
@@ -88,7 +88,7 @@ def test_a_test_run_ends_without_resource_warnings():
         pytest.param("docker", marks=[pytest.mark.docker, pytest.mark.stories]),
     ],
 )
-def test_every_verb_returns_when_nothing_more_will_happen(runtime: str):
+def test_lab_methods_return_after_the_cluster_settles(runtime: str):
     with ZooKeeperLab(runtime=runtime) as lab:
         first = lab.leader
         lab.pause("leader")
@@ -105,7 +105,7 @@ def test_every_verb_returns_when_nothing_more_will_happen(runtime: str):
 
 @pytest.mark.docker
 @pytest.mark.stories
-def test_a_container_of_ones_own_reaches_the_servers_by_name():
+def test_user_container_reaches_the_servers_by_name():
     with ZooKeeperLab() as lab:
         mine = DockerContainer(IMAGE).with_kwargs(
             network=lab.network, entrypoint=["sleep", "600"]
@@ -115,7 +115,7 @@ def test_a_container_of_ones_own_reaches_the_servers_by_name():
             assert mine.exec(["python3", "-c", ask]).exit_code == 0
 
 
-def test_what_a_node_refuses_is_said_and_nothing_is_left():
+def test_invalid_settings_raise_and_the_lab_needs_a_with_block():
     with pytest.raises(LabError, match="clientPort: the lab sets this"):
         ZooKeeperLab(settings={"clientPort": 2181})
     lab = ZooKeeperLab(runtime="process", settings={"initLimit": "none"})

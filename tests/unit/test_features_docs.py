@@ -116,7 +116,7 @@ def page(language: int) -> Iterator[str]:
 @pytest.mark.parametrize(
     ("name", "language"), [("compatibility.md", 0), ("compatibility.zh.md", 1)]
 )
-def test_the_page_of_features_is_made_from_the_table(name: str, language: int) -> None:
+def test_compatibility_page_matches_the_feature_table(name: str, language: int) -> None:
     approve(DOCS / name, "\n".join(page(language)) + "\n")
 
 
@@ -126,7 +126,7 @@ def test_every_feature_has_its_row_in_order() -> None:
     ]
 
 
-def test_what_differs_or_is_missing_has_a_reason_and_nothing_else() -> None:
+def test_only_differing_or_missing_features_have_a_reason() -> None:
     unreasoned = [r.number for r in features() if all(r.why) != (r.status != "yes")]
     assert not unreasoned
 

@@ -31,7 +31,7 @@ def agree(groups: Groups, sids: set[int]) -> bool:
 
 
 @pytest.mark.parametrize("text", [NINE, UNEVEN, "group.7=1:2:3:4"])
-def test_a_majority_of_groups_each_by_a_majority_of_weight(text: str) -> None:
+def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
     groups = grouped(text)
     sids = [sid for sid, _ in groups.weights]
     subsets = chain.from_iterable(combinations(sids, n) for n in range(len(sids) + 1))
@@ -45,7 +45,7 @@ def test_a_majority_of_groups_each_by_a_majority_of_weight(text: str) -> None:
     assert hierarchy.need == min(map(len, quorums))
 
 
-def test_four_of_nine_decide_and_five_may_not() -> None:
+def test_four_of_nine_can_form_a_quorum_while_five_may_not() -> None:
     quorum = HierarchicalMajority(grouped(NINE))
     assert quorum.need == 4
     assert quorum.agrees({1, 2, 4, 5})
@@ -55,11 +55,11 @@ def test_four_of_nine_decide_and_five_may_not() -> None:
     assert quorum.reached_by({1: 9, 2: 9, 3: 9}) == -1
 
 
-def test_who_has_no_weight_cannot_lead() -> None:
+def test_server_with_zero_weight_cannot_lead() -> None:
     assert grouped(UNEVEN).candidates == {1, 3, 4, 5}
 
 
-def test_the_lines_are_zookeepers_and_come_back() -> None:
+def test_group_and_weight_lines_round_trip() -> None:
     text = f"{SERVERS}\ngroup.1=1:2:3\ngroup.2=4:5:6\nweight.4=2\nversion=5"
     ensemble = read_ensemble(text)
     weights = "".join(f"weight.{n}={2 if n == 4 else 1}\n" for n in range(1, 7))
@@ -85,6 +85,6 @@ def test_the_lines_are_zookeepers_and_come_back() -> None:
         ),
     ],
 )
-def test_what_cannot_be_is_said_in_a_sentence(lines: dict[str, str], why: str) -> None:
+def test_invalid_groups_are_rejected(lines: dict[str, str], why: str) -> None:
     with pytest.raises(ValueError, match=why):
         read_groups(lines, (1, 2, 3))

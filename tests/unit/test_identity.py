@@ -28,7 +28,7 @@ def read(tmp_path: Path) -> Read:
     return load
 
 
-def test_the_jaas_file_names_the_users(read: Read) -> None:
+def test_sasl_users_are_read_from_the_jaas_file(read: Read) -> None:
     users = f"Server {{ {MODULE} required user_ada=a user_super=b debug=c; }};"
     settings = auth_settings(read(users=users))
     assert settings.users == {"ada": "a", "super": "b"}
@@ -40,7 +40,7 @@ def test_the_jaas_file_names_the_users(read: Read) -> None:
     assert auth_settings(read()).users is None
 
 
-def test_schemes_of_access_control_lists(read: Read) -> None:
+def test_enabled_acl_schemes_follow_the_config(read: Read) -> None:
     assert acl_rules(read()).schemes == {"world", "ip", "digest"}
     digest_off = "DigestAuthenticationProvider.enabled=false"
     rules = acl_rules(read(digest_off, SASL, "secureClientPort=2281", "skipACL=yes"))
@@ -48,7 +48,7 @@ def test_schemes_of_access_control_lists(read: Read) -> None:
     assert rules.skip
 
 
-def test_several_users_may_do_everything(read: Read) -> None:
+def test_multiple_super_users_can_be_configured(read: Read) -> None:
     config = read("superUser=ada", "superUser.2=bob", "superUser.x=", "superUsers=eve")
     assert auth_settings(config).super_users == {"ada", "bob"}
     assert [said.partition(" ")[2] for said in config.warnings] == [
@@ -56,7 +56,7 @@ def test_several_users_may_do_everything(read: Read) -> None:
     ]
 
 
-def test_what_every_client_must_prove(read: Read) -> None:
+def test_enforced_auth_schemes_follow_the_config(read: Read) -> None:
     users = f"Server {{ {MODULE} required user_ada=a; }};"
     config = read(SASL, "sessionRequireClientSASLAuth=true", users=users)
     assert auth_settings(config).enforced == {"sasl"}
@@ -79,7 +79,7 @@ def test_what_every_client_must_prove(read: Read) -> None:
         (["sessionRequireClientSASLAuth=true", SASL], "nobody could log in"),
     ],
 )
-def test_what_cannot_be_is_refused_with_its_line(
+def test_invalid_auth_setting_is_reported_with_its_line(
     read: Read, lines: list[str], why: str
 ) -> None:
     config = read(*lines)
@@ -94,6 +94,6 @@ def test_what_cannot_be_is_refused_with_its_line(
         ("Server {\n x }", "jaas.conf:2: required is missing before }"),
     ],
 )
-def test_a_jaas_file_that_is_wrong_is_blamed(read: Read, users: str, why: str) -> None:
+def test_invalid_jaas_file_is_reported(read: Read, users: str, why: str) -> None:
     with pytest.raises(ConfigError, match=why):
         auth_settings(read(users=users))

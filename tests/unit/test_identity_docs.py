@@ -14,7 +14,9 @@ SERVERS = "".join(f"server.{n}=h{n}:2888:3888\n" for n in range(1, 10))
 
 
 @pytest.mark.parametrize("suffix", [".md", ".zh.md"])
-def test_the_files_on_the_page_mean_what_it_says(suffix: str, tmp_path: Path) -> None:
+def test_config_examples_in_the_guides_load_as_described(
+    suffix: str, tmp_path: Path
+) -> None:
     page = "".join(
         (DOCS / f"{name}{suffix}").read_text(encoding="utf-8")
         for name in ("authentication", "topologies")

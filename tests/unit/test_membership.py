@@ -40,7 +40,7 @@ def test_a_joint_majority_is_a_majority_of_each(
         assert joint.reached_by(marks) == (7 if all(both) else 4)
 
 
-def test_a_member_list_is_read_as_it_is_written() -> None:
+def test_member_list_round_trips() -> None:
     one = ServerSpec(1, "a", 2888, 3888, PARTICIPANT, "127.0.0.1", 2181)
     two = ServerSpec(2, "::1", 2888, 3888, OBSERVER, "", 2182)
     known = ensemble_of([two, one], 0x100000002)
@@ -56,12 +56,12 @@ def test_a_member_list_is_read_as_it_is_written() -> None:
 
 
 @pytest.mark.parametrize("text", ["server.1=a", "server.x=a:1:2", "version=z", "a=b"])
-def test_a_member_list_that_is_none_is_refused(text: str) -> None:
+def test_invalid_member_list_is_rejected(text: str) -> None:
     with pytest.raises(ValueError, match=r".+"):
         read_ensemble(text)
 
 
-def test_both_majorities_count_from_the_proposal_to_the_commit() -> None:
+def test_both_majorities_are_required_between_proposal_and_commit() -> None:
     old, new = ensemble(1, 2, 3, version=5), ensemble(3, 4, 5, version=9)
     known = Membership(1, old, dynamic=True)
     assert not known.in_flight
@@ -77,13 +77,13 @@ def test_both_majorities_count_from_the_proposal_to_the_commit() -> None:
     assert known.committed is new
 
 
-def test_who_is_no_member_follows_without_a_vote() -> None:
+def test_only_configured_observers_have_the_observer_role() -> None:
     known = ensemble(1, 2, observers=(3,))
     roles = {sid: Membership(sid, known, dynamic=True).observes for sid in (1, 3, 4)}
     assert roles == {1: False, 3: True, 4: False}
 
 
-def test_a_transaction_says_whether_it_is_a_reconfig() -> None:
+def test_new_config_is_extracted_from_a_reconfig_transaction() -> None:
     config = ensemble(1, 2, version=9)
     brought = new_config(reconfig(config))
     assert brought is not None

@@ -31,7 +31,7 @@ def lived() -> Metrics:
     return metrics
 
 
-def test_each_event_is_counted_under_zookeepers_name() -> None:
+def test_events_are_counted_under_zookeeper_metric_names() -> None:
     values = mntr_values(lived())
     assert values["looking_count"] == 2
     assert (values["cnt_election_time"], values["avg_election_time"]) == (2, 40)
@@ -42,7 +42,7 @@ def test_each_event_is_counted_under_zookeepers_name() -> None:
     assert (values["diff_count"], values["snap_count"]) == (1, 0)
 
 
-def test_prometheus_reads_it() -> None:
+def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     monitor = {"version": "3.8.0", "znode_count": 5, "avg_latency": 0.25}
     metrics = lived()
     metrics.fsync_took(2.5)
@@ -76,7 +76,7 @@ def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
     assert (sample.labels, sample.value) == ({"key": "a"}, 3)
 
 
-def test_a_namespace_may_have_any_name() -> None:
+def test_special_characters_in_a_namespace_label_are_escaped() -> None:
     odd = 'a"b\\c'
     text = exposition({}, {"quota_count_usage_per_namespace": {odd: 4}}, [])
 

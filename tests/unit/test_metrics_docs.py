@@ -18,15 +18,15 @@ DOCS = Path(__file__).parents[2] / "docs" / "reference"
 @pytest.mark.parametrize(
     ("name", "language"), [("metrics.md", 0), ("metrics.zh.md", 1)]
 )
-def test_the_page_of_metrics_is_made_from_the_table(name: str, language: int) -> None:
+def test_metrics_page_matches_the_metrics_table(name: str, language: int) -> None:
     approve(DOCS / name, "\n".join(page(language)) + "\n")
 
 
-def test_what_is_counted_is_in_the_table() -> None:
+def test_every_metric_is_in_the_table() -> None:
     assert set(Metrics().counters) <= OURS.keys()
     assert {*Metrics().summaries, *COUNTERS, *SUMMARIES} <= OURS.keys()
 
 
-def test_a_name_that_nobody_knows_is_found() -> None:
+def test_undocumented_metric_name_is_detected() -> None:
     names = {"zk_avg_new_time", "zk_cnt_new_time", *mntr_values(Metrics()), "a_quota_x"}
     assert unexplained(names) == {"new_time", "a_quota_x"}

@@ -50,7 +50,7 @@ def test_the_only_voter_elects_itself_unless_its_data_is_lost(lost: bool) -> Non
     assert one.state is (PeerState.LOOKING if lost else PeerState.LEADING)
 
 
-def test_reads_are_answered_after_a_while_without_a_leader() -> None:
+def test_read_only_mode_starts_after_a_delay_without_a_leader() -> None:
     one, begun = peer(2000)
     assert SetTimer("read-only", 2000) in begun
     assert one.phase == "election"
@@ -63,7 +63,7 @@ def test_reads_are_answered_after_a_while_without_a_leader() -> None:
     assert one.handle(TimerFired("read-only"), 2001) == []
 
 
-def test_who_was_reading_is_hung_up_on_when_there_is_a_leader() -> None:
+def test_read_only_mode_stops_when_a_leader_is_elected() -> None:
     one, _ = peer(2000)
     one.handle(TimerFired("read-only"), 2000)
 
@@ -75,7 +75,7 @@ def test_who_was_reading_is_hung_up_on_when_there_is_a_leader() -> None:
     assert not one.read_only
 
 
-def test_an_election_that_is_quick_enough_is_not_read_only_at_all() -> None:
+def test_fast_election_skips_read_only_mode() -> None:
     one, _ = peer(2000)
     effects = elected(one)
     assert StopTimer("read-only") in effects
@@ -83,7 +83,7 @@ def test_an_election_that_is_quick_enough_is_not_read_only_at_all() -> None:
     assert one.handle(TimerFired("read-only"), 2000) == []
 
 
-def test_without_the_setting_nothing_of_it_happens() -> None:
+def test_read_only_mode_is_off_without_the_setting() -> None:
     one, begun = peer(0)
     assert SetTimer("read-only", 0) not in begun
     assert StopTimer("read-only") not in elected(one)

@@ -24,24 +24,24 @@ from node.properties import PropertiesError, parse_properties
         ("a=one\\\n   two", "a", "onetwo"),
     ],
 )
-def test_one_line_as_java_reads_it(line: str, key: str, value: str) -> None:
+def test_property_line_is_parsed_as_in_java(line: str, key: str, value: str) -> None:
     (found,) = parse_properties(line)
     assert (found.key, found.value) == (key, value)
 
 
-def test_comments_and_blanks_are_passed_over_and_lines_counted() -> None:
+def test_comments_and_blank_lines_are_skipped_but_counted() -> None:
     found = parse_properties("# one\n\n! two\na=1\n  # three\nb=2\n")
     assert [(p.key, p.line) for p in found] == [("a", 4), ("b", 6)]
 
 
-def test_a_broken_escape_names_its_line() -> None:
+def test_invalid_escape_error_gives_the_line_number() -> None:
     with pytest.raises(PropertiesError) as caught:
         parse_properties("a=1\nb=\\u12x4\n")
     assert caught.value.line == 2
 
 
 @given(st.text())
-def test_any_text_is_read_or_refused(text: str) -> None:
+def test_arbitrary_text_is_parsed_or_rejected_cleanly(text: str) -> None:
     try:
         found = parse_properties(text)
     except PropertiesError:

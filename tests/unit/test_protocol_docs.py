@@ -19,7 +19,7 @@ CODES = {**{p.name: int(p) for p in PacketType}, **vars(Op)}
 BOTH = {"SYNC", "PING"}  # a request of a client, and a packet between servers
 
 
-def test_every_code_on_the_wire_page_is_the_code_of_the_node() -> None:
+def test_opcodes_on_the_wire_page_match_the_code() -> None:
     page = (ROOT / "docs/design/protocol" / "wire.md").read_text(encoding="utf-8")
     rows = re.findall(r"\| ([A-Z][A-Z0-9_]+) \| (\d+) ?(?=\|)", page)
     assert len(rows) > 35
@@ -38,12 +38,12 @@ def test_every_code_on_the_wire_page_is_the_code_of_the_node() -> None:
         ("election.md", NOTIFICATION_MAX),
     ],
 )
-def test_a_limit_on_a_page_is_the_limit_of_the_node(page: str, number: int) -> None:
+def test_documented_limits_match_the_code(page: str, number: int) -> None:
     text = (ROOT / "docs/design/protocol" / page).read_text(encoding="utf-8")
     assert f"{number:,}" in text
 
 
-def test_pages_and_code_name_files_that_exist() -> None:
+def test_paths_cited_in_protocol_docs_and_code_exist() -> None:
     named = {
         found
         for page in PAGES
@@ -57,7 +57,7 @@ def test_pages_and_code_name_files_that_exist() -> None:
     assert [name for name in sorted(named) if not (ROOT / name).exists()] == []
 
 
-def test_every_row_on_strangers_names_a_test_that_exists() -> None:
+def test_untrusted_input_page_cites_existing_tests() -> None:
     page = (ROOT / "docs/design/protocol" / "untrusted-input.md").read_text(
         encoding="utf-8"
     )
@@ -76,7 +76,7 @@ def test_every_row_on_strangers_names_a_test_that_exists() -> None:
     assert [name for name in named if name not in scenes | written] == []
 
 
-def test_a_number_on_strangers_is_the_nodes() -> None:
+def test_untrusted_input_page_limits_match_the_code() -> None:
     page = (ROOT / "docs/design/protocol" / "untrusted-input.md").read_text(
         encoding="utf-8"
     )

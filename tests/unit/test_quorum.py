@@ -15,7 +15,7 @@ def subsets(sids: range) -> list[tuple[int, ...]]:
 
 
 @pytest.mark.parametrize("voters", range(1, 8))
-def test_a_majority_is_more_than_half_and_strangers_do_not_count(voters: int) -> None:
+def test_majority_is_more_than_half_and_ignores_non_members(voters: int) -> None:
     quorum = Majority(range(1, voters + 1))
     for sids in subsets(range(1, voters + 1)):
         assert quorum.agrees(sids) is (2 * len(sids) > voters)
@@ -34,7 +34,7 @@ def test_any_two_majorities_share_a_server(voters: int) -> None:
     ("voters", "marks", "reached"),
     [(3, [], -1), (3, [9], -1), (3, [9, 4], 4), (3, [9, 4, 7], 7), (5, [1, 9, 9], 1)],
 )
-def test_reached_by_is_what_a_majority_of_disks_holds(
+def test_reached_by_returns_the_highest_zxid_on_a_majority(
     voters: int, marks: list[int], reached: int
 ) -> None:
     assert Majority(range(voters)).reached_by(dict(enumerate(marks))) == reached
@@ -50,7 +50,7 @@ def test_reached_by_is_what_a_majority_of_disks_holds(
         (True, {7: 9}, -1),  # a stranger
     ],
 )
-def test_of_a_pair_only_the_dead_is_excused(
+def test_oracle_lets_one_of_two_proceed_only_if_the_other_is_down(
     alone: bool, marks: dict[int, int], reached: int
 ) -> None:
     pair = OracleMajority([1, 2], alone=alone)

@@ -51,7 +51,7 @@ def table(title: str, rows: tuple[Row, ...], language: int) -> str:
         ("startup-errors.zh.md", 1, ("`zoo.cfg` 里", "数据目录里")),
     ],
 )
-def test_the_page_says_what_the_servers_say(
+def test_startup_errors_page_matches_the_test_cases(
     name: str, language: int, titles: tuple[str, str]
 ) -> None:
     path = DOCS / name

@@ -54,7 +54,7 @@ def around() -> Around:
     return Around()
 
 
-def test_each_sync_is_answered_to_who_asked_in_turn(around: Around) -> None:
+def test_sync_replies_are_routed_to_their_senders_in_order(around: Around) -> None:
     around.forward(OTHER, Op.SYNC)
     assert around.relay.may_forward(UP, S, Op.SYNC)
     around.forward(ONE, Op.SYNC)
@@ -65,7 +65,7 @@ def test_each_sync_is_answered_to_who_asked_in_turn(around: Around) -> None:
     assert around.heard == ["synced"]
 
 
-def test_whether_a_session_lives_is_told_to_who_asked(around: Around) -> None:
+def test_revalidation_result_is_routed_to_the_requester(around: Around) -> None:
     around.move(ONE)
     around.sent.clear()
     around.relay.revalidated(do.Revalidated(S + 1, alive=True))
@@ -75,7 +75,7 @@ def test_whether_a_session_lives_is_told_to_who_asked(around: Around) -> None:
     assert around.heard == [(S + 1, True), (S, False)]
 
 
-def test_an_observer_does_not_get_the_answer_to_our_earlier_question(around):
+def test_own_pending_revalidation_is_not_routed_to_an_observer(around):
     around.relay.claim(S, UP)
     around.move(ONE)
     around.sent.clear()
@@ -85,7 +85,7 @@ def test_an_observer_does_not_get_the_answer_to_our_earlier_question(around):
     assert around.sent == [(ONE, PacketType.REVALIDATE)]
 
 
-def test_what_was_asked_where_a_session_no_longer_is_goes_nowhere(
+def test_request_from_the_old_server_of_a_moved_session_is_dropped(
     around: Around,
 ) -> None:
     around.forward(ONE, Op.CREATE)
@@ -108,14 +108,14 @@ def test_sync_of_a_moved_session_is_still_answered(around: Around) -> None:
     assert around.sent == [(UP, PacketType.REQUEST), (ONE, PacketType.SYNC)]
 
 
-def test_the_leader_hears_of_observers_sessions_once(around: Around) -> None:
+def test_observer_session_touches_are_reported_once(around: Around) -> None:
     data = pack_touches({S: 4000})
     around.relay.forward(do.Relay(ONE, Batch.of(PacketType.PING, -1, data)))
     assert around.relay.take_touched() == {S: 4000}
     assert around.relay.take_touched() == {}
 
 
-def test_nobody_waits_for_the_answers_of_a_leader_that_is_gone(around: Around) -> None:
+def test_pending_requests_are_dropped_when_the_leader_is_lost(around: Around) -> None:
     around.forward(OTHER, Op.SYNC)
     around.move(ONE)
     around.relay.forget()

@@ -63,7 +63,7 @@ def config_of(*lines: str) -> Config:
         "security.auth_to_local=RULE:[1:$1]",
     ],
 )
-def test_a_protection_that_would_stay_off_stops_the_start(line: str) -> None:
+def test_unsupported_security_setting_prevents_startup(line: str) -> None:
     with pytest.raises(ConfigError, match=r"zoo\.cfg:2: .*a security setting"):
         config_of(line)
 

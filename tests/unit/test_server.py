@@ -109,7 +109,7 @@ def alone(world: World, tmp_path: Path) -> Server:
     return server
 
 
-def test_what_an_observer_logs_gets_to_the_disk_though_nobody_waits(
+def test_observer_log_is_synced_although_no_ack_waits_for_it(
     world: World, tmp_path: Path
 ) -> None:
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
@@ -121,7 +121,7 @@ def test_what_an_observer_logs_gets_to_the_disk_though_nobody_waits(
     assert len(world.store.promises) == 1
 
 
-def test_the_last_zxid_of_an_epoch_ends_that_epoch_and_nothing_else_is_proposed(
+def test_zxid_counter_overflow_ends_the_leader_role_without_proposing(
     world: World, alone: Server
 ) -> None:
     role: Any = alone.peer.role
@@ -142,7 +142,7 @@ def ask(server: Server, *sessions: int) -> None:
     server.settle()
 
 
-def test_what_is_asked_while_two_runs_are_in_flight_is_the_next_run(
+def test_requests_are_batched_while_two_batches_are_in_flight(
     world: World, alone: Server
 ) -> None:
     ask(alone, 1)
@@ -156,7 +156,7 @@ def test_what_is_asked_while_two_runs_are_in_flight_is_the_next_run(
     assert set(alone.service.tree.sessions) == {1, 2, 3}
 
 
-def test_a_run_is_bounded_in_bytes(world: World, alone: Server) -> None:
+def test_proposal_batch_is_limited_in_bytes(world: World, alone: Server) -> None:
     write = Request(1, 1, Op.SET_DATA, bytes(1 << 20), (), None)
     alone.service.requests.extend([write] * 40)
     for appended in (16, 32, 32):
@@ -167,7 +167,7 @@ def test_a_run_is_bounded_in_bytes(world: World, alone: Server) -> None:
     assert len(world.store.appended) == 40
 
 
-def test_who_moves_goes_on_behind_what_it_asked_before(
+def test_revalidation_first_proposes_the_queued_requests(
     world: World, alone: Server
 ) -> None:
     """Seed 36: a write of the old connection was done after the new one was open."""
@@ -180,7 +180,7 @@ def test_who_moves_goes_on_behind_what_it_asked_before(
     assert len(world.store.appended) == 3
 
 
-def test_a_tail_that_nobody_agreed_on_gets_into_no_snapshot(
+def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
     world: World, alone: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Seed 1403: a TRUNC cut it from the log, and an older snapshot brought it back."""
@@ -236,7 +236,7 @@ def test_standalone_server_ignores_local_sessions(world: World, tmp_path: Path):
     assert not server.service.settings.local_sessions
 
 
-def test_sessions_that_expire_together_end_in_batches_one_after_the_other(
+def test_simultaneous_expirations_are_processed_in_batches(
     world: World, alone: Server
 ) -> None:
     count = 2 * EXPIRY_BATCH_MAX + 44
@@ -257,7 +257,7 @@ def test_sessions_that_expire_together_end_in_batches_one_after_the_other(
     assert len(alone.requests.tracker) == 0
 
 
-def test_of_sessions_with_many_ephemerals_fewer_end_at_once(
+def test_expiry_batch_shrinks_for_sessions_with_many_ephemerals(
     world: World, alone: Server
 ) -> None:
     for session in range(1, 5):
@@ -270,7 +270,7 @@ def test_of_sessions_with_many_ephemerals_fewer_end_at_once(
     assert len(world.store.appended) == EXPIRY_BATCH_MAX // 51
 
 
-def test_a_batch_waits_until_the_one_before_is_applied(
+def test_next_expiry_batch_waits_for_the_previous_one(
     world: World, alone: Server
 ) -> None:
     for session in range(1, 3 * EXPIRY_BATCH_MAX):
@@ -289,7 +289,7 @@ def test_a_batch_waits_until_the_one_before_is_applied(
     assert len(world.store.appended) == 2 * EXPIRY_BATCH_MAX, "it leads no more"
 
 
-def test_a_leader_deletes_what_has_served_its_time_and_a_follower_does_not(
+def test_empty_containers_are_deleted_only_while_leading(
     world: World, alone: Server
 ) -> None:
     tree = alone.service.tree
@@ -326,7 +326,7 @@ def test_a_leader_deletes_what_has_served_its_time_and_a_follower_does_not(
     assert len(world.store.appended) == 2
 
 
-def test_old_files_are_purged_whether_it_leads_or_not(
+def test_purge_runs_even_when_the_server_is_not_leading(
     world: World, tmp_path: Path
 ) -> None:
     asked: list[int] = []
@@ -361,7 +361,7 @@ class Ahead(Disk):
         self.dropped += 1
 
 
-def test_what_comes_behind_a_tree_waits_until_it_is_written(
+def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world = World()
@@ -384,7 +384,9 @@ def test_what_comes_behind_a_tree_waits_until_it_is_written(
     assert server.incoming_tree is tree
 
 
-def test_the_backlog_behind_a_tree_is_bounded_in_bytes(tmp_path: Path, monkeypatch):
+def test_packets_deferred_during_a_snapshot_are_limited_in_bytes(
+    tmp_path: Path, monkeypatch
+):
     world = World()
     world.store = Ahead()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
@@ -398,7 +400,7 @@ def test_the_backlog_behind_a_tree_is_bounded_in_bytes(tmp_path: Path, monkeypat
         server.received(do.UPSTREAM, packet)
 
 
-def test_a_role_that_ends_gives_up_the_tree_that_is_being_written(
+def test_closing_links_cancels_the_incoming_snapshot(
     tmp_path: Path,
 ) -> None:
     world = World()

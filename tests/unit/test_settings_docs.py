@@ -47,5 +47,5 @@ def page(language: int) -> Iterator[str]:
 @pytest.mark.parametrize(
     ("name", "language"), [("settings.md", 0), ("settings.zh.md", 1)]
 )
-def test_the_page_of_settings_is_made_from_the_table(name: str, language: int) -> None:
+def test_settings_page_matches_the_settings_table(name: str, language: int) -> None:
     approve(DOCS / name, "\n".join(page(language)) + "\n")

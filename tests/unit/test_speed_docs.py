@@ -9,7 +9,7 @@ from bench.model import Point, error, fit
 from tests.goldens import approve
 
 
-def test_pages_quote_what_was_measured() -> None:
+def test_performance_pages_match_the_benchmark_results() -> None:
     pages = speed.pages(json.loads(speed.RESULTS.read_text()))
     assert len(pages) == 4
     for path, text in pages.items():
@@ -17,7 +17,7 @@ def test_pages_quote_what_was_measured() -> None:
         assert "| --- | ---: |" in text
 
 
-def test_the_model_finds_the_numbers_that_made_the_points() -> None:
+def test_model_fit_recovers_the_generating_parameters() -> None:
     points = [
         Point(voters, observers, 1 + n / 2, 0.2 + n / 10, 2e6 / cpu_us, cpu_us)
         for voters, observers in ((3, 0), (5, 0), (9, 0), (3, 2), (3, 6))

@@ -14,7 +14,7 @@ from node import VERSION
 ROOT = Path(__file__).resolve().parents[2]
 
 
-def test_every_place_says_the_same_version() -> None:
+def test_version_is_consistent_across_files() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
     assert project["project"].get("version", VERSION) == VERSION
     assert labctl.__version__ == VERSION
@@ -23,7 +23,7 @@ def test_every_place_says_the_same_version() -> None:
     assert set(re.findall(r"quorumlab/node:(\d[\w.]*\w)", pages)) == {VERSION}
 
 
-def test_a_bug_report_begins_with_it(
+def test_crash_report_starts_with_the_version(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))

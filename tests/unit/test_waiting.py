@@ -5,12 +5,12 @@ import pytest
 from tests.waiting import wait_for
 
 
-def test_what_comes_is_returned() -> None:
+def test_wait_for_returns_the_first_truthy_value() -> None:
     looks = iter(["", "", "here"])
     assert wait_for(lambda: next(looks), "a word") == "here"
 
 
-def test_what_does_not_come_is_named_with_what_was_seen() -> None:
+def test_wait_for_timeout_reports_the_expected_and_last_seen_value() -> None:
     with pytest.raises(AssertionError, match=r"not within 0 s: a word; seen: ''"):
         wait_for(lambda: "", "a word", within_s=0)
     with pytest.raises(AssertionError, match="a leader; seen: n1 looks"):

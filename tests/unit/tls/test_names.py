@@ -18,7 +18,9 @@ from node.tls.names import matches_host, subject
         ),
     ],
 )
-def test_a_subject_reads_as_in_java(parts: tuple[tuple[str, str]], name: str) -> None:
+def test_subject_name_is_formatted_as_in_java(
+    parts: tuple[tuple[str, str]], name: str
+) -> None:
     assert subject({"subject": tuple((part,) for part in parts)}) == name
 
 
@@ -46,7 +48,9 @@ NAMED = {
         ("127.0.0.2", False),
     ],
 )
-def test_a_certificate_is_for_the_hosts_it_names(host: str, *, is_its: bool) -> None:
+def test_host_is_matched_against_subject_alternative_names(
+    host: str, *, is_its: bool
+) -> None:
     assert matches_host(NAMED, [host]) is is_its
 
 
@@ -60,6 +64,6 @@ def test_without_alternative_names_the_common_name_counts(
     assert not matches_host(other, [host])
 
 
-def test_an_address_that_is_none_is_nobodys() -> None:
+def test_invalid_ip_in_a_certificate_matches_no_host() -> None:
     certificate = {"subjectAltName": (("IP Address", "<invalid>"),)}
     assert not matches_host(certificate, ["127.0.0.1", "localhost"])

@@ -18,7 +18,7 @@ def client(**settings: str) -> TlsSettings | None:
     return client_tls(read_config("zoo.cfg", text))
 
 
-def test_defaults_are_zookeepers() -> None:
+def test_tls_defaults_match_zookeeper() -> None:
     found = client()
     assert found is not None
     assert (found.client_auth, found.detection_ms) == ("need", 5000)
@@ -27,7 +27,7 @@ def test_defaults_are_zookeepers() -> None:
     assert not found.reloads
 
 
-def test_between_servers_both_ends_are_checked() -> None:
+def test_quorum_tls_verifies_both_ends() -> None:
     lines = ["dataDir=/d", "sslQuorum=true", "sslQuorumReloadCertFiles=true"]
     lines += [f"ssl.quorum.{key}={value}" for key, value in STORES.items()]
     found = quorum_tls(read_config("zoo.cfg", "\n".join(lines)))
@@ -37,12 +37,12 @@ def test_between_servers_both_ends_are_checked() -> None:
     assert found.reloads
 
 
-def test_without_a_port_of_its_own_nothing_speaks_tls() -> None:
+def test_key_store_alone_does_not_enable_tls() -> None:
     config = read_config("zoo.cfg", "dataDir=/d\nssl.keyStore.location=/k\n")
     assert client_tls(config) is quorum_tls(config) is None
 
 
-def test_the_first_line_of_a_file_is_the_password(tmp_path: Path) -> None:
+def test_password_is_read_from_the_password_file(tmp_path: Path) -> None:
     path = tmp_path / "password"
     path.write_text("secret\n")
     found = client(**{"keyStore.passwordPath": str(path)})
@@ -68,7 +68,7 @@ def test_the_first_line_of_a_file_is_the_password(tmp_path: Path) -> None:
         ("keyStore.passwordPath", "/no/such", "zoo.cfg:5: ssl.keyStore.passwordPath"),
     ],
 )
-def test_nonsense_is_refused_with_its_line(key: str, value: str, said: str) -> None:
+def test_invalid_tls_setting_is_rejected(key: str, value: str, said: str) -> None:
     with pytest.raises(ConfigError, match=said):
         client(**{key: value})
 
@@ -90,7 +90,7 @@ CHANGED |= {"clientHostnameVerification": "true", "allowReverseDnsLookup": "fals
         and key.name != "ssl.authProvider"  # node.identity refuses all but x509
     ],
 )
-def test_every_key_is_obeyed_or_refused(name: str) -> None:
+def test_every_tls_key_takes_effect_or_is_rejected(name: str) -> None:
     """A key that changes nothing and is not refused has been dropped."""
     try:
         assert client(**{name: CHANGED.get(name, "/other")}) != client()

@@ -22,7 +22,7 @@ def authority() -> Authority:
     return Authority()
 
 
-def test_pem_is_taken_as_it_is(authority: Authority, tmp_path: Path) -> None:
+def test_pem_store_is_used_unchanged(authority: Authority, tmp_path: Path) -> None:
     path = authority.sign("ada").pem(tmp_path / "ada.pem")
     found = read_store(KeyStoreFile(str(path)))
     assert found.identity == path.read_bytes()
@@ -37,7 +37,7 @@ def test_pkcs12_gives_key_and_certificate(authority: Authority, tmp_path: Path) 
     assert found.identity.startswith(b"-----BEGIN PRIVATE KEY-----")
 
 
-def test_a_wrong_password_is_said(authority: Authority, tmp_path: Path) -> None:
+def test_wrong_store_password_is_reported(authority: Authority, tmp_path: Path) -> None:
     path = authority.sign("ada").pkcs12(tmp_path / "ada.p12")
     with pytest.raises(KeyStoreError, match="neither PEM, JKS nor PKCS #12"):
         read_store(KeyStoreFile(str(path), "guess"))
@@ -59,7 +59,7 @@ def jks(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return path
 
 
-def test_jks_gives_key_and_trust(jks: Path) -> None:
+def test_jks_provides_the_key_and_trusted_certificates(jks: Path) -> None:
     found = read_store(KeyStoreFile(str(jks), PASSWORD))
     both = jks.with_name("both.pem")
     both.write_bytes(found.identity)
@@ -80,7 +80,7 @@ def test_a_damaged_jks_is_refused(jks: Path, at: int, tmp_path: Path) -> None:
         read_store(KeyStoreFile(str(broken), PASSWORD))
 
 
-def test_a_jks_whose_key_is_no_key_is_refused(tmp_path: Path) -> None:
+def test_jks_with_an_empty_key_entry_is_rejected(tmp_path: Path) -> None:
     entry = struct.pack(">iH", 1, 0) + bytes(8) + struct.pack(">ii", 0, 0)
     body = struct.pack(">4sii", MAGIC, 2, 1) + entry
     secret = PASSWORD.encode("utf-16-be")
@@ -91,7 +91,7 @@ def test_a_jks_whose_key_is_no_key_is_refused(tmp_path: Path) -> None:
         read_store(KeyStoreFile(str(path), PASSWORD))
 
 
-def test_changed_files_are_read_again_and_half_written_ones_wait(
+def test_changed_key_store_is_reloaded_unless_half_written(
     authority: Authority, tmp_path: Path
 ) -> None:
     mine = authority.sign("ada").pem(tmp_path / "me.pem")

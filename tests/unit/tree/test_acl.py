@@ -20,7 +20,7 @@ BOB = digest_id("bob:secret")
 LOCAL = Id("ip", "127.0.0.1")
 
 
-def test_a_digest_is_the_user_and_a_hash_of_user_and_password() -> None:
+def test_digest_id_is_the_user_and_a_hash_of_the_credentials() -> None:
     # The well-known pair of ZooKeeper's documentation.
     assert digest_id("super:test") == Id("digest", "super:D/InIHSb7yEEbrWz8b9l71RjZJU=")
 
@@ -39,20 +39,18 @@ def test_a_digest_is_the_user_and_a_hash_of_user_and_password() -> None:
         ("ip", "10.0.0/8", False),
     ],
 )
-def test_an_id_is_valid_if_java_calls_it_so(
-    scheme: str, name: str, *, valid: bool
-) -> None:
+def test_acl_id_validation_matches_java(scheme: str, name: str, *, valid: bool) -> None:
     assert (normalize_acl((ACL(31, Id(scheme, name)),), ()) is not None) is valid
 
 
-def test_the_parts_of_an_address_are_decimal_numbers() -> None:
+def test_leading_zero_in_an_ip_acl_is_decimal_not_octal() -> None:
     table = AclTable()
     number = table.number(acl_bytes((ACL(Perm.READ, Id("ip", "010.0.0.0/8")),)))
     assert table.allows(number, Perm.READ, (Id("ip", "10.1.2.3"),))
     assert not table.allows(number, Perm.READ, (Id("ip", "8.1.2.3"),))
 
 
-def test_lists_are_numbered_in_the_order_of_their_first_use() -> None:
+def test_acls_are_numbered_in_order_of_first_use() -> None:
     table = AclTable()
     bobs = acl_bytes((ACL(31, BOB),))
 
@@ -62,15 +60,15 @@ def test_lists_are_numbered_in_the_order_of_their_first_use() -> None:
     assert table.find(b"") is None
 
 
-def test_no_list_lets_everybody_do_everything() -> None:
+def test_open_acl_id_allows_everything() -> None:
     assert AclTable().allows(OPEN_ID, Perm.ADMIN, ())
 
 
-def test_an_unknown_number_grants_nothing() -> None:
+def test_unknown_acl_id_grants_nothing() -> None:
     assert not AclTable().allows(77, Perm.READ, (LOCAL,))
 
 
-def test_only_those_named_may_do_what_is_named() -> None:
+def test_acl_grants_only_the_listed_permissions_to_the_listed_ids() -> None:
     table = AclTable()
     number = table.number(acl_bytes((ACL(Perm.READ, WORLD), ACL(Perm.WRITE, BOB))))
 
@@ -80,7 +78,7 @@ def test_only_those_named_may_do_what_is_named() -> None:
     assert table.allows(number, Perm.ADMIN, (Id("super", ""),))
 
 
-def test_a_list_without_a_number_is_checked_by_its_bytes() -> None:
+def test_uncached_acl_is_checked_from_its_bytes() -> None:
     table = AclTable()
     raw = acl_bytes((ACL(Perm.READ, WORLD), ACL(Perm.WRITE, BOB)))
 
@@ -102,23 +100,21 @@ def test_a_list_without_a_number_is_checked_by_its_bytes() -> None:
         ("2001:db8::/32", "127.0.0.1", False),
     ],
 )
-def test_addresses_match_by_their_first_bits(
-    pattern: str, address: str, fits: bool
-) -> None:
+def test_ip_acl_matches_by_prefix(pattern: str, address: str, fits: bool) -> None:
     table = AclTable()
     number = table.number(acl_bytes((ACL(Perm.READ, Id("ip", pattern)),)))
 
     assert table.allows(number, Perm.READ, (Id("ip", address),)) is fits
 
 
-def test_auth_stands_for_what_the_session_has_proved() -> None:
+def test_auth_scheme_expands_to_the_authenticated_ids() -> None:
     auth = (ACL(Perm.READ, Id("auth", "")),)
 
     assert normalize_acl(auth, (LOCAL, BOB)) == (ACL(Perm.READ, BOB),)
     assert normalize_acl(auth, (LOCAL,)) is None
 
 
-def test_auth_without_an_id_stands_for_the_same() -> None:
+def test_auth_scheme_with_a_null_id_is_expanded_too() -> None:
     """kazoo's CREATOR_ALL_ACL: it sends an empty id as null."""
     asked = RequestedACL(Perm.ALL, RequestedId("auth", None))
     bob = digest_id("bob:secret")
@@ -126,7 +122,7 @@ def test_auth_without_an_id_stands_for_the_same() -> None:
 
 
 @pytest.mark.parametrize("scheme", ["world", "digest", "ip"])
-def test_a_null_id_of_any_other_scheme_is_no_request(scheme: str) -> None:
+def test_null_id_in_another_scheme_is_malformed(scheme: str) -> None:
     with pytest.raises(MalformedRecord):
         normalize_acl((RequestedACL(Perm.ALL, RequestedId(scheme, None)),), ())
 
@@ -138,7 +134,7 @@ def test_a_null_or_unknown_scheme_is_refused(scheme: str | None) -> None:
     )
 
 
-def test_duplicates_go() -> None:
+def test_duplicate_acl_entries_are_removed() -> None:
     assert normalize_acl((ACL(1, WORLD), ACL(1, WORLD)), ()) == (ACL(1, WORLD),)
 
 
@@ -153,28 +149,28 @@ def test_duplicates_go() -> None:
         Id("unknown", "x"),
     ],
 )
-def test_what_means_nobody_is_refused(who: Id) -> None:
+def test_invalid_acl_id_is_rejected(who: Id) -> None:
     assert normalize_acl((ACL(1, who),), ()) is None
 
 
-def test_an_empty_list_is_refused() -> None:
+def test_empty_acl_is_rejected() -> None:
     assert normalize_acl((), ()) is None
 
 
-def test_digests_are_blotted_out() -> None:
+def test_digest_hashes_are_masked() -> None:
     assert mask_digests((ACL(1, BOB), ACL(1, WORLD))) == (
         ACL(1, Id("digest", "bob:x")),
         ACL(1, WORLD),
     )
 
 
-def test_a_list_is_skipped_whatever_is_in_it() -> None:
+def test_skip_acl_returns_the_offset_after_any_encoded_acl() -> None:
     for raw in (OPEN_ACL, acl_bytes(()), acl_bytes((ACL(1, BOB),)), b"\xff" * 4):
         assert skip_acl(b"ab" + raw + b"tail", 2) == 2 + len(raw)
 
 
 @pytest.mark.parametrize("skip", [True, False])
-def test_skip_acl_allows_what_the_list_forbids(skip: bool) -> None:
+def test_skip_acl_setting_bypasses_permission_checks(skip: bool) -> None:
     table = AclTable()
     table.rules = table.rules._replace(skip=skip)
     number = table.number(acl_bytes((ACL(Perm.READ, BOB),)))

@@ -129,7 +129,7 @@ def any_moments(past: Past, chance: random.Random) -> tuple[int, Callable[[str],
 
 
 @pytest.mark.parametrize("seed", range(100))
-def test_whatever_moment_each_node_is_of_the_log_leads_to_the_end(seed: int) -> None:
+def test_log_replay_repairs_any_fuzzy_snapshot(seed: int) -> None:
     past, chance = Life(seed).live(60), random.Random(seed)
     for _ in range(5):
         zxid, moment_of = any_moments(past, chance)
@@ -140,7 +140,7 @@ def test_whatever_moment_each_node_is_of_the_log_leads_to_the_end(seed: int) -> 
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_the_same_holds_for_what_a_leader_sends(seed: int) -> None:
+def test_log_replay_repairs_any_fuzzy_snapshot_stream(seed: int) -> None:
     past, chance = Life(seed).live(60), random.Random(seed)
     zxid, moment_of = any_moments(past, chance)
     reader = StreamReader()

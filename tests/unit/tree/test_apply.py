@@ -59,7 +59,7 @@ def picture(tree: Tree) -> dict[str, object]:
     return {"nodes": nodes, "owned": owned, "sessions": dict(tree.sessions)}
 
 
-def test_a_new_tree_counts_five_nodes_since_the_root_has_two_names() -> None:
+def test_new_tree_has_the_system_znodes_and_both_root_names() -> None:
     assert set(Tree().nodes) == {
         "",
         "/",
@@ -69,7 +69,7 @@ def test_a_new_tree_counts_five_nodes_since_the_root_has_two_names() -> None:
     }
 
 
-def test_the_configuration_is_a_node_that_everybody_reads() -> None:
+def test_config_znode_is_world_readable() -> None:
     tree = Tree()
     tree.set_config("version=0", time_ms=77)
 
@@ -81,7 +81,7 @@ def test_the_configuration_is_a_node_that_everybody_reads() -> None:
     assert node.acl == 1
 
 
-def test_a_server_alone_has_an_empty_configuration() -> None:
+def test_standalone_server_has_an_empty_config_znode() -> None:
     tree = Tree()
     tree.set_config("")
 
@@ -102,7 +102,7 @@ def test_creation_fills_in_the_stat() -> None:
     assert tree.processed_zxid == 5
 
 
-def test_clients_see_creations_and_deletions_as_changes_of_the_children() -> None:
+def test_child_create_and_delete_update_the_parent_stat() -> None:
     tree = Tree()
     for zxid, txn in enumerate(
         [create(1, "/a"), create(2, "/a/x"), create(3, "/a/y")], start=1
@@ -134,7 +134,7 @@ def test_data_may_be_null() -> None:
     assert stat_of(tree, "/a").data_length == 0
 
 
-def test_an_acl_change_counts_and_tells_nobody() -> None:
+def test_set_acl_increments_aversion_and_fires_no_watch() -> None:
     tree = Tree()
     apply(tree, create(1, "/a"))
     mine = (ACL(31, Id("digest", "ada:1")),)
@@ -173,13 +173,13 @@ def test_ephemerals_end_with_their_session() -> None:
 
 
 @pytest.mark.parametrize("path", ["/zookeeper", "/", "no path"])
-def test_a_session_that_takes_along_what_it_cannot_own_is_malformed(path: str) -> None:
+def test_close_session_that_deletes_an_invalid_path_is_malformed(path: str) -> None:
     with pytest.raises(MalformedRecord, match="a session's end that deletes"):
         apply(Tree(), entry(1, Op.CLOSE_SESSION, CloseSessionTxn((path,)), SESSION))
 
 
 @pytest.mark.parametrize("tail", [b"", DIGEST])
-def test_an_old_close_session_names_no_paths(tail: bytes) -> None:
+def test_legacy_close_session_without_paths_deletes_ephemerals(tail: bytes) -> None:
     tree = Tree()
     apply(tree, create(1, "/e", ephemeral=True))
 
@@ -188,14 +188,14 @@ def test_an_old_close_session_names_no_paths(tail: bytes) -> None:
     assert "/e" not in tree.nodes
 
 
-def test_a_create_of_an_old_log_counts_the_parents_children_itself() -> None:
+def test_legacy_create_without_cversion_increments_it() -> None:
     tree = Tree()
     apply(tree, create(1, "/a")[:-4])
 
     assert tree.nodes["/"].cversion == 1
 
 
-def test_an_error_takes_its_place_in_the_order_and_changes_nothing() -> None:
+def test_error_transaction_advances_only_the_zxid() -> None:
     tree = Tree()
     before = picture(tree)
     applied = apply(tree, entry(8, Op.ERROR, ErrorTxn(Err.NO_NODE)))
@@ -210,7 +210,7 @@ def multi(zxid: int, *subs: tuple[int, tuple[object, ...]]) -> bytes:
     return entry(zxid, Op.MULTI, MultiTxn(members))
 
 
-def test_each_result_of_a_multi_shows_the_node_as_it_was_then() -> None:
+def test_each_multi_result_has_the_stat_at_that_step() -> None:
     tree = Tree()
     applied = apply(
         tree,
@@ -228,7 +228,7 @@ def test_each_result_of_a_multi_shows_the_node_as_it_was_then() -> None:
     assert len(applied.triggers) == 4
 
 
-def test_a_refused_multi_does_nothing_and_says_where_it_failed() -> None:
+def test_failed_multi_changes_nothing_and_reports_each_result() -> None:
     tree = Tree()
     applied = apply(
         tree,
@@ -259,7 +259,7 @@ HISTORY = [
 
 
 @pytest.mark.parametrize("start", range(len(HISTORY)))
-def test_replay_over_a_tree_that_is_ahead_comes_to_the_same_end(start: int) -> None:
+def test_replaying_applied_transactions_gives_the_same_tree(start: int) -> None:
     tree = Tree()
     for txn in HISTORY:
         apply(tree, txn)
@@ -271,13 +271,13 @@ def test_replay_over_a_tree_that_is_ahead_comes_to_the_same_end(start: int) -> N
     assert picture(tree) == done
 
 
-def test_no_transaction_deletes_what_must_be_there() -> None:
+def test_deleting_a_system_znode_is_malformed() -> None:
     with pytest.raises(MalformedRecord):
         apply(Tree(), entry(1, Op.DELETE, DeleteTxn("/zookeeper")))
 
 
 @pytest.mark.parametrize("txn", HISTORY)
-def test_a_transaction_that_is_cut_short_is_malformed_or_reads_as_an_old_one(
+def test_truncated_transaction_is_malformed_or_read_as_a_legacy_format(
     txn: bytes,
 ) -> None:
     for size in range(len(txn)):
@@ -302,7 +302,7 @@ NAMES = ["/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/1"]
 
 
 @given(st.lists(st.tuples(st.sampled_from("csd"), st.sampled_from(NAMES))))
-def test_the_tree_does_what_a_dictionary_would(steps: list[tuple[str, str]]) -> None:
+def test_tree_matches_a_dictionary_model(steps: list[tuple[str, str]]) -> None:
     """Against a model of one dictionary, with the leader's checks done by hand."""
     tree, model = Tree(), dict[str, bytes]()
     for zxid, (action, path) in enumerate(steps, start=1):
@@ -333,7 +333,7 @@ def _is_child(path: str, parent: str) -> bool:
     )
 
 
-def test_the_kept_stat_is_never_stale() -> None:
+def test_cached_stat_is_never_stale() -> None:
     tree = Tree()
     for txn in HISTORY:
         apply(tree, txn)

@@ -31,11 +31,11 @@ def summed(tree: Tree) -> int:
     return sum(node.checksum(path) for path, node in nodes if path != "/")
 
 
-def test_an_empty_tree_has_the_digest_that_java_gives_it() -> None:
+def test_empty_tree_digest_matches_java() -> None:
     assert Tree().digest.value() == 1371985504
 
 
-def test_every_transaction_of_java_leaves_the_digest_that_it_carries() -> None:
+def test_tree_digest_is_checked_against_a_java_log() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, LOG)
     tree, carried = Tree(), 0
@@ -49,7 +49,7 @@ def test_every_transaction_of_java_leaves_the_digest_that_it_carries() -> None:
     assert tree.digest.value() == summed(tree)
 
 
-def test_a_leader_knows_the_digest_before_anybody_has_applied_the_writes() -> None:
+def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
     chance = random.Random(3)
     leader = Leader(ttl_nodes=True)
 
@@ -89,7 +89,7 @@ def test_a_leader_knows_the_digest_before_anybody_has_applied_the_writes() -> No
     assert len(leader.tree.nodes) > len(PATHS)
 
 
-def test_a_tree_that_differs_is_told_once_and_counted_each_time() -> None:
+def test_digest_mismatch_is_recorded_each_time_and_flagged_first_once() -> None:
     leader = Leader()
     entries = [with_digest(leader.create(f"/n{n}"), 7) for n in range(3)]
     for entry in entries:
@@ -101,7 +101,7 @@ def test_a_tree_that_differs_is_told_once_and_counted_each_time() -> None:
     assert others[-1] == Mismatch(3, 7, summed(leader.tree), first=False)
 
 
-def test_what_was_read_while_it_changed_is_compared_after_it_agreed() -> None:
+def test_digest_after_a_fuzzy_load_is_enforced_only_once_it_has_matched() -> None:
     digest = Tree().digest
     digest.latest = 50
     digest.doubt()
@@ -112,14 +112,14 @@ def test_what_was_read_while_it_changed_is_compared_after_it_agreed() -> None:
     assert [mismatch.zxid for mismatch in digest.mismatches] == [53]
 
 
-def test_without_digests_nothing_is_summed_or_compared() -> None:
+def test_disabled_digest_reports_no_mismatch() -> None:
     leader = Leader()
     leader.tree.digest.enabled = False
     apply(leader.tree, with_digest(leader.create("/n"), 7))
     assert leader.tree.digest.mismatches == []
 
 
-def test_every_so_often_the_digest_is_remembered() -> None:
+def test_digest_history_is_recorded_at_a_fixed_interval() -> None:
     leader = Leader()
     for n in range(2 * HISTORY_INTERVAL + 1):
         leader.create(f"/n{n}")
@@ -131,7 +131,7 @@ def test_every_so_often_the_digest_is_remembered() -> None:
 
 
 @pytest.mark.parametrize("size", range(20))
-def test_data_that_looks_like_a_digest_is_none(size: int) -> None:
+def test_znode_data_is_not_mistaken_for_a_digest(size: int) -> None:
     leader = Leader()
     leader.create("/n")
     data = b"\0\0\0\2" + bytes(size)

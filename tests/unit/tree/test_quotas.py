@@ -36,11 +36,11 @@ def stats(leader: Leader) -> bytes | None:
     return leader.tree.nodes[A_STATS].data
 
 
-def test_what_is_there_already_is_counted_once_the_quota_is() -> None:
+def test_new_quota_counts_existing_znodes() -> None:
     assert stats(limited(b"count=9,bytes=-1")) == b"count=2,bytes=2"
 
 
-def test_every_change_below_is_counted() -> None:
+def test_quota_usage_tracks_every_change_in_the_subtree() -> None:
     leader = limited(b"count=-1,bytes=-1")
     leader.create("/a/y", data=b"345")
     leader.create("/b", data=b"not below")
@@ -53,7 +53,7 @@ def test_every_change_below_is_counted() -> None:
     assert stats(leader) == b"count=2,bytes=0"
 
 
-def test_the_length_in_a_stat_follows_the_count() -> None:
+def test_stat_of_the_quota_stats_znode_is_refreshed() -> None:
     leader = limited(b"")
     node = leader.tree.nodes[A_STATS]
     before = node.packed_stat()
@@ -62,7 +62,7 @@ def test_the_length_in_a_stat_follows_the_count() -> None:
     assert node.packed_stat() != before
 
 
-def test_a_hard_limit_refuses_and_a_soft_one_tells() -> None:
+def test_hard_limit_rejects_and_soft_limit_only_reports() -> None:
     hard = limited(b"count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3")
     assert err_of(hard.create("/a/y", data=b"345")) == Err.QUOTA_EXCEEDED
     assert err_of(hard.create("/a/y", data=b"34")) == 0
@@ -80,7 +80,7 @@ def test_a_hard_limit_refuses_and_a_soft_one_tells() -> None:
     ]
 
 
-def test_without_enforcing_only_the_counts_are_kept() -> None:
+def test_unenforced_quota_only_tracks_usage() -> None:
     leader = limited(b"count=1,bytes=1=;countHardLimit=1", enforce_quota=False)
     assert err_of(leader.create("/a/y")) == 0
     assert leader.preparer.excesses == []
@@ -88,14 +88,14 @@ def test_without_enforcing_only_the_counts_are_kept() -> None:
     assert stats(leader) == b"count=3,bytes=2"
 
 
-def test_data_that_is_on_its_way_counts_as_there() -> None:
+def test_quota_check_includes_uncommitted_data() -> None:
     leader = limited(b"count=-1,bytes=-1=;byteHardLimit=4")
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/a/x", b"1234", -1))) == 0
     same = SetDataRequest("/a/x", b"4321", -1)
     assert err_of(leader.ask(Op.SET_DATA, same)) == 0
 
 
-def test_the_nearest_quota_alone_counts() -> None:
+def test_only_the_nearest_quota_applies() -> None:
     leader = limited(b"count=-1,bytes=-1=;countHardLimit=2")
     leader.create("/zookeeper/quota/a/x")
     leader.create("/zookeeper/quota/a/x/zookeeper_limits", data=b"count=5,bytes=5")
@@ -114,7 +114,7 @@ def test_the_nearest_quota_alone_counts() -> None:
     }
 
 
-def test_a_quota_ends_with_its_limits() -> None:
+def test_deleting_the_limits_znode_removes_the_quota() -> None:
     leader = limited(b"count=-1,bytes=-1=;countHardLimit=2")
     assert now(leader, Op.DELETE, DeleteRequest(A_LIMITS, -1)) == 0
     assert err_of(leader.create("/a/y")) == 0
@@ -122,7 +122,7 @@ def test_a_quota_ends_with_its_limits() -> None:
     assert stats(leader) == b"count=2,bytes=2"
 
 
-def test_a_multi_that_goes_beyond_is_refused_as_a_whole() -> None:
+def test_multi_over_quota_is_rejected_entirely() -> None:
     leader = limited(b"count=-1,bytes=-1=;byteHardLimit=2")
     larger = (Op.SET_DATA, SetDataRequest("/a/x", b"345", -1))
     smaller = (Op.SET_DATA, SetDataRequest("/a/x", b"3", -1))
@@ -131,7 +131,7 @@ def test_a_multi_that_goes_beyond_is_refused_as_a_whole() -> None:
     assert leader.tree.nodes["/a/x"].data == b"12"
 
 
-def test_a_restart_counts_anew_and_a_replay_changes_nothing() -> None:
+def test_quota_usage_is_recomputed_on_load() -> None:
     leader = limited(b"count=-1,bytes=-1")
     leader.tree.nodes[A_STATS].data = b"count=77,bytes=77"
     tree = load_file(b"".join(file_chunks(leader.tree, 0)))
@@ -147,7 +147,7 @@ def test_a_restart_counts_anew_and_a_replay_changes_nothing() -> None:
         "/zookeeper/quota/zookeeper_limitsX",
     ],
 )
-def test_a_quota_needs_a_path_of_its_own(path: str) -> None:
+def test_limits_znode_without_a_target_path_creates_no_quota(path: str) -> None:
     leader = Leader(enforce_quota=True)
     leader.create(path, data=b"count=0,bytes=0=;countHardLimit=0")
     leader.commit()
@@ -170,19 +170,19 @@ def test_a_quota_needs_a_path_of_its_own(path: str) -> None:
         (None, {}),
     ],
 )
-def test_numbers_are_read_and_anything_else_is_none(
+def test_quota_data_is_parsed_and_invalid_values_are_ignored(
     data: bytes | None, numbers: dict[str, int]
 ) -> None:
     assert parse_quota(data) == numbers
 
 
-def test_numbers_are_written_as_old_releases_can_read_them() -> None:
+def test_quota_format_is_readable_by_old_zookeeper_releases() -> None:
     numbers = {"byteHardLimit": 3, "bytes": 2, "count": 1}
     assert format_quota(numbers) == b"count=1,bytes=2=;byteHardLimit=3"
     assert format_quota({}) == b"count=-1,bytes=-1"
 
 
-def test_the_first_write_beyond_is_told_at_once_and_the_rest_together() -> None:
+def test_first_quota_violation_is_reported_at_once_and_later_ones_batched() -> None:
     excesses = Excesses()
     excess = Excess("/a", "count", 3, 2, hard=True)
     first = QuotaExceeded("/a", "count", 3, 2, hard=True, writes=1)

@@ -190,13 +190,13 @@ def replayed(past: Past, zxid: int, seen: dict[str, int]) -> Tree:
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_replay_meets_the_future(case: str) -> None:
+def test_replay_over_a_snapshot_that_is_ahead_restores_the_tree(case: str) -> None:
     steps, zxid, seen = CASES[case]
     past = past_of(steps)
     assert all_of(replayed(past, zxid, seen)) == all_of(past.tree)
 
 
-def test_a_multi_that_a_snapshot_saw_in_part_is_done_again_as_a_whole() -> None:
+def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
     both = multi(make("/a/b", ADAS), make("/a/c", BOBS), drop("/a/b"))
     past = past_of([make("/a"), (Op.MULTI, both)])
     within = range(past.behind(1), past.behind(2))
@@ -206,7 +206,7 @@ def test_a_multi_that_a_snapshot_saw_in_part_is_done_again_as_a_whole() -> None:
         assert all_of(recover(disk, disk).tree) == all_of(past.tree)
 
 
-def test_old_logs_do_not_name_what_a_session_takes_along() -> None:
+def test_legacy_close_session_replays_over_a_fuzzy_snapshot() -> None:
     """The next owner's node must not keep what was written into the last one's."""
     steps = [open_(1), own(1, "/e"), write("/e", b"1"), close(1)]
     past = past_of([*steps, open_(2), own(2, "/e")])
@@ -214,14 +214,14 @@ def test_old_logs_do_not_name_what_a_session_takes_along() -> None:
     assert all_of(replayed(past, 2, {"": 6, "/e": 6})) == all_of(past.tree)
 
 
-def test_old_logs_leave_the_counting_of_children_to_us() -> None:
+def test_legacy_create_replay_does_not_count_children_twice() -> None:
     """A child that the parent has counted is not counted again."""
     past = past_of([make("/a"), make("/a/b"), make("/a/c"), make("/a/d")])
     past.log = [(zxid, entry[:-4]) for zxid, entry in past.log]
     assert all_of(replayed(past, 1, {"/a": 3})) == all_of(past.tree)
 
 
-def test_what_must_always_be_there_is_not_made_anew() -> None:
+def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:
     """A log that is older than the node for the configuration may make one itself."""
     tree = Tree()
     record = pack(CreateTxn("/zookeeper/quota", b"", OPEN, False, 1))

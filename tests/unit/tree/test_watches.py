@@ -26,7 +26,7 @@ def test_a_standard_watch_fires_once() -> None:
     assert not watches.by_watcher
 
 
-def test_a_deletion_is_told_once_to_whoever_watches_data_and_children() -> None:
+def test_delete_notifies_a_data_and_child_watcher_once() -> None:
     watches: Watches[str] = Watches()
     watches.add(DATA, "/a", "ann")
     watches.add(CHILD, "/a", "ann")
@@ -36,7 +36,7 @@ def test_a_deletion_is_told_once_to_whoever_watches_data_and_children() -> None:
     assert watches.count() == 0
 
 
-def test_children_are_told_to_child_watches_only() -> None:
+def test_children_changed_fires_only_child_watches() -> None:
     watches: Watches[str] = Watches()
     watches.add(DATA, "/a", "ann")
     watches.add(CHILD, "/a", "bob")
@@ -45,7 +45,7 @@ def test_children_are_told_to_child_watches_only() -> None:
     assert watches.fire(CREATED, "/a") == ["ann"]
 
 
-def test_a_persistent_watch_stays_and_hears_of_the_children() -> None:
+def test_persistent_watch_fires_repeatedly_including_children_changed() -> None:
     watches: Watches[str] = Watches()
     watches.add(PERSISTENT, "/a", "ann")
 
@@ -54,7 +54,7 @@ def test_a_persistent_watch_stays_and_hears_of_the_children() -> None:
     assert watches.fire(CHANGED, "/a/b") == []
 
 
-def test_a_recursive_watch_hears_of_everything_below_but_not_of_lists() -> None:
+def test_recursive_watch_covers_descendants_but_not_children_changed() -> None:
     watches: Watches[str] = Watches()
     watches.add(RECURSIVE, "/a", "ann")
 
@@ -66,7 +66,7 @@ def test_a_recursive_watch_hears_of_everything_below_but_not_of_lists() -> None:
     assert watches.fire(CREATED, "/x") == ["root"]
 
 
-def test_watches_are_taken_back_by_kind() -> None:
+def test_watches_are_removed_by_type() -> None:
     watches: Watches[str] = Watches()
     watches.add(DATA, "/a", "ann")
     watches.add(CHILD, "/a", "ann")
@@ -78,7 +78,7 @@ def test_watches_are_taken_back_by_kind() -> None:
     assert not watches.has("/a", "bob", (CHILD,))
 
 
-def test_watches_die_with_their_watcher() -> None:
+def test_forgetting_a_watcher_removes_all_its_watches() -> None:
     watches: Watches[str] = Watches()
     for kind in (DATA, CHILD, PERSISTENT, RECURSIVE):
         watches.add(kind, "/a", "ann")
@@ -89,14 +89,14 @@ def test_watches_die_with_their_watcher() -> None:
     assert watches.tables == ({"/a": {"bob": None}}, {}, {}, {})
 
 
-def test_the_types_that_can_be_removed_have_zookeepers_numbers() -> None:
+def test_watcher_type_codes_match_zookeeper() -> None:
     every = (DATA, CHILD, PERSISTENT, RECURSIVE)
     one_each = {1: (CHILD,), 2: (DATA,), 4: (PERSISTENT,), 5: (RECURSIVE,)}
     assert one_each | {3: every} == KINDS_OF_TYPE
     assert len(set(every)) == 4
 
 
-def test_a_watch_of_any_of_the_kinds_is_enough() -> None:
+def test_has_matches_any_of_the_given_watch_types() -> None:
     watches: Watches[str] = Watches()
     watches.add(DATA, "/a", "ann")
     assert watches.has("/a", "ann", (CHILD, DATA))
@@ -105,7 +105,7 @@ def test_a_watch_of_any_of_the_kinds_is_enough() -> None:
     assert not watches.has("/b", "ann", (DATA,))
 
 
-def test_an_owner_is_a_session_a_time_to_live_or_a_container() -> None:
+def test_ttl_and_container_owners_are_not_sessions() -> None:
     """0xff in the highest byte is the mark of a time to live (EphemeralType)."""
     assert TTL_MARK & 0xFFFFFFFFFFFFFFFF == 0xFF00000000000000
     assert not is_session(TTL_MARK + 5000)

@@ -23,7 +23,7 @@ from labctl.web.commands import asked, is_allowed
         "ex predict n1",
     ],
 )
-def test_what_a_click_means_is_allowed(line: str) -> None:
+def test_commands_issued_by_the_page_are_allowed(line: str) -> None:
     assert is_allowed(line.split())
 
 
@@ -47,12 +47,14 @@ def test_what_a_click_means_is_allowed(line: str) -> None:
         "deliver ../../etc",
     ],
 )
-def test_anything_else_is_not(line: str) -> None:
+def test_other_commands_are_not_allowed_from_the_page(line: str) -> None:
     assert not is_allowed(line.split(" ") if line else [])
 
 
 @pytest.mark.parametrize("words", [["-x"], ["a\nb"], ["x" * 501], []])
-def test_a_clients_line_is_one_line_and_no_option(words: list[str]) -> None:
+def test_client_command_may_not_contain_options_or_several_lines(
+    words: list[str],
+) -> None:
     assert not is_allowed(["do", "--node", "1", *words])
 
 
@@ -60,11 +62,11 @@ def test_a_clients_line_is_one_line_and_no_option(words: list[str]) -> None:
     "body",
     [b"", b"[]", b"{}", b'{"words": "go", "lang": "en"}', b'{"words": [1], "lang":""}'],
 )
-def test_a_body_that_is_no_command_is_none(body: bytes) -> None:
+def test_malformed_command_body_is_rejected(body: bytes) -> None:
     assert asked(body) is None
 
 
-def test_a_command_is_understood() -> None:
+def test_command_body_is_parsed() -> None:
     found = asked(b'{"words": ["kill", "2"], "lang": "zh"}')
     assert found is not None
     assert found == (("kill", "2"), "zh")

@@ -20,7 +20,7 @@ def fed(events: int) -> Feed:
     return feed
 
 
-def test_the_live_page_gets_what_the_exported_one_holds() -> None:
+def test_live_feed_has_the_same_entries_as_the_export() -> None:
     run = load(RUNS / "pictures-snap.jsonl.gz")
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
@@ -33,7 +33,7 @@ def test_the_live_page_gets_what_the_exported_one_holds() -> None:
     feed.close()
 
 
-def test_memory_is_bounded_and_what_is_earlier_is_loaded_on_demand() -> None:
+def test_feed_memory_is_bounded_and_old_entries_load_on_demand() -> None:
     events = (IN_MEMORY + 3) * CHUNK
     feed = fed(events)
     assert len(feed.chunks) == IN_MEMORY
@@ -48,7 +48,7 @@ def test_memory_is_bounded_and_what_is_earlier_is_loaded_on_demand() -> None:
     feed.close()
 
 
-def test_a_window_begins_with_the_whole_scene() -> None:
+def test_window_starts_with_a_full_scene() -> None:
     run = big_run(3, 3 * CHUNK)
     feed = fed(3 * CHUNK)
     entries = Entries(initial_state(run.voters, run.observers))
@@ -60,7 +60,7 @@ def test_a_window_begins_with_the_whole_scene() -> None:
     feed.close()
 
 
-def test_who_waits_learns_of_what_is_new() -> None:
+def test_new_record_wakes_a_waiting_subscriber() -> None:
     async def scene() -> list[str] | None:
         run = big_run(3, 20)
         feed = Feed("x", run.voters, run.observers)
@@ -75,7 +75,7 @@ def test_who_waits_learns_of_what_is_new() -> None:
     assert len(asyncio.run(scene()) or []) == 1
 
 
-def test_a_server_that_comes_is_drawn_and_every_page_loads_anew() -> None:
+def test_added_node_is_drawn_and_forces_pages_to_reload() -> None:
     feed = fed(10)
     before = feed.boot
     coming = (

@@ -132,7 +132,7 @@ def test_a_foreign_origin_neither_reads_nor_acts() -> None:
     play(scene, hands=True)
 
 
-def test_a_page_that_only_watches_does_nothing() -> None:
+def test_read_only_page_rejects_commands() -> None:
     async def scene(web: Served) -> None:
         own = f"Origin: http://127.0.0.1:{web.port}"
         body = b'{"words": ["kill", "2"], "lang": "en"}'
@@ -151,7 +151,7 @@ def test_a_page_that_only_watches_does_nothing() -> None:
         "/page.js",
     ],
 )
-def test_there_are_no_files(path: str) -> None:
+def test_file_paths_return_404(path: str) -> None:
     async def scene(web: Served) -> None:
         assert status(await web.ask(f"GET {path}", web.cookie)) == 404
 
@@ -167,7 +167,7 @@ def test_ten_megabytes_of_headers_are_refused_unread() -> None:
     play(scene)
 
 
-def test_a_body_is_short() -> None:
+def test_oversized_body_is_rejected() -> None:
     async def scene(web: Served) -> None:
         body = b"x" * 100_000
         assert status(await web.ask("POST /do", web.cookie, body=body)) in (0, 413)
@@ -175,7 +175,7 @@ def test_a_body_is_short() -> None:
     play(scene)
 
 
-def test_a_thousand_idle_connections_shut_nobody_out() -> None:
+def test_idle_connections_do_not_block_new_clients() -> None:
     async def scene(web: Served) -> None:
         idle = [
             await asyncio.open_connection("127.0.0.1", web.port) for _ in range(1000)
@@ -199,7 +199,9 @@ def test_a_thousand_idle_connections_shut_nobody_out() -> None:
         ("GET /", "Cookie: =;;,", 403),
     ],
 )
-def test_what_is_no_address_is_refused(line: str, header: str, refused: int) -> None:
+def test_invalid_request_target_or_host_is_rejected(
+    line: str, header: str, refused: int
+) -> None:
     async def scene(web: Served) -> None:
         more = (header,) if header else ()
         assert status(await web.ask(line, *more)) == refused
@@ -208,7 +210,7 @@ def test_what_is_no_address_is_refused(line: str, header: str, refused: int) -> 
     play(scene)
 
 
-def test_a_deep_body_is_no_command() -> None:
+def test_deeply_nested_json_body_is_rejected() -> None:
     async def scene(web: Served) -> None:
         own = f"Origin: http://127.0.0.1:{web.port}"
         answer = await web.ask("POST /do", web.cookie, own, body=b"[" * 4000)
@@ -217,7 +219,7 @@ def test_a_deep_body_is_no_command() -> None:
     play(scene, hands=True)
 
 
-def test_the_server_ends_quietly_while_somebody_watches() -> None:
+def test_server_shuts_down_cleanly_with_open_connections() -> None:
     async def scene(web: Served) -> None:
         reader, watcher = await asyncio.open_connection("127.0.0.1", web.port)
         line = f"GET /events?after={web.feed.boot}-0 HTTP/1.1"
@@ -234,7 +236,7 @@ def test_the_server_ends_quietly_while_somebody_watches() -> None:
     play(scene)
 
 
-def test_no_token_is_no_key() -> None:
+def test_empty_token_never_authorizes() -> None:
     nobody = Guard("", 80, exposed=False)
     for target in ("/", "/?token="):
         headers = {"host": "localhost", "cookie": f"{nobody.cookie}="}
@@ -242,7 +244,7 @@ def test_no_token_is_no_key() -> None:
         assert nobody.refusal(asked) is not None
 
 
-def test_a_token_is_made_once_and_never_half(
+def test_token_is_created_once_and_atomically(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(Path, "replace", interrupted)

@@ -28,6 +28,6 @@ async def heard() -> bytes:
     return answer
 
 
-def test_what_comes_last_is_not_taken_for_a_broken_answer() -> None:
+def test_event_stream_ends_with_the_final_chunk_marker() -> None:
     """Chromium drops what it has not handed on when the end mark is missing."""
     assert asyncio.run(heard()).endswith(b"event: over\ndata: {}\n\n\r\n0\r\n\r\n")

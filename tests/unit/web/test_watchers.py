@@ -29,7 +29,7 @@ async def watch(web: Served, until: int, *, after: int) -> list[int]:
     return seen
 
 
-def test_fifty_watch_and_one_never_reads() -> None:
+def test_stalled_viewer_does_not_affect_fifty_others() -> None:
     async def scene(web: Served) -> None:
         run = big_run(3, 300 + EVENTS)
         start = web.feed.newest
@@ -52,7 +52,7 @@ def test_fifty_watch_and_one_never_reads() -> None:
     play(scene)
 
 
-def test_who_was_away_for_too_long_loads_anew() -> None:
+def test_viewer_with_a_stale_position_is_told_to_reload() -> None:
     async def scene(web: Served) -> None:
         for record in big_run(3, (IN_MEMORY + 2) * CHUNK).records[300:]:
             web.feed.take(record)

@@ -46,7 +46,7 @@ def test_a_connect_response_is_36_bytes_or_37_with_the_flag() -> None:
 
 
 @given(st.binary(max_size=80))
-def test_any_bytes_are_a_connect_request_or_malformed(data: bytes) -> None:
+def test_random_bytes_parse_as_a_connect_request_or_are_malformed(data: bytes) -> None:
     try:
         request = unpack_connect_request(data)
     except MalformedRecord:
@@ -65,7 +65,7 @@ def test_a_short_connect_request_is_malformed(size: int) -> None:
 @given(
     st.tuples(LONGS, LONGS, LONGS, LONGS, INTS, INTS, INTS, LONGS, INTS, INTS, LONGS)
 )
-def test_stat_by_hand_and_stat_by_the_codec_are_the_same_68_bytes(
+def test_stat_struct_and_codec_produce_the_same_68_bytes(
     fields: tuple[int, ...],
 ) -> None:
     by_hand = STAT.pack(*fields)
@@ -75,7 +75,7 @@ def test_stat_by_hand_and_stat_by_the_codec_are_the_same_68_bytes(
     assert pack(Stat(*fields)) == by_hand
 
 
-def test_a_create_request_as_clients_send_it() -> None:
+def test_create_request_encodes_to_the_expected_bytes() -> None:
     request = CreateRequest("/a", b"x", (ACL(31, Id("world", "anyone")),), 1)
 
     assert pack(request) == bytes.fromhex(
@@ -91,6 +91,6 @@ def test_frames_begin_with_their_length() -> None:
     )
 
 
-def test_the_parts_of_a_multi() -> None:
+def test_multi_results_encode_to_the_expected_bytes() -> None:
     assert multi_result(5, b"s") == bytes.fromhex("00000005 00 00000000 73")
     assert multi_error(-101) == bytes.fromhex("ffffffff 00 ffffff9b ffffff9b")

@@ -58,7 +58,7 @@ RECORDS = st.builds(
 )
 
 
-def test_a_record_is_its_fields_in_order_and_nothing_else() -> None:
+def test_record_encodes_as_its_fields_in_order() -> None:
     packed = pack(Inner(1, "ab"))
 
     assert packed == bytes.fromhex("00000001 00000002 6162")
@@ -72,7 +72,7 @@ def test_null_is_a_length_of_minus_one() -> None:
 
 
 @given(RECORDS)
-def test_what_is_packed_is_unpacked(record: Everything) -> None:
+def test_record_round_trips(record: Everything) -> None:
     assert unpack(Everything, pack(record)) == record
 
 
@@ -88,7 +88,7 @@ def test_a_record_that_is_cut_short_is_refused(
 
 
 @given(st.binary(max_size=200))
-def test_any_bytes_are_a_record_or_malformed(data: bytes) -> None:
+def test_random_bytes_parse_as_a_record_or_are_malformed(data: bytes) -> None:
     try:
         record = unpack(Everything, data)
     except MalformedRecord:
@@ -96,7 +96,7 @@ def test_any_bytes_are_a_record_or_malformed(data: bytes) -> None:
     assert unpack(Everything, pack(record)) == record
 
 
-def test_bytes_behind_a_record_are_left_over() -> None:
+def test_trailing_bytes_are_allowed_by_read_and_rejected_by_unpack() -> None:
     packed = pack(Inner(1, "a")) + b"more"
 
     assert read(Inner, packed, 0) == (Inner(1, "a"), len(packed) - 4)
@@ -105,7 +105,7 @@ def test_bytes_behind_a_record_are_left_over() -> None:
 
 
 @pytest.mark.parametrize("length", [-2, 3 * BUFFER_MAX, 0x7FFFFFFF])
-def test_a_length_is_not_believed(length: int) -> None:
+def test_invalid_length_is_rejected(length: int) -> None:
     with pytest.raises(MalformedRecord):
         unpack(Inner, INT.pack(1) + INT.pack(length))
 
@@ -119,10 +119,10 @@ def test_a_vector_longer_than_the_bytes_is_not_allocated() -> None:
         unpack(Many, INT.pack(0x7FFFFFFF))
 
 
-def test_bytes_that_are_no_text_become_a_path_that_cannot_exist() -> None:
+def test_invalid_utf8_decodes_to_a_replacement_character() -> None:
     assert unpack(Inner, INT.pack(1) + INT.pack(1) + b"\xff").name == "\ufffd"
 
 
-def test_null_is_no_text_where_a_text_must_be() -> None:
+def test_null_in_a_required_string_is_malformed() -> None:
     with pytest.raises(MalformedRecord):
         unpack(Inner, INT.pack(1) + INT.pack(-1))

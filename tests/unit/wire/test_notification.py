@@ -32,11 +32,11 @@ LONG = st.integers(-(2**63), 2**63 - 1)
         st.text(max_size=40),
     )
 )
-def test_a_notification_survives_the_wire(notification: Notification) -> None:
+def test_notification_round_trips(notification: Notification) -> None:
     assert unpack_notification(pack_notification(notification)) == notification
 
 
-def test_the_bytes_are_those_of_zookeeper() -> None:
+def test_notification_bytes_match_zookeeper() -> None:
     """Server 1 of a static three-node config, without the length."""
     config = "x" * 138
     data = pack_notification(Notification(0, 1, 0x500000001, 1, 6, config=config))
@@ -74,13 +74,13 @@ def test_older_layouts_are_understood() -> None:
         struct.pack(">iqqqqii", 0, 1, 1, 1, 1, 2, 1) + b"\xff",
     ],
 )
-def test_what_is_no_notification_blames_the_peer(data: bytes) -> None:
+def test_malformed_notification_is_a_protocol_violation(data: bytes) -> None:
     with pytest.raises(ProtocolViolation):
         unpack_notification(data)
 
 
 @given(st.integers(0, 2**63 - 1), st.integers(0, 65535))
-def test_a_greeting_survives_and_waits_for_its_last_byte(sid: int, port: int) -> None:
+def test_greeting_round_trips_and_needs_all_its_bytes(sid: int, port: int) -> None:
     data = pack_greeting(Greeting(sid, (f"127.0.0.1:{port}",)))
     for cut in range(len(data)):
         assert unpack_greeting(data[:cut]) is None
@@ -90,14 +90,14 @@ def test_a_greeting_survives_and_waits_for_its_last_byte(sid: int, port: int) ->
     )
 
 
-def test_several_addresses_travel_in_the_newer_form() -> None:
+def test_multiple_addresses_use_the_newer_protocol_version() -> None:
     greeting = Greeting(3, ("a:1", "b:2"))
     data = pack_greeting(greeting)
     assert data[:8] == struct.pack(">q", -65535)
     assert unpack_greeting(data) == (greeting, len(data))
 
 
-def test_a_sid_alone_is_the_greeting_of_3_4() -> None:
+def test_bare_sid_greeting_of_zookeeper_3_4_is_accepted() -> None:
     assert unpack_greeting(struct.pack(">q", 3)) == (Greeting(3, ()), 8)
 
 
@@ -112,7 +112,7 @@ def test_a_sid_alone_is_the_greeting_of_3_4() -> None:
         struct.pack(">qqi", -65536, 1, 1) + b"\xff",
     ],
 )
-def test_what_is_no_greeting_blames_the_peer(data: bytes) -> None:
+def test_malformed_greeting_is_a_protocol_violation(data: bytes) -> None:
     with pytest.raises(ProtocolViolation):
         unpack_greeting(data)
 

@@ -49,7 +49,7 @@ RUN = st.builds(
 
 
 @given(st.lists(RUN, max_size=6))
-def test_packets_survive_the_stream_whatever_the_chunks(runs: list[Batch]) -> None:
+def test_packets_round_trip_in_any_chunk_size(runs: list[Batch]) -> None:
     data, sent = pack_packets(*runs), [*one_by_one(runs)]
     whole, end = unpack_packets(data)
     assert ([*one_by_one(whole)], end) == (sent, len(data))
@@ -63,7 +63,7 @@ def test_packets_survive_the_stream_whatever_the_chunks(runs: list[Batch]) -> No
     assert buffer == b""
 
 
-def test_only_neighbours_of_one_ordinary_type_are_a_run() -> None:
+def test_only_adjacent_packets_of_a_batchable_type_are_batched() -> None:
     kinds = "PROPOSAL PROPOSAL COMMIT COMMIT NEWLEADER NEWLEADER PROPOSAL".split()
     sent = [Batch.of(PacketType[kind], at) for at, kind in enumerate(kinds)]
     runs, _ = unpack_packets(pack_packets(*sent))
@@ -72,12 +72,12 @@ def test_only_neighbours_of_one_ordinary_type_are_a_run() -> None:
     ]  # fmt: skip
 
 
-def test_the_short_forms_are_the_same_bytes() -> None:
+def test_specialized_packers_match_the_general_packer() -> None:
     assert pack_bare(3, 7) == pack_packets(Batch.of(3, 7))
     assert pack_data(2, 7, b"x") == pack_packets(Batch.of(2, 7, b"x"))
 
 
-def test_behind_a_snap_nothing_is_taken_for_a_packet() -> None:
+def test_packet_parsing_stops_after_snap() -> None:
     data = pack_bare(PacketType.SNAP, 5)
     assert unpack_packets(data + bytes(100)) == ([Batch.of(15, 5)], len(data))
 
@@ -94,12 +94,12 @@ def test_behind_a_snap_nothing_is_taken_for_a_packet() -> None:
         pack_bare(1, 1)[:16] + b"\0\0\0\1" + b"\0\0\0\1\xff\0\0\0\0",
     ],
 )
-def test_a_length_is_not_believed_before_it_is_bounded(data: bytes) -> None:
+def test_out_of_range_length_is_a_protocol_violation(data: bytes) -> None:
     with pytest.raises(ProtocolViolation):
         unpack_packets(data)
 
 
-def test_a_session_may_end_with_more_ephemerals_than_a_packet_has_room_for() -> None:
+def test_oversized_close_session_proposal_is_shortened_on_receipt() -> None:
     """Java's leader names them all, and loses its followers of Java by it."""
     paths = tuple(f"/services/{n:090}" for n in range(25_000))
     header = TxnHeader(5, 0, 7, 1000, Op.CLOSE_SESSION)
@@ -111,7 +111,7 @@ def test_a_session_may_end_with_more_ephemerals_than_a_packet_has_room_for() -> 
     assert (header_of(run.data), digest_in(run.data)) == (header, 77)
 
 
-def test_the_records_inside_survive() -> None:
+def test_packet_payloads_round_trip() -> None:
     info = LearnerInfo(3, 0x10000, 7)
     assert unpack_learner_info(pack_learner_info(info)) == info
     assert unpack_learner_info(pack_learner_info(info)[:8]) == LearnerInfo(3, 0, 0)
@@ -125,7 +125,7 @@ def test_the_records_inside_survive() -> None:
     "decode", [unpack_learner_info, unpack_request, unpack_touches, unpack_revalidation]
 )
 @pytest.mark.parametrize("data", [None, b"", b"short", bytes(13)])
-def test_a_record_of_a_wrong_size_blames_the_peer(
+def test_wrong_size_payload_is_a_protocol_violation(
     decode: object, data: bytes | None
 ) -> None:
     if decode is unpack_touches and data == b"":

@@ -86,7 +86,7 @@ def read_back(release: Release, said: Line) -> LogLine:
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
 @pytest.mark.parametrize("row", KNOWN, ids=lambda row: type(row[0]).__name__)
-def test_what_is_said_is_read_back(
+def test_generated_log_lines_are_recognized_by_the_log_reader(
     release: Release, row: tuple[object, tuple[str, ...]]
 ) -> None:
     event, keys = row
@@ -98,7 +98,7 @@ def test_what_is_said_is_read_back(
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
 @pytest.mark.parametrize("mode", ["DIFF", "SNAP", "TRUNC"])
-def test_both_ends_name_the_way_of_catching_up(release: Release, mode: str) -> None:
+def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) -> None:
     planned = events.SyncPlanned(2, mode, "behind", *TAIL, E1 + 1, 4)
     leader = lines_for(speaker(release, state="LEADING"), planned)
     learner = lines_for(
@@ -113,7 +113,7 @@ def test_both_ends_name_the_way_of_catching_up(release: Release, mode: str) -> N
     assert mode in leader[-1].message.upper() or "snapshot" in leader[-1].message
 
 
-def test_facts_go_round() -> None:
+def test_vote_fields_round_trip_through_the_log() -> None:
     for release in RELEASES:
         (said,) = lines_for(speaker(release), VOTE)
         known = recognise(read_back(release, said))
@@ -207,7 +207,7 @@ _THREADS = re.compile(
 )
 
 
-def test_the_words_of_3_8_are_those_that_java_3_8_0_wrote() -> None:
+def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
     real = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
     real = {_THREADS.sub("[T:", one) for one in real}
     me = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
@@ -223,7 +223,7 @@ def test_the_words_of_3_8_are_those_that_java_3_8_0_wrote() -> None:
     assert wrong == ["INFO [T:LearnerHandler] Sending TRUNC zxid=NxH for peer sid: N"]
 
 
-def test_the_words_of_3_5_are_those_of_the_article() -> None:
+def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     """Its lines have neither a time nor a level, and come from three servers."""
     real = {one.removeprefix(" ") for one in java_shapes(["article.log"])}
     me = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
@@ -249,7 +249,7 @@ def test_only_3_4_and_3_5_have_short_names_for_classes(release: Release) -> None
     assert logger(release, "FileTxnLog").endswith("FileTxnLog")
 
 
-def test_an_observer_s_vote_has_numbers_without_a_sign() -> None:
+def test_observer_vote_is_logged_as_unsigned_hex() -> None:
     lowest = -(1 << 63)
     vote = events.NotificationReceived(
         4, "LOOKING", 1, lowest, lowest, lowest, 2, 0, "LOOKING"
@@ -261,7 +261,7 @@ def test_an_observer_s_vote_has_numbers_without_a_sign() -> None:
         assert recognise(read_back(release, said)) is not None
 
 
-def test_what_no_event_tells_is_left_open() -> None:
+def test_unknown_values_get_a_placeholder_and_some_events_log_nothing() -> None:
     (said,) = lines_for(speaker(V3_8), events.SlowSync(1500))
     assert f"File size is {UNKNOWN} bytes" in said.message
     assert lines_for(speaker(V3_8), events.NodeStopped("SIGTERM", 0)) == []
@@ -300,5 +300,5 @@ def test_learner_says_reconfig_is_disabled_only_if_it_is(*, enabled: bool) -> No
     assert any("reconfig is disabled" in text for text in messages) is not enabled
 
 
-def test_every_event_with_words_is_one_that_is_published() -> None:
+def test_every_log_formatter_is_for_a_published_event() -> None:
     assert set(FORMATTERS) <= set(events.EVENTS.values())
