@@ -81,11 +81,11 @@ def plant(root: Path, files: dict[str, str]) -> None:
         path.write_text(text)
 
 
-def test_no_file_imports_itself_by_way_of_others():
+def test_there_are_no_import_cycles():
     assert circles(ROOT) == []
 
 
-def test_each_part_of_the_node_is_published_or_closed_to_the_lab():
+def test_every_node_module_is_either_public_or_forbidden_to_labctl():
     """node/README.md lists what is published, the contract what is closed."""
     readme = (ROOT / "node/README.md").read_text()
     (row,) = re.findall(r"^\| lab \|.*", readme, re.MULTILINE)
@@ -103,7 +103,7 @@ def test_each_part_of_the_node_is_published_or_closed_to_the_lab():
     assert not published & closed
 
 
-def test_a_circle_through_type_checking_is_found(tmp_path: Path):
+def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
     plant(
         tmp_path,
         {

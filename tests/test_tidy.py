@@ -68,7 +68,7 @@ def complaints(
     return [f"{shown(path)}: {wrong}" for path in files for wrong in rule(path)]
 
 
-def test_no_line_is_wider_than_the_page():
+def test_no_line_exceeds_88_columns():
     def rule(path: Path) -> Iterator[str]:
         for at, line in enumerate(path.read_text().splitlines(), 1):
             if _columns(line) > COLUMNS_MAX:
@@ -77,7 +77,7 @@ def test_no_line_is_wider_than_the_page():
     assert complaints(rule, FILES) == []
 
 
-def test_a_function_fits_on_a_screen():
+def test_no_function_exceeds_the_line_limit():
     def rule(path: Path) -> Iterator[str]:
         for function in functions(path):
             lines = (function.end_lineno or 0) - function.lineno + 1
@@ -87,7 +87,7 @@ def test_a_function_fits_on_a_screen():
     assert complaints(rule, FILES) == []
 
 
-def test_no_reminders_are_left_behind():
+def test_no_todo_markers_remain():
     def rule(path: Path) -> Iterator[str]:
         text = path.read_text()
         yield from (word for word in REMINDERS if word in text)
@@ -95,7 +95,7 @@ def test_no_reminders_are_left_behind():
     assert complaints(rule, FILES) == []
 
 
-def test_imports_name_where_things_live():
+def test_no_relative_or_star_imports():
     def rule(path: Path) -> Iterator[str]:
         for found in inside(path):
             if isinstance(found, ast.ImportFrom):
@@ -107,7 +107,7 @@ def test_imports_name_where_things_live():
     assert complaints(rule, FILES) == []
 
 
-def test_nothing_prints():
+def test_shipped_code_does_not_call_print():
     """labctl speaks through its console, the node through its log."""
 
     def rule(path: Path) -> Iterator[str]:
@@ -119,7 +119,7 @@ def test_nothing_prints():
     assert complaints(rule, SHIPPED_FILES) == []
 
 
-def test_public_things_say_what_they_are():
+def test_public_definitions_have_docstrings():
     def rule(path: Path) -> Iterator[str]:
         for found in public(path) if path.read_text() else ():
             text = ast.get_docstring(found)
@@ -134,7 +134,7 @@ def test_public_things_say_what_they_are():
     assert complaints(rule, SHIPPED_FILES) == []
 
 
-def test_the_node_does_not_know_the_lab():
+def test_node_does_not_import_labctl():
     def rule(path: Path) -> Iterator[str]:
         for found in inside(path):
             module = found.module if isinstance(found, ast.ImportFrom) else None
@@ -145,7 +145,7 @@ def test_the_node_does_not_know_the_lab():
     assert complaints(rule, node) == []
 
 
-def test_a_rule_that_is_broken_is_named_with_its_file():
+def test_style_violation_is_reported_with_its_file():
     assert complaints(lambda _path: iter(["wrong"]), FILES[:1]) == [
         f"{shown(FILES[0])}: wrong"
     ]

@@ -45,7 +45,7 @@ def test_a_question_about_a_server_is_answered_from_the_lab(box):
 
 
 @pytest.mark.parametrize("question", ["how to bake bread", "今天吃什么", "? ?", ""])
-def test_what_is_not_known_is_not_answered(box, question):
+def test_off_topic_question_gets_no_answer(box, question):
     assert "no answer found" in box.run(["explain", question]).err
 
 
@@ -130,7 +130,7 @@ def test_every_experiment_runs(box, commands):
         assert box.run(command).code == 0, command
 
 
-def test_a_term_loads_no_knowledge_of_logs():
+def test_explaining_a_term_does_not_import_the_diagnosis_package():
     words = [sys.executable, "-X", "importtime", "-m", "labctl", "explain", "zxid"]
     modules = subprocess.run(words, capture_output=True, text=True, check=True).stderr
     assert "labctl.glossary.explain" in modules

@@ -40,7 +40,7 @@ def box(monkeypatch):
 
 
 @pytest.mark.parametrize("name", EXPECTED)
-def test_sample(name, box):
+def test_sample_file_gets_the_expected_diagnosis(name, box):
     code, says, never = EXPECTED[name]
     reply = box.run(
         ["read" if name.endswith(".log") else "doctor", str(SAMPLES / name)]
@@ -88,7 +88,7 @@ def test_contrary_evidence_removes_a_cause(evidence, gone, box, tmp_path):
     assert gone not in box.run(["read", str(log)]).out
 
 
-def test_an_unknown_exception_below_a_known_line_is_no_all_clear(box, tmp_path):
+def test_unknown_exception_below_a_known_line_is_inconclusive(box, tmp_path):
     log = tmp_path / "zk.log"
     fatal = "Unexpected exception, exiting abnormally"
     log.write_text(logged(1, 1, "QuorumPeerMain", fatal, "java.lang.Error: odd"))
@@ -116,7 +116,7 @@ def test_a_follower_that_times_out_is_not_called_expected(box, tmp_path):
         "java.lang.NoClassDefFoundError: com/example/Plugin",
     ],
 )
-def test_a_similar_exception_gets_no_borrowed_cause(thrown, box, tmp_path):
+def test_similar_exception_is_not_given_a_known_cause(thrown, box, tmp_path):
     log = tmp_path / "zk.log"
     fatal = "Unexpected exception, exiting abnormally"
     log.write_text(logged(1, 1, "QuorumPeerMain", fatal, thrown))

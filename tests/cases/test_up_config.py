@@ -37,7 +37,7 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("key", FAULTS)
-def test_a_fault_is_told_in_the_doctors_words_and_nothing_starts(
+def test_up_reports_config_errors_like_doctor_and_starts_nothing(
     key: str, lang: str, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     faulty = file.read_text().replace(*FAULTS[key])
@@ -60,7 +60,7 @@ def told(finding: Finding, lang: str) -> str:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_what_is_to_be_considered_is_told_once_for_all_files(
+def test_each_config_warning_is_printed_once_across_files(
     lang: str, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     folder = file.parent

@@ -53,7 +53,7 @@ def hand_in(box: Sandbox, name: str, variant: str = "") -> Path:
 
 @pytest.mark.stories
 @pytest.mark.parametrize(("name", "variant"), solutions())
-def test_the_printed_solution_scores_everything(name: str, variant: str) -> None:
+def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
     with Sandbox(seed=3) as box:
         file = hand_in(box, name, variant)
         graded = json.loads(ok(box, ["grade", str(file), "-f", "json", "--seed", "9"]))
@@ -76,7 +76,9 @@ def test_five_seeds_twice_give_identical_recordings(name: str) -> None:
 @pytest.mark.stories
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("name", ["first-quorum", "trunc-uncommitted"])
-def test_in_a_terminal_the_option_of_up_is_enough(cli: Cli, name: str) -> None:
+def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(
+    cli: Cli, name: str
+) -> None:
     cli.runtime = "sim"
     solve(cli, name)
 
@@ -94,7 +96,7 @@ def test_lint_performs_a_solution_on_processes(cli: Cli, tmp_path: Path) -> None
     assert "on processes: kill 9" in refused.stdout
 
 
-def test_a_wrong_turn_is_undone_but_no_prediction_is() -> None:
+def test_undo_reverts_commands_but_not_predictions() -> None:
     with Sandbox() as box:
         for line in ("ex start kill-leader", "ex predict 3", "up", "ex retry --yes"):
             ok(box, line)

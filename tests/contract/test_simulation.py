@@ -69,7 +69,7 @@ def recording(folder: Path) -> list[bytes]:
     return [path.read_bytes() for path in sorted(folder.glob("**/*.jsonl"))]
 
 
-def test_memory_snapshots_and_replay_tell_the_same_story(folder: Path) -> None:
+def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) -> None:
     typed(*STORY)
     story = recording(folder)
     with Sandbox() as box:
@@ -88,7 +88,9 @@ def test_memory_snapshots_and_replay_tell_the_same_story(folder: Path) -> None:
     assert recording(folder) == story
 
 
-def test_it_needs_no_port_and_no_process(folder: Path, monkeypatch) -> None:
+def test_simulated_lab_opens_no_socket_and_starts_no_process(
+    folder: Path, monkeypatch
+) -> None:
     monkeypatch.setattr(socket, "socket", None)
     monkeypatch.setattr(subprocess.Popen, "__init__", None)
     typed(UP, "do --async 'create /a 1'", "pause 1 --for 1s", "kill 2", "status")
@@ -96,7 +98,7 @@ def test_it_needs_no_port_and_no_process(folder: Path, monkeypatch) -> None:
     assert [path.name for path in folder.parents[1].iterdir()] == ["runs"]
 
 
-def test_undo_returns_to_the_very_state(folder: Path) -> None:
+def test_undo_restores_the_exact_previous_state(folder: Path) -> None:
     typed(UP, "do 'create /a 1'")
     before = recording(folder)
     typed("kill leader")
@@ -108,7 +110,7 @@ def test_undo_returns_to_the_very_state(folder: Path) -> None:
     typed("undo 3", code=NO_MATCH)
 
 
-def test_a_snapshot_spares_the_replay_unless_it_was_copied(folder, replayed) -> None:
+def test_checkpoint_avoids_a_replay_unless_the_lab_was_copied(folder, replayed) -> None:
     typed(UP, "kill 1", "start 1", "kill 2", "undo")
     assert replayed == []
     shutil.copytree(folder.rename(folder.with_name("original")), folder)
@@ -117,7 +119,7 @@ def test_a_snapshot_spares_the_replay_unless_it_was_copied(folder, replayed) -> 
 
 
 @pytest.mark.usefixtures("folder")
-def test_another_version_replays_and_says_what_differs(monkeypatch, capsys):
+def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, capsys):
     typed(UP, "do 'create /a 1'", "start 1")
     monkeypatch.setattr("labctl.simulation.checkpoint.VERSION", "99")
     monkeypatch.setattr("labctl.clients.do.record_result", lambda *_: None)
@@ -130,7 +132,7 @@ def test_another_version_replays_and_says_what_differs(monkeypatch, capsys):
     assert not again
 
 
-def test_an_interrupted_verb_has_not_happened(folder: Path, monkeypatch) -> None:
+def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:
     def interrupt(_lab: OpenLab) -> None:
         raise KeyboardInterrupt
 
@@ -141,7 +143,7 @@ def test_an_interrupted_verb_has_not_happened(folder: Path, monkeypatch) -> None
     assert recording(folder) == before
 
 
-def test_what_came_from_outside_is_replayed_without_it(tmp_path: Path) -> None:
+def test_replay_does_not_need_the_original_input_files(tmp_path: Path) -> None:
     file = tmp_path / "lab.yaml"
     file.write_text("{apiVersion: labctl/v1, kind: Lab, nodes: 4, together: true}")
     with Sandbox() as box:
@@ -161,12 +163,14 @@ def test_what_came_from_outside_is_replayed_without_it(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("bug", "code"), [("", 1), ("ephemerals-stay", 0)])
 @pytest.mark.usefixtures("folder")
-def test_a_planted_bug_shows_with_the_usual_verbs(bug: str, code: int):
+def test_planted_bug_is_observable_with_ordinary_commands(bug: str, code: int):
     typed(f"up --runtime sim --bug '{bug}'", "do 'create -e /e 1'")
     typed("do 'get /e'", code=code)
 
 
-def test_refusals_leave_no_trace(folder: Path, tmp_path: Path) -> None:
+def test_rejected_commands_are_not_added_to_the_script(
+    folder: Path, tmp_path: Path
+) -> None:
     file = tmp_path / "lab.yaml"
     settings = {"jute.maxbuffer": 4096}
     lab = {"apiVersion": "labctl/v1", "kind": "Lab", "settings": settings}
@@ -188,7 +192,7 @@ def test_a_lab_whose_script_is_damaged_can_be_taken_down(folder: Path) -> None:
     typed("down --yes", "why leader --run latest")
 
 
-def test_in_a_sandbox_nothing_waits_for_ever() -> None:
+def test_sandbox_commands_never_block_indefinitely() -> None:
     with Sandbox(limit_s=5) as box:
         box.run("up")
         before = box.records()
@@ -198,7 +202,7 @@ def test_in_a_sandbox_nothing_waits_for_ever() -> None:
 
 
 @pytest.mark.parametrize("end", ["stop", "kill", "crash", "restart", "wipe"])
-def test_a_pause_ends_with_its_node(end: str) -> None:
+def test_stopping_a_paused_node_clears_the_pause(end: str) -> None:
     with Sandbox() as box:
         for line in ("up", "pause 1", f"{end} 1"):
             assert box.run(line).code == 0

@@ -27,7 +27,7 @@ def hold(scene: str, labctl: Labctl, scratch: Path) -> None:
 
 
 @pytest.mark.parametrize("scene", SCENES)
-def test_in_a_sandbox(scene: str, tmp_path: Path) -> None:
+def test_command_contract_holds_in_a_sandbox(scene: str, tmp_path: Path) -> None:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
         result = box.run([*words, "--lang", "en"], stdin=stdin)
         return result.code, result.out + result.err
@@ -40,7 +40,9 @@ def test_in_a_sandbox(scene: str, tmp_path: Path) -> None:
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
-def test_typed(runtime: str, scene: str, cli: Cli, tmp_path: Path) -> None:
+def test_command_contract_holds_through_the_cli(
+    runtime: str, scene: str, cli: Cli, tmp_path: Path
+) -> None:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
         if words[0] == "up":
             words = [*words, "--runtime", runtime, "--base-port", str(cli.base_port)]
@@ -53,7 +55,7 @@ def test_typed(runtime: str, scene: str, cli: Cli, tmp_path: Path) -> None:
 @pytest.mark.stories
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("runtime", RUNTIMES)
-def test_watch_tells_what_another_terminal_does(runtime: str, cli: Cli) -> None:
+def test_watch_shows_changes_made_from_another_terminal(runtime: str, cli: Cli) -> None:
     cli.runtime = runtime
     cli.up()
     with cli.popen("watch") as watch:
@@ -70,7 +72,7 @@ def test_watch_tells_what_another_terminal_does(runtime: str, cli: Cli) -> None:
             watch.kill()
 
 
-def test_no_verb_is_left_out() -> None:
+def test_contract_table_covers_every_scriptable_command() -> None:
     verbs = {row.command.split()[0] for rows in SCENES.values() for row in rows}
     assert verbs >= {
         name
@@ -89,7 +91,9 @@ def test_no_verb_is_left_out() -> None:
         {"lines": ["a", "b"]},
     ],
 )
-def test_every_difference_is_seen(change: dict[str, object]) -> None:
+def test_contract_comparison_detects_every_differing_field(
+    change: dict[str, object],
+) -> None:
     due = Row("kill 1", 0, "LEADING", "NodeEnded", ["a"])
     assert not list(differences(due, due))
     assert list(differences(due, due._replace(**change)))

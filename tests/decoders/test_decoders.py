@@ -27,7 +27,9 @@ EACH = pytest.mark.parametrize("decoder", DECODERS, ids=lambda one: one.name)
 
 
 @EACH
-def test_a_few_mutants_are_read_or_refused(decoder: Decoder) -> None:
+def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
+    decoder: Decoder,
+) -> None:
     assert run(decoder, FEW, seed=1).inputs == FEW
 
 
@@ -50,7 +52,7 @@ def outcomes() -> Mapping[str, Result | str]:
 @pytest.mark.torture
 @pytest.mark.timeout(1200)  # on a busy machine; alone it takes minutes
 @EACH
-def test_many_mutants_are_read_or_refused(
+def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     decoder: Decoder, outcomes: Mapping[str, Result | str]
 ) -> None:
     result = outcomes[decoder.name]
@@ -61,11 +63,11 @@ def test_many_mutants_are_read_or_refused(
     figures.count("decoders", f"decoders that got them, seed {DRAWN}")
 
 
-def test_twelve_kinds_of_bytes_are_covered() -> None:
+def test_at_least_twelve_decoders_are_fully_fuzzed() -> None:
     assert sum(decoder.share == 1.0 for decoder in DECODERS) >= 12
 
 
-def test_a_mutant_can_be_made_again() -> None:
+def test_mutation_is_reproducible_from_its_seed() -> None:
     from random import Random
 
     seeds = DECODERS[0].seeds()
@@ -93,7 +95,7 @@ def greedy(data: bytes) -> None:
     ("check", "blame"),
     [(blind, r"seed 3, input \d"), (slow, "steps"), (greedy, "bytes for")],
 )
-def test_a_bad_decoder_is_caught_with_its_replay(
+def test_faulty_decoder_is_caught_with_a_replay_command(
     check: Callable[[bytes], None], blame: str
 ) -> None:
     decoder = Decoder("planted", lambda: (b"",), check)

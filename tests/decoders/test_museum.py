@@ -73,11 +73,13 @@ LINE = seeds.lines()[0]
         ("http", b"HEAD /commands/ruok HTTP/1.1\r\nHost: h\r\n\r\n"),
     ],
 )
-def test_it_is_read_or_refused(name: str, data: bytes) -> None:
+def test_regression_input_is_accepted_or_cleanly_rejected(
+    name: str, data: bytes
+) -> None:
     CHECKS[name](data)
 
 
-def test_an_acl_in_small_pieces_is_walked_once() -> None:
+def test_acl_fed_byte_by_byte_is_parsed_in_linear_time() -> None:
     # Seed 1879850815: a SNAP in pieces of a few bytes walked an unfinished ACL's
     # entries again with every piece, so steps grew with the square of its length.
     entry = INT.pack(31) + ustring_bytes("") + ustring_bytes("")
@@ -89,7 +91,7 @@ def test_an_acl_in_small_pieces_is_walked_once() -> None:
     assert steps(200) < 2.2 * steps(100)
 
 
-def test_an_unknown_key_costs_little() -> None:
+def test_unknown_config_keys_are_cheap_to_parse() -> None:
     # Seed 636532441: difflib compared each unknown key with every key, 24,000 steps.
     data = b"dataDir=/tmp\n" + b"".join(b"4lw.commands%dlist=*\n" % n for n in range(9))
 
@@ -102,25 +104,25 @@ def feed_bytewise(data: bytes) -> None:
         assert reader.feed(data[at : at + 1]) is None
 
 
-def test_a_line_of_unicode_is_no_line_of_java() -> None:
+def test_unicode_line_separators_do_not_end_a_property_line() -> None:
     text = "a=1\u2028b\u0085c\x0bd\n"
 
     assert properties.parse_properties(text) == [("a", "1\u2028b\u0085c\x0bd", 1)]
 
 
-def test_two_escapes_make_one_character() -> None:
+def test_surrogate_pair_escapes_decode_to_one_character() -> None:
     assert properties.parse_properties("a=\\ud83d\\ude00")[0].value == "\U0001f600"
     assert properties.parse_properties("a=\\ud83d!")[0].value == "\ufffd!"
 
 
-def test_the_complaint_is_one_line() -> None:
+def test_config_error_stays_on_one_line() -> None:
     with pytest.raises(config.ConfigError) as caught:
         config.read_config("zoo.cfg", "dataDir=/tmp\ntickTime=a\\nb\n")
 
     assert "\n" not in str(caught.value)
 
 
-def test_authinfo_is_bounded_as_a_whole() -> None:
+def test_total_authinfo_size_is_limited() -> None:
     head = struct.pack(">iqii", 1, -1, -1, 1024)
     half = AUTHINFO_BYTES_MAX // 2 + 1
     text = struct.pack(">i", half) + bytes(half)

@@ -24,12 +24,10 @@ def test_a_planted_bug_is_found(tmp_path: Path, key: str) -> None:
 
 
 @pytest.mark.parametrize("name", [bug.name for bug in disk.BUGS])
-def test_what_few_schedules_of_the_simulator_find_is_found(
-    tmp_path: Path, name: str
-) -> None:
+def test_rare_simulator_bugs_are_found_by_power_cuts(tmp_path: Path, name: str) -> None:
     with plant.planted(name), pytest.raises((AssertionError, StorageError)):
         judge_a_life(tmp_path, "linux", 0)
 
 
-def test_there_are_some() -> None:
+def test_at_least_ten_disk_bugs_are_planted() -> None:
     assert len(ESCAPED) >= 10

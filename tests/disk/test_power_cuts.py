@@ -48,7 +48,7 @@ def prefixes(zxids: list[int], least: int) -> list[tuple[int, ...]]:
     return [tuple(zxids[:end]) for end in range(least, len(zxids) + 1)]
 
 
-def test_a_batch_is_whole_or_a_prefix_and_never_less_than_before(
+def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
     tmp_path: Path,
 ) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
@@ -66,7 +66,7 @@ def test_a_batch_is_whole_or_a_prefix_and_never_less_than_before(
         assert result.zxids in prefixes(E1[:7], 3), when
 
 
-def test_what_flush_returned_from_is_there(tmp_path: Path) -> None:
+def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
     storage = storage_on(disk, tmp_path)
     for count, zxid in enumerate(E1, 1):
@@ -77,7 +77,7 @@ def test_what_flush_returned_from_is_there(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("keep", range(1, 9))
-def test_truncate_leaves_a_prefix_no_shorter_than_told(
+def test_power_cut_during_truncate_keeps_the_retained_prefix(
     tmp_path: Path, keep: int
 ) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
@@ -97,7 +97,7 @@ def test_truncate_leaves_a_prefix_no_shorter_than_told(
     assert results[-1][2].zxids == tuple(E1[:keep])
 
 
-def test_truncate_below_a_tree_that_came_whole(tmp_path: Path) -> None:
+def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
     written(disk, E1[:3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))  # it came with SNAP
@@ -141,7 +141,7 @@ def old_life(*, purged: bool) -> PowerDisk:
     [E1[:3], E1[:5], E1[:6] + E2[:1], E1[:6] + E2[:3], E1[:5] + E3[:2], E1[:6] + E3],
     ids=["far-back", "back", "inside", "near", "other-epoch", "ahead"],
 )
-def test_adopting_a_tree_is_the_old_history_or_the_new_one(
+def test_power_cut_during_adopt_leaves_the_old_or_new_history(
     tmp_path: Path, theirs: list[int], purged: bool
 ) -> None:
     """Never a mixture: half of each would be a state that no server ever had."""
@@ -159,7 +159,9 @@ def test_adopting_a_tree_is_the_old_history_or_the_new_one(
 
 
 @pytest.mark.parametrize("purged", [False, True])
-def test_logging_on_behind_an_adopted_tree(tmp_path: Path, purged: bool) -> None:
+def test_logging_after_an_adopted_tree_is_crash_safe(
+    tmp_path: Path, purged: bool
+) -> None:
     theirs = E1[:6] + E2[:1]
     disk = old_life(purged=purged)
 
@@ -174,7 +176,7 @@ def test_logging_on_behind_an_adopted_tree(tmp_path: Path, purged: bool) -> None
         assert result.zxids in prefixes(theirs + E3[:3], len(theirs)), when
 
 
-def test_a_snapshot_beside_serving_changes_nothing(tmp_path: Path) -> None:
+def test_power_cut_during_a_snapshot_loses_nothing(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
     written(disk, E1)
     disk.images.clear()
@@ -188,13 +190,13 @@ def test_a_snapshot_beside_serving_changes_nothing(tmp_path: Path) -> None:
     assert f"snapshot.{E1[-1]:x}" in disk.files
 
 
-def test_the_first_start_of_all(tmp_path: Path) -> None:
+def test_power_cut_during_the_first_start_leaves_an_empty_tree(tmp_path: Path) -> None:
     results = cut(PowerDisk(), tmp_path, lambda storage: storage.recover() and None)
 
     assert {result for _, _, result in results} == {Found(())}
 
 
-def test_an_epoch_is_the_old_one_or_the_new_one(tmp_path: Path) -> None:
+def test_power_cut_leaves_the_old_or_the_new_epoch(tmp_path: Path) -> None:
     disk = PowerDisk()
     save_epoch(disk, "currentEpoch", 7)
     disk.images.clear()
@@ -221,7 +223,7 @@ def decayed(data: bytes) -> list[bytes]:
     return images
 
 
-def test_a_decayed_snapshot_is_replaced_by_an_older_one_or_refused() -> None:
+def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
     newest, older = snapshot_of(E1[:6]), snapshot_of(E1[:2])
     disk = PowerDisk({f"snapshot.{E1[1]:x}": older})
     written(disk, E1[2:6])
@@ -237,7 +239,7 @@ def test_a_decayed_snapshot_is_replaced_by_an_older_one_or_refused() -> None:
         assert name in result.refused, "half a snapshot must not pass for a whole one"
 
 
-def test_an_older_snapshot_with_a_hole_behind_it_is_refused() -> None:
+def test_older_snapshot_followed_by_a_log_gap_is_rejected() -> None:
     disk = PowerDisk({f"snapshot.{E1[1]:x}": snapshot_of(E1[:2])})
     written(disk, E1[5:])  # what came before was never here: a SNAP brought it
     name = f"snapshot.{E1[4]:x}"
@@ -248,7 +250,7 @@ def test_an_older_snapshot_with_a_hole_behind_it_is_refused() -> None:
     assert f"log.{E1[5]:x}" in result.refused
 
 
-def test_a_decayed_epoch_file_is_a_number_or_refused() -> None:
+def test_corrupt_epoch_file_is_parsed_or_rejected_by_name() -> None:
     for data in decayed(b"4294967295"):
         disk = PowerDisk({"acceptedEpoch": data})
         try:
@@ -260,7 +262,7 @@ def test_a_decayed_epoch_file_is_a_number_or_refused() -> None:
             assert b"%d" % epoch == data.rstrip(b"\r\n").lstrip(b"0") or epoch == 0
 
 
-def test_recovery_itself_may_be_cut_short() -> None:
+def test_power_cut_during_recovery_loses_nothing() -> None:
     """It deletes the empty file that an earlier crash left behind."""
     disk = PowerDisk({"snapshot.0": BASE, f"log.{E1[3]:x}": bytes(10)})
     written(disk, E1[:3])
@@ -274,7 +276,9 @@ def test_recovery_itself_may_be_cut_short() -> None:
         assert found(image).zxids == tuple(E1[:3]), when
 
 
-def test_a_purge_leaves_every_snapshot_the_logs_that_follow_it(tmp_path: Path) -> None:
+def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
+    tmp_path: Path,
+) -> None:
     """Wherever it ends, all is there; also if the newer snapshots turn out bad."""
     disk = PowerDisk({"snapshot.0": BASE})
     for end in range(1, 7):
@@ -297,7 +301,7 @@ def test_a_purge_leaves_every_snapshot_the_logs_that_follow_it(tmp_path: Path) -
     )
 
 
-def test_a_purge_that_a_power_cut_ended_is_done_again(tmp_path: Path) -> None:
+def test_interrupted_purge_completes_on_the_next_run(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
     for end in range(1, 7):
         written(disk, E1[end - 1 : end])

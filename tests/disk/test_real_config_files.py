@@ -32,7 +32,9 @@ def versions(folder: Path, image: Image) -> tuple[int, int]:
 
 
 @pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
-def test_members_are_the_old_or_the_new_ones(tmp_path: Path, system: str) -> None:
+def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
+    tmp_path: Path, system: str
+) -> None:
     path = tmp_path / "zoo.cfg"
     path.write_text(CFG.format(data=tmp_path))
     (tmp_path / "myid").write_text("1\n")

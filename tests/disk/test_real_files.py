@@ -199,7 +199,7 @@ def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
 
 @pytest.mark.parametrize("preallocate_bytes", [0, 1024])
 @pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
-def test_what_was_promised_is_there_wherever_the_power_goes(
+def test_acknowledged_data_survives_a_power_cut_at_any_system_call(
     tmp_path: Path, system: str, preallocate_bytes: int
 ) -> None:
     assert judge_a_life(tmp_path, system, preallocate_bytes) > 50

@@ -63,7 +63,7 @@ def goes_on(image: Image, zxids: tuple[int, ...]) -> None:
     assert found(disk.files).zxids == (*zxids, zxids[-1] + 1)
 
 
-def test_every_length() -> None:
+def test_recovery_handles_a_log_truncated_at_any_length() -> None:
     for size in (20, 700, 3000):
         synced, whole = log_of(20, [4], size)
         judge(
@@ -71,14 +71,14 @@ def test_every_length() -> None:
         )
 
 
-def test_every_length_with_the_reserve_of_zeros_behind() -> None:
+def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
     synced, whole = log_of(20, [4, 5], 300)
     cuts = range(len(synced), len(whole))
     judge("lengths", (whole[:n].ljust(8192, b"\0") for n in cuts), [1, 2, 3, 4, 5])
 
 
 @pytest.mark.parametrize("size", [0, 20, 31, 500])
-def test_every_bit_of_the_last_record(size: int) -> None:
+def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
     synced, whole = log_of(20, [4], size)
 
     def flipped() -> Iterator[bytes]:
@@ -92,7 +92,7 @@ def test_every_bit_of_the_last_record(size: int) -> None:
 
 @pytest.mark.parametrize("first", range(0, 512, 23))
 @pytest.mark.parametrize(("more", "size"), [([4], 3600), ([4, 5, 6, 7], 850)])
-def test_every_subset_of_the_last_eight_sectors(
+def test_recovery_handles_any_subset_of_the_last_eight_sectors(
     first: int, more: list[int], size: int
 ) -> None:
     synced, whole = log_of(first, more, size)
@@ -103,7 +103,7 @@ def test_every_subset_of_the_last_eight_sectors(
     judge("sectors", images, [*SYNCED, *more])
 
 
-def test_zeros_or_garbage_behind() -> None:
+def test_recovery_handles_trailing_zeros_or_garbage() -> None:
     _synced, whole = log_of(20, [4], 40)
     stale = records([2], 20)
 
@@ -121,7 +121,7 @@ def test_zeros_or_garbage_behind() -> None:
     assert "log.1" in result.refused, "an old record behind a newer one is no history"
 
 
-def test_damage_before_the_last_record_is_refused_or_seen() -> None:
+def test_corruption_before_the_last_record_is_rejected() -> None:
     _synced, whole = log_of(20, [4], 40)
     later = PowerDisk({"snapshot.0": BASE, "log.1": whole})
     written(later, [5, 6])
@@ -134,7 +134,7 @@ def test_damage_before_the_last_record_is_refused_or_seen() -> None:
     assert lost == 0, "a hole in the middle of history must be refused"
 
 
-def test_enough_images_were_judged() -> None:
+def test_enough_disk_images_were_checked() -> None:
     if len(counted) < len(IMAGES):
         return  # asked for by hand: only a part of this file ran
     assert all(counted[kind] >= least for kind, least in IMAGES.items()), counted

@@ -101,7 +101,7 @@ def test_compose_brings_up_a_quorum_and_observers_if_asked(project: Project) -> 
     wait_for(lambda: sorted(project.states()) == five, "observers", project.states)
 
 
-def test_the_projects_name_finds_the_volumes_and_an_empty_start_is_said(
+def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     project: Project,
 ) -> None:
     """As when the folder is renamed, or a compose file named its project."""

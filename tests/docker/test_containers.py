@@ -112,7 +112,7 @@ def trio(image: str) -> Iterator[Trio]:
     assert not mine & engine.everything()
 
 
-def test_a_trio_elects_survives_a_death_and_takes_the_dead_back(trio: Trio):
+def test_three_containers_fail_over_and_the_old_leader_rejoins(trio: Trio):
     first = trio.leader()
     trio.wait_serving()
     with connected(trio.address(first)) as client:
@@ -130,7 +130,7 @@ def test_a_trio_elects_survives_a_death_and_takes_the_dead_back(trio: Trio):
         assert client.get("/kept")[0] == b"through a death"
 
 
-def test_a_container_is_nobody_special_and_says_how_it_is(trio: Trio):
+def test_container_runs_as_non_root_is_healthy_and_stops_cleanly(trio: Trio):
     trio.leader()
     handle = trio.docker(1)
     assert said(handle, ["id", "-u"]).strip() == "1000"

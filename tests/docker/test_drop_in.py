@@ -106,7 +106,7 @@ def test_the_official_compose_example_runs_with_our_image(
 _HEALTH = ("python3", "-m", "node.image", "health")
 
 
-def test_a_read_only_root_is_enough_and_nothing_to_install_with_is_inside(
+def test_image_runs_read_only_and_has_no_build_tools(
     containers: Containers,
 ) -> None:
     name = containers.run(
@@ -138,7 +138,7 @@ def test_alive_without_a_quorum_is_not_healthy(containers: Containers) -> None:
     assert "no id is given: me is server.1, so it is 1" in docker("logs", name)
 
 
-def test_who_starts_as_root_gets_the_folders_and_is_root_no_more(
+def test_container_started_as_root_chowns_its_data_and_drops_privileges(
     containers: Containers, tmp_path: Path
 ) -> None:
     """A folder of the host, mounted: it belongs to root, as the engine makes it."""
@@ -160,7 +160,7 @@ def test_who_starts_as_root_gets_the_folders_and_is_root_no_more(
         (("--tmpfs", "/data:mode=0555"), "cannot be written by uid 1000"),
     ],
 )
-def test_a_trap_is_one_line_and_an_exit_code(
+def test_invalid_setup_exits_with_one_line_and_code_2(
     containers: Containers, options: tuple[str, ...], words: str
 ) -> None:
     name = containers.run(*options, "-e", "ZOO_CONF_DIR=/nowhere")
@@ -171,7 +171,7 @@ def test_a_trap_is_one_line_and_an_exit_code(
     assert len(said.splitlines()) == 1
 
 
-def test_the_image_says_what_it_is_and_is_small_over_its_base(image: str) -> None:
+def test_image_has_a_license_label_and_adds_at_most_25_mb(image: str) -> None:
     asked = "{{json .Config.Labels}}"
     labels = json.loads(docker("image", "inspect", "-f", asked, image))
     assert labels["org.opencontainers.image.licenses"] == "Apache-2.0"

@@ -36,7 +36,7 @@ def test_a_service_starts_once_zookeeper_is_healthy(file, image, tmp_path):
         compose("down", "-v")
 
 
-def test_without_standalone_one_server_leads_itself(image):
+def test_single_server_leads_when_standalone_is_disabled(image):
     name = docker("run", "-d", "-e", "ZOO_STANDALONE_ENABLED=false", image)
     try:
         wait_for(

@@ -50,7 +50,7 @@ def test_the_build_context_holds_all_that_an_offline_build_needs():
     assert BuildContext.collect().digest == BuildContext.collect().digest
 
 
-def test_the_image_says_its_version_and_pins_what_it_is_made_of():
+def test_image_declares_its_version_and_pins_dependency_hashes():
     files = BuildContext.collect().files
     assert f"ARG VERSION={VERSION}\n".encode() in files["Dockerfile"]
     pinned = files["node/image/pinned.txt"].decode().splitlines()[1:]
@@ -84,7 +84,7 @@ def test_an_image_without_h11_is_refused_with_the_cause():
     assert b"quorumlab: h11 is missing: put it into wheels/" in built.stdout
 
 
-def test_the_compose_file_needs_no_new_compose():
+def test_compose_file_uses_only_keys_that_compose_1_29_supports():
     """docker-compose 1.29 refuses the top-level `name:`."""
     compose: Any = yaml.safe_load((ROOT / "docker-compose.yml").read_text())
     known = {"services", "volumes", "networks"}

@@ -108,7 +108,7 @@ def members(image: str) -> Iterator[Members]:
         found.end()
 
 
-def test_one_of_two_is_no_quorum_though_its_variables_list_it_alone(
+def test_recreated_container_keeps_the_reconfigured_quorum(
     members: Members,
 ) -> None:
     members.make(1, 1)
@@ -135,7 +135,7 @@ def test_one_of_two_is_no_quorum_though_its_variables_list_it_alone(
         assert client.exists("/acknowledged")
 
 
-def test_a_zoo_cfg_mounted_as_a_single_file_keeps_nobody_from_serving(
+def test_server_serves_with_zoo_cfg_mounted_as_a_single_file(
     members: Members, tmp_path: Path
 ) -> None:
     config = tmp_path / "zoo.cfg"

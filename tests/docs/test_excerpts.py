@@ -35,7 +35,7 @@ def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
     assert not any(matches_real(lines, printed) for lines in changed)
 
 
-def test_every_number_is_falsified_once() -> None:
+def test_falsified_changes_each_number_in_turn() -> None:
     assert list(falsified(["n2 · 2/3 · epoch 1", "0x1f"])) == [
         ["n3 · 2/3 · epoch 1", "0x1f"],
         ["n2 · 3/3 · epoch 1", "0x1f"],

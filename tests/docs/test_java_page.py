@@ -16,7 +16,9 @@ from tests.e2e.labs import Cli
 @pytest.mark.stories
 @pytest.mark.interop
 @pytest.mark.parametrize("page", JAVA)
-def test_page_shows_the_output(page: str, cli: Cli, tmp_path: Path) -> None:
+def test_java_page_transcripts_match_real_output(
+    page: str, cli: Cli, tmp_path: Path
+) -> None:
     for command, printed in with_cli(page, cli, tmp_path, "process"):
         assert matches_real(command.shown, printed), "\n".join([command.line, *printed])
         for lines in falsified(command.shown, real=True):

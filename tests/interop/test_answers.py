@@ -160,7 +160,7 @@ def judged(server: Server) -> dict[tuple[str, str], str]:
 
 
 @pytest.mark.parametrize("state", ["alone", "looking", "reading"])
-def test_the_whitelist_leaves_out_what_zookeeper_itself_asks(
+def test_four_letter_word_whitelist_behaves_like_java(
     states: dict[str, Both], state: str
 ) -> None:
     for word in WORDS:
@@ -181,7 +181,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("state", ["alone", "looking", "reading"])
-def test_a_command_is_called_by_its_first_name_and_fails_where_javas_does(
+def test_admin_command_names_and_errors_match_java(
     states: dict[str, Both], state: str
 ) -> None:
     mine, javas = states[state]
@@ -191,13 +191,13 @@ def test_a_command_is_called_by_its_first_name_and_fails_where_javas_does(
     assert {mine.commands[name] for name in REFUSED} == {(n, "421") for n in REFUSED}
 
 
-def test_the_same_ids_are_valid_and_no_acl_is_skipped(states: dict[str, Both]) -> None:
+def test_acl_validation_matches_java(states: dict[str, Both]) -> None:
     mine, javas = states["alone"]
     assert mine.acls == javas.acls
     assert mine.acls["digest", "a:b:"] == "NoAuthError"
 
 
-def test_a_ping_is_answered_by_its_own_number(states: dict[str, Both]) -> None:
+def test_ping_reply_uses_xid_minus_two(states: dict[str, Both]) -> None:
     assert [seen.ping for seen in states["alone"]] == [-2, -2]
 
 

@@ -57,7 +57,7 @@ def told(users: str, rest: str) -> tuple[list[str], str]:
     return sorted(users.split(",")), rest
 
 
-def test_the_same_lines_are_written(tmp_path: Path) -> None:
+def test_audit_log_matches_java(tmp_path: Path) -> None:
     mine = audited(tmp_path / "ours", ours)
     assert mine == audited(tmp_path / "java", java)
     assert len(mine) == 14

@@ -31,7 +31,7 @@ def test_a_recorded_file_of_each_kind_is_read(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", RECORDED)
-def test_a_file_that_is_cut_off_is_passed_over(name: str, tmp_path: Path) -> None:
+def test_truncated_compressed_snapshot_is_skipped(name: str, tmp_path: Path) -> None:
     data = (COMPRESSED / name).read_bytes()
     for cut in (8, len(data) // 2, len(data) - 1):
         with pytest.raises(StorageError, match=name):
@@ -43,7 +43,7 @@ def test_a_file_that_is_cut_off_is_passed_over(name: str, tmp_path: Path) -> Non
     assert recover(files, files).snapshot_zxid == zxid_in(name)
 
 
-def test_a_compressed_files_name_counts_as_a_snapshots() -> None:
+def test_compressed_snapshot_names_are_recognized() -> None:
     names = ["snapshot.5", "snapshot.9.gz", "snapshot.a.snappy", "snapshot.b.gz.tmp"]
     assert snapshot_names(names) == ["snapshot.a.snappy", "snapshot.9.gz", "snapshot.5"]
     assert newer_than(names, 5) == ["snapshot.a.snappy", "snapshot.9.gz"]
@@ -53,7 +53,7 @@ def test_a_compressed_files_name_counts_as_a_snapshots() -> None:
 @pytest.mark.interop
 @pytest.mark.stories
 @pytest.mark.parametrize("method", ["gz", "snappy"])
-def test_ours_goes_on_from_a_folder_that_java_compressed(
+def test_our_server_starts_from_java_compressed_snapshots(
     method: str, tmp_path: Path
 ) -> None:
     settings = {"snapCount": 100, "snapshot.compression.method": method}

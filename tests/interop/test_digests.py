@@ -60,7 +60,7 @@ def digests(servers: Ensemble, *sids: int) -> int:
     return len(shared)
 
 
-def test_java_and_ours_find_no_difference_whoever_leads(tmp_path: Path) -> None:
+def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours, java, ours], settings=SETTINGS) as servers:
         assert servers.start(1, 3).sid == 3
         servers.start(2)

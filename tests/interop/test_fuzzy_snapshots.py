@@ -104,7 +104,7 @@ def held(tree: Tree) -> dict[str, object]:
     }
 
 
-def test_from_every_snapshot_of_a_busy_java_the_log_leads_to_the_same_end(
+def test_every_fuzzy_java_snapshot_recovers_to_the_same_tree(
     tmp_path: Path,
 ) -> None:
     with Ensemble(tmp_path, [java], settings=QUICK) as servers:
@@ -130,7 +130,7 @@ def test_from_every_snapshot_of_a_busy_java_the_log_leads_to_the_same_end(
         pytest.param([java, ours, ours], id="Java receives"),
     ],
 )
-def test_so_does_the_tree_that_a_busy_leader_sends(
+def test_snap_sync_from_a_busy_leader_gives_the_same_tree(
     launchers: list[Launcher], tmp_path: Path
 ) -> None:
     settings = {**QUICK, "snapshotSizeFactor": -1}  # no DIFF out of the log

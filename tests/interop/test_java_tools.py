@@ -36,7 +36,7 @@ def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
         yield servers
 
 
-def test_zkcli_talks_to_us(ensemble: Ensemble):
+def test_zkcli_works_against_our_server(ensemble: Ensemble):
     server = ensemble[1]
     assert "Created /cli" in zkcli(server, "create", "/cli", "hello")
     assert "hello" in zkcli(server, "get", "-s", "/cli")
@@ -80,19 +80,19 @@ def test_javas_snapshot_comparer_reads_ours(ensemble: Ensemble):
     assert "Node /n3 found only in right tree" in said
 
 
-def test_zkcli_sh_runs_as_it_is_shipped(ensemble: Ensemble):
+def test_zkcli_sh_script_works_against_our_server(ensemble: Ensemble):
     server = ensemble[1]
     said = shown([str(SCRIPTS / "zkCli.sh"), "-server", server.address, "ls", "/"])
     assert re.search(r"^\[.*\bn3\b.*\]$", said, re.MULTILINE)
 
 
-def test_zkserver_says_our_status(ensemble: Ensemble):
+def test_zkserver_status_reports_our_mode(ensemble: Ensemble):
     server = ensemble.leader()
     script = ["bash", str(SCRIPTS / "zkServer.sh"), "status", str(server.config)]
     assert "Mode: leader" in shown(script)
 
 
-def test_javas_cleaner_keeps_what_we_need(ensemble: Ensemble, tmp_path: Path):
+def test_java_purge_tool_keeps_the_files_we_need(ensemble: Ensemble, tmp_path: Path):
     shutil.copytree(ensemble[1].data, tmp_path / "version-2")
     snapshots = sorted(tmp_path.glob("*/snapshot.*"), key=zxid_of)
     run(f"{TOOLS}.PurgeTxnLog", str(tmp_path), str(tmp_path), "-n", "3")
@@ -102,7 +102,7 @@ def test_javas_cleaner_keeps_what_we_need(ensemble: Ensemble, tmp_path: Path):
 
 
 @pytest.mark.cclient
-def test_the_c_client_talks_to_us(ensemble: Ensemble):
+def test_c_client_works_against_our_server(ensemble: Ensemble):
     def ask(command: str) -> str:
         return shown([CLI_MT, ensemble[1].address, f"cmd:{command}"])
 

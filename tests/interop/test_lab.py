@@ -45,7 +45,7 @@ def test_a_java_leader_is_narrated_explained_and_cut_off(cli, quick):
     assert states(cli) == ["FOLLOWING", "FOLLOWING", "LEADING"]
 
 
-def test_all_java_works_or_refuses_in_one_line(cli):
+def test_commands_on_an_all_java_lab_work_or_fail_in_one_line(cli):
     cli.up("--impl", "java")
     for line in (
         "partition 1 / rest",
@@ -72,7 +72,7 @@ def test_all_java_works_or_refuses_in_one_line(cli):
     assert "SIGKILL" in cli.ok("why", "leader")
 
 
-def test_members_change_among_java_servers(cli):
+def test_reconfig_works_on_java_servers(cli):
     cli.up("--impl", "java", "--dynamic")
     cli.ok("add", "4")
     cli.ok("swap", "4", "--impl", "java")
@@ -94,7 +94,7 @@ def test_compare_finds_only_the_known_differences(cli):
     assert not list(cli.home.glob("labs/*/lab.json"))
 
 
-def test_the_quiz_can_be_solved(cli):
+def test_which_is_java_exercise_is_solvable(cli):
     cli.ok("ex", "lint", "which-is-java", "--real")
 
 

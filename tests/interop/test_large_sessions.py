@@ -24,7 +24,9 @@ def own_many(client: KazooClient) -> None:
         assert len(together.commit()) == 1000
 
 
-def test_all_servers_go_on_and_start_again(tmp_path: Path) -> None:
+def test_mixed_ensemble_survives_closing_a_session_with_many_ephemerals(
+    tmp_path: Path,
+) -> None:
     settings = {
         "tickTime": 2000,  # the default: all servers have much to do at once
         "forceSync": "no",

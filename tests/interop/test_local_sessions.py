@@ -142,7 +142,7 @@ def sessions(server: Server) -> tuple[int, int]:
 
 
 @pytest.mark.parametrize("place", PLACES)
-def test_a_session_lives_alike_at_every_place(
+def test_local_session_behaves_the_same_on_every_server(
     stories: tuple[str, dict[str, Story]], place: str
 ) -> None:
     upgrades, told = stories

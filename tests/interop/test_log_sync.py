@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 SETTINGS = {"commitLogCount": 5, "snapSizeLimitInKb": 100, "preAllocSize": 64}
 
 
-def test_who_missed_more_than_memory_holds_gets_it_from_the_log(tmp_path: Path) -> None:
+def test_learner_beyond_the_commit_window_syncs_from_the_log(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [java, ours, ours], settings=SETTINGS) as servers:
         leader = servers.start(2, 3)
         servers.start(1)

@@ -10,11 +10,11 @@ pytestmark = pytest.mark.interop
 JAR = JARS / "zookeeper.jar"
 
 
-def test_every_text_of_the_server_s_classes_is_known() -> None:
+def test_every_log_message_in_the_zookeeper_jar_is_recognized() -> None:
     assert unknown(JAR) == []
 
 
-def test_texts_are_read_out_of_the_classes() -> None:
+def test_log_messages_are_extracted_from_java_class_files() -> None:
     found = texts(JAR)
     assert len(found) > 700
     for cls, level, text in (

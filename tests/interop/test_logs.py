@@ -12,7 +12,7 @@ from tests.interop.logged import live
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 
-def test_a_whole_life_of_java_is_explained(
+def test_log_of_a_live_java_ensemble_is_explained(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ):
     files = []

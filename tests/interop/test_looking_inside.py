@@ -131,7 +131,7 @@ def text_shape(said: str) -> str:
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
 @pytest.mark.parametrize("word", WORDS)
-def test_a_word_is_answered_in_javas_shape(
+def test_four_letter_word_output_has_the_same_format_as_java(
     roles: dict[str, Both], role: str, word: str
 ) -> None:
     mine, javas = (text_shape(seen.words[word]) for seen in roles[role])
@@ -165,7 +165,9 @@ def test_every_metric_of_java_is_ours_or_has_a_reason(
     assert not unexplained(roles[role].java.commands["monitor"].keys() - ANSWERED)
 
 
-def test_every_command_of_javas_is_there_and_compared(roles: dict[str, Both]) -> None:
+def test_every_java_admin_command_is_implemented_and_compared(
+    roles: dict[str, Both],
+) -> None:
     mine, javas = roles["leader"].ours.listed, roles["leader"].java.listed
     assert javas - {*COMMANDS} == BY_NAME_ALONE
     newer = {"snapshot", "restore", "shed_connections"}  # of 3.9
@@ -175,7 +177,7 @@ def test_every_command_of_javas_is_there_and_compared(roles: dict[str, Both]) ->
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
 @pytest.mark.parametrize("name", COMMANDS)
-def test_a_command_is_answered_in_javas_shape(
+def test_admin_command_response_has_the_same_format_as_java(
     roles: dict[str, Both], role: str, name: str
 ) -> None:
     mine, javas = (seen.commands[name] for seen in roles[role])

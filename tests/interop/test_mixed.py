@@ -73,7 +73,7 @@ def third_leads(servers: Ensemble) -> Ensemble:
 
 
 @layouts(FROM_JAVA, FROM_OURS)
-def test_each_writes_what_all_read(mixed: Ensemble):
+def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
     names: list[str] = []
     for server in mixed.servers:
         with connected(server.address) as client:
@@ -103,7 +103,7 @@ def test_a_learner_far_behind_gets_a_snapshot(mixed: Ensemble):
 
 
 @layouts(FROM_JAVA)
-def test_a_learner_a_little_behind_gets_the_difference(mixed: Ensemble):
+def test_slightly_lagging_learner_gets_a_diff(mixed: Ensemble):
     with connected(mixed[1].address) as client:
         client.create("/known-to-all")
     mixed[1].kill()
@@ -124,7 +124,7 @@ def test_a_learner_a_little_behind_gets_the_difference(mixed: Ensemble):
         ),
     ],
 )
-def test_a_write_that_only_the_dead_leader_logged_is_cut_off(
+def test_write_logged_only_by_the_dead_leader_is_truncated(
     launchers: list[Launcher], tmp_path: Path
 ):
     """Pause both followers, write once, kill the leader."""
@@ -154,7 +154,7 @@ def _write_and_cut_off(mixed: Ensemble) -> None:
 
 
 @layouts(FROM_JAVA, FROM_OURS)
-def test_a_session_moves_between_the_two_kinds(mixed: Ensemble):
+def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
     one, two = mixed[1], mixed[2]
     with connected(one.address) as client:
         session = client.client_id
@@ -248,7 +248,7 @@ def test_an_observer_sees_and_forwards_writes(
 @pytest.mark.parametrize(
     "kinds", [(ours, java), (java, ours)], ids=["Java reads ours", "we read Java's"]
 )
-def test_the_other_kind_goes_on_from_the_same_folder(
+def test_java_and_python_servers_start_from_each_others_data(
     kinds: tuple[Launcher, Launcher], tmp_path: Path
 ):
     first, second = kinds

@@ -25,7 +25,7 @@ def start(client: KazooClient, stack: ExitStack) -> None:
     [[java, ours, ours], [ours, ours, java]],
     ids=["ours observes through Java", "Java observes through ours"],
 )
-def test_a_follower_serves_the_other_kinds_observer(
+def test_observer_master_works_across_implementations(
     launchers: list[Launcher], tmp_path: Path
 ):
     """Of two voters one follows, so it alone has the port that observers call."""

@@ -34,7 +34,7 @@ def settings(users: Path, *, must: bool = True) -> dict[str, object]:
     }
 
 
-def test_java_follows_and_leads_when_all_must_log_in(tmp_path: Path) -> None:
+def test_mixed_ensemble_works_with_required_quorum_sasl(tmp_path: Path) -> None:
     users = jaas(tmp_path / "users", "right")
     launchers = [ours, ours, with_jaas(java, users)]
     with Ensemble(tmp_path, launchers, settings=settings(users)) as servers:
@@ -53,7 +53,7 @@ def test_java_follows_and_leads_when_all_must_log_in(tmp_path: Path) -> None:
         servers.wait_level()
 
 
-def test_a_server_with_a_wrong_password_stays_outside(tmp_path: Path) -> None:
+def test_server_with_a_wrong_password_cannot_join(tmp_path: Path) -> None:
     users, authority = jaas(tmp_path / "users", "right"), Authority()
     tls = {
         "sslQuorum": "true",
@@ -77,7 +77,7 @@ def test_a_server_with_a_wrong_password_stays_outside(tmp_path: Path) -> None:
             client.create("/without-it")
 
 
-def test_who_does_not_log_in_may_come_unless_he_must(tmp_path: Path) -> None:
+def test_server_without_sasl_can_join_when_it_is_optional(tmp_path: Path) -> None:
     users = jaas(tmp_path / "users", "right")
     optional = settings(users, must=False)
     with Ensemble(tmp_path, [ours, ours, ours], settings=optional) as servers:

@@ -178,7 +178,7 @@ def is_answer(line: str) -> bool:
     return any(word in line for word in words) and " INFO " not in line
 
 
-def test_each_write_is_answered_and_counted_alike(seen: dict[str, Seen]) -> None:
+def test_quota_results_and_usage_match_java(seen: dict[str, Seen]) -> None:
     ours_, javas = seen["ours"], seen["java"]
     for one, other in zip(ours_.answers, javas.answers, strict=True):
         assert one == other
@@ -187,12 +187,12 @@ def test_each_write_is_answered_and_counted_alike(seen: dict[str, Seen]) -> None
     assert "/b/2" in refused
 
 
-def test_a_restart_counts_alike(seen: dict[str, Seen]) -> None:
+def test_quota_usage_after_a_restart_matches_java(seen: dict[str, Seen]) -> None:
     assert seen["ours"].restarted == seen["java"].restarted
     assert seen["ours"].restarted == seen["ours"].answers[-1][2]
 
 
-def test_the_metrics_are_alike(seen: dict[str, Seen]) -> None:
+def test_quota_metrics_match_java(seen: dict[str, Seen]) -> None:
     assert seen["ours"].metrics == seen["java"].metrics
     assert "zk_b_quota_count_usage_per_namespace" in seen["ours"].metrics
 

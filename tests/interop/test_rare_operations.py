@@ -223,12 +223,12 @@ def cleaned(servers: Ensemble, leader: Server, other: Server) -> list[str]:
 
 
 @pytest.mark.parametrize("name", REQUESTS)
-def test_our_leader_and_javas_answer_alike(led: dict[str, Led], name: str) -> None:
+def test_ttl_and_container_responses_match_java(led: dict[str, Led], name: str) -> None:
     assert led["ours"].answers[name] == led["java"].answers[name]
 
 
 @pytest.mark.parametrize("leader", ["ours", "java"])
-def test_what_one_kind_cleans_up_is_gone_on_the_other(
+def test_expired_ttl_and_container_nodes_are_removed_across_implementations(
     led: dict[str, Led], leader: str
 ) -> None:
     assert led[leader].left == ["full", "long", "never-used", "short-with-child"]

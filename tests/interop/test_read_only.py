@@ -126,19 +126,21 @@ def asked(client: KazooClient) -> dict[str, object]:
     return found
 
 
-def test_reads_are_answered_and_writes_refused_alike(seen: dict[str, Seen]) -> None:
+def test_read_only_responses_match_java(seen: dict[str, Seen]) -> None:
     assert seen["ours"].answers == seen["java"].answers
     assert seen["ours"].answers["get"] == b"before"
     refused = ("create", "ephemeral", "set", "delete", "sync")
     assert {seen["ours"].answers[name] for name in refused} == {"NotReadOnlyCallError"}
 
 
-def test_the_words_are_alike(seen: dict[str, Seen]) -> None:
+def test_read_only_four_letter_words_match_java(seen: dict[str, Seen]) -> None:
     assert seen["ours"].words == seen["java"].words
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])
-def test_who_wants_to_write_is_turned_away(seen: dict[str, Seen], name: str) -> None:
+def test_client_without_the_read_only_flag_is_rejected(
+    seen: dict[str, Seen], name: str
+) -> None:
     assert seen[name].turned_away
 
 

@@ -28,7 +28,7 @@ def named(row: Row) -> str:
 
 
 @pytest.mark.parametrize("row", ROWS, ids=named)
-def test_our_server_says_what_the_page_says(row: Row, tmp_path: Path) -> None:
+def test_our_startup_errors_match_the_documentation(row: Row, tmp_path: Path) -> None:
     start = our_start(row.write(tmp_path))
     assert start.code == row.ours[0], start.said
     assert row.ours[1] in start.said
@@ -37,7 +37,7 @@ def test_our_server_says_what_the_page_says(row: Row, tmp_path: Path) -> None:
 
 @pytest.mark.interop
 @pytest.mark.stories
-def test_java_says_what_the_page_says(tmp_path: Path) -> None:
+def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
     folders = [tmp_path / str(number) for number in range(len(ROWS))]
     starts = java_starts(row.write(it) for row, it in zip(ROWS, folders, strict=True))
     differ = [
@@ -51,7 +51,7 @@ def test_java_says_what_the_page_says(tmp_path: Path) -> None:
 @pytest.mark.interop
 @pytest.mark.stories
 @pytest.mark.parametrize("code", [1, 2, 3])
-def test_java_as_it_is_started_ends_with_these_codes(code: int, tmp_path: Path) -> None:
+def test_java_exit_codes_match_the_documentation(code: int, tmp_path: Path) -> None:
     """The judge goes by the kind of an exception, as Java's main does."""
     row = next(row for row in ROWS if row.java[0] == code)
     ended = subprocess.run(
@@ -63,13 +63,13 @@ def test_java_as_it_is_started_ends_with_these_codes(code: int, tmp_path: Path) 
 
 @pytest.mark.interop
 @pytest.mark.stories
-def test_in_a_bent_folder_both_come_to_the_same(tmp_path: Path) -> None:
+def test_damaged_data_dirs_give_the_same_outcome_as_java(tmp_path: Path) -> None:
     assert not differences(tmp_path, SEEDS)
 
 
 @pytest.mark.interop
 @pytest.mark.torture
-def test_in_many_bent_folders_both_come_to_the_same(tmp_path: Path) -> None:
+def test_many_damaged_data_dirs_give_the_same_outcome_as_java(tmp_path: Path) -> None:
     assert not differences(tmp_path, MORE_SEEDS)
 
 

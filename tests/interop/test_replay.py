@@ -44,7 +44,7 @@ def steps() -> list[tuple[Said, list[bytes]]]:
     return found
 
 
-def test_we_answer_every_request_as_java_did(server: Server):
+def test_replies_match_the_recorded_java_conversation(server: Server):
     differences = []
     link, session, theirs = None, b"", b""
     for asked, answers in steps():

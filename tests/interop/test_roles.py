@@ -15,7 +15,9 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)
 
 @pytest.mark.parametrize("size", [3, 5])
 @pytest.mark.parametrize(("first", "other"), [(java, ours), (ours, java)])
-def test_elections_late_joiners_sessions_and_watches(tmp_path, size, first, other):
+def test_mixed_ensemble_handles_elections_late_joins_sessions_and_watches(
+    tmp_path, size, first, other
+):
     kinds = [first if sid % 2 else other for sid in range(1, size + 1)]
     majority = size // 2 + 1
     with Ensemble(tmp_path, kinds, settings={"snapshotSizeFactor": -1}) as servers:

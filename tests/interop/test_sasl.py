@@ -138,7 +138,7 @@ def zkcli(folder: Path, address: str, password: str) -> str:
     return "secret" if "secret" in done.stdout.splitlines() else done.stderr
 
 
-def test_kazoo_logs_in_and_is_refused_alike(seen: dict[str, Seen]) -> None:
+def test_kazoo_sasl_login_matches_java(seen: dict[str, Seen]) -> None:
     assert seen["ours"].kazoo == seen["java"].kazoo
     told = seen["ours"].kazoo
     assert told["ada"][:2] == ["/hers", b"secret"]
@@ -147,6 +147,6 @@ def test_kazoo_logs_in_and_is_refused_alike(seen: dict[str, Seen]) -> None:
     assert told["super"][1] == b"secret"
 
 
-def test_zkcli_logs_in_and_is_refused_alike(seen: dict[str, Seen]) -> None:
+def test_zkcli_sasl_login_matches_java(seen: dict[str, Seen]) -> None:
     assert seen["ours"].shell == seen["java"].shell
     assert seen["ours"].shell == {"right": "secret", "wrong": "AuthFailed"}

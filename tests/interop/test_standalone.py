@@ -29,7 +29,7 @@ def zxids(folder: Path, kinds: Sequence[Launcher]) -> list[int]:
     return seen
 
 
-def test_a_standalone_server_counts_on_as_java_does(tmp_path: Path) -> None:
+def test_standalone_zxids_match_java_across_restarts(tmp_path: Path) -> None:
     javas = zxids(tmp_path / "java", [java, java])
     assert javas == [0, 3, 3, 6]  # a session, a node, the end of the session
     assert zxids(tmp_path / "ours", [ours, ours]) == javas

@@ -32,7 +32,7 @@ def three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
 
 @pytest.mark.parametrize("who", ["a stranger", "the leader itself", "its follower"])
 @pytest.mark.parametrize("kind", [PacketType.FOLLOWERINFO, PacketType.OBSERVERINFO])
-def test_a_leader_answers_anybody_and_leads_on(
+def test_leader_answers_an_unknown_learner_and_keeps_leading(
     three: Ensemble, who: str, kind: PacketType
 ) -> None:
     leader = three.leader()

@@ -40,7 +40,7 @@ def test_requests_beyond_the_limit_wait_and_are_all_done_in_order(
 
 
 @both
-def test_sessions_beyond_the_tokens_are_turned_away(
+def test_connections_beyond_the_token_limit_are_rejected(
     tmp_path: Path, launcher: Launcher
 ) -> None:
     settings: dict[str, object] = {

@@ -30,7 +30,7 @@ def said(name: str, what: str, by: str = "java") -> bytes:
 # --- the election port --------------------------------------------------------
 
 
-def test_a_greeting_says_who_calls_and_where_to_call_back():
+def test_java_greeting_decodes_to_its_sid_and_address():
     data = conversation("election")[0].data
     greeting, end = notification.unpack_greeting(data) or pytest.fail("not whole")
     assert end == len(data)
@@ -128,7 +128,7 @@ def test_the_packets_a_leader_says_are_built_from_values():
     assert quorum.pack_bare(PacketType.SYNC, 0) == said("follower-diff", "SYNC")
 
 
-def test_a_ping_carries_the_sessions_its_learner_heard():
+def test_ping_carries_the_touched_sessions():
     packet, _ = quorum.unpack_packet(said("leader", "PING"), 0)
     assert packet is not None
     touches = quorum.unpack_touches(packet.data)

@@ -123,7 +123,7 @@ def test_a_request_survives_decoding_and_encoding(message: Said):
     assert client.frame(struct.pack(">ii", xid, kind) + pack(record)) == message.data
 
 
-def test_most_of_the_conversation_is_covered():
+def test_recorded_conversation_has_enough_requests_and_replies():
     assert len(requests()) > 30
     assert len(replies()) > 20
 
@@ -159,13 +159,13 @@ def test_a_handshake_survives_decoding_and_encoding(message: Said):
         assert client.frame(client.pack_connect_response(answer)) == message.data
 
 
-def test_a_refused_session_is_told_by_zeros():
+def test_rejected_session_response_is_all_zeros():
     refused = next(m for m in TALK if m.what == "ConnectResponse: refused")
     answer = client.ConnectResponse(0, 0, 0, bytes(16))
     assert client.frame(client.pack_connect_response(answer)) == refused.data
 
 
-def test_errors_have_zookeepers_numbers():
+def test_error_codes_match_zookeeper():
     errors = {
         "create: exists already": client.Err.NODE_EXISTS,
         "create: no parent": client.Err.NO_NODE,

@@ -78,7 +78,7 @@ def test_every_transaction_survives_decoding_and_encoding():
     assert {Op.CREATE2, Op.CREATE_CONTAINER} <= set(kinds)
 
 
-def test_the_members_of_a_multi_survive_too():
+def test_multi_operations_survive_decoding_and_encoding():
     multis = [e for _, e in entries() if txn.header_of(e).type == Op.MULTI]
     assert len(multis) == 3
     for entry in multis:
@@ -119,7 +119,7 @@ def test_one_batch_or_many_give_the_same_file(tmp_path: Path):
 
 
 @pytest.mark.parametrize("name", SNAPSHOTS)
-def test_our_snapshot_of_the_same_tree_has_the_same_parts(name: str):
+def test_our_snapshot_has_the_same_sections_as_java(name: str):
     theirs = (DISK / name).read_bytes()
     tree = snapshot.load_file(theirs, name)
     mine = b"".join(snapshot.file_chunks(tree, 0))
@@ -131,7 +131,7 @@ def test_our_snapshot_of_the_same_tree_has_the_same_parts(name: str):
     assert mine[: parts["head"]] == theirs[: parts["head"]]
 
 
-def test_the_seal_is_the_checksum_of_all_before_it():
+def test_corrupted_java_snapshot_is_rejected():
     theirs = bytearray((DISK / SNAPSHOTS[0]).read_bytes())
     theirs[40] ^= 1
     with pytest.raises(StorageError):
@@ -171,7 +171,7 @@ def test_we_recover_from_javas_folder(disk: Files):
     assert found.tree.nodes["/a"].data == b"three"
 
 
-def test_javas_snapshot_and_javas_log_tell_the_same_tree():
+def test_java_snapshot_equals_the_replay_of_the_java_log():
     """Replaying the log from nothing gives the tree that Java dumped."""
     at = int(SNAPSHOTS[-1].partition(".")[2], 16)
     dumped = snapshot.load_file((DISK / SNAPSHOTS[-1]).read_bytes())

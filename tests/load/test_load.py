@@ -56,7 +56,7 @@ def write(xid: int, path: str, data: bytes) -> bytes:
     return request(xid, Op.SET_DATA, pack(SetDataRequest(path, data, -1)))
 
 
-def test_a_thousand_idle_sessions_and_two_hundred_busy_ones(tmp_path: Path) -> None:
+def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
     async def busy(caller: Caller, number: int) -> int:
         path = f"/busy{number}"
         await make(caller, path)
@@ -92,7 +92,7 @@ def test_a_thousand_idle_sessions_and_two_hundred_busy_ones(tmp_path: Path) -> N
         alone.wait_for(lambda: one in alone[1].ask("mntr"), "all have gone")
 
 
-def test_who_never_reads_cannot_fill_the_memory(tmp_path: Path) -> None:
+def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
     """30 clients ask for 500 x 500 KB each: 7.5 GB of answers, if they were made."""
 
     async def crowd(server: Server) -> None:
@@ -141,7 +141,7 @@ def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
         asyncio.run(crowd(alone[1]))
 
 
-def test_more_writes_than_may_be_on_their_way_wait_in_the_sockets(
+def test_write_flood_is_held_back_by_the_outstanding_limit(
     tmp_path: Path,
 ) -> None:
     """40 clients write 200 x 20 KB each at once: 160 MB, of which little is read."""

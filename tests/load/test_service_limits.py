@@ -48,7 +48,7 @@ def go_on(here: Standalone, conn: Connection) -> list[bytes]:
 @pytest.mark.parametrize(
     ("op", "body"), [(Op.GET_DATA, READ_BIG), (Op.GET_CHILDREN, CHILDREN)]
 )
-def test_large_answers_are_written_before_more_are_made(
+def test_large_replies_are_flushed_before_more_are_generated(
     here: Standalone, op: int, body: bytes
 ) -> None:
     conn = here.connect()
@@ -63,7 +63,7 @@ def test_large_answers_are_written_before_more_are_made(
     assert [REPLY.unpack_from(frame)[1] for frame in got] == list(range(200))
 
 
-def test_half_a_frame_behind_large_answers_waits_for_its_other_half(
+def test_partial_frame_after_large_replies_is_completed_later(
     here: Standalone,
 ) -> None:
     conn = here.connect()
@@ -79,7 +79,7 @@ def test_half_a_frame_behind_large_answers_waits_for_its_other_half(
     assert [REPLY.unpack_from(frame)[1] for frame in take(conn)] == [9]
 
 
-def test_queued_reads_of_a_node_that_another_client_inflates_end_the_connection(
+def test_connection_is_closed_when_queued_replies_exceed_the_limit(
     here: Standalone,
 ) -> None:
     conn = here.connect()
@@ -96,7 +96,7 @@ def test_queued_reads_of_a_node_that_another_client_inflates_end_the_connection(
     assert unwritten(conn) <= OWED_MAX + 2 * len(BIG)
 
 
-def test_a_multi_read_of_everything_many_times_is_refused(here: Standalone) -> None:
+def test_oversized_multi_read_is_rejected(here: Standalone) -> None:
     conn = here.connect()
     take(conn)
     one = b"\0\0\0\4\0\xff\xff\xff\xff" + READ_BIG[:-1] + b"\0"

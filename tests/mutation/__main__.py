@@ -26,9 +26,9 @@ SIMULATOR = (
     "tests/simulator/test_schedules.py",
 )
 LEFT_OUT = (  # what costs more than it finds; the seeds that once failed stay in
-    "test_no_promise_is_broken_under_any_schedule",
+    "test_guarantees_hold_under_random_schedules",
     "test_a_seed_is_the_same_run_again",
-    "test_a_drill_finds_what_it_was_made_for",
+    "test_drill_finds_its_target_bug",
 )
 REAL_FILES = ("tests/disk/test_real_files.py", "tests/disk/test_real_config_files.py")
 RULES = ("tests/unit/test_rules.py",)

@@ -87,7 +87,7 @@ def run(folder: Path, test: str) -> tuple[int, int, dict[str, list[str]]]:
     return code, count, fates
 
 
-def test_a_planted_bug_is_killed_and_one_that_nobody_tests_survives(tmp_path: Path):
+def test_tested_mutants_are_killed_and_untested_ones_survive(tmp_path: Path):
     code, count, fates = run(tmp_path, TEST)
     assert code == 0
     assert len(fates) == count
@@ -106,13 +106,13 @@ def test_a_planted_bug_is_killed_and_one_that_nobody_tests_survives(tmp_path: Pa
     assert by == ["killed", "test_thing.py::test_steps"]
 
 
-def test_tests_that_fail_by_themselves_kill_nobody(tmp_path: Path):
+def test_mutation_run_aborts_if_the_tests_already_fail(tmp_path: Path):
     code, _, fates = run(tmp_path, TEST + "\ndef test_wrong():\n    assert False\n")
     assert code != 0
     assert fates == {}
 
 
-def test_every_kind_of_change_is_made(tmp_path: Path):
+def test_every_mutation_kind_is_generated(tmp_path: Path):
     path = tmp_path / "thing.py"
     path.write_text(THING)
     kinds = {mutant.kind for mutant in of_file(path)}
@@ -124,7 +124,7 @@ def test_every_kind_of_change_is_made(tmp_path: Path):
 
 
 @pytest.mark.parametrize("package", COUNTS)
-def test_a_sample_is_the_same_again_and_each_mutant_has_a_name_of_its_own(
+def test_mutant_sample_is_reproducible_and_keys_are_unique(
     package: str,
 ):
     assert sample(package, 7, 50) == sample(package, 7, 50)
@@ -135,7 +135,7 @@ def test_a_sample_is_the_same_again_and_each_mutant_has_a_name_of_its_own(
         assert (ROOT / path).exists(), path
 
 
-def test_the_page_joins_what_ran_and_what_a_person_said(
+def test_report_combines_results_with_recorded_verdicts(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     mutants: list[Mutant] = sample("election", 7, 3)
@@ -160,7 +160,7 @@ def test_the_page_joins_what_ran_and_what_a_person_said(
     assert "not judged yet" in page
 
 
-def test_every_verdict_is_about_a_mutant_that_there_is():
+def test_every_recorded_verdict_refers_to_an_existing_mutant():
     keys = {mutant.key for package in COUNTS for mutant in of_package(package)}
     assert {verdict for verdict, _ in report.judged().values()} <= set(report.MEANING)
     assert not report.judged().keys() - keys, "the code has changed: judge again"

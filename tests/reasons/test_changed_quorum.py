@@ -56,7 +56,7 @@ def test_checker_accepts_the_reasons_of_servers_that_need_all_votes():
     assert check(["up --bug all-must-agree", "kill 1,2", "start 1"]).findings == []
 
 
-def test_count_without_the_leaders_vote_says_so():
+def test_tally_without_the_leader_vote_is_explained():
     decided = ElectionDecided("FOLLOWING", 2, 2, 0, 1, (1, 3), 2, 3, "vote", 200)
     record = Record("3.a.1", "lab", 3, "a", 1, 0, (), "machine.py:1", decided)
     assert text(narrate(initial_state((1, 2, 3), ()), record).why, "en") == (
@@ -65,7 +65,7 @@ def test_count_without_the_leaders_vote_says_so():
     )
 
 
-def test_table_of_votes_claims_to_be_heard_only_if_all_were():
+def test_vote_table_says_whether_the_node_received_all_votes():
     with Sandbox() as box:
         box.run("up")
         box.run("partition leader / rest")

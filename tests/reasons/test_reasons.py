@@ -21,7 +21,7 @@ def captions(box):
 
 
 @pytest.mark.parametrize("commands", [CUT_OFF_LEADER, TWO_LEADERS])
-def test_every_source_of_reasons_is_checked_and_true(commands):
+def test_every_explanation_source_is_checked_and_true(commands):
     checker = check(commands)
     assert checker.findings == []
     sources = {"narration", "caption", "frame", "why", "why --event", "votes"}
@@ -79,7 +79,7 @@ def test_caption_of_a_read_shows_the_value_as_the_answer():
         assert headings[-1] == "The client hears: empty is saved."
 
 
-def test_two_leaders_are_named_and_their_rule_is_not_justified():
+def test_two_leaders_are_reported_with_the_changed_rule():
     with Sandbox() as box:
         for command in TWO_LEADERS:
             box.run(command)

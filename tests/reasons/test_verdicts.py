@@ -64,7 +64,7 @@ def pattern_of(kind):
     return re.sub(r"\\\{\w+\\\}", ".+", re.escape(english))
 
 
-def test_every_bug_has_a_verdict_or_a_reason_why_not():
+def test_every_bug_has_a_verdict_or_is_documented_as_unobservable():
     assert sorted([*HARMS, *UNOBSERVED]) == sorted(BUGS)
     for page in ("simulation.md", "simulation.zh.md"):
         manual = (ROOT / "docs" / "guides" / page).read_text(encoding="utf-8")
@@ -73,7 +73,7 @@ def test_every_bug_has_a_verdict_or_a_reason_why_not():
 
 @pytest.mark.torture
 @pytest.mark.parametrize("bug", HARMS)
-def test_bug_ends_in_its_verdict_and_correct_servers_do_not(bug):
+def test_planted_bug_triggers_its_verdict_and_correct_servers_do_not(bug):
     kind, commands = HARMS[bug]
     if commands[0].startswith("sim"):
         assert any(re.fullmatch(pattern_of(kind), harm) for harm in sim_harms(bug))
@@ -125,7 +125,7 @@ def test_conflicting_writes_get_a_verdict_and_undo_takes_it_back():
         assert conflict in box.run(commands[-1]).out
 
 
-def test_sim_words_a_broken_rule_that_no_client_has_noticed():
+def test_sim_reports_a_violation_that_no_client_observed():
     with Sandbox() as box:
         result = box.run("sim --nodes 4 --faults none --bug half-is-enough --brief")
     assert result.code == BROKEN

@@ -52,7 +52,7 @@ def test_a_link_leads_to_the_same_leaders_and_data(tab):
     assert "/pear = 1" in tab.box.run('do "get /pear"').out
 
 
-def test_a_link_gives_the_very_events_that_the_release_recorded(tab):
+def test_link_reproduces_the_events_the_release_recorded(tab):
     restore(tab, json.loads(RECORD)["state"])
     recorded = [verb.digest for verb in tab.box.commands]
     ask(tab, "follow", link=json.loads(RECORD)["link"])

@@ -29,7 +29,7 @@ def cli(entry: str, tmp_path_factory: pytest.TempPathFactory) -> Cli:
     return Cli(unpacked(entry, tmp_path_factory.mktemp(entry) / "home"), 0)
 
 
-def test_every_znode_is_what_its_own_server_showed(cli: Cli, entry: str) -> None:
+def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> None:
     shown = json.loads((HERE / entry / "znodes.json").read_text(encoding="utf-8"))
     folders = sorted(cli.home.glob("labs/default/n*/data/version-2"))
     assert len(folders) == 4
@@ -53,14 +53,14 @@ def _seen(tree: Tree, path: str) -> list[Any]:
     return [digest, list(STAT.unpack(node.packed_stat())), entries]
 
 
-def test_its_lab_is_known_with_its_fault(cli: Cli) -> None:
+def test_stored_lab_is_listed_with_its_fault(cli: Cli) -> None:
     (lab,) = json.loads(cli.ok("ls", "-o", "json"))["labs"]
     assert len(lab["nodes"]) == 4
     (fault,) = json.loads(cli.ok("fault", "ls", "-o", "json"))["faults"]
     assert (fault["kind"], fault["links"]) == ("delay", ["3>1"])
 
 
-def test_no_event_of_its_recordings_is_lost(cli: Cli) -> None:
+def test_stored_recordings_keep_every_event(cli: Cli) -> None:
     listed = json.loads(cli.ok("runs", "-o", "json"))
     assert listed["unread"] == []
     ended, present = listed["runs"]
@@ -74,7 +74,7 @@ def test_no_event_of_its_recordings_is_lost(cli: Cli) -> None:
     assert "leads epoch 2" in story
 
 
-def test_its_submission_scores_what_it_scored(cli: Cli) -> None:
+def test_stored_submission_keeps_its_score(cli: Cli) -> None:
     files = sorted((cli.home / "submissions").glob("*.sub.gz"))
     for file in files:  # the first release had no exercises
         (mine,) = json.loads(cli.ok("grade", str(file), "-f", "json"))["submissions"]
@@ -82,14 +82,14 @@ def test_its_submission_scores_what_it_scored(cli: Cli) -> None:
     assert files or not (cli.home / "submissions").exists()
 
 
-def test_the_released_solutions_still_score_everything(tmp_path: Path) -> None:
+def test_released_solutions_still_earn_full_marks(tmp_path: Path) -> None:
     """That release solved them in its simulator, which cannot do broken-ensemble."""
     folder = HERE / "eb8646a" / "solutions"
     report = json.loads(Cli(tmp_path, 0).ok("grade", str(folder), "-f", "json"))
     assert [one["percent"] for one in report["submissions"]] == [100] * 20
 
 
-def test_another_format_has_a_higher_number(tmp_path: Path) -> None:
+def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) -> None:
     """Who adds to `lab.json` raises FORMAT, and keeps an entry of the commit before."""
     folder = unpacked(RELEASED[-1], tmp_path / "home") / "labs" / "default"
     then = json.loads((folder / "lab.json").read_text(encoding="utf-8"))

@@ -34,14 +34,14 @@ def expected(names: frozenset[str]) -> set[str]:
 
 
 @pytest.mark.parametrize("entry", RELEASED)
-def test_every_name_of_then_is_there(entry: str) -> None:
+def test_every_released_name_is_still_available(entry: str) -> None:
     names = expected(offered(entry))
     assert len(names) > 200
     assert sorted(names - surface()) == []
 
 
 @pytest.mark.parametrize("entry", RELEASED)
-def test_every_word_of_then_is_understood(entry: str) -> None:
+def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> None:
     named = [name.split(" ", 2) for name in offered(entry) if name.startswith("word")]
     nodes = [
         SelectableNode(1, voter=True, up=True, state="FOLLOWING"),
@@ -61,7 +61,9 @@ def test_every_word_of_then_is_understood(entry: str) -> None:
 
 
 @pytest.mark.parametrize("entry", RELEASED)
-def test_every_field_of_then_is_printed_of_its_lab(entry: str, tmp_path: Path) -> None:
+def test_every_released_json_field_is_printed_for_a_stopped_lab(
+    entry: str, tmp_path: Path
+) -> None:
     cli = Cli(unpacked(entry, tmp_path / "home"), 0)
     names = {name for name in offered(entry) if name.startswith("json-down ")}
     assert len(names) > 100
@@ -78,7 +80,7 @@ def printed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[set[str]]:
 
 @pytest.mark.stories
 @pytest.mark.parametrize("entry", RELEASED)
-def test_every_field_of_then_is_printed_of_a_live_lab(
+def test_every_released_json_field_is_printed_for_a_running_lab(
     entry: str, printed: set[str]
 ) -> None:
     names = {name for name in offered(entry) if name.startswith("json ")}

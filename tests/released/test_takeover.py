@@ -11,7 +11,9 @@ pytestmark = [pytest.mark.stories, pytest.mark.timeout(600)]
 
 
 @pytest.mark.parametrize("commit", RELEASED)
-def test_a_running_lab_is_taken_over(commit: str, cli: Cli) -> None:
+def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
+    commit: str, cli: Cli
+) -> None:
     old = OldCli(commit, cli.home)
     old.ok("up", "--runtime", "process", "--base-port", str(cli.base_port))
     hosts = ",".join(f"127.0.0.1:{cli.base_port + n}" for n in range(3))

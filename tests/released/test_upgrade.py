@@ -27,7 +27,9 @@ def of(commit: str) -> Callable[[Path], list[str]]:
 
 @pytest.mark.parametrize("commit", RELEASED)
 @pytest.mark.parametrize("size", SIZES)
-def test_no_acknowledged_write_is_lost(commit: str, size: int, tmp_path: Path) -> None:
+def test_rolling_upgrade_loses_no_acknowledged_write(
+    commit: str, size: int, tmp_path: Path
+) -> None:
     settings = {"preAllocSize": 1024}
     with (
         Ensemble(tmp_path, [of(commit)] * size, settings=settings) as ensemble,

@@ -11,9 +11,9 @@ SCENES = sorted(Path(__file__).parent.glob("*.txt"))
 
 
 @pytest.mark.parametrize("path", SCENES, ids=lambda path: path.stem)
-def test_the_machines_answer_as_written(path: Path) -> None:
+def test_state_machines_produce_the_scripted_output(path: Path) -> None:
     approve(path, rewrite(path.read_text(encoding="utf-8")))
 
 
-def test_there_are_scenes() -> None:
+def test_there_are_at_least_60_scenarios() -> None:
     assert len(SCENES) >= 60

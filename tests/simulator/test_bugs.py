@@ -55,7 +55,7 @@ def find(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
 
 @pytest.mark.sim
 @pytest.mark.parametrize("name", QUICK)
-def test_a_planted_bug_is_found_soon(name: str) -> None:
+def test_planted_bug_is_found_within_a_few_seeds(name: str) -> None:
     assert find(name, SOON) is not None, f"see: {REPLAY} --bug {name}"
 
 
@@ -93,7 +93,7 @@ def test_a_failing_seed_is_replayed(capsys: pytest.CaptureFixture[str]) -> None:
     assert "n1 ElectionStarted" in capsys.readouterr().out
 
 
-def test_the_scars_of_zookeeper_are_among_them() -> None:
+def test_planted_bugs_include_historical_zookeeper_bugs() -> None:
     told = " ".join(bug.source for bug in BUGS.values())
     for number in (4643, 4646, 4785, 4394, 4925, 5094, 2832, 5010):
         assert f"ZOOKEEPER-{number}" in told
@@ -111,7 +111,7 @@ def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
 
 
 @pytest.mark.parametrize("name", BUGS)
-def test_a_planted_bug_is_called_as_what_it_replaces(name: str) -> None:
+def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
     """Else it is found by its own TypeError, and shows nothing."""
     for owner, attribute, wrong in BUGS[name].swaps():
         right = getattr(owner, attribute)
@@ -120,7 +120,7 @@ def test_a_planted_bug_is_called_as_what_it_replaces(name: str) -> None:
 
 
 @pytest.mark.sim
-def test_a_bug_is_pulled_out_again() -> None:
+def test_planted_bug_is_removed_after_its_with_block() -> None:
     with planted("half-is-enough"):
         assert run_schedule(0).broken
     assert not run_schedule(0).broken

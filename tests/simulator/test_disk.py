@@ -16,7 +16,7 @@ _: Disk = disk()  # the type checker holds the two together
 
 
 @pytest.mark.parametrize("seed", range(50))
-def test_what_was_synced_survives_every_power_cut(seed: int) -> None:
+def test_synced_data_survives_every_power_cut(seed: int) -> None:
     it = disk()
     it.write("log", 0, b"promised" * 100)
     it.sync("log")
@@ -25,7 +25,7 @@ def test_what_was_synced_survives_every_power_cut(seed: int) -> None:
     assert it.read("log", 0, 800) == b"promised" * 100
 
 
-def test_what_was_not_synced_may_be_lost_by_the_sector() -> None:
+def test_unsynced_data_may_be_lost_sector_by_sector() -> None:
     left = set()
     for seed in range(200):
         it = disk()
@@ -37,7 +37,7 @@ def test_what_was_not_synced_may_be_lost_by_the_sector() -> None:
     assert {b"", b"1", b"123", b"\0" + b"2", b"1\0" + b"3"} <= left
 
 
-def test_a_name_without_a_sync_may_vanish() -> None:
+def test_unsynced_new_file_may_vanish() -> None:
     found = set()
     for seed in range(50):
         it = disk()
@@ -47,7 +47,7 @@ def test_a_name_without_a_sync_may_vanish() -> None:
     assert found == {True, False}
 
 
-def test_a_replaced_file_is_whole_old_or_new_wherever_the_power_goes() -> None:
+def test_replace_is_atomic_under_power_cuts() -> None:
     found = set()
     for seed in range(100):
         steps = Random(seed).randint(0, 6)

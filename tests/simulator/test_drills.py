@@ -30,7 +30,7 @@ MADE_FOR = {
 
 
 @pytest.mark.parametrize("name", [drill.__name__ for drill in DRILLS])
-def test_no_promise_is_broken_in_a_drill(name: str) -> None:
+def test_correct_servers_pass_every_drill(name: str) -> None:
     result = run_schedule(0, drill=name)
     assert not result.broken, (
         f"{result.broken}\nreplay: run_schedule(0, drill={name!r})"
@@ -39,7 +39,7 @@ def test_no_promise_is_broken_in_a_drill(name: str) -> None:
 
 
 @pytest.mark.parametrize("bug", MADE_FOR)
-def test_a_drill_finds_what_it_was_made_for(bug: str) -> None:
+def test_drill_finds_its_target_bug(bug: str) -> None:
     with planted(bug):
         drill = MADE_FOR[bug]
         assert any(shows(run_schedule(seed, drill=drill)) for seed in range(SEEDS))

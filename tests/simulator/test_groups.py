@@ -9,13 +9,15 @@ from tests.simulator.fast_mode import run_schedule
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_nothing_is_lost_while_groups_decide(seed: int) -> None:
+def test_guarantees_hold_with_hierarchical_quorums(seed: int) -> None:
     result = run_schedule(seed, grouped=True)
     assert result.broken == ""
     assert result.commits
 
 
-def test_who_counts_heads_instead_is_found_out(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_simple_majority_in_place_of_groups_is_detected(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     def agrees(self: HierarchicalMajority, sids: Iterable[int]) -> bool:
         return Majority(self.voters).agrees(sids)
 

@@ -121,7 +121,7 @@ def test_the_model_and_the_node_come_to_the_same_tree() -> None:
     assert "/a: v2" in difference(tree, model)
 
 
-def test_the_model_and_the_node_agree_on_what_passes() -> None:
+def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
     entries = (
         begins(),
         boxed(2, "/box", 1),
@@ -172,7 +172,7 @@ def test_the_model_and_the_node_agree_on_what_passes() -> None:
         )))], "Multi"),
     ],
 )  # fmt: skip
-def test_the_model_refuses(entries: list[bytes], why: str) -> None:
+def test_model_rejects_invalid_transactions(entries: list[bytes], why: str) -> None:
     with pytest.raises(Violation, match=why):
         take(begins(), *entries)
 
@@ -191,7 +191,7 @@ def answered(counter: int, body: bytes = b"", err: int = 0, xid: int = 5) -> byt
     return reply(xid, BASE + counter, err, body)[4:]
 
 
-def test_a_sync_that_brings_less_than_was_shown_is_refused() -> None:
+def test_sync_older_than_an_observed_write_is_a_violation() -> None:
     reply_checker = ReplyChecker(past_of(begins()))
     reply_checker.epoch = 1
     sent = asked(Op.SYNC, seen={1: BASE + 3})
@@ -210,7 +210,7 @@ def stat(version: int) -> bytes:
     return STAT.pack(0, 0, 0, 0, version, 0, 0, 0, 0, 0, 0)
 
 
-def test_a_write_that_stored_something_else_is_refused() -> None:
+def test_write_stored_with_different_data_is_a_violation() -> None:
     agreed_history = past_of(begins(), made(2, "/a", 1), changed(3, "/a", 1, cxid=5))
     ReplyChecker(agreed_history).answer(
         S, asked(Op.SET_DATA, data=b"y"), answered(3, stat(1))
@@ -221,7 +221,7 @@ def test_a_write_that_stored_something_else_is_refused() -> None:
         )
 
 
-def test_a_refusal_that_is_not_true_is_refused() -> None:
+def test_unjustified_error_reply_is_a_violation() -> None:
     error = entry(3, Op.ERROR, ErrorTxn(Err.NODE_EXISTS), cxid=5)
     agreed_history = past_of(begins(), made(2, "/a", 1), error)
     body = answered(3, err=Err.NODE_EXISTS)
@@ -230,7 +230,7 @@ def test_a_refusal_that_is_not_true_is_refused() -> None:
         ReplyChecker(agreed_history).answer(S, asked(Op.CREATE, "/b"), body)
 
 
-def test_a_multi_that_was_refused_in_part_is_refused() -> None:
+def test_partly_failed_multi_is_a_violation() -> None:
     done = SubTxn(Op.SET_DATA, pack(SetDataTxn("/a", b"y", 1)))
     multi = entry(3, Op.MULTI, MultiTxn((done, done._replace(
         record=pack(SetDataTxn("/a", b"y", 2)))),
@@ -280,7 +280,7 @@ def test_a_watch_fires_once_in_order_and_for_the_first_change() -> None:
         watch_checker().observe_zxid(answered(3))
 
 
-def test_a_watch_that_a_reconnect_loses_is_refused() -> None:
+def test_watch_lost_on_reconnect_is_a_violation() -> None:
     reply_checker = watch_checker()
     reply_checker.disconnected()
     with pytest.raises(Violation, match="changed unheard"):
@@ -291,7 +291,7 @@ def test_a_watch_that_a_reconnect_loses_is_refused() -> None:
     heard.on_watches_set(answered(4))
 
 
-def test_a_watch_of_children_hears_of_them() -> None:
+def test_missed_child_watch_event_is_a_violation() -> None:
     reply_checker = ReplyChecker(past_of(begins(), made(2, "/a", 1)))
     reply_checker.watch_checker.register("child", "/", BASE + 1, existed=True)
     with pytest.raises(Violation, match="was shown before the event of /,"):
@@ -307,7 +307,7 @@ def sessions(*entries: bytes) -> SessionChecker:
     return watched
 
 
-def test_a_session_may_not_end_before_its_time() -> None:
+def test_early_session_expiry_is_a_violation() -> None:
     watched = sessions()
     watched.expired(3, S, 2200)
     with pytest.raises(Violation, match="after 1199 of 1200 ms"):
@@ -320,7 +320,7 @@ def test_a_session_may_not_end_before_its_time() -> None:
         watched.expired(2, S, 6000)
 
 
-def test_a_learner_may_not_forget_a_sign_of_life() -> None:
+def test_unreported_session_touch_is_a_violation() -> None:
     watched = sessions()
     watched.learner_heard(1, S)
     watched.pinged(1, {S: 1200})
@@ -330,7 +330,7 @@ def test_a_learner_may_not_forget_a_sign_of_life() -> None:
         watched.pinged(1, {OTHER: 1200})
 
 
-def test_a_dead_session_stays_dead_and_a_living_one_is_let_in() -> None:
+def test_resuming_a_dead_session_or_refusing_a_live_one_is_a_violation() -> None:
     alive = sessions()
     alive.resumed(alive.hello(S), S, 1)
     with pytest.raises(Violation, match="nothing ended it"):
@@ -344,7 +344,7 @@ def test_a_dead_session_stays_dead_and_a_living_one_is_let_in() -> None:
         dead.resumed(dead.hello(S), S, 1)
 
 
-def test_who_has_moved_is_not_spoken_for_by_its_old_server() -> None:
+def test_write_from_the_old_connection_of_a_moved_session_is_a_violation() -> None:
     watched = sessions()
     watched.moved(S, 1, connection=9)
     watched.agreed(TxnHeader(S, 1, BASE + 2, 0, Op.SET_DATA), 9)

@@ -7,6 +7,6 @@ from tests.simulator.lanes import side_by_side
 
 
 @pytest.mark.sim
-def test_lanes_change_neither_results_nor_their_order() -> None:
+def test_parallel_run_gives_the_same_results_as_a_sequential_one() -> None:
     seeds = range(3)
     assert list(side_by_side(run_schedule, seeds)) == [run_schedule(s) for s in seeds]

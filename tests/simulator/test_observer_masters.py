@@ -7,7 +7,7 @@ from tests.simulator.fast_mode import run_schedule
 ASKED = ("PING", "REQUEST", "REVALIDATE")
 
 
-def test_nothing_is_lost_on_the_way_through_a_follower() -> None:
+def test_guarantees_hold_with_observer_masters() -> None:
     """A single schedule need not have a session that moves; four have some."""
     reached: Counter[str] = Counter()
     for seed in range(4):

@@ -11,7 +11,7 @@ pytestmark = pytest.mark.sim
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_observers_come_back_to_an_only_voter(
+def test_observers_rejoin_a_single_voter(
     seed: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def drawn(rng: Random, _nodes: int) -> Scenario:

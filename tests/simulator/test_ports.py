@@ -15,7 +15,7 @@ def seconds(world: FastWorld, wanted: int) -> None:
     world.run(wanted * 1000)
 
 
-def test_the_elected_retries_its_port_at_the_elections_pace_and_then_leads() -> None:
+def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
     heard: list[Record] = []
     world = FastWorld(7, Scenario(3, 0, 60), Listener(heard.append, lambda *_: None))
     world.hosts[3].port_taken = True
@@ -45,7 +45,7 @@ def test_the_elected_retries_its_port_at_the_elections_pace_and_then_leads() -> 
     assert world.hosts[3].server.peer.history.accepted_epoch == 1
 
 
-def test_while_it_is_away_another_is_elected() -> None:
+def test_others_elect_a_leader_before_the_server_with_a_busy_port_starts() -> None:
     world = FastWorld(7, Scenario(3, 0, 60))
     world.hosts[3].port_taken = True
     world.boot(world.hosts[1])
@@ -58,7 +58,7 @@ def test_while_it_is_away_another_is_elected() -> None:
     assert world.leader() is world.hosts[2]
 
 
-def test_a_voter_without_others_retries_as_patiently() -> None:
+def test_single_voter_retries_its_busy_port_at_a_limited_rate() -> None:
     heard: list[Record] = []
     world = FastWorld(7, Scenario(1, 1, 60), Listener(heard.append, lambda *_: None))
     world.hosts[1].port_taken = True

@@ -26,7 +26,7 @@ def world_with_a_promise(heard: list[Record]) -> tuple[FastWorld, Host]:
     return world, bound
 
 
-def test_it_unseats_nobody_and_does_not_hurry() -> None:
+def test_server_with_a_newer_accepted_epoch_stays_out_and_retries_slowly() -> None:
     heard: list[Record] = []
     world, bound = world_with_a_promise(heard)
     world.run(20_000)
@@ -42,7 +42,7 @@ def test_it_unseats_nobody_and_does_not_hurry() -> None:
     )
 
 
-def test_the_next_epoch_is_newer_if_it_is_needed() -> None:
+def test_leader_that_needs_the_excluded_server_picks_a_newer_epoch() -> None:
     world, bound = world_with_a_promise([])
     world.end(world.hosts[2], KILL)
     world.run(20_000)
@@ -52,7 +52,7 @@ def test_the_next_epoch_is_newer_if_it_is_needed() -> None:
     assert bound.server.peer.serving
 
 
-def test_with_every_leader_that_ends_it_comes_nearer() -> None:
+def test_excluded_server_rejoins_after_enough_leader_changes() -> None:
     world, _ = world_with_a_promise([])
     for _ in range(PROMISED):
         world.run(10_000)

@@ -14,7 +14,7 @@ MUSEUM = (5, 9, 63, 81, 100, 110, 112, 117, 185, 206, 215, 391)
 
 
 @pytest.mark.parametrize("seed", [*range(3), *MUSEUM])
-def test_nothing_is_lost_while_members_come_and_go(seed: int) -> None:
+def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
     result = run_schedule(seed, reconfiguring=True)
     assert result.broken == ""
     assert result.commits
@@ -22,7 +22,7 @@ def test_nothing_is_lost_while_members_come_and_go(seed: int) -> None:
 
 @pytest.mark.stories
 @pytest.mark.parametrize("asked", [0, 1], ids=["the old one", "the new one"])
-def test_a_majority_of_one_configuration_alone_is_found_out(
+def test_counting_only_one_config_during_reconfig_is_detected(
     asked: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def agrees(self: JointMajority, sids: Iterable[int]) -> bool:

@@ -67,21 +67,21 @@ def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
 
 @pytest.mark.sim
 @pytest.mark.parametrize("seeds", SHORT, ids=str)
-def test_no_promise_is_broken_under_any_schedule(seeds: range) -> None:
+def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
     run_clean(run_schedule(seed) for seed in seeds)
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("seeds", LONGER, ids=str)
-def test_no_promise_is_broken_under_many_more(seeds: range) -> None:
+def test_guarantees_hold_under_many_more_schedules(seeds: range) -> None:
     run_clean(side_by_side(run_schedule, seeds))
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("lot", range(5))
-def test_no_promise_is_broken_under_schedules_nobody_has_seen(lot: int) -> None:
+def test_guarantees_hold_under_fresh_seeds(lot: int) -> None:
     first = FRESH_FROM + LOT * lot
     seeds = range(first, first + LOT)
     sys.stderr.write(f"fresh seeds {seeds}\n")
@@ -99,7 +99,7 @@ def test_a_seed_that_once_failed_stays_fixed(seed: int, how: str) -> None:
 
 
 @pytest.mark.sim
-def test_no_promise_is_broken_while_old_files_are_removed() -> None:
+def test_guarantees_hold_while_old_files_are_purged() -> None:
     purges: list[OldFilesRemoved] = []
 
     def hear(record: Record) -> None:
@@ -115,7 +115,7 @@ def test_no_promise_is_broken_while_old_files_are_removed() -> None:
 
 
 @pytest.mark.sim
-def test_only_what_has_served_its_time_is_cleaned_up() -> None:
+def test_cleaner_deletes_only_expired_nodes() -> None:
     cleaned = 0
     for seed in (102, 107, 112, 115):
         result = run_schedule(seed, expiring=True)
@@ -125,7 +125,7 @@ def test_only_what_has_served_its_time_is_cleaned_up() -> None:
 
 
 @pytest.mark.sim
-def test_a_seed_is_the_same_run_again_whoever_listens() -> None:
+def test_seed_is_deterministic_with_or_without_a_listener() -> None:
     heard: list[Record] = []
     seen: list[tuple[int, str, tuple[int, ...]]] = []
     listener = Listener(heard.append, lambda *what: seen.append(what))

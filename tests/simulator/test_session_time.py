@@ -32,12 +32,12 @@ def opened_behind_a_pause() -> Client:
     return client
 
 
-def test_it_lives_on() -> None:
+def test_session_opened_after_a_leader_pause_gets_its_full_timeout() -> None:
     client = opened_behind_a_pause()
     assert client.state == OPEN
     assert client.session in client.world.checker.agreed_history.model.sessions
 
 
-def test_a_clock_that_stood_still_is_noticed() -> None:
+def test_early_expiry_from_a_stale_clock_is_detected() -> None:
     with planted("clock-of-the-last-look"), pytest.raises(Violation, match="expired"):
         opened_behind_a_pause()

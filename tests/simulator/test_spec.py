@@ -26,13 +26,13 @@ def reply_checker(*told: tuple[int, object]) -> None:
 FRESH = events.Recovered(0, 0, 0, 0, 0, torn=False)
 
 
-def test_a_promise_that_a_restart_forgets_is_illegal() -> None:
+def test_forgetting_the_accepted_epoch_on_restart_is_illegal() -> None:
     accepted = events.EpochAccepted(5, 2, already=False)
     with pytest.raises(Violation, match="forgot acceptedEpoch 5"):
         reply_checker((1, FRESH), (1, accepted), (1, FRESH))
 
 
-def test_a_log_that_a_restart_loses_is_illegal() -> None:
+def test_losing_the_log_on_restart_is_illegal() -> None:
     logged = events.TxnsLogged(0x100000001, 0x100000004, 4)
     with pytest.raises(Violation, match="lost its log"):
         reply_checker((1, FRESH), (1, logged), (1, FRESH))
@@ -59,7 +59,7 @@ def test_a_commit_that_skips_a_transaction_is_illegal() -> None:
 
 
 @pytest.mark.e2e
-def test_a_real_ensemble_that_lost_its_leader_tells_a_legal_run(tmp_path: Path) -> None:
+def test_events_of_a_real_failover_satisfy_the_spec(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3) as ensemble:
         leader = ensemble.start()
         with connected(ensemble.hosts) as client:

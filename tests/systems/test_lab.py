@@ -37,7 +37,7 @@ def states(cli):
     return [node["state"] for node in cli.status()["nodes"]]
 
 
-def test_a_write_survives_killing_all_three_and_every_other_end(cli):
+def test_write_survives_kill_crash_and_restart(cli):
     cli.up()
     cli.ok("do", "create", "/kept", "*.md")  # no file names: it is data
     cli.ok("kill", "all")
@@ -94,7 +94,7 @@ def test_a_server_takes_more_clients_than_one_select_can_watch():
             assert client.create("/crowded") == "/crowded"
 
 
-def test_a_port_that_is_taken_on_every_address_is_refused(cli):
+def test_port_bound_on_all_interfaces_is_detected_as_taken(cli):
     with socket.create_server(("", cli.base_port)):
         done = cli.run("up", "--runtime", "process", "--base-port", str(cli.base_port))
     assert done.returncode
@@ -102,13 +102,13 @@ def test_a_port_that_is_taken_on_every_address_is_refused(cli):
     assert not list(cli.home.glob("labs/*/n1"))
 
 
-def test_files_keep_every_byte(tmp_path):
+def test_files_are_written_without_newline_translation(tmp_path):
     files = Files(tmp_path)
     files.replace("snapshot.1", b"\n\r\n\x1a")
     assert files.read("snapshot.1") == b"\n\r\n\x1a"
 
 
-def test_grading_interrupts_what_never_ends():
+def test_cpu_limit_interrupts_an_infinite_loop():
     with pytest.raises(TooSlow), cpu_limit(0.01):
         any(False for _ in iter(int, 1))
 
@@ -119,7 +119,7 @@ if sys.platform == "win32":
         os.environ.get("QUORUMLAB_SCRATCH_DRIVE") != "D:",
         reason=r"D:\zookeeper may be yours; set QUORUMLAB_SCRATCH_DRIVE=D: if not",
     )
-    def test_the_articles_files_run_as_they_are(cli):
+    def test_sample_configs_run_unchanged_on_windows(cli):
         conf = Path("D:/zookeeper/conf")  # another drive than the working directory's
         conf.mkdir(parents=True, exist_ok=True)
         for sid in "123":  # as the article does

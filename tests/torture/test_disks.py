@@ -129,7 +129,7 @@ DISKS = {"tmpfs": small_file_system, "file size limit": small_files}
 
 @pytest.mark.skipif(sys.platform != "linux", reason="a full disk is made Linux's way")
 @pytest.mark.parametrize("how", DISKS)
-def test_a_full_disk_is_a_clear_end_and_loses_nothing(
+def test_full_disk_exits_with_one_error_line_and_loses_nothing(
     tmp_path: Path, seed: int, how: str
 ):
     if how == "tmpfs" and os.getuid():

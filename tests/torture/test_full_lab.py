@@ -29,7 +29,7 @@ def cli(tmp_path: Path) -> Iterator[Cli]:
         subprocess.run(["umount", "-l", str(disk)], check=True)
 
 
-def test_a_lab_on_a_full_disk_says_so_and_comes_back(cli: Cli) -> None:
+def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     cli.up()
     assert "disk  " not in cli.ok("status")
     fill = cli.home.parent / "fill"

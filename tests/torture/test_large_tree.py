@@ -21,7 +21,7 @@ PEAK_MAX = 1.5  # times what the tree takes
 JOIN_S = 300
 
 
-def test_a_server_without_a_million_znodes_joins_at_the_first_attempt(
+def test_empty_server_syncs_a_million_znodes_on_the_first_attempt(
     tmp_path: Path, seed: int
 ) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as ensemble:

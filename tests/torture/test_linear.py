@@ -77,7 +77,7 @@ def test_an_unanswered_write_cannot_happen_twice() -> None:
     assert not right(create(0, 1), lost, wrote(3, 4, "c", 3))
 
 
-def test_only_reads_right_behind_a_write_are_judged() -> None:
+def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
     made = Call(1, 7, 1, "create", "/k", 0.0, 1.0, data="a", stat=stat(0))
     later = made._replace(cxid=2, kind="set", called=2.0, returned=3.0, stat=stat(1))
     stale = Call(2, 8, 9, "get", "/k", 4.0, 5.0, value="a", stat=stat(0))
@@ -89,7 +89,7 @@ def test_only_reads_right_behind_a_write_are_judged() -> None:
     ]
 
 
-def test_znodes_that_end_with_a_session_are_left_out() -> None:
+def test_ephemeral_znodes_are_not_checked() -> None:
     made = Call(1, 7, 1, "create", "/k", 0.0, 1.0, flags=1)
     assert by_znode(History([made])) == {}
 
@@ -129,7 +129,7 @@ class Counted:
         return step(state, act)
 
 
-def test_a_thousand_calls_of_ten_clients_are_judged_at_once() -> None:
+def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
     for seed in range(5):
         acts = list(concurrent(seed, 1000))
         counted = Counted()

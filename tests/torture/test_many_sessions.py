@@ -39,7 +39,7 @@ def many_files() -> Iterator[None]:
     resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
 
 
-def test_ten_thousand_sessions_and_only_the_silent_ones_end(tmp_path: Path) -> None:
+def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as servers:
         servers.start()
         living = asyncio.run(crowd(servers))

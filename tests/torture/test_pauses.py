@@ -21,7 +21,7 @@ SYNC_LIMIT_S = 1.0
 SETTINGS: dict[str, object] = {"syncLimit": 5, "initLimit": 10, "preAllocSize": 1024}
 
 
-def test_six_pauses_longer_than_sessions_and_sync_limit(tmp_path: Path, seed: int):
+def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, seed: int):
     assert PAUSE_S > SYNC_LIMIT_S, "void"
     dice, back = Random(seed), []
     with (

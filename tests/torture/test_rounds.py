@@ -30,7 +30,7 @@ def processes(cli: Cli) -> str:
     return "\n".join(row for row in listed.splitlines() if any(n in row for n in names))
 
 
-def test_twenty_rounds_leave_nothing(cli: Cli) -> None:
+def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
     took = []
     for number in range(ROUNDS):
         began = time.monotonic()

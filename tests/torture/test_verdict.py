@@ -28,19 +28,19 @@ def read(*folders: Path) -> list[tuple[int, int]]:
     return [(t.zxid >> 32, t.zxid & 0xFFFFFFFF) for t in logged([*folders])]
 
 
-def test_a_log_that_begins_behind_a_snapshot_is_filled_from_another(tmp_path: Path):
+def test_log_starting_after_a_snapshot_is_completed_from_another(tmp_path: Path):
     whole = log(tmp_path / "a", (1, 1), (1, 2), (2, 1), (2, 2))
     late = log(tmp_path / "b", (2, 1), (2, 2), (2, 3))
     assert read(whole, late) == [(1, 1), (1, 2), (2, 1), (2, 2), (2, 3)]
 
 
-def test_a_tail_that_another_went_on_without_was_never_committed(tmp_path: Path):
+def test_tail_skipped_by_another_log_is_treated_as_uncommitted(tmp_path: Path):
     went_on = log(tmp_path / "a", (1, 1), (2, 1), (2, 2))
     behind_a_snapshot = log(tmp_path / "b", (1, 1), (1, 2), (2, 2))
     assert read(went_on, behind_a_snapshot) == [(1, 1), (2, 1), (2, 2)]
 
 
-def test_a_hole_behind_a_snapshot_proves_nothing(tmp_path: Path):
+def test_gap_covered_by_a_snapshot_is_not_a_contradiction(tmp_path: Path):
     holed = log(tmp_path / "a", (1, 1), (1, 5))
     whole = log(tmp_path / "b", (1, 1), (1, 2), (1, 3), (1, 4), (1, 5))
     assert len(read(holed, whole)) == 5

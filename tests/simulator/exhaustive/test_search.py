@@ -15,26 +15,26 @@ ENDINGS = {(), (0x100000001,), (0x200000001,)}
 
 
 @pytest.mark.sim
-def test_one_write_and_one_crash_in_every_order():
+def test_guarantees_hold_in_every_order_of_one_write_and_one_crash():
     assert Search(all_vote_orders=True).run(CRASH).histories == ENDINGS
 
 
 @pytest.mark.sim
-def test_search_finds_a_lost_write_and_says_how():
+def test_search_finds_a_lost_write_and_reports_the_trace():
     lost = "PrimaryIntegrity: .* after: n3 write; n3 fsync; n3 crash"
     with planted("half-is-enough"), pytest.raises(Violation, match=lost):
         Search(all_vote_orders=False).run(CRASH)
 
 
 @pytest.mark.sim
-def test_search_notices_that_nothing_follows_a_crash():
+def test_search_detects_lack_of_progress_after_a_crash():
     with planted("all-must-agree"):
         assert Search(all_vote_orders=False).run(CRASH).histories < ENDINGS
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
-def test_one_write_one_crash_and_a_restart_in_every_order():
+def test_guarantees_hold_in_every_order_of_a_write_crash_and_restart():
     outcome = Search(all_vote_orders=not sample.SEED).run(RECOVERY)
     assert outcome.histories >= ENDINGS
     figures.count("simulator", "states searched exhaustively", outcome.states)
