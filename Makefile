@@ -123,6 +123,11 @@ $(NEWEST)/ready: pyproject.toml
 	  kubernetes-client=1.34 etcd coredns cni-plugins
 	touch $@
 
+# Selenium drives Firefox through geckodriver, which Debian does not package.
+.venv/geckodriver/ready:
+	micromamba create -q -y -p $(@D) -c conda-forge geckodriver
+	touch $@
+
 clean:
 	rm -rf .venv node_modules .pytest_cache .mypy_cache .ruff_cache .import_linter_cache
 

@@ -2,20 +2,21 @@
 
 from importlib.resources import files
 
-from tests.browser.chromium import Page
+from tests.browser.driver import Browser
 
 _ASK = """axe.run().then(({violations}) => violations
   .filter(({impact}) => ['serious', 'critical'].includes(impact))
   .map(({id, nodes}) => `${id}: ${nodes.map((it) => it.html.slice(0, 120))}`))"""
 
 
-def load_axe(page: Page) -> None:
+def load_axe(page: Browser) -> None:
     """Put axe-core, which axe-core-python carries, into the page."""
     script = files("axe_core_python") / "axe.min.js"
-    page.evaluate(script.read_text(encoding="utf-8") + ";0")
+    source = script.read_text(encoding="utf-8")
+    page.evaluate(f"void (() => {{{source}\n}})()")
 
 
-def serious(page: Page) -> list[str]:
+def serious(page: Browser) -> list[str]:
     """Return what axe-core finds now, one line for each rule."""
     found: list[str] = page.evaluate(_ASK)
     return found

@@ -1,39 +1,34 @@
-"""A headless Chromium, driven over a pipe: DevTools messages, NUL between them."""
+"""Headless Chromium, and the emulation that only its DevTools protocol offers."""
 
-import base64
 import json
-import os
-import select
 import shutil
 import subprocess
+from contextlib import ExitStack
 from pathlib import Path
-from types import TracebackType
 from typing import Any
 
-from tests.waiting import wait_for
+from tests.browser.driver import Browser
 
 _FLAGS = (
     "--headless=new",
     "--no-sandbox",  # tests run as root in containers
     "--disable-gpu",
     "--disable-dev-shm-usage",
-    "--no-first-run",
     "--hide-scrollbars",
-    "--disable-background-networking",
     "--disable-component-update",
-    "--disable-sync",
-    "--remote-debugging-pipe",
 )
 
 
 def program() -> str:
-    """Return where Chromium is; nothing if there is none."""
+    """Return Chromium's path, or an empty string."""
     return next(filter(None, map(shutil.which, ("chromium", "chromium-browser"))), "")
 
 
 def missing() -> str:
-    """Say why there can be no browser here, or return nothing."""
-    return "" if program() else "chromium is not installed"
+    """Return why Chromium cannot be driven here, or an empty string."""
+    if not program():
+        return "chromium is not installed"
+    return "" if shutil.which("chromedriver") else "chromium-driver is not installed"
 
 
 def chinese_missing() -> str:
@@ -44,94 +39,66 @@ def chinese_missing() -> str:
     return "" if asked.stdout.strip() else "no font has Chinese"
 
 
-class Page:
-    """One tab, and everything it complained about or asked the network for."""
+class Page(Browser):
+    """A tab in Chromium."""
 
     def __init__(self, profile: Path, *flags: str) -> None:
+        super().__init__(profile)
         self.flags = [*_FLAGS, *flags, f"--user-data-dir={profile}"]
-        self.number = 0
-        self.session = self.context = ""
-        self.arrived = b""
-        self.complaints: list[str] = []
-        self.requests: list[str] = []
 
-    def __enter__(self) -> "Page":
-        their_in, self.out = _pipe()
-        self.into, their_out = _pipe()
-        command = [program(), *self.flags, "about:blank"]
-        self.process = subprocess.Popen(
-            ["bash", "-c", f'exec "$@" 3<&{their_in} 4>&{their_out}', "bash", *command],
-            pass_fds=(their_in, their_out),
-            stdin=subprocess.DEVNULL,
-            stdout=subprocess.DEVNULL,
-            stderr=subprocess.DEVNULL,
-        )
-        os.close(their_in)
-        os.close(their_out)
-        self.renew()
-        return self
+    def _start(self, stack: ExitStack) -> Any:
+        from selenium import webdriver
 
-    def __exit__(
-        self,
-        kind: type[BaseException] | None,
-        error: BaseException | None,
-        trace: TracebackType | None,
-    ) -> None:
-        self.process.kill()
-        self.process.wait()
-        os.close(self.out)
-        os.close(self.into)
+        options = webdriver.ChromeOptions()
+        options.binary_location = program()
+        for flag in self.flags:
+            options.add_argument(flag)
+        logs = {"browser": "WARNING", "performance": "INFO"}
+        options.set_capability("goog:loggingPrefs", logs)
+        options.add_experimental_option("perfLoggingPrefs", {"enablePage": False})
+        startup = {"restore_on_startup": 4, "startup_urls": ["data:,"]}  # no new tab
+        options.add_experimental_option("prefs", {"session": startup})
+        service = webdriver.ChromeService(shutil.which("chromedriver"))
+        return webdriver.Chrome(options, service)
+
+    def _collect(self) -> None:
+        self._complaints += [line["message"] for line in self.driver.get_log("browser")]
+        for line in self.driver.get_log("performance"):
+            event = json.loads(line["message"])["message"]
+            if event["method"] == "Network.requestWillBeSent":
+                self._requests.append(event["params"]["request"]["url"])
+
+    def ask(self, method: str, **params: Any) -> dict[str, Any]:
+        """Send a DevTools command and return its result."""
+        return self.driver.execute_cdp_cmd(method, params)
 
     def renew(self) -> None:
-        """Take a new tab that remembers nothing of the one before."""
-        self.session = ""
-        if self.context:
-            self.ask("Target.disposeBrowserContext", browserContextId=self.context)
-        self.context = self.ask("Target.createBrowserContext")["browserContextId"]
-        self._attach()
-        self.complaints = []
-        self.requests = []
-
-    def reopen(self) -> None:
-        """Close the tab and open another."""
-        self.session = ""
-        self.ask("Target.closeTarget", targetId=self.tab)
-        self._attach()
+        """Open a new tab, without the cookies, storage and errors of the last one."""
+        origin = self.evaluate("location.origin")
+        self.reopen()
+        self.ask("Storage.clearDataForOrigin", origin=origin, storageTypes="all")
+        self.ask("Network.clearBrowserCookies")
+        self.complaints.clear()
+        self.requests.clear()
 
     def download_to(self, folder: Path) -> None:
         """Save downloads there without asking."""
-        place = {"browserContextId": self.context, "downloadPath": str(folder)}
-        self.ask("Browser.setDownloadBehavior", behavior="allow", **place)
+        place = str(folder)
+        self.ask("Browser.setDownloadBehavior", behavior="allow", downloadPath=place)
 
-    def _attach(self) -> None:
-        place = {"url": "about:blank", "browserContextId": self.context}
-        self.tab = self.ask("Target.createTarget", **place)["targetId"]
-        attached = self.ask("Target.attachToTarget", targetId=self.tab, flatten=True)
-        self.session = attached["sessionId"]
-        for domain in ("Page", "Runtime", "Log", "Network", "Accessibility"):
-            self.ask(f"{domain}.enable")
-
-    # --- what a person does -----------------------------------------------------
-
-    def open(self, url: str) -> None:
-        """Go to a page and wait until it is there."""
-        self.ask("Page.navigate", url=url)
-        self.until("document.readyState === 'complete'")
-
-    def reload(self) -> None:
-        """Reload the page and wait until the new one is there."""
-        self.evaluate("window.stale = true")
-        self.ask("Page.reload")
-        self.until("!window.stale")
-
-    def click_at(self, x: int, y: int) -> None:
-        """Press and release the mouse button at a point of the window."""
-        mouse = {"x": x, "y": y, "button": "left", "clickCount": 1}
-        for kind in ("mousePressed", "mouseReleased"):
-            self.ask("Input.dispatchMouseEvent", type=kind, **mouse)
+    def evaluate(self, expression: str) -> Any:
+        """Return the value of a script; DevTools is faster at it than WebDriver."""
+        answer = self.ask(
+            "Runtime.evaluate",
+            expression=expression,
+            returnByValue=True,
+            awaitPromise=True,
+        )
+        assert "exceptionDetails" not in answer, answer["exceptionDetails"]
+        return answer["result"].get("value")
 
     def size(self, width: int, height: int, *, phone: bool = False) -> None:
-        """Be a window of this size."""
+        """Set the size of the viewport."""
         self.ask(
             "Emulation.setDeviceMetricsOverride",
             width=width,
@@ -148,40 +115,6 @@ class Page:
         ]
         self.ask("Emulation.setEmulatedMedia", features=named)
 
-    def press(self, key: str, code: str = "", modifiers: int = 0) -> None:
-        """Press and release a key: " ", "ArrowLeft", "Tab", "Enter", "2"."""
-        text = key if len(key) == 1 else "\r" if key == "Enter" else ""
-        common = {"key": key, "code": code or key, "modifiers": modifiers}
-        if number := _KEYS.get(key, ord(key.upper()) if len(key) == 1 else 0):
-            common["windowsVirtualKeyCode"] = number
-        kind = "keyDown" if text else "rawKeyDown"
-        self.ask("Input.dispatchKeyEvent", type=kind, text=text, **common)
-        self.ask("Input.dispatchKeyEvent", type="keyUp", **common)
-
-    def evaluate(self, expression: str) -> Any:
-        """Return the value of an expression in the page."""
-        answer = self.ask(
-            "Runtime.evaluate",
-            expression=expression,
-            returnByValue=True,
-            awaitPromise=True,
-        )
-        assert "exceptionDetails" not in answer, answer["exceptionDetails"]
-        return answer["result"].get("value")
-
-    def until(self, expression: str) -> None:
-        """Wait until an expression is true in the page.
-
-        A page that is loading, perhaps because it reloaded itself, has no scripts yet.
-        """
-        loaded = f"document.readyState === 'complete' && ({expression})"
-        wait_for(lambda: self.evaluate(loaded), expression)
-
-    def picture(self, path: Path) -> None:
-        """Save what is seen as a PNG."""
-        data = self.ask("Page.captureScreenshot", format="png")["data"]
-        path.write_bytes(base64.b64decode(data))
-
     def controls(self) -> list[tuple[str, str]]:
         """Return role and accessible name of everything that can be operated."""
         nodes = self.ask("Accessibility.getFullAXTree")["nodes"]
@@ -191,70 +124,3 @@ class Page:
             for node in nodes
             if not node.get("ignored") and node["role"]["value"] in roles
         ]
-
-    # --- the pipe ---------------------------------------------------------------
-
-    def ask(self, method: str, **params: Any) -> dict[str, Any]:
-        """Send one command and return its answer; take note of events meanwhile."""
-        self.number += 1
-        message: dict[str, Any] = {"id": self.number, "method": method}
-        message["params"] = params
-        if self.session and not method.startswith("Browser."):
-            message["sessionId"] = self.session
-        os.write(self.out, json.dumps(message).encode() + b"\0")
-        while True:
-            answer = self._next()
-            if answer.get("id") == self.number:
-                assert "error" not in answer, f"{method}: {answer['error']}"
-                result: dict[str, Any] = answer["result"]
-                return result
-            self._note(answer)
-
-    def _next(self) -> dict[str, Any]:
-        wait_for(self._whole, "a word from the browser", lambda: self.arrived)
-        first, _, self.arrived = self.arrived.partition(b"\0")
-        document: dict[str, Any] = json.loads(first)
-        return document
-
-    def _whole(self) -> bool:
-        """Take in what has arrived; return whether there is a whole message."""
-        assert self.process.poll() is None, "the browser has ended"
-        if b"\0" not in self.arrived and select.select([self.into], [], [], 1)[0]:
-            self.arrived += os.read(self.into, 1 << 20)
-        return b"\0" in self.arrived
-
-    def _note(self, event: dict[str, Any]) -> None:
-        params = event.get("params", {})
-        match event.get("method"):
-            case "Runtime.exceptionThrown":
-                self.complaints.append(str(params["exceptionDetails"]))
-            case "Runtime.consoleAPICalled" if params["type"] in ("error", "warning"):
-                self.complaints.append(str(params["args"]))
-            case "Log.entryAdded" if params["entry"]["level"] in ("error", "warning"):
-                self.complaints.append(params["entry"]["text"])
-            case "Network.requestWillBeSent":
-                self.requests.append(params["request"]["url"])
-
-
-_KEYS = {
-    "Tab": 9,
-    "Enter": 13,
-    "Escape": 27,
-    "End": 35,
-    "Home": 36,
-    "ArrowLeft": 37,
-    "ArrowUp": 38,
-    "ArrowRight": 39,
-    "ArrowDown": 40,
-}
-
-
-def _pipe() -> tuple[int, int]:
-    """Return a pipe whose ends are not 3 or 4, which the browser wants itself."""
-    read, write = os.pipe()
-    import fcntl  # Windows has none, and conftest.py imports this file
-
-    ends = [fcntl.fcntl(end, fcntl.F_DUPFD, 10) for end in (read, write)]
-    os.close(read)
-    os.close(write)
-    return ends[0], ends[1]

@@ -10,7 +10,8 @@ from pathlib import Path
 from threading import Thread
 
 from tests.browser.chromium import Page
-from tests.browser.firefox import Firefox, program
+from tests.browser.driver import Browser
+from tests.browser.firefox import Firefox, geckodriver, program
 from tests.browser.webkit import CONSOLE_RECORDER, WebKit
 
 BROWSERS = ("chromium", "firefox")
@@ -33,6 +34,8 @@ _AIM = """(selector, index) => {
 def missing() -> str:
     needed = (program() or "firefox", "WebKitWebDriver", "Xvfb", "npm")
     absent = [name for name in needed if not shutil.which(name)]
+    if not geckodriver():
+        absent.append("geckodriver (make .venv/geckodriver/ready)")
     return f"not installed: {', '.join(absent)}" if absent else ""
 
 
@@ -67,7 +70,7 @@ def hosted(folder: Path) -> Iterator[str]:
 class Reader:
     """Clicks and types, and waits until the lab has answered."""
 
-    def __init__(self, page: Page | Firefox | WebKit, downloads: Path) -> None:
+    def __init__(self, page: Browser, downloads: Path) -> None:
         self.page = page
         self.downloads = downloads
 
@@ -149,7 +152,6 @@ def reading(browser: str, folder: Path, scheme: str = "light") -> Iterator[Reade
         if isinstance(page, Page):
             page.download_to(profile / "downloads")
         yield Reader(page, profile / "downloads")
-        page.evaluate("null")  # takes in what the browser has reported meanwhile
         assert page.complaints == [], page.complaints
         own = ("http://127.0.0.1:", "data:", "blob:", "file:")
         assert [url for url in page.requests if not url.startswith(own)] == []

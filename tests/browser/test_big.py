@@ -23,9 +23,9 @@ def test_large_recording_opens_and_plays_without_errors(tmp_path: Path) -> None:
         assert page.evaluate("quorumlab.player.timeline.last") == 10_000
         for key in ("+", "d", "Home"):  # fast, with messages
             page.press(key)
-        page.press(" ", "Space")
+        page.press(" ")
         page.until("quorumlab.player.position > 30")
-        page.press(" ", "Space")
+        page.press(" ")
         page.press("2")
         page.press("End")
         page.until("document.querySelectorAll('#view-diagram .arrow').length > 0")

@@ -85,7 +85,7 @@ def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
     page.press("ArrowRight", modifiers=SHIFT)
     assert here < page.evaluate(POSITION) < here + 4
     page.press("+")
-    page.press(" ", "Space")
+    page.press(" ")
     page.until(f"{PLAYER}.atEnd && !{PLAYER}.playing")
     page.press("2")
     page.until("document.getElementById('view-diagram').scrollTop > 300")

@@ -338,8 +338,7 @@ def test_a_student_is_told_to_download_unless_storage_is_persistent(url, tmp_pat
         reader.click("#labs")
         page.until("document.querySelector('dialog').open")
         assert len(notices()) == 2
-        granted = {"permissions": ["durableStorage"], "browserContextId": page.context}
-        page.ask("Browser.grantPermissions", **granted)
+        page.ask("Browser.grantPermissions", permissions=["durableStorage"])
         reader.reload()
         page.until("'persistent' in document.body.dataset")
         assert reader.texts("#ex-submit")
@@ -352,7 +351,7 @@ def test_console_errors_reach_the_tests(browser, tmp_path):
     (tmp_path / "noisy").mkdir()
     (tmp_path / "noisy/index.html").write_text(f"<script>{script}</script>")
     with (
-        pytest.raises(AssertionError, match="(?s)logged.*thrown"),
+        pytest.raises(AssertionError, match="(?s)(?=.*logged)(?=.*thrown)"),
         hosted(tmp_path / "noisy") as url,
         reading(browser, tmp_path) as reader,
     ):

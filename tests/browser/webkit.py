@@ -1,123 +1,79 @@
-"""WebKitGTK on a virtual display, driven by WebDriver; used like `chromium.Page`."""
+"""WebKitGTK on a virtual display."""
 
-import base64
 import json
 import os
-import signal
-import socket
+import shutil
 import subprocess
-from contextlib import ExitStack, closing
-from http.client import HTTPConnection
-from pathlib import Path
+from contextlib import ExitStack
 from typing import Any
 
-from tests.browser import actions
-from tests.waiting import LONG_S, wait_for
+from tests.browser.driver import Browser
 
-# Under automation WebKit reports nothing of its console, so the test server puts this
-# script before the page's own.  Session storage carries the list across a reload.
+# Under automation WebKit reports neither its console nor its requests, so the test
+# server puts this script before the page's own. Session storage outlives a reload.
 CONSOLE_RECORDER = b"""<script>{
-  const keep = (...parts) => {
-    const kept = JSON.parse(sessionStorage.complaints ?? "[]");
-    sessionStorage.complaints = JSON.stringify([...kept, parts.join(" ")]);
+  const record = (list, text) => {
+    const earlier = JSON.parse(sessionStorage[list] ?? "[]");
+    sessionStorage[list] = JSON.stringify([...earlier, text]);
   };
-  console.error = console.warn = keep;
-  addEventListener("error", (event) => keep(event.message ?? "load failed"), true);
-  addEventListener("unhandledrejection", (event) => keep(event.reason));
-  addEventListener("securitypolicyviolation", (event) => keep(event.blockedURI));
+  const complain = (...parts) => record("complaints", parts.join(" "));
+  console.error = console.warn = complain;
+  addEventListener("error", (event) => complain(event.message ?? "load failed"), true);
+  addEventListener("unhandledrejection", (event) => complain(event.reason));
+  addEventListener("securitypolicyviolation", (event) => complain(event.blockedURI));
+  new PerformanceObserver((list) => {
+    for (const entry of list.getEntries()) record("requests", entry.name);
+  }).observe({type: "resource", buffered: true});
 }</script>"""
+_TAKE_RECORDS = """["complaints", "requests"].map((list) => {
+  if (location.protocol !== "http:") return "[]";
+  const records = sessionStorage[list] ?? "[]";
+  delete sessionStorage[list];
+  return records;
+})"""
+_REDUCED_MOTION = "[Settings]\ngtk-enable-animations=false\n"
+# With its usual toolbar, the window cannot be as narrow as a phone.
+_NARROW_TOOLBAR = "* { min-width: 0; padding: 0; margin: 0; }"
 
 
-class WebKit:
-    """One window, and everything it complained about."""
+class WebKit(Browser):
+    """A window of WebKitGTK's MiniBrowser."""
 
-    def __init__(self, profile: Path) -> None:
-        self.profile = profile
-        self.log = profile / "driver.log"
-        self.session = ""
-        self.requests: list[str] = []  # WebDriver does not report them
+    def _start(self, stack: ExitStack) -> Any:
+        from selenium import webdriver
 
-    def __enter__(self) -> "WebKit":
-        self.profile.mkdir(parents=True, exist_ok=True)
-        with ExitStack() as stack:
-            self._start_driver(stack, _start_display(stack))
-            options = {"webkitgtk:browserOptions": {"args": ["--automation"]}}
-            session = self.ask("/session", capabilities={"alwaysMatch": options})
-            self.session = f"/session/{session['sessionId']}"
-            self.ask("/timeouts", script=int(LONG_S * 1000))
-            self.processes = stack.pop_all()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        self.processes.close()
-
-    def _start_driver(self, stack: ExitStack, display: str) -> None:
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            self.port = probe.getsockname()[1]
+        for toolkit in ("gtk-3.0", "gtk-4.0"):
+            (self.profile / toolkit).mkdir(exist_ok=True)
+            (self.profile / toolkit / "settings.ini").write_text(_REDUCED_MOTION)
+            (self.profile / toolkit / "gtk.css").write_text(_NARROW_TOOLBAR)
         variables = {
-            "DISPLAY": display,
+            "DISPLAY": _start_display(stack),
             "HOME": str(self.profile),
+            "XDG_CONFIG_HOME": str(self.profile),
             "NO_AT_BRIDGE": "1",
             "WEBKIT_DISABLE_COMPOSITING_MODE": "1",  # there is no GPU
         }
-        with self.log.open("wb") as log:
-            self.process = subprocess.Popen(
-                ["WebKitWebDriver", f"--port={self.port}"],
-                env=os.environ | variables,
-                stdout=log,
-                stderr=log,
-                start_new_session=True,  # the browser's processes join its group
-            )
-        stack.callback(self.process.wait)
-        stack.callback(os.killpg, self.process.pid, signal.SIGKILL)
-        wait_for(self._listens, "WebKit's driver", self.log.read_text)
+        options = webdriver.WebKitGTKOptions()
+        options.add_argument("--automation")
+        path = shutil.which("WebKitWebDriver")
+        service = webdriver.WebKitGTKService(path, env=os.environ | variables)
+        return webdriver.WebKitGTK(options, service)
 
-    def _listens(self) -> bool:
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
-
-    @property
-    def complaints(self) -> list[str]:
-        return json.loads(self.evaluate("sessionStorage.complaints ?? '[]'"))
+    def _collect(self) -> None:
+        complaints, requests = map(json.loads, self.evaluate(_TAKE_RECORDS))
+        self._complaints += complaints
+        self._requests += requests
 
     def reopen(self) -> None:
         """Leave the page, so that the next one is loaded afresh."""
+        self._collect()
         self.open("about:blank")
 
-    def open(self, url: str) -> None:
-        self.ask("/url", url=url)
-
-    def reload(self) -> None:
-        self.ask("/refresh")
-
     def size(self, width: int, height: int) -> None:
-        self.ask("/window/rect", width=width, height=height)
-
-    def press(self, key: str) -> None:
-        self.ask("/actions", actions=actions.press(key))
-
-    def click_at(self, x: int, y: int) -> None:
-        self.ask("/actions", actions=actions.click(x, y))
-
-    def evaluate(self, expression: str) -> Any:
-        """Return the value of an expression; the page's policy forbids `eval`."""
-        return self.ask("/execute/sync", script=f"return ({expression})", args=[])
-
-    def until(self, expression: str) -> None:
-        wait_for(lambda: self.evaluate(expression), expression)
-
-    def picture(self, path: Path) -> None:
-        path.write_bytes(base64.b64decode(self.ask("/screenshot", method="GET")))
-
-    def ask(self, path: str, method: str = "POST", **params: Any) -> Any:
-        """Send one command and return its value."""
-        body = json.dumps(params) if method == "POST" else None
-        with closing(HTTPConnection("127.0.0.1", self.port, timeout=LONG_S)) as driver:
-            driver.request(method, self.session + path, body)
-            response = driver.getresponse()
-            value = json.load(response)["value"]
-        assert response.status == 200, f"{path}: {value}"
-        return value
+        self.driver.set_window_size(width, height)
+        self.until(f"innerWidth === {width}")
+        toolbar = height - self.evaluate("innerHeight")
+        self.driver.set_window_size(width, height + toolbar)
 
 
 def _start_display(stack: ExitStack) -> str:
