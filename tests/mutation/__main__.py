@@ -27,7 +27,7 @@ SIMULATOR = (
 )
 LEFT_OUT = (  # what costs more than it finds; the seeds that once failed stay in
     "test_guarantees_hold_under_random_schedules",
-    "test_a_seed_is_the_same_run_again",
+    "test_seed_is_deterministic",
     "test_drill_finds_its_target_bug",
 )
 REAL_FILES = ("tests/disk/test_real_files.py", "tests/disk/test_real_config_files.py")
