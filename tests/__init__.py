@@ -1,1 +1,1 @@
-"""The tests, each a claim about the lab."""
+"""The quorumlab test suite."""

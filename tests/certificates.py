@@ -1,4 +1,4 @@
-"""An authority of the tests' own, and certificates that it signs or does not."""
+"""A certificate authority for tests, and the certificates that it issues."""
 
 import datetime as dt
 import ipaddress
@@ -28,18 +28,18 @@ class Identity(NamedTuple):
     certificate: x509.Certificate
 
     def pem(self, path: Path) -> Path:
-        """Write both into one file."""
+        """Write the key and certificate to one PEM file."""
         key = self.key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
         path.write_bytes(key + self.certificate.public_bytes(Encoding.PEM))
         return path
 
     def trust_store(self, path: Path) -> Path:
-        """Write the certificate alone."""
+        """Write only the certificate, as a trust store."""
         path.write_bytes(self.certificate.public_bytes(Encoding.PEM))
         return path
 
     def pkcs12(self, path: Path) -> Path:
-        """Write both as PKCS #12, as keytool does."""
+        """Write the key and certificate as PKCS #12, as keytool does."""
         path.write_bytes(
             pkcs12.serialize_key_and_certificates(
                 b"me",
@@ -53,7 +53,7 @@ class Identity(NamedTuple):
 
 
 class Authority:
-    """Signs certificates; its own goes into trust stores."""
+    """A certificate authority; its own certificate goes into trust stores."""
 
     def __init__(self, name: str = "the tests", by: "Authority | None" = None) -> None:
         self.identity = _signed(name, by.identity if by else None, is_ca=True)
@@ -67,7 +67,7 @@ class Authority:
         return _signed(name, self.identity, days=days, hosts=hosts)
 
     def trust_store(self, path: Path) -> Path:
-        """Write the certificate of whom to believe."""
+        """Write the authority's certificate as a trust store."""
         return self.identity.trust_store(path)
 
 

@@ -1,8 +1,7 @@
-"""What every test may lean on: markers that say what a machine lacks.
+"""Shared pytest configuration: markers that skip tests when a tool is missing.
 
-A test that needs Java or a container engine is skipped where there is none, and
-the summary says so.  `QUORUMLAB_REQUIRE=all` (CI) turns every skip into a failure:
-a green run must not be one that looked away.
+A test that needs Java or a container engine is skipped without it, and the summary says
+so. `QUORUMLAB_REQUIRE=all` (CI) turns every skip into a failure.
 """
 
 import gc
@@ -53,15 +52,15 @@ _NEEDS: dict[str, tuple[str, Callable[[], str]]] = {
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let golden files be written again on request."""
+    """Add `--rewrite`, which regenerates golden files."""
     parser.addoption("--rewrite", action="store_true", help="write golden files again")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Tell helpers that know no `request`; hear Ctrl-C, also in the background.
+    """Export `--rewrite` to helpers, and restore the default SIGINT handler.
 
-    A shell without job control starts what ends in `&` deaf to SIGINT, and so would be
-    every process that a test starts and interrupts.
+    A shell without job control ignores SIGINT in background jobs, and the processes
+    that tests start and interrupt would inherit that.
     """
     signal.signal(signal.SIGINT, signal.default_int_handler)
     pytest.register_assert_rewrite("tests.goldens")
@@ -70,14 +69,14 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_report_header() -> str:
-    """Say with which sample a failure can be seen again."""
+    """Print the sample seed, so that a failure can be reproduced."""
     return f"QUORUMLAB_SAMPLE={sample.SEED}" if sample.SEED else ""
 
 
 def pytest_collection_modifyitems(
     config: pytest.Config, items: list[pytest.Item]
 ) -> None:
-    """Leave a sample of what takes long, where one is asked for."""
+    """Deselect the slow tests that are not in the sample."""
     if out := sample.left_out(items):
         config.hook.pytest_deselected(items=list(out))
         items[:] = [item for item in items if item not in out]
@@ -90,7 +89,7 @@ def pytest_collection_finish() -> None:
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
-    """Skip, or fail where CI demands it, what this machine cannot run."""
+    """Skip a test whose tools are missing, or fail it if CI requires them."""
     for marker, (name, missing) in _NEEDS.items():
         if item.get_closest_marker(marker) is None:
             continue
@@ -100,7 +99,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.fixture(autouse=True)
 def container_names(request):
-    """Make other lanes wait before they leave a swarm.
+    """Keep other pytest workers from leaving a swarm during this test.
 
     When Docker 20.10 leaves one, its DNS forgets every container that is running.
     """
@@ -118,7 +117,7 @@ def container_names(request):
 def pytest_runtest_makereport() -> Generator[
     None, pytest.TestReport, pytest.TestReport
 ]:
-    """Where everything is required, what was skipped has failed."""
+    """Turn a skip into a failure when all tools are required."""
     report = yield
     xfailed = hasattr(report, "wasxfail")
     if report.skipped and not xfailed and os.environ.get("QUORUMLAB_REQUIRE") == "all":

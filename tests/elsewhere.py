@@ -1,4 +1,4 @@
-"""Run a module, and every Python that it starts, without what macOS lacks.
+"""Runs a module and its Python subprocesses without Linux-only features.
 
     python -m tests.elsewhere pytest tests/e2e
 
@@ -54,7 +54,7 @@ def _names(body: list[ast.stmt], system: str) -> Iterator[str]:
 
 
 def macos() -> dict[str, str]:
-    """Return the environment variables that turn this machine into a Mac."""
+    """Return the environment variables that enable the macOS emulation."""
     names = (f"{one}.{name}" for one in MODULES for name in missing(one, "darwin"))
     return {
         "PYTHONPATH": str(Path(__file__).parent / "systems" / "macos"),

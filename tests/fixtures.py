@@ -1,4 +1,4 @@
-"""Labs for any test: one of a test's own, or three nodes that a file shares."""
+"""Lab fixtures: a private lab per test, or a three-node lab shared by a file."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,7 +11,7 @@ from tests.e2e.labs import Cli, labs
 
 @pytest.fixture
 def cli(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Cli]:
-    """No lab yet, and nobody else's: the test brings it up."""
+    """A `Cli` with its own home and ports; the test starts the lab."""
     for cli in labs(tmp_path / "home"):
         if request.node.get_closest_marker("docker"):
             cli.environment["BASE_IMAGE"] = base_image()
@@ -27,6 +27,6 @@ def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
 
 @pytest.fixture
 def trio(shared: Cli) -> Cli:
-    """Three nodes as they come up first; what was done to them before is undone."""
+    """The shared three-node lab, reset to its initial healthy state."""
     shared.calm()
     return shared

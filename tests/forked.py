@@ -1,8 +1,7 @@
-"""`labctl` in a process of its own, forked from one that has imported it already.
+"""Runs `labctl` in a process forked from one that has already imported it.
 
-A verb takes a third of a second to import, and the tests run a thousand of them.
-`python -m labctl` as a person runs it is what the tests of the pages start, and every
-verb that a test leaves running beside it.
+Importing takes a third of a second, and the tests run about a thousand commands. The
+documentation tests and background commands use `python -m labctl` instead.
 """
 
 import multiprocessing
@@ -29,7 +28,7 @@ def labctl(
     within_s: float = 300,
     cwd: Path = ROOT,
 ) -> subprocess.CompletedProcess[str]:
-    """Run `labctl`, let it read these lines; return its code and what it printed."""
+    """Run `labctl` with this input; return its exit code and output."""
     if sys.platform != "linux":  # Windows cannot fork, and on macOS it is unsafe
         return subprocess.run(
             [sys.executable, "-m", "labctl", *words],
@@ -63,7 +62,7 @@ def _main(
     streams: Sequence[Path],
     cwd: Path,
 ) -> None:
-    """Become what a shell would start: own environment, folder and streams."""
+    """Set up the child's environment, directory and streams, then run labctl."""
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(cwd)

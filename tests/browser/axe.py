@@ -1,4 +1,4 @@
-"""What axe-core finds on a page: only what is serious or critical counts."""
+"""Runs axe-core accessibility checks and keeps serious and critical violations."""
 
 from importlib.resources import files
 
@@ -10,13 +10,13 @@ _ASK = """axe.run().then(({violations}) => violations
 
 
 def load_axe(page: Browser) -> None:
-    """Put axe-core, which axe-core-python carries, into the page."""
+    """Inject the axe-core script from axe-core-python into the page."""
     script = files("axe_core_python") / "axe.min.js"
     source = script.read_text(encoding="utf-8")
     page.evaluate(f"void (() => {{{source}\n}})()")
 
 
 def serious(page: Browser) -> list[str]:
-    """Return what axe-core finds now, one line for each rule."""
+    """Return the serious and critical violations, one line per rule."""
     found: list[str] = page.evaluate(_ASK)
     return found

@@ -32,7 +32,7 @@ def missing() -> str:
 
 
 def chinese_missing() -> str:
-    """Say why no Chinese can be drawn here, or return nothing."""
+    """Return why Chinese text cannot be rendered, or an empty string."""
     if shutil.which("fc-list") is None:
         return "fontconfig is not installed"
     asked = subprocess.run(["fc-list", ":lang=zh"], capture_output=True, check=True)
@@ -82,7 +82,7 @@ class Page(Browser):
         self.requests.clear()
 
     def download_to(self, folder: Path) -> None:
-        """Save downloads there without asking."""
+        """Save downloads to this directory without prompting."""
         place = str(folder)
         self.ask("Browser.setDownloadBehavior", behavior="allow", downloadPath=place)
 
@@ -108,7 +108,7 @@ class Page(Browser):
         )
 
     def prefer(self, **features: str) -> None:
-        """Prefer a colour scheme, or less motion: prefers_color_scheme="dark"."""
+        """Emulate media preferences, such as prefers_color_scheme="dark"."""
         named = [
             {"name": name.replace("_", "-"), "value": value}
             for name, value in features.items()
@@ -116,7 +116,7 @@ class Page(Browser):
         self.ask("Emulation.setEmulatedMedia", features=named)
 
     def controls(self) -> list[tuple[str, str]]:
-        """Return role and accessible name of everything that can be operated."""
+        """Return the role and accessible name of every interactive element."""
         nodes = self.ask("Accessibility.getFullAXTree")["nodes"]
         roles = {"button", "slider", "link", "combobox", "checkbox", "tab", "radio"}
         return [

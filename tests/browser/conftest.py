@@ -1,4 +1,4 @@
-"""One browser for each file of tests, and one site for all of them."""
+"""Fixtures: one browser per test file, and one built site for the whole run."""
 
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""A lab's live page for tests: `labctl watch --web`, started and ended."""
+"""Starts and stops `labctl watch --web` for tests of the live page."""
 
 import subprocess
 from collections.abc import Iterator
@@ -9,7 +9,7 @@ from tests.waiting import wait_for
 
 
 class Served:
-    """One `watch --web`, and its link."""
+    """A running `watch --web` process and its URL."""
 
     def __init__(self, process: subprocess.Popen[str], link: str) -> None:
         self.process = process
@@ -19,7 +19,7 @@ class Served:
 
 @contextmanager
 def served(cli: Cli, *words: str) -> Iterator[Served]:
-    """Serve the lab's page on a port of the lab's block."""
+    """Serve the lab's live page on a port from the lab's port range."""
     port = str(cli.base_port + 390)
     process = cli.popen("watch", "--web", "--port", port, *words)
     try:

@@ -1,4 +1,4 @@
-"""The static site on a plain web server, and a reader who uses it in any browser."""
+"""Serves the static site, and drives it as a user would in any browser."""
 
 import json
 import shutil
@@ -68,7 +68,7 @@ def hosted(folder: Path) -> Iterator[str]:
 
 
 class Reader:
-    """Clicks and types, and waits until the lab has answered."""
+    """A simulated user who clicks, types and waits for the lab to respond."""
 
     def __init__(self, page: Browser, downloads: Path) -> None:
         self.page = page
@@ -121,7 +121,7 @@ class Reader:
 
     @property
     def output(self) -> str:
-        """The terminal's last block."""
+        """The last block of output in the page's terminal."""
         return "".join(self.texts("#screen pre:last-child"))
 
     @property
@@ -139,7 +139,7 @@ class Reader:
 
 @contextmanager
 def reading(browser: str, folder: Path, scheme: str = "light") -> Iterator[Reader]:
-    """Open a browser; in the end it must have no complaint, and have asked no other."""
+    """Open a browser; on exit, assert no console errors and no external requests."""
     profile = folder / browser
     if browser == "firefox":
         page = Firefox(profile, scheme)

@@ -1,4 +1,4 @@
-"""Works out an exercise's answers outside the browser, from the lab that it saved."""
+"""Computes an exercise's answers outside the browser, from the page's saved lab."""
 
 import subprocess
 from contextlib import closing

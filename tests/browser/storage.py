@@ -13,7 +13,7 @@ def saved_files(state: dict) -> dict[str, bytes]:
 
 
 def restore(tab: Tab, state: dict) -> None:
-    """Restore the files; in the browser they were under /lab, and some say so."""
+    """Restore the saved files, rewriting paths that point to the browser's /lab."""
     tab.ask("restore", json.dumps(state))
     for path in (*tab.root.rglob("*.cfg"), *tab.root.rglob("*.json")):
         text = path.read_text("utf-8").replace("/lab/home/", f"{tab.root}/home/")

@@ -1,4 +1,4 @@
-"""A web page and the AdminServer: it may learn how a server is, and change nothing.
+"""A web page may read a server's status from the AdminServer, but change nothing.
 
 The attacker's name points at this machine, as after DNS rebinding.
 """
@@ -23,7 +23,7 @@ CUT = '[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
 @pytest.fixture
 def server(tmp_path: Path) -> Iterator[str]:
-    """One server of a lab; return what its AdminServer is called without a host."""
+    """Start one server; return its AdminServer's address without the host name."""
     setting = Setting(tmp_path)
     setting.text += "quorumlab.lab=x\n"
     with setting.running(QUORUMLAB_TOKEN="secret"):

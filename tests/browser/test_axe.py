@@ -1,4 +1,4 @@
-"""axe-core finds nothing serious on the page, in both languages, light and dark."""
+"""axe-core finds no serious violations in either language or colour scheme."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""25 servers and 10,000 events: the page opens, plays, and draws what is in sight."""
+"""A recording of 25 servers and 10,000 events opens, plays and draws lazily."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""The class page in a real browser: who lost what, and the picture of that moment."""
+"""The class results page in a real browser: lost points and their diagrams."""
 
 from pathlib import Path
 
@@ -25,7 +25,7 @@ ANSWERS = {  # whose prediction differs from the right one, and how
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A class of four, and a file that is no submission."""
+    """Four students' submissions, and one file that is not a submission."""
     found = tmp_path_factory.mktemp("class")
     for student, instead in ANSWERS.items():
         hand_in(found, EXERCISE, student, solved(EXERCISE, student, instead))

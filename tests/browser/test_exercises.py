@@ -69,7 +69,7 @@ def click(reader: Reader, selector: str, index: int = 0) -> None:
 
 
 def play(reader: Reader) -> None:
-    """Leave a lab behind whose events would change most exercises' answers."""
+    """Run an unrelated lab first; its events must not affect the exercise."""
     click(reader, "#to-lab")
     click(reader, ".server[data-key=n3]")
     click(reader, "[data-move=kill]")
@@ -106,7 +106,7 @@ def repair(reader: Reader, edit: Edit) -> None:
 
 
 def run_command(reader: Reader, index: int) -> None:
-    """Some commands are meant to be refused; those must not get a tick."""
+    """Run an exercise command, and check its success or failure mark."""
     line = reader.texts("#card .run")[index]
     assert reader.page.evaluate(OUTCOMES)[index] == ""
     click(reader, "#card .run", index)

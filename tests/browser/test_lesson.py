@@ -1,4 +1,4 @@
-"""The lesson of the teaching page, held in a browser before a class of thirty.
+"""The lesson from the teaching guide, run in a browser for a class of thirty.
 
 `--rewrite` prints the course's handouts again.
 """

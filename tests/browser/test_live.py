@@ -1,4 +1,4 @@
-"""The live page of a real lab: it shows, goes back, comes again, and can be touched."""
+"""The live page of a real lab: display, rewinding, reconnecting and controls."""
 
 import json
 import re
@@ -73,7 +73,7 @@ def click(page: Page, key: str, command: str) -> None:
 
 
 def narrated(words: str) -> str:
-    """Return an expression: some event's line has these words."""
+    """Return a JavaScript expression that is true once this text is narrated."""
     return f"{TIMELINE}.entries.some((it) => it.line?.what[0].includes('{words}'))"
 
 
@@ -196,7 +196,7 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
 
 
 def run(page: Page, *words: str) -> str:
-    """Give a command as the page's own buttons do; return what it said."""
+    """Run a command as the page's buttons do, and return its output."""
     page.evaluate(f"quorumlab.run({json.dumps(words)})")
     return command_ended(page)
 

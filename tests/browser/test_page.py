@@ -1,4 +1,4 @@
-"""The exported page in a real browser: it plays, goes back, speaks, and is calm."""
+"""The exported page in a real browser: playback, accessibility and layout."""
 
 import re
 from collections.abc import Iterator
@@ -46,7 +46,7 @@ def page(browser: Page, file: Path) -> Iterator[Page]:
 
 
 def in_sight(part: str, box: str) -> str:
-    """Return an expression: this element lies within what is seen of that one."""
+    """Return a JavaScript expression: is the element visible within its container?"""
     return f"""(() => {{
       const box = document.querySelector("{box}").getBoundingClientRect();
       const part = document.querySelector("{part}")?.getBoundingClientRect();
@@ -256,7 +256,7 @@ _SHAPES = """(() => {
 
 
 def shown_in(tmp_path: Path) -> Path:
-    """Where pictures go: into the docs when these are written again."""
+    """Return the screenshot directory, which is in docs/ with `--rewrite`."""
     folder = ROOT / "docs" / "pictures" if rewriting() else tmp_path
     folder.mkdir(exist_ok=True)
     return folder

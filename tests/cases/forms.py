@@ -1,4 +1,4 @@
-"""One ensemble, written down in every form that the doctor reads."""
+"""Writes one ensemble in every deployment format that `doctor` reads."""
 
 from pathlib import Path
 from typing import NamedTuple

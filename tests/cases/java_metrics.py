@@ -1,4 +1,4 @@
-"""What becomes of each of Java ZooKeeper's metrics here, as metrics.yaml says."""
+"""Reads metrics.yaml, which says whether we support each Java ZooKeeper metric."""
 
 import re
 from collections.abc import Iterable, Iterator
@@ -17,7 +17,7 @@ KEYED = "_per_namespace"
 
 
 def metric_of(name: str, names: Iterable[str]) -> str:
-    """Return the metric that a line of `mntr` belongs to: most have several."""
+    """Return the metric behind an `mntr` key, which may add a prefix such as avg_."""
     if PART.match(name) and f"cnt_{PART.sub('', name, count=1)}" in names:
         name = PART.sub("", name, count=1)
     if name.endswith(KEYED) and "_quota_" in name:

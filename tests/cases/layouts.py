@@ -1,4 +1,4 @@
-"""Layouts crossed with one another: every prefix around every way to write a line."""
+"""Generates log lines in every combination of prefix and log layout."""
 
 import json
 from collections.abc import Callable, Iterator
@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 
 class Said(NamedTuple):
-    """A line of a log before it is laid out."""
+    """The fields of a log line before formatting."""
 
     level: str
     cls: str
@@ -132,7 +132,7 @@ ENCODED: dict[str, Callable[[list[str]], bytes]] = {
 
 
 def crossed() -> Iterator[tuple[str, list[str]]]:
-    """Yield each prefix around each pattern: its name and the lines."""
+    """Yield the name and lines of each combination of prefix and layout."""
     for outer in OUTER:
         for inner, write in INNER.items():
             lines = [wrapped(outer, write(said), at) for at, said in enumerate(LIFE)]

@@ -1,4 +1,4 @@
-"""No advice loses data: only the steps of advice.txt touch it, and they copy first."""
+"""Advice never loses data: only steps in advice.txt change it, after a backup."""
 
 import re
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""A folder of everything, packed: read without unpacking, and hostile ones refused."""
+"""Archives are read without extraction, and malicious archives are rejected."""
 
 import gzip
 import io
@@ -127,7 +127,7 @@ def raw(name: str, data: bytes) -> Pack:
 
 
 def pax_bomb(folder: Path, _: Mapping[str, bytes]) -> Path:
-    """A header that says it is 300 MB long, and is."""
+    """Write a tar.gz file with a 300 MB pax header."""
     info = tarfile.TarInfo("x")
     info.type, info.size = tarfile.XHDTYPE, 300 << 20
     with gzip.open(folder / "x.tar.gz", "wb", compresslevel=1) as packed:

@@ -1,6 +1,6 @@
-"""What people bring, and the answer a good engineer would give: cause and repair.
+"""Typical support cases get the right cause and repair.
 
-Each case is of a kind that public reports show; hosts, times and ids are made up.
+The cases are modelled on public reports; hosts, times and ids are made up.
 """
 
 import tomllib
@@ -34,7 +34,7 @@ CASES: dict[str, Case] = {
 
 
 def read(case: Case, lang: str) -> set[str]:
-    """Show a log; return the keys of its findings and verdicts."""
+    """Run `read` on a log; return the keys of its findings and verdicts."""
     lines = case["text"].strip("\n").split("\n")
     reads = explain_log(merged([spoken(read_lines(lines))]))
     unsure = pytest.raises(LabError, match="not sure")
@@ -45,7 +45,7 @@ def read(case: Case, lang: str) -> set[str]:
 
 
 def examine(case: Case, lang: str, folder: Path) -> set[str]:
-    """Show what the doctor says of a file; return the keys."""
+    """Run `doctor` on a file; return the keys of its findings."""
     files = dict(case.get("files", {}))
     if "file" in case:
         files[case["file"]] = case["text"]
@@ -64,7 +64,7 @@ def examine(case: Case, lang: str, folder: Path) -> set[str]:
 
 
 def ask(case: Case, lang: str) -> set[str]:
-    """Show the answer to a question; return its key."""
+    """Run `explain` on a question; return the key of the answer."""
     question = case["text"]
     if is_term(question):
         show_term(find_term(question), None, Console(lang))

@@ -1,4 +1,4 @@
-"""The true cause comes first, with its address, whatever surrounds the lines."""
+"""`read` reports the root cause first, with its address, in any log layout."""
 
 import json
 from contextlib import nullcontext
@@ -126,7 +126,7 @@ def as_json(at, level, logger, message, thrown):
 
 
 def layouts(second, level, cls, message, thrown=""):
-    """Return one event as each layout writes it."""
+    """Return one event formatted in each log layout."""
     at = START + second
     stamp = datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%d %H:%M:%S.250")
     logger = f"org.apache.zookeeper.server.{cls}"

@@ -1,4 +1,4 @@
-"""JSON documents that consoles and search indexes export: their records are lines."""
+"""`read` accepts the JSON exports of cloud consoles and search indexes."""
 
 import json
 from pathlib import Path

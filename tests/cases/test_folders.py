@@ -1,4 +1,4 @@
-"""Data folders, folders of everything, standard input, rotated files, shared ids."""
+"""Inputs of `doctor` and `read`: data directories, stdin and rotated logs."""
 
 import io
 import struct
@@ -65,7 +65,7 @@ def test_data_dir_is_examined_without_modification(
 
 
 def looks(folder: Path) -> dict[str, tuple[object, ...]]:
-    """Return what nobody may change; when a file was last read may."""
+    """Return the metadata of every file, except its access time."""
     return {
         str(path): (
             (seen := path.stat()).st_mode,

@@ -1,4 +1,4 @@
-"""The same ensemble gets the same findings in every form, and repairs in its own."""
+"""An ensemble gets the same findings in every deployment format."""
 
 import pytest
 

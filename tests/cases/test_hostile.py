@@ -1,4 +1,4 @@
-"""Hostile input is harmless: bounded work, bounded memory, no escapes on the screen."""
+"""Malicious input causes only bounded work and memory, and no terminal escapes."""
 
 import gzip
 import io
@@ -27,7 +27,7 @@ ESCAPES = ("\x1b]0;owned\x07", "\x1b[2J", "\x9b1A", "\x1bP1;2|x\x1b\\", "\u202e"
 
 
 class Stream(io.RawIOBase):
-    """A stream of one block again and again, that counts what is taken from it."""
+    """A stream that repeats one block and counts the blocks that remain."""
 
     def __init__(self, block: bytes, blocks: int) -> None:
         self.block, self.left = block, blocks
@@ -125,7 +125,7 @@ def test_long_lines_are_bounded_by_their_characters(
 def test_memory_does_not_grow_with_the_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Ten times the lines, the same peak: what is kept has a limit."""
+    """A file ten times as long has about the same peak memory."""
     monkeypatch.setattr(sources, "LINES_MAX", 500)
     line = "2024-02-11 08:20:00,101 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n"
     peaks = []
@@ -140,7 +140,7 @@ def test_memory_does_not_grow_with_the_file(
 
 
 def test_few_templates_are_tried_per_line(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Work, not time: how many templates may begin as a line of a real log does."""
+    """Counts template matches instead of measuring time."""
     tried = 0
 
     def counting(look: Callable[..., Sized]) -> Callable[..., Sized]:

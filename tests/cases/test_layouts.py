@@ -1,4 +1,4 @@
-"""A layout is inferred, whatever stands around the lines and however they are kept."""
+"""The log layout is detected under any prefix, encoding or compression."""
 
 import gzip
 from pathlib import Path
@@ -124,7 +124,7 @@ def test_truncated_line_is_still_recognized() -> None:
 
 
 def test_layout_detection_attempts_are_limited_on_noise() -> None:
-    """Work, not time: beyond the sample few lines are tried with everything."""
+    """Counts detection attempts instead of measuring time."""
     from labctl.diagnosis.logs import layout
 
     tried = 0

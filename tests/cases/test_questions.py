@@ -1,4 +1,4 @@
-"""`why` and `explain` take a person's own words."""
+"""`why` and `explain` accept questions in natural language."""
 
 import json
 import subprocess

@@ -1,4 +1,4 @@
-"""`up --config` and `doctor` say the same of the same files."""
+"""`up --config` and `doctor` report the same problems for the same files."""
 
 from pathlib import Path
 

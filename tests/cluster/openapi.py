@@ -1,7 +1,8 @@
-"""What the API server's OpenAPI document allows, as the official client holds it.
+"""Validates requests against the Kubernetes API's OpenAPI document.
 
-Each operation there is generated from the document: its path, method and parameters.
-Objects are held against the schemas that `kubernetes_validate` has of it.
+Operations (path, method and parameters) come from the official client, which is
+generated from that document. Objects are checked against the schemas of
+`kubernetes_validate`.
 """
 
 import re
@@ -23,7 +24,7 @@ _BODIES = re.compile(r"select_header_content_type\(\s*\[(.*?)\]", re.DOTALL)
 
 
 class Operation(NamedTuple):
-    """One thing that can be asked of the server."""
+    """One operation of the Kubernetes API."""
 
     method: str
     path: re.Pattern[str]
@@ -33,7 +34,7 @@ class Operation(NamedTuple):
 
 @cache
 def operations() -> tuple[Operation, ...]:
-    """Read them from the generated code, without the seconds of importing it."""
+    """Parse the operations from the client's source; importing it takes seconds."""
     import kubernetes  # only where its tests run
 
     folder = Path(str(kubernetes.__file__)).parent / "client" / "api"
@@ -51,7 +52,7 @@ def operations() -> tuple[Operation, ...]:
 
 
 def objection(method: str, path: str, queries: Iterable[str], kind: str) -> str:
-    """Return what is wrong with a request; "" if the document knows it so."""
+    """Return why a request is invalid, or "" if it is valid."""
     known = [one for one in operations() if one.path.fullmatch(path)]
     named = [one for one in known if one.method == method]
     if not named:
@@ -64,7 +65,7 @@ def objection(method: str, path: str, queries: Iterable[str], kind: str) -> str:
 
 
 def check(wanted: dict[str, Any]) -> str:
-    """Return what a schema has against an object, "" if nothing."""
+    """Return an object's schema violation, or "" if it is valid."""
     try:
         kubernetes_validate.validate(wanted, RELEASE, strict=True)
     except kubernetes_validate.ValidationError as error:

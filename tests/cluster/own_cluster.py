@@ -1,7 +1,7 @@
-"""A real Kubernetes cluster of a test's own: one host, from Kubernetes' own programs.
+"""A real single-host Kubernetes cluster for one test. Needs root.
 
-`host.sh` says what runs on that host.  It has its own network, mounts and processes,
-so killing the first of them leaves nothing.  Needs root.
+`host.sh` starts the components. The host has its own network, mount and process
+namespaces, so killing its first process removes everything.
 """
 
 import json
@@ -25,7 +25,7 @@ _ALONE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
 
 
 def missing() -> str:
-    """Return why there can be no cluster of our own; empty if there can."""
+    """Return why a test cluster cannot run here, or an empty string."""
     if os.getuid():
         return "a cluster of a test's own needs root"
     if not (PROGRAMS / "ready").exists():
@@ -36,10 +36,10 @@ def missing() -> str:
 
 @contextmanager
 def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
-    """Run one whose host has the image of this tree.
+    """Run a cluster that has the image built from this source tree.
 
-    `folder/config` is the kubeconfig of a teacher who may do what the role says,
-    `folder/admin.conf` that of who may do everything.
+    `folder/config` is a kubeconfig limited to the given role, and `folder/admin.conf`
+    is the administrator's.
     """
     image = engine.build()
     asleep = f'FROM {engine.base_image()}\nCMD ["sleep", "infinity"]\n'
@@ -71,7 +71,7 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
 
 
 def kubectl(folder: Path, *words: str) -> str:
-    """Ask the cluster as its administrator."""
+    """Run kubectl as the cluster administrator."""
     command = [str(PROGRAMS / "bin" / "kubectl"), *words]
     environment = {"KUBECONFIG": str(folder / "admin.conf"), "HOME": str(folder)}
     done = subprocess.run(
@@ -82,7 +82,7 @@ def kubectl(folder: Path, *words: str) -> str:
 
 
 def _plug() -> None:
-    """Lay a cable to a new host: `_NETWORK`.1 is here, .2 there."""
+    """Create the host's network namespace: `_NETWORK`.1 is ours, .2 is the host's."""
     for command in (
         f"ip netns add {_NAME}",
         f"ip link add qlkube type veth peer name cable netns {_NAME}",

@@ -1,8 +1,7 @@
-"""What a host of the cluster does: pods run as processes of this machine.
+"""A fake kubelet that runs pods as local processes.
 
-Instead of namespaces, what a pod would see is written into its files and commands:
-paths below a mount become those of the mounted folder, and names of pods become
-addresses of the loopback, one for each pod.
+Instead of using namespaces, it rewrites the pod's files and commands: mount paths
+become local directories, and each pod name becomes its own loopback address.
 """
 
 import asyncio
@@ -22,10 +21,10 @@ Find = Callable[[str, str], Object | None]  # kind, name -> what the cluster has
 
 
 class Pod:
-    """One pod on its host."""
+    """A pod, run as a local process."""
 
     def __init__(self, wanted: Object, find: Find, folder: Path, network: str) -> None:
-        """Be scheduled; nothing runs yet."""
+        """Mark the pod as pending; nothing runs yet."""
         self.object = wanted
         self.find = find
         self.folder = folder
@@ -39,17 +38,17 @@ class Pod:
         self.told({"phase": "Pending"}, {"waiting": {"reason": "ContainerCreating"}})
 
     def told(self, status: Object, state: Object) -> None:
-        """Tell the API server how the pod is."""
+        """Update the pod's status in the API server."""
         container = {"name": self.container["name"], "state": state}
         self.object["status"] = {**status, "containerStatuses": [container]}
 
     @property
     def address(self) -> str:
-        """Its own, if it is a server."""
+        """The pod's loopback address."""
         return self._address(self.object["metadata"]["name"])
 
     async def run(self) -> None:
-        """Mount, start, and tell how it ended: with `Never`, that is the end."""
+        """Mount the volumes, run the pod and report its exit; it is never restarted."""
         assert self.spec["restartPolicy"] == "Never"
         if self.container["image"].startswith("nowhere/"):
             why = {"reason": "ErrImagePull", "message": "pull access denied"}
@@ -76,7 +75,7 @@ class Pod:
         self.told({"phase": "Failed" if code else "Succeeded"}, {"terminated": ended})
 
     async def exec(self, command: list[str]) -> tuple[int, bytes, bytes]:
-        """Run a command in the pod; return its code and what it wrote."""
+        """Run a command in the pod; return its exit code, stdout and stderr."""
         process = await asyncio.create_subprocess_exec(
             *(self._inside(word) for word in command),
             stdout=asyncio.subprocess.PIPE,
@@ -87,13 +86,13 @@ class Pod:
         return process.returncode or 0, output, errors
 
     def end(self) -> None:
-        """Kill what runs."""
+        """Kill the pod's process."""
         if self.process is not None and self.process.returncode is None:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.process.pid, signal.SIGKILL)
 
     def _command(self) -> list[str]:
-        """Return what runs: what the pod asks for, or what the image starts."""
+        """Return the pod's command, or the image's default command."""
         if asked := self.container.get("command"):
             return [self._inside(word) for word in asked]
         (self.mounts["/data"] / "myid").write_text(self.environment["ZOO_MY_ID"])
@@ -127,7 +126,7 @@ class Pod:
         self.mounts[config["mountPath"]] = path
 
     def _configured(self, text: str) -> str:
-        """Return a zoo.cfg as it works without namespaces."""
+        """Return the zoo.cfg with local paths and addresses."""
         lines = []
         for line in text.splitlines():
             key, _, value = line.partition("=")
@@ -141,7 +140,7 @@ class Pod:
         return "\n".join(lines) + "\n"
 
     def _resolved(self, host: str) -> str:
-        """Return the address of a name: its own, or one that the cluster knows."""
+        """Resolve a pod's host name to its loopback address."""
         name, _, domain = host.partition(".")
         if domain:
             service = self.find("services", domain)

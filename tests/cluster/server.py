@@ -1,7 +1,7 @@
-"""An API server that knows one namespace, a role, and what may be asked at all.
+"""A strict fake Kubernetes API server with one namespace and one role.
 
-Every request is held against the OpenAPI document, every object against its schema,
-every call against the role: what does not pass is refused, and kept for the test.
+Requests are checked against the OpenAPI document and the role, and objects against
+their schemas. Invalid requests are rejected and recorded for the test.
 """
 
 import asyncio
@@ -36,10 +36,10 @@ _POLL_S = 0.02
 
 
 class ApiServer:
-    """What `kubectl` would find behind the kubeconfig."""
+    """The fake API server that the generated kubeconfig points to."""
 
     def __init__(self, folder: Path, role: Sequence[Object]) -> None:
-        """Allow what the rules of this role allow."""
+        """Authorize only the requests that this role allows."""
         self.folder = folder
         self.role = role
         self.objects: dict[tuple[str, str], Object] = {}
@@ -50,11 +50,11 @@ class ApiServer:
         self.network = "127.0.0"
 
     def names(self) -> list[str]:
-        """Return what the namespace has."""
+        """Return kind/name of every object in the namespace."""
         return sorted(f"{kind}/{name}" for kind, name in self.objects)
 
     async def answer(self, request: web.Request) -> web.StreamResponse:
-        """Answer one request, or say what is wrong with it."""
+        """Handle one request, or reject it with the reason."""
         found = _PATH.fullmatch(request.path)
         kind = request.content_type
         wrong = openapi.objection(request.method, request.path, request.query, kind)
@@ -87,7 +87,7 @@ class ApiServer:
         return answer
 
     def _lacking(self, method: str, asked: re.Match[str]) -> str:
-        """Return what the role does not allow, "" if it does."""
+        """Return the permissions that the role lacks for a request, or ""."""
         resource = "/".join(filter(None, (asked["kind"], asked["below"])))
         verbs = [_VERBS.get(method) or ("get" if asked["name"] else "list")]
         if asked["below"] in ("exec", "portforward"):
@@ -128,7 +128,7 @@ class ApiServer:
 
 @contextmanager
 def api_server(folder: Path, role: Sequence[Object]) -> Iterator[ApiServer]:
-    """Run a server; `folder/config` is the kubeconfig that leads to it."""
+    """Run an API server, and write its kubeconfig to `folder/config`."""
     server, ready = ApiServer(folder, role), threading.Event()
     loop = asyncio.new_event_loop()
 
@@ -163,7 +163,7 @@ def api_server(folder: Path, role: Sequence[Object]) -> Iterator[ApiServer]:
 
 
 async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
-    """Send what the pod wrote, and go on until it ends."""
+    """Stream the pod's log until the pod exits."""
     if pod.process is None:
         return _status(HTTPStatus.BAD_REQUEST, "the container is waiting to start")
     answer = web.StreamResponse()
@@ -209,7 +209,7 @@ async def _exec(request: web.Request, pod: Pod) -> web.StreamResponse:
 
 
 async def _portforward(request: web.Request, pod: Pod) -> web.StreamResponse:
-    """Channel 0 carries the bytes, 1 says why there are none; each names its port."""
+    """Forward a port: channel 0 carries the data, and channel 1 the errors."""
     link = web.WebSocketResponse(protocols=_CHANNELS)
     await link.prepare(request)
     port = int(request.query["ports"])
@@ -242,7 +242,7 @@ _BELOW = {"log": _log, "exec": _exec, "portforward": _portforward}
 
 
 def _merged(old: Any, change: Any) -> Any:
-    """Return the old with the change, as RFC 7386 merges."""
+    """Apply a JSON merge patch (RFC 7386)."""
     if not isinstance(change, dict):
         return change
     merged = {**old} if isinstance(old, dict) else {}

@@ -1,4 +1,4 @@
-"""Read `table.txt`, perform a scene of it, and say how the lab differs from it."""
+"""Parses `table.txt`, runs its scenes, and reports where the lab deviates."""
 
 import json
 import re
@@ -38,7 +38,7 @@ _VARIES = {
 
 
 class Row(NamedTuple):
-    """One command and what it must lead to."""
+    """One command and its expected outcome."""
 
     command: str
     code: int
@@ -65,7 +65,7 @@ def _row(text: str) -> Row:
 
 
 def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
-    """Yield what each command really leads to."""
+    """Run the commands and yield their actual outcomes."""
     known: set[str] = set()
     for row in rows:
         line, _, stdin = row.command.partition(" <<< ")

@@ -1,4 +1,4 @@
-"""Every exercise on the runtime sim, from `ex start` to `ex submit`, as it is printed.
+"""Every exercise is solved on the sim runtime, from `ex start` to `ex submit`.
 
 tests/e2e/test_classroom.py demands the same full marks on processes.
 """
@@ -33,7 +33,7 @@ def ok(box: Sandbox, line: str | list[str]) -> str:
 
 
 def hand_in(box: Sandbox, name: str, variant: str = "") -> Path:
-    """Predict right, type what `ex solve` prints, and submit."""
+    """Predict correctly, run the commands that `ex solve` prints, and submit."""
     truth = simulated(name, variant)
     ok(box, f"ex start {name} --variant '{variant}'")
     for step in library.find(name, variant).steps:

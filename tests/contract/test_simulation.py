@@ -1,4 +1,4 @@
-"""A simulated lab is its seed and its verbs: replay, snapshot, digests, undo."""
+"""A simulated lab is determined by its seed and commands: replay and undo."""
 
 import json
 import os

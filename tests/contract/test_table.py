@@ -1,4 +1,4 @@
-"""One contract for all runtimes: the same table, and a difference is a failure."""
+"""Every runtime must give the outcomes listed in table.txt."""
 
 import re
 from pathlib import Path

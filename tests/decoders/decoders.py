@@ -1,8 +1,8 @@
-"""Every decoder of foreign bytes, with what it must hold for any bytes at all.
+"""The decoders of untrusted bytes, each with the property that it must satisfy.
 
-A check takes bytes and returns nothing.  The decoder may turn them down with its
-documented error; otherwise what it made of them must encode to bytes that decode
-to an equal value, and where bytes come in chunks, the chunks may not matter.
+A check takes bytes and asserts. The decoder may reject them with its documented error;
+otherwise the result must survive encoding and decoding, and must not depend on how the
+input is split into chunks.
 """
 
 from collections.abc import Callable, Sequence
@@ -13,7 +13,7 @@ from tests.decoders import of_clients, of_disks, of_peers, of_people, seeds
 
 
 class Decoder(NamedTuple):
-    """One decoder: valid bytes, and the claim that holds for any bytes."""
+    """A decoder's valid seed inputs, and the check that must hold for any input."""
 
     name: str
     seeds: Callable[[], Sequence[bytes]]

@@ -1,7 +1,7 @@
-"""Damage valid bytes the way a decoder fears it: lengths, counts, ends, splices.
+"""Mutates valid inputs for fuzzing: lengths, counts, truncation and splicing.
 
-A mutant is made of a seed and one to four of these wounds.  Half of them know
-that most formats here are big-endian numbers in front of what they count.
+A mutant is a seed with one to four mutations. Half of the mutations assume big-endian
+length prefixes, which most of these formats use.
 """
 
 import struct
@@ -26,7 +26,7 @@ WORDS = (
 
 
 def mutate(seeds: Sequence[bytes], chance: Random) -> bytes:
-    """Return one damaged seed; one in sixteen stays whole, to keep checks honest."""
+    """Return a mutated seed; one in sixteen is unchanged, to cover valid input."""
     data = bytearray(chance.choice(seeds))
     wounds = chance.randrange(16)
     for _ in range(wounds and 1 + wounds // 5):
@@ -54,7 +54,7 @@ def _number(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> Non
 
 
 def _near(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    """Make a number that is there a little larger or smaller: a length that lies."""
+    """Change a four-byte number slightly, to produce a wrong length."""
     at -= at % 4
     if at + 4 <= len(data):
         (number,) = struct.unpack_from(">I", data, at)

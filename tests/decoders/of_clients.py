@@ -1,4 +1,4 @@
-"""Claims about what clients send: frames, records, four-letter words."""
+"""Fuzzing properties for client input: frames, records and four-letter words."""
 
 from collections.abc import Sequence
 from typing import Any
@@ -10,7 +10,7 @@ from tests.unit.clients.standalone import Standalone
 
 
 class _Clients:
-    """One server that is asked everything; it is built again now and then."""
+    """A server shared by the checks, and rebuilt periodically."""
 
     def __init__(self) -> None:
         self.left = 0
@@ -27,7 +27,7 @@ _clients = _Clients()
 
 
 def check_client(data: bytes) -> None:
-    """Whatever a client says, it gets whole frames or is hung up on."""
+    """Any client input leads to complete reply frames or a disconnect."""
     world = _clients.fresh()
     conn, said = _talk(world, [data])
     if conn.command:
@@ -55,7 +55,7 @@ def _bytes(data: bytes) -> list[bytes]:
 
 
 def _talk(world: Standalone, turns: Sequence[bytes | list[bytes]]) -> tuple[Any, bytes]:
-    """Say something in turns, each whole or in pieces; the quorum answers between."""
+    """Send the input in turns, whole or in pieces, and commit between turns."""
     service = world.service
     conn = service.connect("127.0.0.1:5000", 0)
     assert conn is not None
@@ -88,7 +88,7 @@ _REQUESTS = (
 
 
 def check_records(data: bytes) -> None:
-    """A record is read as a value that is written and read again the same."""
+    """A decoded record survives encoding and decoding."""
     for kind in _REQUESTS:
         try:
             record, end = jute.read(kind, data, 0)
@@ -105,7 +105,7 @@ def check_records(data: bytes) -> None:
 
 
 def check_four_letters(data: bytes) -> None:
-    """A four-letter word is heard however it is cut; what is none hangs or closes."""
+    """A four-letter word is recognized however the input is split."""
     heard = []
     for turn in (data, _bytes(data)):
         conn, _ = _talk(_clients.fresh(), [turn])

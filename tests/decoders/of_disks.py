@@ -1,4 +1,4 @@
-"""Claims about what a disk holds: logs, snapshots, epochs."""
+"""Fuzzing properties for files on disk: logs, snapshots and epochs."""
 
 import struct
 from zlib import adler32
@@ -24,7 +24,7 @@ _LOG_RECORD = struct.Struct(">qi")
 
 
 def check_log(data: bytes) -> None:
-    """A log is read as transactions that are written again the same, or refused."""
+    """A log is rejected, or its transactions survive writing and reading."""
     disk = MemoryDisk()
     disk.replace("snapshot.0", _BASE)
     disk.replace("log.1", _honest(data) if len(data) % 2 else data)
@@ -51,7 +51,7 @@ def check_log(data: bytes) -> None:
 
 
 def _honest(data: bytes) -> bytes:
-    """Return a log with right checksums, so that damage comes past them."""
+    """Return a log with valid checksums, so that mutations reach the parser."""
     log = bytearray(data)
     log[: len(HEADER)] = HEADER
     at = len(HEADER)
@@ -76,7 +76,7 @@ def _entries(log: bytes) -> list[bytes]:
 
 
 def check_snapshot(data: bytes) -> None:
-    """A snapshot is a tree that is written and read again the same, or refused."""
+    """A snapshot is rejected, or its tree survives writing and reading."""
     if len(data) % 2 and len(data) > 13:  # a right seal, so that damage comes past it
         data = data[:-13] + LONG.pack(adler32(data[:-13])) + END
     try:
@@ -89,7 +89,7 @@ def check_snapshot(data: bytes) -> None:
 
 
 def check_stream(data: bytes) -> None:
-    """The stream of a SNAP, the same in one piece and in pieces of any size."""
+    """A SNAP stream decodes the same whole and in chunks of any size."""
     outcomes = []
     size = 1 + adler32(data) % 400
     for step in (len(data) or 1, size):

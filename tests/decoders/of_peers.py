@@ -1,4 +1,4 @@
-"""Claims about what other servers send: packets, ballot papers, greetings."""
+"""Fuzzing properties for peer input: packets, notifications and greetings."""
 
 from typing import Any
 
@@ -8,7 +8,7 @@ from tests.packets import one_by_one
 
 
 def check_quorum(data: bytes) -> None:
-    """Packets decode to values that encode to the very bytes, or end the link."""
+    """Packets are rejected, or they encode back to the same bytes."""
     try:
         runs, at = quorum.unpack_packets(data)
     except ProtocolViolation:
@@ -22,7 +22,7 @@ def check_quorum(data: bytes) -> None:
 
 
 def check_quorum_bytewise(data: bytes) -> None:
-    """Packets may come a byte at a time."""
+    """Packets decode the same when they arrive one byte at a time."""
     data = data[:500]
     taken: list[list[quorum.Batch]] = []
     for step in (len(data) or 1, 1):
@@ -44,7 +44,7 @@ def check_quorum_bytewise(data: bytes) -> None:
 
 
 def check_inner(data: bytes) -> None:
-    """What rides inside packets: introductions, requests, sessions."""
+    """Packet payloads are rejected, or they survive encoding and decoding."""
     for unpack, pack in (
         (quorum.unpack_learner_info, quorum.pack_learner_info),
         (quorum.unpack_request, lambda one: quorum.pack_request(*one[:4])),
@@ -64,7 +64,7 @@ def check_inner(data: bytes) -> None:
 
 
 def check_vote(data: bytes) -> None:
-    """A ballot paper of any age, or none."""
+    """A notification in any protocol version is decoded or rejected."""
     try:
         vote = notification.unpack_notification(data)
     except ProtocolViolation:
@@ -76,7 +76,7 @@ def check_vote(data: bytes) -> None:
 
 
 def check_greeting(data: bytes) -> None:
-    """The opening of an election connection, whole or not yet."""
+    """An election greeting is decoded, incomplete or rejected."""
     try:
         found = notification.unpack_greeting(data)
     except ProtocolViolation:

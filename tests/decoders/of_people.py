@@ -1,4 +1,4 @@
-"""Claims about what people and their tools write: zoo.cfg, HTTP, events."""
+"""Fuzzing properties for text input: zoo.cfg, HTTP and events."""
 
 from pathlib import Path
 from tempfile import gettempdir
@@ -15,7 +15,7 @@ _PLACE = Path(gettempdir(), "quorumlab-decoders")
 
 
 def config_seeds() -> tuple[bytes, ...]:
-    """Return configurations of a folder that has a `myid`."""
+    """Return valid configurations whose data directory has a `myid`."""
     _PLACE.mkdir(exist_ok=True)
     (_PLACE / "myid").write_text("1\n")
     text = seeds.CONFIG.replace("DATA", str(_PLACE))
@@ -23,7 +23,7 @@ def config_seeds() -> tuple[bytes, ...]:
 
 
 def check_config(data: bytes) -> None:
-    """zoo.cfg gives a Config or one clear line."""
+    """A zoo.cfg gives a Config or a one-line error."""
     try:
         found = config.read_config("zoo.cfg", str(data, "utf-8", "surrogateescape"))
     except config.ConfigError as error:
@@ -38,7 +38,7 @@ def check_config(data: bytes) -> None:
 
 
 def check_properties(data: bytes) -> None:
-    """A properties file gives settings, each with its line, or names the line."""
+    """A properties file gives settings or an error, either with line numbers."""
     text = str(data, "utf-8", "replace")
     count = len(text.splitlines())
     try:
@@ -86,7 +86,7 @@ def _admin() -> AdminPort:
 
 
 class _Wire:
-    """A transport that remembers."""
+    """A fake transport that records what is written."""
 
     def __init__(self) -> None:
         self.said = b""
@@ -107,7 +107,7 @@ _ADMIN = _admin()
 
 
 def check_http(data: bytes) -> None:
-    """A request is answered once, or refused as HTTP, however it is cut."""
+    """An HTTP request gets the same response however it is split."""
     outcomes = []
     step = 1 + adler32(data) % 50
     for size in (len(data) or 1, *[step] * (step % 4 == 0)):
@@ -130,7 +130,7 @@ def _status(said: bytes) -> bytes:
 
 
 def check_event(data: bytes) -> None:
-    """A line is an event that is written and read again the same, or it is none."""
+    """A line is ignored, or its event survives encoding and decoding."""
     record = events.decode(str(data, "utf-8", "replace"))
     if record is None:
         return

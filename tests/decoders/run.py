@@ -1,4 +1,4 @@
-"""Feed mutants to a decoder and judge it: errors, steps and memory.
+"""Fuzzes a decoder, and checks its errors, step count and memory use.
 
 python -m tests.decoders.run "zoo.cfg" 100000 7      as many inputs, this seed
 python -m tests.decoders.run "zoo.cfg" 1 7 --at 4711 that one input again
@@ -31,7 +31,7 @@ TraceFunction = Callable[[FrameType, str, Any], Any]
 
 
 class Result(NamedTuple):
-    """What a run saw."""
+    """The statistics of one fuzzing run."""
 
     inputs: int
     seconds: float
@@ -40,11 +40,11 @@ class Result(NamedTuple):
 
 
 class Broken(AssertionError):
-    """A decoder broke its claim; the message holds the command that replays it."""
+    """A decoder violated its property; the message has the command to reproduce it."""
 
 
 def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
-    """Judge a decoder on so many inputs, the `first` of them skipped."""
+    """Fuzz a decoder with this many inputs, skipping the `first` ones."""
     seeds = decoder.seeds()
     for whole in seeds:
         decoder.check(whole)  # warms codecs up, and shows that the seeds are valid
@@ -78,7 +78,7 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
 
 
 def steps(check: Callable[[bytes], None], data: bytes) -> int:
-    """Count the lines that run, the same on every machine."""
+    """Count the executed lines, a machine-independent measure of work."""
     lines = 0
 
     def count(_frame: FrameType, event: str, _what: object) -> TraceFunction:

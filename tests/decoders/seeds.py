@@ -1,4 +1,4 @@
-"""Valid bytes to start from: recorded from Java ZooKeeper, and our encoders' own."""
+"""Valid seed inputs for fuzzing, from Java ZooKeeper and from our encoders."""
 
 from functools import cache
 
@@ -50,7 +50,7 @@ CONFIG = (
 
 @cache
 def client_frames() -> tuple[bytes, ...]:
-    """Conversations of one client each: greeting first, then requests."""
+    """Return client conversations: a connect request, then requests."""
     asked = [
         request(1, Op.CREATE, pack(CreateRequest("/a/n", b"x", ACLS, 3))),
         request(2, Op.CREATE_TTL, pack(CreateTTLRequest("/t", b"", ACLS, 5, 1000))),
@@ -80,7 +80,7 @@ def client_frames() -> tuple[bytes, ...]:
 
 @cache
 def quorum_packets() -> tuple[bytes, ...]:
-    """A handful of packets each, of every kind."""
+    """Return quorum packets of every type, a few per seed."""
     bare = [pack_packets(Batch.of(kind, 0x100000001 + kind)) for kind in PacketType]
     forwarded = pack_request(7, 1, Op.SET_DATA, b"body")
     ids = (Id("ip", "127.0.0.1"), Id("digest", "bob:hash"))
@@ -100,7 +100,7 @@ def quorum_packets() -> tuple[bytes, ...]:
 
 @cache
 def greetings() -> tuple[bytes, ...]:
-    """Every way an election connection may open, a vote behind some."""
+    """Return every form of election greeting, some followed by a vote."""
     one = pack_greeting(Greeting(3, ("127.0.0.1:3888",)))
     many = pack_greeting(Greeting(2, ("h1:3888", "[::1]:3889")))
     said = [m.data for m in conversation("election") if m.what.startswith("initial")]
@@ -109,7 +109,7 @@ def greetings() -> tuple[bytes, ...]:
 
 @cache
 def votes() -> tuple[bytes, ...]:
-    """Ballot papers of every age."""
+    """Return notifications in every protocol version."""
     full = pack_vote(Notification(0, 3, 0x500000001, 2, 5, config=CONFIG))
     bare = pack_vote(Notification(2, 1, 1 << 32, 1, 1))
     said = [m.data[4:] for m in conversation("election") if "initial" not in m.what]
@@ -160,7 +160,7 @@ def logs() -> tuple[bytes, ...]:
 
 @cache
 def tree() -> Tree:
-    """A small tree with sessions, ephemerals and two lists of permissions."""
+    """Return a small tree with sessions, ephemerals and two ACLs."""
     world = Standalone()
     conn = world.connect()
     for xid, path in enumerate(("/a", "/a/b", "/e"), 1):
@@ -179,14 +179,14 @@ def snapshots() -> tuple[bytes, ...]:
 
 @cache
 def streams() -> tuple[bytes, ...]:
-    """What follows a SNAP packet, with a packet behind it."""
+    """Return SNAP streams, with and without a trailing packet."""
     body = b"".join(stream_chunks(tree()))
     return (body, body + pack_packets(Batch.of(PacketType.NEWLEADER, 1 << 32)))
 
 
 @cache
 def records() -> tuple[bytes, ...]:
-    """Bodies of requests, and what rides inside quorum packets."""
+    """Return request bodies and quorum packet payloads."""
     bodies = [frame[12:] for talk in client_frames() for frame in _frames(talk)]
     inner = [
         pack_learner_info(LearnerInfo(3)),
@@ -199,7 +199,7 @@ def records() -> tuple[bytes, ...]:
 
 @cache
 def lines() -> tuple[bytes, ...]:
-    """Events as nodes write them down, one line each."""
+    """Return encoded events, one line each."""
     some = (
         events.ElectionDecided("LEADING", 1, 3, 5, 1, (1, 3), 2, 3, "vote", 210),
         events.SyncPlanned(2, "DIFF", "behind", 1, 1, 5, -1, 4),

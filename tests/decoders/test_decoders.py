@@ -1,8 +1,8 @@
-"""No bytes from outside can do more than be refused.
+"""Fuzzes every decoder: untrusted bytes are decoded or cleanly rejected.
 
-In every run each decoder gets a few thousand mutants of a fixed seed; with the
-marker `torture` it gets `QUORUMLAB_MUTANTS` of them (80,000), of a seed that is
-drawn and printed.  A failure names the one command that plays its input again.
+By default each decoder gets a few thousand mutants from a fixed seed. With the marker
+`torture` it gets `QUORUMLAB_MUTANTS` (80,000) from a random seed, which is printed. A
+failure gives the command that reproduces it.
 """
 
 import os
@@ -34,7 +34,7 @@ def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
 
 
 def judged(name: str) -> Result | str:
-    """Run many mutants through a decoder; return what was seen, or what broke."""
+    """Fuzz one decoder; return its statistics or its failure."""
     decoder = next(one for one in DECODERS if one.name == name)
     try:
         return run(decoder, int(MANY * decoder.share), DRAWN)
@@ -44,7 +44,7 @@ def judged(name: str) -> Result | str:
 
 @pytest.fixture(scope="module")
 def outcomes() -> Mapping[str, Result | str]:
-    """Judge all decoders, on every core."""
+    """Fuzz all decoders in parallel."""
     names = [decoder.name for decoder in DECODERS]
     return dict(zip(names, side_by_side(judged, names), strict=True))
 

@@ -1,4 +1,4 @@
-"""Inputs that once broke a decoder: they never may again."""
+"""Regression tests for inputs that once broke a decoder."""
 
 import struct
 

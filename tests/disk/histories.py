@@ -1,7 +1,7 @@
-"""A history of creations, and what a disk may hold of it after the power went.
+"""Builds transaction histories, and recovers them from disk images.
 
-Transaction N of an epoch creates /eE-N, so a tree shows which ones it has seen,
-and an invented or a missing one cannot hide.
+Transaction N of epoch E creates /eE-N, so the tree shows exactly which transactions
+were applied.
 """
 
 from functools import cache
@@ -25,14 +25,14 @@ BASE = b"".join(file_chunks(Tree(), 0))
 
 @cache
 def entry(zxid: int, size: int = 20) -> bytes:
-    """Return the creation that has this zxid, with so much data."""
+    """Return a create transaction with this zxid and data size."""
     path = f"/e{epoch_of(zxid)}-{counter_of(zxid)}"
     record = pack(CreateTxn(path, bytes([zxid % 251]) * size, OPEN, False, -1))
     return pack_entry(TxnHeader(5, 1, zxid, 10, Op.CREATE), record)
 
 
 def tree_of(zxids: list[int]) -> Tree:
-    """Return the tree that these creations make."""
+    """Return the tree that results from these transactions."""
     tree = Tree()
     for zxid in zxids:
         apply(tree, entry(zxid))
@@ -40,7 +40,7 @@ def tree_of(zxids: list[int]) -> Tree:
 
 
 def snapshot_of(zxids: list[int]) -> bytes:
-    """Return the snapshot file of the tree that these creations make."""
+    """Return a snapshot of the tree that results from these transactions."""
     return b"".join(file_chunks(tree_of(zxids), 0))
 
 
@@ -55,14 +55,14 @@ def written(disk: PowerDisk, zxids: list[int], size: int = 20) -> None:
 
 
 class Found(NamedTuple):
-    """What recovery made of an image: transactions, or a refusal."""
+    """The outcome of recovering a disk image: its zxids, or an error."""
 
     zxids: tuple[int, ...]
     refused: str = ""
 
 
 def found(image: Image) -> Found:
-    """Recover from an image; AssertionError if tree and zxid contradict each other."""
+    """Recover a disk image, and assert that the tree matches its last zxid."""
     disk = PowerDisk(image)
     try:
         recovery = recover(disk, disk)
@@ -73,7 +73,7 @@ def found(image: Image) -> Found:
 
 
 def zxids_in(recovery: Recovery) -> tuple[int, ...]:
-    """Return the transactions that a recovered tree has seen."""
+    """Return the zxids that were applied to a recovered tree."""
     seen = []
     for path in recovery.tree.nodes:
         if path.startswith("/e"):

@@ -1,8 +1,8 @@
-"""A disk that remembers every state in which the power could have found it.
+"""A fake disk that records every state that a power cut could leave.
 
-Between two operations, and in the midst of one, a real disk may hold what was
-written since the last sync in part: `images` collects these states, each a
-{name: bytes}.  What is durable is in all of them.
+During and between operations, a real disk may hold only part of what was written since
+the last sync. `images` collects these states, each as {name: bytes}. Synced data is in
+all of them.
 """
 
 from collections.abc import Iterator
@@ -77,17 +77,17 @@ class PowerDisk:
         self._whole(f"removed {name}")
 
     def close(self) -> None:
-        """Let go of nothing: this disk has no open file."""
+        """Do nothing: this disk has no open files."""
 
     # --- where the power may go -------------------------------------------------
 
     def _whole(self, when: str) -> None:
-        """Nothing of what is not synced survived, or all of it."""
+        """Record the images in which none or all of the unsynced data survives."""
         self.images.append((when, dict(self.durable)))
         self.images.append((when, dict(self.files)))
 
     def _torn(self, when: str, name: str) -> None:
-        """Some sectors of one file survived."""
+        """Record images in which only some sectors of one file survive."""
         self._whole(when)
         old, new = self.durable.get(name, b""), self.files[name]
         for _ in range(8):

@@ -1,4 +1,4 @@
-"""The real store, whose jobs are done while it is being asked."""
+"""Builds a real `Store` whose background jobs run synchronously."""
 
 from pathlib import Path
 
@@ -11,7 +11,7 @@ DAILY = "autopurge.purgeInterval=24"
 
 
 class AtOnce:
-    """A worker that does its job while it is being asked."""
+    """A worker that runs each job synchronously."""
 
     def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
         job()
@@ -25,7 +25,7 @@ class AtOnce:
 
 
 def storage_on(disk: Disk, folder: Path, preallocate_bytes: int = 1024) -> Store:
-    """Return the real thing, on this disk."""
+    """Return a real `Store` on this disk."""
     config = read_config("zoo.cfg", f"dataDir={folder}\npreAllocSize=1\n{DAILY}\n")
 
     def fail(error: OSError) -> None:

@@ -1,4 +1,4 @@
-"""Records what the real disk code asks of the system, and what a power cut leaves.
+"""Records the disk code's system calls, and replays them with power cuts.
 
 `recorded` listens to `os` and `fcntl` while `node.shell.files` works in a real folder.
 `Machine` goes through the calls again, one by one, with a cache in front of its disk.
@@ -34,7 +34,7 @@ Image = dict[str, bytes]  # path below the root -> content; folders end with "/"
 
 
 class Call(NamedTuple):
-    """What was asked of the system; or a promise that was given meanwhile."""
+    """A recorded system call, or a durability promise made between calls."""
 
     kind: str  # write | resize | sync | made | renamed | removed | names | promise
     file: int = 0  # a number of its own, whatever its name
@@ -46,7 +46,7 @@ class Call(NamedTuple):
 
 
 class Recorder:
-    """Takes the place of the system's functions, and lets them do their work."""
+    """Wraps the `os` and `fcntl` functions and records their calls."""
 
     def __init__(self, root: Path, system: str) -> None:
         self.root = root
@@ -60,11 +60,11 @@ class Recorder:
             self._found(name, data)
 
     def promise(self, promise: Any) -> None:
-        """Note that somebody relies on something from now on."""
+        """Record what must be durable from this point on."""
         self.calls.append(Call("promise", promise=promise))
 
     def _found(self, name: str, data: bytes) -> None:
-        """Take in what is there already, for good."""
+        """Record the files that already exist as durable."""
         folder, name = name.endswith("/"), name.rstrip("/")
         if not folder:
             self._count += 1
@@ -77,7 +77,7 @@ class Recorder:
         self.before.append(Call("names", name=str(Path(name).parent)))
 
     def name_of(self, path: Any) -> str | None:
-        """Return a path as it is called below the root; None if it is elsewhere."""
+        """Return a path relative to the root, or None if it is outside."""
         whole = Path(path).absolute()
         return str(whole.relative_to(self.root)) if self.root in whole.parents else None
 
@@ -125,7 +125,7 @@ class Recorder:
         self.calls.append(Call("resize", file, offset=size))
 
     def fsync(self, fd: int) -> None:
-        """Make it durable, but not on macOS."""
+        """Record a sync, except on macOS, where fsync is not durable."""
         if self.system != "darwin":
             self._synced(fd)
 
@@ -154,7 +154,7 @@ class Recorder:
             self.calls.append(Call("removed", number, name))
 
     def _let_go(self, path: Any) -> int:
-        """Return a file's number, 0 if there is none; Windows guards open ones."""
+        """Return a file's number, or 0; on Windows the file must not be open."""
         number = self._files.get(self.name_of(path) or "", 0)
         if self.system == "win32" and number in self._open.values():
             raise PermissionError(13, "The file is being used", str(path))
@@ -184,7 +184,7 @@ REAL: Any = SimpleNamespace(**vars(os))
 
 @contextmanager
 def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
-    """Record what happens below a folder, as on this system."""
+    """Record the system calls under a directory, emulating the given system."""
     recorder = Recorder(root, system)
     with pytest.MonkeyPatch.context() as patch:
         for name in RECORDED.split():
@@ -209,14 +209,14 @@ def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
 
 
 class _File:
-    """One file's bytes: as they are, and as the disk has them for certain."""
+    """A file's current contents and its durable contents."""
 
     def __init__(self) -> None:
         self.data = b""
         self.durable = b""
 
     def left(self) -> list[bytes]:
-        """Return what a power cut may leave: what was synced, and more or less."""
+        """Return the contents that a power cut may leave."""
         if self.data == self.durable:
             return [self.durable]
         pairs = enumerate(zip(self.data, self.durable, strict=False))
@@ -235,7 +235,7 @@ class _File:
 
 
 class _Change(NamedTuple):
-    """One change of the names in a folder."""
+    """One change to a directory's entries."""
 
     folder: str
     gone: str  # a name that ends, or ""
@@ -244,7 +244,7 @@ class _Change(NamedTuple):
 
 
 class Machine:
-    """A computer that goes through recorded calls, and may lose its power."""
+    """Replays recorded system calls, and computes what a power cut may leave."""
 
     def __init__(self, recorder: Recorder) -> None:
         self.system = recorder.system
@@ -255,7 +255,7 @@ class Machine:
             self.do(call)
 
     def do(self, call: Call) -> None:
-        """Do what one call asks."""
+        """Apply one recorded call."""
         match call.kind:
             case "write":
                 file = self.files[call.file]
@@ -283,12 +283,12 @@ class Machine:
                 pass
 
     def seen(self) -> Image:
-        """Return what a process sees."""
+        """Return the files as a running process sees them."""
         names = _after(self.names, self.changes)
         return self._image(names, {n: f.data for n, f in self.files.items()})
 
     def left(self) -> Iterator[Image]:
-        """Yield every folder that a power cut may leave at this moment."""
+        """Yield every disk image that a power cut may leave at this point."""
         ordered = self.system == "win32"
         for changes in _beginnings(self.changes) if ordered else _subsets(self.changes):
             names = _after(self.names, changes)
@@ -328,13 +328,13 @@ def _after(names: dict[str, int], changes: Sequence[_Change]) -> dict[str, int]:
 
 
 def _beginnings(changes: list[_Change]) -> Iterator[list[_Change]]:
-    """Yield what may be kept of the changes that a journal has in their order."""
+    """Yield every prefix of the changes, as an ordered journal would keep them."""
     for end in range(len(changes) + 1):
         yield changes[:end]
 
 
 def _subsets(changes: list[_Change]) -> Iterator[list[_Change]]:
-    """Yield what may be kept of the changes, each in their order."""
+    """Yield every subset of the changes that may survive, in order."""
     sure, unsure = changes[:-SUBSETS_MOST], changes[-SUBSETS_MOST:]
     for count in range(len(unsure) + 1):
         for kept in combinations(unsure, count):
@@ -342,7 +342,7 @@ def _subsets(changes: list[_Change]) -> Iterator[list[_Change]]:
 
 
 def on_disk(root: Path) -> Image:
-    """Return what is in a real folder."""
+    """Return the contents of a real directory."""
     return {
         f"{path.relative_to(root)}{'/' if path.is_dir() else ''}": b""
         if path.is_dir()

@@ -1,4 +1,4 @@
-"""The power cuts are worth what they find: bugs that once escaped every test."""
+"""The power cut tests find planted bugs that other tests miss."""
 
 from pathlib import Path
 

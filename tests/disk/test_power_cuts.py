@@ -1,7 +1,7 @@
-"""The power goes between any two disk operations, and in the midst of each.
+"""Simulates a power cut during and between all disk operations.
 
-The real `Store` works on a disk that keeps every state it passes through.  From
-each of them the real recovery must find what the claim allows, and nothing else.
+The real `Store` runs on a disk that records every intermediate state. Recovery from
+each state must give one of the allowed histories.
 """
 
 from collections.abc import Callable
@@ -35,7 +35,7 @@ E3 = [make_zxid(3, n) for n in range(1, 10)]
 def cut(
     disk: PowerDisk, folder: Path, act: Callable[[Store], None], *, least: int = 4
 ) -> list[tuple[str, Image, Found]]:
-    """Act on a disk; return what recovery finds wherever the power may have gone."""
+    """Run an action; return the recovery outcome of every possible power cut."""
     storage = storage_on(disk, folder)
     act(storage)
     storage.close()
@@ -119,7 +119,7 @@ def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> Non
 
 
 def old_life(*, purged: bool) -> PowerDisk:
-    """A server that saw epoch 1 and a tail of epoch 2 that nobody agreed on."""
+    """Return a disk with epoch 1 and an uncommitted tail of epoch 2."""
     disk = PowerDisk({f"snapshot.{E1[2]:x}": snapshot_of(E1[:3])})
     if not purged:
         disk = PowerDisk({"snapshot.0": BASE})
@@ -144,7 +144,7 @@ def old_life(*, purged: bool) -> PowerDisk:
 def test_power_cut_during_adopt_leaves_the_old_or_new_history(
     tmp_path: Path, theirs: list[int], purged: bool
 ) -> None:
-    """Never a mixture: half of each would be a state that no server ever had."""
+    """A mixture would be a state that no server ever had."""
     old = E1[:6] + E2[:4]
     disk = old_life(purged=purged)
 
@@ -214,7 +214,7 @@ def test_power_cut_leaves_the_old_or_the_new_epoch(tmp_path: Path) -> None:
 
 
 def decayed(data: bytes) -> list[bytes]:
-    """Return a file cut at every length, and with every bit turned."""
+    """Return the file truncated at every length, and with each bit flipped."""
     images = [data[:length] for length in range(len(data))]
     for bit in range(8 * len(data)):
         turned = bytearray(data)
@@ -263,7 +263,7 @@ def test_corrupt_epoch_file_is_parsed_or_rejected_by_name() -> None:
 
 
 def test_power_cut_during_recovery_loses_nothing() -> None:
-    """It deletes the empty file that an earlier crash left behind."""
+    """Recovery writes too: it deletes an empty log left by an earlier crash."""
     disk = PowerDisk({"snapshot.0": BASE, f"log.{E1[3]:x}": bytes(10)})
     written(disk, E1[:3])
     disk.images.clear()
@@ -279,7 +279,7 @@ def test_power_cut_during_recovery_loses_nothing() -> None:
 def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
     tmp_path: Path,
 ) -> None:
-    """Wherever it ends, all is there; also if the newer snapshots turn out bad."""
+    """This holds even if the newer snapshots turn out to be corrupt."""
     disk = PowerDisk({"snapshot.0": BASE})
     for end in range(1, 7):
         written(disk, E1[end - 1 : end])

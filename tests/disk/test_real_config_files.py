@@ -1,4 +1,4 @@
-"""A power cut while the members change: zoo.cfg names the old ones or the new ones."""
+"""A power cut during a reconfig leaves either the old or the new members."""
 
 from pathlib import Path
 
@@ -22,7 +22,7 @@ THREE = "server.3=c:2888:3888:participant;0.0.0.0:2181\nversion=100000005"
 
 
 def versions(folder: Path, image: Image) -> tuple[int, int]:
-    """Return the members' versions that a server finds: in force, and coming."""
+    """Return the committed and last seen config versions that a server loads."""
     for path in folder.iterdir():
         path.unlink()
     for name, data in image.items():

@@ -1,8 +1,8 @@
-"""The real files under the real store, and a power cut after every call of the system.
+"""Simulates a power cut after every system call of the real store and files.
 
-One server lives through all that happens to a disk: the first start, epochs, writes,
-snapshots, a kill, a TRUNC, a tree that came whole, a purge.  From whatever the power
-may leave it starts again, has all that it had promised, and goes on.
+One server goes through every disk operation: first start, epochs, writes, snapshots, a
+kill, a TRUNC, a SNAP and a purge. From every resulting image it must restart, have
+everything that it acknowledged, and keep working.
 """
 
 from collections.abc import Callable
@@ -27,16 +27,16 @@ LONG = 700  # bytes: a record that spans sectors
 
 
 class Held(NamedTuple):
-    """What a server's disk holds."""
+    """The zxids and epochs stored on a server's disk."""
 
     zxids: tuple[int, ...] = ()
     accepted: int = 0
     current: int = 0
 
     def may_become(self, other: "Held") -> "list[Held]":
-        """Return what may be found while this becomes the other.
+        """Return the states allowed during the transition to `other`.
 
-        Whoever has history of an epoch may name it the current one, too.
+        A server with transactions of an epoch may also have it as its current epoch.
         """
         same = sum(a == b for a, b in zip(self.zxids, other.zxids, strict=False))
         histories = {
@@ -53,7 +53,7 @@ class Held(NamedTuple):
 
 
 class Server:
-    """A store on real files, which tells the recorder what it has promised."""
+    """A store on real files that reports its durability promises to the recorder."""
 
     def __init__(self, folder: Path, recorder: Recorder, preallocate_bytes: int):
         self.folder = folder
@@ -65,7 +65,7 @@ class Server:
         self.start(self.held)
 
     def start(self, held: Held) -> None:
-        """Begin a new process."""
+        """Open the store as a newly started process would."""
         self.recorder.promise((self.held, held))
         if self.files is not None:
             self.files.close()  # as the end of a process does
@@ -77,7 +77,7 @@ class Server:
         self.promised(held)
 
     def do(self, act: Callable[[], object], **becomes: Any) -> None:
-        """Do something that ends in a promise: what the disk holds from now on."""
+        """Run an action, then record what the disk must hold from now on."""
         held = self.held._replace(**becomes)
         self.recorder.promise((self.held, held))
         act()
@@ -103,7 +103,7 @@ class Server:
 
 
 def a_life(server: Server) -> None:
-    """Let a server do everything that it ever does with its disk."""
+    """Run a server through every kind of disk operation."""
     server.do(lambda: server.store.save_epoch(ACCEPTED, 1), accepted=1)
     server.do(lambda: server.store.save_epoch(CURRENT, 1), current=1)
     server.write(*E1[:2])
@@ -142,7 +142,7 @@ def a_life(server: Server) -> None:
 
 
 class Judge:
-    """Starts a server from what the power left, and lets it go on."""
+    """Restarts a server from a disk image, and checks that it keeps working."""
 
     def __init__(self, folder: Path, preallocate_bytes: int) -> None:
         self.folder = folder
@@ -150,7 +150,7 @@ class Judge:
         self.found: dict[frozenset[tuple[str, bytes]], Held] = {}
 
     def start(self, image: Image) -> Held:
-        """Return what is found; a refusal raises."""
+        """Return the recovered state, or raise if recovery fails."""
         key = frozenset(image.items())
         if key not in self.found:
             self.found[key] = self._start(image)
@@ -182,7 +182,7 @@ class Judge:
 
 
 def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
-    """Cut the power wherever it can be; return how many disks were left by that."""
+    """Check every possible power cut; return the number of distinct disk images."""
     with recorded(folder, system) as recorder:
         a_life(Server(folder, recorder, preallocate_bytes))
     machine, judge = Machine(recorder), Judge(folder, preallocate_bytes)

@@ -1,8 +1,7 @@
-"""Every way a log's tail can be torn, on the real log and the real recovery.
+"""Runs the real recovery on every kind of torn log tail.
 
-A log holds synced records and a last write that the power interrupted.  What
-recovery returns is a prefix that holds every synced record, or it refuses and
-names the file.  It never invents one and never loses a synced one.
+Each log has synced records and an interrupted last write. Recovery must return a prefix
+that includes every synced record, or fail and name the file.
 """
 
 from collections.abc import Iterator
@@ -36,7 +35,7 @@ def records(zxids: list[int], size: int) -> bytes:
 
 
 def judge(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
-    """Hold recovery to its claim on every image; count them."""
+    """Check the recovery of every image, and count the images."""
     allowed = [tuple(appended[:end]) for end in range(len(SYNCED), len(appended) + 1)]
     count = refused = 0
     for data in images:
@@ -56,7 +55,7 @@ def judge(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
 
 
 def goes_on(image: Image, zxids: tuple[int, ...]) -> None:
-    """A node that recovered logs on, and finds both again the next time."""
+    """Assert that a write made after recovery survives another recovery."""
     disk = PowerDisk(image)
     found(image)
     written(disk, [zxids[-1] + 1])

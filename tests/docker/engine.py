@@ -1,4 +1,4 @@
-"""The container engine, if there is one, and the image made from this tree."""
+"""Detects the container engine, and builds the image from this source tree."""
 
 import os
 import shutil
@@ -12,7 +12,7 @@ DEFAULT_BASE = "python:3.14-slim"
 
 
 def missing() -> str:
-    """Return what keeps us from running containers; empty if nothing does."""
+    """Return why containers cannot run here, or an empty string."""
     try:
         answer = _docker("version", "--format", "{{.Server.Version}}")
     except (OSError, subprocess.TimeoutExpired) as error:
@@ -42,7 +42,7 @@ def compose_missing() -> str:
 
 
 def base_image() -> str:
-    """Return the base image to build from: what is asked for, or already here."""
+    """Return the base image: the configured one, or one that is available locally."""
     asked = os.environ.get("QUORUMLAB_BASE_IMAGE", "")
     for name in [asked, LOCAL_BASE, DEFAULT_BASE]:
         if name and _docker("image", "inspect", name).returncode == 0:
@@ -58,7 +58,7 @@ def build() -> str:
 
 
 def build_from(context: BuildContext, name: str) -> subprocess.CompletedProcess[bytes]:
-    """Let the engine build an image, without a network, from these files."""
+    """Build an image from these files, without network access."""
     arguments = ["--network", "none", "--build-arg", f"BASE_IMAGE={base_image()}"]
     return subprocess.run(
         ["docker", "build", "--force-rm", *arguments, "-t", name, "-"],

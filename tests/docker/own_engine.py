@@ -1,9 +1,8 @@
-"""Docker engines of a test's own: small, each on a host of its own, to be broken.
+"""Disposable Docker engines for fault tests. Needs root.
 
-A host is a network namespace with an address, so its engine is remote as far as
-`labctl` can tell; a switch joins the hosts and this machine.  An engine's disk is a
-few hundred megabytes of memory, and it has room for one network besides its own.
-Needs root.
+Each engine runs in its own network namespace, so `labctl` sees it as remote; a bridge
+connects the namespaces to this machine. An engine has a few hundred megabytes of
+in-memory disk, and addresses for one extra network.
 """
 
 import os
@@ -26,7 +25,7 @@ _OWN_SOCKET = 'mount -t tmpfs none /run && exec dockerd -H unix:///run/docker.so
 
 
 def missing() -> str:
-    """Return why there can be no engine of our own; empty if there can."""
+    """Return why a test engine cannot run here, or an empty string."""
     if os.getuid():
         return "an engine of a test's own needs root"
     lost = [name for name in ("dockerd", "ip", "nsenter") if not shutil.which(name)]
@@ -39,7 +38,7 @@ def _run(*words: str) -> None:
 
 @contextmanager
 def in_turn(name: str, *, shared: bool = False) -> Iterator[None]:
-    """A machine has one switch and one swarm: a test in another lane waits."""
+    """Hold a machine-wide lock, so that parallel test workers take turns."""
     import fcntl
 
     with Path(tempfile.gettempdir(), f"{name}.lock").open("w") as lock:
@@ -49,9 +48,9 @@ def in_turn(name: str, *, shared: bool = False) -> Iterator[None]:
 
 @contextmanager
 def switch() -> Iterator[None]:
-    """Join this machine and the hosts that are made meanwhile.
+    """Create a bridge that connects this machine to the test hosts.
 
-    The switch has a namespace of its own, where no engine's rules drop its packets.
+    The bridge has its own namespace, so that no engine's firewall rules affect it.
     """
     with in_turn(_SWITCH):
         _run("ip", "netns", "add", _SWITCH)
@@ -68,7 +67,7 @@ def switch() -> Iterator[None]:
 
 
 def _plug(port: int, interface: str, *into: str) -> None:
-    """Lay a cable from a port of the switch to a new interface."""
+    """Connect a bridge port to a new interface with a veth pair."""
     end = f"peer name port{port} netns {_SWITCH}"
     _run("ip", *into, *f"link add {interface} type veth {end}".split())
     _run(*f"ip -n {_SWITCH} link set port{port} master switch up".split())
@@ -78,7 +77,7 @@ class OwnEngine:
     """An engine that can be stopped, started, cut off, and run out of space."""
 
     def __init__(self, folder: Path, number: int = 1) -> None:
-        """Give it a host on the switch and a disk; `start` starts it."""
+        """Create the engine's namespace and disk; `start` starts it."""
         self.folder = folder
         self.host = f"10.203.17.{number}"
         self.url = f"tcp://{self.host}:2375"
@@ -98,11 +97,11 @@ class OwnEngine:
         self.cable("up")
 
     def cable(self, state: Literal["up", "down"]) -> None:
-        """Plug its host in, or pull the cable: nobody hears of it any more."""
+        """Set the host's network link up or down."""
         _run(*f"ip -n {self.name} link set cable {state}".split())
 
     def start(self) -> None:
-        """Start it and wait until it answers."""
+        """Start the engine and wait until it responds."""
         options = [
             *("--data-root", str(self.disk), "--exec-root", str(self.run)),
             *("--pidfile", str(self.run / "pid"), "-H", self.url, "--tls=false"),
@@ -122,7 +121,7 @@ class OwnEngine:
         wait_for(self._answers, "the engine answers", lambda: said.read_text()[-3000:])
 
     def stop(self, number: signal.Signals = signal.SIGTERM) -> None:
-        """End it; its containers end with it, or are ended when it comes back."""
+        """Stop the engine; its containers stop now, or when it restarts."""
         if self.process is not None:
             self.process.send_signal(number)
             self.process.wait()
@@ -132,7 +131,7 @@ class OwnEngine:
                 (self.run / pid).unlink(missing_ok=True)
 
     def load(self, image: str) -> None:
-        """Give it an image that the usual engine has."""
+        """Copy an image from the local engine to this one."""
         load = ["docker", "-H", self.url, "load"]
         save = ["docker", "save", image]
         with subprocess.Popen(save, stdout=subprocess.PIPE) as saved:
@@ -140,7 +139,7 @@ class OwnEngine:
         assert saved.returncode == 0
 
     def fill(self) -> Path:
-        """Leave no byte on its disk; return the file that takes it all."""
+        """Fill the engine's disk; return the filler file."""
         path = self.disk / "full"
         with path.open("wb", buffering=0) as file:
             try:
@@ -151,7 +150,7 @@ class OwnEngine:
         raise AssertionError("a disk without an end")
 
     def end(self) -> None:
-        """Leave nothing of it."""
+        """Remove the engine and all its resources."""
         self.stop()
         subprocess.run(["ip", "netns", "del", self.name], check=False)
         subprocess.run(["umount", "-R", str(self.disk)], check=False)

@@ -1,4 +1,4 @@
-"""docker-compose.yml, brought up by the compose there is: v2, or 1.29."""
+"""Runs docker-compose.yml with the installed compose, v2 or 1.29."""
 
 import json
 import os
@@ -26,10 +26,10 @@ pytestmark = [
 
 
 class Project:
-    """The compose file in a folder and under a name of its own, on free ports."""
+    """A copy of the compose project with its own directory, name and ports."""
 
     def __init__(self, folder: Path, name: str) -> None:
-        """Lay out what the build needs, without a registry."""
+        """Copy the files that an offline build needs."""
         with tarfile.open(fileobj=BuildContext.collect().as_tar()) as tar:
             tar.extractall(folder, filter="data")
         compose: Any = yaml.safe_load((ROOT / "docker-compose.yml").read_text())
@@ -61,14 +61,14 @@ class Project:
         return done.stdout
 
     def first_words(self) -> str:
-        """Start one server; return what it has said when it looks for the others."""
+        """Start one server; return its log up to the first election."""
         self.run("up", "-d", "zoo1")
         looks = lambda: "LOOKING" in self.run("logs", "zoo1")  # noqa: E731
         wait_for(looks, "it looks for a leader")
         return self.run("logs", "zoo1")
 
     def states(self) -> list[str]:
-        """Return what each server's AdminServer says it is; "" while it is silent."""
+        """Return each server's state from its AdminServer, or "" if unreachable."""
         return [_state(port) for port in self.admin]
 
 
@@ -104,7 +104,7 @@ def test_compose_brings_up_a_quorum_and_observers_if_asked(project: Project) -> 
 def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     project: Project,
 ) -> None:
-    """As when the folder is renamed, or a compose file named its project."""
+    """The project name changes when its directory is renamed, for example."""
     usual = project.variables["COMPOSE_PROJECT_NAME"]
     assert EMPTY in project.first_words()
     project.run("down")

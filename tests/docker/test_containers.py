@@ -1,4 +1,4 @@
-"""Three containers from the project's own image: a quorum, a death, a return."""
+"""Three containers of the project's image form a quorum and fail over."""
 
 import os
 from collections.abc import Iterator
@@ -44,7 +44,7 @@ class Trio:
         ]
 
     def owned(self) -> set[str]:
-        """Return what the engine has for us; labs of other tests have theirs."""
+        """Return the ids of this test's Docker resources."""
         found = {self.network.id[:12]} if self.network.id else set()
         for sid in (1, 2, 3):
             handle = self.docker(sid)
@@ -53,7 +53,7 @@ class Trio:
         return found
 
     def docker(self, sid: int) -> Container:
-        """Return the engine's own handle of a container, fresh."""
+        """Return a refreshed Docker SDK object for a server's container."""
         handle: Container = self.containers[sid - 1].get_wrapped_container()
         handle.reload()
         return handle
@@ -103,7 +103,7 @@ def said(container: Container, command: list[str]) -> str:
 
 @pytest.fixture
 def trio(image: str) -> Iterator[Trio]:
-    """Three servers in containers, and the proof that none is left afterwards."""
+    """Run three servers in containers, and assert that nothing remains afterwards."""
     with ExitStack() as stack:
         trio = Trio(image, stack)
         mine = trio.owned()

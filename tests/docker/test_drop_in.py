@@ -1,4 +1,4 @@
-"""Our image in the official one's place: its compose example, and the corners."""
+"""Our image as a drop-in replacement for the official ZooKeeper image."""
 
 import json
 import os
@@ -28,7 +28,7 @@ def docker(*words: str) -> str:
 
 
 class Containers:
-    """Containers started one by one; all of them are removed in the end."""
+    """Starts containers, and removes all of them on exit."""
 
     def __init__(self, image: str) -> None:
         self.image = image
@@ -141,7 +141,7 @@ def test_alive_without_a_quorum_is_not_healthy(containers: Containers) -> None:
 def test_container_started_as_root_chowns_its_data_and_drops_privileges(
     containers: Containers, tmp_path: Path
 ) -> None:
-    """A folder of the host, mounted: it belongs to root, as the engine makes it."""
+    """Docker creates a bind-mounted host directory with root as its owner."""
     data = tmp_path / "data"
     data.mkdir(mode=0o700)
     name = containers.run("--user", "0", "-v", f"{data}:/data", "-e", "ZOO_MY_ID=7")

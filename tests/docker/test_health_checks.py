@@ -1,4 +1,4 @@
-"""Other people's health checks, in compose and in a swarm, with our image's name."""
+"""Third-party health checks work with our image, in compose and in a swarm."""
 
 import os
 import subprocess

@@ -1,4 +1,4 @@
-"""What an image is built from, and what the compose file makes of it."""
+"""The image's build context, and the servers that the compose file defines."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""Containers, started again or made anew, know who belongs since a reconfig."""
+"""Restarted and recreated containers keep the membership from a reconfig."""
 
 import os
 import subprocess
@@ -19,7 +19,7 @@ HEALTH = ("python3", "-m", "node.image", "health")
 
 
 def docker(*words: str) -> str:
-    """Return what a command prints, both streams in the order of their lines."""
+    """Run docker and return its stdout and stderr, interleaved."""
     return subprocess.run(
         ["docker", *words],
         stdout=subprocess.PIPE,
@@ -33,13 +33,13 @@ class Members:
     """Containers on a network of their own; a volume keeps the data of each."""
 
     def __init__(self, image: str) -> None:
-        """Name everything after this process."""
+        """Create the network; resource names are unique to this process."""
         self.image, self.name = image, f"quorumlab-members-{os.getpid()}"
         self.ports = {sid: free_ports().client for sid in (1, 2)}
         docker("network", "create", self.name)
 
     def line(self, sid: int) -> str:
-        """Return a member's line."""
+        """Return a member's `server.N` line."""
         return f"server.{sid}=zoo{sid}:2888:3888:participant;2181"
 
     def address(self, sid: int) -> str:
@@ -47,7 +47,7 @@ class Members:
         return f"127.0.0.1:{self.ports[sid]}"
 
     def make(self, sid: int, listed: int, *options: str) -> None:
-        """Make a container of a server whose variables list so many."""
+        """Create a server's container, with this many members in its variables."""
         servers = " ".join(self.line(one) for one in range(1, listed + 1))
         made = docker(
             *("run", "-d", "--name", self.of(sid), "--network", self.name),
@@ -70,11 +70,11 @@ class Members:
         return f"{self.name}-{sid}"
 
     def role(self, sid: int) -> str:
-        """Return how a server says it is."""
+        """Return the output of a server's health check."""
         return docker("exec", self.of(sid), *HEALTH).strip()
 
     def wait_said(self, sid: int, words: str, after: str = "") -> None:
-        """Wait until a server has said this, after something else."""
+        """Wait until a server logs `words`, after the text `after`."""
 
         def log() -> str:
             return docker("logs", self.of(sid))
@@ -86,13 +86,13 @@ class Members:
         wait_for(said, words, log)
 
     def wait_serving(self, *sids: int) -> None:
-        """Wait until these serve."""
+        """Wait until these servers are serving."""
         roles = lambda: [self.role(sid) for sid in sids]  # noqa: E731
         serve = lambda: all("serves as" in role for role in roles())  # noqa: E731
         wait_for(serve, f"{sids} serve", lambda: f"{roles()}")
 
     def end(self) -> None:
-        """Leave nothing."""
+        """Remove the containers, volumes and network."""
         names = [self.of(sid) for sid in self.ports]
         docker("rm", "-f", "-v", *names)
         docker("volume", "rm", "-f", *names)

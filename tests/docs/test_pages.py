@@ -1,4 +1,4 @@
-"""What can be checked about the pages without running them."""
+"""Static checks of the documentation pages, which run no commands."""
 
 import re
 
@@ -93,7 +93,7 @@ def test_both_languages_run_the_same_commands(page: str) -> None:
 
 @pytest.mark.parametrize("page", sorted(set(pages.ENGLISH) - set(IN_A_TERMINAL)))
 def test_both_languages_show_the_same_lines(page: str) -> None:
-    """So what the prose relies on is in the Chinese page, too."""
+    """The Chinese excerpts must include the same lines as the English ones."""
     english, chinese = (
         [
             line if line == GAP else re.findall(r"t\+[\d.]+", line)

@@ -29,7 +29,7 @@ Launcher = Callable[[Path], list[str]]  # zoo.cfg -> command line
 
 
 def ours(config: Path) -> list[str]:
-    """Return the command that runs our node on a zoo.cfg."""
+    """Return the command that runs our node with a zoo.cfg."""
     return [sys.executable, "-m", "node", str(config)]
 
 
@@ -62,7 +62,6 @@ class Server:
     """One server: its folder, its ports and, while it runs, its process."""
 
     def __init__(self, sid: int, folder: Path, ports: Ports, launcher: Launcher):
-        """Remember what to run; `configure` and `start` do the rest."""
         self.sid = sid
         self.folder = folder
         self.ports = ports
@@ -72,7 +71,7 @@ class Server:
 
     @property
     def config(self) -> Path:
-        """Where this server's zoo.cfg lies."""
+        """The path of this server's zoo.cfg."""
         return self.folder / "zoo.cfg"
 
     @property
@@ -86,7 +85,7 @@ class Server:
         return self.folder / "events.jsonl"
 
     def events_named(self, *names: str) -> list[dict[str, Any]]:
-        """Return what our node has written of these events.
+        """Return the events with these names from our node's event file.
 
         A line that is still being written, or that a kill cut short, has not
         happened yet.
@@ -105,7 +104,7 @@ class Server:
         return self.process is not None and self.process.poll() is None
 
     def log(self) -> str:
-        """Everything the process printed, over all of its lives."""
+        """Everything that the server printed, across all restarts."""
         path = self.folder / "out.log"
         return path.read_text(errors="replace") if path.exists() else ""
 
@@ -125,17 +124,17 @@ class Server:
             )
 
     def kill(self) -> None:
-        """End the process as a power cut would (SIGKILL), and wait for it."""
+        """Kill the process with SIGKILL, and wait for it to exit."""
         self._end(table.kill)
 
     def stop(self) -> int:
-        """Ask the process to end (SIGTERM) and return its exit code."""
+        """Stop the process with SIGTERM, and return its exit code."""
         return self._end(table.terminate)
 
     def pause(self) -> None:
-        """Stop the process where it stands (SIGSTOP): it looks dead, and is not.
+        """Pause the process with SIGSTOP.
 
-        A thread stops when the kernel next looks at it, so wait for all of them.
+        Threads stop asynchronously, so wait until all of them have stopped.
         """
         table.pause(self._process().pid)
         tasks = Path(f"/proc/{self._process().pid}/task")
@@ -143,11 +142,11 @@ class Server:
         wait_for(lambda: all(map(_stopped, tasks.glob("*/stat"))), stopped)
 
     def resume(self) -> None:
-        """Let a frozen process go on."""
+        """Resume a paused process."""
         table.resume(self._process().pid)
 
     def ask(self, word: str) -> str:
-        """Return the answer to a four-letter word, empty if nobody answers."""
+        """Return the response to a four-letter word, or "" if there is none."""
         try:
             with socket.create_connection((LOOPBACK, self.ports.client), 2) as link:
                 link.settimeout(2)
@@ -167,11 +166,11 @@ class Server:
         return int(match[1], 16) if match else -1
 
     def logged(self, words: bytes) -> bool:
-        """Whether the transaction log has it, whatever the server thinks of it."""
+        """Return whether these bytes appear in a transaction log on disk."""
         return any(words in path.read_bytes() for path in self.data.glob("log.*"))
 
     def _remove_empty_log(self) -> None:
-        """Let Java start that was killed as it began a log file: ZOOKEEPER-2332."""
+        """Remove an empty last log, on which Java fails to start (ZOOKEEPER-2332)."""
         logs = sorted(
             self.data.glob("log.*"), key=lambda path: int(path.suffix[1:], 16)
         )
@@ -195,7 +194,7 @@ class Server:
 
 
 class Ensemble:
-    """Servers that know one another; use it as a context and nothing is left."""
+    """An ensemble of server processes; as a context manager, it kills them on exit."""
 
     def __init__(
         self,
@@ -218,7 +217,6 @@ class Ensemble:
             self._configure(server, {**FAST, **(settings or {})})
 
     def __enter__(self) -> "Ensemble":
-        """Return itself; starting is a separate step."""
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -251,7 +249,7 @@ class Ensemble:
         return self.leader()
 
     def leader(self) -> Server:
-        """Return the running server that leads, waiting until there is one."""
+        """Wait for a leader and return it."""
 
         def look() -> Server | None:
             leading = [s for s in self.servers if s.running and s.mode() == "leader"]
@@ -262,11 +260,11 @@ class Ensemble:
         return leader
 
     def followers(self) -> list[Server]:
-        """Return the running servers that follow."""
+        """Return the running followers."""
         return [s for s in self.servers if s.running and s.mode() == "follower"]
 
     def start_alone(self) -> Server:
-        """Start the one server that there is; return it once it serves."""
+        """Start the only server, and return it once it is serving."""
         server = self.servers[0]
         server.start()
         self.wait_for(lambda: server.mode() == "standalone", "it serves alone")
@@ -278,7 +276,7 @@ class Ensemble:
         self.wait_for(lambda: len({s.zxid() for s in self.servers}) == 1, level)
 
     def wait_for(self, look: Callable[[], T], what: str, within_s: float = LONG_S) -> T:
-        """Wait until there is something; in vain, show every server's last words."""
+        """Wait for a condition; on timeout, show the end of every server's log."""
         return wait_for(look, what, self._last_words, within_s)
 
     def _last_words(self) -> str:
@@ -307,11 +305,11 @@ class Ensemble:
 
 
 def free_ports() -> Ports:
-    """Return ports nobody listens on, never handed out before.
+    """Return unused ports that this process has not handed out before.
 
-    They lie below the blocks of `labs` (24000…) and the kernel's own range; each
-    lane of pytest-xdist has a range of its own, and where it begins depends on the
-    run, so that two runs hardly meet.  `QUORUMLAB_PORTS=17000` sets the start.
+    They lie below the ranges of `labs` (24000…) and the kernel's ephemeral range. Each
+    pytest-xdist worker has its own range, whose start varies between runs to avoid
+    collisions. `QUORUMLAB_PORTS=17000` sets the start.
     """
     return Ports(*itertools.islice(_PORTS, len(Ports._fields)))
 
@@ -340,7 +338,7 @@ def _server_line(server: Server) -> str:
 
 
 def _stopped(stat: Path) -> bool:
-    """Whether a thread's /proc entry says that it is stopped, or it is gone."""
+    """Return whether /proc shows a thread as stopped or gone."""
     try:
         return stat.read_text().rpartition(")")[2].split()[0] == "T"
     except OSError:

@@ -1,4 +1,4 @@
-"""kazoo clients for the tests: connected when you get them, gone when you leave."""
+"""kazoo clients for tests: a context manager and a background writer."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,7 +17,7 @@ SESSION_S = 60.0
 
 @contextmanager
 def connected(hosts: str, timeout_s: float = SESSION_S) -> Iterator[KazooClient]:
-    """Give a started client and close its session at the end."""
+    """Yield a connected client, and close its session on exit."""
     patient = {"max_tries": -1, "delay": 0.05, "backoff": 1, "max_delay": 0.05}
     client = KazooClient(
         hosts=hosts,
@@ -34,10 +34,9 @@ def connected(hosts: str, timeout_s: float = SESSION_S) -> Iterator[KazooClient]
 
 
 class Writer:
-    """Creates `/log/n` for n = 0, 1, 2… and keeps which ones were acknowledged."""
+    """Creates `/log/n` for n = 0, 1, 2… and records the acknowledged writes."""
 
     def __init__(self, hosts: str):
-        """Prepare; `with` starts and ends the writing."""
         self.hosts = hosts
         self.acknowledged: list[int] = []
         self.failures: list[BaseException] = []
@@ -46,7 +45,7 @@ class Writer:
         self._thread = Thread(target=self._run, daemon=True)
 
     def __enter__(self) -> "Writer":
-        """Begin to write in a thread of its own."""
+        """Start writing in a background thread."""
         self._thread.start()
         return self
 
@@ -80,7 +79,7 @@ class Writer:
             self.failures.append(error)
 
     def _write(self, client: KazooClient, number: int) -> None:
-        """Write until it is acknowledged, or known to be there already."""
+        """Retry a write until it is acknowledged or the znode exists."""
         while not self._enough.is_set():
             try:
                 client.create(f"/log/{number}", b"%d" % number)

@@ -1,4 +1,4 @@
-"""Labs for tests: an own state folder and an own block of ports each."""
+"""Runs labctl in tests, with a separate home directory and port range per lab."""
 
 import json
 import os
@@ -36,7 +36,7 @@ main()
 
 
 class Cli:
-    """`labctl`, run as a person would, with its own home and ports."""
+    """Runs `labctl` commands with their own home directory and ports."""
 
     def __init__(self, home: Path, base_port: int) -> None:
         self.home = home
@@ -52,14 +52,14 @@ class Cli:
         }
 
     def name(self) -> None:
-        """Name this lab as no lab was named before, not even by a run cut short."""
+        """Give the lab a unique name."""
         self.environment["LABCTL_LAB"] = f"t{self.base_port}-{secrets.token_hex(4)}"
 
     def run(self, *words: str, **more: str) -> subprocess.CompletedProcess[str]:
         return labctl(words, {**self.environment, **more})
 
     def killed_when_set(self, *words: str) -> None:
-        """Run a verb that is killed in the moment in which its fault is set."""
+        """Run a fault command, and kill labctl as soon as the fault is set."""
         done = subprocess.run(
             [sys.executable, "-c", _KILLED_WHEN_SET, *words],
             env=self.environment,
@@ -87,10 +87,10 @@ class Cli:
         return document
 
     def calm(self, *words: str) -> str:
-        """Have three nodes as they come up first: n2 leads epoch 1, all is well.
+        """Ensure a healthy three-node lab in which n2 leads epoch 1.
 
-        A lab that still is so stays, with what clients wrote; for tests that share
-        one.  Return what `up` told, or nothing.
+        A shared lab in that state is reused, with its data. Return the output of `up`,
+        or "" if the lab was reused.
         """
         now = self.run("status", "-o", "json")
         if now.returncode == 0:
@@ -111,7 +111,7 @@ class Cli:
         )
 
     def end(self) -> None:
-        """Leave nothing behind, whatever the test did."""
+        """Remove the labs, and kill any remaining node processes."""
         self.run("down", "--yes")
         for run in self.home.glob("labs/*/*/run.json"):
             pid = json.loads(run.read_text())["pid"]
@@ -120,7 +120,7 @@ class Cli:
 
 
 def labs(home: Path) -> Iterator[Cli]:
-    """Yield one lab's command line, with a block of ports nobody else takes."""
+    """Yield a `Cli` with an exclusively reserved port range."""
     for base_port in range(_FIRST, _LAST, _BLOCK):
         with closing(socket.socket()) as claim:
             try:
@@ -149,7 +149,7 @@ def _free(first: int) -> bool:
 
 
 def article_files(folder: Path, base_port: int, *, tick_ms: int = 2000) -> str:
-    """Copy the article's three files with other ports; return the glob.
+    """Copy conf/zoo_sample*.cfg with other ports; return their glob pattern.
 
     With a shorter tick a client may still ask for a session of a minute.
     """

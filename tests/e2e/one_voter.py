@@ -1,4 +1,4 @@
-"""Ensembles with one voter: the same three walks for every mixture of servers."""
+"""Single-voter scenarios, shared by the Python and the mixed-ensemble tests."""
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -11,7 +11,7 @@ ALONE = {"standaloneEnabled": "false"}
 
 
 def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
-    """The first server votes, the others observe: whoever starts first."""
+    """Check that a single voter serves its observers in any start order."""
     watching = range(2, len(kinds) + 1)
     with Ensemble(folder, kinds, observers=watching, settings=ALONE) as servers:
         for server in reversed(servers.servers):
@@ -21,7 +21,7 @@ def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
 
 
 def it_grows(folder: Path, kinds: Sequence[Launcher]) -> None:
-    """The first server begins alone, and takes the others in one by one."""
+    """Grow an ensemble from one server by adding the others one at a time."""
     with Ensemble(folder, kinds, settings={**SETTINGS, **ALONE}) as servers:
         first, *others = servers.servers
         _forget(first, others)
@@ -40,7 +40,7 @@ def it_grows(folder: Path, kinds: Sequence[Launcher]) -> None:
 
 
 def it_shrinks(folder: Path, kinds: Sequence[Launcher]) -> None:
-    """All but one become observers; then the only voter is started again."""
+    """Turn all but one server into observers, then restart the only voter."""
     with Ensemble(folder, kinds, settings={**SETTINGS, **ALONE}) as servers:
         servers.start()
         voter = servers.leader()
@@ -59,7 +59,7 @@ def it_shrinks(folder: Path, kinds: Sequence[Launcher]) -> None:
 
 
 def _forget(server: Server, others: Sequence[Server]) -> None:
-    """Let a server's own list have none of the others."""
+    """Remove the other servers from a server's zoo.cfg."""
     gone = tuple(f"server.{other.sid}=" for other in others)
     lines = server.config.read_text().splitlines()
     known = [text for text in lines if not text.startswith(gone)]
@@ -67,7 +67,7 @@ def _forget(server: Server, others: Sequence[Server]) -> None:
 
 
 def _writes_reach(servers: Ensemble, path: str) -> None:
-    """Write by way of the last server; read it at every one."""
+    """Write through the last server, and read the value from every server."""
     with connected(servers.servers[-1].address) as client:
         client.create(path)
     for server in servers.servers:

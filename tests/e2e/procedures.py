@@ -1,4 +1,4 @@
-"""What an operator does to a running ensemble, while clients keep writing."""
+"""Operator actions on a running ensemble, while a client keeps writing."""
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -8,7 +8,7 @@ from tests.e2e.kazoos import Writer, connected, written
 
 
 class Operator:
-    """Changes an ensemble, and checks after each step that writes go on."""
+    """Changes an ensemble, and checks after each step that writes continue."""
 
     def __init__(self, servers: Ensemble, writer: Writer) -> None:
         self.servers = servers
@@ -16,7 +16,7 @@ class Operator:
 
     @property
     def running(self) -> list[Server]:
-        """The servers whose processes run."""
+        """The servers that are running."""
         return [server for server in self.servers.servers if server.running]
 
     def check_health(self) -> None:
@@ -56,7 +56,7 @@ class Operator:
 
 @contextmanager
 def under_load(servers: Ensemble, *sids: int) -> Iterator[Operator]:
-    """Start these servers and a writer; in the end every server has every write."""
+    """Start servers and a writer; on exit, assert that no server lacks a write."""
     servers.start(*sids)
     with Writer(servers.hosts) as writer:
         operator = Operator(servers, writer)

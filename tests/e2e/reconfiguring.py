@@ -1,4 +1,4 @@
-"""Grow and shrink a real ensemble: the same walk for every mixture of servers."""
+"""A reconfig scenario, shared by the Python and the mixed-ensemble tests."""
 
 import base64
 import hashlib
@@ -20,7 +20,7 @@ SETTINGS = {
 
 
 def line(server: Server, role: str = "participant") -> str:
-    """Return a member's line, client port included."""
+    """Return a member's `server.N` line, including its client port."""
     _, quorum, election, _ = server.ports
     peers = f"{LOOPBACK}:{quorum}:{election}:{role}"
     return f"server.{server.sid}={peers};{server.address}"
@@ -41,16 +41,16 @@ def three_of_five(folder: Path, kinds: Sequence[Launcher]) -> Iterator[Ensemble]
 
 @contextmanager
 def superuser(hosts: str) -> Iterator[KazooClient]:
-    """Give a client that may change who belongs."""
+    """Yield a client that is authorized to reconfigure."""
     with connected(hosts) as client:
         client.add_auth("digest", "super:secret")
         yield client
 
 
 def grow_and_shrink(servers: Ensemble) -> None:
-    """Go from three members to five and back, the first leader leaving, under writes.
+    """Grow from three members to five and back under load, removing the leader.
 
-    Then the next leader dies, and nothing that was acknowledged is missing.
+    Then kill the next leader, and assert that no acknowledged write is lost.
     """
     servers.start(1, 2, 3)
     with Writer(servers.hosts) as writer:
@@ -73,9 +73,9 @@ def grow_and_shrink(servers: Ensemble) -> None:
 
 
 def _change_members(servers: Ensemble, writer: Writer) -> tuple[Server, Server, Server]:
-    """Take in 4 and 5; then the leader leaves, and one more.
+    """Add servers 4 and 5, then remove the leader and one more server.
 
-    Return who left first, who leads since then, and who left last.
+    Return the removed leader, the new leader and the other removed server.
     """
     with superuser(servers[1].address) as client:
         coming = [line(servers[4]), line(servers[5])]

@@ -1,4 +1,4 @@
-"""An exercise solved as a student would, on real servers, and graded."""
+"""Solves and grades an exercise on real servers, as a student would."""
 
 import json
 import shlex
@@ -23,7 +23,7 @@ EXPECTED = (DONE, ASKED_FALSE, PARTLY)  # a write is refused, a node does not se
 
 
 def solve(cli: Cli, name: str, variant: str = "") -> None:
-    """Perform the reference solution: it scores everything, each mistake its due."""
+    """Run the reference solution, and check the scores of right and wrong answers."""
     exercise = library.find(name, variant)
     seed = seed_of(DEFAULT_STUDENT, name)
     which = ("--variant", variant) if variant else ()
@@ -49,14 +49,14 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
 
 
 def simulated(name: str, variant: str) -> Variables:
-    """Return what is true of a solution in the simulator, if it can be done there."""
+    """Return the solution's variables from the simulator, if it can run there."""
     exercise, seed = library.find(name, variant), seed_of(DEFAULT_STUDENT, name)
     records = [] if exercise.files else perform(exercise, seed)
     return mark(exercise, records, seed).variables
 
 
 def carried_out(cli: Cli, command: str) -> None:
-    """Do as a student does who types this."""
+    """Run one command line of a solution."""
     program, *words = shlex.split(command)
     if program != "labctl":
         subprocess.run([program, *words], check=True)

@@ -1,7 +1,7 @@
-"""A newcomer's terminal: tmux, eighty columns by twenty-four, and a real shell.
+"""A real shell in an 80x24 tmux window.
 
-What a person types is typed key by key, and what the terminal then shows is what
-counts, scroll-back included.
+Commands are typed as keystrokes, and tests check what the terminal shows, including the
+scrollback.
 """
 
 import os
@@ -22,7 +22,7 @@ _HISTORY = 5000
 
 
 def missing() -> str:
-    """Say why there can be no terminal here, or return nothing."""
+    """Return why tmux is unavailable, or an empty string."""
     return "" if shutil.which("tmux") else "tmux is not installed"
 
 
@@ -64,7 +64,7 @@ class Terminal:
         self._tmux("send-keys", "Enter")
 
     def keys(self, typed: str) -> None:
-        """Type, and press nothing."""
+        """Type text without pressing Enter."""
         self._tmux("send-keys", "-l", "--", typed)
 
     def press(self, *keys: str) -> None:
@@ -81,7 +81,7 @@ class Terminal:
         return self.codes()[-1], self.shown()
 
     def shown(self) -> str:
-        """Return what the window shows and has shown, without wrapping's traces."""
+        """Return the screen and scrollback, with wrapped lines joined."""
         text = self._tmux("capture-pane", "-p", "-S", "-")
         return re.sub(r"[ \n]+$", "\n", text)
 
@@ -94,12 +94,12 @@ class Terminal:
         wait_for(lambda: text in self.shown(), repr(text), self.shown)
 
     def cut(self) -> list[str]:
-        """Return the lines that the terminal itself had to break at its edge."""
+        """Return the lines that are wider than the terminal."""
         joined = self._tmux("capture-pane", "-p", "-J", "-S", "-").splitlines()
         return [line for line in joined if cell_len(line.rstrip()) > COLUMNS]
 
     def wait_ended(self, commands: int) -> None:
-        """Wait until so many commands have ended."""
+        """Wait until this many commands have finished."""
         ended = f"the end of command {commands}"
         wait_for(lambda: len(self.codes()) >= commands, ended, self.shown)
 

@@ -1,4 +1,4 @@
-"""The story with ZooKeeper's own log beside it."""
+"""`--as zookeeper` shows ZooKeeper log lines alongside the narration."""
 
 import re
 
@@ -13,7 +13,7 @@ _LOGGED = re.compile(r"^ {10}n\d  ┊ (INFO |WARN |ERROR) \S+ - ", re.MULTILINE)
 
 
 def below(story: str, sentence: str) -> list[str]:
-    """The log's lines below the first line of the story that has this in it."""
+    """Return the log lines under the first narration line that contains the text."""
     lines = story.splitlines()
     at = next(n for n, line in enumerate(lines) if sentence in line) + 1
     end = next(n for n in range(at, len(lines)) if lines[n].startswith(" t+"))

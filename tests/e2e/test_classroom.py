@@ -1,4 +1,4 @@
-"""A student's whole session on real servers, and a teacher's grade of it."""
+"""A student's whole session on real servers, and the teacher's grading of it."""
 
 import json
 import os
@@ -53,7 +53,7 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
 
 
 def second_step(cli: Cli) -> None:
-    """Go on in a new terminal, and do what `ex solve` shows."""
+    """Continue in a new terminal, and run the commands from `ex solve`."""
     assert "step 2 of 2" in cli.ok("ex", "next")
     assert "step 2 of 2" in cli.ok("ex", "start", "kill-leader")  # a new terminal
     cli.ok("ex", "predict", "n1")
@@ -63,7 +63,7 @@ def second_step(cli: Cli) -> None:
 
 
 def graded(cli: Cli) -> None:
-    """Hand it in, with the lab and after it, and have it graded by the teacher."""
+    """Submit before and after removing the lab, and check the grade."""
     folder = cli.home / "handed-in"
     folder.mkdir()
     cli.ok("ex", "submit", "-o", str(folder), "--student", "ada")

@@ -1,4 +1,4 @@
-"""Three exercises solved in containers: what is asked, seen and marked is the same."""
+"""Three exercises are solved in containers, with the same grades."""
 
 import pytest
 

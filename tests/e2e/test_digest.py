@@ -1,4 +1,4 @@
-"""A server whose data is not its leader's says so, although all its files are whole."""
+"""A server reports a tree that differs from the leader's despite valid files."""
 
 from pathlib import Path
 
@@ -14,7 +14,7 @@ pytestmark = pytest.mark.e2e
 
 
 def falsify(server: Server, path: str, data: bytes) -> None:
-    """Change a node in the newest snapshot, and seal it again."""
+    """Modify a znode in the newest snapshot, keeping the checksum valid."""
     disk = Files(server.data, lambda _took_ms: None, forced=False)
     tree = recover(disk, disk).tree
     tree.nodes[path].data = data

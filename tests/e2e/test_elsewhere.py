@@ -1,4 +1,4 @@
-"""The stand-in for macOS takes away what a Mac lacks, and a server does without."""
+"""The macOS emulation hides Linux-only features, and the server runs without them."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""A lab and its engine: far away, restarted, gone, full; and a folder that is lost."""
+"""Labs on a Docker engine that is remote, restarted, crashed or full."""
 
 import shutil
 import signal
@@ -34,7 +34,7 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OwnEngine]:
 
 @pytest.fixture
 def far(cli: Cli, engine: OwnEngine) -> Cli:
-    """Run labs on the engine that is elsewhere, with the image built here."""
+    """Return a `Cli` that uses the remote engine, with the locally built image."""
     cli.runtime = "docker"
     cli.up("--brief")  # builds the image, if nobody did
     cli.ok("down", "--yes")

@@ -1,4 +1,4 @@
-"""Link faults as a person gives them: what is promised holds, and all is known."""
+"""Link faults set from the command line, on real processes."""
 
 import json
 import re
@@ -20,7 +20,7 @@ TICK_MS = 400  # syncLimit 5: two seconds of silence are noticed
 
 @pytest.fixture(scope="module")
 def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
-    """Three nodes that are quick to notice; see `trio`."""
+    """A shared three-node lab with short timeouts; see `trio`."""
     folder = tmp_path_factory.mktemp("faults")
     for cli in labs(folder / "home"):
         cli.files = article_files(folder, cli.base_port, tick_ms=TICK_MS)
@@ -51,7 +51,7 @@ def until_healed(cli: Cli) -> None:
 
 
 class Writer(threading.Thread):
-    """Writes as fast as it is answered; remembers what was acknowledged."""
+    """Writes continuously, and records the acknowledged writes."""
 
     def __init__(self, hosts: str) -> None:
         super().__init__(daemon=True)

@@ -1,7 +1,7 @@
-"""Every fault verb against a load: what clients were promised holds throughout.
+"""ZooKeeper's guarantees hold under load with every fault command.
 
-And a labctl that dies the moment its fault is active leaves nothing that `status` does
-not show and `heal` does not end.
+A fault whose labctl is killed right after setting it is still shown by `status` and
+removed by `heal`.
 """
 
 import subprocess
@@ -20,7 +20,7 @@ BUSY = 3  # acknowledged writes that a lab in order has soon
 
 
 class Case(NamedTuple):
-    """A verb, what status says while its fault is active, and what ends it."""
+    """A fault command, its expected status, and the command that clears it."""
 
     verb: str  # as it is typed
     stands: str  # a fault's kind, a node's state, or both
@@ -58,7 +58,7 @@ def cli(cli: Cli, tmp_path: Path) -> Cli:
 
 
 def acknowledged(cli: Cli) -> int:
-    """Return how many writes of the load were answered with success so far."""
+    """Return the number of acknowledged writes in the load's history."""
     (history,) = cli.home.glob("labs/default/histories/*.jsonl")
     return sum(
         '"kind": "set"' in line
@@ -86,7 +86,7 @@ def whole(cli: Cli) -> bool:
 
 
 def busy(cli: Cli) -> None:
-    """Wait until the load goes on."""
+    """Wait until more of the load's writes are acknowledged."""
     before = acknowledged(cli)
     wait_for(lambda: acknowledged(cli) >= before + BUSY, "the load goes on")
 

@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.terminal, pytest.mark.timeout(600)]
 
 
 def typed(terminal: Terminal, command: Command) -> str:
-    """Type a command, answer what it asks as the page does; return what it showed."""
+    """Type a command, answer its prompts as the page does, and return the screen."""
     if not command.answer:
         code, shown = terminal.run(command.line)
         assert code == 0, shown

@@ -22,7 +22,7 @@ pytestmark = [
 
 @pytest.fixture
 def hosts(tmp_path: Path) -> Iterator[list[OwnEngine]]:
-    """A manager that takes no work, and three hosts that do."""
+    """A drained swarm manager and three worker hosts."""
     with ExitStack() as ending:
         ending.enter_context(switch())
         engines = []

@@ -1,4 +1,4 @@
-"""Installed where `node` is somebody else's module: we never take theirs for ours."""
+"""The installed package works beside an unrelated module named `node`."""
 
 import json
 import os
@@ -110,7 +110,7 @@ def test_installed_lab_works_beside_another_module_named_node(elsewhere: Elsewhe
 
 
 def use(elsewhere: Elsewhere, cli: Cli) -> None:
-    """Bring a lab up, load it in the background, and command it from its page."""
+    """Start a lab with background load, and send commands from its live page."""
     own = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
     ports = ("--runtime", "process", "--base-port", str(cli.base_port))
 
@@ -140,7 +140,7 @@ def use(elsewhere: Elsewhere, cli: Cli) -> None:
 
 
 def do(link: str, *words: str) -> tuple[int, str]:
-    """Give a command as the page does."""
+    """Post a command as the live page does; return its exit code and output."""
     port, _, token = link.rpartition(":")[2].partition("/?token=")
     page = HTTPConnection("127.0.0.1", int(port), timeout=60)
     headers = {

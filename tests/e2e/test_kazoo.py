@@ -34,7 +34,7 @@ def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
 
 @pytest.fixture
 def ensemble(shared: Ensemble) -> Ensemble:
-    """All three of them, serving: who was killed is back."""
+    """The shared ensemble, with any killed server restarted."""
     for server in shared.servers:
         if not server.running:
             server.start()
@@ -44,7 +44,7 @@ def ensemble(shared: Ensemble) -> Ensemble:
 
 @pytest.fixture
 def client(ensemble: Ensemble, request: pytest.FixtureRequest) -> Iterator[KazooClient]:
-    """A client of the ensemble, rooted in a node of the test's own."""
+    """A client whose chroot is a znode unique to the test."""
     name = request.node.name
     with connected(ensemble.hosts) as client:
         client.ensure_path(f"/{name}")

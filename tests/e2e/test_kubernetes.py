@@ -1,4 +1,4 @@
-"""A lab on Kubernetes itself: its API server, its kubelet, its rules."""
+"""A lab on a real Kubernetes cluster."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -23,7 +23,7 @@ pytestmark = [
 
 @pytest.fixture
 def cluster(cli: Cli, tmp_path: Path) -> Iterator[Path]:
-    """Run one where a teacher has the documented role; that is who `labctl` is."""
+    """Run a cluster in which `labctl` has only the documented role."""
     cli.runtime = "kubernetes"
     cli.environment["KUBECONFIG"] = str(tmp_path / "config")
     cli.environment["LABCTL_IMAGE"] = engine.IMAGE

@@ -1,4 +1,4 @@
-"""Data at hand, on real node processes: done, compared, loaded, judged."""
+"""labctl's client, load and history commands, on real node processes."""
 
 import json
 import subprocess
@@ -99,7 +99,7 @@ def test_watches_and_sessions_are_listed_on_the_connected_node(trio: Cli) -> Non
 
 
 def tell_another_truth(path: Path) -> None:
-    """Spoil one answer in a history: it has a zxid that no server gave."""
+    """Corrupt one response in a history with a zxid that no server issued."""
     lines = path.read_text().splitlines()
     at = next(
         at

@@ -1,4 +1,4 @@
-"""The same lab in containers: up, kill, start, pause, down; nothing left behind."""
+"""The lifecycle of a lab in containers: up, kill, start, pause and down."""
 
 from typing import Any
 
@@ -11,7 +11,7 @@ pytestmark = [pytest.mark.docker, pytest.mark.timeout(900)]
 
 
 def ours(cli: Cli) -> dict[str, set[Any]]:
-    """Return what the engine holds of this lab, by asking for its label."""
+    """Return the Docker resources that carry this lab's label."""
     import docker  # only where an engine is
 
     label: Any = {"label": f"quorumlab.lab={cli.environment['LABCTL_LAB']}"}

@@ -1,6 +1,6 @@
-"""A lab as pods: every verb, through an API server that takes nothing it does not know.
+"""The Kubernetes runtime, tested against a strict fake API server.
 
-The pods are real nodes; who asks for more than the documented role allows is refused.
+The pods are real node processes. Requests beyond the documented role are rejected.
 """
 
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Disks, clocks and messages by hand, as a person at the terminal does it."""
+"""Disk faults, clock faults and step mode, from the command line."""
 
 import json
 import re
@@ -25,7 +25,7 @@ def client_of(cli: Cli, sid: int) -> KazooClient:
 
 
 def silent_client(cli: Cli, sid: int) -> Client:
-    """A session without pings or limits of its own: a hand may take its time."""
+    """Return a client that neither pings nor times out, for use in step mode."""
     where: Any = SimpleNamespace(ports=SimpleNamespace(client=cli.base_port + sid - 1))
     client = Client(where, timeout_ms=40_000)
     client.link.settimeout(60)
@@ -33,14 +33,14 @@ def silent_client(cli: Cli, sid: int) -> Client:
 
 
 def waiting(cli: Cli, count: int = 0) -> list[dict[str, Any]]:
-    """Deliver some messages; return what waits then."""
+    """Deliver some messages; return the messages that are still held."""
     document = json.loads(cli.ok("step", str(count), "-o", "json"))
     found: list[dict[str, Any]] = document["waiting"]
     return found
 
 
 def beside(act: Any) -> Future[Any]:
-    """Do something in a thread, for it will wait for a hand."""
+    """Run a call in a thread, because it blocks until messages are delivered."""
     done: Future[Any] = Future()
 
     def run() -> None:
@@ -54,7 +54,7 @@ def beside(act: Any) -> Future[Any]:
 
 
 def until_waiting(cli: Cli, kind: str) -> dict[str, Any]:
-    """Return the first such message."""
+    """Wait for a held message of this type, and return it."""
 
     def look() -> list[dict[str, Any]]:
         return [message for message in waiting(cli) if message["type"] == kind]
@@ -128,7 +128,7 @@ def test_paused_node_can_be_crashed_or_wiped(trio: Cli) -> None:
 
 
 def paused_then_struck(cli: Cli) -> None:
-    """Pause n1, cut its power; pause it again, empty its disk: it comes back."""
+    """Check that a paused n1 recovers from a crash, and then from a wipe."""
     cli.ok("pause", "1")
     story = cli.ok("crash", "1")
     assert story.index("resumes for an instant") < story.index("power cut")

@@ -1,4 +1,4 @@
-"""Power cuts, wiped volumes and messages by hand, in containers."""
+"""Crashes, wiped volumes and step mode, in containers."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""The lab on real node processes: up, broken, explained, gone."""
+"""labctl's lifecycle and fault commands, on real node processes."""
 
 import fcntl
 import json
@@ -29,12 +29,12 @@ def is_free(lock: Path) -> bool:
 
 
 def states(cli: Cli) -> dict[int, str]:
-    """Return what `status` calls each node."""
+    """Return each node's state from `status`."""
     return {node["id"]: node["state"] for node in cli.status()["nodes"]}
 
 
 def in_order(story: str, *sentences: str) -> None:
-    """Assert that the story tells these, in this order."""
+    """Assert that the narration contains these sentences, in this order."""
     at = 0
     for sentence in sentences:
         found = story.find(sentence, at)
@@ -85,7 +85,7 @@ def test_locked_lab_error_names_the_holder(trio: Cli) -> None:
 def test_server_of_another_lab_on_our_ports_is_marked_foreign(
     trio: Cli, tmp_path: Path
 ) -> None:
-    """The same ports, another lab's processes: their boot nonces are not ours."""
+    """The other lab uses the same ports, but its boot ids differ from ours."""
     other = Cli(tmp_path / "other", trio.base_port)
     folder = other.home / "labs" / "default"
     folder.mkdir(parents=True)

@@ -1,6 +1,6 @@
-"""A lab as services of a swarm: killed, started again by Docker, renewed, removed.
+"""The lifecycle of a lab that runs as Docker Swarm services.
 
-The swarm is made for the test, on the loopback, and left afterwards.
+The test creates a swarm on the loopback interface, and leaves it afterwards.
 """
 
 import subprocess
@@ -26,7 +26,7 @@ def docker(*words: str) -> str:
 
 
 def held(lab: str) -> list[str]:
-    """Return what the engine and its swarm hold of this lab."""
+    """Return this lab's resources in the engine and its swarm."""
     ours = ("ls", "-q", "--filter", f"label=quorumlab.lab={lab}")
     kinds = ("service", "config", "network", "volume", "container")
     return [name for kind in kinds for name in docker(kind, *ours).split()]
@@ -34,7 +34,7 @@ def held(lab: str) -> list[str]:
 
 @pytest.fixture
 def swarm() -> Iterator[None]:
-    """This engine as a swarm of one; a swarm that was there is left as it is."""
+    """Make this engine a single-node swarm, unless it is in a swarm already."""
     with in_turn("quorumlab-swarm"):
         if docker("info", "-f", "{{.Swarm.LocalNodeState}}") == "active":
             yield

@@ -1,4 +1,4 @@
-"""A container lab on a laptop: its clock drifts, its name changes, Docker is odd."""
+"""Docker labs on a laptop: clock drift, a changed host name and broken setups."""
 
 import json
 import platform

@@ -1,4 +1,4 @@
-"""The last sentence of a verb agrees with the story above it."""
+"""A command's final summary agrees with the narration above it."""
 
 import threading
 from collections.abc import Iterator
@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.stories, pytest.mark.timeout(900)]
 
 @contextmanager
 def writing(cli: Cli) -> Iterator[None]:
-    """Have somebody write all the time."""
+    """Keep a client writing in the background."""
     hosts = ",".join(f"127.0.0.1:{cli.base_port + sid}" for sid in range(3))
     client = KazooClient(hosts=hosts, timeout=30)
     client.start(timeout=60)
@@ -54,7 +54,7 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(trio: Cli) -> None:
 
 
 def test_exhausted_loss_fault_is_not_suggested_for_healing(trio: Cli) -> None:
-    """The leader sends PINGs all the time; the third verb finds the fault over."""
+    """The leader pings constantly, so the fault is used up by the next command."""
     trio.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
     told = trio.ok("cut", "1->3", "--for", "1s")
     assert "its time is up" in told

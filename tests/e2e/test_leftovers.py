@@ -1,4 +1,4 @@
-"""What a lab has is found without its state folder, and ended; no other lab is."""
+"""Leftover processes of a lab are found and removed without its state folder."""
 
 import json
 import shutil
@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
 @pytest.fixture
 def cli(cli: Cli) -> Cli:
-    """A lab with a name of its own: left over things are found by name."""
+    """A lab with a unique name, because leftovers are found by name."""
     cli.name()
     return cli
 
@@ -24,7 +24,7 @@ def name(cli: Cli) -> str:
 
 
 def others(cli: Cli, **more: str) -> list[dict[str, Any]]:
-    """Return what `ls -a` shows of this lab beside the labs that stand."""
+    """Return this lab's leftover resources from `ls -a`."""
     done = cli.run("ls", "-a", "-o", "json", **more)
     assert done.returncode == 0, done.stderr
     found: list[dict[str, Any]] = json.loads(done.stdout)["others"]

@@ -1,4 +1,4 @@
-"""What a lab has in the engine is found by its labels, its folder being gone."""
+"""Leftover Docker resources are found by label when the lab's folder is gone."""
 
 import io
 import re
@@ -47,7 +47,7 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
 
 
 def test_one_shot_container_leaves_no_volume() -> None:
-    """A wipe and a real fault need one; the image asks for two volumes without name."""
+    """Wipes and real faults use one; the image declares two anonymous volumes."""
     from labctl.runtimes.engine import connect, run_once  # only where an engine is
 
     image = build()

@@ -1,4 +1,4 @@
-"""Fifty watch a real lab's page and one never reads: the lab does not notice."""
+"""The live page of a real lab serves fifty viewers while another one stalls."""
 
 import asyncio
 import json
@@ -38,7 +38,7 @@ async def ask(web: Served, path: str) -> Ends:
 
 
 async def newest(web: Served) -> tuple[str, int]:
-    """Return what the page's numbers are called, and the number of the newest entry."""
+    """Return the feed's boot id and the number of its newest entry."""
     reader, writer = await ask(web, "/window")
     head = await reader.readuntil(b"\r\n\r\n")
     (size,) = (line for line in head.split(b"\r\n") if line.startswith(b"Content-Len"))
@@ -48,7 +48,7 @@ async def newest(web: Served) -> tuple[str, int]:
 
 
 async def heard(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
-    """Follow until the end; return how many entries came, each with its number."""
+    """Read the event stream to its end; return the number of entries."""
     reader, writer = ends
     at = start
     while not (end.done() and at >= end.result()):

@@ -1,4 +1,4 @@
-"""What Prometheus finds at the port that zoo.cfg opens for it."""
+"""The metrics that Prometheus scrapes from the configured port."""
 
 import subprocess
 import urllib.request
@@ -31,7 +31,7 @@ COUNTED = ("fsynctime", "local_write_committed_time_ms", "readlatency", "updatel
 
 @pytest.fixture(scope="module")
 def exposition(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """What a lone leader says after a write and a read."""
+    """The metrics of a single leader after one write and one read."""
     port = free_ports().admin
     settings = {
         "standaloneEnabled": "false",

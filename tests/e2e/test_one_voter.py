@@ -1,4 +1,4 @@
-"""One voter is an ensemble like any other: others are served by it, and join it."""
+"""A single-voter ensemble serves observers, and can grow and shrink."""
 
 from pathlib import Path
 

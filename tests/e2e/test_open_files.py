@@ -1,4 +1,4 @@
-"""However many connect, a server keeps files for its disk, and goes on."""
+"""A server reserves file descriptors for its disk under a connection flood."""
 
 import resource
 import socket
@@ -18,7 +18,7 @@ CALLS = 300  # at each of two ports
 
 
 def few_files(config: Path) -> list[str]:
-    """Return the command that runs our node with few open files."""
+    """Return the command that runs our node with a low open-file limit."""
     return ["sh", "-c", f'ulimit -n {FILES}; exec "$@"', "sh", *ours(config)]
 
 

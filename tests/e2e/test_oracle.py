@@ -1,4 +1,4 @@
-"""Two servers with an oracle: a file says when one of them may go on alone."""
+"""Two servers with an oracle file, which lets one of them serve alone."""
 
 from pathlib import Path
 

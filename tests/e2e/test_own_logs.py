@@ -1,4 +1,4 @@
-"""What our own nodes log is explained to the last line, as Java's is."""
+"""`labctl read` explains every line that our own nodes log."""
 
 import pytest
 
@@ -12,7 +12,7 @@ PATIENT = ("--session-timeout", "40s", "create /ghost 1")
 
 
 def live(cli: Cli) -> None:
-    """A first start, TRUNC, SNAP, a paused leader, an observer, a lost quorum."""
+    """Run a first start, TRUNC, SNAP, a paused leader, an observer and quorum loss."""
     cli.up("--observers", "1")
     cli.ok("do", "create /base 1")
     cli.run(*GHOST, *PATIENT)

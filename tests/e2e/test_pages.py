@@ -1,4 +1,4 @@
-"""The pages hold outside the test process, too: each command runs as its own process.
+"""The documented transcripts hold when each command runs as its own process.
 
 On simulated labs the output must be exactly the page's.  On real servers every
 command must end with the page's exit code and verdict, and the stories must match

@@ -1,4 +1,4 @@
-"""A node as a process: how it starts, what it says when it cannot, how it ends."""
+"""The node process: startup, startup errors and shutdown."""
 
 import os
 import re
@@ -110,7 +110,7 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: Setting) -> N
 
 
 def test_node_imports_few_modules_at_startup(setting: Setting) -> None:
-    """What a start costs is its imports; they are counted, for no clock is fair."""
+    """Imports dominate startup time; counting them is more stable than timing."""
     with setting.running(PYTHONPROFILEIMPORTTIME="1") as process:
         setting.wait_looking()
         process.terminate()
@@ -132,7 +132,7 @@ def test_a_busy_admin_port_is_a_warning(setting: Setting) -> None:
 
 
 def test_busy_client_port_exits_with_a_one_line_error(setting: Setting) -> None:
-    """And nothing is touched: it may be Java's server, which locks no folder."""
+    """No file is changed: the port may belong to a Java server, which takes no lock."""
     unfinished = setting.folder / "data/version-2/snapshot.5.tmp"
     unfinished.parent.mkdir()
     unfinished.touch()
@@ -266,7 +266,7 @@ def test_election_port_bind_retry_zero_retries_forever(setting: Setting) -> None
 
 @pytest.mark.skipif(sys.platform != "linux", reason="/proc says it")
 def test_tcp_keepalive_is_enabled_when_configured(setting: Setting) -> None:
-    """The kernel names the timer that a silent connection runs on: 2 is keepalive."""
+    """The kernel shows each connection's active timer; type 2 is keepalive."""
     setting.text += "clientTcpKeepAlive=true\ntcpKeepAlive=true\n"
     ours = [setting.ports.client, setting.ports.election]
     with setting.running():

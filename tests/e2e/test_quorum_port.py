@@ -1,4 +1,4 @@
-"""The elected finds its quorum port taken: it says so, looks again, and leads later."""
+"""An elected leader whose quorum port is taken logs it, retries and then leads."""
 
 import socket
 from pathlib import Path

@@ -78,7 +78,7 @@ def test_kazoo_snippet_survives_a_failover(
 
 
 def on_our_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
-    """Return the command with our ports, and processes to run on."""
+    """Return the command with the test's ports and the process runtime added."""
     if words[0] != "up":
         return words
     if "--config" in words:
@@ -88,7 +88,7 @@ def on_our_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
 
 
 def snippet(code: str, cli: Cli, lang: str) -> None:
-    """Run the client; where it says to kill the leader, that is done."""
+    """Run the kazoo snippet, and kill the leader where it says to."""
     for index in range(3):
         code = code.replace(f":{2181 + index}", f":{cli.base_port + index}")
     aside = _KILL[lang] + "labctl kill leader"

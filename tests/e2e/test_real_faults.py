@@ -1,4 +1,4 @@
-"""Faults that containers suffer from outside, Java's server in one of them as well."""
+"""Real network and resource faults on containers, including a Java server."""
 
 import socket
 import subprocess
@@ -36,7 +36,7 @@ def srvr(cli: Cli, sid: int) -> str:
 
 
 def rules(cli: Cli, sid: int) -> int:
-    """Return how many peers a node's packets do not reach."""
+    """Return the number of firewall DROP rules in a node's container."""
     name = f"quorumlab-{cli.environment['LABCTL_LAB']}-{sid}"
     pid = docker("inspect", "-f", "{{.State.Pid}}", name)
     listed = subprocess.run(

@@ -1,4 +1,4 @@
-"""kazoo's recipes between several clients, each connected to another server of ours."""
+"""kazoo's recipes, with each client connected to a different server."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -31,7 +31,7 @@ def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
 def clients(
     ensemble: Ensemble, request: pytest.FixtureRequest
 ) -> Iterator[list[KazooClient]]:
-    """Three clients of three servers, in a folder that no other test uses."""
+    """One client per server, with a chroot unique to the test."""
     with ExitStack() as stack:
         found = [
             stack.enter_context(connected(server.address))

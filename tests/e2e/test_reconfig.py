@@ -1,4 +1,4 @@
-"""Five of our servers: two join, the leader and one more leave, the next one dies."""
+"""Dynamic reconfiguration of real servers: members and ports."""
 
 import socket
 from contextlib import suppress
@@ -61,7 +61,7 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
 
 
 def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
-    """Two voters need each other; a taken election port is opened once it is free."""
+    """Both voters are needed; a busy election port is bound once it is free."""
     with Ensemble(tmp_path, [ours] * 2, settings=SETTINGS) as servers:
         leader = servers.start()
         (follower,) = servers.followers()

@@ -1,4 +1,4 @@
-"""A person's questions to one lab: why, votes, log, then its recording."""
+"""`why`, `votes`, `log`, `watch` and `replay` on a lab of real processes."""
 
 import json
 import signal

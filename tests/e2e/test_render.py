@@ -1,4 +1,4 @@
-"""What `render` writes starts: by compose, by honcho; and systemd has no objection."""
+"""The output of `render` starts under compose and honcho, and passes systemd."""
 
 import os
 import signal
@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
 def rendered(cli: Cli, form: str, folder: Path, *words: str) -> str:
-    """Bring a lab up, write it down, take it down; return where its clients went."""
+    """Start a lab, render it and remove it; return its connection string."""
     cli.up(*words)
     connection = str(cli.status()["connection"])
     cli.ok("render", form, "-o", str(folder))
@@ -28,7 +28,7 @@ def rendered(cli: Cli, form: str, folder: Path, *words: str) -> str:
 
 
 def serves(connection: str) -> None:
-    """Write by one server and read by each: they are an ensemble."""
+    """Assert that a write to one server is readable from every server."""
     with connected(connection) as client:
         client.create("/here", b"without labctl")
     for address in connection.split(","):

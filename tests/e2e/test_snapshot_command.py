@@ -1,4 +1,4 @@
-"""AdminServer commands with limits: a tree fetched and put back, connections shed."""
+"""The AdminServer's snapshot, restore and shed_connections commands."""
 
 import json
 import urllib.request
@@ -25,7 +25,7 @@ SENSELESS = {
 
 
 class Fetched(NamedTuple):
-    """What the command answered."""
+    """The HTTP response to an admin command."""
 
     status: int
     headers: dict[str, str]
@@ -39,7 +39,7 @@ def fetch(
     body: bytes | None = None,
     page: str = "",
 ) -> Fetched:
-    """Ask for a snapshot, as somebody, or post something else."""
+    """Request a snapshot with these credentials, or post another command."""
     url = f"http://{LOOPBACK}:{server.ports.admin}/commands/{name}"
     request = urllib.request.Request(url, body)
     if who:
@@ -56,7 +56,7 @@ def fetch(
 
 @pytest.fixture
 def alone(tmp_path: Path) -> Iterator[Server]:
-    """One server that serves, and has an AdminServer."""
+    """A running standalone server with an AdminServer."""
     settings = {"admin.enableServer": "true", "standaloneEnabled": "false"}
     with Ensemble(tmp_path / "old", [ours], settings=settings) as ensemble:
         ensemble.start()

@@ -1,4 +1,4 @@
-"""A server without a list of servers, and a member that was started like that."""
+"""Standalone servers, and an ensemble member started as standalone by mistake."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Packets of strangers at three real servers: nobody is unseated, nobody cut off."""
+"""Malformed and spoofed peer packets do not disturb a real ensemble."""
 
 import socket
 import struct
@@ -47,7 +47,7 @@ def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
 
 @pytest.fixture
 def leader(ensemble: Ensemble) -> Iterator[Server]:
-    """The leader; after the attack it must lead the same epoch with the same two."""
+    """The leader; afterwards, assert that its epoch and followers are unchanged."""
     leader = ensemble.leader()
     epoch = _epoch(leader)
     yield leader
@@ -58,7 +58,7 @@ def leader(ensemble: Ensemble) -> Iterator[Server]:
 
 
 def info(kind: PacketType, sid: int, epoch: int) -> bytes:
-    """Return a learner's introduction."""
+    """Return a FOLLOWERINFO or OBSERVERINFO packet."""
     data = pack_learner_info(LearnerInfo(sid))
     return pack_packets(Batch.of(kind, make_zxid(epoch, 0), data))
 
@@ -215,7 +215,7 @@ def _call(port: int) -> socket.socket:
 
 
 def _until_closed(link: socket.socket) -> bytes:
-    """Return what is said to us until they hang up; TimeoutError if they do not."""
+    """Read until the peer closes the connection; raise TimeoutError if it does not."""
     said = b""
     try:
         while chunk := link.recv(65536):

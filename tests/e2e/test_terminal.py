@@ -1,4 +1,4 @@
-"""What a person's terminal shows: Ctrl-C, a closed pipe, eighty columns, no colour."""
+"""labctl in a real terminal: Ctrl-C, a closed pipe and 80 columns."""
 
 import os
 import sys

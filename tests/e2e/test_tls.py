@@ -1,4 +1,4 @@
-"""TLS for clients and between servers: who is let in, and what is said of the rest."""
+"""TLS for clients and between servers: accepted and rejected connections."""
 
 import shutil
 import socket
@@ -20,7 +20,7 @@ pytestmark = pytest.mark.e2e
 
 
 class Secured:
-    """One ensemble of three with TLS everywhere, and who calls it."""
+    """A three-server ensemble with TLS on every port, and its clients."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder

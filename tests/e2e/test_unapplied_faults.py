@@ -1,4 +1,4 @@
-"""A verb that is killed after it wrote a fault down and before the nodes were told."""
+"""A command is killed after recording a fault, but before applying it to nodes."""
 
 import subprocess
 import sys

@@ -1,4 +1,4 @@
-"""A zoo.cfg that cannot be written ends no server; a lost reconfig is said aloud."""
+"""Servers keep running with an unwritable zoo.cfg, and report a lost reconfig."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Wrong turns on real servers; each command is a new process, as in a new terminal."""
+"""Students can recover from mistakes in exercises on real servers."""
 
 import re
 import shlex

@@ -30,7 +30,7 @@ def shown(page: str) -> dict[str, str]:
 
 
 def run(folder: Path, name: str) -> str:
-    """Run a reader's test file as a reader does, in a folder that knows nothing."""
+    """Run pytest on a file from the guide, in a directory outside the project."""
     for file, text in shown("testing.md").items():
         (folder / file).write_text(text)
     done = subprocess.run(
@@ -62,7 +62,7 @@ def test_both_languages_show_the_same_files():
 
 
 def test_pytest_plugin_imports_little_until_used():
-    """Whoever has quorumlab installed imports the plugin in every run of pytest."""
+    """Every pytest run imports the plugin once quorumlab is installed."""
     code = (
         "import sys, pytest; before = set(sys.modules); import labctl.testing.plugin;"
         "print(sorted(set(sys.modules) - before))"
@@ -149,7 +149,7 @@ def test_a_test_run_that_is_killed_leaves_no_node_behind(tmp_path: Path):
 
 
 def runs(pid: int) -> bool:
-    """Whether a process lives."""
+    """Return whether a process is alive."""
     try:
         os.kill(pid, 0)
     except ProcessLookupError:

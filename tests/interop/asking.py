@@ -1,7 +1,7 @@
-"""A few clients of one server: they ask, and keep of each reply what must be equal.
+"""Raw clients whose replies are normalized, so that two servers can be compared.
 
-What is left out: times, passwords, the order of children.  A session's id becomes its
-number, and a zxid is counted from the first that was seen.
+Times, passwords and the order of children are dropped. Session ids become indexes, and
+zxids become relative to the first one seen.
 """
 
 import contextlib
@@ -44,7 +44,7 @@ RECORDS = {
 
 
 class Answer(NamedTuple):
-    """What a request led to."""
+    """The normalized reply to a request, with the watch events before it."""
 
     events: list[bytes]  # before the reply, in order
     zxid: int
@@ -53,20 +53,19 @@ class Answer(NamedTuple):
 
 
 class Server:
-    """One server, and what its numbers are counted from."""
+    """A server's port, and the bases for normalizing its zxids and session ids."""
 
     def __init__(self, port: int) -> None:
-        """Know a server by its client port."""
         self.port = port
         self.first_zxid = 0
         self.sessions: list[int] = []
 
     def zxid(self, zxid: int) -> int:
-        """Return a zxid as the other server would give it."""
+        """Return a zxid relative to the server's first zxid."""
         return zxid - self.first_zxid if zxid > 0 else zxid
 
     def owner(self, owner: int) -> object:
-        """Return whose a node is."""
+        """Return a znode's ephemeral owner, normalized."""
         with contextlib.suppress(ValueError):
             return f"session {self.sessions.index(owner)}"
         return owner
@@ -86,7 +85,7 @@ class Client:
         server.sessions.append(self.session)
 
     def connect(self) -> None:
-        """Connect, with the session if there is one: its watches are gone."""
+        """Connect, resuming the session if there is one; watches are not restored."""
         self.link = socket.create_connection((LOOPBACK, self.server.port), 10)
         self.line = Line(self.link, "client")
         self.link.settimeout(10)
@@ -98,12 +97,12 @@ class Client:
         self.password = reply[20:36]
 
     def close(self) -> None:
-        """Hang up; the session stays."""
+        """Close the connection, but not the session."""
         self.link.close()
         self.asked.clear()
 
     def bye(self) -> None:
-        """End the session, once everything is answered."""
+        """Close the session after all pending replies."""
         while self.asked:
             self.hear()
         self.send(Drawn(drawn.CLOSE_SESSION, b""))
@@ -123,7 +122,7 @@ class Client:
             self._frame(struct.pack(">ii", xid, request.op) + body)
 
     def hear(self) -> Answer:
-        """Return the next reply; a connection that was closed is opened again."""
+        """Return the next reply, reconnecting if the server closed the connection."""
         events: list[bytes] = []
         while True:
             try:
@@ -152,7 +151,7 @@ class Client:
         return fields if op in RECORDS else (body,)
 
     def _results(self, reader: "Reader") -> Iterator[object]:
-        """Yield what became of each operation."""
+        """Yield the result of each operation in a multi."""
         while True:
             kind, done, err = reader.take(">i?i")
             if done:
@@ -165,11 +164,10 @@ class Reader:
     """Reads the records of a reply one after another."""
 
     def __init__(self, data: bytes) -> None:
-        """Begin at the beginning."""
         self.data, self.at = data, 0
 
     def take(self, layout: str) -> tuple[int, ...]:
-        """Read numbers."""
+        """Unpack the next values with a struct format."""
         values = struct.unpack_from(layout, self.data, self.at)
         self.at += struct.calcsize(layout)
         return values
@@ -179,7 +177,7 @@ class Reader:
         return self.data[self.at :]
 
     def fields(self, record: str, server: Server) -> tuple[object, ...]:
-        """Read fields by their letters; an error's reply has none."""
+        """Read fields by their format letters; an error reply has no fields."""
         if not self.rest():
             return ()
         return tuple(self._field(letter, server) for letter in record)

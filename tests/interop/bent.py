@@ -1,6 +1,6 @@
-"""Data folders as accidents leave them: files missing, older, swapped, cut.
+"""Generates damaged data directories: missing, stale, swapped or truncated files.
 
-One seed gives one folder, for whoever is to start in it.
+The same seed gives the same directory for either server implementation.
 """
 
 import random
@@ -33,7 +33,7 @@ CONFIG: Mapping[str, str | None] = {
 
 @cache
 def whole(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, bytes]:
-    """Return what a server has that saw so many transactions."""
+    """Return the intact files of a server that has this many transactions."""
     zxids = ZXIDS[:txns]
     epoch = b"%d" % (epoch_of(zxids[-1]) if zxids else 0)
     files = {"data/myid": b"1\n", f"data/version-2/{LOCK}": b"process 1 on zk1"}
@@ -54,7 +54,7 @@ def whole(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, bytes]:
 
 
 def written(folder: Path, config: Mapping[str, str | None], files: Files) -> Path:
-    """Write a server's files and its zoo.cfg; return that."""
+    """Write a server's files and its zoo.cfg; return the zoo.cfg path."""
     for name, data in files.items():
         if data is not None:
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -66,7 +66,7 @@ def written(folder: Path, config: Mapping[str, str | None], files: Files) -> Pat
 
 
 def bent(folder: Path, seed: int) -> tuple[Path, str]:
-    """Write a folder and bend it; return its zoo.cfg, and what was done."""
+    """Write a damaged data directory; return its zoo.cfg and a description."""
     chance = random.Random(seed)
     log, config = "data", dict(CONFIG)
     if chance.random() < 0.2:

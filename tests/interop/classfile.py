@@ -1,6 +1,6 @@
-"""Java class files, as far as it takes to read what a class says in its log.
+"""A minimal Java class file parser, for extracting log messages.
 
-The shape is that of The Java Virtual Machine Specification, chapters 4 and 6.
+It follows The Java Virtual Machine Specification, chapters 4 and 6.
 """
 
 import struct
@@ -21,7 +21,7 @@ _LENGTHS |= {0xC5: 4} | dict.fromkeys((0xB9, 0xBA, 0xC8, 0xC9), 5)
 
 
 class Member(NamedTuple):
-    """A field or method that code names: whose, which, and its types."""
+    """A field or method reference: its class, name and type descriptor."""
 
     owner: str  # org/slf4j/Logger
     name: str
@@ -50,7 +50,7 @@ class ClassFile:
         self.methods = tuple(self._methods())
 
     def text(self, number: int) -> str:
-        """Return the text that a constant is, or that of the one it names."""
+        """Return a UTF-8 constant, following a reference to it if necessary."""
         tag, value = self._constants[number]
         if tag == TEXT:
             return value.decode("utf-8", "replace")
@@ -87,7 +87,7 @@ class ClassFile:
 
 
 def instructions(code: bytes) -> Iterator[tuple[int, int]]:
-    """Yield each instruction: its number, and what stands behind it (0 if nothing)."""
+    """Yield each instruction's opcode and operand (0 if it has none)."""
     at = 0
     while at < len(code):
         what = code[at]

@@ -1,7 +1,7 @@
-"""Requests drawn by chance: every operation, valid and invalid, null where allowed.
+"""Generates random requests: every operation, valid and invalid, with nulls.
 
-One seed gives one sequence, whoever is asked.  What 3.8.0 cannot answer, or answers
-otherwise than 3.9, is not drawn; each such place says why.
+The same seed gives the same sequence. Requests that 3.8.0 cannot answer, or answers
+differently from 3.9, are excluded; a comment at each place says why.
 """
 
 import random
@@ -69,10 +69,9 @@ class Drawn(NamedTuple):
 
 
 class Dice:
-    """Draws the requests of one sequence."""
+    """Generates one sequence of random requests."""
 
     def __init__(self, seed: int) -> None:
-        """Begin a sequence."""
         self.chance = random.Random(seed)
         self.clients = self.chance.choice([1, 3, 3])
         self.quota = self.chance.random() < 0.25  # home has one
@@ -145,7 +144,7 @@ class Dice:
     # --- the fields ---------------------------------------------------------------
 
     def _name(self) -> bytes:
-        """Return a path, now and then one that is none."""
+        """Return a path, occasionally an invalid one."""
         chance = self.chance.random()
         if chance < 0.08:
             return self.chance.choice(ODD_NAMES)
@@ -225,7 +224,7 @@ class Dice:
         return self._path() + self.chance.choice(DATA) + self._version()
 
     def _multi(self) -> bytes:
-        """Return some writes as one; now and then with what does not belong there."""
+        """Return a multi, occasionally with an operation that is not allowed in it."""
         # What 3.8.0 cannot read in a multi stays half done there: later requests
         # meet it, or are never answered.
         body, nulls, odd_modes = b"", self.nulls, self.odd_modes
@@ -260,7 +259,7 @@ class Dice:
         return buffer(name) + struct.pack(">i", WATCHED[name])
 
     def _watches(self, op: int) -> bytes:
-        """Return what a client that comes back watches: lists of paths."""
+        """Return the path lists of a setWatches request."""
         lists = [self._some(NAMES) for _ in range(3)]
         if op == SET_WATCHES2:
             lists += [

@@ -1,7 +1,6 @@
-"""Apache ZooKeeper 3.8.0 as Debian ships it, the oracle and the peer.
+"""Runs Debian's Apache ZooKeeper 3.8.0, as a reference and as a peer.
 
-`apt install zookeeper` puts the jars into /usr/share/java.  Nothing is patched:
-what our bytes are compared with is what everybody runs.
+`apt install zookeeper` puts the jars into /usr/share/java. They are used unpatched.
 """
 
 import shutil

@@ -82,7 +82,7 @@ def firewall(port, *action):
 
 
 def until(log, words, times=1):
-    """Return the log once it has these words so many times."""
+    """Wait until the log contains the text this many times, and return the log."""
     deadline = time.monotonic() + PATIENCE_S
     while (text := log.read_text()).count(words) < times:
         if time.monotonic() > deadline:

@@ -1,4 +1,4 @@
-"""What the server of a ZooKeeper jar can log: each text, as the source has it.
+"""Extracts the server's log message templates from a ZooKeeper jar.
 
 What a line fills in stands as `<>`.  Run on a jar, it prints those texts that
 `labctl read` does not know:
@@ -29,7 +29,7 @@ _LOAD, _STORE = (0x19, 0x2A), (0x3A, 0x4B)  # of a reference: any place, place 0
 
 
 class Text(NamedTuple):
-    """One thing that a class can log."""
+    """One log message template of a Java class."""
 
     cls: str  # without its package
     level: str  # INFO

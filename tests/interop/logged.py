@@ -1,4 +1,4 @@
-"""One life of a Java ensemble, so that its logs hold every transition once.
+"""Drives a Java ensemble through every state transition, to collect its logs.
 
 First start, kill -9 of the leader, a paused leader, a write that only the old
 leader logged (TRUNC), a follower far behind (SNAP), an observer, a lost quorum.
@@ -20,7 +20,7 @@ _SETTINGS = {**FAST, "syncLimit": 6, "preAllocSize": 64}
 
 
 def live(folder: Path) -> dict[int, str]:
-    """Run the whole life; return each server's log by its id."""
+    """Run the whole scenario; return each server's log by its id."""
     folder.mkdir(exist_ok=True)
     launch = _launcher(folder)
     with Ensemble(folder, [launch] * 4, [OBSERVER], _SETTINGS) as servers:

@@ -1,6 +1,7 @@
-"""Why a server does not start: each cause, what Java says, and what we say.
+"""The causes of startup failures, with Java's message and ours for each.
 
-docs/reference/startup-errors.md is made from these tables, and both servers are asked.
+docs/reference/startup-errors.md is generated from these tables, and both servers are
+tested against them.
 """
 
 from collections.abc import Mapping
@@ -25,7 +26,7 @@ NOTHING: Mapping[str, None] = {}  # is other than in a server that starts
 
 
 class Row(NamedTuple):
-    """One cause; a start's exit code and words, of which these are a part."""
+    """One cause, with each server's exit code and part of its error message."""
 
     cause: str
     chinese: str
@@ -35,13 +36,13 @@ class Row(NamedTuple):
     files: Files = NOTHING
 
     def write(self, folder: Path) -> Path:
-        """Write what a server of this kind is given; return its zoo.cfg."""
+        """Write the files that trigger this failure; return the zoo.cfg path."""
         config, files = {**CONFIG, **self.lines}, {**whole(), **self.files}
         return written(folder, config, files)
 
 
 def _same(cause: str, chinese: str, said: str, lines: Mapping[str, str | None]) -> Row:
-    """Return a cause in zoo.cfg that both name with the same words."""
+    """Return a row for a zoo.cfg error that both servers word the same."""
     return Row(cause, chinese, (2, said), (2, said), lines)
 
 

@@ -1,7 +1,7 @@
-"""What a start comes to, ours and Java's: an exit code, and why, or the last zxid.
+"""Runs server startup, ours and Java's, and returns the error or the last zxid.
 
-A start ends where a server has read its data: no port is opened.  One JVM judges as
-many folders as it is given.
+Startup stops once the data is loaded, so no port is opened. One JVM handles all the
+directories that it is given.
 """
 
 import gc
@@ -22,7 +22,7 @@ JUDGE = Path(__file__).with_name("Verdicts.java")
 
 
 class Start(NamedTuple):
-    """How a start ended."""
+    """The outcome of a server startup."""
 
     code: int  # 0: the server would run
     said: str  # of a server that would run: its last zxid
@@ -53,7 +53,7 @@ def our_start(config: Path) -> Start:
 
 
 def java_starts(configs: Iterable[Path]) -> list[Start]:
-    """Start Java's server on each."""
+    """Run Java's startup on each zoo.cfg."""
     judged = subprocess.run(
         [
             *("java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),

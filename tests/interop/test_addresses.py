@@ -1,4 +1,4 @@
-"""Servers with two addresses each: ours and Java's meet on either."""
+"""Our servers and Java's interoperate with two addresses per server."""
 
 import re
 from pathlib import Path
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 
 def many(config: Path) -> list[str]:
-    """Return how Java is started with several addresses: zoo.cfg is not enough."""
+    """Return the Java command with multiAddress enabled, which zoo.cfg cannot do."""
     command, *arguments = java(config)
     return [command, "-Dzookeeper.multiAddress.enabled=true", *arguments]
 

@@ -1,6 +1,6 @@
-"""A client or a monitoring tool cannot tell our server from Java's by its answers.
+"""Our server gives clients and monitoring tools the same responses as Java's.
 
-Either is asked the same as it stands alone, looks for a leader, and only reads.
+Both are queried while standalone, looking and read-only.
 """
 
 import json
@@ -72,7 +72,7 @@ class Seen(NamedTuple):
 
 
 class Both(NamedTuple):
-    """The two kinds of server in one state."""
+    """The responses of our server and of Java's in the same state."""
 
     ours: Seen
     java: Seen
@@ -96,7 +96,7 @@ KINDS: tuple[tuple[str, Launcher], ...] = (("a", ours), ("b", java))
 
 
 def alone(folder: Path, launcher: Launcher) -> Seen:
-    """Ask a server that stands alone."""
+    """Query a standalone server."""
     with Ensemble(folder / "alone", [launcher], settings=SETTINGS) as servers:
         server = servers.start_alone()
         client = Client(Asked(server.ports.client))
@@ -107,7 +107,7 @@ def alone(folder: Path, launcher: Launcher) -> Seen:
 
 
 def one_of_three(folder: Path, launcher: Launcher, more: dict[str, str]) -> Seen:
-    """Ask a server that finds no other."""
+    """Query an ensemble member whose peers are down."""
     settings = SETTINGS | more
     with Ensemble(folder / "three", [launcher] * 3, settings=settings) as servers:
         servers[1].start()
@@ -133,7 +133,7 @@ def asked(server: Server) -> Seen:
 
 
 def command(server: Server, name: str) -> tuple[str, str | None]:
-    """Ask the AdminServer as the container of a service is asked."""
+    """Run an AdminServer command using a container's service name as the host."""
     url = f"http://{LOOPBACK}:{server.ports.admin}/commands/{name}"
     request = urllib.request.Request(url, headers={"Host": "zookeeper:8080"})
     try:
@@ -145,7 +145,7 @@ def command(server: Server, name: str) -> tuple[str, str | None]:
 
 
 def judged(server: Server) -> dict[tuple[str, str], str]:
-    """Return what becomes of nodes with these ids in their lists."""
+    """Return the outcome of using each of these ids in an ACL."""
     found = {}
     with connected(server.address) as client:
         for number, (scheme, name) in enumerate(IDS):

@@ -22,7 +22,7 @@ LINE = re.compile(r"\buser=(\S+)\t(.*)$", re.MULTILINE)
 
 
 def audited(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
-    """Let a client do a few things; return what the log says of it."""
+    """Run a few requests, and return the resulting audit log lines."""
     with Ensemble(folder, [launcher], settings={"audit.enable": "true"}) as servers:
         server = servers[1]
         server.start()
@@ -53,7 +53,7 @@ def audited(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
 
 
 def told(users: str, rest: str) -> tuple[list[str], str]:
-    """Return a line without its session; Java names the users in any order."""
+    """Normalize an audit line: drop the session id, and sort the users."""
     return sorted(users.split(",")), rest
 
 

@@ -1,6 +1,6 @@
-"""Digests of the tree: our servers and Java's compare them, and agree.
+"""Our servers and Java's compute the same tree digests.
 
-Java's follows ours, then leads ours, and writes are drawn at random.
+Java first follows our leader and then leads, under random writes.
 """
 
 from pathlib import Path
@@ -39,7 +39,7 @@ def ask_much(server: Server, seed: int) -> None:
 
 
 def mismatches(servers: Ensemble, sids: tuple[int, ...]) -> list[int]:
-    """Return what each server has counted, once all have applied the same."""
+    """Return each server's digest mismatch count, once all are in sync."""
     running = [servers[sid] for sid in sids]
     newest = running[0].ask("srvr").partition("Zxid: ")[2].split()[0]
     servers.wait_for(
@@ -53,7 +53,7 @@ def mismatches(servers: Ensemble, sids: tuple[int, ...]) -> list[int]:
 
 
 def digests(servers: Ensemble, *sids: int) -> int:
-    """Return how many digests the servers remember, all the same."""
+    """Assert that the digest histories agree, and return their common length."""
     answers = [set(servers[sid].ask("hash").splitlines()) for sid in sids]
     shared = set.intersection(*answers)
     assert shared == min(answers, key=len)

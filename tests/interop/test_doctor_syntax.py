@@ -69,7 +69,7 @@ VALUES = ["", "0", "-1", "+7", "70000", "99999999999", "1.5", "0x10", "yes", "TR
 
 
 def mutate(line, rng):
-    """Return the lines that one slip makes of a line."""
+    """Return a line with one random typing mistake, as zero or more lines."""
     key, _, value = line.partition("=")
     places = [match.end() for match in re.finditer("[=:;.]", line)] or [0]
     at = rng.choice(places)
@@ -108,7 +108,7 @@ def mutated(folder, rng):
 
 
 def java_refusals(paths, hosts):
-    """Return Java's complaint about each file; names resolve by `hosts` alone."""
+    """Return Java's error for each file, resolving names from `hosts` only."""
     java, *arguments = java_main(str(JUDGE), *map(str, paths))
     quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"
     command = [java, quiet, f"-Djdk.net.hosts.file={hosts}", *arguments]

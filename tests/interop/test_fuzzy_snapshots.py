@@ -1,4 +1,4 @@
-"""What Java writes while clients change everything is read as it was in the end."""
+"""Fuzzy snapshots that Java writes under load recover to the right tree."""
 
 import random
 from pathlib import Path
@@ -29,7 +29,7 @@ PATHS = [f"/busy/{n}" for n in range(300)]
 
 
 def fill(client: KazooClient) -> None:
-    """Make the nodes between which a snapshot meets those that change."""
+    """Create filler znodes, so that snapshots overlap with concurrent writes."""
     client.create("/busy")
     client.create("/still")
     asked = [client.create_async(f"/still/{n}", b"x" * 500) for n in range(STILL)]
@@ -38,7 +38,7 @@ def fill(client: KazooClient) -> None:
 
 
 def change(client: KazooClient, chance: random.Random, count: int) -> None:
-    """Ask for many writes at once; some fail, as the paths are few."""
+    """Send many writes at once; some fail, because they share a few paths."""
     asked = []
     for _ in range(count):
         path, acl = chance.choice(PATHS), chance.choice(LISTS)
@@ -64,7 +64,7 @@ def change(client: KazooClient, chance: random.Random, count: int) -> None:
 
 
 def go_on_changing(client: KazooClient, enough: Event) -> None:
-    """Ask for writes until it is enough."""
+    """Keep writing until `enough` is set."""
     chance = random.Random(0)
     while not enough.is_set():
         change(client, chance, 500)
@@ -92,7 +92,7 @@ def seen(client: KazooClient) -> dict[str, object]:
 
 
 def held(tree: Tree) -> dict[str, object]:
-    """Return the same of a tree that we have read."""
+    """Return the same view as `seen`, from a tree that we recovered."""
     return {
         path: (
             *(node.data, tuple(unpack(Stat, node.packed_stat()))),

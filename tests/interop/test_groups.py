@@ -1,4 +1,4 @@
-"""Hierarchical quorums in ensembles of both kinds of server."""
+"""Hierarchical quorums in ensembles of Java and Python servers."""
 
 from pathlib import Path
 

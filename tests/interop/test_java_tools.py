@@ -1,4 +1,4 @@
-"""Java's own client and file readers, pointed at us."""
+"""Apache's clients and file tools work with our server and its files."""
 
 import re
 import shutil

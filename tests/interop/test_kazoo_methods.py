@@ -27,7 +27,7 @@ ALONE_DAY = timedelta(days=1)
 
 
 def shape(stat: ZnodeStat) -> tuple[object, ...]:
-    """Return of a Stat what both servers must agree on: no times and no ids."""
+    """Return the Stat fields that must match on both servers: no times or ids."""
     counters = (stat.version, stat.cversion, stat.aversion)
     return *counters, bool(stat.ephemeralOwner), stat.dataLength, stat.numChildren
 
@@ -38,7 +38,7 @@ def with_shape(answer: tuple[Any, ZnodeStat]) -> object:
 
 
 def bob(client: KazooClient) -> list[Any]:
-    """Prove to be bob; return an ACL for bob alone."""
+    """Authenticate as bob; return an ACL that allows only bob."""
     client.add_auth("digest", "bob:secret")
     return [make_digest_acl("bob", "secret", all=True)]
 
@@ -119,7 +119,7 @@ def children(client: KazooClient) -> object:
 
 
 def held(recipe: Any) -> object:
-    """Take and release something that can be held."""
+    """Acquire and release a lock-like recipe."""
     taken = recipe.acquire(timeout=ALONE_S)
     recipe.release()
     return taken
@@ -267,7 +267,7 @@ CASES: dict[str, Case] = {
 
 
 def public_methods() -> set[str]:
-    """Return what a client offers to be called."""
+    """Return the names of the client's public methods."""
     client = KazooClient()
     names = [name for name in dir(client) if not name.startswith("_")]
     return {name for name in names if callable(getattr(client, name))}
@@ -286,7 +286,7 @@ def outcome(server: Server, name: str) -> object:
 
 @pytest.fixture(scope="module")
 def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Server, ...]]:
-    """One server of each kind, alone."""
+    """One standalone server of each implementation."""
     kinds: list[Launcher] = [ours, java]
     folders = [tmp_path_factory.mktemp(kind.__name__) for kind in kinds]
     with (

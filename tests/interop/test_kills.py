@@ -1,4 +1,4 @@
-"""kill -9 every three seconds: five voters of both kinds, and an observer of each."""
+"""kill -9 every three seconds in a mixed ensemble of five voters and two observers."""
 
 import re
 
@@ -30,7 +30,7 @@ def logged_twice(log):
 
 
 def refill(cli, load, sid):
-    """Repair such a server as the manual says.  Even before, it must lack no write."""
+    """Check that the server lacks no write, then repair it as the manual says."""
     acknowledged = set(load.acknowledged)
     with connected(cli.status()["nodes"][sid - 1]["client"]) as client:
         assert written(client) >= acknowledged

@@ -1,4 +1,4 @@
-"""Java's servers in a lab, as a person meets them: `--impl` and every kind of verb."""
+"""Java servers in a lab: `--impl`, and the commands that work with them."""
 
 import json
 import shutil
@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)
 
 @pytest.fixture
 def quick(tmp_path):
-    """Options of a lab that notices silence after three seconds."""
+    """Return `up` options for a lab that detects a silent peer in three seconds."""
     file = tmp_path / "lab.yaml"
     settings = "{tickTime: 500, initLimit: 40, syncLimit: 6}"
     file.write_text(f"apiVersion: labctl/v1\nkind: Lab\nsettings: {settings}\n")

@@ -1,4 +1,4 @@
-"""A session with 30,000 ephemerals ends in an ensemble of both kinds."""
+"""A session with 30,000 ephemerals is closed in a mixed Java and Python ensemble."""
 
 from pathlib import Path
 
