@@ -33,10 +33,10 @@ from node.wire.client import (
     unpack_connect_response,
 )
 from node.wire.jute import INT, pack, read_ustring, ustring_bytes
-from simulator.checkers.replies import WRITES, PendingRequest, ReplyChecker, zxid_in
+from simulator.checkers.replies import WRITES, PendingRequest, ReplyChecker, reply_zxid
 from simulator.checkers.sessions import ResumeRequest
 from simulator.checkers.writes import Write
-from simulator.host import Host, HostWorld, member
+from simulator.host import Host, HostWorld, server_spec
 from simulator.network import Channel, Closed, Frames
 
 TIMEOUTS_MS = (1200, 2400, 6000)
@@ -60,34 +60,34 @@ class Client:
     in_flight_max = 4
 
     def __init__(
-        self, world: HostWorld, number: int, rng: Random, rare: Random | None = None
+        self, world: HostWorld, number: int, rng: Random, rare_rng: Random | None = None
     ) -> None:
         """`number` is the client's address in the network; it is negative.
 
-        With `rare`, a random source, it also sends uncommon requests.
+        With `rare_rng`, a random source, it also sends uncommon requests.
         """
         self.world = world
         self.number = number
         self.rng = rng
-        self.rare = rare
+        self.rare = rare_rng
         self.reply_checker = ReplyChecker(world.checker.agreed_history)
         self.state = DOWN
         self.connection_number = 0  # data of older connections is ignored
         self.host: Host
         self.out: Channel
-        self.hello: ResumeRequest
+        self.resume_request: ResumeRequest
         self.session = 0
         self.password = b""
         self.timeout_ms = rng.choice(TIMEOUTS_MS)
         self.restarts_xids = rng.random() < 0.6
         self.xid = 0
-        self.waiting: deque[PendingRequest] = deque()
-        self.heard_ms = 0
+        self.pending: deque[PendingRequest] = deque()
+        self.last_received_ms = 0
         self.frames = Frames()
         self.busy = True  # whether it sends random requests
         self.away = False  # whether it stays disconnected
         self.acked = 0  # writes that were acknowledged
-        self.created_paths: list[str] = []  # nodes that it made, to be removed again
+        self.created_paths: list[str] = []  # znodes that it created and will delete
         self.expiring: Random | None = None  # draws requests for short-lived znodes
 
     # --- the connection -------------------------------------------------------------
@@ -95,7 +95,7 @@ class Client:
     def connect(self) -> None:
         """Connect to any server."""
         if self.state == DOWN and not self.away:
-            self._call(self.rng.choice(list(self.world.hosts.values())))
+            self._connect_to(self.rng.choice(list(self.world.hosts.values())))
 
     def move(self, host: Host) -> None:
         """Disconnect cleanly and connect to that server."""
@@ -103,7 +103,7 @@ class Client:
             return
         self.leave()
         self.away = False
-        self._call(host)
+        self._connect_to(host)
 
     def leave(self) -> None:
         """Disconnect cleanly, and stay disconnected until `reconnect` or `move`."""
@@ -116,7 +116,7 @@ class Client:
         self.away = False
         self.connect()
 
-    def _call(self, host: Host) -> None:
+    def _connect_to(self, host: Host) -> None:
         self.state = CONNECTING
         self.connection_number += 1
         self.host = host
@@ -136,38 +136,38 @@ class Client:
         self.later(self.timeout_ms // 3, self._keep_alive)
 
     def _accepted(self, incarnation: int, connection_number: int) -> None:
-        """The server has accepted our connection."""
+        """Set up both channels and send the ConnectRequest."""
         host = self.host
         network = self.world.network
         if connection_number != self.connection_number:
             return
 
-        def replies(item: object) -> None:
+        def on_reply(item: object) -> None:
             if connection_number == self.connection_number:
                 self._on_data(item)
 
         address = f"10.0.0.{-self.number}:{connection_number}"
-        conn = host.accept(address, Channel(network, (host.sid, self.number), replies))
+        conn = host.accept(address, Channel(network, (host.sid, self.number), on_reply))
         if conn is None:
             self.lost()
             return
         if self.is_superuser:
             conn.ids = (Id("super", ""),)
 
-        def reaches(item: bytes | Closed) -> None:
+        def deliver(item: bytes | Closed) -> None:
             peer = host.server.peer
             if connection_number == self.connection_number and peer.serving:
                 self.reply_checker.epoch = peer.history.current_epoch
             host.feed(conn, item)
 
-        def asks(item: object) -> None:
-            host.run(incarnation, reaches, item)
+        def on_request(item: object) -> None:
+            host.run(incarnation, deliver, item)
 
-        self.out = Channel(network, (self.number, host.sid), asks)
+        self.out = Channel(network, (self.number, host.sid), on_request)
         self.frames = Frames()
-        self.heard_ms = self.world.now_ms
-        self.hello = self.world.checker.sessions.hello(self.session)
-        hello = ConnectRequest(
+        self.last_received_ms = self.world.now_ms
+        self.resume_request = self.world.checker.sessions.resume_requested(self.session)
+        resume_request = ConnectRequest(
             0,
             self.reply_checker.last_zxid,
             self.timeout_ms,
@@ -175,18 +175,18 @@ class Client:
             self.password or bytes(16),
             read_only=False,
         )
-        self.out.send(frame(pack_connect_request(hello)))
+        self.out.send(frame(pack_connect_request(resume_request)))
 
     def lost(self) -> None:
         """Handle a lost connection; the outcome of pending requests is unknown."""
         self.state = DOWN
         self.connection_number += 1
-        self.waiting.clear()
+        self.pending.clear()
         self.reply_checker.disconnected()
         self.later(self.rng.choice((1, 5, 50, 200)), self.connect)
 
-    def hang_up(self) -> None:
-        """Break the connection."""
+    def disconnect(self) -> None:
+        """Close the connection, possibly losing data in flight."""
         losing = hasattr(self, "out") and self.rng.random() < 0.5
         self._end_connection(losing=losing)
 
@@ -197,7 +197,7 @@ class Client:
 
     def abandon_session(self) -> None:
         """Disconnect without closing the session, as a crashed client does."""
-        self.hang_up()
+        self.disconnect()
         self._reset_session()
 
     def _reset_session(self) -> None:
@@ -211,9 +211,9 @@ class Client:
         """Send a ping, and disconnect if the server has been silent too long."""
         if self.state == DOWN:
             return
-        quiet_ms = self.world.now_ms - self.heard_ms
+        quiet_ms = self.world.now_ms - self.last_received_ms
         if quiet_ms > self.timeout_ms * 2 // 3:
-            self.hang_up()
+            self.disconnect()
             return
         if self.state == OPEN:
             self.out.send(frame(INT.pack(Xid.PING) + INT.pack(Op.PING)))
@@ -230,7 +230,7 @@ class Client:
     # --- replies ----------------------------------------------------------------------
 
     def _on_data(self, item: object) -> None:
-        self.heard_ms = self.world.now_ms
+        self.last_received_ms = self.world.now_ms
         if not isinstance(item, bytes):
             self.lost()
             return
@@ -244,27 +244,26 @@ class Client:
                 self._on_reply(body)
 
     def _on_connect_response(self, body: bytes) -> None:
-        answer = unpack_connect_response(body)
+        response = unpack_connect_response(body)
         sessions = self.world.checker.sessions
         epoch = self.reply_checker.epoch
-        if not answer.session:
-            sessions.refused(self.hello, epoch)
+        if not response.session:
+            sessions.refused(self.resume_request, epoch)
             self._reset_session()  # expired
-            self.hang_up()
+            self.disconnect()
             return
-        sessions.resumed(self.hello, answer.session, epoch)
-        sessions.moved(answer.session, epoch, self.connection_number)
+        sessions.resumed(self.resume_request, response.session, epoch)
+        sessions.moved(response.session, epoch, self.connection_number)
         if self.restarts_xids:
             self.xid = 0
-        self.session = answer.session
-        self.password = answer.password or b""
-        self.timeout_ms = answer.timeout_ms
+        self.session = response.session
+        self.password = response.password or b""
+        self.timeout_ms = response.timeout_ms
         self.state = OPEN
-        if self.reply_checker.watch_checker.registered:
-            wanted = SetWatches(
-                self.reply_checker.last_zxid, *self.reply_checker.watch_checker.lists()
-            )
-            self._send(Xid.SET_WATCHES, Op.SET_WATCHES, pack(wanted))
+        watches = self.reply_checker.watch_checker
+        if watches.registered:
+            request = SetWatches(self.reply_checker.last_zxid, *watches.lists())
+            self._send(Xid.SET_WATCHES, Op.SET_WATCHES, pack(request))
         if self.busy:
             self.later(1, self._send_requests)
 
@@ -277,37 +276,39 @@ class Client:
         elif xid == Xid.SET_WATCHES:
             self.reply_checker.on_watches_set(body)
         else:
-            assert self.waiting, f"an answer to no request: {xid}"
-            sent = self.waiting.popleft()
+            assert self.pending, f"an answer to no request: {xid}"
+            request = self.pending.popleft()
             checker = self.world.checker
-            zxid = zxid_in(body)
-            if xid == sent.xid and sent.op in TRANSACTIONS:
-                checker.writes.acked(self.session, self._as_write(sent), zxid)
-            err = self.reply_checker.answer(self.session, sent, body)
+            zxid = reply_zxid(body)
+            if xid == request.xid and request.op in TRANSACTIONS:
+                checker.writes.acked(self.session, self._as_write(request), zxid)
+            err = self.reply_checker.answer(self.session, request, body)
             checker.writes.replied(
                 self.session, self.connection_number, self.reply_checker.epoch, zxid
             )
             checker.operations += 1
-            self._handle_reply(sent, err, body)
+            self._handle_reply(request, err, body)
 
-    def _handle_reply(self, sent: PendingRequest, err: int, body: bytes) -> None:
+    def _handle_reply(self, request: PendingRequest, err: int, body: bytes) -> None:
         """Act on a reply that has passed the checks."""
-        self.acked += sent.op in (Op.CREATE, Op.SET_DATA) and err == Err.OK
-        if err == Err.OK and sent.op == Op.CREATE and sent.path[1] in "sq":
+        self.acked += request.op in (Op.CREATE, Op.SET_DATA) and err == Err.OK
+        if err == Err.OK and request.op == Op.CREATE and request.path[1] in "sq":
             self.created_paths.append(str(read_ustring(body, 16)[0]))
-        if sent.op == Op.CLOSE_SESSION:
-            self.hang_up()
+        if request.op == Op.CLOSE_SESSION:
+            self.disconnect()
             self._reset_session()
 
-    def _as_write(self, sent: PendingRequest) -> Write:
-        return Write(self.connection_number, sent.xid, sent.op, sent.path, sent.data)
+    def _as_write(self, request: PendingRequest) -> Write:
+        return Write(
+            self.connection_number, request.xid, request.op, request.path, request.data
+        )
 
     # --- requests ---------------------------------------------------------------------
 
     def _send_requests(self) -> None:
         if self.state != OPEN or not self.busy:
             return
-        while self.state == OPEN and len(self.waiting) < self.in_flight_max:
+        while self.state == OPEN and len(self.pending) < self.in_flight_max:
             self._send_request()
             if self.rng.random() < 0.7:
                 break
@@ -331,8 +332,8 @@ class Client:
         elif roll < 0.42:
             self.create(path, data)
         elif roll < 0.50:
-            own = self.rng.choice(("/e", "/s")) + str(-self.number)
-            self.create(own, data, flags=1 if own[1] == "e" else 2)
+            own_path = self.rng.choice(("/e", "/s")) + str(-self.number)
+            self.create(own_path, data, flags=1 if own_path[1] == "e" else 2)
         elif roll < 0.56:
             self.delete(self.created_paths.pop() if self.created_paths else path)
         elif roll < 0.80:
@@ -343,21 +344,21 @@ class Client:
             other = self.rng.choice(SHARED_PATHS)
             delete = Op.DELETE, DeleteRequest(other, -1)
             create = Op.CREATE, CreateRequest(other, data, OPEN_ACL, 0)
-            self._multi(path, data, delete, create)
+            self._send_multi(path, data, delete, create)
         elif roll < 0.945:
             self.request(Op.SYNC, path, pack(PathRequest(path)))
         elif roll < 0.985:
-            self.hang_up()
+            self.disconnect()
         elif roll < 0.993:
             self.request(Op.CLOSE_SESSION, "", b"")
         else:
             self.abandon_session()
 
-    def _send_rare_request(self, rare: Random) -> None:
+    def _send_rare_request(self, rare_rng: Random) -> None:
         """Send the requests typical of a lock or a queue."""
-        path = rare.choice(SHARED_PATHS)
-        roll = rare.random()
-        data = b"rare %d" % rare.randint(0, 999)
+        path = rare_rng.choice(SHARED_PATHS)
+        roll = rare_rng.random()
+        data = b"rare %d" % rare_rng.randint(0, 999)
         if roll < 0.25:
             self.sync_and_get(path)
         elif roll < 0.45:
@@ -365,33 +366,33 @@ class Client:
         elif roll < 0.65:
             self.create("/q-", data, flags=3)
         elif roll < 0.80:
-            self.set(path, data, version=rare.randint(0, 4))
+            self.set(path, data, version=rare_rng.randint(0, 4))
         else:
-            check = Op.CHECK, CheckVersionRequest(path, rare.randint(0, 4))
-            self._multi(path, data, check)
+            check = Op.CHECK, CheckVersionRequest(path, rare_rng.randint(0, 4))
+            self._send_multi(path, data, check)
 
     def _send_expiring_request(self, rng: Random) -> None:
         """Use containers and TTL nodes; the model checks what the cleaner deletes."""
-        box = rng.choice(CONTAINER_PATHS)
-        expiring = rng.choice(TTL_PATHS)
-        child = f"{rng.choice((box, expiring))}/{-self.number}"
+        container = rng.choice(CONTAINER_PATHS)
+        ttl_path = rng.choice(TTL_PATHS)
+        child = f"{rng.choice((container, ttl_path))}/{-self.number}"
         data = b"passing %d" % rng.randint(0, 999)
         roll = rng.random()
         if roll < 0.15:
-            body = pack(CreateRequest(box, data, OPEN_ACL, CONTAINER))
-            self.request(Op.CREATE_CONTAINER, box, body, data=data)
+            body = pack(CreateRequest(container, data, OPEN_ACL, CONTAINER))
+            self.request(Op.CREATE_CONTAINER, container, body, data=data)
         elif roll < 0.35:
             ttl_ms = rng.choice(TTLS_MS)
-            body = pack(CreateTTLRequest(expiring, data, OPEN_ACL, TTL, ttl_ms))
-            self.request(Op.CREATE_TTL, expiring, body, data=data)
+            body = pack(CreateTTLRequest(ttl_path, data, OPEN_ACL, TTL, ttl_ms))
+            self.request(Op.CREATE_TTL, ttl_path, body, data=data)
         elif roll < 0.55:
             self.create(child, data, flags=rng.choice((0, EPHEMERAL)))
         elif roll < 0.75:
             self.delete(child)
         elif roll < 0.88:
-            self.set(expiring, data)
+            self.set(ttl_path, data)
         else:
-            path = rng.choice((box, expiring))
+            path = rng.choice((container, ttl_path))
             self.read(Op.GET_DATA, path, watch=rng.random() < 0.5)
 
     def sync_and_get(self, path: str) -> None:
@@ -417,10 +418,10 @@ class Client:
         """Send a getData, an exists or a getChildren."""
         self.request(op, path, ustring_bytes(path) + bytes([watch]), watch=watch)
 
-    def _multi(self, path: str, data: bytes, *more: tuple[int, Any]) -> None:
+    def _send_multi(self, path: str, data: bytes, *more: tuple[int, Any]) -> None:
         """Send a setData and more operations as one transaction."""
         parts = (Op.SET_DATA, SetDataRequest(path, data, -1)), *more
-        body = b"".join(MULTI_HEADER.pack(op, 0, -1) + pack(one) for op, one in parts)
+        body = b"".join(MULTI_HEADER.pack(op, 0, -1) + pack(part) for op, part in parts)
         self.request(Op.MULTI, path, body + MULTI_END, data=data)
 
     def request(
@@ -434,14 +435,14 @@ class Client:
     ) -> None:
         """Send one request; `data` is the data that it stores, if any."""
         self.xid += 1
-        agreed_history = self.world.checker.agreed_history
-        seen = dict(agreed_history.seen) if op == Op.SYNC else {}
-        sent = PendingRequest(
-            self.xid, op, path, watch, data, agreed_history.acked_zxid, seen
+        history = self.world.checker.agreed_history
+        seen = dict(history.seen) if op == Op.SYNC else {}
+        request = PendingRequest(
+            self.xid, op, path, watch, data, history.acked_zxid, seen
         )
-        self.waiting.append(sent)
+        self.pending.append(request)
         if op in TRANSACTIONS:
-            self.world.checker.writes.sent(self.session, self._as_write(sent))
+            self.world.checker.writes.sent(self.session, self._as_write(request))
         self._send(self.xid, op, body)
 
     def _send(self, xid: int, op: int, body: bytes) -> None:
@@ -470,8 +471,8 @@ class Operator(Client):
         voters = rng.sample(sids, rng.randint(VOTERS_MIN, len(sids)))
         rest = [sid for sid in sids if sid not in voters]
         observers = rng.sample(rest, rng.randint(0, len(rest)))
-        lines = [_line(sid, "participant") for sid in voters]
-        lines += [_line(sid, "observer") for sid in observers]
+        lines = [_server_line(sid, "participant") for sid in voters]
+        lines += [_server_line(sid, "observer") for sid in observers]
         if rng.random() < 0.4:
             change = ReconfigRequest(None, None, ",".join(lines), -1)
         else:
@@ -481,5 +482,5 @@ class Operator(Client):
         self.request(Op.RECONFIG, "/zookeeper/config", pack(change))
 
 
-def _line(sid: int, role: str) -> str:
-    return f"server.{sid}={member(sid, role).describe()}"
+def _server_line(sid: int, role: str) -> str:
+    return f"server.{sid}={server_spec(sid, role).describe()}"

@@ -8,7 +8,7 @@ creates another.
 from enum import Enum, auto
 
 from node.wire.client import Err, Op
-from simulator.checkers.replies import PendingRequest, children_in
+from simulator.checkers.replies import PendingRequest, reply_children
 from simulator.checkers.watches import DATA
 from simulator.clients import Client
 
@@ -30,11 +30,11 @@ class Step(Enum):
 
 
 class Contender(Client):
-    """One contender for the world's lock."""
+    """A client that competes for the lock."""
 
     in_flight_max = 1
     step = Step.CREATE
-    node = ""  # ours, once we have seen it in the queue
+    node = ""  # its own znode, once it has seen that in the queue
     predecessor = ""
 
     @property
@@ -42,14 +42,12 @@ class Contender(Client):
         return f"{PREFIX}{self.session:x}-"
 
     def _send_request(self) -> None:
+        watches = self.reply_checker.watch_checker.registered
         match self.step:
             case Step.CREATE:
                 self.create(self._own_prefix, b"", EPHEMERAL_SEQUENTIAL)
                 self.step = Step.LIST
-            case Step.LIST if (
-                DATA,
-                self.predecessor,
-            ) not in self.reply_checker.watch_checker.registered:
+            case Step.LIST if (DATA, self.predecessor) not in watches:
                 self.read(Op.GET_CHILDREN, "/")
             case Step.WATCH:
                 self.read(Op.GET_DATA, self.predecessor, watch=True)
@@ -61,14 +59,14 @@ class Contender(Client):
                 self.delete(self.node)
             case _:
                 pass  # it waits for its predecessor, or keeps the lock
-        if self.waiting and self.rng.random() < DISCONNECT_SHARE:
-            self.hang_up()
+        if self.pending and self.rng.random() < DISCONNECT_SHARE:
+            self.disconnect()
 
-    def _handle_reply(self, sent: PendingRequest, err: int, body: bytes) -> None:
-        super()._handle_reply(sent, err, body)
-        if sent.op == Op.GET_CHILDREN and err == Err.OK:
-            self._find_place([f"/{name}" for name in children_in(body)])
-        elif sent.op == Op.DELETE and err in (Err.OK, Err.NO_NODE):
+    def _handle_reply(self, request: PendingRequest, err: int, body: bytes) -> None:
+        super()._handle_reply(request, err, body)
+        if request.op == Op.GET_CHILDREN and err == Err.OK:
+            self._find_place([f"/{name}" for name in reply_children(body)])
+        elif request.op == Op.DELETE and err in (Err.OK, Err.NO_NODE):
             self.step = Step.CREATE
 
     def _find_place(self, paths: list[str]) -> None:
@@ -81,12 +79,12 @@ class Contender(Client):
             self.step = Step.CREATE
             return
         self.node = own[0]
-        place = queue.index(self.node)
-        if place == 0:
+        position = queue.index(self.node)
+        if position == 0:
             lock.acquired(self.session)
             self.step = Step.HOLD
         else:
-            self.predecessor = queue[place - 1]
+            self.predecessor = queue[position - 1]
             self.step = Step.WATCH
 
     def _reset_session(self) -> None:

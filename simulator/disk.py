@@ -38,7 +38,7 @@ class File:
     def sync(self) -> None:
         """Make the cached writes durable."""
         for start, end in self.dirty:
-            self._keep(start, end)
+            self._persist(start, end)
         del self.durable[len(self.data) :]
         self.dirty.clear()
 
@@ -48,21 +48,21 @@ class File:
         del self.data[size:], self.durable[size:]
 
     def lose_power(self, rng: Random) -> None:
-        """Keep some sectors of what was not synced: none, all, or any."""
+        """Simulate a power cut: keep a random subset of the unsynced sectors."""
         share = rng.choice((0.0, 0.5, 0.9, 1.0))
         for start, end in self.dirty:
-            at = start
-            while at < end:
-                stop = min(end, (at // SECTOR + 1) * SECTOR)
+            offset = start
+            while offset < end:
+                stop = min(end, (offset // SECTOR + 1) * SECTOR)
                 if rng.random() < share:
-                    self._keep(at, stop)
+                    self._persist(offset, stop)
                 elif stop == end and share and rng.random() < 0.6:
-                    self._keep(at, rng.randint(at, stop))  # torn
-                at = stop
+                    self._persist(offset, rng.randint(offset, stop))  # torn
+                offset = stop
         self.data = bytearray(self.durable)
         self.dirty.clear()
 
-    def _keep(self, start: int, end: int) -> None:
+    def _persist(self, start: int, end: int) -> None:
         if end > len(self.durable):
             self.durable.extend(bytes(end - len(self.durable)))
         self.durable[start:end] = self.data[start:end]
@@ -77,7 +77,7 @@ class SimDisk:
         self.files: dict[str, File] = {}
         self.journaled: dict[str, File] = {}  # the names that a power cut leaves
         self.journal: list[dict[str, File]] = []  # the names after each change since
-        self.failing_syncs = 0  # so many syncs from now on raise
+        self.failing_syncs = 0  # how many of the next syncs fail
         self.synced_only: dict[str, bytes] = {}  # what a cut would at least leave
 
     # --- the protocol -----------------------------------------------------------
@@ -103,7 +103,7 @@ class SimDisk:
         self.crash_point()
         if name not in self.files:
             self.files[name] = File()
-            self._changed()
+            self._journal_names()
         self.files[name].write(offset, data)
 
     def sync(self, name: str) -> None:
@@ -122,7 +122,7 @@ class SimDisk:
         temporary = name + ".tmp"
         self.crash_point()
         self.files[temporary] = file = File()
-        self._changed()
+        self._journal_names()
         file.write(0, data)
         self.crash_point()
         file.sync()
@@ -132,7 +132,7 @@ class SimDisk:
         """Rename, then sync the directory; the power may fail in between."""
         self.crash_point()
         self.files[new] = self.files.pop(old)
-        self._changed()
+        self._journal_names()
         self.crash_point()
         self._sync_names()
 
@@ -144,7 +144,7 @@ class SimDisk:
     def remove(self, name: str) -> None:
         """Delete a file, durably."""
         if self.files.pop(name, None) is not None:
-            self._changed()
+            self._journal_names()
         self.crash_point()
         self._sync_names()
 
@@ -163,11 +163,11 @@ class SimDisk:
 
     def after_worst_power_cut(self) -> "SimDisk":
         """Return a new disk with only what is sure to survive a power cut."""
-        left = SimDisk(lambda: None)
+        disk = SimDisk(lambda: None)
         for name, file in self.journaled.items():
-            left.files[name] = File(file.durable)
-        left.journaled = dict(left.files)
-        return left
+            disk.files[name] = File(file.durable)
+        disk.journaled = dict(disk.files)
+        return disk
 
     def repair(self) -> None:
         """Discard unsynced data that makes a log unreadable, as an operator would."""
@@ -177,7 +177,7 @@ class SimDisk:
                 self.files[name].durable = bytearray(data)
         self.synced_only = {}
 
-    def _changed(self) -> None:
+    def _journal_names(self) -> None:
         self.journal.append(dict(self.files))
 
     def _sync_names(self) -> None:
@@ -195,7 +195,7 @@ class SimWorker:
 
     def start(self, job: Job, done: DoneCallback) -> None:
         """Begin a job."""
-        self.later(self._end, job, done)
+        self.later(self._complete, job, done)
         self.job = job
 
     def finish(self) -> None:
@@ -208,7 +208,7 @@ class SimWorker:
     def close(self) -> None:
         """Do nothing: there is no thread to end."""
 
-    def _end(self, job: Job, done: DoneCallback) -> None:
+    def _complete(self, job: Job, done: DoneCallback) -> None:
         if self.job is not job:
             return  # done by `finish`
         try:

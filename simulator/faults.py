@@ -12,12 +12,8 @@ from typing import NamedTuple
 from simulator.host import EIO, KILL, POWER, Host
 from simulator.world import World
 
-CRASHES = (
-    KILL,
-    POWER,
-    "ambush",
-    EIO,
-)  # reported when the process dies, not when planned
+# These are reported when the process dies, not when they are planned.
+CRASHES = (KILL, POWER, "ambush", EIO)
 
 TRIGGER_EVENTS = (  # events that can start a crash countdown
     "EpochAccepted",
@@ -49,16 +45,16 @@ def draw_plan(
     rng: Random, for_ms: int, kinds: Iterable[str] = ()
 ) -> list[PlannedFault]:
     """Draw a random plan; the default mix always has crashes and partitions."""
-    wanted = list(kinds)
-    if not wanted:
+    chosen = list(kinds)
+    if not chosen:
         crash = rng.choice(("kill", "power", "ambush"))
         share = rng.choice((0.2, 0.5, 0.9))
         others = [kind for kind in KINDS if rng.random() < share]
-        wanted = list(dict.fromkeys((crash, "partition", *others)))
+        chosen = list(dict.fromkeys((crash, "partition", *others)))
     plan = []
-    for kind in wanted:
-        least = {"kill": 3, "power": 3, "ambush": 4, "partition": 2}.get(kind, 1)
-        for _ in range(rng.randint(least, 2 * least + 2)):
+    for kind in chosen:
+        minimum = {"kill": 3, "power": 3, "ambush": 4, "partition": 2}.get(kind, 1)
+        for _ in range(rng.randint(minimum, 2 * minimum + 2)):
             at_ms = rng.randint(300, for_ms)
             plan.append(PlannedFault(at_ms, kind, rng.getrandbits(32)))
     return sorted(plan)
@@ -75,7 +71,7 @@ class Faults:
             world.later(fault.at_ms, self._inject, fault)
 
     def heal(self) -> None:
-        """End all faults for good; servers that are down start."""
+        """End all faults permanently, and start the servers that are down."""
         world = self.world
         world.faults_over = True
         world.report("peace")
@@ -129,15 +125,20 @@ class Faults:
     def _partition(self, host: Host, rng: Random) -> bool:
         """Cut some servers off from the others: one way, or both."""
         sids = list(self.world.hosts)
-        away = {host.sid}
+        isolated = {host.sid}
         if rng.random() < 0.6 and len(sids) > 1:
-            away |= set(rng.sample(sids, rng.randint(1, len(sids) // 2)))
-        pairs = [(one, other) for one in away for other in sids if other not in away]
+            isolated |= set(rng.sample(sids, rng.randint(1, len(sids) // 2)))
+        pairs = [
+            (sender, receiver)
+            for sender in isolated
+            for receiver in sids
+            if receiver not in isolated
+        ]
         if not pairs:
             return False
-        way = rng.choice(("both", "out", "in"))
-        back = [(other, one) for one, other in pairs]
-        cut = {"both": pairs + back, "out": pairs, "in": back}[way]
+        direction = rng.choice(("both", "out", "in"))
+        reverse = [(receiver, sender) for sender, receiver in pairs]
+        cut = {"both": pairs + reverse, "out": pairs, "in": reverse}[direction]
         network = self.world.network
         network.open_cut(cut)
         self.world.later(rng.randint(300, 4000), network.close_cut, cut)
@@ -161,7 +162,7 @@ class Faults:
         host.skew(rng.randint(-86_400_000, 86_400_000))
         return True
 
-    def _fsync(self, host: Host, _chance: Random) -> bool:
+    def _fsync(self, host: Host, _rng: Random) -> bool:
         host.disk.failing_syncs = 1
         return host.up
 
@@ -175,7 +176,7 @@ class Faults:
             return False
         client = rng.choice(self.world.clients)
         if rng.random() < 0.5:
-            client.hang_up()
+            client.disconnect()
             return True
         pairs = [(client.number, host.sid), (host.sid, client.number)]
         cut = pairs if rng.random() < 0.5 else pairs[: rng.randint(1, 2)]

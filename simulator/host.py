@@ -20,12 +20,12 @@ from simulator.checkers.protocol import Checker
 from simulator.disk import SimDisk, SimWorker
 from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Network
 
-KILL, POWER = "kill", "power"  # how a process ends: does the cache survive?
+KILL, POWER = "kill", "power"  # ways to crash; only a kill keeps the disk cache
 EIO = "fsync"
 Entry = tuple[int, Callable[..., None], tuple[object, ...]]  # incarnation, call, args
 
 
-def member(sid: int, role: str = members.PARTICIPANT) -> members.ServerSpec:
+def server_spec(sid: int, role: str = members.PARTICIPANT) -> members.ServerSpec:
     """Return a simulated server's `server.N` entry."""
     return members.ServerSpec(sid, f"n{sid}", 2888 + sid, 3888 + sid, role, "", 2181)
 
@@ -34,13 +34,13 @@ class Crashed(Exception):
     """Raised to crash a simulated server; `how` decides if unsynced data survives."""
 
     def __init__(self, how: str) -> None:
-        """`how`: by a kill, a power cut or a failed fsync."""
+        """`how` is KILL, POWER or EIO."""
         super().__init__(how)
         self.how = how
 
 
 class HostWorld(Protocol):
-    """The world as a simulated server or client sees it."""
+    """The interface that a simulated server or client needs from its world."""
 
     rng: Random
     network: Network
@@ -157,9 +157,9 @@ class Host(ABC):
 
     def resume(self) -> None:
         """Resume, and handle the backlog in order."""
-        waiting = self.inbox
+        backlog = self.inbox
         self.inbox = None
-        for incarnation, callback, args in waiting or ():
+        for incarnation, callback, args in backlog or ():
             self.run(incarnation, callback, *args)
 
     def crash_point(self) -> None:

@@ -1,4 +1,4 @@
-"""The simulated network: who listens where, which links are cut, how long data takes.
+"""The simulated network: listening ports, cut links and message delays.
 
 A simulated lab's sockets (`simulator.lab.sockets`) and a schedule's channels both run
 on it. Data on a connection arrives in order, or not at all. A cut holds data back, as
@@ -55,9 +55,9 @@ class Network:
         self.cuts.clear()
         self.slow(NORMAL_DELAY_MS)
 
-    def cut(self, one: int, other: int) -> bool:
-        """Return whether the link from `one` to `other` is cut."""
-        return (one, other) in self.cuts
+    def cut(self, sender: int, receiver: int) -> bool:
+        """Return whether the link from `sender` to `receiver` is cut."""
+        return (sender, receiver) in self.cuts
 
     def open_cut(self, pairs: Links) -> None:
         """Cut these one-way links; cuts may overlap."""

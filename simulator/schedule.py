@@ -58,7 +58,7 @@ def play(
     faults = Faults(world, _plan(world, rng, kinds, bias, drill))
     broken = ""
     try:
-        _run_with_faults(world, rng, rarely=bias is not None)
+        _run_with_faults(world, rng, rare_requests=bias is not None)
         if kinds is None and not drill and not world.scenario.reconfiguring:
             _leave_bare_quorum(world)
         faults.heal()
@@ -101,11 +101,11 @@ def _plan(
     return plan
 
 
-def _run_with_faults(world: World, rng: Random, *, rarely: bool) -> None:
+def _run_with_faults(world: World, rng: Random, *, rare_requests: bool) -> None:
     world.boot_all()
     for number in range(1, rng.choice((3, 4, 5)) + 1):
-        rare = Random(f"client {world.seed} {number}") if rarely else None
-        client = Client(world, -number, Random(world.seed * 100 + number), rare)
+        rare_rng = Random(f"client {world.seed} {number}") if rare_requests else None
+        client = Client(world, -number, Random(world.seed * 100 + number), rare_rng)
         if world.scenario.expiring:
             client.expiring = Random(f"passing {world.seed} {number}")
         world.clients.append(client)
@@ -136,27 +136,27 @@ def _leave_bare_quorum(world: World) -> None:
 
 
 def _run_recovery(world: World) -> None:
-    """With the faults over, service must return and nothing may be lost."""
+    """Check that service returns after the faults, and that no write is lost."""
     for client in world.clients:
         client.busy = False
         client.reconnect()
     probe = Client(world, -100, Random(world.seed))
     probe.busy = False
     probe.connect()
-    asked = 0
+    attempts = 0
     end_ms = world.now_ms + RECOVERY_MS
     while world.now_ms < end_ms:
         world.run(POLL_MS)
-        if probe.state == "open" and not (probe.waiting or probe.acked):
-            asked += 1  # a connection that broke meanwhile took the last one along
-            probe.create(f"/probe{asked}", b"peace")
+        if probe.state == "open" and not (probe.pending or probe.acked):
+            attempts += 1  # the last one may have been lost with its connection
+            probe.create(f"/probe{attempts}", b"peace")
         if probe.acked and world.kept_down:
             world.kept_down.clear()
             world.boot_all()
         if probe.acked and world.converged() and not _abandoned_sessions(world, probe):
             break
         leader = world.leader()
-        if probe.acked and leader is not None and world.locked_out():
+        if probe.acked and leader is not None and world.locked_out_hosts():
             world.crash_and_restart(leader, KILL)
     else:
         raise Violation(_liveness_failure(world, probe))
@@ -167,8 +167,8 @@ def _run_recovery(world: World) -> None:
 
 def _abandoned_sessions(world: World, probe: Client) -> set[int]:
     """Return sessions that no living client holds: they ought to expire."""
-    held = {client.session for client in (*world.clients, probe)}
-    return world.checker.agreed_history.model.sessions.keys() - held
+    in_use = {client.session for client in (*world.clients, probe)}
+    return world.checker.agreed_history.model.sessions.keys() - in_use
 
 
 def _liveness_failure(world: World, probe: Client) -> str:

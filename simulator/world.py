@@ -18,7 +18,7 @@ from simulator.checkers.protocol import Checker
 from simulator.checkers.spec import Grouping
 from simulator.checkers.violation import Violation
 from simulator.clients import Client
-from simulator.host import EIO, KILL, Crashed, Host, member
+from simulator.host import EIO, KILL, Crashed, Host, server_spec
 from simulator.network import Network
 from simulator.scheduler import US_PER_MS, Scheduler
 
@@ -104,7 +104,7 @@ class World:
         if host.up or host.sid in self.kept_down:
             return
         if host.sid not in host.config.servers:
-            servers = {**host.config.servers, host.sid: member(host.sid)}
+            servers = {**host.config.servers, host.sid: server_spec(host.sid)}
             config = host.config._replace(servers=servers, version=0)
             host.config = config._replace(next_ensemble=None)
         try:
@@ -158,7 +158,7 @@ class World:
             leading, key=lambda h: h.server.peer.history.current_epoch, default=None
         )
 
-    def locked_out(self) -> list[Host]:
+    def locked_out_hosts(self) -> list[Host]:
         """Return the servers that cannot follow: they accepted a later epoch."""
         leader = self.leader()
         if leader is None:
@@ -176,8 +176,8 @@ class World:
         """Return whether all servers are serving and hold the same history."""
         if not all(h.up and h.server.peer.serving for h in self.hosts.values()):
             return False
-        endpoints = {h.server.peer.history.committed_zxid for h in self.hosts.values()}
-        return len(endpoints) == 1
+        zxids = {h.server.peer.history.committed_zxid for h in self.hosts.values()}
+        return len(zxids) == 1
 
 
 def _sids(scenario: Scenario) -> range:
@@ -190,7 +190,7 @@ def _config(sid: int, scenario: Scenario) -> Config:
         role = "participant" if number <= scenario.voters else "observer"
         joins = scenario.reconfiguring and number > scenario.voters - JOINERS
         if not joins or number == sid:
-            servers[number] = member(number, role)
+            servers[number] = server_spec(number, role)
     extra = {
         "preAllocSize": "8",
         "snapCount": str(scenario.snap_count),

@@ -71,9 +71,10 @@ def simulated_faults(folder: Path) -> Iterable[str]:
 
 def planted_bugs(folder: Path) -> dict[str, str]:
     """Return the bugs that can be planted, with their descriptions."""
+    from labctl.i18n.text import ENGLISH, Text, text
     from simulator.bugs.plant import BUGS
 
-    return {name: bug.sentence for name, bug in BUGS.items()}
+    return {name: text(Text(f"bug.{name}"), ENGLISH) for name in BUGS}
 
 
 def terms(folder: Path) -> Iterable[str]:

@@ -1,4 +1,4 @@
-r"""Bring up existing `zoo.cfg` files, for example the three of the article.
+r"""Build a lab from existing `zoo.cfg` files, such as the article's three.
 
 Every line of the files stays.  Two things must differ on this machine: a data
 folder that cannot exist here (`D:\\zookeeper\\data1` without a D:) is mapped below
@@ -66,9 +66,9 @@ def matches(pattern: str) -> list[Path]:
 
 
 def adopted_cfg(topology: Topology, node: Node, events: str) -> str:
-    """Return the file with our lines added; what we replaced stays as a comment."""
+    """Return the file with the lab's lines added and replaced ones commented out."""
     file = _read(Path(topology.files[node.sid]))
-    overrides = _replaced(file, node)
+    overrides = _overrides(file, node)
     lines = []
     for line in file.lines:
         setting = _SETTING.match(line)
@@ -89,7 +89,7 @@ def adopted_cfg(topology: Topology, node: Node, events: str) -> str:
     return "\n".join(lines) + "\n"
 
 
-def _replaced(file: _ConfigFile, node: Node) -> dict[str, str]:
+def _overrides(file: _ConfigFile, node: Node) -> dict[str, str]:
     """Return the settings that must be overridden on this machine.
 
     If the node's own `server.N` line has a client address, it becomes the loopback.
@@ -164,7 +164,7 @@ def _node(file: _ConfigFile, folder: Path) -> Node:
 
 
 def _members(file: _ConfigFile) -> dict[int, str]:
-    """The lines server.N, by N."""
+    """Return the values of the `server.N` lines, by N."""
     return {
         int(key.removeprefix("server.")): value
         for key, value in file.settings.items()
@@ -193,7 +193,7 @@ def _sid(file: _ConfigFile, data_dir: str, members: Mapping[int, str]) -> int:
 
 
 def _admin_port(settings: Mapping[str, str]) -> int:
-    """Return where its AdminServer listens; 0 if it has none."""
+    """Return the AdminServer's port; 0 if it is disabled."""
     if settings.get("admin.enableServer") == "false":
         return 0
     return _int_setting(settings, "admin.serverPort", 8080)

@@ -22,7 +22,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from string import Formatter
 
-# What most commands say comes first.
+# The files that most commands need are read first.
 _READ_FIRST = (
     "help lab errors cluster election zab life service faults step why settings sim"
     " glossary pictures web data"
@@ -57,7 +57,7 @@ class Catalog(Mapping[str, Translations]):
         return english, chinese
 
     def __iter__(self) -> Iterator[str]:
-        """Go through the keys of all files."""
+        """Iterate over the keys of all files."""
         while self._read_one():
             pass
         return iter(self._known)

@@ -44,9 +44,9 @@ def text_or_literal(
     return Text(key, params) if key in CATALOG else Text("as-is", {"text": plain})
 
 
-def text(phrase: Text, lang: str, lab: str = "") -> str:
+def text(message: Text, lang: str, lab: str = "") -> str:
     """Render a text in a language; `lab` is ` --lab NAME` where that is needed."""
-    key, values = phrase
+    key, values = message
     if not values:
         return _without_params(key, lang, lab)
     params: dict[str, object] = {"lab": lab}
@@ -54,29 +54,29 @@ def text(phrase: Text, lang: str, lab: str = "") -> str:
         name: value if isinstance(value, _PLAIN) else _format_param(value, lang, lab)
         for name, value in values.items()
     }
-    sentence = _sentence(key, lang)
-    if "{typed " in sentence:
+    template = _template(key, lang)
+    if "{typed " in template:
         params |= _quoted_params(values)
-    if "(s)" in sentence:
+    if "(s)" in template:
         singular = {name for name, value in params.items() if value in (1, "1")}
-        sentence = re.sub(
+        template = re.sub(
             _PLURAL,
             lambda noun: noun[1] + ("" if noun[2] in singular else "s"),
-            sentence,
+            template,
         )
     try:
-        return sentence.format_map(params)
+        return template.format_map(params)
     except KeyError as value:
         raise KeyError(f"{key_location(key)}: {key} is given no {value}") from value
 
 
 @cache
 def _without_params(key: str, lang: str, lab: str) -> str:
-    return _sentence(key, lang).format_map({"lab": lab})
+    return _template(key, lang).format_map({"lab": lab})
 
 
 @cache
-def _sentence(key: str, lang: str) -> str:
+def _template(key: str, lang: str) -> str:
     return CATALOG[key][LANGUAGES.index(lang)]
 
 

@@ -98,7 +98,7 @@ def _describe(bug: Bug) -> dict[str, object]:
     source_name = bug.source.replace(",", "").replace(" ", "-")
     return {
         "name": bug.name,
-        "sentence": text_or_literal(bug.sentence, bug.sentence),
+        "sentence": Text(f"bug.{bug.name}"),
         "source": text_or_literal(f"bug.source.{source_name}", bug.source),
     }
 

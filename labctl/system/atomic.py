@@ -8,9 +8,9 @@ from node.system.sharing import retry_while_in_use
 
 def write_atomically(path: Path, data: bytes) -> None:
     """Write a file atomically."""
-    draft = path.with_suffix(".new")
-    draft.write_bytes(data)
-    retry_while_in_use(lambda: draft.replace(path))
+    temporary = path.with_suffix(".new")
+    temporary.write_bytes(data)
+    retry_while_in_use(lambda: temporary.replace(path))
 
 
 def load_or_create_secret(path: Path) -> str:
@@ -26,8 +26,8 @@ def load_or_create_secret(path: Path) -> str:
 def write_secret(path: Path, value: str) -> None:
     """Write a secret to a file that only its owner can read."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    draft = path.with_name(f"{path.name}.{os.getpid()}")
-    descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+    temporary = path.with_name(f"{path.name}.{os.getpid()}")
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with os.fdopen(descriptor, "w", encoding="ascii") as file:
         file.write(value)
-    retry_while_in_use(lambda: draft.replace(path))
+    retry_while_in_use(lambda: temporary.replace(path))

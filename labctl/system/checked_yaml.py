@@ -65,7 +65,7 @@ class CheckedYaml:
 
     def _add_violation(self, violation: JsonSchemaValueException, text: str) -> None:
         field = tuple(violation.path[1:])
-        lines = {n for at, n in self.lines.items() if field in (at, at[:-1])}
+        lines = {n for path, n in self.lines.items() if field in (path, path[:-1])}
         if lookalike := self._lookalike(text.replace("\t", " "), lines):
             self.errors.append(lookalike)
         else:
@@ -75,10 +75,10 @@ class CheckedYaml:
 
     def wrong(self, field: Field, why: Text) -> LabError:
         """Return the error that names this field and its line."""
-        at = field
-        while at not in self.lines and at:
-            at = at[:-1]
-        return self._error_at(self.lines.get(at, 1), ".".join(field), why)
+        path = field
+        while path not in self.lines and path:
+            path = path[:-1]
+        return self._error_at(self.lines.get(path, 1), ".".join(field), why)
 
     def _lookalike(self, text: str, suspects: Container[int]) -> LabError | None:
         for number, line in enumerate(text.split("\n"), 1):
@@ -103,7 +103,7 @@ def _compiled(schema: Path) -> Any:
 def _describe_violation(
     error: JsonSchemaValueException,
 ) -> Iterator[tuple[Field, Text]]:
-    """Yield which fields break the schema, and how, in plain words."""
+    """Yield each field that violates the schema, with an explanation."""
     field = tuple(error.path[1:])
     value = error.value
     if error.rule == "required":

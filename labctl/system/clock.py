@@ -33,7 +33,7 @@ class Clock:
         return time.monotonic()
 
     def sleep(self, seconds: float) -> None:
-        """Let time pass."""
+        """Sleep for this many seconds."""
         time.sleep(seconds)
 
     def token(self, size: int) -> str:
@@ -41,7 +41,7 @@ class Clock:
         return os.urandom(size).hex()
 
     def run(self, coroutine: Coroutine[Any, Any, T]) -> T:
-        """Run a client to completion."""
+        """Run a coroutine to completion."""
         import asyncio  # most commands have no client
 
         return asyncio.run(coroutine)
@@ -153,7 +153,7 @@ def monotonic() -> float:
 
 
 def sleep(seconds: float) -> None:
-    """Let time pass."""
+    """Sleep, in virtual time if the lab is simulated."""
     current().sleep(seconds)
 
 
@@ -163,5 +163,5 @@ def token(size: int) -> str:
 
 
 def run(coroutine: Coroutine[Any, Any, T]) -> T:
-    """Run a client to completion."""
+    """Run a coroutine to completion."""
     return current().run(coroutine)

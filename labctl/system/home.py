@@ -40,7 +40,7 @@ def home() -> Path:
 
 
 def default_runtime() -> str:
-    """Return where a new lab runs if `up` does not say; "": wherever it can."""
+    """Return the runtime for a new lab if `up` names none; "" means automatic."""
     return os.environ.get("LABCTL_RUNTIME", "")
 
 

@@ -26,7 +26,7 @@ class LabLock:
         self._file = file
 
     def release(self) -> None:
-        """Let others change the lab; calling it twice is safe."""
+        """Release the lock; calling this twice is safe."""
         self._file.close()
 
     def remove(self) -> None:
@@ -38,7 +38,7 @@ class LabLock:
 
 
 @contextlib.contextmanager
-def locked(folder: Path, verb: str) -> Iterator[LabLock]:
+def locked(folder: Path, command: str) -> Iterator[LabLock]:
     """Lock the lab for one modifying command; a dead owner's lock is free.
 
     The lock is the kernel's, so it ends with its process; the text in the file
@@ -49,7 +49,7 @@ def locked(folder: Path, verb: str) -> Iterator[LabLock]:
     path = folder.parent / f".{folder.name}.lock"
     with _acquire(path, folder.name) as file:
         file.truncate(0)
-        owner = {"pid": os.getpid(), "verb": verb, "since": time.time()}
+        owner = {"pid": os.getpid(), "verb": command, "since": time.time()}
         file.write(json.dumps(owner))
         file.flush()
         yield LabLock(path, file)
@@ -82,12 +82,14 @@ def _acquire(path: Path, lab: str) -> TextIO:
                 return file
         except (LockHeldError, OSError) as error:
             file.close()
-            held = _locked_error(path, lab)
-            verb = held.message.params["verb"]  # "?": its owner has not written it yet
-            if verb in (TIMEKEEPER_COMMAND, "?") and time.monotonic() < deadline:
+            conflict = _locked_error(path, lab)
+            command = conflict.message.params[
+                "verb"
+            ]  # "?": its owner has not written it yet
+            if command in (TIMEKEEPER_COMMAND, "?") and time.monotonic() < deadline:
                 time.sleep(0.05)
                 continue
-            raise held from error
+            raise conflict from error
         except KeyboardInterrupt:
             file.close()
             raise

@@ -1,4 +1,4 @@
-"""Whether a port is free, and if not, who holds it."""
+"""Check whether a port is free, and find the process that listens on it."""
 
 import socket
 import sys

@@ -21,7 +21,7 @@ BUGS = Bugs()
 
 @BUGS.add("stale-timer-elects", "our own draft")
 def _stale_timer_elects() -> list[Swap]:
-    """An election ends on a stale timer, without counting again."""
+    """An election ends when a stale timer fires, without recounting the votes."""
     handle = Election.handle
     count = Election._count
 
@@ -78,8 +78,14 @@ def _leads_too_early() -> list[Swap]:
     in_step = Leader._in_step
 
     def count_unsynchronized(self: Leader) -> set[int]:
-        early = (p for p in self.learners.values() if p.stage is Stage.SYNCHRONIZING)
-        return in_step(self) | {p.sid for p in early if not p.observer}
+        synchronizing = (
+            learner
+            for learner in self.learners.values()
+            if learner.stage is Stage.SYNCHRONIZING
+        )
+        return in_step(self) | {
+            learner.sid for learner in synchronizing if not learner.observer
+        }
 
     return [(Leader, "_in_step", count_unsynchronized)]
 
@@ -90,9 +96,9 @@ def _old_ballots_count() -> list[Swap]:
     compare = Election._compare
 
     def count_all(self: Election, heard: Heard) -> list[Any]:
-        n = heard.notification
-        if n.round < self.round:
-            heard = heard._replace(notification=n._replace(round=self.round))
+        notification = heard.notification
+        if notification.round < self.round:
+            heard = heard._replace(notification=notification._replace(round=self.round))
         return compare(self, heard)
 
     return [(Election, "_compare", count_all)]
@@ -120,14 +126,14 @@ def _leader_behind_follower() -> list[Swap]:
 
 @BUGS.add("outstanding-left-out", "Zab, phase 2")
 def _outstanding_left_out() -> list[Swap]:
-    """A learner that joins does not get the proposals on their way."""
+    """A joining learner is not sent the outstanding proposals."""
     synchronize = Leader._synchronize
 
     def omit_outstanding(self: Leader, learner: LearnerHandler) -> list[do.Effect]:
-        kept = self.agreement.outstanding
+        outstanding = self.agreement.outstanding
         self.agreement.outstanding = deque()
         effects = synchronize(self, learner)
-        self.agreement.outstanding = kept
+        self.agreement.outstanding = outstanding
         return effects
 
     return [(Leader, "_synchronize", omit_outstanding)]

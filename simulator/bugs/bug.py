@@ -1,4 +1,4 @@
-"""A planted bug: a name, a description, and the code that it replaces."""
+"""A planted bug: its name, its origin, and the code that it replaces."""
 
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager
@@ -12,19 +12,18 @@ class Bug(NamedTuple):
     """One planted bug."""
 
     name: str
-    sentence: str
     source: str
     swaps: Swaps
 
 
 class Bugs(list[Bug]):
-    """The bugs of one subject, in the order of their definitions."""
+    """The bugs that one module defines, in order."""
 
     def add(self, name: str, source: str) -> Callable[[Swaps], Swaps]:
-        """Register the decorated function as a bug; users are shown its docstring."""
+        """Register the decorated function; its user text is `bug.NAME` in i18n."""
 
         def register(swaps: Swaps) -> Swaps:
-            self.append(Bug(name, swaps.__doc__ or "", source, swaps))
+            self.append(Bug(name, source, swaps))
             return swaps
 
         return register

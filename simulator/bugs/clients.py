@@ -1,4 +1,4 @@
-"""Bugs that clients meet: order, sync, watches, multi, sequence numbers, ephemerals."""
+"""Bugs visible to clients: ordering, sync, watches, multi and ephemerals."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -34,7 +34,7 @@ def _follower_expires() -> list[Swap]:
 
 @BUGS.add("time-runs-back", "classic")
 def _time_runs_back() -> list[Swap]:
-    """A server takes in a client that has seen newer writes elsewhere."""
+    """A server accepts a client that has seen a newer zxid than its own."""
     open_session = Greeter._open_session
 
     def open_any(
@@ -48,13 +48,13 @@ def _time_runs_back() -> list[Swap]:
 @BUGS.add("read-overtakes-write", "classic")
 def _read_overtakes_write() -> list[Swap]:
     """A read is answered before the same session's earlier write."""
-    ask = Service._request
+    handle_request = Service._request
 
     def answer_early(self: Service, conn: Connection, request: Pending) -> None:
         if self.state.reads.knows(request.op):
             self.state.answer(conn, request, request.at_ms)
         else:
-            ask(self, conn, request)
+            handle_request(self, conn, request)
 
     return [(Service, "_request", answer_early)]
 
@@ -62,11 +62,11 @@ def _read_overtakes_write() -> list[Swap]:
 @BUGS.add("sync-at-once", "ZOOKEEPER-2136")
 def _sync_at_once() -> list[Swap]:
     """A server answers a sync by itself, however far it lags."""
-    ask = Service._request
+    handle_request = Service._request
 
     def answer_early(self: Service, conn: Connection, request: Pending) -> None:
         if request.op != Op.SYNC:
-            ask(self, conn, request)
+            handle_request(self, conn, request)
             return
         conn.pending.append(request)
         self.state.outstanding += 1
@@ -78,17 +78,17 @@ def _sync_at_once() -> list[Swap]:
 
 @BUGS.add("event-after-answer", "classic")
 def _event_after_answer() -> list[Swap]:
-    """The answer to a write comes before the event of the change."""
+    """The reply to a write is sent before the watch event that it triggers."""
     notify = Finisher._notify
     deliver = Finisher.deliver
 
     def answer_first(
         self: Finisher, entries: Iterable[bytes], now_ms: int
     ) -> list[Applied]:
-        run = deliver(self, entries, now_ms)
-        for applied in run:
+        results = deliver(self, entries, now_ms)
+        for applied in results:
             notify(self, applied)
-        return run
+        return results
 
     return [
         (Finisher, "_notify", lambda _self, _applied: None),
@@ -98,7 +98,7 @@ def _event_after_answer() -> list[Swap]:
 
 @BUGS.add("watch-fires-again", "classic")
 def _watch_fires_again() -> list[Swap]:
-    """A watch that has fired stays."""
+    """A one-time watch is not removed after it fires."""
 
     def fire(self: Watches[Any], event_type: int, path: str) -> list[Any]:
         kinds = CHILD if event_type == EventType.NODE_CHILDREN_CHANGED else DATA
@@ -109,13 +109,13 @@ def _watch_fires_again() -> list[Swap]:
 
 @BUGS.add("watch-lost-in-move", "classic")
 def _watch_lost_in_move() -> list[Swap]:
-    """A client that sets its watches again hears nothing of what it missed."""
+    """Setting watches again does not fire the events that the client missed."""
     return [(reads, "_missed", lambda _list_index, _node, _since_zxid: 0)]
 
 
 @BUGS.add("refused-multi-stays", "ZOOKEEPER-1624")
 def _refused_multi_stays() -> list[Swap]:
-    """A refused multi leaves its first changes for later requests."""
+    """A failed multi is not rolled back, so later requests see part of it."""
 
     def keep_changes(self: OutstandingChanges) -> None:
         self._undo = []
@@ -125,7 +125,7 @@ def _refused_multi_stays() -> list[Swap]:
 
 @BUGS.add("sequence-number-again", "classic")
 def _sequence_number_again() -> list[Swap]:
-    """A deletion takes the parent's counter back: a number is given twice."""
+    """A delete decrements the parent's counter, so a sequence number is reused."""
     remove = OutstandingChanges.remove
 
     def remove_and_decrement(self: OutstandingChanges, path: str, zxid: int) -> None:
@@ -137,7 +137,7 @@ def _sequence_number_again() -> list[Swap]:
 
 @BUGS.add("ephemerals-on-their-way", "classic")
 def _ephemerals_on_their_way() -> list[Swap]:
-    """A session's end does not name ephemerals that are not yet committed."""
+    """Closing a session misses its ephemerals that are not committed yet."""
 
     def committed_ephemerals(self: OutstandingChanges, session: int) -> list[str]:
         return [p for p in self.tree.ephemerals.get(session, ()) if self.at(p)]

@@ -1,4 +1,4 @@
-"""Bugs in how a learner adopts a history and makes promises."""
+"""Bugs in how a learner accepts an epoch and adopts the leader's history."""
 
 from typing import Any
 
@@ -26,7 +26,7 @@ def _omit_effect(kind: type[Any], method: str) -> list[Swap]:
 
 @BUGS.add("epoch-before-history", "ZOOKEEPER-4643")
 def _epoch_before_history() -> list[Swap]:
-    """currentEpoch is written before the history it dates is durable."""  # noqa: D403
+    """The currentEpoch file is written before that epoch's history is durable."""
 
     def accept(self: Learner, packet: Batch) -> list[do.Effect]:
         effects = _accept_history(self, packet)
@@ -61,13 +61,13 @@ def _commit_lost_in_sync() -> list[Swap]:
 
 @BUGS.add("hole-in-window", "ZOOKEEPER-4925")
 def _hole_in_window() -> list[Swap]:
-    """What was committed during synchronization is missing from the window."""
+    """Transactions committed during sync are missing from the committed log."""
 
     def accept(self: Learner, packet: Batch) -> list[do.Effect]:
-        known = list(self.history.recent)
+        recent = list(self.history.recent)
         effects = _accept_history(self, packet)
         self.history.recent.clear()
-        self.history.recent.extend(known)
+        self.history.recent.extend(recent)
         return effects
 
     return [(Learner, "_accept_history", accept)]
@@ -75,7 +75,7 @@ def _hole_in_window() -> list[Swap]:
 
 @BUGS.add("memory-ahead-of-disk", "ZOOKEEPER-5094")
 def _memory_ahead_of_disk() -> list[Swap]:
-    """After a TRUNC memory still claims what the disk has lost."""
+    """After a TRUNC, the last zxid in memory is still the one from before."""
     cut = History.cut
 
     def cut_disk_only(self: History, zxid: int) -> None:
@@ -88,15 +88,15 @@ def _memory_ahead_of_disk() -> list[Swap]:
 
 @BUGS.add("bare-epoch-hides-tail", "ZOOKEEPER-2832")
 def _bare_epoch_hides_tail() -> list[Swap]:
-    """A zxid that is only a new epoch hides an uncommitted tail: no TRUNC."""
+    """A learner reports its epoch's first zxid, so its tail is never truncated."""
     accept = Learner._accept_epoch
 
     def accept_epoch(self: Learner, packet: Batch) -> list[do.Effect]:
-        true = self.history.last_zxid
+        real_zxid = self.history.last_zxid
         epoch = self.history.current_epoch
-        self.history.last_zxid = max(true, epoch << 32)
+        self.history.last_zxid = max(real_zxid, epoch << 32)
         effects = accept(self, packet)
-        self.history.last_zxid = true
+        self.history.last_zxid = real_zxid
         return effects
 
     return [(Learner, "_accept_epoch", accept_epoch)]
@@ -116,7 +116,7 @@ def _ack_before_sync() -> list[Swap]:
 
 @BUGS.add("epoch-not-promised", "Zab, phase 1")
 def _epoch_not_promised() -> list[Swap]:
-    """A follower accepts an epoch in memory only, and forgets its promise."""
+    """A follower does not save acceptedEpoch, and forgets it on a restart."""
     return _omit_effect(do.SaveEpoch, "_accept_epoch")
 
 

@@ -17,35 +17,45 @@ from node.wire.quorum import Batch, PacketType
 class Coverage(Counter[str]):
     """Counts each combination of state and message in one schedule."""
 
-    def heard(self, peer: Peer, n: Notification) -> None:
+    def heard(self, peer: Peer, notification: Notification) -> None:
         """Count a vote by its receiver, its sender and its round."""
         receiver = peer.state.name
-        sender = PeerState(n.state).name
-        own = peer.election.round
-        age = "older" if n.round < own else "newer" if n.round > own else "same"
+        sender = PeerState(notification.state).name
+        own_round = peer.election.round
+        age = (
+            "older"
+            if notification.round < own_round
+            else "newer"
+            if notification.round > own_round
+            else "same"
+        )
         self[f"{receiver} <- {sender}, {age} round"] += 1
 
-    def received(self, peer: Peer, link: int, run: Batch) -> None:
+    def received(self, peer: Peer, link: int, batch: Batch) -> None:
         """Count packets by the receiver's role and phase."""
-        kind = PacketType(run.type).name
+        kind = PacketType(batch.type).name
         role = peer.role
         if isinstance(role, Leader):
             learner = role.learners.get(link)
             if learner is not None:
-                who = "observer" if learner.observer else "learner"
+                role_name = "observer" if learner.observer else "learner"
                 stage = learner.stage
-                self[f"leader in {role.phase.value}, {who} {stage} <- {kind}"] += 1
+                self[
+                    f"leader in {role.phase.value}, {role_name} {stage} <- {kind}"
+                ] += 1
         elif isinstance(role, Learner) and link in role.observers.handlers:
             stage = role.observers.handlers[link].stage
             self[f"observer master, observer {stage} <- {kind}"] += 1
         elif isinstance(role, Learner):
-            who = "observer" if role.observer else "follower"
+            role_name = "observer" if role.observer else "follower"
             acked = role.phase.value == "synchronization" and role.accepted
             phase = "NEWLEADER acked" if acked else role.phase.value
-            self[f"{who} in {phase} <- {kind}"] += 1
+            self[f"{role_name} in {phase} <- {kind}"] += 1
 
     def planned(self, peer: Peer, event: SyncPlanned) -> None:
         """Count the way in which a leader chose to synchronize a learner."""
-        flying = isinstance(peer.role, Leader) and peer.role.agreement.outstanding
+        has_outstanding = (
+            isinstance(peer.role, Leader) and peer.role.agreement.outstanding
+        )
         plan = f"sync {event.mode} {event.because}"
-        self[plan + (" + outstanding" if flying else "")] += 1
+        self[plan + (" + outstanding" if has_outstanding else "")] += 1

@@ -1,4 +1,4 @@
-"""The agreed history: the one order of transactions, and each znode over time.
+"""The committed history: the order of transactions, and each znode over time.
 
 The reference is the `Model`, fed with every transaction the first time that
 any serving server delivers it.  Server trees are compared with it by fingerprint,
@@ -30,19 +30,17 @@ class AgreedHistory:
 
     def __init__(self) -> None:
         self.agreed: list[Txn] = []
-        self.index: dict[int, int] = {}  # zxid -> place in `agreed`
+        self.index: dict[int, int] = {}  # zxid -> index in `agreed`
         self.model = Model()
-        self.fingerprints = [self.model.fingerprint]  # after so many transactions
+        self.fingerprints = [self.model.fingerprint]  # after N transactions, by N
         self.znodes: dict[str, list[tuple[int, Znode | None]]] = {}
-        self.child_changes: dict[
-            str, list[int]
-        ] = {}  # parent -> when a child came or went
+        self.child_changes: dict[str, list[int]] = {}  # parent -> zxids
         self.acked_zxid = 0  # the newest write that a client knows of
         self.seen: dict[int, int] = {}  # epoch: the newest zxid a client was shown
 
     @property
     def last_zxid(self) -> int:
-        """The newest transaction; 0 if there is none."""
+        """The zxid of the newest transaction; 0 if there is none."""
         return self.agreed[-1][0] if self.agreed else 0
 
     def extend(self, txn: Txn) -> TxnHeader:
@@ -56,7 +54,7 @@ class AgreedHistory:
             raise Violation(f"GlobalPrimaryOrder: {zxid:#x} after {before:#x}")
         self.index[zxid] = len(self.agreed)
         self.agreed.append(txn)
-        header = self.model.take(entry)
+        header = self.model.apply(entry)
         for path in self.model.changed:
             self._remember(path, zxid)
         self.fingerprints.append(self.model.fingerprint)
@@ -64,36 +62,36 @@ class AgreedHistory:
 
     def _remember(self, path: str, zxid: int) -> None:
         node = self.model.nodes.get(path)
-        now = None
+        current = None
         if node is not None:
-            now = Znode(node.data, node.version, node.czxid, node.mzxid)
-        known = self.znodes.setdefault(path, [])
-        before = known[-1][1] if known else None
-        if before == now:
+            current = Znode(node.data, node.version, node.czxid, node.mzxid)
+        states = self.znodes.setdefault(path, [])
+        previous = states[-1][1] if states else None
+        if previous == current:
             return
-        known.append((zxid, now))
-        if before is None or now is None or before.czxid != now.czxid:
+        states.append((zxid, current))
+        if previous is None or current is None or previous.czxid != current.czxid:
             self.child_changes.setdefault(parent_of(path), []).append(zxid)
 
     def at(self, path: str, zxid: int) -> Znode | None:
         """Return a znode as it was after that transaction."""
-        known = self.znodes.get(path, [])
-        place = bisect_right(known, zxid, key=lambda item: item[0])
-        return known[place - 1][1] if place else None
+        states = self.znodes.get(path, [])
+        index = bisect_right(states, zxid, key=lambda item: item[0])
+        return states[index - 1][1] if index else None
 
     def changed(self, path: str, after: int, up_to: int) -> bool:
-        """Return whether a znode was created, changed or deleted in this span."""
-        known = self.znodes.get(path, [])
-        place = bisect_right(known, after, key=lambda item: item[0])
-        return place < len(known) and known[place][0] <= up_to
+        """Return whether a znode was created, changed or deleted between the zxids."""
+        states = self.znodes.get(path, [])
+        index = bisect_right(states, after, key=lambda item: item[0])
+        return index < len(states) and states[index][0] <= up_to
 
     def children_changed(self, path: str, after: int, up_to: int) -> bool:
-        """Return whether a child was created or deleted in this span."""
-        known = self.child_changes.get(path, [])
-        place = bisect_right(known, after)
-        return place < len(known) and known[place] <= up_to
+        """Return whether a child was created or deleted between the zxids."""
+        zxids = self.child_changes.get(path, [])
+        index = bisect_right(zxids, after)
+        return index < len(zxids) and zxids[index] <= up_to
 
     def children(self, path: str, zxid: int) -> set[str]:
         """Return the names of a znode's children as of that zxid."""
-        below = (p for p in self.znodes if p != "/" and parent_of(p) == path)
-        return {p.rpartition("/")[2] for p in below if self.at(p, zxid) is not None}
+        children = (p for p in self.znodes if p != "/" and parent_of(p) == path)
+        return {p.rpartition("/")[2] for p in children if self.at(p, zxid) is not None}

@@ -8,13 +8,13 @@ class Lock:
     """Tracks which sessions believe that they hold the lock."""
 
     def __init__(self, model: Model) -> None:
-        """`model` says which sessions are alive."""
+        """`model` is used to look up which sessions are alive."""
         self.model = model
-        self.holders: set[int] = set()  # by their own belief
+        self.holders: set[int] = set()  # the sessions that believe they hold it
         self.acquisitions = 0
 
     def acquired(self, session: int) -> None:
-        """A client concludes that it holds the lock."""
+        """Record that a client believes it holds the lock; check that it is alone."""
         self.acquisitions += 1
         self.holders = {*self.holders, session} & self.model.sessions.keys()
         if len(self.holders) > 1:
@@ -22,10 +22,10 @@ class Lock:
             raise Violation(f"Lock: the live sessions {names} both hold it")
 
     def released(self, session: int) -> None:
-        """A client stops using the lock."""
+        """Record that a client has released the lock."""
         self.holders.discard(session)
 
     def queued(self, session: int, nodes: list[str]) -> None:
-        """A contender finds its own nodes in the queue; a second one is an orphan."""
+        """Check that a contender has at most one znode in the lock's queue."""
         if len(nodes) > 1:
             raise Violation(f"Lock: {session:#x} waits behind its own node {nodes[0]}")

@@ -56,18 +56,18 @@ class Model:
 
     def __init__(self) -> None:
         self.nodes: dict[str, Node] = {}
-        self.sessions: dict[int, int] = {}  # alive: session -> time-out in ms
-        self.created: dict[int, int] = {}  # session -> zxid, of all there ever were
+        self.sessions: dict[int, int] = {}  # live sessions -> timeout in ms
+        self.created: dict[int, int] = {}  # session -> zxid, including ended ones
         self.ended: dict[int, int] = {}  # session -> zxid
         self.numbers: dict[str, int] = {}  # parent -> highest sequence number given
         self.local_sessions = False  # whether a session may write before it begins
         self.fingerprint = 0
-        self.changed: list[str] = []  # paths, by the last transaction
-        self.cleaned = 0  # containers and TTL nodes that a leader ended
+        self.changed: list[str] = []  # the paths that the last transaction changed
+        self.cleaned = 0  # containers and TTL nodes that a leader deleted
         for path in ("/", "/zookeeper", "/zookeeper/quota"):
             self._put(path, _SYSTEM)
 
-    def take(self, entry: bytes) -> TxnHeader:
+    def apply(self, entry: bytes) -> TxnHeader:
         """Apply a transaction; Violation if the current state does not allow it."""
         header = header_of(entry)
         self.changed = []
@@ -76,21 +76,21 @@ class Model:
             case Op.CREATE_SESSION:
                 self._begin_session(header, record)
             case Op.RECONFIG:
-                pass  # of a node that no two servers need show alike
+                pass  # servers may show the config znode differently
             case Op.CLOSE_SESSION:
                 self._end_session(header, record)
             case Op.ERROR:
                 pass
             case Op.MULTI:
-                self._multi(header, record)
+                self._apply_multi(header, record)
             case Op.DELETE_CONTAINER:
-                self._clean(header, read(DeleteTxn, record, 0)[0].path)
+                self._delete_expired(header, read(DeleteTxn, record, 0)[0].path)
             case _:
                 self._check_session(header)
                 self._apply_operation(header, header.type, record)
         return header
 
-    def below(self, path: str) -> list[str]:
+    def children_of(self, path: str) -> list[str]:
         """Return the paths of a znode's children."""
         return [p for p in self.nodes if p != "/" and parent_of(p) == path]
 
@@ -136,11 +136,13 @@ class Model:
 
     # --- znodes -------------------------------------------------------------------
 
-    def _multi(self, header: TxnHeader, record: bytes) -> None:
+    def _apply_multi(self, header: TxnHeader, record: bytes) -> None:
         """Apply all operations or none: one failure fails them all."""
         operations = read(MultiTxn, record, 0)[0].operations
-        failed = [one for one in operations if one.type == Op.ERROR]
-        if errors := [read(ErrorTxn, one.record or b"", 0)[0].err for one in failed]:
+        failed = [failure for failure in operations if failure.type == Op.ERROR]
+        if errors := [
+            read(ErrorTxn, failure.record or b"", 0)[0].err for failure in failed
+        ]:
             if errors[0] == Err.OK or set(errors[1:]) - {Err.RUNTIME_INCONSISTENCY}:
                 raise Violation(f"Multi: {header.zxid:#x} is refused by {errors}")
             return
@@ -154,8 +156,8 @@ class Model:
                 txn = read(CreateTxn, record, 0)[0]
                 self._create(header, txn, header.session if txn.ephemeral else 0)
             case Op.CREATE_CONTAINER:
-                box = read(CreateContainerTxn, record, 0)[0]
-                self._create(header, box, CONTAINER_OWNER)
+                container = read(CreateContainerTxn, record, 0)[0]
+                self._create(header, container, CONTAINER_OWNER)
             case Op.CREATE_TTL:
                 expiring = read(CreateTTLTxn, record, 0)[0]
                 self._create(header, expiring, TTL_MARK + expiring.ttl_ms)
@@ -164,9 +166,9 @@ class Model:
             case Op.SET_DATA:
                 self._set_data(header, read(SetDataTxn, record, 0)[0])
             case Op.CHECK:
-                wanted = read(CheckVersionTxn, record, 0)[0]
-                node = self._node(header, wanted.path)
-                self._expect(header, wanted.path, wanted.version, node.version + 1)
+                check = read(CheckVersionTxn, record, 0)[0]
+                node = self._existing_node(header, check.path)
+                self._check_version(header, check.path, check.version, node.version + 1)
             case _:
                 raise Violation(f"{header.zxid:#x} is of type {kind}")
 
@@ -177,56 +179,63 @@ class Model:
         owner: int,
     ) -> None:
         path = txn.path
-        above = parent_of(path)
+        parent_path = parent_of(path)
         if path in self.nodes:
             raise Violation(f"{header.zxid:#x} creates {path}, which is there")
-        parent = self._node(header, above)
+        parent = self._existing_node(header, parent_path)
         if parent.owner > 0:
             raise Violation(f"{header.zxid:#x} creates {path} below an ephemeral")
-        self._expect(header, above, txn.parent_cversion, parent.cversion + 1)
+        self._check_version(
+            header, parent_path, txn.parent_cversion, parent.cversion + 1
+        )
         if _NUMBERED.search(path):
             number = int(path[-10:])
-            last = self.numbers.get(above, -1)
+            last = self.numbers.get(parent_path, -1)
             if number <= last:
                 raise Violation(f"Sequence: {path} of {header.zxid:#x} after {last}")
-            self.numbers[above] = number
+            self.numbers[parent_path] = number
         zxid = header.zxid
         time = header.time_ms
-        self._put(above, parent._replace(cversion=parent.cversion + 1, pzxid=zxid))
+        self._put(
+            parent_path, parent._replace(cversion=parent.cversion + 1, pzxid=zxid)
+        )
         self._put(path, Node(txn.data, owner, 0, 0, zxid, zxid, zxid, time, time))
 
     def _delete(self, header: TxnHeader, path: str) -> None:
-        self._node(header, path)
-        if self.below(path):
+        self._existing_node(header, path)
+        if self.children_of(path):
             raise Violation(f"{header.zxid:#x} deletes {path}, which has children")
         self._remove(header, path)
 
-    def _clean(self, header: TxnHeader, path: str) -> None:
-        """A leader's cleaner removes expired znodes, and nothing else."""
-        node = self._node(header, path)
+    def _delete_expired(self, header: TxnHeader, path: str) -> None:
+        """Check and apply a leader's deletion of an empty container or TTL node."""
+        node = self._existing_node(header, path)
         age_ms = header.time_ms - node.mtime
         if header.session:
             raise Violation(f"Cleaner: {header.zxid:#x} is of {header.session:#x}")
         if node.owner == CONTAINER_OWNER:
-            over = node.cversion > 0
+            expired = node.cversion > 0
         else:
-            over = node.owner < 0 and age_ms > node.owner - TTL_MARK
-        if not over or self.below(path):
+            expired = node.owner < 0 and age_ms > node.owner - TTL_MARK
+        if not expired or self.children_of(path):
             raise Violation(
                 f"Cleaner: {header.zxid:#x} deletes {path}, {age_ms} ms old, with"
-                f" {len(self.below(path))} children: {_describe(node)}"
+                f" {len(self.children_of(path))} children: {_describe(node)}"
             )
         self._remove(header, path)
         self.cleaned += 1
 
     def _remove(self, header: TxnHeader, path: str) -> None:
-        above = parent_of(path)
+        parent_path = parent_of(path)
         self._put(path, None)
-        self._put(above, self._node(header, above)._replace(pzxid=header.zxid))
+        self._put(
+            parent_path,
+            self._existing_node(header, parent_path)._replace(pzxid=header.zxid),
+        )
 
     def _set_data(self, header: TxnHeader, txn: SetDataTxn) -> None:
-        node = self._node(header, txn.path)
-        self._expect(header, txn.path, txn.version, node.version + 1)
+        node = self._existing_node(header, txn.path)
+        self._check_version(header, txn.path, txn.version, node.version + 1)
         changed = node._replace(
             data=txn.data,
             version=txn.version,
@@ -235,16 +244,18 @@ class Model:
         )
         self._put(txn.path, changed)
 
-    def _node(self, header: TxnHeader, path: str) -> Node:
+    def _existing_node(self, header: TxnHeader, path: str) -> Node:
         node = self.nodes.get(path)
         if node is None:
             raise Violation(f"{header.zxid:#x} concerns {path}, which is not there")
         return node
 
-    def _expect(self, header: TxnHeader, path: str, claimed: int, due: int) -> None:
-        if claimed != due:
+    def _check_version(
+        self, header: TxnHeader, path: str, claimed: int, expected: int
+    ) -> None:
+        if claimed != expected:
             raise Violation(
-                f"{header.zxid:#x} brings {path} to {claimed}, {due} is due"
+                f"{header.zxid:#x} brings {path} to {claimed}, {expected} is due"
             )
 
     def _put(self, path: str, node: Node | None) -> None:
@@ -259,22 +270,22 @@ class Model:
 
 def fingerprint(tree: Tree) -> int:
     """Return a server tree's fingerprint, which equals the model's if they match."""
-    number = 0
+    digest = 0
     for path, node in tree.nodes.items():
         if path not in ("", CONFIG_PATH):
-            number ^= hash((path, _FIELDS(node)))
+            digest ^= hash((path, _FIELDS(node)))
         if node.owner > 0:
-            number ^= hash((node.owner, path))  # its list of ephemerals must have it
+            digest ^= hash((node.owner, path))  # it must also be in `ephemerals`
         elif node.owner:
-            number ^= hash((True, path))  # and so must that of what may be cleaned up
+            digest ^= hash((True, path))  # it must also be in `cleanable`
     for owner, paths in tree.ephemerals.items():
         for path in paths:
-            number ^= hash((owner, path))
+            digest ^= hash((owner, path))
     for path in tree.cleanable:
-        number ^= hash((True, path))
+        digest ^= hash((True, path))
     for session in tree.sessions.items():
-        number ^= hash(session)
-    return number
+        digest ^= hash(session)
+    return digest
 
 
 def difference(tree: Tree, model: Model) -> str:

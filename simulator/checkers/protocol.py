@@ -46,7 +46,7 @@ REFUSALS = ("is less than accepted epoch", "Follower is ahead of the leader")
 
 
 class CheckedServer(Protocol):
-    """A server of the simulation, as the checkers see it."""
+    """The interface that the checkers need from a simulated server."""
 
     sid: int
     incarnation: int
@@ -58,7 +58,7 @@ class CheckedServer(Protocol):
 
     @property
     def disks(self) -> Mapping[int, SimDisk]:
-        """Return the disks of all servers of its world, by sid."""
+        """Return the disks of all servers in the ensemble, by sid."""
 
 
 class ServingPeriod:
@@ -68,7 +68,7 @@ class ServingPeriod:
         self.incarnation = incarnation
         self.epoch = epoch
         self.zxid = 0
-        self.index = -1  # of that zxid in what is agreed
+        self.index = -1  # of that zxid in the committed history
         self.count = 0
 
 
@@ -84,18 +84,18 @@ class Checker:
         self.coverage = Coverage()
         self.spec = Spec(voters, groups)
         self.proposed: dict[int, bytes] = {}
-        self.leaders: dict[int, int] = {}  # epoch -> who served as its leader
+        self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
         self.epoch_starts: dict[int, int] = {}  # epoch -> its leader's last zxid
         self.votes: set[tuple[int, ...]] = set()  # (sid, round, leader, zxid, epoch)
         self.served: dict[int, ServingPeriod] = {}
         self.epochs: dict[int, dict[str, int]] = {}
-        self.saved_by: dict[int, set[int]] = {}  # epoch: whose disks ever bore it
+        self.saved_by: dict[int, set[int]] = {}  # epoch -> sids that ever saved it
         self.epoch_files: dict[int, tuple[object, object]] = {}
         self.truncating: dict[int, tuple[object, int]] = {}  # sid -> its role, zxid
         self.elections = 0
         self.operations = 0  # client requests that got a reply
 
-    # --- what servers say -----------------------------------------------------------
+    # --- events and messages --------------------------------------------------------
 
     def on_event(self, host: CheckedServer, record: Record) -> None:
         """Check an event that a server has published."""
@@ -139,13 +139,13 @@ class Checker:
 
     def _check_epoch_unsaved(self, host: CheckedServer, epoch: int) -> None:
         """A learner must not save the new epoch before it has that history."""
-        known = self.spec.servers[host.sid]
-        due = known.sync_target[1]
-        lacks_history = known.current < epoch and known.durable < due
+        state = self.spec.servers[host.sid]
+        target_zxid = state.sync_target[1]
+        lacks_history = state.current < epoch and state.durable < target_zxid
         if lacks_history and _epochs_on(host.disk).get(CURRENT) == epoch:
             raise Violation(
                 f"n{host.sid} saved currentEpoch {epoch} while its log ends at"
-                f" {known.durable:#x}, before {due:#x}"
+                f" {state.durable:#x}, before {target_zxid:#x}"
             )
 
     def _check_new_leader(self, host: CheckedServer, epoch: int) -> None:
@@ -163,34 +163,42 @@ class Checker:
         """
         disks = host.disks
         voters = self.spec.voters
-        now = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
-        saved_by = sorted(now | self.saved_by.get(epoch, set()) & voters)
+        on_disk = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
+        saved_by = sorted(on_disk | self.saved_by.get(epoch, set()) & voters)
         if self.spec.lacks_quorum(saved_by, voters):
             raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {saved_by}")
 
-    def on_vote_sent(self, host: CheckedServer, n: Notification) -> None:
+    def on_vote_sent(self, host: CheckedServer, notification: Notification) -> None:
         """Record a vote that a server has sent."""
-        self.votes.add((host.sid, n.round, n.leader, n.zxid, n.peer_epoch))
+        self.votes.add(
+            (
+                host.sid,
+                notification.round,
+                notification.leader,
+                notification.zxid,
+                notification.peer_epoch,
+            )
+        )
 
-    def received(self, host: CheckedServer, link: int, run: Batch) -> None:
+    def received(self, host: CheckedServer, link: int, batch: Batch) -> None:
         """Check packets that a server received, and note sessions that they touch."""
         peer = host.server.peer
-        self.coverage.received(peer, link, run)
-        self._check_truncated(host, run)
+        self.coverage.received(peer, link, batch)
+        self._check_truncated(host, batch)
         learner = (
             peer.role.learners.get(link) if isinstance(peer.role, Leader) else None
         )
         if learner is None or learner.stage is not Stage.BROADCASTING:
             return
-        if run.type in (PacketType.PING, PacketType.REVALIDATE):
-            for _, data in run.pairs:
+        if batch.type in (PacketType.PING, PacketType.REVALIDATE):
+            for _, data in batch.pairs:
                 for session in unpack_touches(data):
                     self.sessions.leader_heard(
                         host.sid, session, self._note_running(host)
                     )
 
-    def _check_truncated(self, host: CheckedServer, run: Batch) -> None:
-        """By the packet after a TRUNC, a learner no longer claims what was cut off."""
+    def _check_truncated(self, host: CheckedServer, batch: Batch) -> None:
+        """Check that a learner's last zxid has gone back by the packet after TRUNC."""
         peer = host.server.peer
         role, zxid = self.truncating.pop(host.sid, (None, 0))
         if role is not None and role is peer.role and peer.history.last_zxid > zxid:
@@ -198,8 +206,8 @@ class Checker:
                 f"n{host.sid} claims {peer.history.last_zxid:#x} after a TRUNC to"
                 f" {zxid:#x}"
             )
-        if run.type == PacketType.TRUNC:
-            self.truncating[host.sid] = peer.role, run.zxid
+        if batch.type == PacketType.TRUNC:
+            self.truncating[host.sid] = peer.role, batch.zxid
 
     def client_heard(self, host: CheckedServer, session: int) -> None:
         """Record that a server received a request of an open session."""
@@ -208,19 +216,19 @@ class Checker:
         else:
             self.sessions.learner_heard(host.sid, session)
 
-    def sent(self, host: CheckedServer, run: Batch) -> None:
+    def sent(self, host: CheckedServer, batch: Batch) -> None:
         """Check packets that a server sends."""
-        if run.type == PacketType.PROPOSAL:
-            for zxid, entry in run.pairs:
+        if batch.type == PacketType.PROPOSAL:
+            for zxid, entry in batch.pairs:
                 self._check_proposal(host, zxid, entry)
-        elif run.type == PacketType.COMMITANDACTIVATE:
+        elif batch.type == PacketType.COMMITANDACTIVATE:
             # A leader that hands over looks for another one in the same step.
-            self._agree_up_to(host.sid, run.zxid)
-        elif run.type == PacketType.PING and run.data is not None:  # a learner's
-            self.sessions.pinged(host.sid, unpack_touches(run.data))
+            self._agree_up_to(host.sid, batch.zxid)
+        elif batch.type == PacketType.PING and batch.data is not None:  # a learner's
+            self.sessions.pinged(host.sid, unpack_touches(batch.data))
 
     def _check_proposal(self, host: CheckedServer, zxid: int, entry: bytes) -> None:
-        """Integrity: one transaction per zxid, whoever proposes it."""
+        """Check integrity: no two proposals share a zxid."""
         if zxid not in self.proposed:  # else it is sent again, in a synchronization
             self.sessions.proposed(host.sid, entry, self._note_running(host))
             self.writes.proposed(entry)
@@ -228,12 +236,13 @@ class Checker:
             raise Violation(f"Integrity: two transactions called {zxid:#x}")
 
     def _check_decision(self, host: CheckedServer, event: ElectionDecided) -> None:
-        """A quorum must really have cast this vote in this round."""
+        """Check that a quorum really cast the winning vote in this round."""
         self.elections += 1
         sid = host.sid
-        known = host.server.membership
-        both = (known.committed, *([known.last_seen] if event.how == "vote" else []))
-        if any(self.spec.lacks_quorum(event.votes, one.quorum.voters) for one in both):
+        configs = [host.server.membership.committed]
+        if event.how == "vote":
+            configs.append(host.server.membership.last_seen)
+        if any(self.spec.lacks_quorum(event.votes, c.quorum.voters) for c in configs):
             raise Violation(f"n{sid} was elected by {event.votes} of {event.voters}")
         vote = (event.round, event.leader, event.zxid, event.peer_epoch)
         if event.how == "vote":
@@ -243,7 +252,7 @@ class Checker:
                         f"n{sid} counted a vote n{voter} never cast: {vote}"
                     )
 
-    # --- what servers are, after each step --------------------------------------------
+    # --- server state, after each step --------------------------------------------
 
     def check_state(self, host: CheckedServer, *, dying: bool = False) -> None:
         """Check a server's epochs, history and tree after a step.
@@ -253,9 +262,9 @@ class Checker:
         """
         self._note_running(host)
         files = host.disk.files
-        pair = files.get(ACCEPTED), files.get(CURRENT)
-        if self.epoch_files.get(host.sid) != pair and not dying:
-            self.epoch_files[host.sid] = pair
+        epoch_files = files.get(ACCEPTED), files.get(CURRENT)
+        if self.epoch_files.get(host.sid) != epoch_files and not dying:
+            self.epoch_files[host.sid] = epoch_files
             self._check_epoch_files(host)
         peer = host.server.peer
         if not peer.serving:
@@ -278,42 +287,40 @@ class Checker:
         """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""
         disk = host.disk
         sid = host.sid
-        now = _epochs_on(disk)
+        epochs = _epochs_on(disk)
         for name, before in self.epochs.get(sid, {}).items():
-            if now.get(name, 0) < before:
-                raise Violation(f"n{sid} lowered its {name} from {before} to {now}")
-        self.epochs[sid] = now
-        self.saved_by.setdefault(now.get(CURRENT, 0), set()).add(sid)
-        if now.get(ACCEPTED, 0) < now.get(CURRENT, 0):
-            raise Violation(f"n{sid} claims an epoch it never accepted: {now}")
+            if epochs.get(name, 0) < before:
+                raise Violation(f"n{sid} lowered its {name} from {before} to {epochs}")
+        self.epochs[sid] = epochs
+        self.saved_by.setdefault(epochs.get(CURRENT, 0), set()).add(sid)
+        if epochs.get(ACCEPTED, 0) < epochs.get(CURRENT, 0):
+            raise Violation(f"n{sid} claims an epoch it never accepted: {epochs}")
 
     def _check_history(
         self, host: CheckedServer, served: ServingPeriod, *, dying: bool
     ) -> None:
         """Check the whole history of a server that has begun to serve."""
-        agreed_history = self.agreed_history
+        reference = self.agreed_history
         history = host.server.peer.history
         end = served.zxid = history.committed_zxid
         self._agree_up_to(host.sid, end)
-        served.index = index = agreed_history.index.get(end, -1)
-        for back, proposal in enumerate(reversed(history.recent)):
-            known = agreed_history.agreed[index - back] if back <= index else (0, b"")
-            if known != proposal:
+        served.index = index = reference.index.get(end, -1)
+        for age, proposal in enumerate(reversed(history.recent)):
+            agreed = reference.agreed[index - age] if age <= index else (0, b"")
+            if agreed != proposal:
                 raise Violation(
                     f"TotalOrder: n{host.sid} remembers {proposal[0]:#x} where"
-                    f" {known[0]:#x} was agreed on"
+                    f" {agreed[0]:#x} was agreed on"
                 )
-        leads = host.server.peer.state is PeerState.LEADING
-        lacks = (
-            agreed_history.agreed[index + 1][0]
-            if index + 1 < len(agreed_history.agreed)
-            else 0
-        )
+        is_leader = host.server.peer.state is PeerState.LEADING
+        missing_zxid = 0
+        if index + 1 < len(reference.agreed):
+            missing_zxid = reference.agreed[index + 1][0]
         # A leader that was paused cannot know what its successors wrote.
-        if leads and lacks and epoch_of(lacks) < served.epoch:
+        if is_leader and missing_zxid and epoch_of(missing_zxid) < served.epoch:
             raise Violation(
                 f"PrimaryIntegrity: n{host.sid} leads epoch {served.epoch} without"
-                f" {lacks:#x}"
+                f" {missing_zxid:#x}"
             )
         if not dying:
             self.compare(host)
@@ -322,21 +329,21 @@ class Checker:
         self, host: CheckedServer, served: ServingPeriod, *, dying: bool
     ) -> None:
         """Check a delivery: it is the next agreed transaction, or a new one."""
-        agreed_history = self.agreed_history
+        reference = self.agreed_history
         history = host.server.peer.history
         newest_first = reversed(history.recent)
-        fresh = list(takewhile(lambda txn: txn[0] > served.zxid, newest_first))
-        for proposal in reversed(fresh):
+        delivered = list(takewhile(lambda txn: txn[0] > served.zxid, newest_first))
+        for proposal in reversed(delivered):
             served.index += 1
-            if served.index == len(agreed_history.agreed):
+            if served.index == len(reference.agreed):
                 self._agree(host.sid, proposal)
-            elif agreed_history.agreed[served.index] != proposal:
+            elif reference.agreed[served.index] != proposal:
                 raise Violation(
                     f"TotalOrder: n{host.sid} delivered {proposal[0]:#x} where"
-                    f" {agreed_history.agreed[served.index][0]:#x} was delivered before"
+                    f" {reference.agreed[served.index][0]:#x} was delivered before"
                 )
         served.zxid = history.committed_zxid
-        served.count += len(fresh)
+        served.count += len(delivered)
         if not dying:
             self._check_tree_position(host, served)
 
@@ -380,18 +387,18 @@ class Checker:
             self.sessions.agreed(header, write.connection)
 
     def compare(self, host: CheckedServer) -> None:
-        """Agreement: the server's tree matches its position in the history."""
+        """Check that a server's tree equals the model's at the same zxid."""
         served = self.served[host.sid]
-        agreed_history = self.agreed_history
+        reference = self.agreed_history
         tree = host.server.service.tree
-        if fingerprint(tree) == agreed_history.fingerprints[served.index + 1]:
+        if fingerprint(tree) == reference.fingerprints[served.index + 1]:
             return
-        at_end = served.index + 1 == len(agreed_history.agreed)
-        why = difference(tree, agreed_history.model) if at_end else "an older state"
+        at_end = served.index + 1 == len(reference.agreed)
+        why = difference(tree, reference.model) if at_end else "an older state"
         raise Violation(f"Agreement: n{host.sid}'s tree at {served.zxid:#x}: {why}")
 
     def finish(self, hosts: Iterable[CheckedServer]) -> None:
-        """At the end: what is known to be committed is on every disk, unchanged.
+        """Check that every acknowledged write is on a quorum's disks, unchanged.
 
         Each disk is read as the next start would read it: data that is only in
         memory would not survive a power cut.
@@ -416,24 +423,21 @@ class Checker:
 
     def _check_disk(self, host: CheckedServer) -> int:
         """Check a disk against the agreed history, and return its last zxid."""
-        agreed_history = self.agreed_history
+        reference = self.agreed_history
         disk = host.disk.after_worst_power_cut()
         recovery = recover(disk, disk)
         end = recovery.last_zxid
-        place = agreed_history.index.get(end, -1)
-        if end > agreed_history.last_zxid:
-            return end  # something is on its way
-        if end and place == -1:
+        index = reference.index.get(end, -1)
+        if end > reference.last_zxid:
+            return end  # it holds a proposal that is not committed yet
+        if end and index == -1:
             raise Violation(f"Durability: n{host.sid}'s disk ends at {end:#x}: whose?")
-        if fingerprint(recovery.tree) != agreed_history.fingerprints[place + 1]:
+        if fingerprint(recovery.tree) != reference.fingerprints[index + 1]:
             raise Violation(
                 f"Durability: n{host.sid}'s disk has another tree: {end:#x}"
             )
         for zxid, entry in recovery.recent:
-            if agreed_history.agreed[agreed_history.index.get(zxid, -1)] != (
-                zxid,
-                entry,
-            ):
+            if reference.agreed[reference.index.get(zxid, -1)] != (zxid, entry):
                 raise Violation(f"Durability: n{host.sid}'s disk has another {zxid:#x}")
         return end
 

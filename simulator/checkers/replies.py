@@ -37,33 +37,33 @@ class PendingRequest(NamedTuple):
     path: str
     watch: bool
     data: bytes | None  # what it wants to store
-    floor: int  # the newest write that anybody knew of when it was sent
-    seen: Mapping[int, int]  # of a sync: epoch -> the newest zxid anybody was shown
+    acked_zxid_at_send: int  # the newest acknowledged write when it was sent
+    seen: Mapping[int, int]  # of a sync: epoch -> the newest zxid in any reply
 
 
 class ReplyChecker:
     """Checks the replies and watch events of one session."""
 
-    def __init__(self, agreed_history: AgreedHistory) -> None:
-        self.agreed_history = agreed_history
+    def __init__(self, history: AgreedHistory) -> None:
+        self.history = history
         self.last_zxid = 0
-        self.epoch = 0  # of the leader under which our server serves us
-        self.watch_checker = WatchChecker(self.agreed_history)
+        self.epoch = 0  # of the leader when this connection was accepted
+        self.watch_checker = WatchChecker(history)
 
     def disconnected(self) -> None:
-        """Watches belong to the connection, so they must be set again."""
+        """Note a disconnect, after which the watches must be set again."""
         self.watch_checker.reregistering = True
 
     def observe_zxid(self, body: bytes) -> int:
         """Check that a reply's zxid does not go back, and return it."""
-        zxid = zxid_in(body)
+        zxid = reply_zxid(body)
         if zxid < self.last_zxid:
             raise Violation(
                 f"Session order: {zxid:#x} after {self.last_zxid:#x} was seen"
             )
         self.watch_checker.check_reply(zxid)
         self.last_zxid = zxid
-        seen = self.agreed_history.seen
+        seen = self.history.seen
         epoch = epoch_of(zxid)
         if counter_of(zxid) and zxid > seen.get(epoch, 0):
             seen[epoch] = zxid
@@ -78,141 +78,145 @@ class ReplyChecker:
         """Check a watch event."""
         self.watch_checker.fired(body, self.last_zxid)
 
-    def answer(self, session: int, sent: PendingRequest, body: bytes) -> int:
+    def answer(self, session: int, request: PendingRequest, body: bytes) -> int:
         """Check the reply to a request, and return its error code."""
         (xid,) = INT.unpack_from(body)
         err = int(INT.unpack_from(body, 12)[0])
-        if xid != sent.xid:
-            raise Violation(f"Session order: answer {xid} where {sent.xid} was due")
-        if sent.op in WRITES:
-            self._check_write(session, sent, body, err)
+        if xid != request.xid:
+            raise Violation(f"Session order: answer {xid} where {request.xid} was due")
+        if request.op in WRITES:
+            self._check_write(session, request, body, err)
             self.observe_zxid(body)
             return err
         zxid = self.observe_zxid(body)
-        if sent.op in (Op.GET_DATA, Op.EXISTS):
-            self._check_read(sent, zxid, body, err)
-            if sent.watch and (err == Err.OK or sent.op == Op.EXISTS):
+        if request.op in (Op.GET_DATA, Op.EXISTS):
+            self._check_read(request, zxid, body, err)
+            if request.watch and (err == Err.OK or request.op == Op.EXISTS):
                 self.watch_checker.register(
-                    DATA, sent.path, zxid, existed=err == Err.OK
+                    DATA, request.path, zxid, existed=err == Err.OK
                 )
-        elif sent.op == Op.GET_CHILDREN and err == Err.OK:
-            self._check_children(sent, zxid, body)
-            if sent.watch:
-                self.watch_checker.register(CHILD, sent.path, zxid, existed=True)
-        elif sent.op == Op.SYNC and err == Err.OK:
-            self._check_sync(sent, zxid)
+        elif request.op == Op.GET_CHILDREN and err == Err.OK:
+            self._check_children(request, zxid, body)
+            if request.watch:
+                self.watch_checker.register(CHILD, request.path, zxid, existed=True)
+        elif request.op == Op.SYNC and err == Err.OK:
+            self._check_sync(request, zxid)
         return err
 
-    def _check_sync(self, sent: PendingRequest, zxid: int) -> None:
+    def _check_sync(self, request: PendingRequest, zxid: int) -> None:
         """Check that a sync caught up; a deposed leader's successors do not count."""
-        due = max((z for e, z in sent.seen.items() if e <= self.epoch), default=0)
-        if zxid < due:
-            raise Violation(f"Sync: it brought {zxid:#x}, {due:#x} was shown before it")
+        required_zxid = max(
+            (z for e, z in request.seen.items() if e <= self.epoch), default=0
+        )
+        if zxid < required_zxid:
+            raise Violation(
+                f"Sync: it brought {zxid:#x}, {required_zxid:#x} was shown before it"
+            )
 
     def _check_write(
-        self, session: int, sent: PendingRequest, body: bytes, err: int
+        self, session: int, request: PendingRequest, body: bytes, err: int
     ) -> None:
-        zxid = zxid_in(body)
-        place = self.agreed_history.index.get(zxid)
-        if place is None:
+        zxid = reply_zxid(body)
+        index = self.history.index.get(zxid)
+        if index is None:
             raise Violation(f"Durability: {zxid:#x} was acked, never agreed on")
-        header = header_of(self.agreed_history.agreed[place][1])
-        if (header.session, header.cxid) != (session, sent.xid):
+        header = header_of(self.history.agreed[index][1])
+        if (header.session, header.cxid) != (session, request.xid):
             raise Violation(f"{zxid:#x} was acked to {session:#x}, who did not ask it")
-        if zxid <= sent.floor:
-            raise Violation(f"Real time: {zxid:#x} was asked after {sent.floor:#x}")
-        if sent.op == Op.MULTI and err == Err.OK:
-            self._multi(place, body)
+        if zxid <= request.acked_zxid_at_send:
+            raise Violation(
+                f"Real time: {zxid:#x} was asked after {request.acked_zxid_at_send:#x}"
+            )
+        if request.op == Op.MULTI and err == Err.OK:
+            self._check_multi(index, body)
         elif err == Err.OK:
-            self._check_stored(sent, zxid, body)
-        elif (sent.op, err) in IMPLIES_EXISTS:
-            there = self.agreed_history.at(sent.path, zxid) is not None
-            if there != IMPLIES_EXISTS[sent.op, err]:
-                raise Violation(f"Refusal: {sent.path} at {zxid:#x}: error {err}")
-        self.agreed_history.acked_zxid = max(self.agreed_history.acked_zxid, zxid)
+            self._check_stored(request, zxid, body)
+        elif (request.op, err) in IMPLIES_EXISTS:
+            exists = self.history.at(request.path, zxid) is not None
+            if exists != IMPLIES_EXISTS[request.op, err]:
+                raise Violation(f"Refusal: {request.path} at {zxid:#x}: error {err}")
+        self.history.acked_zxid = max(self.history.acked_zxid, zxid)
 
-    def _check_stored(self, sent: PendingRequest, zxid: int, body: bytes) -> None:
+    def _check_stored(self, request: PendingRequest, zxid: int, body: bytes) -> None:
         """Check that the znode has the requested data and the reply's version."""
-        path = sent.path
+        path = request.path
         version = 0
-        if sent.op in CREATES:
+        if request.op in CREATES:
             path = read_ustring(body, _REPLY_HEADER_BYTES)[0] or ""
-        elif sent.op == Op.SET_DATA:
+        elif request.op == Op.SET_DATA:
             version = STAT.unpack_from(body, _REPLY_HEADER_BYTES)[4]
         else:
             return
-        znode = self.agreed_history.at(path, zxid)
-        asked = sent.data, version
-        if znode is None or (znode.data, znode.version) != asked:
+        znode = self.history.at(path, zxid)
+        requested = request.data, version
+        if znode is None or (znode.data, znode.version) != requested:
             raise Violation(f"{path} is {_describe(znode)} at {zxid:#x}, not as acked")
-        if not path.startswith(sent.path):
-            raise Violation(f"{sent.path} was created as {path}")
+        if not path.startswith(request.path):
+            raise Violation(f"{request.path} was created as {path}")
 
-    def _multi(self, place: int, body: bytes) -> None:
+    def _check_multi(self, index: int, body: bytes) -> None:
         """Check that a multi either failed whole or changed the tree."""
         refused = set()
-        at = _REPLY_HEADER_BYTES
+        offset = _REPLY_HEADER_BYTES
         while True:
-            kind, done, _ = MULTI_HEADER.unpack_from(body, at)
-            at += MULTI_HEADER.size
+            kind, done, _ = MULTI_HEADER.unpack_from(body, offset)
+            offset += MULTI_HEADER.size
             if done:
                 break
             refused.add(kind == Op.ERROR)
             if kind == Op.ERROR:
-                at += INT.size
+                offset += INT.size
             elif kind == Op.SET_DATA:
-                at += STAT.size
+                offset += STAT.size
             elif kind == Op.CREATE:
-                at = read_ustring(body, at)[1]
-        same = (
-            self.agreed_history.fingerprints[place]
-            == self.agreed_history.fingerprints[place + 1]
-        )
-        if refused != {same}:
-            zxid = self.agreed_history.agreed[place][0]
+                offset = read_ustring(body, offset)[1]
+        fingerprints = self.history.fingerprints
+        unchanged = fingerprints[index] == fingerprints[index + 1]
+        if refused != {unchanged}:
+            zxid = self.history.agreed[index][0]
             raise Violation(f"Multi: {zxid:#x} was refused in part: {refused}")
 
     def _check_read(
-        self, sent: PendingRequest, zxid: int, body: bytes, err: int
+        self, request: PendingRequest, zxid: int, body: bytes, err: int
     ) -> None:
-        expected = self.agreed_history.at(sent.path, zxid)
+        expected = self.history.at(request.path, zxid)
         seen: Znode | None = None
         if err == Err.OK:
             data: bytes | None = expected.data if expected else None
-            at = _REPLY_HEADER_BYTES
-            if sent.op == Op.GET_DATA:
-                data, at = read_buffer(body, at)
-            stat = STAT.unpack_from(body, at)
+            offset = _REPLY_HEADER_BYTES
+            if request.op == Op.GET_DATA:
+                data, offset = read_buffer(body, offset)
+            stat = STAT.unpack_from(body, offset)
             seen = Znode(data, stat[4], stat[0], stat[1])
         elif err != Err.NO_NODE:
-            raise Violation(f"{sent.path}: error {err} from a read")
+            raise Violation(f"{request.path}: error {err} from a read")
         if seen != expected:
             raise Violation(
-                f"Reads: {sent.path} at {zxid:#x} is {_describe(expected)}, a client"
+                f"Reads: {request.path} at {zxid:#x} is {_describe(expected)}, a client"
                 f" was shown {_describe(seen)}"
             )
 
-    def _check_children(self, sent: PendingRequest, zxid: int, body: bytes) -> None:
-        names = set(children_in(body))
-        expected = self.agreed_history.children(sent.path, zxid)
+    def _check_children(self, request: PendingRequest, zxid: int, body: bytes) -> None:
+        names = set(reply_children(body))
+        expected = self.history.children(request.path, zxid)
         if names - {"zookeeper"} != expected:
             raise Violation(
-                f"Reads: below {sent.path} at {zxid:#x}: {names ^ expected}"
+                f"Reads: below {request.path} at {zxid:#x}: {names ^ expected}"
             )
 
 
-def zxid_in(body: bytes) -> int:
+def reply_zxid(body: bytes) -> int:
     """Return the zxid of a reply."""
     return int.from_bytes(body[4:12], "big", signed=True)
 
 
-def children_in(body: bytes) -> list[str]:
+def reply_children(body: bytes) -> list[str]:
     """Return the names in the reply to a getChildren."""
     (count,) = INT.unpack_from(body, _REPLY_HEADER_BYTES)
     names = []
-    at = _REPLY_HEADER_BYTES + INT.size
+    offset = _REPLY_HEADER_BYTES + INT.size
     for _ in range(count):
-        name, at = read_ustring(body, at)
+        name, offset = read_ustring(body, offset)
         names.append(name or "")
     return names
 

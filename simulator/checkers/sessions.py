@@ -21,7 +21,7 @@ class ResumeRequest(NamedTuple):
     """The state of a session at the moment its client asked to resume it."""
 
     session: int
-    ended: int  # zxid of its end; 0 while it lived
+    ended: int  # zxid that closed it; 0 if it was alive
 
 
 class Move(NamedTuple):
@@ -39,10 +39,10 @@ class SessionChecker:
         """`model` holds the sessions that the ensemble has committed."""
         self.model = model
         self.timeouts_ms: dict[int, int] = {}  # of all that were ever proposed
-        self.closing: set[int] = set()  # their end was proposed
+        self.closing: set[int] = set()  # sessions with a proposed close
         self.heard: dict[int, dict[int, int]] = {}  # leader -> session -> running ms
         self.stepped_ms: dict[int, int] = {}  # server -> when it last took a step
-        self.stalled_ms: dict[int, int] = {}  # server -> how long it stood still
+        self.stalled_ms: dict[int, int] = {}  # server -> total time it was stalled
         self.unreported: dict[int, set[int]] = {}  # learner -> sessions since its PING
         self.newest: dict[int, int] = {}  # epoch -> the last zxid proposed
         self.moves: dict[int, list[Move]] = {}
@@ -61,7 +61,7 @@ class SessionChecker:
         return now_ms - self.stalled_ms.get(sid, 0)
 
     def serves(self, sid: int, *, leading: bool, now_ms: int) -> None:
-        """A server starts serving; a leader resets every session's timeout."""
+        """Record that a server starts serving; a leader resets all timeouts."""
         self.unreported[sid] = set()
         if leading:
             self.heard[sid] = dict.fromkeys(
@@ -69,7 +69,7 @@ class SessionChecker:
             )
 
     def proposed(self, sid: int, entry: bytes, now_ms: int) -> None:
-        """A leader proposed a transaction."""
+        """Record a proposal, and any session that it creates or closes."""
         header = header_of(entry)
         epoch = epoch_of(header.zxid)
         session = header.session
@@ -82,11 +82,11 @@ class SessionChecker:
             self.closing.add(session)
 
     def leader_heard(self, sid: int, session: int, now_ms: int) -> None:
-        """The leader has heard from a session."""
+        """Record that the leader has heard from a session."""
         self.heard.setdefault(sid, {})[session] = self._running_ms(sid, now_ms)
 
     def learner_heard(self, sid: int, session: int) -> None:
-        """A learner has heard from a session."""
+        """Record that a learner has heard from a session."""
         if session in self.timeouts_ms:  # else it is a local session
             self.unreported.setdefault(sid, set()).add(session)
 
@@ -112,27 +112,27 @@ class SessionChecker:
 
     # --- no revival -----------------------------------------------------------------
 
-    def hello(self, session: int) -> ResumeRequest:
+    def resume_requested(self, session: int) -> ResumeRequest:
         """Record that a client asks to open or resume a session."""
         return ResumeRequest(session, self.model.ended.get(session, 0))
 
-    def refused(self, hello: ResumeRequest, epoch: int) -> None:
+    def refused(self, request: ResumeRequest, epoch: int) -> None:
         """Check that a session that a server calls expired has really ended."""
-        session = hello.session
+        session = request.session
         alive = session in self.model.sessions and session not in self.closing
         if alive and epoch_of(self.model.created[session]) <= epoch:
             raise Violation(f"Session life: {session:#x} was refused, nothing ended it")
 
-    def resumed(self, hello: ResumeRequest, session: int, epoch: int) -> None:
+    def resumed(self, request: ResumeRequest, session: int, epoch: int) -> None:
         """Check that a resumed session is the requested one, and is still alive."""
-        if not hello.session:
+        if not request.session:
             return
-        if session != hello.session:
-            raise Violation(f"Session {hello.session:#x} came back as {session:#x}")
-        if hello.ended and epoch_of(hello.ended) <= epoch:
+        if session != request.session:
+            raise Violation(f"Session {request.session:#x} came back as {session:#x}")
+        if request.ended and epoch_of(request.ended) <= epoch:
             raise Violation(
                 f"Session death: {session:#x} was revalidated in epoch {epoch},"
-                f" {hello.ended:#x} had ended it"
+                f" {request.ended:#x} had ended it"
             )
 
     # --- one server at a time -------------------------------------------------------

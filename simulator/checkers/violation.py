@@ -4,8 +4,8 @@
 class Violation(AssertionError):
     """A guarantee of the protocol was violated."""
 
-    def __init__(self, message: str, known: object = None) -> None:
-        """`known` is what the checker knew; only a traceback shows it."""
+    def __init__(self, message: str, state: object = None) -> None:
+        """`state` is the checker's state; only a traceback shows it."""
         super().__init__(message)
-        if known is not None:
-            self.add_note(str(known))
+        if state is not None:
+            self.add_note(str(state))

@@ -19,23 +19,20 @@ Key = tuple[str, str]  # kind, path
 class WatchChecker:
     """Checks the watches of one session."""
 
-    def __init__(self, agreed_history: AgreedHistory) -> None:
-        self.agreed_history = agreed_history
+    def __init__(self, history: AgreedHistory) -> None:
+        self.history = history
         self.registered: dict[Key, tuple[int, bool]] = {}  # zxid, whether it existed
         self.reregistering = False  # between a disconnect and the setWatches reply
 
     def register(self, kind: str, path: str, zxid: int, *, existed: bool) -> None:
-        """A reply set a watch; a duplicate of the same kind has no effect."""
+        """Record a watch that a reply has set; a duplicate has no effect."""
         self.registered.setdefault((kind, path), (zxid, existed))
 
     def lists(self) -> tuple[tuple[str, ...], tuple[str, ...], tuple[str, ...]]:
         """Return the paths that are watched: data, existence, children."""
-        data = [
-            p for (kind, p), (_, existed) in self.registered.items() if kind == DATA
-        ]
-        absent = [
-            p for (kind, p), (_, existed) in self.registered.items() if not existed
-        ]
+        watches = self.registered.items()
+        data = [path for (kind, path), _ in watches if kind == DATA]
+        absent = [path for (_, path), (_, existed) in watches if not existed]
         child = [p for kind, p in self.registered if kind == CHILD]
         return tuple(p for p in data if p not in absent), tuple(absent), tuple(child)
 
@@ -53,20 +50,20 @@ class WatchChecker:
     def on_reregistered(self, zxid: int) -> None:
         """Check that missed events arrived before the reply to setWatches."""
         for (kind, path), (since, existed) in self.registered.items():
-            now = self.agreed_history.at(path, zxid)
+            znode = self.history.at(path, zxid)
             if kind == CHILD:
-                due = self.agreed_history.children_changed(path, since, zxid)
+                missed = self.history.children_changed(path, since, zxid)
             elif existed:
-                due = now is None or now.mzxid > since
+                missed = znode is None or znode.mzxid > since
             else:
-                due = now is not None
-            if due:
+                missed = znode is not None
+            if missed:
                 raise Violation(f"Watches: {path} changed unheard before {zxid:#x}")
             self.registered[kind, path] = zxid, existed
         self.reregistering = False
 
     def fired(self, body: bytes, last_zxid: int) -> None:
-        """An event arrived; it must be both expected and correct."""
+        """Check that a watch event was expected, and is for the first change."""
         zxid = int.from_bytes(body[4:12], "big", signed=True)
         event = read(WatcherEvent, body, 16)[0]
         path = event.path or ""
@@ -87,9 +84,6 @@ class WatchChecker:
 
     def _changed(self, key: Key, after: int, up_to: int) -> bool:
         kind, path = key
-        changed = (
-            self.agreed_history.children_changed
-            if kind == CHILD
-            else self.agreed_history.changed
-        )
-        return changed(path, after, up_to)
+        if kind == CHILD:
+            return self.history.children_changed(path, after, up_to)
+        return self.history.changed(path, after, up_to)

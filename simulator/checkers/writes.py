@@ -35,11 +35,11 @@ class WriteChecker:
         self.replies: dict[int, dict[int, int]] = {}  # session -> connection -> epoch
 
     def sent(self, session: int, write: Write) -> None:
-        """A client sends a write."""
+        """Record a write that a client sends."""
         self.by_xid.setdefault(session, {}).setdefault(write.xid, []).append(write)
 
     def proposed(self, entry: bytes) -> None:
-        """A leader proposes a transaction: each write may cause one at most."""
+        """Check that a proposal comes from a write that has caused no other."""
         header = header_of(entry)
         session, xid, zxid = header.session, header.cxid, header.zxid
         if xid <= 0 or session not in self.by_xid:
@@ -51,7 +51,7 @@ class WriteChecker:
             raise Violation(f"Integrity: {session:#x} did not ask for {zxid:#x}")
 
     def agreed(self, header: TxnHeader) -> Write | None:
-        """A transaction has changed the tree; return its write, if that is certain."""
+        """Check the order of a committed write; return it if it can be identified."""
         session, zxid = header.session, header.zxid
         causes = self.causes.get(zxid, [])
         if len(causes) != 1 or header.type == Op.CLOSE_SESSION:
@@ -71,7 +71,7 @@ class WriteChecker:
         return write
 
     def acked(self, session: int, write: Write, zxid: int) -> None:
-        """A write got a reply: it must be the result of that very write."""
+        """Check that a write's reply carries the zxid of that same write."""
         if write not in self.causes.get(zxid, ()):
             raise Violation(
                 f"Replies: {session:#x} asked about {write.path or 'its session'} and"
@@ -79,7 +79,7 @@ class WriteChecker:
             )
 
     def replied(self, session: int, connection: int, epoch: int, zxid: int) -> None:
-        """A connection got a reply as of `zxid`, under the leader of `epoch`."""
+        """Check that a reply at `zxid` overtook no write of an earlier connection."""
         self.replies.setdefault(session, {})[connection] = epoch
         for written, write in reversed(self.applied.get(session, [])):
             if written <= zxid:

@@ -1,1 +1,1 @@
-"""Drills: short scripts for situations that rarely arise by chance."""
+"""Drills: scripted scenarios that random faults rarely produce."""

@@ -3,26 +3,34 @@
 from collections.abc import Iterator
 from random import Random
 
-from simulator.drills.steps import Wait, all_serve, at, leads, others, serving, write
+from simulator.drills.steps import (
+    Wait,
+    all_serving,
+    is_connected,
+    is_leading,
+    is_serving,
+    other_voters,
+    send_writes,
+)
 from simulator.host import KILL, POWER
 from simulator.world import World
 
 
 def acked_on_slow_disks(world: World, rng: Random) -> Iterator[Wait]:
     """Followers lose power during a write, then elect without the old leader."""
-    yield lambda: all_serve(world)
+    yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
         return
     client = rng.choice(world.clients)
-    rest = others(world, leader)
+    rest = other_voters(world, leader)
     client.move(leader)
-    yield at(client, leader)
+    yield is_connected(client, leader)
     for host in rest:
         host.slow(300)
     before = client.acked
     began_ms = world.now_ms
-    write(client, rng, 2)
+    send_writes(client, rng, 2)
     yield lambda: client.acked > before or world.now_ms - began_ms > 100
     world.end(leader, KILL)
     for host in rest:
@@ -31,30 +39,30 @@ def acked_on_slow_disks(world: World, rng: Random) -> Iterator[Wait]:
     yield rng.randint(5, 50)
     for host in rest:
         world.boot(host)
-    yield lambda: any(leads(host, phase="broadcast") for host in rest)
+    yield lambda: any(is_leading(host, phase="broadcast") for host in rest)
     world.boot(leader)
 
 
 def log_torn_and_continued(world: World, rng: Random) -> Iterator[Wait]:
     """A log is torn by a power cut, goes on in another file, and is read again."""
-    yield lambda: all_serve(world)
+    yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
         return
-    torn = rng.choice(others(world, leader))
+    torn = rng.choice(other_voters(world, leader))
     client = rng.choice(world.clients)
     client.move(leader)
-    yield at(client, leader)
+    yield is_connected(client, leader)
     for _ in range(4):
-        write(client, rng, 1)  # a file that begins well
+        send_writes(client, rng, 1)  # so that the file has a valid first record
         yield rng.randint(10, 25)
-        write(client, rng, 1, times=70)  # spans sectors of the disk
+        send_writes(client, rng, 1, times=70)  # spans sectors of the disk
         yield lambda: torn.up and torn.workers[0].job is not None
         world.end(torn, POWER, steps=1)  # between a write and its sync
         yield rng.randint(2, 10)
         world.boot(torn)
-        yield lambda: serving(torn)
-    write(client, rng, 2)
+        yield lambda: is_serving(torn)
+    send_writes(client, rng, 2)
     yield rng.randint(10, 30)
     world.end(torn, KILL)
     yield rng.randint(2, 10)

@@ -8,16 +8,16 @@ from simulator.clients import Client
 from simulator.drills.steps import (
     HOLD_MAX_MS,
     Wait,
-    all_serve,
-    at,
+    all_serving,
     has_logged_proposal,
-    held,
-    held_from,
-    leads,
-    others,
-    serving,
+    held_from_packet,
+    held_links,
+    is_connected,
+    is_leading,
+    is_serving,
+    other_voters,
+    send_writes,
     slow_links,
-    write,
 )
 from simulator.host import KILL, POWER, Host
 from simulator.world import World
@@ -25,45 +25,47 @@ from simulator.world import World
 
 def joins_in_flight(world: World, rng: Random) -> Iterator[Wait]:
     """A follower synchronizes while proposals are waiting for their acks."""
-    yield lambda: all_serve(world)
+    yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
         return
-    joins = rng.choice(others(world, leader))
+    joiner = rng.choice(other_voters(world, leader))
     client = rng.choice(world.clients)
     client.move(leader)
-    world.end(joins, KILL)
-    yield at(client, leader)
-    rest = others(world, leader, joins)
-    with held(world, *[(host.sid, leader.sid) for host in rest]):
-        write(client, rng, rng.randint(1, 3))
+    world.end(joiner, KILL)
+    yield is_connected(client, leader)
+    rest = other_voters(world, leader, joiner)
+    with held_links(world, *[(host.sid, leader.sid) for host in rest]):
+        send_writes(client, rng, rng.randint(1, 3))
         yield rng.randint(5, 20)
-        world.boot(joins)
+        world.boot(joiner)
         began_ms = world.now_ms
-        yield lambda: serving(joins) or world.now_ms - began_ms > HOLD_MAX_MS
+        yield lambda: is_serving(joiner) or world.now_ms - began_ms > HOLD_MAX_MS
         yield rng.randint(0, 20)
-    world.boot(joins)
+    world.boot(joiner)
 
 
 def ahead_of_the_leader(world: World, rng: Random) -> Iterator[Wait]:
     """A server with an uncommitted tail joins a leader that has no followers yet."""
-    yield lambda: all_serve(world)
+    yield lambda: all_serving(world)
     ahead = world.leader()
     if ahead is None:
         return
     client = rng.choice(world.clients)
-    rest = others(world, ahead)
+    rest = other_voters(world, ahead)
     client.move(ahead)
-    yield at(client, ahead)
-    with held(world, *[(ahead.sid, host.sid) for host in rest]):
-        write(client, rng, 2)
+    yield is_connected(client, ahead)
+    with held_links(world, *[(ahead.sid, host.sid) for host in rest]):
+        send_writes(client, rng, 2)
         yield has_logged_proposal(ahead)
-        for host in (*rest, ahead):  # what was on its way finds nobody
+        for host in (*rest, ahead):  # the proposals in flight are lost
             world.end(host, KILL)
     for host in rest:
         world.boot(host)
-    with held_from(world, "FOLLOWERINFO", *permutations(rest, 2)):  # nobody joins
-        yield lambda: any(leads(host, phase="discovery") for host in rest)
+    with held_from_packet(
+        world, "FOLLOWERINFO", *permutations(rest, 2)
+    ):  # nobody joins
+        yield lambda: any(is_leading(host, phase="discovery") for host in rest)
         world.boot(ahead)
         yield rng.randint(60, 350)
     world.boot(ahead)
@@ -75,19 +77,19 @@ def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
     Its older snapshot and log lead to where the next leader ends; the tree that it
     was writing lies beyond.
     """
-    crashes, first = yield from _create_divergent_logs(world, rng)
-    last = others(world, crashes, first)[0]
+    crashing, first = yield from _create_divergent_logs(world, rng)
+    last = other_voters(world, crashing, first)[0]
     how = rng.choice((KILL, POWER))
     world.boot(first)
-    world.boot(crashes)
-    crashes.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), how
-    yield lambda: not crashes.up
+    world.boot(crashing)
+    crashing.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), how
+    yield lambda: not crashing.up
     world.end(first, KILL)
     world.boot(last)
-    yield lambda: serving(last) and serving(crashes)
+    yield lambda: is_serving(last) and is_serving(crashing)
     world.boot(first)
-    for one in world.clients:
-        one.reconnect()
+    for each_client in world.clients:
+        each_client.reconnect()
 
 
 def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
@@ -95,25 +97,27 @@ def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
 
     The tree comes from a leader of three that ends before the third has its history.
     """
-    adopts, first = yield from _create_divergent_logs(world, rng)
-    rest = others(world, adopts, first)
+    receiver, first = yield from _create_divergent_logs(world, rng)
+    rest = other_voters(world, receiver, first)
     third = rng.choice(rest)
-    with held_from(world, "NEWLEADER", (first, third)):
-        for host in (first, adopts, third):
+    with held_from_packet(world, "NEWLEADER", (first, third)):
+        for host in (first, receiver, third):
             world.boot(host)
-        adopts.crash_trigger = "NewLeaderReceived", rng.randint(5, 7), KILL
-        yield lambda: not adopts.up
+        receiver.crash_trigger = "NewLeaderReceived", rng.randint(5, 7), KILL
+        yield lambda: not receiver.up
         world.end(first, KILL)
         world.end(third, KILL)
-    with held(world, *[(adopts.sid, host.sid) for host in rest]):  # it may be back
+    with held_links(
+        world, *[(receiver.sid, host.sid) for host in rest]
+    ):  # it may be back
         for host in rest:
             world.boot(host)
-        yield lambda: all(serving(host) for host in rest)
-    world.boot(adopts)
-    yield lambda: serving(adopts)
+        yield lambda: all(is_serving(host) for host in rest)
+    world.boot(receiver)
+    yield lambda: is_serving(receiver)
     world.boot(first)
-    for one in world.clients:
-        one.reconnect()
+    for each_client in world.clients:
+        each_client.reconnect()
 
 
 def _create_divergent_logs(
@@ -123,51 +127,55 @@ def _create_divergent_logs(
 
     Afterwards all servers are down, and the clients away.
     """
-    yield lambda: all_serve(world)
+    yield lambda: all_serving(world)
     client = rng.choice(world.clients)
-    one = yield from _log_proposals_alone(world, rng, client, others(world))
-    rest = others(world, one)
-    other = yield from _log_proposals_alone(world, rng, client, rest)
+    first_leader = yield from _log_proposals_alone(
+        world, rng, client, other_voters(world)
+    )
+    rest = other_voters(world, first_leader)
+    second_leader = yield from _log_proposals_alone(world, rng, client, rest)
     for host in rest:
         world.end(host, KILL)
-    return one, other
+    return first_leader, second_leader
 
 
 def _log_proposals_alone(
     world: World, rng: Random, client: Client, voters: list[Host]
 ) -> Generator[Wait, None, Host]:
     """Make their leader log proposals that reach nobody else, then stop it."""
-    yield lambda: any(leads(host, phase="broadcast") for host in voters)
-    leader = next(host for host in voters if leads(host))
+    yield lambda: any(is_leading(host, phase="broadcast") for host in voters)
+    leader = next(host for host in voters if is_leading(host))
     followers = [host for host in voters if host is not leader]
-    yield lambda: all(serving(host) for host in followers)
+    yield lambda: all(is_serving(host) for host in followers)
     client.move(leader)
-    yield at(client, leader)
-    with held(world, *[(leader.sid, host.sid) for host in followers]):
-        write(client, rng, 1)
+    yield is_connected(client, leader)
+    with held_links(world, *[(leader.sid, host.sid) for host in followers]):
+        send_writes(client, rng, 1)
         yield has_logged_proposal(leader)
-        for one in world.clients:
-            one.leave()
+        for each_client in world.clients:
+            each_client.leave()
         world.end(leader, KILL)
     return leader
 
 
 def promised_a_newer_epoch(world: World, rng: Random) -> Iterator[Wait]:
     """A server accepts epochs that no other knows, then meets an older leader."""
-    yield lambda: all_serve(world)
-    voters = others(world)
+    yield lambda: all_serving(world)
+    voters = other_voters(world)
     if len(voters) < 3:  # the others could not elect without it
         return
     ahead = max(voters, key=_accepted_epoch)
-    while sum(_accepted_epoch(ahead) - _accepted_epoch(it) > 1 for it in voters) < 2:
+    while (
+        sum(_accepted_epoch(ahead) - _accepted_epoch(voter) > 1 for voter in voters) < 2
+    ):
         ahead = yield from _accept_epoch_alone(world, voters)
-    rest = others(world, ahead)
+    rest = other_voters(world, ahead)
     for host in rest:
         world.boot(host)
-    yield lambda: all(serving(host) for host in rest)
+    yield lambda: all(is_serving(host) for host in rest)
     world.boot(ahead)
     yield rng.randint(100, 300)
-    if world.locked_out() and (leader := world.leader()):
+    if world.locked_out_hosts() and (leader := world.leader()):
         world.crash_and_restart(leader, KILL)  # the next epoch lets it in
 
 
@@ -182,7 +190,7 @@ def _accept_epoch_alone(
     for host in voters:
         world.end(host, KILL)
     before = {host: _accepted_epoch(host) for host in voters}
-    with held_from(world, "LEADERINFO", *permutations(voters, 2)):
+    with held_from_packet(world, "LEADERINFO", *permutations(voters, 2)):
         for host in voters:
             world.boot(host)
         yield lambda: any(_accepted_epoch(host) > before[host] for host in voters)
@@ -193,12 +201,12 @@ def _accept_epoch_alone(
 
 def better_vote_comes_late(world: World, rng: Random) -> Iterator[Wait]:
     """An election is nearly over when a better candidate starts."""
-    yield lambda: all_serve(world)
-    voters = others(world)
+    yield lambda: all_serving(world)
+    voters = other_voters(world)
     for host in voters:
         world.end(host, KILL)
     late = max(voters, key=lambda host: (host.server.peer.history.last_zxid, host.sid))
-    rest = others(world, late)
+    rest = other_voters(world, late)
     with slow_links(world, 60):
         for host in rest:
             world.boot(host)

@@ -45,7 +45,7 @@ class Drills:
     """Plays one drill after another until the faults end."""
 
     def __init__(self, world: World, rng: Random, only: str = "") -> None:
-        """Schedule the first drill; `only` names the one to play."""
+        """Schedule the first drill; if `only` is set, play just that one."""
         self.world = world
         self.rng = rng
         self.drills: list[Drill] = []

@@ -10,17 +10,17 @@ from simulator.clients import OPEN, Client
 from simulator.host import Host
 from simulator.world import World
 
-HOLD_MAX_MS = 1100  # below syncLimit: nobody is given up for it
+HOLD_MAX_MS = 1100  # below syncLimit, so that no server times out
 Wait = int | Callable[[], bool]
 Drill = Callable[[World, Random], Iterator[Wait]]
 
 
 @contextmanager
-def held(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
+def held_links(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
     """Hold back the messages on these links while the block runs."""
     cut = list(pairs)
     world.network.open_cut(cut)
-    world.report("partition", *sorted({one for one, _ in cut}))
+    world.report("partition", *sorted({sender for sender, _ in cut}))
     try:
         yield
     finally:
@@ -29,9 +29,11 @@ def held(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
 
 
 @contextmanager
-def held_from(world: World, packet: str, *links: tuple[Host, Host]) -> Iterator[None]:
+def held_from_packet(
+    world: World, packet: str, *links: tuple[Host, Host]
+) -> Iterator[None]:
     """Hold back the messages on these links, starting with this packet type."""
-    pairs = [(one.sid, other.sid) for one, other in links]
+    pairs = [(sender.sid, receiver.sid) for sender, receiver in links]
     world.network.hold(pairs, packet)
     try:
         yield
@@ -41,7 +43,7 @@ def held_from(world: World, packet: str, *links: tuple[Host, Host]) -> Iterator[
 
 @contextmanager
 def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
-    """Let every message take longer."""
+    """Increase the delay of all messages while the block runs."""
     before = world.network.delay_max_ms
     world.network.slow(delay_max_ms, world.network.loss)
     try:
@@ -51,35 +53,35 @@ def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
             world.network.slow(before, world.network.loss)
 
 
-def others(world: World, *hosts: Host) -> list[Host]:
+def other_voters(world: World, *hosts: Host) -> list[Host]:
     """Return all voters except these."""
     voters = (world.hosts[sid] for sid in sorted(world.voters))
     return [host for host in voters if host not in hosts]
 
 
-def serving(host: Host) -> bool:
+def is_serving(host: Host) -> bool:
     """Return whether a server runs and serves."""
     return host.up and host.inbox is None and host.server.peer.serving
 
 
-def all_serve(world: World) -> bool:
+def all_serving(world: World) -> bool:
     """Return whether every voter serves."""
-    return all(serving(world.hosts[sid]) for sid in world.voters)
+    return all(is_serving(world.hosts[sid]) for sid in world.voters)
 
 
-def at(client: Client, host: Host) -> Callable[[], bool]:
+def is_connected(client: Client, host: Host) -> Callable[[], bool]:
     """Return the condition that a client has its session open on a server."""
     return lambda: client.state == OPEN and client.host is host
 
 
-def leads(host: Host, *, phase: str = "") -> bool:
+def is_leading(host: Host, *, phase: str = "") -> bool:
     """Return whether a server is leading and has reached that phase."""
     if not host.up or host.server.peer.state is not PeerState.LEADING:
         return False
     return phase in ("", host.server.peer.phase)
 
 
-def write(client: Client, rng: Random, writes: int, times: int = 1) -> None:
+def send_writes(client: Client, rng: Random, writes: int, times: int = 1) -> None:
     """Send writes if the client is connected; `times` multiplies their size."""
     for _ in range(writes if client.state == OPEN else 0):
         data = b"drill %d " % rng.randint(0, 999) * times
@@ -90,10 +92,10 @@ def has_logged_proposal(host: Host) -> Callable[[], bool]:
     """Return the condition that a leader has logged a new proposal."""
     before = host.server.peer.history.last_zxid
 
-    def holds() -> bool:
+    def is_logged() -> bool:
         role = host.server.peer.role if host.up else None
         if not isinstance(role, Leader) or not role.tail:
             return False
         return role.agreement.own_ack >= role.tail[-1][0] > before
 
-    return holds
+    return is_logged

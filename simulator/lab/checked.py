@@ -62,21 +62,21 @@ class CheckedProcess(ServerProcess):
         self.lab_checker.checker = self.lab_checker.checker or Checker(
             frozenset(config.voters)
         )
-        return CheckedNode(self._show, config, events, log, self)
+        return CheckedNode(self._check, config, events, log, self)
 
-    def _show(self, node: Node, rule: Callable[..., None], *args: object) -> None:
+    def _check(self, node: Node, rule: Callable[..., None], *args: object) -> None:
         self.lab_checker.check(rule, _NodeAdapter(node, self), *args)
 
     def perform(self, callback: Callable[..., Any], args: tuple[Any, ...]) -> None:
         """Run one callback, then the checks."""
         super().perform(callback, args)
         if self.node is not None:
-            self._show(self.node, Checker.check_state)
+            self._check(self.node, Checker.check_state)
 
     def compare(self) -> None:
         """Compare its tree with the agreed state, if it is serving."""
         if self.node is not None and self.node.peer.serving:
-            self._show(self.node, Checker.compare)
+            self._check(self.node, Checker.compare)
 
 
 class _NodeAdapter:
@@ -103,40 +103,40 @@ class _NodeAdapter:
 
 
 class CheckedNode(Node):
-    """A node that passes its events and messages to `show` for checking."""
+    """A node that passes its events and messages to `check`."""
 
-    def __init__(self, show: Callable[..., None], *args: Any) -> None:
-        self._show = partial(show, self)
+    def __init__(self, check: Callable[..., None], *args: Any) -> None:
+        self._check = partial(check, self)
         super().__init__(*args)
         receive = self.server.received
         feed = self.service.feed
         frames: defaultdict[Connection, Frames] = defaultdict(Frames)
 
-        def received(link: int, run: Batch, event_id: str = "") -> None:
-            self._show(Checker.received, link, run)
-            receive(link, run, event_id)
+        def received(link: int, batch: Batch, event_id: str = "") -> None:
+            self._check(Checker.received, link, batch)
+            receive(link, batch, event_id)
 
-        def fed(conn: Connection, data: bytes, now_ms: int) -> None:
+        def checked_feed(conn: Connection, data: bytes, now_ms: int) -> None:
             if frames[conn].feed(data) and conn.state == OPEN and not conn.closing:
-                self._show(Checker.client_heard, conn.session)
+                self._check(Checker.client_heard, conn.session)
             feed(conn, data, now_ms)
 
         vars(self.server)["received"] = received
-        vars(self.service)["feed"] = fed
+        vars(self.service)["feed"] = checked_feed
 
     def publish(self, published: Note, message_id: str = "") -> str:
         """Check an event, then publish it."""
-        place = ("", "", self.config.my_id, "", 0, 0, ())
-        self._show(Checker.on_event, Record(*place, published.src, published.event))
+        envelope = ("", "", self.config.my_id, "", 0, 0, ())
+        self._check(Checker.on_event, Record(*envelope, published.src, published.event))
         return super().publish(published, message_id)
 
     def tell(self, to: int, notification: Notification) -> None:
         """Record a vote with the checkers, then send it."""
-        self._show(Checker.on_vote_sent, notification)
+        self._check(Checker.on_vote_sent, notification)
         super().tell(to, notification)
 
-    def send(self, links: tuple[int, ...], runs: Sequence[Batch]) -> None:
+    def send(self, links: tuple[int, ...], batches: Sequence[Batch]) -> None:
         """Check packets, then send them."""
-        for run in runs:
-            self._show(Checker.sent, run)
-        super().send(links, runs)
+        for batch in batches:
+            self._check(Checker.sent, batch)
+        super().send(links, batches)

@@ -1,4 +1,4 @@
-"""A simulated server's files: real ones, so that people and tools can look at them.
+"""A simulated server's files; they are real, so people and tools can read them.
 
 Only a sync is simulated.  It takes virtual time, and no file stays open.
 """
@@ -48,7 +48,7 @@ class Folder:
         return sorted(path.name for path in self.directory.iterdir())
 
     def read(self, name: str, offset: int = 0, length: int = -1) -> bytes:
-        """Return `length` bytes from `offset`; -1: all of them."""
+        """Return `length` bytes from `offset`, or all of them if it is -1."""
         with (self.directory / name).open("rb") as file:
             file.seek(offset)
             return file.read(length)
@@ -108,7 +108,7 @@ class Worker:
         self.loop = loop
         self.disk = disk
         self.rng = rng
-        self.jobs = 0  # the number of the one that may still report
+        self.job_number = 0  # only the current job may call `done`
         self.unsynced: list[str] = []
         self.error: OSError | None = None
 
@@ -123,7 +123,7 @@ class Worker:
             self.disk.syncing = None
         slow_s = len(self.unsynced) * self.disk.faults.fsync_delay_ms / 1000
         takes_s = slow_s + self.rng.randint(*SYNC_US) / US_PER_S
-        self.loop.call_later(takes_s, self._end, self.jobs, done)
+        self.loop.call_later(takes_s, self._on_job_due, self.job_number, done)
 
     def finish(self) -> None:
         """Complete the job now; `done` is not called."""
@@ -133,12 +133,12 @@ class Worker:
     def close(self) -> None:
         """Do nothing: there is no thread to end."""
 
-    def _end(self, job: int, done: DoneCallback) -> None:
-        if job == self.jobs:
+    def _on_job_due(self, job: int, done: DoneCallback) -> None:
+        if job == self.job_number:
             done(self._complete())
 
     def _complete(self) -> OSError | None:
-        self.jobs += 1
+        self.job_number += 1
         while self.unsynced:
             self.disk.sync(self.unsynced.pop())
         error = self.error

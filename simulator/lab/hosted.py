@@ -30,11 +30,11 @@ class HostedProcess(ServerProcess):
 
     def make_node(self, config: Config, events: EventLog, log: ZkLog) -> Node:
         """Create a node that reports its events and messages to the checkers."""
-        node = CheckedNode(self._show, config, events, log, self)
+        node = CheckedNode(self._check, config, events, log, self)
         self.host.server = node.server
         return node
 
-    def _show(self, _node: Node, rule: Callable[..., None], *args: Any) -> None:
+    def _check(self, _node: Node, rule: Callable[..., None], *args: Any) -> None:
         is_event = rule is Checker.on_event
         if not (is_event and args[0].src.startswith(("node/shell/", "node/faults/"))):
             self.host.crash_point()  # only the server's own effects count
@@ -69,16 +69,16 @@ class ClientSocket(Socket):
     """The server's end of a connection from a schedule's client."""
 
     def __init__(
-        self, server: ServerProcess, port: int, caller: str, replies: Channel
+        self, server: ServerProcess, port: int, client_address: str, replies: Channel
     ) -> None:
         super().__init__(server, (LOOPBACK, port))
-        self.caller = caller.split(":")
+        self.client_address = client_address.split(":")
         self.replies = replies
         self.open(server.network.listeners[self.address].factory)
 
     def get_extra_info(self, name: str, default: Any = None) -> Any:
         """Return the client's address."""
-        return self.caller if name == "peername" else default
+        return self.client_address if name == "peername" else default
 
     def _send(self, data: bytes) -> None:
         self.replies.send(data or Closed("closed"))

@@ -52,7 +52,7 @@ class VirtualMachine:
 
     @property
     def now_ms(self) -> float:
-        """The time used in events."""
+        """The current time in ms since 1970, as events record it."""
         return self.origin_ms + self.scheduler.now_us / 1000
 
     def stamp_s(self) -> float:

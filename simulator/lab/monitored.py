@@ -22,10 +22,10 @@ _EXIT_BAD_DATA = 1
 
 
 class Monitor:
-    """Finds the first verdict of each kind in one lab."""
+    """Records the first broken guarantee of each kind in one lab."""
 
     def __init__(self, servers: dict[int, ServerProcess], loop: Loop) -> None:
-        """`servers` is the world's own table; `loop` is never paused or killed."""
+        """`servers` is the machine's live table; `loop` is never paused or killed."""
         self.servers = servers
         self.loop = loop
         self.verdicts: dict[str, tuple[float, Verdict]] = {}  # by kind, with its time

@@ -19,31 +19,31 @@ from simulator.lab.machine import VirtualMachine
 _LOCK = type(threading.RLock())
 
 
-def dump_machine(world: VirtualMachine) -> bytes | None:
+def dump_machine(machine: VirtualMachine) -> bytes | None:
     """Return the machine as a pickle; None while a coroutine is running."""
-    if any(process.tasks for process in (*world.clients, *world.servers.values())):
+    if any(process.tasks for process in (*machine.clients, *machine.servers.values())):
         return None
-    for *_, (call,) in world.scheduler.queue:
+    for *_, (call,) in machine.scheduler.queue:
         if call.loop.is_closed():
             call.cancel()
     data = io.BytesIO()
-    _Pickler(data).dump(world)
+    _Pickler(data).dump(machine)
     return data.getvalue()
 
 
 class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
-    def reducer_override(self, thing: Any) -> Any:
-        if isinstance(thing, asyncio.Future):  # nobody awaits it: there is no task
-            return _future, (thing.get_loop(), thing.done())
-        if isinstance(thing, asyncio.StreamReaderProtocol):  # of a client that has left
+    def reducer_override(self, obj: Any) -> Any:
+        if isinstance(obj, asyncio.Future):  # nobody awaits it: there is no task
+            return _future, (obj.get_loop(), obj.done())
+        if isinstance(obj, asyncio.StreamReaderProtocol):  # of a client that has left
             return asyncio.Protocol, ()
-        if isinstance(thing, _LOCK):
+        if isinstance(obj, _LOCK):
             return threading.RLock, ()
-        if isinstance(thing, struct.Struct):
-            return struct.Struct, (thing.format,)
-        if isinstance(thing, itertools.count):
-            return itertools.count, (int(repr(thing)[len("count(") : -1]),)
-        return super().reducer_override(thing)
+        if isinstance(obj, struct.Struct):
+            return struct.Struct, (obj.format,)
+        if isinstance(obj, itertools.count):
+            return itertools.count, (int(repr(obj)[len("count(") : -1]),)
+        return super().reducer_override(obj)
 
 
 def _future(loop: Loop, done: bool) -> "asyncio.Future[Any]":  # noqa: FBT001

@@ -75,7 +75,9 @@ class ServerProcess(Process, Computer):
             self._fail(1, traceback.format_exc().rstrip())
 
     async def _open(self) -> None:
-        config = _simulated(load_config(str(self.folder / "zoo.cfg")), self.folder)
+        config = _simulated_config(
+            load_config(str(self.folder / "zoo.cfg")), self.folder
+        )
         log = ZkLog(log_context(config), cast(TextIO, self.log))
         log.now = lambda: datetime.fromtimestamp(self.wall_s(), UTC)
         log_configuration(config, log)
@@ -182,18 +184,20 @@ class ServerProcess(Process, Computer):
 
 def unsupported_settings(config: Config) -> str:
     """List the settings in this config that cannot be simulated."""
-    needs = {
+    features = {
         "TLS": client_tls(config) or quorum_tls(config) or admin_tls(config),
         "quorum.auth": peer_logins(config),
-        "multiAddress": any(len(one.addresses) > 1 for one in config.servers.values()),
+        "multiAddress": any(
+            len(server.addresses) > 1 for server in config.servers.values()
+        ),
         "admin.enableServer=false": config.extra.get("admin.enableServer") == "false",
         "oraclePath": "oraclePath" in config.extra,
         "jute.maxbuffer": "jute.maxbuffer" in config.extra,
     }
-    return ", ".join(name for name, needed in needs.items() if needed)
+    return ", ".join(name for name, needed in features.items() if needed)
 
 
-def _simulated(config: Config, folder: Path) -> Config:
+def _simulated_config(config: Config, folder: Path) -> Config:
     """Return the configuration with small log files, all in the node's folder."""
     if needs := unsupported_settings(config):
         raise ConfigError(f"{config.path}: a simulated server cannot do {needs}")

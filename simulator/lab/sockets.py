@@ -58,13 +58,15 @@ class Process(Loop):
         if listener is None:
             raise ConnectionRefusedError(errno.ECONNREFUSED, "Connection refused")
         network.connections += 1
-        here = Socket(self, (LOOPBACK, EPHEMERAL[network.connections % len(EPHEMERAL)]))
-        there = Socket(listener.process, listener.address)
-        here.peer = there
-        there.peer = here
-        listener.process.call_soon(there.open, listener.factory)
-        here.open(factory)
-        return here, here.protocol
+        client_end = Socket(
+            self, (LOOPBACK, EPHEMERAL[network.connections % len(EPHEMERAL)])
+        )
+        server_end = Socket(listener.process, listener.address)
+        client_end.peer = server_end
+        server_end.peer = client_end
+        listener.process.call_soon(server_end.open, listener.factory)
+        client_end.open(factory)
+        return client_end, client_end.protocol
 
 
 def _address(host: str | None, port: int) -> Address:
@@ -99,7 +101,7 @@ class Socket:
         self.protocol: Any = None
         self.unread: deque[bytes] = deque()
         self.reading = True
-        self.arrival_us = 0  # of our last write: none overtakes it
+        self.arrival_us = 0  # of our last write; the next cannot be earlier
         process.sockets[self] = None
 
     def open(self, factory: Factory) -> None:

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from node.server import Server
 from node.tree.znodes import Tree, parent_of
-from simulator.monitor.verdict import Report, Verdict, position
+from simulator.monitor.verdict import Report, Verdict, required_position
 
 
 class Write(NamedTuple):
@@ -13,7 +13,7 @@ class Write(NamedTuple):
 
     path: str
     zxid: int
-    sid: int  # who acknowledged or showed it
+    sid: int  # the server that acknowledged or served it
     deletes: bool = False
 
 
@@ -24,11 +24,11 @@ class DataMonitor:
         self.report = report
         self.acknowledged: dict[str, Write] = {}  # the last of each path
         self.readable: dict[str, Write] = {}
-        self.missing: set[tuple[int, Write]] = set()  # who serves without which write
+        self.missing: set[tuple[int, Write]] = set()  # (sid, a write that it lacks)
         self.inspected: object = None
 
     def acknowledge(self, write: Write, earlier: Write | None) -> None:
-        """Take a successful reply; `earlier` was acknowledged before its request."""
+        """Record an acknowledged write; `earlier` was acked before it was sent."""
         if earlier is not None and earlier.sid != write.sid:
             unordered = write.zxid <= earlier.zxid
             if unordered or (write.sid, earlier) in self.missing:
@@ -40,7 +40,7 @@ class DataMonitor:
     def inspect(self, serving: Mapping[int, Server]) -> None:
         """Check the trees, unless none of them has changed."""
         state = [
-            (sid, position(server), len(server.service.tree.nodes))
+            (sid, required_position(server), len(server.service.tree.nodes))
             for sid, server in serving.items()
         ]
         if state == self.inspected:
@@ -50,7 +50,7 @@ class DataMonitor:
         for sid, server in serving.items():
             self._check_writes(sid, server)
             self._check_ephemerals(sid, server.service.tree)
-            other = at_position.setdefault(position(server), sid)
+            other = at_position.setdefault(required_position(server), sid)
             if other != sid:
                 trees = (serving[other].service.tree, server.service.tree)
                 if path := _first_difference(*trees):
@@ -60,9 +60,9 @@ class DataMonitor:
 
     def _check_writes(self, sid: int, server: Server) -> None:
         tree = server.service.tree
-        due = position(server)
+        required_zxid = required_position(server)
         for write in self.acknowledged.values():
-            if write.zxid <= due and not _reflects(tree, write):
+            if write.zxid <= required_zxid and not _reflects(tree, write):
                 self.missing.add((sid, write))
                 kind = "lost-update" if write.path in tree.nodes else "lost"
                 kind = "lost-delete" if write.deletes else kind
@@ -70,7 +70,11 @@ class DataMonitor:
         for write in self.readable.values():
             acknowledged = self.acknowledged.get(write.path)
             reported = (sid, acknowledged) in self.missing
-            if write.zxid <= due and not reported and not _reflects(tree, write):
+            if (
+                write.zxid <= required_zxid
+                and not reported
+                and not _reflects(tree, write)
+            ):
                 self.report(Verdict("lost-readable", (sid,), write.path))
 
     def _check_ephemerals(self, sid: int, tree: Tree) -> None:
@@ -105,6 +109,6 @@ def _contents(tree: Tree) -> dict[str, tuple[int, bytes | None]]:
     }
 
 
-def _first_difference(one: Tree, other: Tree) -> str:
-    different = _contents(one).items() ^ _contents(other).items()
+def _first_difference(first: Tree, second: Tree) -> str:
+    different = _contents(first).items() ^ _contents(second).items()
     return min((path for path, _ in different), default="")

@@ -34,7 +34,7 @@ class ProgressMonitor:
                 zxid = leader.peer.history.committed_zxid
                 limits_ms[Verdict("write-stuck", (sid,), zxid=zxid)] = _WRITE_LIMIT_MS
             if not impaired:
-                for other in _left_out(leader, healthy):
+                for other in _not_joined(leader, healthy):
                     limits_ms[Verdict("cannot-join", (other,))] = STALLED_MS
         self.since_ms = {key: self.since_ms.get(key, now_ms) for key in limits_ms}
         for verdict, limit_ms in limits_ms.items():
@@ -42,14 +42,16 @@ class ProgressMonitor:
                 self.report(verdict)
 
     def _check_expiry(self, sid: int, leader: Server, now_ms: float) -> None:
-        known = self.sessions
-        calm_since_ms = max([known.serving_since_ms[sid], *known.disturbed_ms.values()])
+        monitor = self.sessions
+        healthy_since_ms = max(
+            [monitor.serving_since_ms[sid], *monitor.disturbed_ms.values()]
+        )
         slack_ms = _EXPIRY_SLACK_TICKS * leader.config.tick_ms
         for session_id in leader.service.tree.sessions:
-            session = known.sessions.get(session_id)
+            session = monitor.sessions.get(session_id)
             if session is None or session.ending:
                 continue
-            heard_ms = max([calm_since_ms, *(at_ms for at_ms, _ in session.heard)])
+            heard_ms = max([healthy_since_ms, *(at_ms for at_ms, _ in session.heard)])
             if now_ms - heard_ms > session.timeout_ms + slack_ms:
                 self.report(Verdict("session-outlives", (sid,), session=session_id))
 
@@ -69,7 +71,7 @@ def _write_is_waiting(sid: int, healthy: Mapping[int, Server], impaired: Links) 
     return 2 * len(holders) > len(leader.config.voters)
 
 
-def _left_out(leader: Server, healthy: Mapping[int, Server]) -> list[int]:
+def _not_joined(leader: Server, healthy: Mapping[int, Server]) -> list[int]:
     """Return the servers that do not serve, unless they promised a newer epoch."""
     return [
         sid

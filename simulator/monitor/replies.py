@@ -65,7 +65,7 @@ class ConnectionMonitor:
         self.watches = watches.Watches()
 
     def request(self, message: bytes, now_ms: float) -> None:
-        """Take a message from the client."""
+        """Record a message that the client sent."""
         if self.hello is None:
             self.hello = wire.unpack_connect_request(message)
             self.hello_ms = now_ms
@@ -110,13 +110,13 @@ class ConnectionMonitor:
             self.watches.restoring = False
         if zxid > 0:
             self._check_state(zxid, self.hello.last_zxid_seen)
-        if xid >= 0 and (request := self._answered(xid)):
+        if xid >= 0 and (request := self._pop_request(xid)):
             self._check_result(request, zxid, error, message)
 
     def committed(self, txn: Applied) -> None:
         """Check a write of this session, if this is its newest connection."""
-        ours = any(request.xid == txn.cxid for request in self.pending)
-        if self.answered and not ours and epoch_of(txn.zxid) == self.epoch:
+        is_pending = any(request.xid == txn.cxid for request in self.pending)
+        if self.answered and not is_pending and epoch_of(txn.zxid) == self.epoch:
             self._report("late-write", txn.triggers[0][1])
 
     def _report(self, kind: str, path: str = "", zxid: int = 0) -> None:
@@ -141,8 +141,10 @@ class ConnectionMonitor:
         if counter_of(zxid):
             seen[epoch_of(zxid)] = max(zxid, seen.get(epoch_of(zxid), 0))
 
-    def _answered(self, xid: int) -> Request | None:
-        request = next((each for each in self.pending if each.xid == xid), None)
+    def _pop_request(self, xid: int) -> Request | None:
+        request = next(
+            (candidate for candidate in self.pending if candidate.xid == xid), None
+        )
         if request is None:
             return None
         if request is not self.pending[0]:

@@ -12,7 +12,7 @@ Links = frozenset[tuple[int, int]]  # source, target
 
 
 class ServiceMonitor:
-    """Checks who leads, and how long a healthy majority goes without a leader."""
+    """Checks that there is at most one leader, and that a healthy majority has one."""
 
     def __init__(self, report: Report) -> None:
         self.report = report
@@ -24,18 +24,18 @@ class ServiceMonitor:
 
         A deposed leader that has not noticed yet cannot: its followers have left.
         """
-        able = []
+        can_commit = []
         for sid, leader in serving.items():
-            backers = [
+            followers = [
                 other
                 for other, server in serving.items()
                 if (server.peer.leader, epoch(server)) == (sid, epoch(leader))
             ]
             leads = leader.peer.state is PeerState.LEADING
-            if leads and leader.membership.quorum.agrees([sid, *backers]):
-                able.append(sid)
-        if len(able) > 1:
-            self.report(Verdict("two-leaders", tuple(able[:2])))
+            if leads and leader.membership.quorum.agrees([sid, *followers]):
+                can_commit.append(sid)
+        if len(can_commit) > 1:
+            self.report(Verdict("two-leaders", tuple(can_commit[:2])))
 
     def check_progress(
         self, healthy: Mapping[int, Server], impaired: Links, now_ms: float

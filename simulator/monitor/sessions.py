@@ -8,23 +8,23 @@ from node.wire.client import ConnectRequest, ConnectResponse, Op
 from node.zxid import epoch_of
 from simulator.monitor.verdict import Report, Verdict, epoch
 
-_SIGN_MS = 10  # of requests this close together, only the first is remembered
+_COALESCE_MS = 10  # of requests this close together, only the first is remembered
 
 
 @dataclass
 class Session:
-    """What is known of one session."""
+    """The monitor's record of one session."""
 
     password: bytes | None
     timeout_ms: int
-    heard: list[tuple[float, int]] = field(default_factory=list)  # when, by whom
+    heard: list[tuple[float, int]] = field(default_factory=list)  # (time, sid)
     ending: bool = False  # its client or a leader has begun to close it
     closed_zxid: int = 0
     closed_ms: float = 0.0
 
 
 class SessionMonitor:
-    """Follows every session that a client was granted."""
+    """Checks the lifetime of every session that a client was granted."""
 
     def __init__(self, report: Report) -> None:
         self.report = report
@@ -37,17 +37,17 @@ class SessionMonitor:
         server: Server,
         request: ConnectRequest,
         response: ConnectResponse,
-        asked_ms: float,
+        requested_ms: float,
     ) -> None:
-        """Check the answer to a handshake that arrived at `asked_ms`."""
+        """Check the reply to a connect request that arrived at `requested_ms`."""
         sid = server.membership.me
         known = self.sessions.get(request.session)
         if response.session:
-            fresh = Session(response.password, response.timeout_ms)
-            session = self.sessions.setdefault(response.session, fresh)
+            new_session = Session(response.password, response.timeout_ms)
+            session = self.sessions.setdefault(response.session, new_session)
             session.timeout_ms = response.timeout_ms
-            self.heard(response.session, sid, asked_ms)
-            closed = session.closed_zxid and session.closed_ms < asked_ms
+            self.heard(response.session, sid, requested_ms)
+            closed = session.closed_zxid and session.closed_ms < requested_ms
             if closed and epoch_of(session.closed_zxid) <= epoch(server):
                 self.report(Verdict("session-revived", (sid,), "", response.session))
         elif known and known.password == request.password:
@@ -59,8 +59,12 @@ class SessionMonitor:
         """Note that a client's request has reached a server."""
         if session := self.sessions.get(session_id):
             oldest_ms = now_ms - session.timeout_ms
-            recent = [sign for sign in session.heard if sign[0] > oldest_ms]
-            if not recent or now_ms - recent[-1][0] > _SIGN_MS or recent[-1][1] != sid:
+            recent = [contact for contact in session.heard if contact[0] > oldest_ms]
+            if (
+                not recent
+                or now_ms - recent[-1][0] > _COALESCE_MS
+                or recent[-1][1] != sid
+            ):
                 recent.append((now_ms, sid))
             session.heard = recent
 
@@ -78,14 +82,18 @@ class SessionMonitor:
             return
         session.ending = True
         leads_since_ms = self.serving_since_ms[leader]
-        signs = [leads_since_ms]  # a new leader gives every session its full timeout
+        contacts_ms = [
+            leads_since_ms
+        ]  # a new leader gives every session its full timeout
         for at_ms, sid in session.heard:
             # A learner reports its clients in its answer to the next PING.
             healthy_ms = max(self.disturbed_ms.get(sid, 0), self.serving_since_ms[sid])
             reported = at_ms > healthy_ms and now_ms - at_ms > tick_ms
             if sid == leader or reported:
-                signs.append(at_ms)
-        if now_ms - max(signs) < session.timeout_ms - 1:  # a server counts whole ms
+                contacts_ms.append(at_ms)
+        if (
+            now_ms - max(contacts_ms) < session.timeout_ms - 1
+        ):  # a server counts whole ms
             self.report(Verdict("session-cut-short", (leader,), "", session_id))
 
     def committed(self, sid: int, txn: Applied, now_ms: float) -> None:

@@ -25,6 +25,6 @@ def epoch(server: Server) -> int:
     return server.peer.history.current_epoch
 
 
-def position(server: Server) -> int:
+def required_position(server: Server) -> int:
     """Return the zxid up to which a serving server must have every committed write."""
     return max(server.service.tree.processed_zxid, make_zxid(epoch(server), 0))

@@ -82,7 +82,7 @@ def _command(rng, sids):
 
 def harmless_bug():
     """Let `--bug none` be planted."""
-    return patch.dict(BUGS, {NO_BUG: Bug(NO_BUG, "", "", list)})
+    return patch.dict(BUGS, {NO_BUG: Bug(NO_BUG, "", list)})
 
 
 def check(commands, seed=1):

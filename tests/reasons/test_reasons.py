@@ -49,10 +49,10 @@ def test_every_explanation_source_is_checked_and_true(commands):
     ],
 )
 def test_checker_finds_a_false_sentence(monkeypatch, commands, key, false_sentence):
-    true_sentence = phrase._sentence
+    true_sentence = phrase._template
     monkeypatch.setattr(
         phrase,
-        "_sentence",
+        "_template",
         lambda name, lang: false_sentence if name == key else true_sentence(name, lang),
     )
     assert check(commands).findings

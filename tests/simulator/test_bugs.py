@@ -101,7 +101,7 @@ def test_planted_bugs_include_historical_zookeeper_bugs() -> None:
 
 
 def test_every_bug_is_described_in_chinese_too() -> None:
-    assert [bug.name for bug in BUGS.values() if bug.sentence not in CATALOG] == []
+    assert [name for name in BUGS if f"bug.{name}" not in CATALOG] == []
 
 
 def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:

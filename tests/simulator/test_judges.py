@@ -82,7 +82,7 @@ def changed(counter: int, path: str, version: int, cxid: int = 0) -> bytes:
 def take(*entries: bytes) -> Model:
     model = Model()
     for one in entries:
-        model.take(one)
+        model.apply(one)
     return model
 
 
@@ -114,7 +114,7 @@ def test_the_model_and_the_node_come_to_the_same_tree() -> None:
     tree, model = Tree(), Model()
     for one in (*entries, endpoints(7, "/a/q-0000000000")):
         apply(tree, one)
-        model.take(one)
+        model.apply(one)
         assert fingerprint(tree) == model.fingerprint, difference(tree, model)
     tree.nodes["/a"].version += 1
     assert fingerprint(tree) != model.fingerprint
@@ -136,7 +136,7 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
     tree, model = Tree(), Model()
     for one in entries:
         apply(tree, one)
-        model.take(one)
+        model.apply(one)
         assert fingerprint(tree) == model.fingerprint, difference(tree, model)
     assert (model.cleaned, tree.cleanable) == (2, {})
     tree.cleanable["/box"] = None
@@ -183,7 +183,12 @@ def test_model_rejects_invalid_transactions(entries: list[bytes], why: str) -> N
 def asked(
     op: int, path: str = "/a", *, watch: bool = False, **more: object
 ) -> PendingRequest:
-    known: dict[str, object] = {"data": None, "floor": 0, "seen": {}, **more}
+    known: dict[str, object] = {
+        "data": None,
+        "acked_zxid_at_send": 0,
+        "seen": {},
+        **more,
+    }
     return PendingRequest(5, op, path, watch, **known)  # type: ignore[arg-type]
 
 
@@ -332,16 +337,16 @@ def test_unreported_session_touch_is_a_violation() -> None:
 
 def test_resuming_a_dead_session_or_refusing_a_live_one_is_a_violation() -> None:
     alive = sessions()
-    alive.resumed(alive.hello(S), S, 1)
+    alive.resumed(alive.resume_requested(S), S, 1)
     with pytest.raises(Violation, match="nothing ended it"):
-        alive.refused(alive.hello(S), 1)
+        alive.refused(alive.resume_requested(S), 1)
     alive.proposed(3, endpoints(2), 1500)
-    alive.refused(alive.hello(S), 1)  # its end is on its way
+    alive.refused(alive.resume_requested(S), 1)  # its end is on its way
     dead = sessions(endpoints(2))
-    dead.refused(dead.hello(S), 1)
-    dead.resumed(dead.hello(S), S, 0)  # by a leader deposed before it ended
+    dead.refused(dead.resume_requested(S), 1)
+    dead.resumed(dead.resume_requested(S), S, 0)  # by a leader deposed before it ended
     with pytest.raises(Violation, match="Session death"):
-        dead.resumed(dead.hello(S), S, 1)
+        dead.resumed(dead.resume_requested(S), S, 1)
 
 
 def test_write_from_the_old_connection_of_a_moved_session_is_a_violation() -> None:

@@ -33,7 +33,7 @@ def test_server_with_a_newer_accepted_epoch_stays_out_and_retries_slowly() -> No
 
     assert world.leader() is world.hosts[3]
     assert world.hosts[3].server.peer.history.current_epoch == 1
-    assert world.locked_out() == [bound]
+    assert world.locked_out_hosts() == [bound]
     lost = [r for r in heard if type(r.event).__name__ == "LeaderLost"]
     assert {r.node for r in lost} == {1}
     assert all("less than accepted epoch, 9" in r.event.why for r in lost)
@@ -58,7 +58,7 @@ def test_excluded_server_rejoins_after_enough_leader_changes() -> None:
         world.run(10_000)
         leader = world.leader()
         assert leader is not None
-        if not world.locked_out():
+        if not world.locked_out_hosts():
             break
         world.end(leader, KILL)
         world.boot(leader)

@@ -80,6 +80,6 @@ def test_events_of_a_real_failover_satisfy_the_spec(tmp_path: Path) -> None:
                 if told is not None:
                     spec.feed(told)
     spec.finish()
-    assert len(spec.led) == 2, "void: it should have had two leaders"
+    assert len(spec.leaders) == 2, "void: it should have had two leaders"
     assert spec.fed > 100
     assert sum(last & 0xFFFFFFFF for _, last in spec.committed.values()) >= 60

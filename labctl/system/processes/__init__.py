@@ -1,1 +1,1 @@
-"""Everything that the lab does with operating-system processes."""
+"""Starting, inspecting and stopping operating-system processes."""

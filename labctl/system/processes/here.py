@@ -22,7 +22,7 @@ class NodeProcess(NamedTuple):
     pid: int
     config: str  # the zoo.cfg that it was given
     boot: str  # nonce of its boot; "" if it cannot be read
-    ours: bool  # we may end it
+    ours: bool  # we are allowed to kill it
 
 
 def find(pid: int) -> str | None:

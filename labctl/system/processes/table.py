@@ -98,7 +98,7 @@ def can_kill(pid: int) -> bool:
 
 
 def terminate(pid: int) -> None:
-    """SIGTERM; a paused process is resumed so that it can shut down."""
+    """Send SIGTERM, and resume a paused process so that it can shut down."""
     with _ignoring_exited():
         process = psutil.Process(pid)
         if sys.platform != "win32":
@@ -110,7 +110,7 @@ def terminate(pid: int) -> None:
 
 
 def kill(pid: int) -> None:
-    """SIGKILL, or TerminateProcess."""
+    """Kill a process with SIGKILL, or TerminateProcess on Windows."""
     with _ignoring_exited():
         psutil.Process(pid).kill()
 
@@ -126,14 +126,14 @@ def kill_and_wait(pid: int) -> None:
 
 
 def pause(pid: int) -> None:
-    """SIGSTOP, or suspend its threads: only once, because Windows counts."""
+    """Suspend a process unless it is paused already; Windows counts suspensions."""
     with _ignoring_exited():
         if not is_paused(pid):
             psutil.Process(pid).suspend()
 
 
 def resume(pid: int) -> None:
-    """SIGCONT, or resume its threads."""
+    """Resume a paused process."""
     with _ignoring_exited():
         psutil.Process(pid).resume()
 

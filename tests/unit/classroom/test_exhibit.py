@@ -11,6 +11,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, LabError
+from labctl.i18n.text import CATALOG
 from simulator.bugs.plant import BUGS
 
 pytestmark = pytest.mark.stories
@@ -56,7 +57,7 @@ def test_exhibit_does_not_reveal_the_bug_name(
         kept = (mine.folder / "lab.jsonl").read_text()
         for bug in BUGS.values():
             assert bug.name not in told + kept
-            assert bug.sentence not in told + kept
+            assert CATALOG[f"bug.{bug.name}"][0] not in told + kept
         (judged,) = noted(RunJudged)
         assert judged.verdict in told.replace("\n", " ")
     assert drawn == set(mine.exercise.choices["bug"])

@@ -182,7 +182,7 @@ def test_every_catalog_text_is_used() -> None:
     for_pages = r'_phrases\("([a-z]+\.)"\)'  # handed to the front end whole
     families = (*set(re.findall(family, code)), *re.findall(for_pages, code))
     options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
-    bugs = {bug.sentence for bug in BUGS.values()}  # each is its own key
+    bugs = {f"bug.{name}" for name in BUGS}
     for key in set(CATALOG) - options - bugs - narrated_keys():
         named = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"
         assert any(name in code for name in named) or key.startswith(families), key
