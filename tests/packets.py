@@ -1,4 +1,4 @@
-"""Runs of packets taken apart, for who looks at each."""
+"""Splits batches of quorum packets into single packets."""
 
 from collections.abc import Iterable, Iterator
 from itertools import zip_longest

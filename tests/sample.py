@@ -1,4 +1,4 @@
-"""What takes long by nature runs whole by its own target, and is sampled in `.ci/run`.
+"""Samples the slow tests in `.ci/run`; their own make targets run all of them.
 
 `QUORUMLAB_SAMPLE` holds any text; CI gives the commit, so that the same commit draws
 the same sample.  Of the stories and of the torture one test of each file is left, and
@@ -31,12 +31,12 @@ WHOLE = (
 
 
 def times(whole: int) -> int:
-    """Return how often something is done: `whole` times, or a tenth of it."""
+    """Return a repetition count: `whole`, or a tenth of it when sampling."""
     return max(2, whole // 10) if SEED else whole
 
 
 def some(things: Sequence[Thing]) -> Sequence[Thing]:
-    """Return all of these, or a tenth of them: the first is always there."""
+    """Return all items, or a tenth when sampling; the first is always included."""
     if not SEED:
         return things
     return [things[0], *Random(SEED).sample(things[1:], times(len(things)) - 1)]

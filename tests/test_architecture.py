@@ -1,7 +1,7 @@
-"""Imports point inward: no circles, TYPE_CHECKING included, and contracts that bite.
+"""Checks that imports have no cycles, and that the import contracts are enforced.
 
-`lint-imports` checks the contracts of pyproject.toml; circles between files are found
-here, because an import under TYPE_CHECKING joins two files as firmly as any other.
+`lint-imports` checks the contracts in pyproject.toml. Cycles between files are checked
+here, including imports under TYPE_CHECKING.
 """
 
 import ast
@@ -44,7 +44,7 @@ def imported(path: Path, known: dict[str, Path]) -> Iterator[str]:
 
 
 def circles(root: Path) -> list[list[str]]:
-    """Return every group of files that import one another in a circle (Tarjan)."""
+    """Return every import cycle, as a strongly connected component (Tarjan)."""
     files = modules(root)
     graph = {name: sorted(set(imported(path, files))) for name, path in files.items()}
     number: dict[str, int] = {}
@@ -73,7 +73,7 @@ def circles(root: Path) -> list[list[str]]:
 
 
 def plant(root: Path, files: dict[str, str]) -> None:
-    """Write some files, and what makes their folders packages."""
+    """Write these files, and the `__init__.py` files of their packages."""
     for name, text in files.items():
         path = root / name
         path.parent.mkdir(parents=True, exist_ok=True)
@@ -86,7 +86,7 @@ def test_there_are_no_import_cycles():
 
 
 def test_every_node_module_is_either_public_or_forbidden_to_labctl():
-    """node/README.md lists what is published, the contract what is closed."""
+    """node/README.md lists the public modules, and the contract the forbidden ones."""
     readme = (ROOT / "node/README.md").read_text()
     (row,) = re.findall(r"^\| lab \|.*", readme, re.MULTILINE)
     published = {f"node.{name}" for name in re.findall(r"`(\w+)(?:\.py|/)`", row)}

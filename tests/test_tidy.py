@@ -54,7 +54,7 @@ def public(path: Path) -> Iterator[ast.Module | ast.ClassDef | Function]:
 
 
 def shown(path: Path) -> str:
-    """Return the path as a person would write it."""
+    """Return the path relative to the repository root."""
     return str(path.relative_to(ROOT))
 
 
@@ -64,7 +64,7 @@ SHIPPED_FILES = [path for path in FILES if shown(path).startswith(SHIPPED)]
 def complaints(
     rule: Callable[[Path], Iterator[str]], files: Iterable[Path]
 ) -> list[str]:
-    """Return what a rule has against the files, each with its file."""
+    """Return a rule's violations in these files, each prefixed with its file."""
     return [f"{shown(path)}: {wrong}" for path in files for wrong in rule(path)]
 
 
@@ -108,7 +108,7 @@ def test_no_relative_or_star_imports():
 
 
 def test_shipped_code_does_not_call_print():
-    """labctl speaks through its console, the node through its log."""
+    """labctl prints through its console, and the node through its log."""
 
     def rule(path: Path) -> Iterator[str]:
         for found in inside(path):

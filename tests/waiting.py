@@ -1,4 +1,4 @@
-"""Waiting for what another thread, process or container does in its own time."""
+"""Polls for a condition that another thread, process or container brings about."""
 
 import time
 from collections.abc import Callable
@@ -15,10 +15,10 @@ def wait_for(
     seen: Callable[[], object] | None = None,
     within_s: float = LONG_S,
 ) -> T:
-    """Look again and again until there is something, and return it.
+    """Poll until `look` returns a truthy value, and return it.
 
-    Whoever waits in vain reads what was awaited, and what was seen in its place:
-    what `seen` says in the end, or else what the last look returned.
+    On timeout, fail with `what` and the result of `seen`, or else the last polled
+    value.
     """
     end = time.monotonic() + within_s
     while not (found := look()):

@@ -28,7 +28,7 @@ def line(server: Server, role: str = "participant") -> str:
 
 @contextmanager
 def three_of_five(folder: Path, kinds: Sequence[Launcher]) -> Iterator[Ensemble]:
-    """Give five servers; the lists of the first three do not have the others."""
+    """Yield five servers; the first three start as an ensemble of their own."""
     with Ensemble(folder, kinds, settings=SETTINGS) as servers:
         for server in servers.servers[:3]:
             lines = server.config.read_text().splitlines()

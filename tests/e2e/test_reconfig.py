@@ -36,7 +36,7 @@ def test_an_ensemble_grows_and_shrinks_while_it_runs(tmp_path: Path) -> None:
 
 
 def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
-    """Who is connected stays; who comes finds the new port, and a taken one is told."""
+    """Connected clients stay, new ones use the new port, and a busy port is logged."""
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers:
         servers.start()
         moving = servers[1]

@@ -50,7 +50,7 @@ def texts(jar: Path) -> list[Text]:
 
 
 def unknown(jar: Path) -> list[Text]:
-    """Return those that `labctl read` would not know; a bare `<>` is no text."""
+    """Return the templates that `labctl read` does not recognize."""
     return [
         one for one in texts(jar) if re.search("[A-Za-z]", one.text) and not _known(one)
     ]

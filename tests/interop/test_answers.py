@@ -202,7 +202,7 @@ def test_ping_reply_uses_xid_minus_two(states: dict[str, Both]) -> None:
 
 
 def test_every_property_that_java_reads_is_known() -> None:
-    """They stand as texts in its classes; what begins one belongs to a family."""
+    """The names are string constants in the jar; a prefix stands for many keys."""
     found: set[str] = set()
     with ZipFile(JARS / "zookeeper.jar") as jar:
         for entry in jar.namelist():

@@ -1,6 +1,7 @@
-"""Local sessions: the same story at every place of a mixed ensemble.
+"""Local sessions behave the same on every server of a mixed ensemble.
 
-Ours follows ours, Java's follows ours, ours leads; then Java's leads and ours follows.
+The cases: both implementations following our leader, our leader itself, then Java's
+leader and our follower.
 """
 
 from pathlib import Path
@@ -23,7 +24,7 @@ PLACES = (
 
 
 class Story(NamedTuple):
-    """What one client lived through; counts are of local and global sessions."""
+    """One client's results; each count is a pair of local and global sessions."""
 
     opened: tuple[int, int]
     answers: dict[str, str]
@@ -41,7 +42,7 @@ def upgrading(on: str) -> dict[str, object]:
 def stories(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
 ) -> tuple[str, dict[str, Story]]:
-    """Lead a client through the same at every place."""
+    """Run the same client scenario against each server."""
     folder: Path = tmp_path_factory.mktemp("local")
     settings = upgrading(request.param)
     with Ensemble(folder, [ours, java, ours], settings=settings) as servers:
@@ -102,7 +103,7 @@ def quiet(client: KazooClient) -> bool:
 
 
 def goes_on(server: Server, session: tuple[int, bytes]) -> bool:
-    """Return whether a server takes a session over, which is then closed."""
+    """Return whether a session can resume on this server; then close it."""
     client = KazooClient(hosts=server.address, timeout=SESSION_S, client_id=session)
     try:
         client.start(timeout=60)

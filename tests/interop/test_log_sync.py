@@ -1,4 +1,4 @@
-"""A DIFF from the log on disk: ours sends it, ours and Java's take it."""
+"""Our leader sends a DIFF from its on-disk log, to our learners and Java's."""
 
 from functools import partial
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""`labctl read` knows every text that the installed ZooKeeper's server can log."""
+"""`labctl read` recognizes every log message of the installed ZooKeeper server."""
 
 import pytest
 

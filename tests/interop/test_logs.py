@@ -1,4 +1,4 @@
-"""Java's own log, made here and now, is explained."""
+"""`labctl read` explains the logs of a freshly run Java ensemble."""
 
 from pathlib import Path
 

@@ -1,7 +1,7 @@
-"""Four-letter words and AdminServer commands have the shape of Java's 3.8.0.
+"""Four-letter words and AdminServer commands have the format of Java's 3.8.0.
 
-One ensemble, of which one is Java's: first it follows beside a follower of ours,
-then it leads.  Numbers, names and addresses differ; keys, types and order do not.
+The ensemble has one Java server, which first follows and then leads. Numbers, names and
+addresses may differ; keys, types and order may not.
 """
 
 import json
@@ -41,7 +41,7 @@ BY_NAME_ALONE = {"system_properties", "monitor"}
 
 
 class Seen(NamedTuple):
-    """What one server answered, by word and by command."""
+    """One server's responses to the four-letter words and admin commands."""
 
     words: dict[str, str]
     commands: dict[str, Any]
@@ -49,7 +49,7 @@ class Seen(NamedTuple):
 
 
 class Both(NamedTuple):
-    """The two kinds of server in one role."""
+    """The responses of our server and of Java's in the same role."""
 
     ours: Seen
     java: Seen
@@ -57,7 +57,7 @@ class Both(NamedTuple):
 
 @pytest.fixture(scope="module")
 def roles(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Both]]:
-    """Ask a follower and a leader of either kind."""
+    """Query a follower and a leader of each implementation."""
     folder = tmp_path_factory.mktemp("inside")
     with Ensemble(folder, [ours, java, ours], settings=SETTINGS) as servers:
         leader = servers.start(1, 3)
@@ -75,7 +75,7 @@ def roles(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Both]]
 
 
 def look(server: Server) -> Seen:
-    """Ask everything while a client holds a session, an ephemeral and two watches."""
+    """Run every command while a client has a session, an ephemeral and two watches."""
     with connected(server.address) as client:
         hold(client)
         words = {word: server.ask(word) for word in WORDS}
@@ -103,7 +103,7 @@ def command(server: Server, name: str) -> Any:
 
 
 def shape(value: Any) -> Any:
-    """Return the types of a document; names that are data become a star."""
+    """Return a JSON document's structure and types; data-dependent keys become `*`."""
     if isinstance(value, dict):
         full = {name: inner for name, inner in value.items() if not ended(name, inner)}
         names = {name: shape(inner) for name, inner in full.items()}
@@ -117,7 +117,7 @@ def shape(value: Any) -> Any:
 
 
 def ended(name: str, inner: Any) -> bool:
-    """Whether it is a moment at which no session ends: Java keeps some of those."""
+    """Return whether this is an empty session expiry bucket, which Java may keep."""
     return name.isdecimal() and inner == []
 
 

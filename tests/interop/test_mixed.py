@@ -1,4 +1,4 @@
-"""Ensembles of Java's servers and ours: each leads, follows, dies and comes back."""
+"""Mixed Java and Python ensembles: replication, sync and failover."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -27,9 +27,9 @@ MORE_THAN_THE_LEADER_REMEMBERS = 600  # commitLogCount is 500
 
 
 def layouts(*always: str) -> pytest.MarkDecorator:
-    """Run with each of these; tests of one layout share its ensemble.
+    """Parametrize a test by ensemble layout; tests of one layout share an ensemble.
 
-    Those of `always` run with `make test`, the rest with the stories.
+    The layouts in `always` run with `make test`, the rest with `make stories`.
     """
     each = [
         pytest.param(name, marks=() if name in always else pytest.mark.stories)
@@ -51,12 +51,12 @@ def shared(
 
 @pytest.fixture
 def mixed(shared: Ensemble) -> Ensemble:
-    """Three servers, the third one leading, whatever was done to them before."""
+    """The shared ensemble, reset so that server 3 leads."""
     return third_leads(shared)
 
 
 def third_leads(servers: Ensemble) -> Ensemble:
-    """Start what does not run; let server 3 lead."""
+    """Start any stopped servers, and make server 3 the leader."""
     if not any(server.running for server in servers.servers):
         servers.start(2, 3)
     for server in servers.servers:
@@ -292,7 +292,7 @@ def everything(server: Server) -> dict[str, object]:
 
 
 def synced_by(server: Server) -> str:
-    """Return DIFF, TRUNC or SNAP: how this learner was brought in line last."""
+    """Return how this learner was last synchronized: DIFF, TRUNC or SNAP."""
     if server.launcher is ours:
         return str(server.events_named("SyncReceived")[-1]["mode"])
     words = {

@@ -1,4 +1,4 @@
-"""Null in every field that jute lets be null: we answer as Java does.
+"""Requests with null in any nullable jute field get the same reply as from Java.
 
 A client's library may send null where it means empty; kazoo does.
 """
@@ -51,7 +51,7 @@ def _multi(op: int, body: bytes) -> bytes:
 
 
 def cases(below: bytes) -> dict[str, Asked]:
-    """Return what is asked, by name; what is created has a name of its own."""
+    """Return the requests by name; each creates a distinct path."""
 
     def new(name: bytes) -> bytes:
         return buffer(b"/" + below + b"-" + name)
@@ -106,7 +106,7 @@ PROOF = Asked(100, NONE + buffer(b"digest") + buffer(b"bob:pw"))
 
 
 def answered(port: int, asked: Asked, password: bytes, *, proved: bool = False) -> str:
-    """Send one request in a session of its own; return its error, or that it ended."""
+    """Send one request in a new session; return its error code, or the disconnect."""
     with socket.create_connection((LOOPBACK, port), 10) as link:
         line = Line(link, "client")
         hello = HELLO + password + b"\0"
@@ -125,7 +125,7 @@ def answered(port: int, asked: Asked, password: bytes, *, proved: bool = False) 
 
 
 def answers(port: int, below: bytes) -> dict[str, str]:
-    """Ask everything of one server."""
+    """Send every case to one server, and return the results."""
     asks = cases(below)
     said = {
         name: answered(port, asked, buffer(PASSWORD), proved="proved" in name)

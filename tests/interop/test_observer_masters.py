@@ -28,7 +28,7 @@ def start(client: KazooClient, stack: ExitStack) -> None:
 def test_observer_master_works_across_implementations(
     launchers: list[Launcher], tmp_path: Path
 ):
-    """Of two voters one follows, so it alone has the port that observers call."""
+    """Of the two voters, only the follower opens the observer master port."""
     settings = {"observerMasterPort": free_ports().quorum}
     with Ensemble(tmp_path, launchers, observers=[3], settings=settings) as servers:
         servers.start(1, 2)

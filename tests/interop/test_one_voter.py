@@ -1,4 +1,4 @@
-"""One voter, and who joins it, are Java's or ours."""
+"""Single-voter ensembles with a mixture of Java and Python servers."""
 
 from collections.abc import Callable, Sequence
 from pathlib import Path

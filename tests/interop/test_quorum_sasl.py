@@ -1,4 +1,4 @@
-"""Servers of both kinds that log in with one another."""
+"""SASL authentication between Java and Python servers."""
 
 from pathlib import Path
 
@@ -17,7 +17,7 @@ pytestmark = [
 
 
 def jaas(path: Path, password: str) -> Path:
-    """Write a file: others need the right password, we call with this one."""
+    """Write a JAAS file that accepts the right password and sends the given one."""
     path.write_text(
         f'QuorumServer {{ {MODULE} required user_zk="right"; }};\n'
         f'QuorumLearner {{ {MODULE} required username="zk" password="{password}"; }};\n'

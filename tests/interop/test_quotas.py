@@ -1,6 +1,6 @@
-"""Quotas: our node and Java's, led through the same writes, and Java's own shell.
+"""Quotas behave the same on our node and on Java's, also through zkCli.
 
-Each is alone, and restarted once, so that what it has counted is counted again.
+Each server runs standalone, and is restarted once so that it recounts the usage.
 """
 
 import subprocess
@@ -31,7 +31,7 @@ class Step(NamedTuple):
 
 
 def limits(path: str, text: str) -> list[Step]:
-    """Return what makes a quota on a path of one name."""
+    """Return the writes that create a quota on a top-level path."""
     node = f"{QUOTA}{path}"
     return [
         Step("create", node),
@@ -93,7 +93,7 @@ SHELL = (
 
 
 class Seen(NamedTuple):
-    """What one kind of server answered, and what it holds."""
+    """One implementation's replies, quota usage and metrics."""
 
     answers: list[tuple[Step, str, object]]
     restarted: object
@@ -103,7 +103,7 @@ class Seen(NamedTuple):
 
 @pytest.fixture(scope="module")
 def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Seen]:
-    """Lead each kind of server, alone, through the steps."""
+    """Run the steps on a standalone server of each implementation."""
     folder = tmp_path_factory.mktemp("quotas")
     return {
         name: led(folder / name, launcher)
@@ -131,7 +131,7 @@ def led(folder: Path, launcher: Launcher) -> Seen:
 
 
 def taken(client: KazooClient, step: Step) -> tuple[str, object]:
-    """Take one step; return its error, and what has been counted afterwards."""
+    """Run one step; return its error and the resulting quota usage."""
     try:
         if step.how == "delete":
             client.delete(step.path)
@@ -160,7 +160,7 @@ def numbers(server: Server, part: str) -> dict[str, int]:
 
 
 def shell(server: Server) -> list[str]:
-    """Use quotas as people do; return the lines that are answers."""
+    """Run zkCli's quota commands; return the response lines."""
     done = subprocess.run(
         java_main("org.apache.zookeeper.ZooKeeperMain", "-server", server.address),
         input="\n".join(SHELL),

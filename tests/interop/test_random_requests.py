@@ -38,7 +38,7 @@ ANY = struct.pack(">i", -1)  # version
 
 
 class Difference(NamedTuple):
-    """Where two servers went apart."""
+    """The first request to which the two servers replied differently."""
 
     seed: int
     request: Drawn
@@ -47,13 +47,13 @@ class Difference(NamedTuple):
 
 
 def asked(client: Client, request: Drawn) -> Answer:
-    """Ask one thing."""
+    """Send one request and return its reply."""
     client.send(request)
     return client.hear()
 
 
 def sweep(client: Client, path: bytes) -> None:
-    """Delete all below a node, but what must be there; the root's path is empty."""
+    """Delete everything below a znode except the system znodes; the root is b""."""
     answer = asked(client, Drawn(drawn.GET_CHILDREN, buffer(path or b"/") + b"\0"))
     for name in answer.body[0]:
         child = path + b"/" + name
@@ -64,7 +64,7 @@ def sweep(client: Client, path: bytes) -> None:
 
 
 def begin(server: Server, *, quota: bool) -> None:
-    """Leave a server with nothing but an empty home, which may have a quota."""
+    """Reset a server to an empty home znode, optionally with a quota."""
     keeper = Client(server)
     assert asked(keeper, SUPER).err == 0
     sweep(keeper, b"")
@@ -79,7 +79,7 @@ def begin(server: Server, *, quota: bool) -> None:
 
 
 class Twins:
-    """One client of ours and one of Java's, who ask the same."""
+    """Sends the same requests to our server and to Java's."""
 
     def __init__(self, servers: list[Server]) -> None:
         """Open a session on each."""
@@ -88,7 +88,7 @@ class Twins:
         self.shuffled = False  # the next events may come in any order
 
     def reconnect(self) -> None:
-        """Lose the connections and come back."""
+        """Close both connections and reconnect."""
         for client in self.both:
             client.close()
             client.connect()
@@ -99,7 +99,7 @@ class Twins:
             client.bye()
 
     def ask(self, requests: list[Drawn]) -> Iterator[tuple[Drawn, Answer, Answer]]:
-        """Send all, and yield the answers as far as there are any."""
+        """Send the requests, and yield each pair of replies."""
         for request in requests:
             for client in self.both:
                 client.send(request)
@@ -131,7 +131,7 @@ def difference(ports: list[int], seed: int) -> Difference | None:
 def first_difference(
     dice: Dice, everybody: list[Twins]
 ) -> tuple[Drawn, Answer, Answer] | None:
-    """Let the clients ask in turn, until they have asked enough."""
+    """Let the clients send requests in turn; return the first difference, if any."""
     sent = 0
     while sent < REQUESTS:
         twins = dice.chance.choice(everybody)

@@ -1,7 +1,7 @@
-"""What kazoo has no method for: TTL nodes, containers, and who cleans them up.
+"""TTL nodes, containers and their cleanup, for which kazoo has no methods.
 
-One ensemble; first a leader of ours prepares every request, then Java's.  kazoo
-sends the same requests to each, once, and reads the same.
+The same raw requests are sent under our leader and then under Java's, and the replies
+are compared.
 """
 
 from collections.abc import Iterator
@@ -44,7 +44,7 @@ SETTINGS = {
 
 
 class Asked(NamedTuple):
-    """A request as kazoo sends one, with bytes for a body."""
+    """A kazoo request with a pre-encoded body."""
 
     type: int
     body: bytes
@@ -67,7 +67,7 @@ def created(op: int, path: str, flags: int, ttl_ms: int | None = None) -> Asked:
 
 
 def multi(*asked: Asked) -> Asked:
-    """Return requests as one that is carried out as a whole."""
+    """Combine requests into a multi."""
     parts = [MULTI_HEADER.pack(one.type, False, -1) + one.body for one in asked]
     return Asked(Op.MULTI, b"".join(parts) + MULTI_END)
 
@@ -126,7 +126,7 @@ REQUESTS = {
 
 
 class Led(NamedTuple):
-    """What kazoo read while one kind of server led."""
+    """The replies that kazoo received under one implementation's leader."""
 
     answers: dict[str, object]
     left: list[str]  # on the other kind, after the leader had cleaned up
@@ -134,7 +134,7 @@ class Led(NamedTuple):
 
 @pytest.fixture(scope="module")
 def led(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Led]]:
-    """Let ours lead, then Java's, and ask each the same."""
+    """Send the same requests under our leader, then under Java's."""
     folder = tmp_path_factory.mktemp("rare")
     with Ensemble(folder, [ours, java_that_cleans, ours], settings=SETTINGS) as servers:
         leader = servers.start(1, 3)
@@ -149,13 +149,13 @@ def led(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Led]]:
 
 
 def java_that_cleans(config: Path) -> list[str]:
-    """Return Java's command; it takes this setting from there alone."""
+    """Return Java's command with the cleanup interval, which zoo.cfg cannot set."""
     command = java(config)
     return [command[0], f"-Dznode.container.checkIntervalMs={LOOK_MS}", *command[1:]]
 
 
 def answers(server: Server) -> dict[str, object]:
-    """Send every request once, below a folder that is made again."""
+    """Send every request once, under a freshly created parent znode."""
     with connected(server.address) as client:
         client.delete("/r", recursive=True)
         client.create("/r")
@@ -163,7 +163,7 @@ def answers(server: Server) -> dict[str, object]:
 
 
 def answer(client: KazooClient, asked: Asked) -> object:
-    """Return the error's name, or the body with what differs by chance left out."""
+    """Return the error's name, or the reply body without its variable fields."""
     result = client.handler.async_result()
     client._call(asked, result)
     try:
@@ -189,7 +189,7 @@ def multi_shape(body: bytes) -> object:
 
 
 def cleaned(servers: Ensemble, leader: Server, other: Server) -> list[str]:
-    """Let the leader clean up; return what the other kind of server has left."""
+    """Wait for the leader's cleanup; return what remains on the other server."""
     with connected(leader.address) as client, connected(other.address) as reader:
         client.create("/c")
         for asked in (

@@ -30,7 +30,7 @@ assert len({key for key, _ in FIRST.values()}) == len(FIRST)
 
 @pytest.fixture(scope="module")
 def isolated():
-    """The command that runs another in a network namespace of its own."""
+    """The command prefix that runs a program in its own network namespace."""
     if not all(map(shutil.which, ("unshare", "iptables", "ip"))):
         pytest.skip("needs unshare, iptables and ip")
     command = ["unshare", "--map-root-user", "--net"]

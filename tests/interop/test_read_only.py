@@ -1,4 +1,4 @@
-"""Read-only mode: our server and Java's, each left alone by the other two."""
+"""Read-only mode on our server and on Java's, after the other two have stopped."""
 
 import contextlib
 from pathlib import Path
@@ -45,7 +45,7 @@ def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Seen]:
 
 
 def led(folder: Path, launcher: Launcher) -> Seen:
-    """Leave server 1 alone, read from it, and give it back its leader."""
+    """Stop server 1's peers, read from it, then restore the quorum."""
     with Ensemble(folder, [launcher, ours, ours], settings=SETTINGS) as servers:
         servers.start()
         with connected(servers[3].address) as client:
@@ -70,7 +70,7 @@ def led(folder: Path, launcher: Launcher) -> Seen:
 
 @contextlib.contextmanager
 def reading(hosts: str):
-    """Give a client that is content with reads."""
+    """Yield a client that accepts a read-only server."""
     client = KazooClient(hosts=hosts, timeout=SESSION_S, read_only=True)
     client.start(timeout=60)
     try:
@@ -85,7 +85,7 @@ def is_read_only(client: KazooClient) -> bool:
 
 
 def welcome(server: Server) -> bool:
-    """Return whether a client that wants to write is taken in."""
+    """Return whether a client without the read-only flag can connect."""
     client = KazooClient(hosts=server.address, timeout=SESSION_S, connection_retry=ONCE)
     try:
         client.start(timeout=5)
@@ -102,7 +102,7 @@ ONCE = {"max_tries": 2, "delay": 0.1}
 
 
 def asked(client: KazooClient) -> dict[str, object]:
-    """Ask for one of everything; return the answer, or the error's name."""
+    """Send one request of each kind; return the replies or the error names."""
     requests = {
         "get": lambda: client.get("/a")[0],
         "exists": lambda: client.exists("/none"),

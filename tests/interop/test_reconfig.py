@@ -1,4 +1,4 @@
-"""Java's servers and ours change who belongs, together."""
+"""Dynamic reconfiguration of a mixed Java and Python ensemble."""
 
 from pathlib import Path
 

@@ -1,6 +1,7 @@
-"""What Java refuses to start with we refuse, too, and what differs is a row.
+"""We refuse to start wherever Java does, and every difference is documented.
 
-The rows are those of docs/reference/startup-errors.md; the folders are bent by chance.
+The cases are the rows of docs/reference/startup-errors.md, plus randomly damaged data
+directories.
 """
 
 import re
@@ -52,7 +53,7 @@ def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
 @pytest.mark.stories
 @pytest.mark.parametrize("code", [1, 2, 3])
 def test_java_exit_codes_match_the_documentation(code: int, tmp_path: Path) -> None:
-    """The judge goes by the kind of an exception, as Java's main does."""
+    """The harness derives exit codes from exception types; check it against Java."""
     row = next(row for row in ROWS if row.java[0] == code)
     ended = subprocess.run(
         java(row.write(tmp_path)), capture_output=True, text=True, check=False
@@ -74,7 +75,7 @@ def test_many_damaged_data_dirs_give_the_same_outcome_as_java(tmp_path: Path) ->
 
 
 def differences(folder: Path, seeds: range) -> list[tuple[int, str, Start, Start]]:
-    """Return where one server starts and the other does not, without a good reason."""
+    """Return the unexplained cases in which only one implementation starts."""
     ours, done, configs = [], [], []
     for seed in seeds:
         config, bends = bent(folder / f"ours-{seed}", seed)
@@ -91,7 +92,7 @@ def differences(folder: Path, seeds: range) -> list[tuple[int, str, Start, Start
 
 
 def _alike(ours: Start, java: Start) -> bool:
-    """Return whether both come to the same, or differ where they are to."""
+    """Return whether two startup outcomes match, or differ in a documented way."""
     if ours.code == java.code:
         return ours.code > 0 or ours.said == java.said
     if ours.code == 0:

@@ -1,8 +1,7 @@
-"""The recorded client says the same words to us, and we must answer as Java did.
+"""Replays a recorded client against us; the replies must match Java's.
 
-A fresh ensemble gives the same zxids, so replies are equal byte for byte but for
-what no two runs share: clocks, session ids and passwords, and the order in which
-a hash table lists children.
+A fresh ensemble gives the same zxids, so replies are equal byte for byte, except for
+times, session ids, passwords and the order of children.
 """
 
 import re
@@ -34,7 +33,7 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
 
 
 def steps() -> list[tuple[Said, list[bytes]]]:
-    """Each thing the client said, with the frames that Java answered."""
+    """Return each recorded request with the frames that Java sent in reply."""
     found: list[tuple[Said, list[bytes]]] = []
     for message in conversation("client"):
         if message.by == "client":
@@ -77,7 +76,7 @@ def test_a_connection_ends_where_java_ends_it(server: Server):
 
 
 def _frame(link: socket.socket) -> bytes:
-    """Hear one frame, its length in front."""
+    """Read one frame, including its length prefix."""
     head = _exactly(link, 4)
     return head + _exactly(link, struct.unpack(">i", head)[0])
 

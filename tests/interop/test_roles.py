@@ -1,4 +1,4 @@
-"""Each kind leads both kinds, among three and five: all that passes between them."""
+"""Each implementation leads a mixed ensemble of three and of five servers."""
 
 from queue import Queue
 
@@ -43,7 +43,7 @@ def test_mixed_ensemble_handles_elections_late_joins_sessions_and_watches(
 
 
 def move_a_session(follower, leader):
-    """A watch on one kind fires for a write on the other; then the session moves."""
+    """Check that a watch fires across implementations, then move the session."""
     events = Queue()
     with connected(follower.address) as client, connected(leader.address) as writer:
         session = client.client_id[0]

@@ -1,4 +1,4 @@
-"""Logging in by SASL: kazoo and Java's client, at our server and at Java's."""
+"""SASL logins of kazoo and Java's client, on our server and on Java's."""
 
 import subprocess
 from pathlib import Path
@@ -32,7 +32,7 @@ SETTINGS = {
 
 
 def with_jaas(launcher: Launcher, users: Path) -> Launcher:
-    """Tell Java's server on its command line what ours reads in zoo.cfg."""
+    """Pass the JAAS file to Java as a system property; ours reads it from zoo.cfg."""
 
     def launch(config: Path) -> list[str]:
         command = launcher(config)
@@ -42,7 +42,7 @@ def with_jaas(launcher: Launcher, users: Path) -> Launcher:
 
 
 class Seen(NamedTuple):
-    """What clients were told."""
+    """The results that kazoo and zkCli got from one server."""
 
     kazoo: dict[str, list[object]]
     shell: dict[str, str]
@@ -79,7 +79,7 @@ def asked(folder: Path, launcher: Launcher) -> Seen:
 
 
 def as_user(address: str, user: str, password: str) -> list[object]:
-    """Log in, and return what becomes of a few requests."""
+    """Log in, and return the outcomes of a few requests."""
     options = {"mechanism": "DIGEST-MD5", "username": user, "password": password}
     once = {"max_tries": 1, "delay": 0.05}
     client = KazooClient(
@@ -112,7 +112,7 @@ def as_user(address: str, user: str, password: str) -> list[object]:
 
 
 def outcome(request: IAsyncResult) -> object:
-    """Return what it was told; of data and ACLs without their Stat."""
+    """Return a request's result without its Stat."""
     try:
         answer = request.get(timeout=20)
     except KazooException as error:

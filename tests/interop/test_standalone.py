@@ -1,4 +1,4 @@
-"""Alone, ours counts its transactions as Java does; each goes on with the other's."""
+"""A standalone server numbers its transactions as Java does, also on Java's data."""
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -13,7 +13,7 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 
 def zxids(folder: Path, kinds: Sequence[Launcher]) -> list[int]:
-    """Start one kind after the other on one folder; return what `srvr` says."""
+    """Start each server in turn on one data directory; return the zxids from `srvr`."""
     seen = []
     with Ensemble(folder, [ours]) as servers:
         server = servers[1]

@@ -1,4 +1,4 @@
-"""Servers of both kinds in one ensemble whose every connection speaks TLS."""
+"""A mixed Java and Python ensemble with TLS between the servers."""
 
 from pathlib import Path
 

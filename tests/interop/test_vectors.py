@@ -19,7 +19,7 @@ QUORUM = ("follower-snap", "follower-diff", "follower-trunc", "observer", "leade
 
 
 def said(name: str, what: str, by: str = "java") -> bytes:
-    """Return the first message of this name, an explanation behind it or not."""
+    """Return the first recorded message of this type."""
     return next(
         m.data
         for m in conversation(name)

@@ -12,7 +12,7 @@ from tests.waiting import wait_for
 
 
 class Workload:
-    """One writer, one watcher, and two clients that take turns at a lock."""
+    """One writer, one watcher, and two clients that compete for a lock."""
 
     def __init__(self, clients):
         self.clients = clients
@@ -48,7 +48,7 @@ class Workload:
                 self.holder = None
 
     def progress(self):
-        """Wait until each kind of client has got further."""
+        """Wait until each kind of client has made progress."""
 
         def counts():
             for task in self.tasks:

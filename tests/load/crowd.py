@@ -1,4 +1,4 @@
-"""Many clients in one process: bytes on sockets, nothing in between."""
+"""Lightweight raw-socket clients, so that one process can open thousands."""
 
 import asyncio
 import socket
@@ -14,7 +14,7 @@ SMALL_BUFFER = 16 * 1024  # of a socket: what the kernel holds is not the node's
 
 
 class Reply(NamedTuple):
-    """The head of an answer."""
+    """A reply's header fields and body."""
 
     xid: int
     zxid: int
@@ -34,18 +34,18 @@ class Caller:
         self.writer.write(data)
 
     async def hear(self) -> Reply:
-        """Wait for one answer."""
+        """Wait for one reply."""
         head = await self.reader.readexactly(REPLY.size)
         length, xid, zxid, err = REPLY.unpack(head)
         body = await self.reader.readexactly(length + 4 - REPLY.size)
         return Reply(xid, zxid, err, body)
 
     async def hear_all(self, count: int) -> list[Reply]:
-        """Wait for so many answers."""
+        """Wait for this many replies."""
         return [await self.hear() for _ in range(count)]
 
     def hang_up(self) -> None:
-        """Close at once."""
+        """Abort the connection."""
         self.writer.transport.abort()
 
 

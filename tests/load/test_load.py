@@ -1,8 +1,7 @@
-"""One node under a crowd: everybody is served, and memory has a bound.
+"""One real node under heavy load serves every client in bounded memory.
 
-Real process, real sockets.  The bounds are generous (machines differ), and each is
-far below what the node would hold without its limits; the arithmetic stands
-beside each.
+The bounds are generous, because machines differ, but each is far below what the node
+would use without its limits; the arithmetic is given with each test.
 """
 
 import asyncio
@@ -26,7 +25,7 @@ BIG = b"x" * 500_000
 
 @pytest.fixture(autouse=True)
 def many_files() -> Iterator[None]:
-    """Allow as many sockets as the system lets us; the node inherits it."""
+    """Raise the open-file limit to the maximum; the node inherits it."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if hard < 4096:
         pytest.skip(f"only {hard} open files are allowed here")
@@ -93,7 +92,7 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
 
 
 def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
-    """30 clients ask for 500 x 500 KB each: 7.5 GB of answers, if they were made."""
+    """30 clients each request 500 x 500 KB: 7.5 GB if all replies were buffered."""
 
     async def crowd(server: Server) -> None:
         first = await call(server)
@@ -144,7 +143,7 @@ def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
 def test_write_flood_is_held_back_by_the_outstanding_limit(
     tmp_path: Path,
 ) -> None:
-    """40 clients write 200 x 20 KB each at once: 160 MB, of which little is read."""
+    """40 clients each write 200 x 20 KB at once: 160 MB, mostly left in the sockets."""
     clients, writes, data = 40, 200, b"x" * 20_000
 
     async def flood(caller: Caller, number: int) -> None:

@@ -1,4 +1,4 @@
-"""How much a client can make the service hold: a bound, whatever it asks."""
+"""The memory that one client can make the service hold is bounded."""
 
 import pytest
 
@@ -37,7 +37,7 @@ def unwritten(conn: Connection) -> int:
 
 
 def go_on(here: Standalone, conn: Connection) -> list[bytes]:
-    """Do what the port does when it has written: take, and feed nothing."""
+    """Drain the output and resume the connection, as the client port does."""
     frames = take(conn)
     conn.owed = 0
     if conn.more:

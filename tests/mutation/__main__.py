@@ -45,7 +45,7 @@ COUNTS |= {"clients": 60, "tree": 60}
 
 
 def main() -> int:
-    """Run a sample, keep what came of it, write the page."""
+    """Run a sample of mutants, save the results and write the report."""
     asked = _arguments()
     packages = [asked.package] if asked.package else list(COUNTS)
     if asked.report:
@@ -69,7 +69,7 @@ def main() -> int:
 
 
 def _run(packages: list[str], mutants: list[Mutant], lanes: int) -> list[Outcome]:
-    """Run mutants against the tests of their packages; all of them or none count."""
+    """Run mutants against their packages' tests; a partial run is discarded."""
     os.nice(10)
     runner = Lanes(mutants, _tests, _plant, lanes, _say)
     paths = sorted({path for package in packages for path in TESTS[package]})
@@ -88,7 +88,7 @@ def _equivalent(mutant: Mutant) -> bool:
 
 
 class _Setup:
-    """What is different from `make test`."""
+    """A pytest plugin with the settings that differ from `make test`."""
 
     def pytest_configure(self) -> None:
         """Let Hypothesis draw the same examples for every mutant, and shrink none."""
@@ -101,7 +101,7 @@ class _Setup:
         hypothesis.settings.load_profile("mutants")
 
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
-        """Leave out what LEFT_OUT names."""
+        """Deselect the tests in LEFT_OUT."""
         items[:] = [i for i in items if not any(name in i.nodeid for name in LEFT_OUT)]
 
 

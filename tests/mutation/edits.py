@@ -44,7 +44,7 @@ Path = tuple[ast.AST, ...]  # from a statement down to a node
 
 
 class Edit(NamedTuple):
-    """One possible change: `apply` makes it in the tree that it was found in."""
+    """One possible mutation; `apply` makes it in the syntax tree."""
 
     where: str  # the function, as `Class.method`; "" for a constant of the module
     kind: str
@@ -54,7 +54,7 @@ class Edit(NamedTuple):
     after: str = ""  # if the tree cannot say it
 
     def described(self) -> tuple[int, str, str]:
-        """Return the line, and the code before and after, as much of it as fits."""
+        """Return the line number, and the abbreviated code before and after."""
         shown = self.node
         for outer in reversed(self.path):
             if not isinstance(
@@ -113,7 +113,7 @@ def _lists(function: ast.FunctionDef) -> set[str]:
 
 
 def _joins(node: ast.AST, lists: set[str]) -> bool:
-    """Return whether this `+` joins lists or texts: turned round it only raises."""
+    """Return whether this `+` concatenates; changing it to `-` would only raise."""
     match node:
         case ast.BinOp(left=one, op=ast.Add(), right=other):
             sides = (one, other)
@@ -130,7 +130,7 @@ def _joins(node: ast.AST, lists: set[str]) -> bool:
 
 
 def _walk(function: ast.FunctionDef) -> Iterator[tuple[ast.AST, Path]]:
-    """Yield what runs in a function, each node with the path that leads to it."""
+    """Yield each executed node of a function, with its path in the syntax tree."""
     waiting: list[tuple[ast.AST, Path]] = [
         (statement, ()) for statement in reversed(function.body)
     ]
@@ -191,7 +191,7 @@ def _in_node(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
 
 
 def _in_block(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
-    """Yield the statements of a block that can be left out, and its jumps."""
+    """Yield the mutations that drop a statement or change a jump in a block."""
     block: list[ast.stmt] = getattr(owner, field)
     for at, statement in enumerate(block):
         fresh: ast.stmt
@@ -208,7 +208,7 @@ def _in_block(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
 
 
 def _can_be_left_out(statement: ast.stmt) -> bool:
-    """Return whether a file without this statement still names all its variables."""
+    """Return whether removing this statement leaves all variables defined."""
     match statement:
         case ast.Expr(value=ast.Call()) | ast.AugAssign() | ast.Raise():
             return True
@@ -225,7 +225,7 @@ def _can_be_left_out(statement: ast.stmt) -> bool:
 def _returned(
     node: ast.Return, function: ast.FunctionDef, where: str
 ) -> Iterator[Edit]:
-    """Yield another value of the promised type in place of what is returned."""
+    """Yield mutations that return a different value of the annotated type."""
     if node.value is None:
         return
     promised = ast.unparse(function.returns) if function.returns else ""
@@ -249,7 +249,7 @@ def _one_more_one_less(node: ast.Constant, path: Path, where: str) -> Iterator[E
 
 
 def _numbers(statement: ast.Assign, where: str) -> Iterator[Edit]:
-    """Yield the whole numbers in a constant of the module, each moved by one."""
+    """Yield mutations that change each integer in a module constant by one."""
     for node in ast.walk(statement.value):
         if isinstance(node, ast.Constant) and type(node.value) is int:
             yield from _one_more_one_less(node, (statement,), where)
@@ -262,7 +262,7 @@ def _without_element(elements: list[ast.expr], where: str) -> Iterator[Edit]:
 
 
 def _is_a_comparison(test: ast.expr) -> bool:
-    """Return whether `comparison` turns this into its opposite already."""
+    """Return whether the `comparison` mutation already negates this test."""
     same = (ast.Eq, ast.NotEq, ast.Is, ast.IsNot, ast.In, ast.NotIn)
     return isinstance(test, ast.Compare) and isinstance(test.ops[0], same)
 

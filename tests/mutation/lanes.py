@@ -28,7 +28,7 @@ SURVIVED, KILLED, STILLBORN = 0, 1, 2
 
 
 class Outcome(NamedTuple):
-    """What became of one mutant."""
+    """The result of testing one mutant."""
 
     mutant: Mutant
     fate: str  # survived | killed | endless | stillborn
@@ -36,7 +36,7 @@ class Outcome(NamedTuple):
 
 
 class Lanes:
-    """Takes the place of pytest's own loop over the tests."""
+    """A pytest plugin that replaces the test loop with a loop over mutants."""
 
     def __init__(
         self,
@@ -58,7 +58,7 @@ class Lanes:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtestloop(self, session: pytest.Session) -> bool:
-        """Run everything once as it is, then each mutant in a process of its own."""
+        """Run the tests once unmutated, then each mutant in its own process."""
         if session.testsfailed:
             raise session.Interrupted("the tests cannot be collected")
         self._measure(session.items)
@@ -84,7 +84,7 @@ class Lanes:
         self._failed |= report.failed
 
     def _measure(self, items: list[pytest.Item]) -> None:
-        """Learn what each test costs; one that fails by itself kills nobody."""
+        """Time each test, and abort if one fails without a mutant."""
         pid, said = self._fork(lambda: self._price(items))
         text = _read_all(said)
         os.waitpid(pid, 0)
@@ -120,7 +120,7 @@ class Lanes:
         return SURVIVED, ""
 
     def _fork(self, work: Callable[[], tuple[int, str]]) -> tuple[int, int]:
-        """Do this in a new process; return its pid and where its answer comes."""
+        """Run a function in a child process; return its pid and its result pipe."""
         answer, say = os.pipe()
         pid = os.fork()
         if pid:
@@ -154,7 +154,7 @@ class Lanes:
 
 
 def _elsewhere(mutant: Mutant, item: pytest.Item) -> bool:
-    """Return whether a test's file is named after another than the mutant's."""
+    """Return whether a test file is named after a module other than the mutant's."""
     name = mutant.file.rpartition("/")[2].removesuffix(".py")
     return not item.path.stem.startswith(f"test_{name}")
 

@@ -1,4 +1,4 @@
-"""A mutant: one file of the node with one small change, planted in this process."""
+"""Mutants: single small changes to the node's code, applied in this process."""
 
 import ast
 import random
@@ -23,11 +23,11 @@ ONLY = {
 
 
 class Stillborn(Exception):
-    """The changed file is no program."""
+    """The mutated file does not compile or load."""
 
 
 class Mutant(NamedTuple):
-    """One change of one file, and what a person reads of it."""
+    """One change to one file, with its description."""
 
     file: str  # node/election/vote.py
     edit: int  # which of the file's edits
@@ -40,7 +40,7 @@ class Mutant(NamedTuple):
 
     @property
     def key(self) -> str:
-        """The name of a mutant that outlives changes elsewhere in the file."""
+        """An identifier that stays stable when other parts of the file change."""
         place = f"{self.file} {self.where or 'constant'}"
         again = f" #{self.number}" if self.number > 1 else ""
         return f"{place}: {self.before} → {self.after}{again}"
@@ -71,7 +71,7 @@ def of_file(path: Path) -> list[Mutant]:
 
 
 def sample(package: str, seed: int, count: int) -> list[Mutant]:
-    """Draw so many mutants of a package from a seed; all if there are fewer."""
+    """Draw a seeded sample of a package's mutants; all of them if there are fewer."""
     every = of_package(package)
     chance = random.Random(f"{seed} {package}")
     drawn = chance.sample(every, min(count, len(every)))
@@ -79,10 +79,10 @@ def sample(package: str, seed: int, count: int) -> list[Mutant]:
 
 
 def plant(file: str, source: str, number: int) -> None:
-    """Change the loaded module of a file: one function's code, or its constants.
+    """Apply a mutant to its loaded module: a function's code, or the constants.
 
-    Whoever imported the function or the constant before has the changed one, too.
-    Raises Stillborn if the change makes no program.
+    Modules that already imported the function or constant see the change too. Raises
+    Stillborn if the mutated code is invalid.
     """
     module = sys.modules[file.removesuffix(".py").replace("/", ".")]
     tree = ast.parse(source)
@@ -103,7 +103,7 @@ def plant(file: str, source: str, number: int) -> None:
 
 @contextmanager
 def planted(key: str) -> Iterator[None]:
-    """Plant the mutant of this name in a function for a while."""
+    """Temporarily apply the function mutant with this key."""
     path = ROOT / key.partition(" ")[0]
     mutant = next(mutant for mutant in of_file(path) if mutant.key == key)
     name = mutant.file.removesuffix(".py").replace("/", ".")
@@ -117,7 +117,7 @@ def planted(key: str) -> Iterator[None]:
 
 
 def _function(names: Any, where: str) -> FunctionType:
-    """Find a function or method, through property and what wraps it."""
+    """Find a function or method, unwrapping properties and decorators."""
     first, *more = where.split(".")
     found = names[first]
     for name in more:
@@ -130,7 +130,7 @@ def _function(names: Any, where: str) -> FunctionType:
 
 
 def _put_constants(module: ModuleType, changed: dict[str, Any]) -> None:
-    """Put what follows from the change wherever the old constants were imported."""
+    """Replace the mutated constants in every module that imported them."""
     for name, value in vars(module).copy().items():
         if not name.isupper() or name not in changed or changed[name] == value:
             continue
@@ -142,7 +142,7 @@ def _put_constants(module: ModuleType, changed: dict[str, Any]) -> None:
 
 
 def _put_defaults(old: Any, changed: Any) -> None:
-    """Put the constants where they are defaults, of NamedTuples and of functions."""
+    """Replace the mutated constants in NamedTuple and function defaults."""
     for name in list(old):
         value, other = (_bare(names.get(name)) for names in (old, changed))
         if isinstance(value, FunctionType) and isinstance(other, FunctionType):

@@ -1,7 +1,7 @@
-"""The page about the mutants: what ran last, and what a person says of survivors.
+"""Writes the mutation report from the latest results and the survivors' verdicts.
 
-What ran is kept in `results/`, one file for each package and seed.  What a survivor
-means is written by hand into `verdicts.yml`; the page joins the two.
+Results are stored in `results/`, one file per package and seed. The verdicts on
+surviving mutants are maintained in `verdicts.yml`.
 """
 
 import json
@@ -65,7 +65,7 @@ MEANING = {
 
 
 class Run(NamedTuple):
-    """What one sample of one package came to."""
+    """The results of one sample of one package."""
 
     package: str
     seed: int
@@ -74,19 +74,19 @@ class Run(NamedTuple):
     survivors: list[str]  # keys
 
     def share(self, verdicts: dict[str, tuple[str, str]]) -> float:
-        """Return how many percent of the mutants that are not equivalent died."""
+        """Return the percentage of non-equivalent mutants that were killed."""
         killed = self.fates.get("killed", 0) + self.fates.get("endless", 0)
         left = len(self.survivors) - self.equivalent(verdicts)
         return 100 * killed / max(1, killed + left)
 
     def equivalent(self, verdicts: dict[str, tuple[str, str]]) -> int:
-        """Return how many survivors make no difference."""
+        """Return how many survivors are equivalent mutants."""
         said = (verdicts.get(key, ("", ""))[0] for key in self.survivors)
         return sum(verdict == "equivalent" for verdict in said)
 
 
 def keep(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
-    """Put what came of a sample into its file."""
+    """Save a sample's results to its file."""
     outcomes = list(outcomes)
     fates = Counter(outcome.fate for outcome in outcomes)
     survivors = sorted(o.mutant.key for o in outcomes if o.fate == "survived")
@@ -98,7 +98,7 @@ def keep(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
 
 
 def kept() -> list[Run]:
-    """Return every run that is kept, by package and seed."""
+    """Return every saved run, sorted by package and seed."""
     files = (HERE / "results").glob("*.json")
     runs = [Run(**json.loads(path.read_text(encoding="utf-8"))) for path in files]
     order = {package: at for at, package in enumerate((*BOUND, "clients", "tree"))}
@@ -107,7 +107,7 @@ def kept() -> list[Run]:
 
 @cache
 def judged() -> dict[str, tuple[str, str]]:
-    """Return the verdicts that a person gave: key -> (verdict, why)."""
+    """Return the verdicts from verdicts.yml: key -> (verdict, reason)."""
     text = (HERE / "verdicts.yml").read_text(encoding="utf-8")
     return {
         key: (verdict, why)
@@ -117,7 +117,7 @@ def judged() -> dict[str, tuple[str, str]]:
 
 
 def write() -> bool:
-    """Write the page; return whether every bound package reaches the bar."""
+    """Write the report; return whether every required package meets the threshold."""
     runs, verdicts = kept(), judged()
     lines = [INTRODUCTION.format(bar=BAR_PERCENT), *_table(runs, verdicts)]
     for run in runs:

@@ -1,4 +1,4 @@
-"""The mutation run itself: a planted bug is killed, a change of nothing survives."""
+"""Tests of the mutation testing tool itself."""
 
 import json
 import subprocess
@@ -74,7 +74,7 @@ Path("fates.json").write_text(json.dumps([int(code), len(mutants), fates]))
 
 
 def run(folder: Path, test: str) -> tuple[int, int, dict[str, list[str]]]:
-    """Run every mutant of THING against a test, in a pytest of its own."""
+    """Run every mutant of THING against a test, in a separate pytest process."""
     (folder / "thing.py").write_text(THING)
     (folder / "test_thing.py").write_text(test)
     ran = subprocess.run(

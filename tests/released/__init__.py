@@ -1,4 +1,4 @@
-"""What each released state left to its users, and what today's code makes of it.
+"""Compatibility tests: data left by each release must work with the current code.
 
 COMMIT/home.tar.gz   a LABCTL_HOME: a lab with data, recordings, a submission
 COMMIT/znodes.json   every znode of that lab, as its own server showed it

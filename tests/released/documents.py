@@ -48,7 +48,7 @@ Run = Callable[..., str]  # the words of a command -> what it prints
 
 
 def fields(run: Run, asked: tuple[tuple[str, ...], ...], when: str) -> set[str]:
-    """Ask for these documents; return their fields, by verb."""
+    """Run these commands; return the fields of their JSON output, by command."""
     found = set()
     for words in asked:
         for line in run(*words, "-o", "json").splitlines():
@@ -63,7 +63,7 @@ def read_fields(run: Run, log: Path) -> set[str]:
 
 
 def _paths(document: Any, path: str = "") -> Iterator[str]:
-    """Yield where each value stands; a name that is data is a `*`."""
+    """Yield the path of each value; data-dependent keys become `*`."""
     if isinstance(document, dict):
         for name, value in document.items():
             known = name if name.isidentifier() else "*"

@@ -1,4 +1,4 @@
-"""Open an entry: its home in another place, with other ports."""
+"""Unpacks a release's stored LABCTL_HOME, with new paths and ports."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""Write an entry: a home that a commit's own code made, and what it said of it."""
+"""Creates a release's stored entry by running that commit's own code."""
 
 import shlex
 import shutil
@@ -60,7 +60,7 @@ def make(commit: str) -> Path:
 
 
 def _live(cli: OldCli, entry: Path) -> set[str]:
-    """Let two labs live, one to its end; return the names in what `labctl` says."""
+    """Run two labs and remove one; return the JSON fields that `labctl` printed."""
     first = 5200 + int(entry.name, 16) % 10 * 400  # where no test has its ports
     hosts = ",".join(f"127.0.0.1:{first + n}" for n in range(3))
     ports = ("--runtime", "process", "--base-port", str(first))
@@ -115,7 +115,7 @@ def _python(cli: OldCli, *words: str) -> str:
 
 
 def _pack(home: Path, archive: Path) -> None:
-    """Pack the home; a log is 64 MB of nothing behind its records."""
+    """Pack the home directory; the preallocated logs are stored as sparse files."""
     subprocess.run(
         ["tar", "--sparse", "--sort=name", "--owner=0", "--group=0", "-czf",
          str(archive), "-C", str(home), "."],

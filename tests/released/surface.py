@@ -1,6 +1,6 @@
-"""Print every name that a program can depend on, of the tree that is imported.
+"""Prints the public surface of the imported source tree, one name per line.
 
-It runs under the code of any release, so it asks each in the words that it has.
+It runs against the code of any release, so it tries each release's module names.
 """
 
 import ast
@@ -25,7 +25,7 @@ _READS = ("number", "_number", "_text", "_port", "_limit", "_flag", "get")
 
 
 def first(*names: str) -> Any:
-    """Return the first of these modules that there is; None if there is none."""
+    """Return the first of these modules that exists, or None."""
     for name in names:
         with contextlib.suppress(ImportError):
             return import_module(name)
@@ -33,7 +33,7 @@ def first(*names: str) -> Any:
 
 
 def commands() -> Iterator[str]:
-    """Yield verbs and options; those that every verb has are named once."""
+    """Yield the commands and options; shared options are listed once."""
     if first("labctl.commands") is not None:
         yield from _declared_commands()
         return
@@ -74,14 +74,14 @@ def _options(param: Any) -> list[str]:
 
 
 def words() -> Iterator[str]:
-    """Yield what `wait` waits for, and who a command can mean."""
+    """Yield the conditions of `wait`, and the node selectors."""
     catalog = import_module("labctl.i18n.text").CATALOG
     for key, verb in (("wait.hint", "wait"), ("target.hint", "node")):
         yield from (f"word {verb} {word}" for word in catalog[key][0].split(" · "))
 
 
 def exit_codes() -> Iterator[str]:
-    """Yield what a command's end can mean."""
+    """Yield the exit codes."""
     for name, value in vars(import_module("labctl.errors")).items():
         if name.isupper() and isinstance(value, int):
             yield f"exit {value} {name}"
@@ -97,7 +97,7 @@ def settings(root: Path) -> Iterable[str]:
 
 
 def _read(path: Path) -> Iterator[str]:
-    """Yield the keys that a file of the node asks its configuration for."""
+    """Yield the config keys that a source file of the node reads."""
     for call in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if not isinstance(call, ast.Call) or not isinstance(call.func, ast.Attribute):
             continue
@@ -120,7 +120,7 @@ def variables(root: Path) -> Iterable[str]:
 
 
 def targets(root: Path) -> Iterable[str]:
-    """Return what `make` can be asked for."""
+    """Return the Makefile's targets."""
     text = (root / "Makefile").read_text(encoding="utf-8")
     return (
         f"make {name}" for name in re.findall(r"^([a-z-]+):.*##", text, re.MULTILINE)
@@ -128,7 +128,7 @@ def targets(root: Path) -> Iterable[str]:
 
 
 def testing() -> Iterator[str]:
-    """Yield the fixtures and the lab that other people's tests use."""
+    """Yield the public pytest fixtures and the members of `ZooKeeperLab`."""
     if (lab := first("labctl.testing.lab")) is None:
         return
     plugin = (Path(lab.__file__).parent / "plugin.py").read_text(encoding="utf-8")

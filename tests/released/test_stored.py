@@ -1,4 +1,4 @@
-"""What was stored with a released state is all there under today's code."""
+"""Data stored by a release is fully readable by the current code."""
 
 import gzip
 import json
@@ -25,7 +25,7 @@ def entry(request: pytest.FixtureRequest) -> str:
 
 @pytest.fixture(scope="module")
 def cli(entry: str, tmp_path_factory: pytest.TempPathFactory) -> Cli:
-    """`labctl` in the home that the released state left."""
+    """A `Cli` for the home directory that the release left."""
     return Cli(unpacked(entry, tmp_path_factory.mktemp(entry) / "home"), 0)
 
 

@@ -1,4 +1,4 @@
-"""What a program could ask of a released state, it can ask of today's."""
+"""Every public name and JSON field of a release is still available."""
 
 from collections.abc import Iterator
 from functools import cache
@@ -21,13 +21,13 @@ from tests.released.trees import RELEASED
 
 @cache
 def offered(entry: str) -> frozenset[str]:
-    """Return every name that the released state had."""
+    """Return every public name of the release."""
     text = (HERE / entry / "surface.txt").read_text(encoding="utf-8")
     return frozenset(text.splitlines())
 
 
 def expected(names: frozenset[str]) -> set[str]:
-    """Return what must be there; an older recording's names are translated."""
+    """Return the names that must still exist, with old event names translated."""
     todays = f"event {SCHEMA_VERSION} "
     old = {name for name in names if name.startswith("event ") and todays not in name}
     return {name for name in names - old if not name.startswith(("json", "word"))}

@@ -1,4 +1,4 @@
-"""A lab that a released `labctl` left running goes on under today's."""
+"""A lab that a released `labctl` left running can be managed by the current one."""
 
 import pytest
 

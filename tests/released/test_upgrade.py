@@ -1,4 +1,4 @@
-"""An ensemble of a released state becomes today's, server by server, under load."""
+"""A rolling upgrade from a release to the current code, under load."""
 
 import time
 from collections.abc import Callable
@@ -21,7 +21,7 @@ BETWEEN = 100  # writes that are acknowledged between two servers
 
 
 def of(commit: str) -> Callable[[Path], list[str]]:
-    """Return what runs that commit's node on a zoo.cfg."""
+    """Return a launcher for that commit's node."""
     return lambda config: program(commit, "node", str(config))
 
 

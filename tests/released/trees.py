@@ -1,4 +1,4 @@
-"""The code of a released state, as git keeps it, and its `labctl`."""
+"""Checks out a released commit from git, and runs its `labctl`."""
 
 import os
 import subprocess
@@ -26,7 +26,7 @@ _AS_MAIN = " '__main__', True)"
 
 @cache
 def tree(commit: str) -> Path:
-    """Return a folder with all files of the commit; it goes when this process ends."""
+    """Return a temporary directory with the commit's files, removed at exit."""
     packed = subprocess.run(
         ["git", "archive", commit], cwd=ROOT, capture_output=True, check=False
     )

@@ -28,7 +28,7 @@ class _CreateTtl(Create2):  # type: ignore[misc]
 
 
 def make_lasting(client: KazooClient) -> None:
-    """Create, change and delete what outlives its client."""
+    """Create, change and delete persistent znodes."""
     client.add_auth(*LOGIN)
     client.create("/plain", b"1")
     client.set("/plain", b"2")
@@ -56,7 +56,7 @@ def make_lasting(client: KazooClient) -> None:
 
 
 def make_passing(client: KazooClient) -> None:
-    """Create what goes with its client, in one transaction with what stays."""
+    """Create ephemeral znodes, in one transaction with persistent ones."""
     client.add_auth(*LOGIN)
     change = client.transaction()
     change.create("/session", b"")

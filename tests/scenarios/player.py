@@ -1,4 +1,4 @@
-"""Plays a scenario: commands at the margin, the machines' exact answers indented.
+"""Runs a scenario file: commands at the margin, the expected output indented.
 
     # what this scene shows
     servers 3              voters 1..3 (`servers 3 + 1` adds an observer)
@@ -76,16 +76,15 @@ TIMEOUT_MS = 4000  # of every session
 
 
 class Player:
-    """Gives commands to a stage."""
+    """Runs a scenario's commands on a `Stage`."""
 
     def __init__(self) -> None:
-        """Begin with an empty stage."""
         self.stage = Stage()
         self.masters = False  # whether followers serve observers
         self.stopped: set[int] = set()  # by SIGSTOP: they hear nothing
 
     def play(self, command: str) -> list[str]:
-        """Perform one command and return the machines' answers."""
+        """Run one command, and return the state machines' output."""
         self.stage.answers = []
         self._perform(command)
         return self.stage.answers
@@ -186,7 +185,7 @@ class Player:
                     self.do_synced(str(server.sid))
 
     def _hand_over(self) -> bool:
-        """Hand over everything that waits now; return whether there was anything."""
+        """Deliver all pending messages; return whether there were any."""
         moved = False
         for (sender, receiver), waiting in list(self.stage.wires.items()):
             while waiting and receiver not in self.stopped:
@@ -386,7 +385,7 @@ class Player:
 
 
 def rewrite(text: str) -> str:
-    """Return the scenario with the answers that the machines give today."""
+    """Return the scenario with the output that the state machines currently give."""
     player = Player()
     lines: list[str] = []
     for line in text.splitlines():

@@ -1,4 +1,4 @@
-"""A few servers whose every message and every timer is in the player's hand."""
+"""A few in-memory servers whose messages and timers a scenario controls."""
 
 from collections import deque
 from itertools import product
@@ -18,10 +18,9 @@ _UNSAID = ("NotificationReceived", "ServingClients")
 
 
 class Stage:
-    """Servers, the wires between them, and what they answered."""
+    """The servers, the message queues between them, and their output so far."""
 
     def __init__(self) -> None:
-        """Begin without servers."""
         self.servers: dict[int, Server] = {}
         self.quorum = Majority(())
         self.wires: dict[Line, deque[tuple[str, Any]]] = {}
@@ -33,22 +32,22 @@ class Stage:
         self.now_ms = 0
 
     def say(self, answer: str) -> None:
-        """Note an answer."""
+        """Append a line of output."""
         self.answers.append(answer)
 
     # --- messages ---
 
     def tell(self, server: Server, event: Any) -> None:
-        """Let a server handle an event, and do what it asks for."""
+        """Pass an event to a server, and perform the resulting effects."""
         self.perform(server, server.peer.handle(event, self.now_ms))
 
     def send(self, sender: int, receiver: int, kind: str, message: Any) -> None:
-        """Put a message on a wire, unless the wire is cut."""
+        """Queue a message, unless its link is cut."""
         if (sender, receiver) not in self.severed and receiver in self.servers:
             self.wires.setdefault((sender, receiver), deque()).append((kind, message))
 
     def arrive(self, sender: int, receiver: int, kind: str, message: Any) -> None:
-        """Hand over one message."""
+        """Deliver one message."""
         server = self.servers[receiver]
         if not server.up:
             return
@@ -67,7 +66,7 @@ class Stage:
             self.tell(server, on.Received(link, message))
 
     def dial(self, caller: int, leader: int, listening: str = "learners") -> None:
-        """Connect at once; what is said on the line waits to be delivered."""
+        """Open a quorum connection immediately; its messages still await delivery."""
         callee = self.servers[leader]
         why = "" if callee.up and callee.listening == listening else "refused"
         if (caller, leader) in self.severed:
@@ -82,13 +81,13 @@ class Stage:
         self.tell(self.servers[caller], on.LinkUp(do.UPSTREAM))
 
     def call(self, stranger: int, leader: int) -> None:
-        """Let somebody connect who is no server of ours."""
+        """Connect a peer that is not one of the scenario's servers."""
         self.dials += 1
         self.links[leader, stranger] = self.dials
         self.tell(self.servers[leader], on.LinkUp(self.dials))
 
     def hang_up(self, one: int, other: int) -> None:
-        """End a quorum connection; each end that lives will hear of it."""
+        """Close a quorum connection, and notify each end that is still running."""
         for here, there in ((one, other), (other, one)):
             link = self.links.pop((here, there), None)
             if link is not None and self.servers[here].up:
@@ -97,7 +96,7 @@ class Stage:
                 self.wires[there, here] = deque([*votes, ("down", link)])
 
     def peer_on(self, sid: int, link: int) -> int | None:
-        """Return who is at the other end of a link."""
+        """Return the server at the other end of a link."""
         for (here, there), number in self.links.items():
             if here == sid and number == link:
                 return there
@@ -106,7 +105,7 @@ class Stage:
     # --- effects ---
 
     def perform(self, server: Server, effects: list[Any]) -> None:
-        """Do what a server asks for; what stands behind a Sync waits."""
+        """Perform a server's effects; those after a Sync wait for the disk."""
         for index, effect in enumerate(effects):
             if isinstance(effect, do.Sync):
                 server.behind_sync.append(effects[index + 1 :])

@@ -1,4 +1,4 @@
-"""Every scenario file, played: the machines answer exactly as written down."""
+"""Runs every scenario file, and compares the output exactly."""
 
 from pathlib import Path
 

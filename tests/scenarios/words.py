@@ -21,7 +21,7 @@ def wire(text: str) -> Line:
 
 
 def zxid(text: str) -> int:
-    """Read a zxid written as epoch:counter, the counter in hex from `x` on; `-`: -1."""
+    """Parse a zxid written as epoch:counter; an `x` prefix means hex, `-` means -1."""
     if text == "-":
         return -1
     epoch, counter = text.split(":")
@@ -30,7 +30,7 @@ def zxid(text: str) -> int:
 
 
 def entry(text: str) -> bytes:
-    """Return what a log holds for a transaction: its own name."""
+    """Return a placeholder log entry that contains the transaction's name."""
     return text.encode().ljust(32)
 
 
@@ -49,7 +49,7 @@ def vote(state: str, leader: str, last: str, round_: str, epoch: str) -> Notific
 
 
 def spoken(sid: int, tell: Tell) -> str:
-    """Return a vote as it leaves a server."""
+    """Format an outgoing vote."""
     said = tell.notification
     return (
         f"n{sid} -> n{tell.to}: {PeerState(said.state).name} in round {said.round},"

@@ -1,4 +1,4 @@
-"""Schedules on bare servers: the node's machines without its shell or a lab.
+"""Runs fault schedules on the node's state machines, without I/O or a lab.
 
 The faults, drills, clients and checkers are those of `labctl sim`. Without ports and
 recordings a schedule is much cheaper, so the tests can run thousands of them.
@@ -55,7 +55,7 @@ def run_schedule(
     drill: str = "",
     listener: Listener | None = None,
 ) -> Result:
-    """Run one schedule to its end, or to the first broken promise.
+    """Run one schedule to its end, or to the first violated guarantee.
 
     `nodes` is how many vote (0: drawn); `play` explains `kinds`, `biased` and `drill`.
     `purging` servers remove old snapshots and logs; `expiring` clients make containers
@@ -75,7 +75,7 @@ def run_schedule(
 
 
 class FastWorld(World):
-    """A world of bare servers."""
+    """A simulation of servers without ports or recordings."""
 
     def __init__(
         self, seed: int, scenario: Scenario, listener: Listener | None = None
@@ -118,7 +118,7 @@ class FastWorld(World):
 
 
 class FastHost(Host):
-    """A host that is its server's whole environment."""
+    """A simulated host that provides its server's disk, clock and network."""
 
     skew_ms = 0  # of the wall clock
     port_taken = False  # by somebody outside the ensemble
@@ -128,7 +128,7 @@ class FastHost(Host):
         return f"{self.world.rng.getrandbits(64):x}"
 
     def boot(self) -> None:
-        """Start a process on what the disk holds; StorageError if it refuses."""
+        """Start the server from its disk; raise StorageError if recovery fails."""
         self.incarnation += 1
         self.up = True
         self.seq = 0  # events of this life
@@ -154,7 +154,7 @@ class FastHost(Host):
             channel.end(Closed("closed"), losing=how == POWER, after_ms=late_ms)
 
     def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
-        """Set how much longer a disk job may take."""
+        """Set the extra delay of disk jobs."""
         self.slow_ms = by_ms
 
     def skew(self, by_ms: int) -> None:
@@ -180,11 +180,11 @@ class FastHost(Host):
         self.server.half_tick()
 
     def logged(self, first: int, last: int, txns: int) -> None:
-        """The disk holds these transactions now."""
+        """Report that these transactions are durable."""
         self.server.logged(first, last, txns)
 
     def disk_failed(self, error: OSError) -> None:
-        """End the process."""
+        """Crash the server."""
         self.publish(note(events.NodeStopped(f"disk: {error}", 10)))
         raise Crashed(EIO)
 
@@ -199,7 +199,7 @@ class FastHost(Host):
         return 1_700_000_000_000 + self.world.now_ms + self.skew_ms
 
     def publish(self, published: Note, message_id: str = "") -> str:
-        """Let the checkers see an event; an ambush may wait for it."""
+        """Pass an event to the checkers and the crash triggers."""
         self.crash_point()
         self.seq += 1
         name = message_id or f"{self.sid}.{self.incarnation}.{self.seq}"
@@ -235,7 +235,7 @@ class FastHost(Host):
             self.later(0, self.settle)
 
     def publish_soon(self) -> None:
-        """Leave it to the next step: virtual time passes by steps alone."""
+        """Do nothing: virtual time advances only between steps."""
 
     def settle(self) -> None:
         """Let the server empty its queues."""
@@ -285,7 +285,7 @@ class FastHost(Host):
             self.links[link].send_tree(chunks)
 
     def listen(self, *, observers: bool) -> None:
-        """Accept learners from now on, unless somebody else has the port."""
+        """Start accepting learners, unless the port is taken."""
         if self.port_taken:
             self.server.listen_failed(f"n{self.sid}", 2888, "Address already in use")
             return
@@ -293,7 +293,7 @@ class FastHost(Host):
         self.server.listening()
 
     def dial(self, sid: int, *, follower: bool) -> None:
-        """Call a leader or a follower; it takes a moment, and may fail."""
+        """Connect to a leader or a follower, after a delay; it may fail."""
         peer = self.world.hosts[sid]
         listening = "observers" if follower else "learners"
         self.later(1 + 2 * self.world.network.delay_ms(), self._dialed, peer, listening)
@@ -341,7 +341,7 @@ class FastHost(Host):
         return conn
 
     def feed(self, conn: Connection, chunk: bytes | Closed) -> None:
-        """Bytes came from a client, or the end of its connection."""
+        """Handle bytes from a client, or the end of its connection."""
         if conn not in self.clients:
             return
         if isinstance(chunk, Closed):
@@ -399,7 +399,7 @@ class Link:
         self.stream()
 
     def stream(self) -> None:
-        """Send one more piece."""
+        """Send the next chunk of the tree."""
         if self.chunks is None:
             return
         chunk = next(self.chunks, None)
@@ -412,13 +412,13 @@ class Link:
             self.host.later(1, self.stream)
 
     def hang_up(self) -> None:
-        """End the connection; our owner knows."""
+        """Close the connection without notifying our own server."""
         if self.chunks is None:
             self.flush()
         self.break_off("closed", losing=False)
 
     def break_off(self, why: str, *, losing: bool, after_ms: int = 0) -> None:
-        """End it at our end; the peer will hear."""
+        """Close our end of the connection, and notify the peer."""
         self.host.links.pop(self.number, None)
         self.chunks = None
         self.channel.end(Closed(why), losing=losing, after_ms=after_ms)
@@ -496,7 +496,7 @@ def _split(sent: list[Batch], rng: Random) -> Iterator[Batch]:
 
 
 def as_read(runs: list[Batch]) -> Iterator[Batch]:
-    """Join neighbours of one ordinary type, as a reader of the stream finds them."""
+    """Merge adjacent packets of a batchable type, as the stream reader does."""
     for kind, group in groupby(runs, itemgetter(0)):
         if kind not in BROADCAST_TYPES:
             yield from group

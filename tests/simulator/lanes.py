@@ -1,4 +1,4 @@
-"""Schedules side by side: one process for each core, results in the order of seeds."""
+"""Runs work in parallel, one process per core, and keeps the results in order."""
 
 import os
 from collections.abc import Callable, Iterable, Iterator
@@ -15,6 +15,6 @@ Outcome = TypeVar("Outcome")
 def side_by_side(
     work: Callable[[Item], Outcome], items: Iterable[Item]
 ) -> Iterator[Outcome]:
-    """Yield what `work` makes of each item, in their order."""
+    """Yield `work(item)` for each item in order, computed in parallel."""
     with ProcessPoolExecutor(LANES, get_context("spawn")) as lanes:
         yield from lanes.map(work, items)

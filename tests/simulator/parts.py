@@ -1,4 +1,4 @@
-"""What a scenario's player keeps of a server: a Peer, a list for a disk, a tree."""
+"""The in-memory server and disk that the scenario player uses."""
 
 from typing import Any
 
@@ -11,7 +11,6 @@ class Disk:
     """What one server has written; a crash keeps what was synced, and perhaps more."""
 
     def __init__(self) -> None:
-        """Begin empty."""
         self.snapshot: tuple[Txn, ...] = ()
         self.log: list[Txn] = []  # behind the snapshot
         self.synced = 0  # so many entries of the log survive a crash
@@ -27,7 +26,7 @@ class Disk:
         return [*self.snapshot, *(txn for txn in self.log if txn[0] > last)]
 
     def truncate(self, zxid: int) -> bool:
-        """Cut behind `zxid`; False if the snapshot already reaches beyond it."""
+        """Truncate after `zxid`; return False if the snapshot is already past it."""
         if self.snapshot and self.snapshot[-1][0] > zxid:
             return False
         self.log = [txn for txn in self.log if txn[0] <= zxid]
@@ -36,10 +35,9 @@ class Disk:
 
 
 class Server:
-    """One server of the world: a Peer, its disk, its tree, its connections."""
+    """One scenario server: a Peer with its disk, tree and connections."""
 
     def __init__(self, sid: int) -> None:
-        """Be switched off, with an empty disk."""
         self.sid = sid
         self.disk = Disk()
         self.incarnation = 0  # counts boots; what is addressed to an older life is lost

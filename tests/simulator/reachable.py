@@ -1,8 +1,7 @@
-"""Which pairs of packet and state, and which plans, a whole run must reach.
+"""The packet and state pairs, and the sync plans, that a full run must cover.
 
-`ALWAYS` are reached by one schedule in thirty or more: a run of a thousand that
-misses one did not test what it claims.  `SELDOM` can be reached, and need luck, or
-cannot be by our own servers; the reason says which.
+`ALWAYS` are reached by at least one schedule in thirty, so a run of a thousand must not
+miss any. `SELDOM` are rare, or impossible with our own servers; the reason says which.
 """
 
 ALWAYS = frozenset(

@@ -1,4 +1,4 @@
-"""The simulator is worth what it finds: every planted bug, and soon."""
+"""The simulator finds every planted bug within a limited number of seeds."""
 
 from collections.abc import Callable
 from inspect import signature
@@ -39,7 +39,7 @@ QUICK = (
 
 
 def shows(result: Result) -> bool:
-    """Return whether a promise was broken, and not the planted bug itself."""
+    """Return whether a guarantee was violated, and not by the planted code crashing."""
     assert not result.broken.startswith(OWN_ERRORS), result.broken
     return bool(result.broken)
 
@@ -105,14 +105,14 @@ def test_every_bug_is_described_in_chinese_too() -> None:
 
 
 def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
-    """Return what a call may look like: the kind of each, and whether it can lack."""
+    """Return each parameter's kind, and whether it is required."""
     known = signature(function).parameters.values()
     return [(one.kind, one.default is one.empty) for one in known]
 
 
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
-    """Else it is found by its own TypeError, and shows nothing."""
+    """Otherwise the bug would be "found" through its own TypeError."""
     for owner, attribute, wrong in BUGS[name].swaps():
         right = getattr(owner, attribute)
         if callable(right):

@@ -1,4 +1,4 @@
-"""The simulated disk forgets as a real one may, and no more."""
+"""The simulated disk loses only what a real disk may lose in a power cut."""
 
 from random import Random
 

@@ -1,4 +1,4 @@
-"""Each drill is played by itself: what seeds find rarely, its drill finds at once."""
+"""Drills are targeted fault sequences; each finds its bug within a few seeds."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Ensembles whose votes count by groups, under crashes and partitions, by seed."""
+"""Seeded crashes and partitions with hierarchical quorums."""
 
 from collections.abc import Iterable
 

@@ -1,4 +1,4 @@
-"""Each checker refuses a history that breaks its promise, and takes others."""
+"""Each checker rejects histories that violate its guarantee, and accepts others."""
 
 import pytest
 
@@ -257,7 +257,7 @@ def test_partly_failed_multi_is_a_violation() -> None:
 
 
 def watch_checker() -> ReplyChecker:
-    """Return who has watched /a since 2; it changed at 3 and at 4."""
+    """Return a checker with a watch on /a since zxid 2; /a changes at 3 and 4."""
     agreed_history = past_of(
         begins(), made(2, "/a", 1), changed(3, "/a", 1), changed(4, "/a", 2)
     )

@@ -1,4 +1,4 @@
-"""Schedules side by side are the schedules one after another."""
+"""Running schedules in parallel gives the same results as running them in order."""
 
 import pytest
 

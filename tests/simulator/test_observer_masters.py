@@ -1,4 +1,4 @@
-"""Observers that learn from followers, under crashes and partitions, by seed."""
+"""Seeded crashes and partitions with observers that connect to followers."""
 
 from collections import Counter
 
@@ -8,7 +8,7 @@ ASKED = ("PING", "REQUEST", "REVALIDATE")
 
 
 def test_guarantees_hold_with_observer_masters() -> None:
-    """A single schedule need not have a session that moves; four have some."""
+    """A single schedule may have no session that moves, so run four."""
     reached: Counter[str] = Counter()
     for seed in range(4):
         result = run_schedule(seed, relaying=True)

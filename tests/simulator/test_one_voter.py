@@ -1,4 +1,4 @@
-"""One voter and two observers, under every fault: they always find it again."""
+"""One voter and two observers under every fault: the observers always rejoin."""
 
 from random import Random
 

@@ -1,4 +1,4 @@
-"""Who is elected and cannot open its quorum port looks again, until it can."""
+"""An elected server that cannot open its quorum port retries until it can."""
 
 from itertools import pairwise
 

@@ -1,4 +1,4 @@
-"""A server that promised a newer epoch stays out, and the next leader lets it in."""
+"""A server with a newer accepted epoch stays out until a leader exceeds it."""
 
 import pytest
 
@@ -14,7 +14,7 @@ PROMISED = 9
 
 
 def world_with_a_promise(heard: list[Record]) -> tuple[FastWorld, Host]:
-    """Return three servers, of which 1 promised epoch 9 and 2 and 3 serve epoch 1."""
+    """Return three servers: 1 has accepted epoch 9, while 2 and 3 serve epoch 1."""
     world = FastWorld(7, Scenario(3, 0, 60), Listener(heard.append, lambda *_: None))
     for sid in (2, 3):
         world.boot(world.hosts[sid])

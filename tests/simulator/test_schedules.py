@@ -45,7 +45,7 @@ MUSEUM = [
 
 
 def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
-    """Take results in; no promise may be broken, and each lot must be worth it."""
+    """Assert that no guarantee was violated, and that the schedules did enough work."""
     results = list(results)
     for result in results:
         if result.broken:

@@ -1,4 +1,4 @@
-"""The specification judges real clusters' events as it judges the simulator's."""
+"""The protocol specification checks real ensembles as well as simulated ones."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""A pytest plugin: leaves out the tests that themselves need what this system lacks."""
+"""A pytest plugin that leaves out tests that cannot run on this operating system."""
 
 import os
 import sys

@@ -1,4 +1,4 @@
-"""Partitions for real processes: link faults of every node, by its AdminServer."""
+"""Partitions real processes by setting link faults through their AdminServers."""
 
 import json
 from collections.abc import Iterable

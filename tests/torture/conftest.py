@@ -1,4 +1,4 @@
-"""Torture: a seed for the dice, the command that replays it, figures at the end."""
+"""Torture test setup: the random seed, replay commands and the final summary."""
 
 import os
 import random
@@ -15,18 +15,18 @@ _FRESH = random.SystemRandom().randrange(10**6)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let a run be a whole one, which must reach every bar."""
+    """Add `--whole`, which requires the run to reach every minimum count."""
     parser.addoption("--whole", action="store_true", help="fail below figures.BAR")
 
 
 def pytest_configure() -> None:
-    """Let all lanes write on one sheet."""
+    """Create the statistics file that all pytest workers share."""
     figures.sheet()
 
 
 @pytest.fixture
 def seed() -> int:
-    """The seed of everything that is left to chance; `QUORUMLAB_SEED` sets it."""
+    """The seed for all randomness; `QUORUMLAB_SEED` sets it."""
     return int(os.environ.get("QUORUMLAB_SEED", _FRESH))
 
 
@@ -34,7 +34,7 @@ def seed() -> int:
 def pytest_runtest_makereport(
     item: pytest.Item,
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Tell with each failure how to see it again."""
+    """Add the command that reproduces a failure to its report."""
     report = yield
     if report.failed and item.get_closest_marker("torture"):
         seed = os.environ.get("QUORUMLAB_SEED", _FRESH)
@@ -44,7 +44,7 @@ def pytest_runtest_makereport(
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Call a whole run void that did less than it must: `make torture` is one."""
+    """Fail a `--whole` run, such as `make torture`, that missed a minimum count."""
     if hasattr(session.config, "workerinput"):
         return  # a lane: the sheet is whole only where all of them end
     session.config.stash[_FOUND] = found = figures.take()
@@ -56,7 +56,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 def pytest_terminal_summary(
     terminalreporter: pytest.TerminalReporter, config: pytest.Config
 ) -> None:
-    """Print what was really done."""
+    """Print the run's statistics."""
     found = config.stash.get(_FOUND, figures.NOTHING)
     if found.figures:
         terminalreporter.section("figures")

@@ -1,4 +1,4 @@
-"""What a torture really did, number by number, for the table at its end."""
+"""Collects the statistics of a torture run for its final summary table."""
 
 import json
 import os
@@ -27,9 +27,9 @@ BAR = {
 
 
 class Figure(NamedTuple):
-    """One line of the table: what was asked for and what was seen.
+    """One row of the summary: a required and an observed value.
 
-    Counted figures (`least` is their bar) of one name become one line, their sum.
+    Counted figures with the same name are summed; `least` is their minimum.
     """
 
     stage: str
@@ -41,7 +41,7 @@ class Figure(NamedTuple):
 
 
 def sheet() -> Path:
-    """Return where figures are gathered, one JSON line each, from all lanes."""
+    """Return the JSON Lines file in which all pytest workers record figures."""
     name = os.environ.get("QUORUMLAB_FIGURES")
     if name is None:
         name = f"{tempfile.gettempdir()}/quorumlab-figures-{os.getpid()}.jsonl"
@@ -50,13 +50,13 @@ def sheet() -> Path:
 
 
 def note(stage: str, what: str, seen: object, asked: object = "") -> None:
-    """Put a figure on the sheet."""
+    """Record a figure."""
     with sheet().open("a") as file:
         file.write(json.dumps(Figure(stage, what, str(seen), str(asked))) + "\n")
 
 
 def count(stage: str, what: str, seen: int = 1) -> None:
-    """Add to a figure that several tests make together; its bar is in BAR."""
+    """Add to a figure that is summed across tests; its minimum is in BAR."""
     least = BAR.get((stage, what), 0)
     with sheet().open("a") as file:
         file.write(json.dumps(Figure(stage, what, "", "", seen, least)) + "\n")
@@ -70,7 +70,7 @@ def reach(lots: Iterable[Mapping[str, int]]) -> None:
 
 
 class Taken(NamedTuple):
-    """What a whole run did."""
+    """The figures and protocol coverage of a whole run."""
 
     figures: list[Figure]
     reached: Counter[str]  # pair -> in how many schedules
@@ -80,7 +80,7 @@ NOTHING = Taken([], Counter())
 
 
 def take() -> Taken:
-    """Return all figures, what was counted as sums, and begin a new sheet."""
+    """Return all figures, with counts summed, and clear the file."""
     path = sheet()
     lines = path.read_text().splitlines() if path.exists() else []
     path.unlink(missing_ok=True)
@@ -108,7 +108,7 @@ def unreached(reached: Counter[str]) -> list[str]:
 
 
 def summed(figures: Iterable[Figure]) -> list[Figure]:
-    """Join counted figures of one name into one line each, where the first stood."""
+    """Sum the counted figures that have the same name."""
     found: dict[object, Figure] = {}
     for number, figure in enumerate(figures):
         key = number if figure.least < 0 else figure[:2]
@@ -126,7 +126,7 @@ def _written(figure: Figure, before: int) -> Figure:
 
 
 def short(figures: Iterable[Figure]) -> list[str]:
-    """Return what was done less often than it must be, and what not at all."""
+    """Return the counts that are missing or below their minimum."""
     done = {figure[:2]: figure for figure in figures if figure.least >= 0}
     return [
         f"{stage}: {what}: {done[stage, what].seen if (stage, what) in done else 0}"

@@ -1,4 +1,4 @@
-"""Disks that fail and disks that are full: a clear end, and nothing is lost."""
+"""Failing and full disks stop the node with a clear error, and lose nothing."""
 
 import os
 import shutil
@@ -35,7 +35,7 @@ def failing(when: int) -> Launcher:
 
 
 def limited(config: Path) -> list[str]:
-    """Run a node that may not write beyond a size in any file."""
+    """Run a node with a limit on its file size."""
     return ["prlimit", f"--fsize={SMALL_DISK_KB * 1024 // 2}", *ours(config)]
 
 
@@ -94,7 +94,7 @@ def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed
 
 @contextmanager
 def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
-    """Put a server's data on a disk of its own; give what makes it larger."""
+    """Put a server's data on a small file system; yield a function that grows it."""
     data = server.folder / "data"
     options = f"size={SMALL_DISK_KB}k"
     kept = (data / "myid").read_text()
@@ -115,7 +115,7 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
 
 @contextmanager
 def small_files(server: Server) -> Iterator[Callable[[], None]]:
-    """Limit the size of a server's files; give what lifts the limit."""
+    """Limit the size of a server's files; yield a function that lifts the limit."""
     server.launcher = limited
 
     def lift() -> None:
@@ -158,20 +158,20 @@ def test_full_disk_exits_with_one_error_line_and_loses_nothing(
 
 
 def _await_end(victim: Server, ensemble: Ensemble) -> int:
-    """Wait until a node ends by itself and return its exit code."""
+    """Wait until a node exits by itself, and return its exit code."""
     ensemble.wait_for(lambda: not victim.running, f"{victim.sid} ends")
     assert victim.process is not None
     return int(victim.process.returncode)
 
 
 def _stop(ensemble: Ensemble) -> None:
-    """End all servers, so that nothing holds their disks."""
+    """Kill all servers, so that their disks can be unmounted."""
     for server in ensemble.servers:
         server.kill()
 
 
 def judge_now(stage: str, history: History, ensemble: Ensemble, keep: Path) -> None:
-    """Let both checkers judge by the logs as they are: nobody was sent a tree."""
+    """Check the history against the current logs, which no SNAP has replaced."""
     settle(ensemble)
     survey(history, endpoints(ensemble))
     final = logged([server.data for server in ensemble.servers])

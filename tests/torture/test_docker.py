@@ -1,4 +1,4 @@
-"""Real partitions: a network taken from a container, and packets dropped in one."""
+"""Real partitions between containers: disconnected networks and dropped packets."""
 
 import os
 import shutil
@@ -42,7 +42,7 @@ def home(container: Container) -> tuple[str, str]:
 
 @contextmanager
 def disconnected(trio: containers.Trio, sid: int) -> Iterator[None]:
-    """Take the network from a container, and give it back with its old name."""
+    """Disconnect a container from its network, and reconnect it on exit."""
     container = trio.docker(sid)
     name, _ = home(container)
     assert container.client is not None
@@ -56,7 +56,7 @@ def disconnected(trio: containers.Trio, sid: int) -> Iterator[None]:
 
 @contextmanager
 def deaf(trio: containers.Trio, sid: int) -> Iterator[None]:
-    """Drop, in a container's own network, whatever comes from the other two."""
+    """Drop all packets that a container receives from the other two."""
     pid = str(trio.docker(sid).attrs["State"]["Pid"])
     inside = ["nsenter", "-t", pid, "-n", "iptables"]
     for other in set(SIDS) - {sid}:
@@ -76,7 +76,7 @@ def deaf(trio: containers.Trio, sid: int) -> Iterator[None]:
 
 
 class Fault(NamedTuple):
-    """What befalls the leader."""
+    """A network fault to apply to the leader."""
 
     name: str
     strike: Callable[[containers.Trio, int], AbstractContextManager[None]]

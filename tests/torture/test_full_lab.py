@@ -1,4 +1,4 @@
-"""A whole lab on a full disk: every server ends, it is said why, and it comes back."""
+"""A lab on a full disk: every server exits, labctl explains it, and it recovers."""
 
 import os
 import subprocess

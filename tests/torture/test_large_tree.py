@@ -1,4 +1,4 @@
-"""A million znodes: who lacks them all joins at the first attempt, under load."""
+"""An empty server syncs a million znodes on its first attempt, under load."""
 
 from pathlib import Path
 
@@ -50,7 +50,7 @@ def test_empty_server_syncs_a_million_znodes_on_the_first_attempt(
 
 
 def _grow(*servers: Server) -> None:
-    """Put a large snapshot on some disks, as if it had always been there."""
+    """Write a large snapshot into these servers' data directories."""
     tree = Tree()
     for folder in range(FOLDERS):
         tree.insert(f"/big{folder}", Znode(b"", -1, 0, LAST_ZXID))

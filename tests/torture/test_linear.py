@@ -1,4 +1,4 @@
-"""The black-box checker itself: it must find what was planted, and nothing else."""
+"""The linearizability checker finds planted violations, and no others."""
 
 import math
 import random
@@ -95,7 +95,7 @@ def test_ephemeral_znodes_are_not_checked() -> None:
 
 
 def concurrent(seed: int, size: int) -> Iterator[Operation]:
-    """A right history of many clients: each act takes effect amid its time."""
+    """Generate a linearizable history of many concurrent clients."""
     rng, state, now = random.Random(seed), None, 0.0
     for number in range(size):
         now += 1
@@ -119,7 +119,7 @@ def concurrent(seed: int, size: int) -> Iterator[Operation]:
 
 
 class Counted:
-    """A step that counts how often it was asked."""
+    """A model step function that counts its calls."""
 
     def __init__(self) -> None:
         self.steps = 0

@@ -1,4 +1,4 @@
-"""Ten thousand sessions: half fall silent and end, to the last one; the rest stay."""
+"""Of ten thousand sessions, exactly the idle half expires."""
 
 import asyncio
 import resource
@@ -50,7 +50,7 @@ def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
 
 
 async def crowd(servers: Ensemble) -> int:
-    """Open all sessions, keep every second one alive; return how many live."""
+    """Open all sessions and keep every second one alive; return how many are alive."""
     callers: list[Caller] = []
     while len(callers) < SESSIONS:
         server = servers[len(callers) // AT_ONCE % 3 + 1]
@@ -82,7 +82,7 @@ async def crowd(servers: Ensemble) -> int:
 
 
 async def ping(callers: Sequence[Caller]) -> None:
-    """Let all of these be heard of, and hear that they were."""
+    """Ping on every session, and wait for the replies."""
     for caller in callers:
         caller.say(PING)
     heard = await asyncio.gather(*[caller.hear() for caller in callers])

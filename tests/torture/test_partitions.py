@@ -1,4 +1,4 @@
-"""Ten partitions and six pauses: the majority goes on, a minority promises nothing.
+"""Under partitions the majority keeps serving, and a minority acknowledges nothing.
 
 Each fault is a list of directions that are cut by the nodes' own link faults, so that
 peers fall silent and no connection is reset.  One client is pinned to each
@@ -37,7 +37,7 @@ Pairs = list[tuple[int, int]]
 
 
 class Fault(NamedTuple):
-    """What is cut, given the leader and the others in a ring behind it."""
+    """A partition: the links to cut, given the leader and the other servers."""
 
     name: str
     pairs: Callable[[int, list[int]], Pairs]
@@ -108,7 +108,7 @@ FAULTS = [
 
 
 class Scene(NamedTuple):
-    """An ensemble at work; each server has a client that knows no other."""
+    """An ensemble under load, with one client pinned to each server."""
 
     ensemble: Ensemble
     work: Workload
@@ -116,7 +116,7 @@ class Scene(NamedTuple):
 
 
 class Endured(NamedTuple):
-    """What came of one fault."""
+    """The measurements taken during one partition."""
 
     back_s: float  # until the majority acknowledged a new write
     asked: int  # writes that a minority was asked for
@@ -159,7 +159,7 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
 
 
 def _endure(fault: Fault, scene: Scene) -> Endured:
-    """Cut, wait for the majority and for the minority's silence, and heal."""
+    """Apply a partition, check both sides, and heal it."""
     ensemble, work, pinned = scene
     lead = ensemble.leader().sid
     rest = [(lead + n - 1) % NODES + 1 for n in range(1, NODES)]

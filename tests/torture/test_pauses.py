@@ -1,4 +1,4 @@
-"""SIGSTOP: a server that is not dead, only late, and does not know it."""
+"""Servers that are paused with SIGSTOP for longer than their timeouts."""
 
 import time
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Labs in containers, one after another, each with a death: nothing is left of them."""
+"""Repeated Docker labs, each with a killed node, leave no resources behind."""
 
 import subprocess
 import time

@@ -1,4 +1,4 @@
-"""One history out of several logs: what was never committed must not slip in."""
+"""Merging several servers' logs into one history excludes uncommitted writes."""
 
 import struct
 from pathlib import Path

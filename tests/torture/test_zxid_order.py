@@ -1,4 +1,4 @@
-"""The zxid checker itself: each of its seven rules finds what was planted."""
+"""Each of the zxid checker's seven rules detects a planted violation."""
 
 from pathlib import Path
 
@@ -75,7 +75,7 @@ def test_rule_4_detects_a_value_that_was_never_written() -> None:
 
 
 def test_rule_4_detects_a_read_older_than_the_own_write() -> None:
-    """Alice's own write is newer than what she is shown."""
+    """Alice reads a value that is older than her own write."""
     again = CHANGED._replace(client=1, session=ALICE, cxid=3, order=2)
     old = LOOKED._replace(cxid=4, order=3, value="a", stat=MADE.stat)
     log = [LOG[0], Txn(12, ALICE, 3, Op.SET_DATA)]

@@ -1,4 +1,4 @@
-"""The end of a torture: all servers healed, one history, both judges."""
+"""Checks a torture test's client history against the servers' logs."""
 
 import contextlib
 import shutil
@@ -27,14 +27,13 @@ def settle(ensemble: Ensemble) -> None:
 
 
 class Archive:
-    """Keeps every log file that a server makes, though the server may delete it.
+    """Preserves every log file that the servers create, even if they delete it.
 
-    A whole tree from a leader replaces a server's log; after a few faults nobody
-    has the beginning any more.  A hard link keeps it, and is cut as it is cut.
+    A SNAP replaces a server's log, so after a few faults no server has the beginning.
+    Hard links preserve the files, and still reflect truncation.
     """
 
     def __init__(self, ensemble: Ensemble, folder: Path):
-        """Prepare; `with` begins and ends to look for new files."""
         self.servers = {s.data: folder / f"logs{s.sid}" for s in ensemble.servers}
         self._over = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
@@ -45,14 +44,14 @@ class Archive:
         return list(self.servers.values())
 
     def __enter__(self) -> "Archive":
-        """Begin."""
+        """Start watching for new log files."""
         for kept in self.folders:
             kept.mkdir()
         self._thread.start()
         return self
 
     def __exit__(self, *_: object) -> None:
-        """Look once more, and end."""
+        """Archive any last files, and stop watching."""
         self._over.set()
         self._thread.join(10)
         self.look()
@@ -62,7 +61,7 @@ class Archive:
             self.look()
 
     def look(self) -> None:
-        """Keep what is new."""
+        """Hard-link any new log files."""
         for data, kept in self.servers.items():
             for log in data.glob("log.*"):
                 with contextlib.suppress(FileNotFoundError, FileExistsError):
@@ -70,7 +69,7 @@ class Archive:
 
 
 def judge(stage: str, history: History, ensemble: Ensemble, archive: Archive) -> None:
-    """Let both checkers judge, once all servers are healed and level."""
+    """Run both checkers, once all servers are healed and in sync."""
     settle(ensemble)
     survey(history, endpoints(ensemble))
     archive.look()
@@ -79,9 +78,9 @@ def judge(stage: str, history: History, ensemble: Ensemble, archive: Archive) ->
 
 
 def judge_against(stage: str, history: History, final: list[Txn], keep: Path) -> None:
-    """Fail unless both checkers are content with a history worth judging.
+    """Fail unless the history is long enough and passes both checkers.
 
-    What they found goes on the sheet; the history is kept if they found anything.
+    The results go into the run's figures; a failing history is saved.
     """
     assert final, "void: no final history to judge by"
     told = zxid_order.check(history, final)
@@ -111,10 +110,10 @@ def _looks(history: History) -> int:
 
 
 def logged(folders: list[Path]) -> list[Txn]:
-    """Return what the servers' logs, kept in these folders, hold together."""
+    """Return the merged history of the logs in these directories."""
     return final_history([entries_in(log_files(folder)) for folder in folders])
 
 
 def forget(folder: Path) -> None:
-    """Drop the servers' files of a test that passed: logs are large."""
+    """Delete the servers' files after a passing test, because logs are large."""
     shutil.rmtree(folder, ignore_errors=True)

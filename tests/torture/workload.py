@@ -1,8 +1,8 @@
-"""Clients at work in a thread of their own, while a test breaks the servers.
+"""Background clients that generate load while a test injects faults.
 
-Each chooses from its own seeded dice: writes and conditional writes on shared
-znodes, sequential and ephemeral children, reads with and without watches, reads
-sent right behind a write.
+Each client uses its own seeded generator to choose among writes and conditional writes
+on shared znodes, sequential and ephemeral children, reads with and without watches, and
+reads pipelined after a write.
 """
 
 import asyncio
@@ -30,12 +30,12 @@ Address = tuple[str, int]  # where a server takes clients
 
 
 def endpoints(ensemble: Ensemble) -> list[Address]:
-    """Return where the servers of an ensemble take clients."""
+    """Return the client addresses of an ensemble's servers."""
     return [(LOOPBACK, server.ports.client) for server in ensemble.servers]
 
 
 class Workload:
-    """Some clients for all servers; each further one may be pinned to a few."""
+    """Clients that use any server, plus optional clients pinned to one server."""
 
     def __init__(
         self,
@@ -44,7 +44,6 @@ class Workload:
         writers: int = 4,
         timeout_ms: int = 2000,
     ):
-        """Prepare; `with` begins and ends the work."""
         self.history = History()
         self.seed = seed
         self.timeout_ms = timeout_ms
@@ -59,21 +58,21 @@ class Workload:
         self._thread = threading.Thread(target=self._run, daemon=True)
 
     def pin(self, server: Address) -> int:
-        """Add a client that knows one server only; return its number.
+        """Add a client that connects to only one server; return its number.
 
-        It keeps asking for writes while others of its writes are unanswered.
+        It keeps sending writes without waiting for replies.
         """
         self.plans.append([server])
         return len(self.plans) - 1
 
     def __enter__(self) -> "Workload":
-        """Begin."""
+        """Start the clients in a background thread."""
         self.started = time.monotonic()
         self._thread.start()
         return self
 
     def __exit__(self, *_: object) -> None:
-        """End, and pass on what went wrong in a client."""
+        """Stop the clients, and report any failure in them."""
         self._over.set()
         self._thread.join(30)
         self.ended = time.monotonic()
@@ -87,7 +86,7 @@ class Workload:
         return len(self.history.acknowledged) / (end - self.started)
 
     def acknowledged_after(self, moment: float, *clients: int) -> Call | None:
-        """Return the first write asked and acknowledged after a moment, if any."""
+        """Return the first acknowledged write that was sent after a moment, if any."""
         calls = self.history.calls
         for at in range(len(calls) - 1, -1, -1):
             if (calls[at].returned or moment) < moment:
@@ -101,7 +100,7 @@ class Workload:
         return None
 
     def wait_acknowledged(self, moment: float, *clients: int) -> Call:
-        """Wait for such a write."""
+        """Wait until a write sent after a moment is acknowledged."""
         found = self._wait_for(
             lambda: self.acknowledged_after(moment, *clients), "an acknowledged write"
         )
@@ -115,7 +114,7 @@ class Workload:
         self._wait_for(lambda: len(self.history.acknowledged) >= goal, more)
 
     def _wait_for(self, look: Callable[[], T], what: str) -> T:
-        """Wait for that, or until a client has failed."""
+        """Wait for a condition, or until a client fails."""
 
         def look_at_both() -> T:
             assert not self.failures, self.failures
@@ -155,10 +154,9 @@ class Workload:
 
 
 def survey(history: History, endpoints: Sequence[Address]) -> None:
-    """Read, from each server, every znode that was ever written; put it on record.
+    """Read every written znode from each server, and add the reads to the history.
 
-    The sync before it makes the session see the newest zxid, so that the zxid checker
-    takes no older state for an answer.
+    Each read follows a sync, so the zxid checker does not accept stale results.
     """
     paths = {write.value or write.path for write in history.writes}
 
@@ -178,7 +176,7 @@ def survey(history: History, endpoints: Sequence[Address]) -> None:
 
 
 class _Worker:
-    """What one client does all day."""
+    """One client's loop of random operations."""
 
     def __init__(self, client: Client, dice: Random) -> None:
         self.client = client
@@ -188,7 +186,7 @@ class _Worker:
         self.mine: list[str] = []  # children we made in queues
 
     async def work(self) -> None:
-        """Do one thing after the other, for ever; a lost connection is no end."""
+        """Run operations forever, continuing after lost connections."""
         while True:
             try:
                 await self._one()
@@ -229,7 +227,7 @@ class _Worker:
                 await client.call("children", queue, watch=True)
 
     async def _queue(self, data: str) -> None:
-        """Make a child with a number, or take one of ours away."""
+        """Create a sequential child, or delete one of this client's."""
         client, queue = self.client, f"/q{self.dice.randrange(QUEUES)}"
         if len(self.mine) > QUEUE_MAX:
             await client.call("delete", self.mine.pop(0))
@@ -249,7 +247,7 @@ class _Worker:
 
 
 async def _insist(client: Client) -> None:
-    """Ask for one write after the other without waiting for any answer."""
+    """Send writes continuously, without waiting for replies."""
     path, count = f"/p{client.number}", 0
     with contextlib.suppress(ConnectionLost):
         await client.call("create", path)

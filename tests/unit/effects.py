@@ -1,4 +1,4 @@
-"""What a machine answered, sorted: effects of one kind, events, timers."""
+"""Filters a state machine's effects: by type, into events and into timers."""
 
 from collections.abc import Sequence
 from typing import TypeVar

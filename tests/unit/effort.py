@@ -1,4 +1,4 @@
-"""What a piece of work costs, counted: the same on every machine."""
+"""Measures the cost of code in calls and bytes, independently of the machine."""
 
 import sys
 import tracemalloc
@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 
 
 class Effort(NamedTuple):
-    """Calls of Python functions, and the bytes that were allocated between them.
+    """The number of Python function calls, and the bytes allocated between them.
 
-    A copy of something that grows shows in the bytes, though it is thrown away.
+    Temporary copies of a growing structure show up in the bytes.
     """
 
     calls: int

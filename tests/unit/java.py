@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 
 class Step(NamedTuple):
-    """One request and what each client then received; None: it was hung up."""
+    """One request and what each client then received; None means disconnected."""
 
     client: int
     request: bytes

@@ -1,6 +1,6 @@
-"""An asyncio loop that never waits: where it would, its clock leaps to the next timer.
+"""An asyncio loop with a virtual clock that jumps to the next timer.
 
-For what knows nothing but timers: there are no sockets here and no threads.
+It supports only timers: no sockets and no threads.
 """
 
 import asyncio
@@ -10,7 +10,7 @@ from typing import Any
 
 
 class _Leap(selectors.SelectSelector):
-    """Takes waiting for the time that it would take."""
+    """A selector that advances the virtual clock instead of waiting."""
 
     now_s = 0.0
 
@@ -25,7 +25,7 @@ class _Leap(selectors.SelectSelector):
 
 
 class LeapingLoop(asyncio.SelectorEventLoop):
-    """A loop on that clock."""
+    """An event loop that runs on the virtual clock."""
 
     def __init__(self) -> None:
         self._leap = _Leap()
@@ -36,11 +36,11 @@ class LeapingLoop(asyncio.SelectorEventLoop):
 
 
 def now_ms() -> int:
-    """Return the time on the clock of the loop that runs."""
+    """Return the running loop's time in milliseconds."""
     return round(asyncio.get_running_loop().time() * 1000)
 
 
 def run(work: Coroutine[Any, Any, None]) -> None:
-    """Run this in a loop of its own."""
+    """Run a coroutine in a new virtual-time loop."""
     with asyncio.Runner(loop_factory=LeapingLoop) as runner:
         runner.run(work)

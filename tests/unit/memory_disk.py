@@ -1,4 +1,4 @@
-"""A disk in memory that forgets what was not synced when the power goes."""
+"""An in-memory disk that loses unsynced data on a crash."""
 
 from node.storage.disk import Disk
 

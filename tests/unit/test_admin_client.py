@@ -1,4 +1,4 @@
-"""A node that was started a moment ago lives, but does not listen yet."""
+"""The admin client waits for a node that has started but is not yet listening."""
 
 import socket
 import threading
@@ -14,7 +14,7 @@ ANSWER = b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue"
 
 
 class Starting:
-    """A node whose AdminServer listens once somebody asked whether it lives."""
+    """A fake node whose AdminServer starts listening after the first liveness check."""
 
     def __init__(self, tmp_path: Path, *, unheard: int = 0) -> None:
         self.socket = socket.socket()

@@ -1,4 +1,4 @@
-"""Chinese has one word for each thing, on the screen and in the docs."""
+"""Chinese texts use one term per concept, in the output and in the docs."""
 
 import re
 from pathlib import Path
@@ -20,7 +20,7 @@ ALIKE = {
 
 
 def found(name: str, text: str) -> list[str]:
-    """Return where a word stands for which there is a better one."""
+    """Return each use of a discouraged term, with its replacement."""
     return [
         f"{name}:{number}: {word} → {BETTER[word]}"
         for number, line in enumerate(text.splitlines(), 1)

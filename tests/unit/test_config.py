@@ -1,4 +1,4 @@
-"""zoo.cfg: what is read, and the one clear line for what is wrong."""
+"""Parsing zoo.cfg, and its one-line error messages."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Keys of zoo.cfg: obeyed, or named in a warning; never dropped."""
+"""Every zoo.cfg key either takes effect or produces a warning."""
 
 from collections.abc import Callable
 from pathlib import Path

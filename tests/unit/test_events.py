@@ -1,4 +1,4 @@
-"""The published event language."""
+"""Encoding and decoding of the published events."""
 
 import json
 
@@ -20,7 +20,7 @@ VOTE = VoteChanged(1, 1, 2, "higher id", 2, 0, 0, 0, 0)
 
 
 def record(event: object) -> Record:
-    """Wrap an event."""
+    """Wrap an event in a Record."""
     return Record("1.b.7", "lab", 1, "b", 7, 1.5, ("m:a>b#1",), "node/x.py:3", event)
 
 

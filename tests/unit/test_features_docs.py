@@ -48,7 +48,7 @@ class Feature(NamedTuple):
     untested: tuple[str, str] = ("", "")
 
     def here(self, language: int) -> str:
-        """Return what this node does about it."""
+        """Return the feature's support status, with the reason."""
         said = STATUS[self.status][language]
         return said + COLON[language] + self.why[language] if self.why[0] else said
 
@@ -64,7 +64,7 @@ class Feature(NamedTuple):
 
 
 def file_of(test: str) -> Path:
-    """Return the file of a test or a scene."""
+    """Return the file of a test or a scenario."""
     name = test.partition("::")[0]
     if name.endswith(".txt"):
         return TESTS / name
@@ -137,7 +137,7 @@ def test_every_cited_test_exists() -> None:
 
 
 def exists(test: str) -> bool:
-    """Return whether a test is there; a scene is a file."""
+    """Return whether a cited test or scenario file exists."""
     function = test.partition("::")[2]
     if not file_of(test).exists():
         return False

@@ -1,4 +1,4 @@
-"""Hierarchical quorums, against a slow obvious oracle."""
+"""Hierarchical quorums, checked against a brute-force reference."""
 
 from itertools import chain, combinations
 
@@ -19,7 +19,7 @@ def grouped(text: str) -> Groups:
 
 
 def agree(groups: Groups, sids: set[int]) -> bool:
-    """Count as the handbook says it."""
+    """Decide a quorum directly from the definition in ZooKeeper's guide."""
     weight = dict(groups.weights)
     heavy = {n: sum(weight[s] for s in sids_) for n, sids_ in groups.members}
     won = [

@@ -1,4 +1,4 @@
-"""What zoo.cfg says of who clients are; every complaint names its line."""
+"""The authentication settings in zoo.cfg, and their error messages."""
 
 from collections.abc import Callable
 from pathlib import Path

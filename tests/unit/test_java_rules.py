@@ -1,4 +1,4 @@
-"""Files that our node starts with and Java does not: a warning, and a finding."""
+"""Configs that only Java rejects give a node warning and a doctor finding."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Two configurations at once: both must agree, and neither is taken for the other."""
+"""Membership during a reconfig, which needs the old and the new majority."""
 
 from itertools import chain, combinations
 
@@ -22,7 +22,7 @@ def ensemble(
 
 
 def reconfig(config: Ensemble, zxid: int = 9) -> bytes:
-    """Return the transaction that brings a configuration."""
+    """Return the reconfig transaction for a configuration."""
     record = ustring_bytes("/zookeeper/config") + buffer_bytes(config.config.encode())
     return HEADER.pack(1, 1, zxid, 0, Op.RECONFIG) + record + INT.pack(-1)
 

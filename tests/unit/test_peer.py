@@ -26,7 +26,7 @@ def peer(after_ms: int) -> tuple[Peer, list[Effect]]:
 
 
 def elected(one: Peer) -> list[Effect]:
-    """Let server 3, which leads already, be heard of by way of two votes."""
+    """Deliver two notifications that show server 3 as the established leader."""
     effects: list[Effect] = []
     for sid, state in ((2, PeerState.FOLLOWING), (3, PeerState.LEADING)):
         vote = Notification(state, 3, 8, 1, 1, 1, "")

@@ -1,4 +1,4 @@
-"""The pages on the protocol: their numbers are the code's, their files exist."""
+"""The numbers and paths in the protocol documentation match the code."""
 
 import re
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Majorities, against a slow obvious oracle."""
+"""Majority quorums, checked against a brute-force reference."""
 
 from itertools import chain, combinations
 

@@ -24,7 +24,7 @@ SILENT = ("no message", "没有说明")
 
 
 def told(start: tuple[int, str], language: int) -> str:
-    """Return how a start ended, for a cell."""
+    """Format an exit code and message as a table cell."""
     code, said = start
     if code == 0:
         return STARTED.get(said, STARTED[""])[language]

@@ -1,4 +1,4 @@
-"""What a follower passes on for its observers, and who gets which answer."""
+"""How a follower relays its observers' requests and routes the replies."""
 
 from collections.abc import Sequence
 from types import SimpleNamespace
@@ -22,7 +22,7 @@ UP = do.UPSTREAM
 
 
 class Around:
-    """What the relay sends, and what its own clients hear."""
+    """A relay, with a record of its sent packets and local callbacks."""
 
     def __init__(self) -> None:
         self.sent: list[tuple[int, int]] = []  # (link, packet type)

@@ -1,4 +1,4 @@
-"""A security setting is obeyed or stops the start, and no message shows a secret."""
+"""A security setting takes effect or prevents startup; no message shows a secret."""
 
 import json
 from pathlib import Path

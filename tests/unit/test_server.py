@@ -1,4 +1,4 @@
-"""A whole server in a world of stubs: what its disk and its peers get to do."""
+"""The `Server` class, tested with a stub disk and stub peers."""
 
 import itertools
 from collections.abc import Callable, Iterable, Sequence
@@ -61,7 +61,7 @@ class Disk:
 
 
 class World:
-    """Everything around a server, as lists."""
+    """A stub environment that records the server's calls."""
 
     def __init__(self) -> None:
         self.store: Any = Disk()
@@ -135,7 +135,7 @@ def test_zxid_counter_overflow_ends_the_leader_role_without_proposing(
 
 
 def ask(server: Server, *sessions: int) -> None:
-    """Let clients ask for sessions, and the server settle."""
+    """Queue session creations, and let the server process them."""
     for session in sessions:
         asked = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
         server.service.requests.append(asked)
@@ -340,7 +340,7 @@ def test_purge_runs_even_when_the_server_is_not_leading(
 
 
 class Ahead(Disk):
-    """A disk that says when a received tree is written."""
+    """A stub disk on which the test decides when a received tree is written."""
 
     def __init__(self) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""The version stands in `node/__init__.py`; whatever else names it says the same."""
+"""Every copy of the version number matches `node/__init__.py`."""
 
 import re
 import tomllib

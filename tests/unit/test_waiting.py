@@ -1,4 +1,4 @@
-"""Who waits in vain is told what for, and what was seen instead."""
+"""The `wait_for` helper's result and timeout message."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The recorder's part as a client: one of every request, and what comes back."""
+"""The recorder's client role: sends every kind of request and records the replies."""
 
 import socket
 import struct
@@ -69,13 +69,12 @@ class Client(Line):
         self.send("ConnectRequest", buffer(body))
 
     def finish(self) -> None:
-        """Hear the answer to the handshake."""
+        """Read the handshake response."""
         reply = self.frame()
         self.note("ConnectResponse")
         self.timeout_ms, self.session = struct.unpack_from(">iq", reply, 4)
 
     def __enter__(self) -> Self:
-        """Return itself."""
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -84,7 +83,7 @@ class Client(Line):
         self.link.close()
 
     def ask(self, what: str, kind: int, body: bytes, wait: bool = True) -> bytes:
-        """Send a request and hear its reply, watch events on the way."""
+        """Send a request and read its reply, recording any watch events."""
         special = {PING: -2, AUTH: -4, SET_WATCHES: -8, SET_WATCHES2: -8}
         self.xid += kind not in special
         xid = special.get(kind, self.xid)
@@ -92,7 +91,7 @@ class Client(Line):
         return self.hear_reply(what) if wait else b""
 
     def hear_reply(self, what: str) -> bytes:
-        """Hear frames until one is no watch event."""
+        """Read frames until one is not a watch event, and return it."""
         while True:
             reply = self.frame()
             (xid,) = struct.unpack_from(">i", reply)
@@ -106,7 +105,7 @@ class Client(Line):
 
 
 def play_client(servers: Ensemble) -> list[Said]:
-    """Ask a follower one of everything."""
+    """Send one request of each kind to a follower."""
     servers[1].ask("ruok")
     client = Client(servers[1])
     _nodes(client)
@@ -200,7 +199,7 @@ def _rarities(client: Client) -> None:
 
 
 def _refused(server: Server) -> list[Said]:
-    """Ask for a session that never was, then for an operation that is none."""
+    """Record the replies to an unknown session and to an unknown opcode."""
     link = socket.create_connection((LOOPBACK, server.ports.client))
     line = Line(link, "client")
     body = struct.pack(">iqiq", 0, 0, 10_000, 0x123456789) + buffer(PASSWORD)

@@ -1,4 +1,4 @@
-"""The recorder's parts on the election and quorum ports."""
+"""The recorder's roles on the election and quorum ports."""
 
 import socket
 import struct
@@ -12,7 +12,7 @@ LOOKING, FOLLOWING, LEADING = 0, 1, 2
 
 
 def play_election_peer(servers: Ensemble) -> list[Said]:
-    """Be server 3 for servers 1 and 2: their greetings, votes, and answers."""
+    """Act as server 3, and record the election messages of servers 1 and 2."""
     me, config = servers[3], _config_text(servers)
     with socket.create_server((LOOPBACK, me.ports.election)) as listener:
         servers[1].start()
@@ -45,7 +45,7 @@ def play_election_peer(servers: Ensemble) -> list[Said]:
 
 
 def play_follower(servers: Ensemble, last: int, epoch: int) -> list[Said]:
-    """Be follower 3 whose last zxid is `last`: sync, a write, a request, pings."""
+    """Act as follower 3 with last zxid `last`: sync, a write, a request and pings."""
     line = _join(servers, "FOLLOWERINFO", 3, (epoch, last))
     with Client(servers[1]) as client:
         client.create(f"/seen-by-follower-{last:x}", b"one")
@@ -70,7 +70,7 @@ def play_follower(servers: Ensemble, last: int, epoch: int) -> list[Said]:
 
 
 def play_observer(servers: Ensemble) -> list[Said]:
-    """Be observer 4: no votes, no ACKs, commits by INFORM."""
+    """Act as observer 4, which does not vote or ack, and receives INFORM packets."""
     line = _join(servers, "OBSERVERINFO", 4, (1, servers.leader().zxid()))
     with Client(servers[2]) as client:
         client.create("/seen-by-observer", b"two")
@@ -84,7 +84,7 @@ def play_observer(servers: Ensemble) -> list[Said]:
 
 
 def play_leader(servers: Ensemble) -> list[Said]:
-    """Be leader 3 of follower 1: what a Java learner says."""
+    """Act as leader 3, and record what Java's follower 1 sends."""
     me, config = servers[3], _config_text(servers)
     with (
         socket.create_server((LOOPBACK, me.ports.election)) as election,

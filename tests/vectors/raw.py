@@ -14,7 +14,7 @@ PASSWORD = bytes(16)
 
 
 def buffer(data: bytes) -> bytes:
-    """Return the bytes behind their length, as jute writes buffers and strings."""
+    """Return length-prefixed bytes, as jute writes buffers and strings."""
     return struct.pack(">i", len(data)) + data
 
 
@@ -31,10 +31,10 @@ class Said(NamedTuple):
 
 
 class Line:
-    """A connection that keeps what both sides said, message by message."""
+    """A connection that records the messages of both sides."""
 
     def __init__(self, link: socket.socket, me: str):
-        """Speak over `link` as `me`."""
+        """Record `link`, labelling our messages with `me`."""
         self.link = link
         self.me = me
         self.said: list[Said] = []
@@ -43,22 +43,22 @@ class Line:
         link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def send(self, what: str, data: bytes) -> None:
-        """Say something and note it down."""
+        """Send a message and record it."""
         self.said.append(Said(self.me, what, data))
         self.link.sendall(data)
 
     def note(self, what: str) -> bytes:
-        """Note down what was heard since the last note, and return it."""
+        """Record the bytes received since the last message, and return them."""
         data, self._heard = self._heard, b""
         self.said.append(Said("java", what, data))
         return data
 
     def drop(self) -> None:
-        """Forget what was heard since the last note."""
+        """Discard the bytes received since the last recorded message."""
         self._heard = b""
 
     def take(self, count: int) -> bytes:
-        """Hear exactly this many bytes."""
+        """Read exactly this many bytes."""
         data = b""
         while len(data) < count:
             part = self.link.recv(count - len(data))
@@ -69,19 +69,19 @@ class Line:
         return data
 
     def int32(self) -> int:
-        """Hear an int."""
+        """Read an int."""
         return int(struct.unpack(">i", self.take(4))[0])
 
     def int64(self) -> int:
-        """Hear a long."""
+        """Read a long."""
         return int(struct.unpack(">q", self.take(8))[0])
 
     def blob(self) -> bytes:
-        """Hear a buffer or string; null is empty."""
+        """Read a buffer or string; null is returned as empty."""
         return self.take(max(self.int32(), 0))
 
     def frame(self) -> bytes:
-        """Hear a length and that many bytes."""
+        """Read a length-prefixed frame."""
         return self.take(self.int32())
 
 
@@ -107,7 +107,7 @@ def packet(name: str, zxid: int, data: bytes | None = None) -> bytes:
 
 
 def hear_packet(line: Line) -> Packet:
-    """Hear one quorum packet and note it under its name."""
+    """Read one quorum packet, and record it under its type name."""
     kind, zxid, data = line.int32(), line.int64(), line.blob()
     for _ in range(max(line.int32(), 0)):
         line.blob(), line.blob()
@@ -116,14 +116,14 @@ def hear_packet(line: Line) -> Packet:
 
 
 def hear_until(line: Line, *names: str) -> Packet:
-    """Hear packets, the ones on the way included, until one has such a name."""
+    """Read and record packets until one has one of these types."""
     while (heard := hear_packet(line)).name not in names:
         pass
     return heard
 
 
 def hear_snapshot(line: Line) -> None:
-    """Hear the tree that follows a SNAP packet, up to its signature."""
+    """Read the tree that follows a SNAP packet, up to its signature."""
     for _ in range(line.int32()):
         line.int64(), line.int32()
     for _ in range(line.int32()):
@@ -137,7 +137,7 @@ def hear_snapshot(line: Line) -> None:
 
 
 def learner_info(sid: int) -> bytes:
-    """Return what a learner says about itself in FOLLOWERINFO."""
+    """Return the payload of a FOLLOWERINFO packet."""
     return struct.pack(">qiq", sid, 0x10000, 0)
 
 
@@ -147,7 +147,7 @@ def hello(sid: int, host: str, port: int) -> bytes:
 
 
 class Ballot(NamedTuple):
-    """A notification's numbers, in the order of the wire."""
+    """A notification's fields, in wire order."""
 
     state: int
     leader: int
@@ -163,7 +163,7 @@ def notification(ballot: Ballot, config: bytes) -> bytes:
 
 
 def hear_notification(line: Line, what: str) -> Ballot:
-    """Hear one notification and note it."""
+    """Read one notification and record it."""
     body = line.frame()
     line.note(what)
     numbers: Any = struct.unpack_from(">iqqqq", body)

@@ -50,7 +50,7 @@ def _keep(name: str, said: list[Said]) -> None:
 
 
 def _keep_files(servers: Ensemble) -> None:
-    """Keep the disk of a leader that restarted, so that it holds every kind of file."""
+    """Save the data directory of a restarted leader, which has every kind of file."""
     session = client.Client(servers[1])
     for mode in (0, 1, 2):
         body = client.create(f"/disk-{mode}", b"on disk", mode)

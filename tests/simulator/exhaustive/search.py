@@ -25,7 +25,7 @@ Queues = tuple[tuple[int, ...], ...]  # event numbers, by wire
 
 
 class Budget(NamedTuple):
-    """What may still happen."""
+    """How many more writes, crashes and restarts the search may inject."""
 
     writes: int = 0
     crashes: int = 0
@@ -63,7 +63,7 @@ def spend(world: World, what: str) -> World:
 
 
 class Search:
-    """`all_vote_orders` false: votes in flight are delivered first, in one order."""
+    """The state search; without `all_vote_orders`, votes have one fixed order."""
 
     def __init__(self, *, all_vote_orders: bool) -> None:
         self.all_vote_orders = all_vote_orders

@@ -1,7 +1,7 @@
-"""Every Python that has this folder on its path shows our code a Mac.
+"""Emulates macOS in every Python process that has this directory on its path.
 
-Names go missing for our own packages alone: the standard library and psutil still run
-on Linux.  `tests.elsewhere` says which names.
+Linux-only names are hidden from our own packages only; the standard library and psutil
+still use them. `tests.elsewhere` lists the names.
 """
 
 import builtins
@@ -16,7 +16,7 @@ real_import = builtins.__import__
 
 
 class OnMac:
-    """A module as macOS has it."""
+    """A proxy for a module that hides what macOS lacks."""
 
     def __init__(self, module):
         vars(self)["module"] = module

@@ -1,4 +1,4 @@
-"""What a client or a monitoring tool is told, word for word as Java tells it."""
+"""Four-letter words and admin commands give the same responses as Java."""
 
 from collections.abc import Callable
 from pathlib import Path

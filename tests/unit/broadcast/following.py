@@ -1,4 +1,4 @@
-"""A learner in a test's hand, whose leader says what the test wants."""
+"""A test harness for one learner; the test plays its leader."""
 
 from node.broadcast import effects as do
 from node.broadcast import events as on
@@ -23,12 +23,12 @@ def z(epoch: int, counter: int) -> int:
 
 
 def membership() -> Membership:
-    """Return what server 1 of three knows."""
+    """Return the membership as server 1 of three sees it."""
     return Membership(1, Ensemble(Majority((1, 2, 3))))
 
 
 class Following:
-    """Server 1 learns from server 3, which says what the test wants."""
+    """Server 1 as a learner of server 3, whose packets the test supplies."""
 
     def __init__(self, history: History | None = None, *, observer: bool = False):
         self.history = history or History()
@@ -47,7 +47,7 @@ class Following:
         return self
 
     def serving(self, epoch: int = 1) -> "Following":
-        """Be brought in line by an empty DIFF."""
+        """Synchronize with an empty DIFF, and start serving."""
         self.syncing(epoch)
         self.hear(PacketType.DIFF, self.history.last_zxid)
         self.hear(PacketType.NEWLEADER, z(epoch, 0))
@@ -64,7 +64,7 @@ class Following:
         return [zxid for zxid, _ in self.learner.tail]
 
     def silence(self) -> int:
-        """Let half ticks pass until it gives up; return how many it bore."""
+        """Advance half ticks until the learner times out; return how many passed."""
         passed = 0
         while not (over := events(LeaderLost, self.learner.handle(TICK))):
             passed += 1

@@ -1,4 +1,4 @@
-"""A leader in a test's hand, with learners that say what the test wants."""
+"""A test harness for one leader; the test plays its learners."""
 
 from typing import TypeVar
 
@@ -37,7 +37,7 @@ def stepped_down(effects: list[do.Effect]) -> list[str]:
 
 
 def packets(effects: list[do.Effect]) -> list[Batch]:
-    """Return every run of packets that is sent."""
+    """Return every batch of packets that is sent."""
     return [run for send in of(do.Send, effects) for run in send.runs]
 
 
@@ -47,7 +47,7 @@ class Leading:
     def __init__(
         self, voters: int = 3, observers: int = 0, history: History | None = None
     ) -> None:
-        """Open the quorum port; nobody has called."""
+        """Start the leader, with no learner connected."""
         known = frozenset(range(voters + 1, voters + observers + 1))
         self.observers = known
         ensemble = Ensemble(Majority(range(1, voters + 1)), "list", known)
@@ -61,7 +61,7 @@ class Leading:
         return self.leader.handle(on.Received(link, Batch.of(kind, zxid, data)))
 
     def meet(self, sid: int, *, accepted: int = 0, link: int = 0) -> list[do.Effect]:
-        """Let a learner call and say who it is."""
+        """Connect a learner, and send its FOLLOWERINFO or OBSERVERINFO."""
         self.leader.handle(on.LinkUp(link or sid))
         kind = PacketType.FOLLOWERINFO
         if sid in self.observers:
@@ -72,7 +72,7 @@ class Leading:
     def ack_epoch(
         self, sid: int, *, current: int = 0, last: int = 0, link: int = 0
     ) -> list[do.Effect]:
-        """Let a learner promise the epoch."""
+        """Send a learner's ACKEPOCH."""
         data = current.to_bytes(4, "big", signed=True)
         return self.hear(link or sid, PacketType.ACKEPOCH, last, data)
 
@@ -82,14 +82,14 @@ class Leading:
         return self.hear(link or sid, PacketType.ACK, last)
 
     def serve(self, *sids: int) -> "Leading":
-        """Bring these learners to broadcast."""
+        """Synchronize these learners, up to the broadcast phase."""
         for step in (self.meet, self.ack_epoch, self.ack):
             for sid in sids:
                 step(sid)
         return self
 
     def propose(self, count: int = 1) -> list[int]:
-        """Propose so many transactions, and return their zxids."""
+        """Propose this many transactions, and return their zxids."""
         zxids = []
         for _ in range(count):
             zxids.append(self.leader.next_zxid)
@@ -97,7 +97,7 @@ class Leading:
         return zxids
 
     def propose_one(self) -> list[do.Effect]:
-        """Propose one transaction, and return what comes of it."""
+        """Propose one transaction, and return the effects."""
         return self.leader.handle(on.Propose([(self.leader.next_zxid, ENTRY)]))
 
     def half_ticks(self, count: int, *alive: int) -> list[do.Effect]:

@@ -1,4 +1,4 @@
-"""What a server remembers of the log: its end, and a window of what was committed."""
+"""`History`: a server's last zxid and its window of committed transactions."""
 
 from node.broadcast.history import WINDOW, History
 

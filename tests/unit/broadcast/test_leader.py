@@ -1,4 +1,4 @@
-"""A leader's waits, whom it hangs up on, and when it steps down."""
+"""The leader's phases, timeouts, learner handling and stepping down."""
 
 import pytest
 
@@ -274,7 +274,7 @@ def test_early_ack_is_counted_when_newleader_is_acked() -> None:
 def test_epoch_ack_does_not_mask_a_proposal_ack_in_the_same_batch(
     *, synced: bool
 ) -> None:
-    """The answers to NEWLEADER and UPTODATE name the epoch's beginning."""
+    """The acks of NEWLEADER and UPTODATE carry the epoch's first zxid."""
     it = Leading().serve(2)
     (zxid,) = it.propose()
     it.leader.handle(on.OwnAck(zxid))
@@ -342,7 +342,7 @@ def test_snapshot_progress_resets_the_learner_timeout() -> None:
 def test_follower_that_pings_but_never_acks_is_disconnected(
     half_ticks: int, bears: int
 ) -> None:
-    """Its disk hangs: what it does not ack keeps everybody's memory waiting."""
+    """Its disk may be stuck, and unacked proposals would pile up in memory."""
     it = Leading(voters=5).serve(2, 3, 4)
     it.half_ticks(half_ticks, 2, 3, 4)
     (zxid,) = it.propose()

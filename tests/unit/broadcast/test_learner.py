@@ -1,4 +1,4 @@
-"""A learner's dials and waits, what it refuses, and whom it answers."""
+"""The learner's connection attempts, timeouts and packet handling."""
 
 import pytest
 

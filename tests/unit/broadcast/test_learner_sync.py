@@ -1,4 +1,4 @@
-"""How a learner takes over its leader's history, and in which order it promises."""
+"""How a learner synchronizes with its leader, and the order of its disk writes."""
 
 import pytest
 
@@ -105,7 +105,7 @@ def test_snapshot_is_adopted_only_at_newleader() -> None:
 
 
 def test_proposals_already_in_the_snapshot_are_skipped() -> None:
-    """Java's leader does so under load: it sends all that was on its way."""
+    """Java's leader resends all pending proposals after a SNAP."""
     it = Following().syncing()
     it.hear(PacketType.SNAP, z(1, 8))
     it.learner.handle(on.TreeReceived(z(1, 8)))

@@ -1,4 +1,4 @@
-"""A reconfig on its way: the leader's side, and a learner's."""
+"""A reconfig in progress, on the leader and on a learner."""
 
 import pytest
 
@@ -171,7 +171,7 @@ def test_removed_observer_reconnects_as_a_follower() -> None:
 
 
 def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
-    """Java's leader sends the last configuration that it has seen, be it committed."""
+    """Java's leader sends its last seen configuration, even if it is uncommitted."""
     it = Learning()
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)

@@ -1,4 +1,4 @@
-"""What arrives together is handled together, and it does not matter what does."""
+"""Packets are handled in batches, and the batching does not affect the outcome."""
 
 from itertools import chain
 
@@ -41,7 +41,7 @@ def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
 
 
 def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
-    """What memory took of it would be claimed by our next vote, and is on no disk."""
+    """Otherwise our next vote would claim transactions that are on no disk."""
     it = Following().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
         it.learner.handle(on.Received(UP, proposals(1, 2, 4)))
@@ -114,7 +114,7 @@ def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
 def test_outcome_does_not_depend_on_how_packets_are_batched(
     data: st.DataObject,
 ) -> None:
-    """Also one by one, as a lab delivers messages step by step."""
+    """This includes single packets, as delivered in step mode."""
     committed = data.draw(st.lists(st.integers(0, 8), max_size=4).map(sorted))
     stream: list[Batch] = []
     for logged, upto in enumerate(committed, 1):

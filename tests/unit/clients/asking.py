@@ -1,4 +1,4 @@
-"""What clients ask, as bytes, and what they get."""
+"""Helpers that encode client requests and decode the replies."""
 
 from node.clients.connection import Connection
 from node.wire.client import (
@@ -29,7 +29,7 @@ def set_data(path: str, data: bytes = b"") -> bytes:
 
 
 def events(conn: Connection) -> list[tuple[int, str]]:
-    """Take all that is queued; return type and path of the events in it."""
+    """Drain a connection's output; return the type and path of each watch event."""
     found = [
         unpack(WatcherEvent, reply[HEAD_BYTES:])
         for reply in take(conn)
@@ -40,7 +40,7 @@ def events(conn: Connection) -> list[tuple[int, str]]:
 
 
 def greeted(conn: Connection) -> tuple[int, int]:
-    """Take the answer to the handshake; return session and time-out."""
+    """Read the connect response; return its session id and timeout."""
     (answer,) = take(conn)
     response = unpack_connect_response(answer[4:])
     return response.session, response.timeout_ms

@@ -1,4 +1,4 @@
-"""A leader that prepares, for the tests of prepare."""
+"""A test harness around the leader's request preparer."""
 
 from node.clients.prepare import Preparer
 from node.clients.request import Request

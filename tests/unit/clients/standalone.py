@@ -18,7 +18,7 @@ REPLY = struct.Struct(">iiqi")
 
 
 class Standalone:
-    """Every request is ordered, prepared and committed at once."""
+    """An in-memory server that orders, prepares and commits requests on demand."""
 
     def __init__(self, settings: ClientSettings = SETTINGS) -> None:
         self.tree = Tree()
@@ -40,7 +40,7 @@ class Standalone:
         return conn
 
     def commit(self) -> list[bytes]:
-        """Commit what waits; return the entries."""
+        """Commit the pending requests; return their log entries."""
         entries = self.prepare()
         for entry in entries:
             (applied,) = self.service.deliver([entry], 0)
@@ -48,7 +48,7 @@ class Standalone:
         return entries
 
     def prepare(self) -> list[bytes]:
-        """Order and prepare what waits, without committing it."""
+        """Order and prepare the pending requests, without committing them."""
         entries = []
         for request in tuple(self.service.requests):
             if request.op == Op.SYNC:
@@ -77,7 +77,7 @@ def request(xid: int, op: int, body: bytes = b"") -> bytes:
 
 
 def take(conn: Connection) -> list[bytes]:
-    """Take all that is queued for a client, a frame each."""
+    """Drain a connection's output, and return its frames."""
     data, frames = b"".join(conn.out), []
     conn.out.clear()
     while data:
@@ -88,5 +88,5 @@ def take(conn: Connection) -> list[bytes]:
 
 
 def heads(conn: Connection) -> list[tuple[int, int, int]]:
-    """Take all that is queued for a client; return xid, zxid and err of each."""
+    """Drain a connection's output; return the xid, zxid and error of each frame."""
     return [REPLY.unpack_from(reply)[1:] for reply in take(conn)]

@@ -1,4 +1,4 @@
-"""What the audit log says of a write, and what nobody can make it say."""
+"""The audit log's entries, and their protection against forged lines."""
 
 from node.clients.state import ClientSettings
 from node.login_events import Audited

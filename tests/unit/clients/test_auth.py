@@ -1,4 +1,4 @@
-"""Who a client proves to be, and how the time of its answers is counted."""
+"""Client authentication, and latency statistics."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The leader's cleaner: what it finds, when it looks, and what becomes of it."""
+"""The leader's cleaner, which deletes expired container and TTL nodes."""
 
 from pathlib import Path
 
@@ -39,7 +39,7 @@ def planted(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree:
 
 
 def look(tree: Tree, wall_ms: int, limits: CleanerLimits = LIMITS) -> list[str]:
-    """Return what a cleaner finds when it looks for the first time."""
+    """Return the paths that a cleaner finds in its first scan."""
     cleaner = Cleaner(tree, limits, 0)
     assert cleaner.due(limits.interval_ms - 1, wall_ms) == [], "too early"
     return cleaner.due(limits.interval_ms, wall_ms) + cleaner.due(

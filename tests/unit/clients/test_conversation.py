@@ -22,7 +22,7 @@ def without_digest(entry: bytes) -> bytes:
 
 
 def without_event_zxid(reply: bytes | None) -> bytes | None:
-    """Blot out the zxid of events, which 3.8.0 leaves at -1 and 3.10 fills in."""
+    """Mask the zxid of watch events, which 3.8.0 leaves at -1 and 3.10 fills in."""
     if reply is not None and reply[4:8] == EVENT_XID:
         return reply[:8] + reply[16:]
     return reply
@@ -35,7 +35,7 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
     here = Standalone()
 
     def commit() -> None:
-        """Commit at the time of day that Java did."""
+        """Commit with the timestamp that Java used."""
         if here.zxid + 1 in java:
             here.wall_ms = header_of(java[here.zxid + 1]).time_ms
         for entry in here.commit():

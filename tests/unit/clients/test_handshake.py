@@ -1,4 +1,4 @@
-"""The handshake: who gets a session, and who is sent away."""
+"""The client handshake: opening, resuming and rejecting sessions."""
 
 from typing import NoReturn
 

@@ -1,4 +1,4 @@
-"""The talk by which clients log in; the errors are those that Java 3.8.0 gives."""
+"""SASL and enforced client authentication; the errors match Java 3.8.0."""
 
 from typing import Any
 
@@ -21,7 +21,7 @@ IP = Id("ip", "127.0.0.1")
 
 
 class Login(Standalone):
-    """A server with these settings, and one client before it."""
+    """A server with these auth settings, and one connected client."""
 
     def __init__(self, rules: AclRules = ALL, **settings: Any) -> None:
         super().__init__(
@@ -33,7 +33,7 @@ class Login(Standalone):
         self.notes.clear()
 
     def errors(self, op: int, body: bytes) -> list[int]:
-        """Ask, and return the error of each answer."""
+        """Send a request, and return the error code of each reply."""
         self.ask(self.conn, op, body)
         return [head[2] for head in heads(self.conn)]
 

@@ -1,4 +1,4 @@
-"""Clients who misbehave hurt themselves alone."""
+"""Malformed client input affects only that client's connection."""
 
 import pytest
 from hypothesis import given

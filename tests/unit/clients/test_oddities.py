@@ -1,4 +1,4 @@
-"""What clients may send although no library does: and what they get."""
+"""Unusual requests that no client library sends, and their replies."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Which paths may be created."""
+"""Validation of znode paths."""
 
 import pytest
 

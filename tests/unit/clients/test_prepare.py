@@ -1,4 +1,4 @@
-"""Preparing writes: judged by the tree as it will be, refused in ZooKeeper's order."""
+"""Writes are validated against pending changes, with ZooKeeper's error order."""
 
 import struct
 
@@ -296,7 +296,7 @@ OPERATIONS = st.one_of(
 def test_pipelined_and_sequential_preparation_give_the_same_transactions(
     steps: list[object],
 ) -> None:
-    """The overlay is right if it cannot be told from an up-to-date tree."""
+    """Pending changes must be indistinguishable from an up-to-date tree."""
     ahead, behind = Leader(), Leader()
     for step in steps:
         if isinstance(step, list):

@@ -1,4 +1,4 @@
-"""Preparing a multi: all of it or nothing."""
+"""A multi is prepared atomically."""
 
 from node.wire.client import (
     ACL,
@@ -77,7 +77,7 @@ def test_malformed_multi_is_rolled_back() -> None:
 
 
 def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
-    """`auth` in an ACL stands for all that the client is, in every operation."""
+    """The `auth` scheme expands to all of the client's ids, in every operation."""
     leader = Leader()
     ids = tuple(Id("digest", f"user{n}:" + "x" * 28) for n in range(100))
     mine = (ACL(31, Id("auth", "")),)

@@ -1,4 +1,4 @@
-"""Without a leader: reads for those who allow it, -119 for everything else."""
+"""Read-only mode: reads are served without a leader, and writes get error -119."""
 
 import pytest
 
@@ -12,7 +12,7 @@ from tests.unit.clients.standalone import Standalone, heads, take
 
 
 def leaderless() -> Standalone:
-    """Return a server with /a that has just lost its leader, and reads on."""
+    """Return a server in read-only mode whose tree has /a."""
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/a", b"1"))

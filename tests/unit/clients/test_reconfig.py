@@ -1,4 +1,4 @@
-"""A client's reconfig: in which order it is judged, and what comes of it."""
+"""Validation of a client's reconfig request, and the resulting configuration."""
 
 from typing import Any
 
@@ -20,7 +20,7 @@ FOUR = "server.4=h4:2888:3888;2181"
 
 
 class Judging:
-    """A leader that is asked to change three voters."""
+    """A leader of three voters that prepares reconfig requests."""
 
     def __init__(self, *, dynamic: bool = True, in_step: bool = True) -> None:
         config = read_ensemble(f"{THREE}\nversion=5")
@@ -55,7 +55,7 @@ def err_of(entry: bytes) -> int:
 
 
 def voters(entry: bytes) -> set[int]:
-    """Return who votes by the new configuration."""
+    """Return the voters of the new configuration."""
     text = entry[entry.index(b"server.") : -4].decode()
     found = read_ensemble(text)
     assert found.version == 9

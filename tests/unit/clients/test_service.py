@@ -1,4 +1,4 @@
-"""The client side: order, and the end of sessions."""
+"""The client service: request ordering, and closing sessions."""
 
 import struct
 

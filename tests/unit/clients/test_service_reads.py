@@ -1,4 +1,4 @@
-"""The client side: watches, and who may see what."""
+"""The client service: reads, watches and read permissions."""
 
 import pytest
 

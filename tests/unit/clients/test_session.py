@@ -1,4 +1,4 @@
-"""Sessions: ids, passwords, owners, and when their time is over."""
+"""Sessions: ids, passwords, owners and expiry."""
 
 import pytest
 

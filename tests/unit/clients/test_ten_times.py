@@ -1,4 +1,4 @@
-"""Ten times as much of anything takes ten times the work, not a hundred times."""
+"""The work of client operations grows linearly with their number."""
 
 from collections.abc import Callable
 
@@ -27,7 +27,7 @@ Work = Callable[[], object]
 
 
 class Crowded(Standalone):
-    """A server with a client who has made so many nodes in /p."""
+    """A server whose client has created this many znodes under /p."""
 
     def __init__(self, count: int, flags: int = 0) -> None:
         super().__init__(SETTINGS._replace(max_client_cnxns=0, audit_user="me"))
@@ -44,7 +44,7 @@ class Crowded(Standalone):
             self.ask(client, Op.GET_DATA, reading(path, watch=True))
 
     def together(self, op: int, bodies: list[bytes]) -> Work:
-        """Return the work of requests that come at once and are one run."""
+        """Return the cost of requests that arrive together, as one batch."""
 
         def work() -> None:
             for body in bodies:

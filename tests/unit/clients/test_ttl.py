@@ -1,4 +1,4 @@
-"""Nodes with a time to live: who may make them, how they are stored and shown."""
+"""TTL nodes: creation, storage, and how clients see them."""
 
 from pathlib import Path
 

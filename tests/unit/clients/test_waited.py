@@ -1,4 +1,4 @@
-"""Reads behind a write get the answers that they would get alone."""
+"""Reads queued behind a write get the same replies as unqueued reads."""
 
 import pytest
 

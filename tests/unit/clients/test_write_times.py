@@ -1,4 +1,4 @@
-"""What dashboards draw of a write's way through the ensemble."""
+"""The latency metrics of a write's path through the ensemble."""
 
 from node.clients.write_times import WriteTimes
 from node.measures import Summary
@@ -15,7 +15,7 @@ def made(*times_ms: int) -> list[bytes]:
 
 
 def seen(times: WriteTimes) -> dict[str, tuple[int, float]]:
-    """Return how many there were of each, and the longest."""
+    """Return the count and maximum of each latency summary."""
     found = times.summaries.items()
     return {name: (one.count, one.maximum) for name, one in found if one.count}
 

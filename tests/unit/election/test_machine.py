@@ -1,4 +1,4 @@
-"""One server's election: its waits, what it dates and names, and whom it answers."""
+"""The election state machine: timeouts, rounds, votes and decisions."""
 
 import pytest
 
@@ -278,7 +278,7 @@ def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
 
 
 def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
-    """Between two rounds that both went on it called for ever, ever more often."""
+    """With peers in two different rounds, it could otherwise resend without end."""
     it = started(4, observers=(4,))
     for sid, calls in ((2, True), (1, True), (2, True), (1, False), (2, False)):
         effects = it.handle(heard(sid, said(sid, round_=2 + sid)))
@@ -353,7 +353,7 @@ def test_decision_from_an_older_round_is_not_counted() -> None:
 
 
 def test_new_election_discards_earlier_decisions() -> None:
-    """Its leader may be the one that has just died."""
+    """The leader in those decisions may be the one that has just died."""
     it = started(1, voters=(1, 2, 3, 4, 5))
     it.handle(heard(2, said(5, FOLLOWING, round_=7)))
     it.handle(heard(5, said(5, LEADING, round_=7)))

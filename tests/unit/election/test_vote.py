@@ -1,4 +1,4 @@
-"""Which of two votes wins, and why; and which votes count as one."""
+"""The ordering and equality of votes."""
 
 from typing import Any
 
@@ -54,7 +54,7 @@ def test_decided_votes_are_equal_if_leader_and_epoch_match() -> None:
 
 
 def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
-    """A decider of version 0 and a newer one need only name the same leader."""
+    """A version 0 decision only has to name the same leader."""
     new, old = BASE._replace(state=FOLLOWING, version=1), BASE._replace(
         state=FOLLOWING, version=0, peer_epoch=9
     )  # fmt: skip

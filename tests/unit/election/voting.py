@@ -1,4 +1,4 @@
-"""One server's election in a test's hand: what it hears, and what comes of it."""
+"""Helpers for driving one server's election state machine."""
 
 from typing import TypeVar
 
@@ -22,7 +22,7 @@ def election(
     observers: tuple[int, ...] = (),
     config: str = "",
 ) -> Election:
-    """Return a server that has not begun."""
+    """Return an election that has not started."""
     ensemble = Ensemble(Majority(voters), config, frozenset(observers))
     return Election(Membership(sid, ensemble), Waits())
 
@@ -33,7 +33,7 @@ def started(
     observers: tuple[int, ...] = (),
     now_ms: int = 1000,
 ) -> Election:
-    """Return a server that votes for itself."""
+    """Return an election in which the server has voted for itself."""
     it = election(sid, voters, observers)
     it.handle(Start(Vote(sid, LAST, 1), now_ms))
     return it
@@ -47,21 +47,21 @@ def said(
 
 
 def heard(sender: int, notification: Notification, now_ms: int = 1000) -> Heard:
-    """Return what arrived; it is named after sender and time."""
+    """Return a received-notification event, with an id of sender and time."""
     return Heard(sender, notification, f"n{sender}@{now_ms}", now_ms)
 
 
 def told(effects: list[Effect]) -> list[int]:
-    """Return who is told something."""
+    """Return the servers to which a notification is sent."""
     return [tell.to for tell in of(Tell, effects)]
 
 
 def causes(kind: type[object], effects: list[Effect]) -> list[tuple[str, ...]]:
-    """Return what led to the published events of one kind."""
+    """Return the causes of the published events of one type."""
     return [n.cause for n in of(Note, effects) if isinstance(n.event, kind)]
 
 
 def elected(effects: list[Effect]) -> Elected | None:
-    """Return the end of the election, if it has come."""
+    """Return the Elected effect, or None."""
     found = of(Elected, effects)
     return found[0] if found else None

@@ -1,4 +1,4 @@
-"""Fault commands over HTTP: in a lab, from this machine, and from no web page."""
+"""Fault commands over HTTP: accepted only in a lab, and never from a web page."""
 
 import asyncio
 import json
@@ -20,7 +20,7 @@ CUT = b'[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
 
 class Settings:
-    """As much of a Config as the port reads."""
+    """The subset of Config that the admin port reads."""
 
     extra: dict[str, str] = {}  # noqa: RUF012 (never written to)
     servers = {1: parse_server("zoo1:1:2")}  # noqa: RUF012
@@ -60,7 +60,7 @@ def ask(
     host: str = "127.0.0.1",
     name: str = "localhost:8080",
 ) -> tuple[int, bytes, LinkFaults]:
-    """Send one request, in a thousand pieces; return status, body and the faults."""
+    """Send one request in small pieces; return the status, body and faults."""
     owner, wire = Owner(lab), Wire(host)
     port = AdminPort(cast(Config, Settings()), cast(Any, Commands()), owner)
     lines = [

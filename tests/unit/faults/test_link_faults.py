@@ -1,4 +1,4 @@
-"""Link faults: silence with its order kept, timers in the node, none without a lab."""
+"""Link faults: cut, hold, delay and lose, with their ordering and expiry."""
 
 import asyncio
 from collections.abc import Callable, Coroutine
@@ -25,7 +25,7 @@ def in_a_loop(test: Callable[[], Coroutine[Any, Any, None]]) -> Callable[[], Non
 
 
 def lab() -> tuple[LinkFaults, Wire, Any]:
-    """Return faults, a wire to server 2 and the transport before it."""
+    """Return the link faults, a fake transport to server 2, and its wrapper."""
     faults, wire = LinkFaults("lab", {2, 3}), Wire()
     line = faults.wrap(wire, packets_in)
     assert faults.meet(line, 2)

@@ -1,4 +1,4 @@
-"""NodeFaults of disk and clock, and the power cut that loses what no sync covers."""
+"""Disk and clock faults, and the power cut that loses unsynced data."""
 
 import asyncio
 import errno

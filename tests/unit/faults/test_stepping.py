@@ -20,7 +20,7 @@ COMMIT = pack_bare(PacketType.COMMIT, 1)
 
 @contextmanager
 def stepping() -> Iterator[tuple[Stepping, SteppedTransport, Wire]]:
-    """One node that steps, with a connection to server 2."""
+    """A node in step mode, with a connection to server 2."""
     import asyncio
 
     with asyncio.Runner() as runner:

@@ -1,4 +1,4 @@
-"""The tap tells each message's bytes while it is open, and closes by itself."""
+"""The message tap reports the bytes of peer messages for a limited time."""
 
 import json
 
@@ -11,7 +11,7 @@ from node.faults.tap import MOST, SHOWN_BYTES, Tap
 
 
 class Setting:
-    """A tap with a clock of its own, and what it told."""
+    """A tap with a fake clock, and the events that it published."""
 
     def __init__(self) -> None:
         self.now_s = 5.0

@@ -2,7 +2,7 @@
 
 
 class Wire:
-    """A transport that keeps what it was given."""
+    """A fake transport that records what is written."""
 
     def __init__(self, host: str = "") -> None:
         self.host = host

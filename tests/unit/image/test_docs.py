@@ -1,4 +1,4 @@
-"""The page of the image names every variable, with its default, in both languages."""
+"""The image's documentation lists every variable and default, in both languages."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Bitnami's users and passwords come to a zoo.cfg that the node obeys."""
+"""Bitnami's user and password variables produce a working auth configuration."""
 
 from pathlib import Path
 
@@ -25,7 +25,7 @@ SERVERS = {
 
 @pytest.fixture
 def folders(tmp_path: Path) -> dict[str, str]:
-    """Variables of a server that may write everywhere."""
+    """The variables of a server whose directories are all writable."""
     for name in ("conf", "data", "log"):
         (tmp_path / name).mkdir()
     return {

@@ -1,4 +1,4 @@
-"""The container's first minute, without a container: files, health, commands."""
+"""The image's entry point, run without a container: files, health and commands."""
 
 import os
 import socket
@@ -85,7 +85,7 @@ def test_zoo_cfg_falls_back_to_the_data_dir_if_conf_is_unwritable(
 
 
 def reconfigured(config: Path, *lines: str, version: int = 0x100000005) -> None:
-    """Let the server write down other members, as it does after a reconfig."""
+    """Save a new membership, as the server does after a reconfig."""
     members = read_ensemble("\n".join([*lines, f"version={version:x}"]))
     ConfigFiles(load_config(str(config))).save(members, members)
 
@@ -128,7 +128,7 @@ def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> Non
 def test_removed_member_restarts_as_an_observer(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Two of them must not elect a leader by the list that they once had."""
+    """Two removed servers must not elect a leader from their old member list."""
     said = variables(folder, ZOO_MY_ID="3", ZOO_SERVERS=THREE)
     said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     reconfigured(image.prepare(said, ""), *TWO.split())
@@ -207,7 +207,7 @@ def test_uncreatable_data_dir_raises_an_error(folder: Path) -> None:
 
 @pytest.fixture
 def answering(tmp_path: Path) -> Iterator[Callable[[str], str]]:
-    """Something on a port that always gives one answer; returns its zoo.cfg."""
+    """Serve one fixed response on a port, and return a zoo.cfg that points to it."""
     with socket.create_server(("127.0.0.1", 0)) as server:
 
         def serve(answer: str) -> str:

@@ -1,4 +1,4 @@
-"""ZOO_* in, zoo.cfg out: the official image's variables, Bitnami's, and the traps."""
+"""Translation of the official and Bitnami ZOO_* variables into a zoo.cfg."""
 
 from pathlib import Path
 
@@ -93,7 +93,7 @@ def test_invalid_variables_raise_a_one_line_error(
 
 
 def test_a_volume_of_another_server_is_refused() -> None:
-    """Three volumes and three servers, swapped: histories would be mixed."""
+    """Swapping volumes between servers would mix their histories."""
     with pytest.raises(ImageError, match="myid says 3, the variable 1"):
         read({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "1"}, kept_id="3\n")
 

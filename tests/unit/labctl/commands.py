@@ -1,4 +1,4 @@
-"""Finds the commands that a text offers to copy."""
+"""Extracts the suggested labctl commands from a text."""
 
 import re
 from collections.abc import Iterator
@@ -24,7 +24,7 @@ _TAKEN = frozenset(
 
 
 def offered(text: str) -> Iterator[str]:
-    """Yield the commands in a text; each ends where its sentence goes on."""
+    """Yield the commands in a text, without the prose that follows each."""
     for found in re.finditer(r"(?<![\w/.~-])labctl +(?=\S)", text):
         rest = _END.split(text[found.end() :], maxsplit=1)[0]
         if rest and not _NO_COMMAND.match(rest):
@@ -32,7 +32,7 @@ def offered(text: str) -> Iterator[str]:
 
 
 def _typed(rest: str) -> str:
-    """Return `logs 2` of `logs 2 shows why`."""
+    """Return the command part of a sentence: `logs 2` from `logs 2 shows why`."""
     taken: list[str] = []
     for found in _WORD.finditer(rest):
         word = found[0].rstrip(",;:.)")
@@ -45,7 +45,7 @@ def _typed(rest: str) -> str:
 
 
 def _is_taken(word: str, before: list[str]) -> bool:
-    """Whether a verb takes the word, as its argument or as an option's value."""
+    """Return whether a word is an argument or an option value of the command."""
     invocation = Invocation(before)
     with suppress(LabError):
         tokenize(invocation)

@@ -14,7 +14,7 @@ EPOCH_1 = 0x100000000
 
 
 class Stream:
-    """Builds records: each call is a later moment."""
+    """Builds a list of event records in time order."""
 
     def __init__(self) -> None:
         self.records: list[Record] = []

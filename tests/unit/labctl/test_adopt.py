@@ -1,4 +1,4 @@
-"""Other people's zoo.cfg files: every line kept, two things adapted."""
+"""Adopting existing zoo.cfg files with `up --config`."""
 
 import shutil
 from pathlib import Path

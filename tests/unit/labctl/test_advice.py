@@ -1,4 +1,4 @@
-"""What labctl advises keeps people's data, and servers that run."""
+"""labctl's advice never suggests deleting data or stopping running servers."""
 
 import re
 

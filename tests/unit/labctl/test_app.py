@@ -60,7 +60,7 @@ def test_command_help_shows_an_example(tmp_path: Path) -> None:
 
 
 def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
-    """Some need no words, since their English is an example: 300ms · 300ms±50ms."""
+    """Help texts that are only examples, such as 300ms±50ms, need no translation."""
     params = [param for command in COMMANDS.values() for param in command.params]
     said = {param.spec.help for param in (*params, *SHARED_PARAMS)}
     known = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")

@@ -1,4 +1,4 @@
-"""Whose a thing is: of a lab that exists, left over, or somebody else's."""
+"""Resource ownership: part of an existing lab, left over, or someone else's."""
 
 import json
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""What led to an event, where no node can know it: the chain of the lab's events."""
+"""Inferring the causes of events that no single node can know."""
 
 from labctl.events.causes import inferred_cause, unblocking_event
 from labctl.events.lab_events import (

@@ -1,4 +1,4 @@
-"""A client whose server dies under it: what moves on, and what must not."""
+"""labctl's client when its server dies: reads are retried, and writes are not."""
 
 import asyncio
 import contextlib
@@ -27,7 +27,7 @@ SPOKEN = frame(pack_connect_response(ConnectResponse(0, SESSION_MS, 7, bytes(16)
 
 
 class Server:
-    """Greets every client; to a request it answers NO_NODE, hangs up, or is silent."""
+    """A fake server that answers requests with NO_NODE, a disconnect or silence."""
 
     def __init__(self, manner: str) -> None:
         self.manner = manner
@@ -56,7 +56,7 @@ class Server:
 
 
 class Ensemble:
-    """Servers n1, n2, … at ports of their own, and a lab that knows them."""
+    """Fake servers n1, n2, … on their own ports, and a lab that lists them."""
 
     def __init__(self) -> None:
         self.servers: list[Server] = []

@@ -1,4 +1,4 @@
-"""A kubeconfig without a current context, and a pod's log that a proxy cuts."""
+"""The Kubernetes client: choosing a context, and resuming an interrupted pod log."""
 
 import json
 from pathlib import Path

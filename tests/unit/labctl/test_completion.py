@@ -1,4 +1,4 @@
-"""TAB completes verbs, labs, nodes, faults, terms and exercises in three shells."""
+"""Tab completion of commands, labs, nodes, faults and terms, in three shells."""
 
 import os
 import subprocess
@@ -42,7 +42,7 @@ def home(tmp_path: Path) -> Path:
 
 
 def asked(shell: str, line: str, home: Path) -> dict[str, str]:
-    """Return the environment in which a shell asks when TAB is pressed."""
+    """Return the environment that a shell sets to request completions."""
     typed = line.split()
     at = len(typed) if line.endswith(" ") else len(typed) - 1
     how = {
@@ -63,7 +63,7 @@ def asked(shell: str, line: str, home: Path) -> dict[str, str]:
 
 
 def ask(shell: str, line: str, home: Path) -> str:
-    """Ask as the shell does when TAB is pressed at the end of the line."""
+    """Request completions for the end of the line, as the shell does."""
     done = labctl((), asked(shell, line, home))
     assert (done.returncode, done.stderr) == (0, ""), line
     return done.stdout
@@ -149,7 +149,7 @@ def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> 
 
 
 def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
-    """No exercise is parsed, no engine asked, no handler's imports loaded."""
+    """Completion parses no exercise, contacts no engine and imports no handler."""
     listed = tmp_path / "modules"
     for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
         subprocess.run(

@@ -50,7 +50,7 @@ _AS_SHOWN = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
 
 
 def shown(sentence: str) -> str:
-    """Return a phrase with its facts."""
+    """Return a catalog text with sample values for its placeholders."""
     sentence = re.sub(r"--lab \{lab\}", "--lab class", sentence)
     sentence = sentence.replace("{verb}--help", "kill --help")
 
@@ -101,7 +101,7 @@ def of_exercises() -> Iterator[tuple[str, str]]:
 
 @cache
 def everything() -> frozenset[tuple[str, str]]:
-    """Return all commands, each with the place that offers it."""
+    """Return every suggested command, with the place that suggests it."""
     sources = (of_phrases(), of_help(), of_pages(), of_exercises())
     found = [set(source) for source in sources]
     assert min(map(len, found)) > 50, "a source has fallen silent"

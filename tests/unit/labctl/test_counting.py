@@ -1,4 +1,4 @@
-"""Votes that count by groups: what the lab believes, and what it says."""
+"""Hierarchical quorums in labctl's cluster state and narration."""
 
 from labctl.events.cluster_state import advance, initial_state
 from labctl.i18n.text import Text, text

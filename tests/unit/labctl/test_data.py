@@ -1,4 +1,4 @@
-"""Commands understood, histories judged: without a server."""
+"""Parsing client commands and checking histories, without a server."""
 
 import json
 from pathlib import Path

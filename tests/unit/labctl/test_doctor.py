@@ -1,4 +1,4 @@
-"""The doctor: files sabotaged one by one, each found by name and place."""
+"""`doctor` finds each planted config mistake, with its file and line."""
 
 from collections.abc import Callable
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""The doctor on names and addresses: of containers, of pods, of other machines."""
+"""`doctor`'s checks of host names and addresses: containers, pods, remote hosts."""
 
 from pathlib import Path
 

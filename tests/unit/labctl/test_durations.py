@@ -1,4 +1,4 @@
-"""Spans of time as people write them."""
+"""Parsing durations such as 30s."""
 
 import pytest
 

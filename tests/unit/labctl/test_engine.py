@@ -1,4 +1,4 @@
-"""What the Docker engine refuses is told as its own words, with what to do about it."""
+"""Docker engine errors are reported with their original message and a hint."""
 
 from collections.abc import Callable
 from pathlib import Path

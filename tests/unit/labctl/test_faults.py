@@ -1,4 +1,4 @@
-"""Links, groups and times as people write them; the ledger; when islands settle."""
+"""Fault syntax, the fault ledger, partitions and chaos plans."""
 
 import time
 from pathlib import Path
@@ -138,7 +138,7 @@ def test_rows_of_one_fault_are_merged() -> None:
 
 
 def reigning(*, minority: str) -> ClusterState:
-    """Three nodes: n2 leads n1; n3 is alone in this state."""
+    """Return a cluster in which n2 leads n1, and n3 is isolated in the given state."""
     world = initial_state((1, 2, 3), ())
     peers = {
         sid: peer._replace(up=True, serving=sid != 3, leader=2 if sid != 3 else 0)

@@ -1,4 +1,4 @@
-"""Servers of the first release that run on: their faults are seen, and healed."""
+"""Faults on servers that still run the first release can be listed and healed."""
 
 import json
 from collections.abc import Iterator
@@ -17,12 +17,12 @@ CUT = {"id": "f1>2", "to": 2, "action": "cut", "kind": "cut", "left_ms": None}
 
 
 class FirstServer(BaseHTTPRequestHandler):
-    """Answers as an AdminServer of the first release does, word for word."""
+    """A fake AdminServer with the exact responses of the first release."""
 
     faults: dict[str, list[dict[str, object]]]
 
     def log_message(self, *_: object) -> None:
-        """Say nothing."""
+        """Suppress request logging."""
 
     def do_GET(self) -> None:
         kind = self.path.removeprefix("/commands/quorumlab/")

@@ -1,4 +1,4 @@
-"""What a container suffers: its rules as they are written, its limits as read."""
+"""Firewall rules and resource limits for real faults on containers."""
 
 import pytest
 

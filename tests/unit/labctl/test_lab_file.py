@@ -1,4 +1,4 @@
-"""A lab in a file: what it asks for, what was typed, and what is wrong with it."""
+"""Lab files: settings, command line overrides and errors."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""What a majority remembers, what waiting messages say."""
+"""The majority check before a wipe, and the description of held messages."""
 
 import struct
 

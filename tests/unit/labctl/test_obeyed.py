@@ -1,4 +1,4 @@
-"""A command is obeyed and recorded in full, or else refused."""
+"""A command is either carried out and recorded in full, or rejected."""
 
 from types import SimpleNamespace
 

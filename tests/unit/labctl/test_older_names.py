@@ -1,4 +1,4 @@
-"""A program written for an earlier release finds the names that it knows."""
+"""JSON fields and options of earlier releases still work under their old names."""
 
 import json
 import math
@@ -100,7 +100,7 @@ def test_history_with_the_old_door_field_is_read(tmp_path: Path) -> None:
 
 
 def given_to(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
-    """Return how long after its session `do --async` lets the write leave."""
+    """Return the write delay that `do --async` derives from these options."""
     asked: list[float] = []
     monkeypatch.setattr("labctl.execution.context.Context.open_lab", lambda *_: None)
     monkeypatch.setattr(do, "do_async", lambda *them: asked.append(them[3]))

@@ -1,4 +1,4 @@
-"""Several nodes' records in one order: no effect above its cause."""
+"""Causal ordering of several nodes' records: no effect precedes its cause."""
 
 from pathlib import Path
 from typing import Any
@@ -26,7 +26,7 @@ PROPOSED, LOGGED, COMMITTED = (
 
 
 def told(*happened: tuple[float, int, object]) -> list[Record]:
-    """Records at these milliseconds."""
+    """Return records built from (milliseconds, node, event) tuples."""
     stream = Stream()
     for at_ms, node, event in happened:
         stream.at(at_ms / 1000, node, event)
@@ -53,7 +53,7 @@ def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
 
 
 def test_much_later_events_are_not_reordered() -> None:
-    """A deposed leader says, when it is a learner, what it committed then."""
+    """A deposed leader may report its old commits later, as a learner."""
     records = told(
         (1.0, 1, COMMITTED(E1 + 1, E1 + 1, 1)),
         (LATE_MS + 2, 2, PROPOSED(E1 + 1, E1 + 1, 1)),
@@ -137,7 +137,7 @@ def check_pictures(run: Recording) -> None:
 
 
 def test_causal_cycle_does_not_move_a_stop_after_the_restart() -> None:
-    """Under a load two sums may each hold what the other waits for."""
+    """Under load, two batched events can each depend on the other."""
     stopped = events.NodeStopped("SIGTERM", 0)
     records = told(
         (0.0, 1, LOGGED(E1 + 1, E1 + 1, 1)),

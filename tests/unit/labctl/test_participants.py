@@ -1,4 +1,4 @@
-"""Which ballots belong to one election, although every process counts from one."""
+"""Grouping votes into elections, although rounds restart with each process."""
 
 from labctl.events.ballots import Ballot, Ballots, VoteChange
 from labctl.events.cluster_state import ClusterState, NodeState

@@ -1,4 +1,4 @@
-"""Processes: started apart, believed only if they are ours, followed by file."""
+"""The process runtime: starting nodes, identifying them and tailing their files."""
 
 import json
 import os
@@ -51,7 +51,7 @@ def until(condition: str, runtime: ProcessRuntime) -> None:
 
 
 def started(runtime: ProcessRuntime) -> None:
-    """Start the node, and wait until it has said so: its handlers are in place."""
+    """Start the node, and wait until its signal handlers are installed."""
     _, tail = runtime.log(1, last=0)
     runtime.start(1)
     wait_for(tail.read, "it says that it has started")

@@ -1,4 +1,4 @@
-"""Processes: found, paused and ended, and never taken for gone when not shown."""
+"""The process table: finding, pausing and stopping processes."""
 
 import json
 import os
@@ -94,7 +94,7 @@ def test_unreadable_command_line_is_an_error_only_for_python_processes(
 
 
 def test_process_with_an_empty_command_line_is_still_alive(monkeypatch, child):
-    """Its command line goes first, and whoever follows would find the folder locked."""
+    """An exiting process loses its command line before it releases its locks."""
     monkeypatch.setattr(psutil.Process, "cmdline", lambda _: [])
     assert here.is_alive(child.pid)
 

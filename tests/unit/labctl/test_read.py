@@ -1,4 +1,4 @@
-"""Reading logs: Java's, the article's, old wordings, and noise."""
+"""`labctl read` on Java logs, the sample log, older wordings and noise."""
 
 import gzip
 import sys
@@ -256,7 +256,7 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
 
 
 def test_function_calls_per_log_line_are_bounded() -> None:
-    """Functions called, not seconds: a hundred thousand lines must not take long."""
+    """Counts function calls instead of measuring time."""
     lines = len(read_files(JAVA[:1]))  # what is compiled once, is by now
     counted = 0
 

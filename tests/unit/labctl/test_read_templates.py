@@ -51,7 +51,7 @@ def rows() -> list[Row]:
 
 
 def filled(text: str) -> str:
-    """The template as a line has it: every hole gets something plausible."""
+    """Return the template with a plausible value for each placeholder."""
 
     def fill(hole: re.Match[str]) -> str:
         name = hole[0].lower()
@@ -122,7 +122,7 @@ def test_non_zookeeper_message_is_not_recognized(text: str) -> None:
 
 
 def test_templates_per_java_class_are_limited_in_number() -> None:
-    """A guard against trying every template on every line: work, not time."""
+    """Guards against matching every template against every line."""
     from labctl.diagnosis.logs import rare_templates
 
     most = max(len(patterns) for patterns in rare_templates._by_class().values())
@@ -140,7 +140,7 @@ def test_quota_warning_is_classified_as_a_quota_message() -> None:
 def _lacks(
     rules: Iterable[tuple[str, re.Pattern[str]]],
 ) -> list[tuple[str, set[str]]]:
-    """The wordings that do not tell what their own sentence needs."""
+    """Return the patterns that lack a parameter which their explanation needs."""
     found = []
     for key, pattern in rules:
         sentences = [f"{kind}.{key}" for kind in ("log", *KINDS)]

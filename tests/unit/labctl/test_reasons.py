@@ -1,4 +1,4 @@
-"""Why, votes, the log comparison, replay and diff, on runs that real labs wrote."""
+"""`why`, `votes`, `log`, `replay` and `diff`, on recordings of real labs."""
 
 import io
 from pathlib import Path

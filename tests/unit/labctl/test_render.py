@@ -1,4 +1,4 @@
-"""A lab written down for other tools: what the files say, read as their readers do."""
+"""`render` output for other tools, parsed as those tools would parse it."""
 
 from pathlib import Path
 from typing import Any

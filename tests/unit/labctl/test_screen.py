@@ -1,4 +1,4 @@
-"""What is printed: columns, ASCII, a reader who leaves."""
+"""Console output: columns, ASCII mode and broken pipes."""
 
 import errno
 import io
@@ -89,7 +89,7 @@ def test_an_error_is_one_line_and_one_hint(capsys: pytest.CaptureFixture[str]) -
 
 
 class _Left(io.StringIO):
-    """A stream whose reader has left."""
+    """A stream whose writes fail with a given errno."""
 
     def __init__(self, number: int) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""Who is meant by what a person types."""
+"""Node selectors such as `leader` and `follower:1`."""
 
 import pytest
 

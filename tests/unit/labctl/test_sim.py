@@ -1,4 +1,4 @@
-"""`labctl sim`: the same world for people, in both languages, with a verdict."""
+"""`labctl sim`: narrated fault schedules with a verdict, in both languages."""
 
 import errno
 import os

@@ -1,4 +1,4 @@
-"""The narrator: every event is told, in two languages, with its reason."""
+"""Every event is narrated with its reason, in both languages."""
 
 import ast
 import re
@@ -72,7 +72,7 @@ def shown(
 
 
 def led_by(leader: int) -> ClusterState:
-    """All three serve under this leader in epoch 1."""
+    """Return a cluster whose three nodes serve under this leader in epoch 1."""
     world = initial_state((1, 2, 3), ())
     for sid in (1, 2, 3):
         leads = sid == leader

@@ -1,4 +1,4 @@
-"""What a stream cannot show still comes out usefully."""
+"""Output fallbacks for streams whose encoding lacks some characters."""
 
 import io
 import json
@@ -16,7 +16,7 @@ from tests.forked import ROOT
 
 
 def told(encoding: str, write: str) -> str:
-    """Return what arrives behind a stream of this encoding."""
+    """Return the text as it comes out of a stream with this encoding."""
     behind = io.BytesIO()
     stream = io.TextIOWrapper(behind, encoding=encoding)
     settle(stream)

@@ -1,4 +1,4 @@
-"""What a swarm's manager says of its hosts; the services are in tests/e2e."""
+"""Choosing a swarm's hosts; the services themselves are tested in tests/e2e."""
 
 from types import SimpleNamespace
 from typing import Any

@@ -1,4 +1,4 @@
-"""What was asked for: ports, roles, files, and what differs from it."""
+"""Planning a lab's topology: ports, roles, config files and lab.json."""
 
 import json
 from pathlib import Path

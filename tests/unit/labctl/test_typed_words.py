@@ -1,4 +1,4 @@
-"""What a person types is understood, obeyed, or refused aloud."""
+"""Validation of command line arguments, defaults and types."""
 
 from pathlib import Path
 
@@ -41,7 +41,6 @@ def test_command_line_gives_the_expected_exit_code_and_message(
 
 
 def test_every_default_is_within_the_bounds_of_its_option() -> None:
-    """A default stands within the bounds of its own option."""
     for name, command in COMMANDS.items():
         for param in command.params:
             if param.required or param.default is None:

@@ -28,7 +28,7 @@ FOR_EVER_S = 3600.0  # nothing below waits so long
 
 
 class AdminServers:
-    """What each node says of its sessions, one answer after another."""
+    """Fake AdminServers that return a scripted sequence of session lists."""
 
     def __init__(self, *dumps: tuple[int, ...]) -> None:
         self.dumps = list(dumps)
@@ -77,7 +77,7 @@ def test_wait_no_sessions_times_out_if_a_session_remains() -> None:
 
 
 class Client:
-    """Joins at once; its server would give it another time-out than it asked for."""
+    """A fake client that connects at once, with a different negotiated timeout."""
 
     session, timeout_ms = 0x77, 40_000
     writer: object = "connected"
@@ -87,7 +87,7 @@ class Client:
         self.addresses: list[object] = []
 
     async def join(self) -> None:
-        """Be connected."""
+        """Do nothing: the client is always connected."""
 
     async def close(self) -> None:
         Client.closed = True
@@ -96,7 +96,7 @@ class Client:
 def held(
     monkeypatch: pytest.MonkeyPatch, folder: Path, live: Any, after_s: float
 ) -> list[str]:
-    """Return the session and the stages that it reports; nobody answers its write."""
+    """Return the session and stages that an unanswered async write reports."""
 
     async def send(*_: object) -> None:
         await asyncio.sleep(FOR_EVER_S)
@@ -187,11 +187,11 @@ def test_a_session_that_expired_is_not_replaced() -> None:
         left = False
 
         async def join(self) -> None:
-            """The servers know the old session no more, and give a new one."""
+            """Get a new session, because the old one has expired."""
             self.session, self.writer = 0x78, object()
 
         async def leave(self) -> None:
-            """End it at once."""
+            """Record that the session was closed."""
             self.left = True
 
     client: Any = Expired()

@@ -1,4 +1,4 @@
-"""A lab or a recording that cannot be read is named, and hides no other."""
+"""An unreadable lab or recording is reported, and the others are still listed."""
 
 import json
 from pathlib import Path

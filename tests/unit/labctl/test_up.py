@@ -1,4 +1,4 @@
-"""What a failed `up` undoes: what it made, never what was there."""
+"""A failed `up` removes what it created, and keeps what existed before."""
 
 from pathlib import Path
 
@@ -15,7 +15,7 @@ from tests.e2e.ensemble import free_ports
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A lab's folder; no server can be started."""
+    """A lab's folder, set up so that starting any server fails."""
 
     def fail(*_: object, **__: object) -> None:
         raise LabError(Text("disk.full"), None, ENVIRONMENT)

@@ -1,4 +1,4 @@
-"""The verdict over what the nodes answer."""
+"""Probing the nodes, and deriving the quorum status from their responses."""
 
 import json
 import socketserver
@@ -85,7 +85,7 @@ def words(reply: bytes) -> type[_Words]:
 
 
 class _OneRun:
-    """A runtime whose every node has the same process."""
+    """A fake runtime that reports the same process for every node."""
 
     def __init__(self, run: NodeRun) -> None:
         self._run = run
@@ -95,7 +95,7 @@ class _OneRun:
 
 
 def at(port: int) -> Node:
-    """A node that is asked at this port, by whatever it is asked."""
+    """Return a node whose client and admin ports are both this port."""
     return Node(1, VOTER, port, 0, 0, port, "")
 
 

@@ -1,4 +1,4 @@
-"""Following several nodes at once: merged by time, told once, ended in time."""
+"""Watching several nodes' events: merging by time, deduplication and timeouts."""
 
 from collections.abc import Callable
 from types import SimpleNamespace
@@ -16,7 +16,7 @@ from tests.unit.labctl.streams import Stream, first_quorum
 
 
 class Written:
-    """A tail over lines that are already there."""
+    """A fake tail that returns prerecorded lines."""
 
     def __init__(self, lines: list[str]) -> None:
         self.lines = lines
@@ -30,7 +30,7 @@ class Written:
 
 
 class Recorded:
-    """A runtime of three nodes whose events were written before."""
+    """A fake three-node runtime with prerecorded events."""
 
     name = "recorded"
 
@@ -112,7 +112,7 @@ def test_expected_exit_is_not_reported() -> None:
 
 
 def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
-    """Tails begin before the nodes are asked: what falls between comes twice."""
+    """Tailing starts before the nodes are probed, so some events are seen twice."""
     told: list[Line] = []
     watch = watching(Recorded(first_quorum()), told.append)
     views = [

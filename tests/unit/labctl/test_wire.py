@@ -1,4 +1,4 @@
-"""Bytes beside fields: what `--level wire` shows of a peer message."""
+"""The annotated hex dump of peer messages that `--level wire` shows."""
 
 from hypothesis import given
 from hypothesis import strategies as st

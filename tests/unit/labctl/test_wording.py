@@ -1,4 +1,4 @@
-"""Nouns agree with their counts, and a term has one name."""
+"""Pluralization, and consistent Chinese terms."""
 
 import re
 from string import Formatter

@@ -1,4 +1,4 @@
-"""The files of phrases: what a person gets wrong by hand is named with its place."""
+"""The text catalog's file format, and its error messages."""
 
 import pytest
 

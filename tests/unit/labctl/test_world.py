@@ -1,4 +1,4 @@
-"""The fold over events, and when it counts as settled."""
+"""Building the cluster state from events, and deciding when it has settled."""
 
 from labctl.events.cluster_state import (
     ClusterState,

@@ -1,4 +1,4 @@
-"""Where a line may end, in English and in Chinese."""
+"""Line wrapping in English and Chinese."""
 
 from rich.cells import cell_len
 

@@ -1,4 +1,4 @@
-"""Generated runs: a simulated ensemble, drawn from a seed, as a recording."""
+"""Generates recordings of seeded simulator runs."""
 
 from functools import cache
 from random import Random
@@ -11,7 +11,7 @@ from simulator.world import Scenario
 
 
 class Enough(Exception):
-    """So many events were asked for."""
+    """Raised to stop the simulation once it has produced enough events."""
 
 
 def drawn_run(seed: int, events: int) -> Recording:
@@ -32,7 +32,7 @@ def drawn_run(seed: int, events: int) -> Recording:
 
 @cache
 def big_run(voters: int, events: int) -> Recording:
-    """Return so many events of an ensemble that loses its leader again and again."""
+    """Return a recording of this many events, with repeated leader failures."""
     with scheduled(1, Scenario(voters, 0, 100_000), Console("en")) as world:
         world.boot_all()
         while world.checker.spec.fed < events:

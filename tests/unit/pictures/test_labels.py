@@ -1,4 +1,4 @@
-"""No word of a diagram lies on another, and none needs a magnifying glass."""
+"""Diagram labels do not overlap, and are large enough to read."""
 
 import re
 from pathlib import Path

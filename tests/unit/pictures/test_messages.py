@@ -1,4 +1,4 @@
-"""What an arrow says of its message."""
+"""The labels and delivery of message arrows."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Pictures of two recorded labs: a first quorum; a doomed tail, cut by SNAP."""
+"""Diagrams of two recordings: a first quorum, and an uncommitted tail lost by SNAP."""
 
 import json
 from itertools import pairwise

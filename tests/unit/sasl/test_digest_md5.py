@@ -1,4 +1,4 @@
-"""DIGEST-MD5: the example of RFC 2831, and what a stranger can send."""
+"""DIGEST-MD5: the example of RFC 2831, and invalid input."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The JAAS file: its sections, and a line for what is wrong."""
+"""Parsing JAAS files, and reporting their syntax errors."""
 
 import pytest
 

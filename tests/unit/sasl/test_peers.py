@@ -1,4 +1,4 @@
-"""Logins between servers, byte by byte, and what a stranger can send."""
+"""The SASL handshake between servers, with valid and invalid input."""
 
 import pytest
 

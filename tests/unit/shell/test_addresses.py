@@ -1,4 +1,4 @@
-"""Servers with several addresses: where one listens, and which one is called."""
+"""Listening and connecting with several addresses per server."""
 
 import asyncio
 import socket
@@ -15,13 +15,13 @@ SOCKETS = Sockets(None, lambda *_: None)
 
 
 class Counting(asyncio.Protocol):
-    """Somebody who is called, or calls."""
+    """A protocol that reports each connection to a callback."""
 
     def __init__(self, made: Callable[[Any], None]) -> None:
         self.made = made
 
     def connection_made(self, transport: Any) -> None:
-        """Count it."""
+        """Pass the transport to the callback."""
         self.made(transport)
 
 

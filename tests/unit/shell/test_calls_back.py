@@ -1,4 +1,4 @@
-"""Who has a lower id is called back; strangers cannot make us call without end."""
+"""Election connections back to servers with lower ids are limited in number."""
 
 import asyncio
 from pathlib import Path
@@ -14,26 +14,26 @@ from node.wire.notification import Greeting
 
 
 class Sockets:
-    """Nobody answers where these call."""
+    """Fake sockets whose outgoing connections never complete."""
 
     async def connect(self, *_: object) -> None:
         await asyncio.Event().wait()
 
 
 class Link:
-    """A connection that somebody opened."""
+    """A fake incoming connection."""
 
     transport = None
 
     def hang_up(self) -> None:
-        """It is done with."""
+        """Do nothing."""
 
 
 class Owner:
-    """Takes events."""
+    """A fake owner that discards events."""
 
     def publish(self, *_: object) -> None:
-        """Drop it."""
+        """Discard the event."""
 
 
 def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None:

@@ -1,4 +1,4 @@
-"""A server's folders are its own, as long as it lives."""
+"""A running server locks its data directories."""
 
 import errno
 import fcntl

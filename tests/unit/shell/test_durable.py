@@ -1,4 +1,4 @@
-"""A sync goes as far as the system lets it, and a disk that fails is heard."""
+"""Syncs use the strongest call that the system has, and report disk errors."""
 
 import errno
 import os
@@ -14,7 +14,7 @@ Asked = list[str]
 
 
 def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Asked:
-    """Let F_FULLFSYNC be known, and end like this; return what is asked."""
+    """Emulate F_FULLFSYNC with the given outcome; return the list of sync calls."""
     asked: Asked = []
 
     def fcntl(_fd: int, _order: int) -> int:
@@ -72,7 +72,7 @@ def test_replace_ignores_the_contents_of_a_stale_temp_file(
 def test_new_or_empty_directory_is_synced_to_its_parent(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """An empty one may be what a killed process has just made."""
+    """An empty directory may have been created by a process killed before its sync."""
     asked: list[Path] = []
     monkeypatch.setattr(durable, "sync_name", asked.append)
     (tmp_path / "zoo.cfg").touch()

@@ -1,4 +1,4 @@
-"""Files are made, renamed and deleted in one place, which makes that survive."""
+"""Only the durable file modules create, rename or delete the node's files."""
 
 import ast
 from collections.abc import Iterator

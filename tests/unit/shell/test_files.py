@@ -1,4 +1,4 @@
-"""What zoo.cfg says of the disk reaches the files."""
+"""The forceSync setting controls whether files are synced."""
 
 import os
 import time
@@ -11,7 +11,7 @@ from node.shell.files import Files
 
 @pytest.fixture
 def synced(monkeypatch: pytest.MonkeyPatch) -> list[int]:
-    """The descriptors that the system was asked to make durable."""
+    """The list of file descriptors that were synced."""
     asked: list[int] = []
     monkeypatch.setattr(os, "fdatasync", asked.append)
     return asked

@@ -1,4 +1,4 @@
-"""A glance at the tree: what is there, no more than asked, and no trace."""
+"""The admin query that shows znodes without opening a session."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""TLS and SASL between two real sockets: who gets in, and what each side is told."""
+"""TLS and SASL handshakes over real sockets: the outcome that each side sees."""
 
 import asyncio
 from contextlib import suppress

@@ -1,7 +1,7 @@
-"""Under which names the AdminServer and the metrics port may be asked for what.
+"""Which Host headers the AdminServer and the metrics port accept.
 
-A service of Kubernetes or compose, a proxy and a load balancer have names that zoo.cfg
-does not know; so has a web page that has pointed its own name here.
+Kubernetes and compose services, proxies and load balancers use names that zoo.cfg does
+not know, but so does a web page that uses DNS rebinding.
 """
 
 import asyncio
@@ -28,7 +28,7 @@ READ = (
 
 
 class Wire:
-    """A caller's connection."""
+    """A fake transport that records the response."""
 
     def __init__(self) -> None:
         self.sent = b""
@@ -50,7 +50,7 @@ class Wire:
 
 
 def ask(site: Site, target: str, name: str, method: str = "GET") -> int:
-    """Ask a port something under a name; return the status."""
+    """Send a request with this Host header; return the status code."""
     wire = Wire()
 
     async def send() -> None:
@@ -68,13 +68,13 @@ def ask(site: Site, target: str, name: str, method: str = "GET") -> int:
 
 @pytest.fixture
 def config(tmp_path: Path) -> Config:
-    """One server that stands alone: zoo.cfg gives no name to anybody."""
+    """The config of a standalone server, which contains no host names."""
     return read_config("zoo.cfg", f"dataDir={tmp_path}\nclientPort=2181\n")
 
 
 @pytest.fixture
 def admin(config: Config) -> AdminPort:
-    """Its AdminServer, where every command that may be asked says the same."""
+    """An AdminServer whose commands all return the same stub response."""
     node: Any = SimpleNamespace(config=config)
     commands = Commands(View(node))
     commands.run = lambda name, _query: {"command": name}  # type: ignore[assignment,method-assign]

@@ -1,4 +1,4 @@
-"""A setting that is found wrong only when the server is built: one clear line."""
+"""A setting that fails only while the server is built gives a one-line error."""
 
 import asyncio
 import gc

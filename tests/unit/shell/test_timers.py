@@ -1,4 +1,4 @@
-"""A clock that may stand still: nothing is late when it goes on."""
+"""Timers on a clock that can be paused and advanced manually."""
 
 import asyncio
 
@@ -11,7 +11,7 @@ from tests.unit import leaping
 
 @pytest.fixture(autouse=True)
 def the_loops_clock(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let the timers live by the clock that leaps."""
+    """Make the timers use the virtual clock."""
     monkeypatch.setattr(shell, "monotonic_ms", leaping.now_ms)
 
 

@@ -1,4 +1,4 @@
-"""A learner may be slow to read a tree, but not until the memory is full."""
+"""Streaming a snapshot to a slow learner, with a limit on buffered packets."""
 
 import asyncio
 from collections.abc import Iterator
@@ -35,7 +35,7 @@ class Deaf:
 
 
 class Server:
-    """What is told of links; `owner` and `server` in one."""
+    """A stub for both `owner` and `server` that records link callbacks."""
 
     def __init__(self) -> None:
         self.server = self
@@ -43,7 +43,7 @@ class Server:
         self.moved: list[int] = []  # by link
 
     def link_up(self, number: int) -> None:
-        """It may begin."""
+        """Do nothing."""
 
     def tree_progressed(self, number: int) -> None:
         self.moved.append(number)

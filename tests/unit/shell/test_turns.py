@@ -1,4 +1,4 @@
-"""A peer that sends much at once is read one large piece a turn."""
+"""A peer that sends a lot is read one large chunk per event loop iteration."""
 
 import asyncio
 from typing import Any
@@ -9,7 +9,7 @@ from node.shell.quorum_port import TURN_BYTES, Link
 
 
 class Socket:
-    """A transport that remembers whether it is read."""
+    """A fake transport that records whether reading is paused."""
 
     def __init__(self) -> None:
         self.reading, self.closing = True, False
@@ -25,14 +25,14 @@ class Socket:
 
 
 class Owner:
-    """Nobody in particular."""
+    """A stub for the link's owner."""
 
     def settle_soon(self) -> None:
-        """Nothing waits."""
+        """Do nothing."""
 
 
 class Port:
-    """Enough of a port for one link."""
+    """A minimal stub of the quorum port, for one link."""
 
     owner = Owner()
 

@@ -1,4 +1,4 @@
-"""A store on a disk in memory, whose workers and clock are in a test's hand."""
+"""A `Store` on an in-memory disk, whose workers and clock the test controls."""
 
 from pathlib import Path
 from typing import Any
@@ -16,7 +16,7 @@ OPEN = (ACL(31, Id("world", "anyone")),)
 
 
 class Worker:
-    """Does a job when the test says so."""
+    """A worker that runs a job only when the test calls `work`."""
 
     def __init__(self) -> None:
         self.jobs: list[tuple[Job, DoneCallback]] = []
@@ -27,7 +27,7 @@ class Worker:
         self.jobs.append((job, done))
 
     def work(self) -> None:
-        """Do the job that waits, and say how it ended."""
+        """Run the next job, and call its completion callback."""
         job, done = self.jobs.pop()
         try:
             job()
@@ -37,7 +37,7 @@ class Worker:
             done(None)
 
     def work_all(self) -> int:
-        """Do jobs until there is none; return how many it were."""
+        """Run jobs until none is left; return how many ran."""
         count = 0
         while self.jobs:
             self.work()
@@ -54,7 +54,7 @@ class Worker:
 
 
 class Bench:
-    """A store and all that it does to what is around it."""
+    """A store with fake disks, workers and clock, and a record of its callbacks."""
 
     def __init__(self, folder: Path, *lines: str) -> None:
         """`lines` are added to zoo.cfg."""
@@ -99,7 +99,7 @@ def create(zxid: int) -> bytes:
 
 
 def wide(nodes: int, size: int) -> Tree:
-    """Return a tree with so many nodes of this many bytes."""
+    """Return a tree with this many znodes of this size."""
     tree = Tree()
     for number in range(nodes):
         data = bytes([number % 256]) * size

@@ -1,4 +1,4 @@
-"""The two promises: a number in a file, or none, or a refusal."""
+"""Reading, writing and recovering the acceptedEpoch and currentEpoch files."""
 
 import pytest
 

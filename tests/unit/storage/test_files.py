@@ -11,7 +11,7 @@ from tests.unit.memory_disk import MemoryDisk
 
 
 def exercise(disk: Disk) -> list[object]:
-    """Use every operation; return all that can be seen of them."""
+    """Run every disk operation, and return the observable results."""
     seen: list[object] = []
     disk.write("a", 3, b"xyz")
     disk.write("a", 0, b"1")

@@ -1,4 +1,4 @@
-"""A disk without a snapshot: it is new, or its log is believed to be whole."""
+"""Starting without a snapshot: a new disk, or a log with snapshot.trust.empty."""
 
 from pathlib import Path
 
@@ -16,7 +16,7 @@ def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
 
 
 def test_log_without_a_snapshot_is_accepted_with_trust_empty(tmp_path: Path) -> None:
-    """Its end may still be cut off, so the snapshot that it gets is the empty one."""
+    """The log may still be truncated, so the snapshot written for it is empty."""
     it = Bench(tmp_path)
     it.store.recover()
     it.append(1, 2)

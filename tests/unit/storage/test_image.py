@@ -1,4 +1,4 @@
-"""A file of one moment, made piece by piece while the tree changes."""
+"""A point-in-time snapshot, written in chunks while the tree changes."""
 
 from collections.abc import Callable
 from random import Random
@@ -23,7 +23,7 @@ from tests.unit.storage.test_snapshot import READ, create, grown, same
 
 
 def change(tree: Tree, chance: Random) -> None:
-    """Apply any transaction to any node."""
+    """Apply a random transaction to a random znode."""
     zxid = tree.processed_zxid + 1
     path = f"/n{chance.randint(1, 3000)}"
     kind, record = chance.choice(
@@ -41,7 +41,7 @@ def change(tree: Tree, chance: Random) -> None:
 
 
 def read(file: bytes, chance: Random) -> Tree:
-    """Read a file in pieces of any size."""
+    """Read a snapshot file in chunks of random size."""
     reader = ImageReader()
     while file:
         size = chance.choice((1, 7, 30_000))

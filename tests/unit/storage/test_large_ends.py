@@ -1,4 +1,4 @@
-"""The end of a session with very many ephemerals: what is written can be read."""
+"""Closing a session with very many ephemerals writes a readable transaction."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""What a learner lacks is read from the log, if that is surely its own past."""
+"""Reading the transactions that a learner lacks from the on-disk log."""
 
 import pytest
 
@@ -27,7 +27,7 @@ def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogR
 
 
 def read(log: LogReader, first: int, last: int) -> list[int]:
-    """Return what a search finds in the end."""
+    """Read until the reader is done, and return the zxids that it found."""
     log.begin(7, first, last)
     while log.busy:
         for link, found in log.read_chunk():

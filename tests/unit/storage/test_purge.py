@@ -101,7 +101,7 @@ def test_concurrently_deleted_snapshot_is_not_complete() -> None:
 
 
 def filled(bench: Bench) -> None:
-    """Give a store five snapshots, and a log before and behind each."""
+    """Give a store five snapshots, with log files between them."""
     for zxid in range(1, 6):
         bench.disk.replace(f"snapshot.{zxid:x}", WHOLE)
         log = TxnLog(bench.logs, 0)

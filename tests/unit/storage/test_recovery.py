@@ -1,4 +1,4 @@
-"""Recovery: the newest whole snapshot, the log after it, or a refusal by name."""
+"""Recovery loads the newest valid snapshot and replays the log, or names the error."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Snappy: every kind of tag, the borders of blocks and streams, and what is cut off."""
+"""Snappy decompression: tags, block and stream boundaries, and truncation."""
 
 import pytest
 from hypothesis import given
@@ -27,7 +27,7 @@ def literal(data: bytes) -> bytes:
 
 
 def copy(back: int, length: int) -> bytes:
-    """A copy in the shortest form that can say it."""
+    """Encode a copy tag in its shortest form."""
     if back < 1 << 11 and 4 <= length < 12:
         return bytes([back >> 8 << 5 | length - 4 << 2 | 1, back & 0xFF])
     if back < 1 << 16:

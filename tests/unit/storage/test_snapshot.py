@@ -1,4 +1,4 @@
-"""Snapshots: Java's are read, ours are whole, and streams end where they end."""
+"""Reading and writing snapshot files and streams, including Java's."""
 
 import struct
 from zlib import adler32
@@ -188,7 +188,7 @@ def test_znode_without_a_parent_is_malformed() -> None:
 
 
 def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
-    """Transactions go on between the pieces; replay from the start repairs it."""
+    """Transactions are applied between chunks; replaying the log repairs the result."""
     tree = grown(600)
     zxid = begin = tree.processed_zxid
     later: list[bytes] = []
@@ -223,7 +223,7 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
 
 
 def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
-    """Java's replay leaves to a node that is there already the number that it has."""
+    """Java's replay keeps the ACL id of a znode that already exists."""
     tree = grown(600)
     pieces = stream_chunks(tree)
     data = next(pieces)

@@ -1,4 +1,4 @@
-"""Snapshots at their limits: counts, lengths, fields, and pieces that end anywhere."""
+"""Snapshot edge cases: counts, lengths, fields and chunk boundaries."""
 
 import struct
 from collections.abc import Iterator
@@ -31,7 +31,7 @@ def text(value: str) -> bytes:
 
 
 def node(path: str, data: bytes | None, acl: int = -1) -> bytes:
-    """Return a node whose every field has another number."""
+    """Return an encoded znode with a distinct value in every field."""
     held = b"\xff" * 4 if data is None else struct.pack(">i", len(data)) + data
     return text(path) + held + struct.pack(">qqqqqiiiqq", acl, *range(1, 10))
 
@@ -201,7 +201,7 @@ def test_bytes_after_the_signature_are_returned() -> None:
 
 
 def without_digest() -> bytes:
-    """Return a snapshot that ends with its first seal."""
+    """Return a snapshot that ends after its first checksum, without a digest."""
     tree = Tree()
     tree.digest.enabled = False
     return b"".join(file_chunks(tree, 0))

@@ -1,4 +1,4 @@
-"""A store at work: one sync for many, epochs, snapshots beside serving, a TRUNC."""
+"""`Store`: batched syncs, epochs, background snapshots and truncation."""
 
 from collections.abc import Callable
 from itertools import pairwise
@@ -152,7 +152,7 @@ def test_missing_epochs_come_from_the_log_and_are_kept(bench: Bench) -> None:
 def test_pending_epoch_is_saved_before_transactions_of_a_newer_epoch(
     bench: Bench,
 ) -> None:
-    """Else a crash before `currentEpoch` is saved would look like an older copy."""
+    """Otherwise a crash before `currentEpoch` is saved would look like stale files."""
     bench.store.epochs(0x500000007)
     bench.append(0x500000008)
     assert "currentEpoch.tmp" not in bench.disk.durable
@@ -291,7 +291,7 @@ def test_truncate_before_the_oldest_snapshot_is_refused(bench: Bench) -> None:
 
 
 def test_truncate_is_refused_where_the_log_has_a_gap(bench: Bench) -> None:
-    """A whole tree came as 5, and only what followed it was logged."""
+    """A SNAP arrived at zxid 5, so the log holds only later transactions."""
     bench.store.adopt(Tree(), 5)
     bench.append(6, 7)
     bench.store.flush()

@@ -1,4 +1,4 @@
-"""A disk that fails ends the server, whatever it was just doing with the disk."""
+"""A disk error during any store operation is fatal."""
 
 from pathlib import Path
 
@@ -13,11 +13,11 @@ from tests.unit.memory_disk import MemoryDisk
 
 
 class Ended(Exception):
-    """The process would have ended here."""
+    """Raised where the process would have exited."""
 
 
 class AtOnce:
-    """A worker that does everything on the spot."""
+    """A worker that runs each job synchronously."""
 
     def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
         try:
@@ -31,7 +31,7 @@ class AtOnce:
         raise AssertionError("nothing runs")
 
     def close(self) -> None:
-        """Nothing to end."""
+        """Do nothing."""
 
 
 def fail(_error: OSError) -> None:
@@ -92,7 +92,7 @@ def test_failed_sync_during_recovery_is_fatal(
 
 
 class Slow(AtOnce):
-    """A worker whose jobs wait until they are let go."""
+    """A worker whose jobs wait until the test runs them."""
 
     def __init__(self) -> None:
         self.jobs: list[tuple[Job, DoneCallback]] = []

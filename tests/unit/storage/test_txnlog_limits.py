@@ -1,4 +1,4 @@
-"""The log at its limits: names, holes, lengths, the reserve, what a cut forgets."""
+"""Transaction log edge cases: names, gaps, lengths, preallocation and truncation."""
 
 import pytest
 
@@ -139,7 +139,7 @@ MARGIN = 4096
 
 
 def test_preallocation_grows_before_the_margin_is_used_up() -> None:
-    """A file with less than 4096 bytes of reserve left is extended first."""
+    """The file is extended when less than 4096 preallocated bytes remain."""
     left = 10_000 - 5000 - MARGIN
     assert reserved(MemoryDisk(), 5000, left - 1) == [10_000, 10_000]
     assert reserved(MemoryDisk(), 5000, left) == [10_000, 20_000]

@@ -1,4 +1,4 @@
-"""A received tree is written piece by piece; only `adopt` gives it its name."""
+"""A received tree is written to a temporary file, which `adopt` renames."""
 
 from pathlib import Path
 
@@ -17,7 +17,7 @@ def large() -> Tree:
 
 
 class Written:
-    """What `write_ahead` says while it works."""
+    """Records the progress and completion callbacks of `write_ahead`."""
 
     def __init__(self, store: Store, tree: Tree, zxid: int) -> None:
         self.pieces = self.ends = 0

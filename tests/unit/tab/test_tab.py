@@ -1,4 +1,4 @@
-"""What the tab's Python answers, asked here without a browser."""
+"""The Python side of the in-browser lab, tested without a browser."""
 
 import base64
 import json

@@ -1,4 +1,4 @@
-"""Names in certificates: as Java prints them, and whose they are."""
+"""Formatting certificate subjects as Java does, and matching host names."""
 
 import pytest
 

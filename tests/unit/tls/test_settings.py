@@ -1,4 +1,4 @@
-"""What zoo.cfg says of TLS: obeyed, or refused with its line."""
+"""The TLS settings in zoo.cfg take effect, or are rejected with their line."""
 
 from pathlib import Path
 
@@ -91,7 +91,7 @@ CHANGED |= {"clientHostnameVerification": "true", "allowReverseDnsLookup": "fals
     ],
 )
 def test_every_tls_key_takes_effect_or_is_rejected(name: str) -> None:
-    """A key that changes nothing and is not refused has been dropped."""
+    """A key that has no effect and is not rejected would be silently ignored."""
     try:
         assert client(**{name: CHANGED.get(name, "/other")}) != client()
     except ConfigError as refused:

@@ -1,4 +1,4 @@
-"""Key stores of every kind give the same key; what cannot be read says why."""
+"""Reading PEM, PKCS #12 and JKS key stores, and reporting invalid ones."""
 
 import hashlib
 import shutil
@@ -45,7 +45,7 @@ def test_wrong_store_password_is_reported(authority: Authority, tmp_path: Path) 
 
 @pytest.fixture(scope="module")
 def jks(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A store that Java's own tool has made: one key, one certificate."""
+    """A key store made by Java's keytool, with one key and one certificate."""
     if shutil.which("keytool") is None:
         pytest.skip("no keytool in PATH (Debian: apt install default-jre-headless)")
     folder = tmp_path_factory.mktemp("jks")

@@ -1,8 +1,8 @@
-"""A tree with all of its past, and snapshots of it that are of no one moment.
+"""Records a tree's full history, and builds fuzzy snapshots from it.
 
-Java writes a snapshot while the tree changes, node by node: each is of a moment of its
-own.  Its table of ACLs is of one, too, and a list that nobody uses any more loses its
-number; so a node may carry a number that the table lacks or means otherwise.
+Java writes a snapshot while the tree changes, so each znode and the ACL table come from
+different moments. An unused ACL loses its id, so a znode may have an ACL id that is
+missing from the table or means something else there.
 """
 
 from collections import Counter
@@ -31,7 +31,7 @@ from tests.unit.memory_disk import MemoryDisk
 
 
 class Moment(NamedTuple):
-    """What a Java server holds between two steps; the numbers of ACLs are its own."""
+    """A Java server's state between two steps, with Java's ACL ids."""
 
     zxid: int  # the last transaction that is in here as a whole
     nodes: dict[str, Znode]
@@ -40,7 +40,7 @@ class Moment(NamedTuple):
 
 
 class Numbers:
-    """ACLs by number, as Java gives them; one that nobody uses loses its number."""
+    """ACL ids as Java assigns them; an unused ACL loses its id."""
 
     def __init__(self) -> None:
         self.lists: dict[int, bytes] = {}
@@ -49,7 +49,7 @@ class Numbers:
         self._last = 0
 
     def follow(self, tree: Tree) -> dict[str, int]:
-        """Hear of one step more; return the number of each node's list."""
+        """Apply one more step; return each znode's ACL id."""
         found = {
             path: (node.czxid, tree.acls.raw.get(node.acl))
             for path, node in tree.nodes.items()
@@ -79,7 +79,7 @@ class Numbers:
 
 
 class Past(Leader):
-    """A leader whose every step is remembered, those inside a transaction, too."""
+    """A leader that records its state after every step, even within a transaction."""
 
     def __init__(self) -> None:
         super().__init__(ttl_nodes=True)
@@ -109,7 +109,7 @@ class Past(Leader):
         self.moments.append(Moment(zxid, nodes, sessions, lists))
 
     def behind(self, zxid: int) -> int:
-        """Return which moment is the first behind a transaction."""
+        """Return the index of the first moment after a transaction."""
         return next(n for n, one in enumerate(self.moments) if one.zxid == zxid)
 
     def snapshot(self, moment_of: Callable[[str], int]) -> bytes:
@@ -133,7 +133,7 @@ class Past(Leader):
         return b"".join(parts) + END
 
     def disk(self, zxid: int, moment_of: Callable[[str], int]) -> MemoryDisk:
-        """Return a folder with a snapshot that began behind `zxid`, and the log."""
+        """Return a disk with a snapshot that was started after `zxid`, and the log."""
         data = HEADER + self.snapshot(moment_of)
         disk = MemoryDisk()
         disk.write(f"snapshot.{zxid:x}", 0, data + LONG.pack(adler32(data)) + END)
@@ -144,12 +144,12 @@ class Past(Leader):
         return disk
 
     def stream(self, moment_of: Callable[[str], int]) -> bytes:
-        """Return the same as a leader sends it behind SNAP."""
+        """Return the snapshot as a leader streams it after SNAP."""
         return self.snapshot(moment_of) + SIGNATURE
 
 
 def _steps(entry: bytes) -> Iterator[bytes]:
-    """Take a transaction apart: between its steps a snapshot may look at the tree."""
+    """Split a transaction into the steps that a snapshot may interleave with."""
     header = header_of(entry)
     if header.type == Op.MULTI:
         members = read(MultiTxn, entry, HEADER_BYTES)[0].operations

@@ -1,4 +1,4 @@
-"""Replay over a snapshot of no one moment comes to the tree that there was."""
+"""Replaying the log over a random fuzzy snapshot restores the tree."""
 
 import random
 from collections.abc import Callable
@@ -31,7 +31,7 @@ LIMITS, STATS = (f"/zookeeper/quota/a/zookeeper_{what}" for what in ("limits", "
 
 
 class Life:
-    """Everything that may happen to a tree, in an order that a seed decides."""
+    """Generates a seeded random history with every kind of tree operation."""
 
     def __init__(self, seed: int) -> None:
         self.chance = random.Random(seed)
@@ -70,14 +70,14 @@ class Life:
                 self._change_sessions(session)
 
     def _taken(self) -> str:
-        """Return a node's path, more often than not one without children."""
+        """Return an existing path, usually a leaf."""
         nodes = self.past.tree.nodes
         taken = [name for name in NAMES if name in nodes]
         leaves = [name for name in taken if not nodes[name].children]
         return self.chance.choice(leaves + taken or NAMES)
 
     def _free(self) -> str:
-        """Return a path that a node could have."""
+        """Return a path that could be created."""
         nodes = self.past.tree.nodes
         free = [
             name for name in NAMES if name not in nodes and parent_of(name) in nodes
@@ -118,7 +118,7 @@ class Life:
 
 
 def any_moments(past: Past, chance: random.Random) -> tuple[int, Callable[[str], int]]:
-    """Return the zxid of a snapshot, and for each of its parts a moment since then."""
+    """Return a snapshot's zxid, and a random later moment for each of its parts."""
     begin, end = sorted(chance.choices(range(len(past.moments)), k=2))
     moments: dict[str, int] = {}
 

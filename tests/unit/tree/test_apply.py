@@ -1,4 +1,4 @@
-"""Applying transactions: results, replay, and agreement with a dumb model."""
+"""Applying transactions: results, replay, and agreement with a simple model."""
 
 import copy
 import struct

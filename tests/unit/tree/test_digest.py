@@ -1,4 +1,4 @@
-"""The digest: Java's number for the same tree, kept without a look at all of it."""
+"""The incrementally maintained tree digest matches Java's."""
 
 import random
 
@@ -26,7 +26,7 @@ PATHS = [f"/{a}{b}" for a in "abc" for b in ("", "/x", "/y", "/x/deep")]
 
 
 def summed(tree: Tree) -> int:
-    """Return the digest with a look at every node."""
+    """Compute the digest from scratch, over every znode."""
     nodes = tree.nodes.items()
     return sum(node.checksum(path) for path, node in nodes if path != "/")
 

@@ -1,4 +1,4 @@
-"""Quotas: the tree counts, the leader refuses, a restart counts again."""
+"""Quota usage tracking, enforcement by the leader, and recounting on load."""
 
 import pytest
 
@@ -26,7 +26,7 @@ def limited(limits: bytes, *, enforce_quota: bool = True) -> Leader:
 
 
 def now(leader: Leader, op: int, record: tuple[object, ...]) -> int:
-    """Ask for a write and commit it; return its error."""
+    """Send a write and commit it; return its error code."""
     err = err_of(leader.ask(op, record))
     leader.commit()
     return err

@@ -1,7 +1,7 @@
-"""Replay over a snapshot that is of several moments: a test for each way to meet them.
+"""Replaying the log over fuzzy snapshots, with one test per kind of conflict.
 
-`zxid` is what the snapshot is named after; each part of it that is in `seen` was
-written behind a later transaction.  Any mixture of all this: `test_any_replay.py`.
+`zxid` is the snapshot's zxid; each part listed in `seen` was written after a later
+transaction. Random combinations are in `test_any_replay.py`.
 """
 
 from collections.abc import Callable
@@ -207,7 +207,7 @@ def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
 
 
 def test_legacy_close_session_replays_over_a_fuzzy_snapshot() -> None:
-    """The next owner's node must not keep what was written into the last one's."""
+    """A re-created ephemeral must not keep the previous owner's data."""
     steps = [open_(1), own(1, "/e"), write("/e", b"1"), close(1)]
     past = past_of([*steps, open_(2), own(2, "/e")])
     past.log[3] = 4, past.log[3][1][:HEADER_BYTES]
@@ -222,7 +222,7 @@ def test_legacy_create_replay_does_not_count_children_twice() -> None:
 
 
 def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:
-    """A log that is older than the node for the configuration may make one itself."""
+    """A log from before the config znode existed may create that znode itself."""
     tree = Tree()
     record = pack(CreateTxn("/zookeeper/quota", b"", OPEN, False, 1))
     applied = apply(tree, pack_entry(TxnHeader(1, 1, 1, 1, Op.CREATE), record))

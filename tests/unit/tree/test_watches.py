@@ -1,4 +1,4 @@
-"""Watches: who hears of what, and how often."""
+"""Watches: which events fire which watchers, and how often."""
 
 from node.tree.watches import (
     CHILD,

@@ -1,4 +1,4 @@
-"""What a page may do: known verbs with words of a known form, and nothing else."""
+"""The live page may run only known commands with valid arguments."""
 
 import pytest
 

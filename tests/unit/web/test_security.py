@@ -1,4 +1,4 @@
-"""The live page's server against strangers: names, origins, tokens, floods."""
+"""The live page server's defences: Host and Origin checks, tokens and floods."""
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable

@@ -1,4 +1,4 @@
-"""An answer that goes on: a browser takes in all of it, the last event too."""
+"""The event stream ends properly, so that browsers receive its last event."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -29,5 +29,5 @@ async def heard() -> bytes:
 
 
 def test_event_stream_ends_with_the_final_chunk_marker() -> None:
-    """Chromium drops what it has not handed on when the end mark is missing."""
+    """Without the final chunk, Chromium drops the data that it has buffered."""
     assert asyncio.run(heard()).endswith(b"event: over\ndata: {}\n\n\r\n0\r\n\r\n")

@@ -1,4 +1,4 @@
-"""Fifty watchers and one that never reads: nothing is lost, late, or kept for it."""
+"""A stalled viewer of the live page does not affect fifty others."""
 
 import asyncio
 import json

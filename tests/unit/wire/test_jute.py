@@ -1,4 +1,4 @@
-"""Jute: what is written is read back, and nothing else is believed."""
+"""Jute encoding: round trips and malformed input."""
 
 import sys
 from typing import NamedTuple

@@ -1,4 +1,4 @@
-"""The election port's bytes."""
+"""Encoding of election notifications and greetings."""
 
 import struct
 

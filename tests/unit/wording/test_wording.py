@@ -1,4 +1,4 @@
-"""The words of ZooKeeper's log, held against logs that ZooKeeper wrote."""
+"""Our ZooKeeper-style log lines, compared with real ZooKeeper logs."""
 
 import gzip
 import re
@@ -76,7 +76,7 @@ def speaker(release: Release, *, state: str = "LOOKING") -> LogContext:
 
 
 def read_back(release: Release, said: Line) -> LogLine:
-    """The line as that release lays it out, taken apart as `labctl read` does."""
+    """Format a line in that release's layout, and parse it as `labctl read` does."""
     place = logger(release, said.place)
     return parse(
         f"2026-11-22 07:44:42,818 [myid:1] - {said.level:<5}"
@@ -224,7 +224,7 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
 
 
 def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
-    """Its lines have neither a time nor a level, and come from three servers."""
+    """The sample has no timestamps or levels, and mixes three servers."""
     real = {one.removeprefix(" ") for one in java_shapes(["article.log"])}
     me = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
     me.created = (
