@@ -21,27 +21,27 @@ NEED_POSIX = {
     "signals, sh, flock, FIFOs, file modes": """
         e2e released unit/image unit/labctl/test_process.py
         unit/shell/test_data_folders.py
-        unit/classroom/test_submission.py::test_what_is_hostile
-        unit/labctl/test_faults.py::test_only_its_owner
-        unit/labctl/test_screen.py::test_a_reader_who_leaves
-        unit/web/test_security.py::test_a_token_is_made_once
+        unit/classroom/test_submission.py::test_malformed_submission
+        unit/labctl/test_faults.py::test_lab_token_is_readable_only
+        unit/labctl/test_screen.py::test_broken_pipe_is_recorded
+        unit/web/test_security.py::test_token_is_created_once
     """,
     "a clock finer than 16 ms": """
-        unit/faults/test_active.py::test_whoever_replaces
-        unit/faults/test_link_faults.py::test_a_link_fault_opens_by_itself
-        unit/faults/test_node_faults.py::test_a_node_fault_ends_by
-        unit/shell/test_timers.py::test_no_timer_fires
+        unit/faults/test_active.py::test_replacing_a_fault
+        unit/faults/test_link_faults.py::test_link_fault_expires
+        unit/faults/test_node_faults.py::test_node_fault_expires
+        unit/shell/test_timers.py::test_paused_clock_fires_no_timers
     """,
     "POSIX paths and error texts": """
         unit/labctl/test_adopt.py unit/shell/test_start.py unit/test_config.py
         unit/test_features_docs.py unit/test_identity_docs.py
         unit/labctl/test_doctor.py
-        unit/labctl/test_doctor_addresses.py::test_what_lies_here
-        unit/labctl/test_unread.py::test_ls_lists
+        unit/labctl/test_doctor_addresses.py::test_local_files_are_ignored
+        unit/labctl/test_unread.py::test_ls_reports_an_unreadable_lab
         unit/shell/test_config_files.py::test_a_start_by_a_relative_path
-        unit/shell/test_config_files.py::test_a_zoo_cfg_that_cannot_be_replaced
-        unit/tls/test_settings.py::test_the_first_line_of_a_file
-        unit/shell/test_addresses.py::test_one_listens_at_all
+        unit/shell/test_config_files.py::test_reconfig_is_remembered
+        unit/tls/test_settings.py::test_password_is_read_from
+        unit/shell/test_addresses.py::test_listen_binds_all_addresses
     """,
 }
 _LACKING = {"linux": {}, "win32": NEED_LINUX | NEED_POSIX}.get(sys.platform, NEED_LINUX)
