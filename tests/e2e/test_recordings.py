@@ -12,7 +12,7 @@ from labctl.pictures.messages import BROADCAST
 from labctl.pictures.spacetime import layout, whole
 from node.txn_ranges import WINDOW_MS
 from tests.e2e.labs import Cli
-from tests.unit.labctl.test_order import check_pictures
+from tests.unit.labctl.test_causal_order import check_pictures
 
 pytestmark = pytest.mark.e2e
 

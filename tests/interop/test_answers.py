@@ -22,7 +22,7 @@ from tests.e2e.kazoos import connected
 from tests.interop.asking import Client
 from tests.interop.asking import Server as Asked
 from tests.interop.java import JARS, java
-from tests.interop.test_looking_inside import text_shape
+from tests.interop.test_admin_formats import text_shape
 from tests.interop.test_read_only import java_that_reads_on
 
 pytestmark = pytest.mark.interop

@@ -14,7 +14,8 @@ NEED_LINUX = {
     "containers, Debian's packages, root": "browser cluster docker interop torture",
     "/proc, rlimits": "load mutation e2e/test_live_page.py e2e/test_open_files.py",
     "stand-ins for Linux's system calls": """
-        disk e2e/test_elsewhere.py unit/shell/test_durable.py unit/shell/test_files.py
+        disk e2e/test_macos_emulation.py
+        unit/shell/test_durable.py unit/shell/test_files.py
     """,
 }
 NEED_POSIX = {
@@ -23,7 +24,7 @@ NEED_POSIX = {
         unit/shell/test_data_folders.py
         unit/classroom/test_submission.py::test_malformed_submission
         unit/labctl/test_faults.py::test_lab_token_is_readable_only
-        unit/labctl/test_screen.py::test_broken_pipe_is_recorded
+        unit/labctl/test_console.py::test_broken_pipe_is_recorded
         unit/web/test_security.py::test_token_is_created_once
     """,
     "a clock finer than 16 ms": """
@@ -37,7 +38,7 @@ NEED_POSIX = {
         unit/test_features_docs.py unit/test_identity_docs.py
         unit/labctl/test_doctor.py
         unit/labctl/test_doctor_addresses.py::test_local_files_are_ignored
-        unit/labctl/test_unread.py::test_ls_reports_an_unreadable_lab
+        unit/labctl/test_unreadable_labs.py::test_ls_reports_an_unreadable_lab
         unit/shell/test_config_files.py::test_a_start_by_a_relative_path
         unit/shell/test_config_files.py::test_reconfig_is_remembered
         unit/tls/test_settings.py::test_password_is_read_from

@@ -88,7 +88,8 @@ def test_every_exercise_has_three_mistake_scenarios():
             *one, marks=[] if one[:2] == ("kill-leader", 1) else pytest.mark.stories
         )
         for one in TURNS
-        if one[0] != "broken-ensemble"  # real files: tests/e2e/test_way_back.py
+        if one[0]
+        != "broken-ensemble"  # real files: tests/e2e/test_exercise_recovery.py
     ],
 )
 def test_student_recovers_from_a_mistake(box, student, name, step, turn):

@@ -1,7 +1,7 @@
 """Replaying the log over fuzzy snapshots, with one test per kind of conflict.
 
 `zxid` is the snapshot's zxid; each part listed in `seen` was written after a later
-transaction. Random combinations are in `test_any_replay.py`.
+transaction. Random combinations are in `test_random_replay.py`.
 """
 
 from collections.abc import Callable
