@@ -19,7 +19,7 @@ from labctl.system.processes.here import is_alive, start_time
 from labctl.system.processes.spawn import spawn
 from node.system.sharing import retry_while_in_use
 
-_GONE_S = 3.0
+_EXIT_TIMEOUT_S = 3.0
 _POLL_S = 0.05
 # The stages of an unawaited write: session open, told to send, sent.
 OPEN = "open"
@@ -31,14 +31,14 @@ class BackgroundClient(NamedTuple):
     """A background client of the lab."""
 
     path: Path
-    pid: int  # 0: it lives in a simulated world
+    pid: int  # 0 in a simulated lab
     what: str  # load | async
     detail: str
     stage: str = ""  # async: OPEN, ASKED or SENT
 
 
 class ClientProcess(Protocol):
-    """A helper's process, real or simulated."""
+    """The process of a background client, real or simulated."""
 
     pid: int
 
@@ -60,7 +60,7 @@ def start(
 
 
 def status_path(folder: Path, what: str, name: str) -> Path:
-    """Return where the helper of this name keeps its file."""
+    """Return the path of a background client's status file."""
     return folder / "clients" / f"{what}-{name}.json"
 
 
@@ -82,7 +82,7 @@ def registered(folder: Path, what: str, detail: str, name: str = "") -> Iterator
 
 
 def set_stage(path: Path, stage: str, **more: str) -> None:
-    """Record the stage of an unawaited write; `send` and its helper take turns."""
+    """Record the stage of an unawaited write in its status file."""
     if entry := read_status(path):
         with contextlib.suppress(OSError):
             write_atomically(
@@ -103,33 +103,33 @@ def stage_of(path: Path) -> str:
 
 
 def running(folder: Path) -> list[BackgroundClient]:
-    """Return the living helpers, oldest first; a dead one's file is removed."""
-    helpers = []
+    """Return the running clients, oldest first; remove the files of dead ones."""
+    clients = []
     entries = {path: read_status(path) for path in folder.glob("clients/*.json")}
     for path, entry in sorted(entries.items(), key=lambda e: e[1].get("since", 0)):
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
-            helper = BackgroundClient(
+            client = BackgroundClient(
                 path, int(entry["pid"]), entry["what"], entry["detail"]
             )
-            if not helper.pid or is_alive(helper.pid, str(entry.get("started", ""))):
-                helpers.append(helper._replace(stage=str(entry.get("stage", ""))))
+            if not client.pid or is_alive(client.pid, str(entry.get("started", ""))):
+                clients.append(client._replace(stage=str(entry.get("stage", ""))))
             else:
                 path.unlink(missing_ok=True)
-    return helpers
+    return clients
 
 
 def stop_all(folder: Path, what: str = "") -> int:
-    """End the helpers of one kind, or all, and wait for them; return how many."""
-    helpers = [helper for helper in running(folder) if what in ("", helper.what)]
-    for helper in helpers:
-        retry_while_in_use(partial(helper.path.unlink, missing_ok=True))
+    """Stop the clients of one kind, or all of them; return how many there were."""
+    clients = [client for client in running(folder) if what in ("", client.what)]
+    for client in clients:
+        retry_while_in_use(partial(client.path.unlink, missing_ok=True))
 
-    def lingering() -> bool:
+    def still_running() -> bool:
         if simulated := clock.virtual():
             return len(simulated.world.living_clients()) > len(running(folder))
-        return any(helper.pid and is_alive(helper.pid) for helper in helpers)
+        return any(client.pid and is_alive(client.pid) for client in clients)
 
-    deadline = clock.monotonic() + _GONE_S
-    while lingering() and clock.monotonic() < deadline:
+    deadline = clock.monotonic() + _EXIT_TIMEOUT_S
+    while still_running() and clock.monotonic() < deadline:
         clock.sleep(_POLL_S)
-    return len(helpers)
+    return len(clients)

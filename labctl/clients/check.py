@@ -42,7 +42,7 @@ class StaleRead(NamedTuple):
 
     @property
     def late_ms(self) -> float:
-        """How long before the read the write was acknowledged."""
+        """The time from the write's acknowledgement to the start of the read."""
         return (self.read.called - (self.missed.returned or 0.0)) * 1000
 
 
@@ -81,7 +81,7 @@ def newest_history(lab: OpenLab) -> Path:
 
 
 def check_file(path: Path, servers: Sequence[Entries]) -> CheckResult:
-    """Judge a history file against what the servers' logs hold."""
+    """Check a history file against the servers' transaction logs."""
     try:
         history = read_history(path)
     except (OSError, ValueError, KeyError, TypeError) as error:
@@ -96,10 +96,10 @@ def check_file(path: Path, servers: Sequence[Entries]) -> CheckResult:
     except Contradiction as error:
         by_zxid = [str(error)]
     else:
-        doubt = _cannot_judge(history, final)
+        doubt = _missing_logs(history, final)
         if doubt is None:
-            ours = [txn for txn in final if txn.session in sessions]
-            by_zxid = zxid_order.check(history, ours)
+            own_txns = [txn for txn in final if txn.session in sessions]
+            by_zxid = zxid_order.check(history, own_txns)
         else:
             doubts.append(doubt)
     load = history.marks.get("load", {})
@@ -111,7 +111,7 @@ def check_file(path: Path, servers: Sequence[Entries]) -> CheckResult:
     )
 
 
-def _cannot_judge(history: History, final: Sequence[Txn]) -> Text | None:
+def _missing_logs(history: History, final: Sequence[Txn]) -> Text | None:
     zxids = [write.zxid for write in history.acknowledged]
     if not final:
         return Text("data.doubt.no-logs")
@@ -124,34 +124,36 @@ def _cannot_judge(history: History, final: Sequence[Txn]) -> Text | None:
 def _has_other_writers(
     servers: Sequence[Entries], root: str, sessions: set[int]
 ) -> bool:
-    """Whether other clients wrote below the load's own znode."""
-    mark = root.encode()
+    """Return whether other clients wrote below the load's root znode."""
+    root_bytes = root.encode()
     return bool(root) and any(
-        mark in entry and header_of(entry).session not in sessions
+        root_bytes in entry and header_of(entry).session not in sessions
         for entries in servers
         for entry in entries.values()
     )
 
 
 def stale_reads(history: History) -> tuple[list[StaleRead], list[StaleRead]]:
-    """Return the stale plain reads, and the stale reads behind a sync."""
+    """Return the stale plain reads, and the stale reads that followed a sync."""
     writes: dict[str, list[Call]] = defaultdict(list)
     for write in history.acknowledged:
         writes[write.path].append(write)
     syncs = {(c.session, c.cxid): c for c in history.calls if c.kind == "sync"}
     written = {(c.session, c.cxid) for c in history.calls if c.kind in WRITES}
-    best = {path: _newest_by_time(versions) for path, versions in writes.items()}
+    newest_writes = {
+        path: _newest_by_time(versions) for path, versions in writes.items()
+    }
     plain: list[StaleRead] = []
     synced: list[StaleRead] = []
     for read in history.calls:
         behind = read.session, read.behind
         if read.kind != "get" or read.returned is None or behind in written:
             continue
-        asked = syncs.get(behind, read).called
-        moments, latest = best.get(read.path, ([], []))
-        at = bisect_left(moments, asked) - 1
-        if at >= 0 and latest[at].zxid > read.zxid:
-            (synced if read.behind else plain).append(StaleRead(read, latest[at]))
+        started = syncs.get(behind, read).called
+        ack_times, latest = newest_writes.get(read.path, ([], []))
+        index = bisect_left(ack_times, started) - 1
+        if index >= 0 and latest[index].zxid > read.zxid:
+            (synced if read.behind else plain).append(StaleRead(read, latest[index]))
     return plain, synced
 
 
@@ -161,7 +163,7 @@ def _newest_by_time(writes: list[Call]) -> tuple[list[float], list[Call]]:
     latest: list[Call] = []
     for write in ordered:
         last = latest[-1] if latest else write
-        latest.append(max(last, write, key=lambda one: one.zxid))
+        latest.append(max(last, write, key=lambda call: call.zxid))
     return [write.returned or 0.0 for write in ordered], latest
 
 
@@ -172,36 +174,36 @@ def check_history(lab: OpenLab, file: Path | None) -> int:
     return report(lab, path, check_file(path, logs))
 
 
-def report(lab: OpenLab, path: Path, judgement: CheckResult) -> int:
-    """Print the judgement as text or JSON."""
+def report(lab: OpenLab, path: Path, result: CheckResult) -> int:
+    """Print the result of a check as text or JSON."""
     console = lab.console
-    history = judgement.history
+    history = result.history
     params: dict[str, object] = {
         "file": path,
         "writes": len(history.acknowledged),
         "unknown": len(history.unknown),
         "reads": sum(call.kind == "get" for call in history.calls),
         "clients": len({call.client for call in history.calls}),
-        "stale": len(judgement.stale),
-        "synced": len(judgement.stale_synced),
+        "stale": len(result.stale),
+        "synced": len(result.stale_synced),
     }
     if console.quiet:
         document = {key: value for key, value in params.items() if key != "file"}
-        document |= {"v": 1, "file": str(path), "zxid_order": judgement.by_zxid}
-        document |= {"witness": judgement.by_zxid}  # the older name of zxid_order
-        document |= {"linear": judgement.by_order, "code": judgement.code}
+        document |= {"v": 1, "file": str(path), "zxid_order": result.by_zxid}
+        document |= {"witness": result.by_zxid}  # the older name of zxid_order
+        document |= {"linear": result.by_order, "code": result.code}
         console.document(document)
-        return judgement.code
+        return result.code
     console.print(Text("data.check.head", params))
-    if judgement.by_zxid is not None:
-        _print_result(lab, "zxid_order", judgement.by_zxid)
-    _print_result(lab, "linear", judgement.by_order)
+    if result.by_zxid is not None:
+        _print_result(lab, "zxid_order", result.by_zxid)
+    _print_result(lab, "linear", result.by_order)
     console.print(
-        Text("data.check.stale" if judgement.stale else "data.check.fresh", params)
+        Text("data.check.stale" if result.stale else "data.check.fresh", params)
     )
     nodes = {node.client: node.sid for node in lab.topology.nodes}
-    if judgement.stale:
-        worst = max(judgement.stale, key=lambda stale: stale.late_ms)
+    if result.stale:
+        worst = max(result.stale, key=lambda stale: stale.late_ms)
         example = {
             "node": nodes.get(worst.read.endpoint, 0),
             "path": worst.read.path,
@@ -212,18 +214,18 @@ def report(lab: OpenLab, path: Path, judgement: CheckResult) -> int:
             "ms": f"{worst.late_ms:.0f}",
         }
         console.print(Text("data.check.example", example))
-    if judgement.stale_synced:
+    if result.stale_synced:
         console.print(Text("data.check.stale-synced", params))
-    for doubt in judgement.doubts:
+    for doubt in result.doubts:
         console.print(Text("data.check.doubt", {"why": doubt}))
-    key = {DONE: "good", BROKEN: "bad"}.get(judgement.code, "open")
+    key = {DONE: "good", BROKEN: "bad"}.get(result.code, "open")
     console.print(Text(f"data.check.{key}"))
-    return judgement.code
+    return result.code
 
 
-def _print_result(lab: OpenLab, judge_name: str, problems: list[str]) -> None:
+def _print_result(lab: OpenLab, checker: str, problems: list[str]) -> None:
     params = {"count": len(problems)}
-    key = f"data.check.{judge_name}"
+    key = f"data.check.{checker}"
     lab.console.print(Text(f"{key}.bad" if problems else f"{key}.good", params))
     for problem in problems[:_PROBLEMS_SHOWN]:
         lab.console.print(Text("data.check.problem", {"text": problem}))

@@ -55,7 +55,7 @@ class Reply(NamedTuple):
 
 
 class Client:
-    """One client with one session at a time; `call` reconnects by itself."""
+    """A client with one session at a time, which reconnects automatically."""
 
     def __init__(
         self,
@@ -65,7 +65,7 @@ class Client:
         timeout_ms: int = 2000,
         dead: Callable[[int], bool] | None = None,
     ):
-        """`dead` says whether a port's process has ended."""
+        """`dead` tells whether the server process behind a port has exited."""
         self.number = number
         self.addresses = list(addresses)
         self.history = history
@@ -81,21 +81,23 @@ class Client:
         self.writer: asyncio.StreamWriter | None = None
         self.calls: dict[int, Call] = {}  # unanswered, by xid
         self.watched: tuple[set[str], set[str], set[str]] = (set(), set(), set())
-        self.heard = 0.0
+        self.last_received = 0.0
         self.tasks: list[asyncio.Task[None]] = []
-        self.answers: dict[int, asyncio.Future[Any]] = {}  # awaited, by xid
+        self.replies: dict[int, asyncio.Future[Any]] = {}  # awaited, by xid
         self.endpoint = 0  # port of the server we are with, or were with last
         self.on_event: Callable[[Event], None] = lambda _event: None
 
-    async def call(self, kind: str, path: str, **how: object) -> Call:
+    async def call(self, kind: str, path: str, **fields: object) -> Call:
         """Send one request and return its outcome; Lost if there is no reply."""
-        return await (await self.send(kind, path, **how))
+        return await (await self.send(kind, path, **fields))
 
-    async def send(self, kind: str, path: str, **how: object) -> "asyncio.Future[Call]":
-        """Send one request, connecting first if need be; its answer comes later."""
+    async def send(
+        self, kind: str, path: str, **fields: object
+    ) -> "asyncio.Future[Call]":
+        """Send a request, connecting first if necessary; return its reply's future."""
         await self.join()
         self.cxid += 1
-        call = self.calls[self.cxid] = self.new_call(kind, path, **how)
+        call = self.calls[self.cxid] = self.new_call(kind, path, **fields)
         return self._request(call.cxid, _OPS[kind], request_body(call))
 
     def new_call(self, kind: str, path: str, **fields: Any) -> Call:
@@ -113,14 +115,14 @@ class Client:
             while self.writer is None:
                 await self._connect()
 
-    async def ask(self, op: int, body: bytes) -> Reply:
-        """Send any other request (a multi, the end of the session); not recorded."""
+    async def request_raw(self, op: int, body: bytes) -> Reply:
+        """Send a request that is not recorded in the history, such as a multi."""
         await self.join()
         self.cxid += 1
         reply: Reply = await self._request(self.cxid, op, body)
         return reply
 
-    async def identify(self, scheme: str, proof: str) -> None:
+    async def authenticate(self, scheme: str, proof: str) -> None:
         """Authenticate for the lifetime of this connection."""
         await self.join()
         packet = wire.AuthPacket(0, scheme, proof.encode())
@@ -128,15 +130,15 @@ class Client:
 
     def _request(self, xid: int, op: int, body: bytes) -> "asyncio.Future[Any]":
         self._write(xid, op, body)
-        self.answers[xid] = asyncio.get_running_loop().create_future()
-        return self.answers[xid]
+        self.replies[xid] = asyncio.get_running_loop().create_future()
+        return self.replies[xid]
 
     async def leave(self, limit_s: float = 2.0) -> None:
         """Close the session cleanly, so that its ephemerals go at once."""
         if self.writer is not None:
             with contextlib.suppress(ConnectionLost, AllServersDown, TimeoutError):
                 async with asyncio.timeout(limit_s):
-                    await self.ask(Op.CLOSE_SESSION, b"")
+                    await self.request_raw(Op.CLOSE_SESSION, b"")
         await self.close()
 
     async def close(self) -> None:
@@ -186,18 +188,18 @@ class Client:
             if writer is not None:
                 writer.close()
             raise
-        answer = wire.unpack_connect_response(body)
-        if not answer.session:
+        response = wire.unpack_connect_response(body)
+        if not response.session:
             writer.close()
             self._reset_session()
             return
-        self.session = answer.session
-        self.password = answer.password or b""
-        self.timeout_ms = answer.timeout_ms
+        self.session = response.session
+        self.password = response.password or b""
+        self.timeout_ms = response.timeout_ms
         self._on_connected(reader, writer)
 
     def _reset_session(self) -> None:
-        """The session has expired: forget everything that belonged to it."""
+        """Forget all state of a session that has expired."""
         self.session = 0
         self.password = bytes(16)
         self.last_zxid = 0
@@ -211,13 +213,13 @@ class Client:
         self.writer = writer
         self.endpoint = self.addresses[-1][1]
         self.link += 1
-        self.heard = clock.monotonic()
+        self.last_received = clock.monotonic()
         self.tasks = [task for task in self.tasks if not task.done()]
         loops = [self._listen(reader, writer), self._ping(writer)]
         if self.dead is not None:
             loops.append(self._watch_process(writer, self.dead))
-        for work in loops:
-            self.tasks.append(asyncio.get_running_loop().create_task(work))
+        for coroutine in loops:
+            self.tasks.append(asyncio.get_running_loop().create_task(coroutine))
         if any(self.watched):
             lists = [tuple(sorted(paths)) for paths in self.watched]
             request = wire.SetWatches(self.last_zxid, *lists)
@@ -229,7 +231,7 @@ class Client:
             await asyncio.sleep(self.timeout_ms / 4000)
             if self.writer is not writer:
                 return
-            if clock.monotonic() - self.heard > self.timeout_ms / 1500:
+            if clock.monotonic() - self.last_received > self.timeout_ms / 1500:
                 self._disconnect()
                 return
             self._write(wire.Xid.PING, Op.PING, b"")
@@ -263,27 +265,29 @@ class Client:
             self.writer.close()
             self.writer = None
         self.history.calls += [c for c in self.calls.values() if c.kind in WRITES]
-        for answer in self.answers.values():
-            if not answer.done():
-                answer.set_exception(ConnectionLost())
-                answer.exception()  # so that asyncio does not warn
+        for reply in self.replies.values():
+            if not reply.done():
+                reply.set_exception(ConnectionLost())
+                reply.exception()  # so that asyncio does not warn
         self.calls.clear()
-        self.answers.clear()
+        self.replies.clear()
 
     # --- receiving --------------------------------------------------------------
 
     def _receive(self, body: bytes) -> None:
-        self.heard = clock.monotonic()
+        self.last_received = clock.monotonic()
         self.order += 1
         xid, zxid, err = _REPLY_HEAD.unpack_from(body)
         if xid == wire.Xid.EVENT:
             self._on_watch_event(zxid, body[_REPLY_HEAD.size :])
             return
         self.last_zxid = max(self.last_zxid, zxid)
-        outcome: dict[str, Any] = {"returned": self.heard, "order": self.order}
+        outcome: dict[str, Any] = {"returned": self.last_received, "order": self.order}
         outcome |= {"err": err, "zxid": zxid}
         if xid in (wire.Xid.PING, wire.Xid.SET_WATCHES):
-            ping = self.new_call("ping", "", cxid=xid, called=self.heard, endpoint=0)
+            ping = self.new_call(
+                "ping", "", cxid=xid, called=self.last_received, endpoint=0
+            )
             self.history.calls.append(ping._replace(**outcome))
             return
         if call := self.calls.pop(xid, None):
@@ -293,9 +297,9 @@ class Client:
             if call.watch:
                 self._track_watch(call)
             self.history.calls.append(call)
-        answer = self.answers.pop(xid)
-        if not answer.done():
-            answer.set_result(call or Reply(zxid, err, body[_REPLY_HEAD.size :]))
+        reply = self.replies.pop(xid)
+        if not reply.done():
+            reply.set_result(call or Reply(zxid, err, body[_REPLY_HEAD.size :]))
 
     def _on_watch_event(self, zxid: int, body: bytes) -> None:
         event = read(wire.WatcherEvent, body, 0)[0]
@@ -306,7 +310,7 @@ class Client:
             self.session,
             event.type,
             event.path,
-            self.heard,
+            self.last_received,
             self.order,
             self.link,
             zxid,
@@ -343,29 +347,29 @@ def request_body(call: Call | Command) -> bytes:
 
 def _with_reply(call: Call, body: bytes) -> Call:
     """Return the call with the fields of its reply's body."""
-    at = _REPLY_HEAD.size
+    offset = _REPLY_HEAD.size
     match call.kind:
         case "create":
-            path, at = read_ustring(body, at)
-            return call._replace(value=path, stat=_read_stat(body, at))
+            path, offset = read_ustring(body, offset)
+            return call._replace(value=path, stat=_read_stat(body, offset))
         case "set" | "exists":
-            return call._replace(stat=_read_stat(body, at))
+            return call._replace(stat=_read_stat(body, offset))
         case "get":
-            data, at = read_buffer(body, at)
+            data, offset = read_buffer(body, offset)
             value = (data or b"").decode(errors="replace")
-            return call._replace(value=value, stat=_read_stat(body, at))
+            return call._replace(value=value, stat=_read_stat(body, offset))
         case "children":
-            (count,) = INT.unpack_from(body, at)
-            at = at + 4
+            (count,) = INT.unpack_from(body, offset)
+            offset = offset + 4
             names = []
             for _ in range(count):
-                name, at = read_ustring(body, at)
+                name, offset = read_ustring(body, offset)
                 names.append(name or "")
-            return call._replace(names=tuple(names), stat=_read_stat(body, at))
+            return call._replace(names=tuple(names), stat=_read_stat(body, offset))
         case _:
             return call
 
 
-def _read_stat(body: bytes, at: int) -> ZnodeStat:
-    stat = wire.Stat(*wire.STAT.unpack_from(body, at))
+def _read_stat(body: bytes, offset: int) -> ZnodeStat:
+    stat = wire.Stat(*wire.STAT.unpack_from(body, offset))
     return ZnodeStat.of(stat._asdict())

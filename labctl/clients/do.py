@@ -60,37 +60,37 @@ class DoOptions(NamedTuple):
     timeout_ms: int
 
 
-def do(lab: OpenLab, asked: DoOptions) -> int:
-    """Carry out each line in one session; exit 1 if a server refused one."""
-    commands = [parse_command(line) for line in asked.lines]
-    sids = nodes_to_try(lab, asked.node)
-    for line, command in zip(asked.lines, commands, strict=True):
+def do(lab: OpenLab, options: DoOptions) -> int:
+    """Run each command in one session; exit 1 if a server refused any."""
+    commands = [parse_command(line) for line in options.lines]
+    sids = nodes_to_try(lab, options.node)
+    for line, command in zip(options.lines, commands, strict=True):
         if command.flags or command.version >= 0:  # its answer does not say so
-            lab.record_command("do", [line], sids if asked.node else ())
-    answers = clock.run(_run_commands(lab, commands, sids, asked.timeout_ms))
+            lab.record_command("do", [line], sids if options.node else ())
+    results = clock.run(_run_commands(lab, commands, sids, options.timeout_ms))
     if lab.console.quiet:
-        lab.console.document({"v": 1, "answers": [document(a) for a in answers]})
-    return DONE if all(answer.ok for answer in answers) else ASKED_FALSE
+        lab.console.document({"v": 1, "answers": [document(a) for a in results]})
+    return DONE if all(result.ok for result in results) else ASKED_FALSE
 
 
 async def _run_commands(
     lab: OpenLab, commands: Sequence[Command], sids: Sequence[int], timeout_ms: int
 ) -> list[CommandResult]:
-    answers = []
+    results = []
     async with client_session(lab, sids, timeout_ms) as client:
         for command in commands:
-            answer = await run_command(lab, client, command, "do")
-            record_result(lab, answer, "do")
-            lab.console.print(result_text(answer))
-            lab.console.print(zxid_text(answer))
-            answers.append(answer)
-    _explain_write_path(lab, answers)
-    return answers
+            result = await run_command(lab, client, command, "do")
+            record_result(lab, result, "do")
+            lab.console.print(result_text(result))
+            lab.console.print(zxid_text(result))
+            results.append(result)
+    _explain_write_path(lab, results)
+    return results
 
 
-def _explain_write_path(lab: OpenLab, answers: Sequence[CommandResult]) -> None:
+def _explain_write_path(lab: OpenLab, results: Sequence[CommandResult]) -> None:
     """Print once how a write travels from the contacted node to the leader."""
-    written = [answer for answer in answers if answer.command.writes and answer.ok]
+    written = [result for result in results if result.command.writes and result.ok]
     if not written or lab.console.quiet or has_planted_bug():
         return
     node = written[-1].node
@@ -101,33 +101,35 @@ def _explain_write_path(lab: OpenLab, answers: Sequence[CommandResult]) -> None:
         lab.console.print(Text(key, {"node": node, "leader": leader}))
 
 
-def do_async(lab: OpenLab, asked: DoOptions, hold_s: float, after_s: float = 0) -> None:
+def do_async(
+    lab: OpenLab, options: DoOptions, hold_s: float, after_s: float = 0
+) -> None:
     """Send one write without waiting for its outcome.
 
     It is sent at once, or after a delay; `inf` waits for `send`.
     """
-    if len(asked.lines) != 1:
+    if len(options.lines) != 1:
         raise LabError.of("data.async.one", USAGE)
-    (line,) = asked.lines
+    (line,) = options.lines
     parse_command(line)
-    node = select_nodes(lab, asked.node or "leader")[0]
+    node = select_nodes(lab, options.node or "leader")[0]
     later = math.isinf(after_s)
     delay_args: tuple[str, ...] = ("--later",) if later else ()
     if after_s and not later:
         delay_args = ("--after", f"{after_s:g}s")
     session_args: tuple[str, ...] = (
         "--session-timeout",
-        f"{asked.timeout_ms / 1000:g}s",
+        f"{options.timeout_ms / 1000:g}s",
     )
-    if hold_s * 1000 != asked.timeout_ms:
+    if hold_s * 1000 != options.timeout_ms:
         session_args = (*session_args, "--hold", f"{hold_s:g}s")
     lab.record_command("do", ["--async", *delay_args, *session_args, line], [node])
-    spec = WriteSpec(lab.topology.lab, line, node, asked.timeout_ms, after_s, hold_s)
+    spec = WriteSpec(lab.topology.lab, line, node, options.timeout_ms, after_s, hold_s)
     name = clock.token(3)
-    helper = start_writer(spec, name)
+    writer = start_writer(spec, name)
     stages = (OPEN, SEND_REQUESTED, SENT) if after_s else (SENT,)
-    session = _session_of(helper, status_path(lab.folder, "async", name), stages, node)
-    params = {"line": line, "node": node, "session": session, "pid": helper.pid}
+    session = _session_of(writer, status_path(lab.folder, "async", name), stages, node)
+    params = {"line": line, "node": node, "session": session, "pid": writer.pid}
     params |= {"hold": f"{hold_s:g}", "after": f"{after_s:g}"}
     if later:
         lab.console.print(Text("data.async.soon", params))
@@ -135,41 +137,41 @@ def do_async(lab: OpenLab, asked: DoOptions, hold_s: float, after_s: float = 0) 
     lab.console.print(
         Text("data.async.after" if after_s else "data.async.sent", params)
     )
-    lab.console.print(Text("data.async.held" if helper.pid else "sim.held", params))
+    lab.console.print(Text("data.async.held" if writer.pid else "sim.held", params))
 
 
 def send(lab: OpenLab) -> None:
     """Send what `do --async --later` has prepared; return once it is sent."""
-    prepared = [helper for helper in running(lab.folder) if helper.stage == OPEN]
+    prepared = [writer for writer in running(lab.folder) if writer.stage == OPEN]
     if not prepared:
         raise LabError.of("data.send.none", NO_MATCH)
     lab.record_command("send", (), ())
     deadline = clock.monotonic() + LIMIT_S
-    for helper in prepared:
-        set_stage(helper.path, SEND_REQUESTED)
-    for helper in prepared:
-        while (stage := stage_of(helper.path)) == SEND_REQUESTED:
+    for writer in prepared:
+        set_stage(writer.path, SEND_REQUESTED)
+    for writer in prepared:
+        while (stage := stage_of(writer.path)) == SEND_REQUESTED:
             if clock.monotonic() > deadline:
                 raise LabError.of(
                     "data.send.late",
                     TIMED_OUT,
-                    line=helper.detail,
+                    line=writer.detail,
                     limit=f"{LIMIT_S:g}",
                 )
             clock.sleep(_POLL_S)
         if stage != SENT:
-            raise LabError.of("data.send.ended", ASKED_FALSE, line=helper.detail)
-        lab.console.print(Text("data.send.sent", {"line": helper.detail}))
+            raise LabError.of("data.send.ended", ASKED_FALSE, line=writer.detail)
+        lab.console.print(Text("data.send.sent", {"line": writer.detail}))
 
 
 def _session_of(
-    helper: ClientProcess, path: Path, stages: Sequence[str], node: int
+    writer: ClientProcess, path: Path, stages: Sequence[str], node: int
 ) -> str:
-    """Wait until the helper is at one of these stages; return its session."""
+    """Wait until the writer reaches one of these stages; return its session id."""
     deadline = clock.monotonic() + LIMIT_S
     while (entry := read_status(path)).get("stage") not in stages:
         if clock.monotonic() > deadline:
-            helper.kill()
+            writer.kill()
             raise LabError.of(
                 "data.async.none", TIMED_OUT, nodes=(node,), limit=f"{LIMIT_S:g}"
             )
@@ -177,9 +179,9 @@ def _session_of(
     return str(entry["session"])
 
 
-def call(lab: OpenLab, words: Sequence[str]) -> int:
-    """Ask every node directly, and say where and why they differ."""
-    line, *more = as_lines(words)
+def call(lab: OpenLab, args: Sequence[str]) -> int:
+    """Run a read on every node, and show where and why the results differ."""
+    line, *more = as_lines(args)
     if more:
         raise LabError.of(
             "data.too-much", USAGE, hint="data.grammar", word=more[0], line=line
@@ -188,9 +190,9 @@ def call(lab: OpenLab, words: Sequence[str]) -> int:
     if command.writes:
         raise LabError.of("data.call.reads", USAGE)
     replies = _read_all_nodes(lab, command)
-    same = len({_comparison_key(answer) for answer in replies.values() if answer}) <= 1
+    same = len({_comparison_key(result) for result in replies.values() if result}) <= 1
     if lab.console.quiet:
-        nodes = {str(sid): one and document(one) for sid, one in replies.items()}
+        nodes = {str(sid): reply and document(reply) for sid, reply in replies.items()}
         lab.console.document({"v": 1, "nodes": nodes, "same": same})
     else:
         _show_table(lab, replies, same=same)
@@ -202,9 +204,9 @@ def _read_all_nodes(lab: OpenLab, command: Command) -> Replies:
     for view in lab.look():
         sid = view.node.sid
         replies[sid] = read(lab, sid, command) if view.serving else None
-    for answer in replies.values():
-        if answer is not None:
-            record_result(lab, answer, "call")
+    for result in replies.values():
+        if result is not None:
+            record_result(lab, result, "call")
     return replies
 
 
@@ -213,12 +215,12 @@ def _show_table(lab: OpenLab, replies: Replies, *, same: bool) -> None:
     views = {view.node.sid: view for view in lab.look()}
     table = console.table("node", "state", "zxid", "answer")
     newest = max((a.call.zxid for a in replies.values() if a), default=0)
-    usual = _most_common(replies)
-    for sid, answer in replies.items():
-        shown = console.text(result_text(answer) if answer else Text("data.call.none"))
-        differs = answer is not None and _comparison_key(answer) != usual
+    most_common = _most_common(replies)
+    for sid, result in replies.items():
+        shown = console.text(result_text(result) if result else Text("data.call.none"))
+        differs = result is not None and _comparison_key(result) != most_common
         mark = console.fit(" ≠" if differs else "")
-        zxid = show(answer.call.zxid) if answer else "-"
+        zxid = show(result.call.zxid) if result else "-"
         table.add_row(f"n{sid}", console.fit(views[sid].state), zxid, shown + mark)
     console.show(table)
     if same:
@@ -233,31 +235,31 @@ def _show_table(lab: OpenLab, replies: Replies, *, same: bool) -> None:
     console.print(Text(key, {"nodes": behind, "zxid": show(newest)}))
 
 
-def _comparison_key(answer: CommandResult) -> tuple[object, ...]:
-    call = answer.call
+def _comparison_key(result: CommandResult) -> tuple[object, ...]:
+    call = result.call
     return call.err, call.value, call.names, call.stat
 
 
 def _most_common(replies: Replies) -> tuple[object, ...]:
     """Return the most common answer; the newest zxid breaks a tie."""
-    answers = sorted(filter(None, replies.values()), key=lambda one: -one.call.zxid)
-    keys = [_comparison_key(answer) for answer in answers]
+    results = sorted(filter(None, replies.values()), key=lambda reply: -reply.call.zxid)
+    keys = [_comparison_key(result) for result in results]
     return max(keys, key=keys.count, default=())
 
 
-def document(answer: CommandResult) -> dict[str, Any]:
-    """Return the answer as JSON data."""
-    call = answer.call
+def document(result: CommandResult) -> dict[str, Any]:
+    """Return a command's result as JSON data."""
+    call = result.call
     stat = call.stat
     return {
-        "node": answer.node,
-        "op": answer.command.kind,
-        "path": answer.command.path,
-        "result": answer.result,
+        "node": result.node,
+        "op": result.command.kind,
+        "path": result.command.path,
+        "result": result.result,
         "zxid": show(call.zxid),
         "value": call.value,
-        "children": sorted(call.names) if answer.command.kind == "children" else None,
+        "children": sorted(call.names) if result.command.kind == "children" else None,
         "version": stat.version if stat else None,
         "ephemeral_owner": f"0x{stat.owner:x}" if stat and stat.owner else None,
-        "took_ms": round(answer.took_ms, 1),
+        "took_ms": round(result.took_ms, 1),
     }

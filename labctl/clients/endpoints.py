@@ -96,7 +96,7 @@ def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
 
 
 async def run_command(
-    lab: OpenLab, client: Client, command: Command, who: str
+    lab: OpenLab, client: Client, command: Command, client_name: str
 ) -> CommandResult:
     """Run a command with a timeout; a read may fail over, a write is sent once.
 
@@ -112,20 +112,22 @@ async def run_command(
                 return await execute_command(client, command, nodes)
             except ConnectionLost:
                 if command.writes:
-                    record_unknown(lab, command, nodes.get(client.endpoint, 0), who)
+                    record_unknown(
+                        lab, command, nodes.get(client.endpoint, 0), client_name
+                    )
                     raise
 
     return await with_timeout(until_answered(), sorted(sids))
 
 
 async def with_timeout(
-    answer: Awaitable[T], sids: Sequence[int], limit_s: float = LIMIT_S
+    reply: Awaitable[T], sids: Sequence[int], limit_s: float = LIMIT_S
 ) -> T:
     """Await a reply; raise LabError (exit 6) on a timeout or a lost connection."""
     params: dict[str, Any] = {"nodes": tuple(sids), "limit": f"{limit_s:g}"}
     try:
         async with asyncio.timeout(limit_s):
-            return await answer
+            return await reply
     except TimeoutError:
         raise LabError.of("data.silent", TIMED_OUT, **params) from None
     except ConnectionLost:
@@ -136,17 +138,17 @@ async def with_timeout(
         raise LabError.of("data.gone", TIMED_OUT, **params) from None
 
 
-def record_result(lab: OpenLab, answer: CommandResult, client: str) -> None:
-    """Record what a client did."""
+def record_result(lab: OpenLab, result: CommandResult, client: str) -> None:
+    """Record the result of a client command as a lab event."""
     event = ClientDid(
         client,
-        answer.node,
-        answer.command.kind,
-        answer.command.path,
-        answer.command.data or answer.call.value or "",
-        f"ok {answer.call.zxid:#x}" if answer.ok else answer.result,
-        clock.now_ms() - answer.took_ms,
-        answer.took_ms,
+        result.node,
+        result.command.kind,
+        result.command.path,
+        result.command.data or result.call.value or "",
+        f"ok {result.call.zxid:#x}" if result.ok else result.result,
+        clock.now_ms() - result.took_ms,
+        result.took_ms,
     )
     lab.recorder.record(event)
 

@@ -60,15 +60,15 @@ async def execute_command(
 
 async def _watch(client: Client, command: Command) -> Call:
     """Set a watch on a znode's data (or creation), and on its children."""
-    seen = await client.call("exists", command.path, watch=True)
-    if not seen.err:
+    exists = await client.call("exists", command.path, watch=True)
+    if not exists.err:
         await client.call("children", command.path, watch=True)
-    return seen._replace(err=Err.OK, value="" if seen.err else "there")
+    return exists._replace(err=Err.OK, value="" if exists.err else "there")
 
 
 async def _multi(client: Client, command: Command) -> Call:
     body = b"".join(map(_encode_multi_part, command.parts)) + wire.MULTI_END
-    reply = await client.ask(Op.MULTI, body)
+    reply = await client.request_raw(Op.MULTI, body)
     err = reply.err
     value = ""
     if not err:
@@ -83,32 +83,32 @@ def _encode_multi_part(part: Command) -> bytes:
 
 
 def _multi_outcome(command: Command, body: bytes) -> tuple[int, str]:
-    """Return the first real error and which part it stopped at, or the paths made."""
-    at = 0
+    """Return a multi's first real error and its operation, or the created paths."""
+    offset = 0
     created = []
     for part in command.parts:
-        kind, _done, _err = wire.MULTI_HEADER.unpack_from(body, at)
-        at += wire.MULTI_HEADER.size
+        kind, _done, _err = wire.MULTI_HEADER.unpack_from(body, offset)
+        offset += wire.MULTI_HEADER.size
         if kind == Op.ERROR:
-            (err,) = INT.unpack_from(body, at)
-            at += INT.size
+            (err,) = INT.unpack_from(body, offset)
+            offset += INT.size
             if err not in (Err.OK, Err.RUNTIME_INCONSISTENCY):
                 return err, f"{part.kind} {part.path}"
         elif kind in (Op.CREATE, Op.CREATE2):
-            path, at = read_ustring(body, at)
+            path, offset = read_ustring(body, offset)
             created.append(path or "")
         elif kind == Op.SET_DATA:
-            at += wire.STAT.size
+            offset += wire.STAT.size
     return Err.OK, " ".join(created)
 
 
-# --- words -----------------------------------------------------------------------
+# --- output ----------------------------------------------------------------------
 
 
-def result_text(answer: CommandResult) -> Text:
-    """Return one line that says what happened."""
-    call = answer.call
-    command = answer.command
+def result_text(result: CommandResult) -> Text:
+    """Describe a command's result in one line."""
+    call = result.call
+    command = result.command
     params: dict[str, object] = {
         "path": command.path,
         "made": call.value or command.path,
@@ -120,7 +120,7 @@ def result_text(answer: CommandResult) -> Text:
         "parts": len(command.parts),
         "stat": _format_stat(call),
     }
-    if answer.ok:
+    if result.ok:
         key = f"data.done.{command.kind}"
         if command.kind == "children" and not call.names:
             key = "data.done.childless"
@@ -131,27 +131,27 @@ def result_text(answer: CommandResult) -> Text:
     kind, _, path = (part or f"{command.kind} {command.path}").partition(" ")
     params |= {"path": path, "parent": path.rpartition("/")[0]}
     orphan = (kind, call.err) == ("create", Err.NO_NODE)
-    reason = "NO_PARENT" if orphan else answer.result
-    why = text_or_literal(f"data.err.{reason}", answer.result, params)
-    failed = {"result": answer.result, "why": why, "part": part}
+    reason = "NO_PARENT" if orphan else result.result
+    why = text_or_literal(f"data.err.{reason}", result.result, params)
+    failed = {"result": result.result, "why": why, "part": part}
     key = "data.failed.multi" if command.kind == "multi" else "data.failed"
     return Text(key, {**params, **failed})
 
 
-def zxid_text(answer: CommandResult) -> Text:
-    """Return the explanatory line: the parts of the zxid, and who answered."""
-    zxid = answer.call.zxid
+def zxid_text(result: CommandResult) -> Text:
+    """Return the line that explains the reply's zxid, and names the node."""
+    zxid = result.call.zxid
     params: dict[str, object] = {
         "zxid": show(zxid),
         "epoch": epoch_of(zxid),
         "counter": counter_of(zxid),
-        "node": answer.node,
-        "ms": f"{answer.took_ms:.0f}",
+        "node": result.node,
+        "ms": f"{result.took_ms:.0f}",
     }
-    if answer.command.writes and answer.ok and has_planted_bug():
+    if result.command.writes and result.ok and has_planted_bug():
         return Text("data.place.unproven", params)
-    if answer.command.writes:
-        return Text("data.place.write" if answer.ok else "data.place.refused", params)
+    if result.command.writes:
+        return Text("data.place.write" if result.ok else "data.place.refused", params)
     return Text("data.place.read", params)
 
 

@@ -1,4 +1,4 @@
-"""Parses one line that a client types: `create -e /a 1` becomes a `Command`.
+"""Parse a client command line, such as `create -e /a 1`, into a `Command`.
 
 The syntax is that of zkCli and zk-shell; data may be quoted.
 """
@@ -50,25 +50,25 @@ class Command(NamedTuple):
         return self.kind in WRITES
 
 
-def as_lines(words: Sequence[str]) -> list[str]:
+def as_lines(args: Sequence[str]) -> list[str]:
     """Return the typed commands: one per argument, or a single unquoted one.
 
     `'create /a 1' 'get /a'` are two; `create /a 1` is one.
     """
-    name, *rest = words
+    name, *rest = args
     bare = name == "multi" or (name in KINDS and rest and rest[0].startswith("/"))
-    return [shlex.join(words)] if bare else [*words]
+    return [shlex.join(args)] if bare else [*args]
 
 
 def parse_command(line: str) -> Command:
-    """Return the command; a LabError (exit 2) says what is wrong with the line."""
+    """Parse a command line; LabError (exit 2) explains an invalid one."""
     try:
-        words = shlex.split(line)
+        args = shlex.split(line)
     except ValueError as error:
         raise _usage_error("data.unclear", line=line, why=str(error)) from None
-    if not words:
+    if not args:
         raise _usage_error("data.nothing")
-    name, *rest = words
+    name, *rest = args
     kind = KINDS.get(name)
     if kind is None:
         raise _usage_error("data.unknown-verb", verb=name)
@@ -77,12 +77,14 @@ def parse_command(line: str) -> Command:
     return _parse_single(kind, rest, line)
 
 
-def _parse_single(kind: str, words: list[str], line: str) -> Command:
-    letters, words, version = _parse_flags(words, line)
+def _parse_single(kind: str, args: list[str], line: str) -> Command:
+    letters, args, version = _parse_flags(args, line)
     allowed = {"create": "es", "get": "w", "children": "ws", "exists": "w"}
     if bad := [letter for letter in letters if letter not in allowed.get(kind, "")]:
         raise _usage_error("data.unknown-flag", flag=f"-{bad[0]}", line=line)
-    path, *more = words or ["/"] if kind == "children" else words or [""]
+    if not args:
+        args = ["/" if kind == "children" else ""]
+    path, *more = args
     _check_path(path, line)
     max_args = {"create": 1, "set": 2, "delete": 1, "check": 1}.get(kind, 0)
     if len(more) > max_args:
@@ -100,8 +102,8 @@ def _parse_single(kind: str, words: list[str], line: str) -> Command:
     return Command(kind, path, data, version, flags, watch="w" in letters)
 
 
-def _parse_multi(words: list[str], line: str) -> Command:
-    parts = tuple(parse_command(word) for word in words)
+def _parse_multi(args: list[str], line: str) -> Command:
+    parts = tuple(parse_command(arg) for arg in args)
     if not parts:
         raise _usage_error("data.empty-multi")
     for part in parts:
@@ -110,29 +112,29 @@ def _parse_multi(words: list[str], line: str) -> Command:
     return Command("multi", parts[0].path, parts=parts)
 
 
-def _parse_flags(words: list[str], line: str) -> tuple[str, list[str], int]:
+def _parse_flags(args: list[str], line: str) -> tuple[str, list[str], int]:
     letters = ""
     version = -1
     rest: list[str] = []
-    remaining = list(words)
+    remaining = list(args)
     while remaining:
-        word = remaining.pop(0)
-        if word == "-v":
+        arg = remaining.pop(0)
+        if arg == "-v":
             version = _parse_version(remaining.pop(0) if remaining else "", line)
-        elif len(word) > 1 and word[0] == "-" and word[1:].isalpha() and not rest:
-            letters += word[1:]
+        elif len(arg) > 1 and arg[0] == "-" and arg[1:].isalpha() and not rest:
+            letters += arg[1:]
         else:
-            rest.append(word)
+            rest.append(arg)
     return letters, rest, version
 
 
-def _parse_version(word: str, line: str) -> int:
+def _parse_version(arg: str, line: str) -> int:
     try:
-        version = int(word)
+        version = int(arg)
     except ValueError:
-        raise _usage_error("data.no-number", word=word, line=line) from None
+        raise _usage_error("data.no-number", word=arg, line=line) from None
     if not -(2**31) <= version < 2**31:
-        raise _usage_error("data.big-number", word=word, line=line)
+        raise _usage_error("data.big-number", word=arg, line=line)
     return version
 
 

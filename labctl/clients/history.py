@@ -16,7 +16,7 @@ EVENT_NAMES = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 
 
 class ZnodeStat(NamedTuple):
-    """The part of a Stat that history determines: all but clocks and ACLs."""
+    """The fields of a Stat that the history determines: no times or ACL version."""
 
     czxid: int
     mzxid: int
@@ -28,7 +28,7 @@ class ZnodeStat(NamedTuple):
 
     @classmethod
     def of(cls, stat: Mapping[str, Any]) -> "ZnodeStat":
-        """Pick these fields from a whole Stat."""
+        """Build one from the fields of a complete Stat."""
         fields = {**stat, "owner": stat["ephemeral_owner"]}
         return cls._make(fields[name] for name in cls._fields)
 
@@ -42,7 +42,7 @@ class Call(NamedTuple):
     kind: str  # create | set | delete | get | exists | children | sync | ping
     path: str
     called: float  # seconds of a clock that all clients share
-    returned: float | None  # None: nobody knows whether it happened
+    returned: float | None  # None if the outcome is unknown
     link: int = 0  # which of the client's connections
     order: int = -1
     err: int = 0
@@ -64,7 +64,7 @@ class Call(NamedTuple):
 
 
 class Event(NamedTuple):
-    """A watch fired."""
+    """A watch event that a client received."""
 
     client: int
     session: int
@@ -86,7 +86,7 @@ class History:
 
     @property
     def writes(self) -> list[Call]:
-        """Every write, whatever became of it."""
+        """All writes, whatever their outcome."""
         return [call for call in self.calls if call.kind in WRITES]
 
     @property
@@ -104,7 +104,7 @@ class History:
         path.write_text("".join(self.lines()), encoding="utf-8")
 
     def lines(self, calls_from: int = 0, events_from: int = 0) -> Iterator[str]:
-        """Yield the calls and events past these counts, as JSON lines."""
+        """Yield the calls and events from these indices on, as JSON lines."""
         for call in self.calls[calls_from:]:
             yield json.dumps({"call": call._asdict()}) + "\n"
         for event in self.events[events_from:]:
@@ -112,7 +112,7 @@ class History:
 
 
 def load(path: Path) -> History:
-    """Read a history back."""
+    """Read a history from a file of JSON lines."""
     history = History()
     for line in path.read_text(encoding="utf-8").splitlines():
         document = json.loads(line)

@@ -34,52 +34,52 @@ class Operation(NamedTuple):
 Step = Callable[[S, Operation], S]
 
 
-class Unexplained(Exception):
+class ImpossibleReply(Exception):
     """The reply does not follow from the state."""
 
 
 def check(history: History) -> list[str]:
-    """Return the znodes whose history no order explains."""
+    """Return a message for each znode whose history is not linearizable."""
     return [
-        f"no order explains the {len(acts)} calls on {path}"
-        for path, acts in sorted(by_znode(history).items())
-        if not explains(acts, None, step)
+        f"no order explains the {len(operations)} calls on {path}"
+        for path, operations in sorted(by_znode(history).items())
+        if not is_linearizable(operations, None, step)
     ]
 
 
 def by_znode(history: History) -> dict[str, list[Operation]]:
-    """Return writes and write-then-reads of every znode that can be judged alone."""
+    """Group the writes and write-then-read pairs by znode, where checkable."""
     written = {(w.session, w.cxid): w for w in history.writes}
-    acts: dict[str, list[Operation]] = defaultdict(list)
+    operations: dict[str, list[Operation]] = defaultdict(list)
     excluded: set[str | None] = set()
     for call in history.calls:
         if call.flags:
-            excluded |= {call.path, call.value}  # numbered by others, or ends unasked
+            excluded |= {call.path, call.value}  # sequential or ephemeral
         if call.err in (Err.SESSION_EXPIRED, Err.SESSION_MOVED, Err.NOT_EMPTY):
             continue
         end = math.inf if call.returned is None else call.returned
         if call.kind in WRITES:
-            acts[call.path].append(Operation(call.called, end, call))
+            operations[call.path].append(Operation(call.called, end, call))
         elif call.behind and call.kind == "get" and end < math.inf:
             write = written.get((call.session, call.behind))
             if write is not None and write.returned is not None:
-                acts[call.path].append(Operation(write.called, end, call))
-    return {path: ops for path, ops in acts.items() if path not in excluded}
+                operations[call.path].append(Operation(write.called, end, call))
+    return {path: ops for path, ops in operations.items() if path not in excluded}
 
 
-def step(state: Znode, act: Operation) -> Znode:
-    """Return a znode's state after a call; Unexplained if its reply is impossible."""
-    call = act.call
+def step(state: Znode, operation: Operation) -> Znode:
+    """Return a znode's state after a call; ImpossibleReply if it cannot be."""
+    call = operation.call
     err, after = _expected(state, call)
-    if act.returned == math.inf:
+    if operation.returned == math.inf:
         return after
     if call.err != err:
-        raise Unexplained
+        raise ImpossibleReply
     if not err and call.stat is not None and after is not None:
         if call.stat.version != after[1]:
-            raise Unexplained
+            raise ImpossibleReply
         if call.kind == "get" and call.value != after[0]:
-            raise Unexplained
+            raise ImpossibleReply
     return after
 
 
@@ -95,30 +95,30 @@ def _expected(state: Znode, call: Call) -> tuple[int, Znode]:
     return Err.OK, None if call.kind == "delete" else (call.data, state[1] + 1)
 
 
-def explains(acts: Sequence[Operation], state: S, step: Step[S]) -> bool:
+def is_linearizable(operations: Sequence[Operation], state: S, step: Step[S]) -> bool:
     """Return whether some order of the operations fits their times and replies.
 
     An operation without a reply may take effect at any time after its call, or never.
     """
-    events = _EventList(acts)
-    pending = sum(act.returned < math.inf for act in acts)
-    done = 0  # a set of acts, as bits
+    events = _EventList(operations)
+    pending = sum(operation.returned < math.inf for operation in operations)
+    done = 0  # the operations taken, as a bit set
     tried: set[tuple[int, S]] = set()
     stack: list[tuple[list[int], int, S]] = []  # still to try, what we took, before
     choices = events.candidates()
     while pending:
-        choice = _choose(acts, choices, (done, state), step, tried)
+        choice = _choose(operations, choices, (done, state), step, tried)
         if choice is not None:
             taken, after = choice
             stack.append((choices, taken, state))
-            events.take_out(taken)
+            events.remove(taken)
             state = after
-            pending -= acts[taken].returned < math.inf
+            pending -= operations[taken].returned < math.inf
             choices = events.candidates()
         elif stack:
             choices, taken, state = stack.pop()
-            events.put_back(taken)
-            pending += acts[taken].returned < math.inf
+            events.restore(taken)
+            pending += operations[taken].returned < math.inf
         else:
             return False
         done ^= 1 << taken
@@ -126,21 +126,21 @@ def explains(acts: Sequence[Operation], state: S, step: Step[S]) -> bool:
 
 
 def _choose(
-    acts: Sequence[Operation],
+    operations: Sequence[Operation],
     choices: list[int],
-    at: tuple[int, S],
+    current: tuple[int, S],
     step: Step[S],
     tried: set[tuple[int, S]],
 ) -> tuple[int, S] | None:
-    """Take the next choice that fits and leads to a state we have not tried."""
-    done, state = at
+    """Pop choices until one is possible and leads to an untried state."""
+    done, state = current
     while choices:
         taken = choices.pop()
         try:
-            after = step(state, acts[taken])
-        except Unexplained:
+            after = step(state, operations[taken])
+        except ImpossibleReply:
             continue
-        known = acts[taken].returned < math.inf
+        known = operations[taken].returned < math.inf
         key = done | 1 << taken, after
         if key not in tried and (known or after != state):
             tried.add(key)
@@ -148,67 +148,73 @@ def _choose(
     return None
 
 
-def _equivalence_keys(acts: Sequence[Operation]) -> list[Hashable]:
+def _equivalence_keys(operations: Sequence[Operation]) -> list[Hashable]:
     """Return a key for each operation; data counts only if it was ever read."""
-    read = {act.call.value for act in acts if act.call.kind == "get"}
+    read = {
+        operation.call.value for operation in operations if operation.call.kind == "get"
+    }
     return [
         (call.kind, call.version, call.data if call.data in read else None)
-        for call in (act.call for act in acts)
+        for call in (operation.call for operation in operations)
     ]
 
 
 class _EventList:
     """Calls and returns in time order, as a list from which pairs can be removed."""
 
-    def __init__(self, acts: Sequence[Operation]) -> None:
-        self.acts = acts
-        self.alike = _equivalence_keys(acts)
-        moments = [(act.called, 0, at) for at, act in enumerate(acts)]
-        moments += [
-            (act.returned, 1, at)
-            for at, act in enumerate(acts)
-            if act.returned < math.inf
+    def __init__(self, operations: Sequence[Operation]) -> None:
+        self.acts = operations
+        self.equivalence_keys = _equivalence_keys(operations)
+        events_by_time = [
+            (operation.called, 0, index) for index, operation in enumerate(operations)
         ]
-        self.head = len(moments)
-        self.moments = sorted(moments)
+        events_by_time += [
+            (operation.returned, 1, index)
+            for index, operation in enumerate(operations)
+            if operation.returned < math.inf
+        ]
+        self.head = len(events_by_time)
+        self.events_by_time = sorted(events_by_time)
         self.where: dict[tuple[int, int], int] = {
-            (is_return, at): place
-            for place, (_, is_return, at) in enumerate(self.moments)
+            (is_return, index): position
+            for position, (_, is_return, index) in enumerate(self.events_by_time)
         }
         size = self.head + 1
-        self.after = [(place + 1) % size for place in range(size)]
-        self.before = [(place - 1) % size for place in range(size)]
+        self.after = [(position + 1) % size for position in range(size)]
+        self.before = [(position - 1) % size for position in range(size)]
 
     def candidates(self) -> list[int]:
         """Return the candidates, with the best (those that returned) last.
 
-        Among indistinguishable unanswered acts, only the oldest is tried.
+        Among indistinguishable unanswered operations, only the oldest is tried.
         """
         offered: set[Hashable] = set()
         known: list[int] = []
         unknown: list[int] = []
-        place = self.after[self.head]
-        while place != self.head and not self.moments[place][1]:
-            at = self.moments[place][2]
-            place = self.after[place]
-            if self.acts[at].returned < math.inf:
-                known.append(at)
-            elif self.alike[at] not in offered:
-                offered.add(self.alike[at])
-                unknown.append(at)
+        position = self.after[self.head]
+        while position != self.head and not self.events_by_time[position][1]:
+            index = self.events_by_time[position][2]
+            position = self.after[position]
+            if self.acts[index].returned < math.inf:
+                known.append(index)
+            elif self.equivalence_keys[index] not in offered:
+                offered.add(self.equivalence_keys[index])
+                unknown.append(index)
         return unknown[::-1] + known[::-1]
 
-    def take_out(self, act: int) -> None:
+    def remove(self, operation: int) -> None:
         """Remove an operation's call and return from the list."""
-        for place in self._places(act):
-            self.after[self.before[place]] = self.after[place]
-            self.before[self.after[place]] = self.before[place]
+        for position in self._places(operation):
+            self.after[self.before[position]] = self.after[position]
+            self.before[self.after[position]] = self.before[position]
 
-    def put_back(self, act: int) -> None:
-        """Undo the last `take_out`."""
-        for place in reversed(self._places(act)):
-            self.after[self.before[place]] = place
-            self.before[self.after[place]] = place
+    def restore(self, operation: int) -> None:
+        """Undo the last `remove`."""
+        for position in reversed(self._places(operation)):
+            self.after[self.before[position]] = position
+            self.before[self.after[position]] = position
 
-    def _places(self, act: int) -> list[int]:
-        return [self.where[k, act] for k in (0, 1) if (k, act) in self.where]
+    def _places(self, operation: int) -> list[int]:
+        return [
+            self.where[k, operation] for k in (0, 1) if (k, operation) in self.where
+        ]

@@ -34,7 +34,7 @@ SESSION_MS = 6000
 _START_S = 10.0
 _FOREVER_S = 86_400
 _SAVE_S = 0.25
-_GAP_S = 1.0  # without an acknowledged write: a person is told
+_GAP_S = 1.0  # report a gap of this length between acknowledged writes
 
 
 class LoadPlan(NamedTuple):
@@ -53,7 +53,7 @@ class LoadSummary(NamedTuple):
     seconds: float
     writes: int  # acknowledged
     reads: int
-    refused: int  # answered with an error, which is an answer
+    refused: int  # answered with an error
     unknown: int  # writes that were never answered
     gap_s: float  # the longest time without an acknowledged write
     by_node: dict[int, int]  # answers
@@ -97,17 +97,17 @@ async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     lab.console.print(Text("data.load.plan", params))
     began = clock.monotonic()
     with registered(lab.folder, "load", root) as file:
-        run = _LoadRunner(lab, plan, history, root, file.exists)
+        runner = _LoadRunner(lab, plan, history, root, file.exists)
         with contextlib.closing(journal):
-            await run.all(journal.save)
+            await runner.run(journal.save)
     return summary(history, clock.monotonic() - began, nodes_by_port(lab))
 
 
 def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSummary:
-    """Count what the clients saw."""
+    """Summarize the calls of a history."""
     answered = [c for c in history.calls if c.returned is not None and c.kind != "ping"]
-    moments = sorted(call.returned or 0.0 for call in history.acknowledged)
-    gaps = [b - a for a, b in itertools.pairwise(moments)]
+    ack_times = sorted(call.returned or 0.0 for call in history.acknowledged)
+    gaps = [b - a for a, b in itertools.pairwise(ack_times)]
     return LoadSummary(
         seconds,
         len(history.acknowledged),
@@ -127,31 +127,31 @@ class _LoadRunner:
     plan: LoadPlan
     history: History
     root: str
-    wanted: Callable[[], bool]  # false once somebody removed our file
+    should_run: Callable[[], bool]  # false once somebody removed our file
     last_ack = 0.0
-    seen = 0  # calls looked through for acknowledged writes
+    scanned = 0  # calls looked through for acknowledged writes
     silent = False
 
-    async def all(self, save: Callable[[], None]) -> None:
-        """Work until time is up, or Ctrl-C, or our file is gone."""
-        over = asyncio.Event()
+    async def run(self, save: Callable[[], None]) -> None:
+        """Run the clients until the time is up, Ctrl-C, or the status file is gone."""
+        interrupted = asyncio.Event()
         if not clock.virtual():
-            on_stop_signal(lambda _signal: over.set())
+            on_stop_signal(lambda _signal: interrupted.set())
         endpoints = addresses(self.lab, self.lab.topology.sids)
         clients = []
         for number in range(self.plan.clients):
-            at = number % len(endpoints)
-            rotated = endpoints[at:] + endpoints[:at]
+            first = number % len(endpoints)
+            rotated = endpoints[first:] + endpoints[:first]
             clients.append(Client(number, rotated, self.history, SESSION_MS))
         work = asyncio.create_task(self._work(clients))
         deadline = clock.monotonic() + self.plan.seconds
         self.last_ack = clock.monotonic()
-        while not over.is_set() and not work.done():
-            if clock.monotonic() > deadline or not self.wanted():
+        while not interrupted.is_set() and not work.done():
+            if clock.monotonic() > deadline or not self.should_run():
                 break
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(_SAVE_S):
-                    await over.wait()
+                    await interrupted.wait()
             save()
             self._watch_for_gaps()
         work.cancel()
@@ -197,8 +197,8 @@ class _LoadRunner:
             case 3:
                 await client.call("delete", path)
             case 4 | 5:
-                seen = await client.call("get", path)
-                version = seen.stat.version if seen.stat else -1
+                current = await client.call("get", path)
+                version = current.stat.version if current.stat else -1
                 await client.call("set", path, data=data, version=version)
             case 6 | 7:
                 await self._then_read(client, "set", path, data=data)
@@ -206,10 +206,10 @@ class _LoadRunner:
                 await client.call("set", path, data=data)
 
     async def _then_read(
-        self, client: Client, kind: str, path: str, **how: object
+        self, client: Client, kind: str, path: str, **fields: object
     ) -> None:
         """Send a sync or a write, immediately followed by a read."""
-        first = await client.send(kind, path, **how)
+        first = await client.send(kind, path, **fields)
         read = await client.send("get", path, behind=client.cxid)
         await asyncio.gather(first, read)
 
@@ -218,9 +218,9 @@ class _LoadRunner:
 
     def _watch_for_gaps(self) -> None:
         """Report when service stops, and when it resumes."""
-        fresh = self.history.calls[self.seen :]
-        self.seen += len(fresh)
-        acks = [call.returned or 0.0 for call in fresh if call.acknowledged]
+        new_calls = self.history.calls[self.scanned :]
+        self.scanned += len(new_calls)
+        acks = [call.returned or 0.0 for call in new_calls if call.acknowledged]
         now = clock.monotonic()
         if acks:
             if self.silent:
@@ -235,34 +235,34 @@ class _LoadRunner:
 
 
 async def in_foreground(lab: OpenLab, plan: LoadPlan) -> None:
-    """Run the load until its time is up or Ctrl-C, then summarise it."""
-    seen = await load(lab, plan)
+    """Run the load until its time is up or Ctrl-C, then print a summary."""
+    totals = await load(lab, plan)
     if lab.console.quiet:
-        lab.console.document({"v": 1, **seen._asdict()})
+        lab.console.document({"v": 1, **totals._asdict()})
         return
-    by_node = " · ".join(f"n{sid} {count}" for sid, count in seen.by_node.items())
+    by_node = " · ".join(f"n{sid} {count}" for sid, count in totals.by_node.items())
     params: dict[str, object] = {
-        **seen._asdict(),
-        "seconds": f"{seen.seconds:.1f}",
-        "rate": f"{seen.writes / max(seen.seconds, 0.001):.1f}",
-        "gap": f"{seen.gap_s:.2f}",
+        **totals._asdict(),
+        "seconds": f"{totals.seconds:.1f}",
+        "rate": f"{totals.writes / max(totals.seconds, 0.001):.1f}",
+        "gap": f"{totals.gap_s:.2f}",
         "by_node": by_node,
     }
     keys = ["data.load.done", "data.load.gap", "data.load.nodes", "data.load.next"]
-    if seen.unknown:
+    if totals.unknown:
         keys.insert(1, "data.load.unknown")
     for key in keys:
         lab.console.print(Text(key, params))
 
 
 def in_background(lab: OpenLab, plan: LoadPlan) -> None:
-    """Start the same command in a session of its own, and say how to end it."""
+    """Start the load as a background process, and print how to stop it."""
     limit = _FOREVER_S if math.isinf(plan.seconds) else plan.seconds
-    before = {helper.path for helper in running(lab.folder)}
+    before = {client.path for client in running(lab.folder)}
     log = lab.folder / "load.log"
-    words = ["load", "--clients", str(plan.clients), "--rate", f"{plan.rate:g}"]
-    words += ["--mix", f"r{plan.reads}w{100 - plan.reads}", "--seed", str(plan.seed)]
-    words += ["--for", f"{limit:g}s", "--lab", lab.topology.lab]
+    args = ["load", "--clients", str(plan.clients), "--rate", f"{plan.rate:g}"]
+    args += ["--mix", f"r{plan.reads}w{100 - plan.reads}", "--seed", str(plan.seed)]
+    args += ["--for", f"{limit:g}s", "--lab", lab.topology.lab]
 
     async def work() -> None:
         with log.open("w", encoding="utf-8") as out:
@@ -272,7 +272,7 @@ def in_background(lab: OpenLab, plan: LoadPlan) -> None:
             with console.pipe:
                 await in_foreground(open_lab(lab.topology.lab, console), plan)
 
-    child = start(work, ["labctl", *words, "--lang", lab.console.page_lang], log)
+    child = start(work, ["labctl", *args, "--lang", lab.console.page_lang], log)
     deadline = clock.monotonic() + _START_S
     while clock.monotonic() < deadline and child.poll() is None:
         if any(h.path not in before for h in running(lab.folder)):
@@ -286,7 +286,7 @@ def in_background(lab: OpenLab, plan: LoadPlan) -> None:
 
 
 def stop_loads(lab: OpenLab) -> None:
-    """End every load that runs."""
+    """Stop all running loads."""
     if not stop_all(lab.folder, "load"):
         raise LabError.of("load.none", NO_MATCH)
     lab.console.print(Text("load.stopped"))

@@ -26,7 +26,7 @@ class ZnodeHistory:
         self.child_changes: dict[str, list[int]] = defaultdict(list)
         self.children: dict[str, list[tuple[int, str, bool]]] = defaultdict(list)
 
-    def shows(self, call: Call, since: int) -> bool:
+    def explains_read(self, call: Call, since: int) -> bool:
         """Return whether a read's reply was true between `since` and its zxid."""
         zxids = self.zxids[call.path]
         views = self.views[call.path]
@@ -36,9 +36,9 @@ class ZnodeHistory:
             return True
         return any(
             self._matches(
-                call, views[at], zxids[at + 1] - 1 if at < last else call.zxid
+                call, views[index], zxids[index + 1] - 1 if index < last else call.zxid
             )
-            for at in range(max(first, 0), last + 1)
+            for index in range(max(first, 0), last + 1)
         )
 
     def _matches(self, call: Call, view: View, until: int) -> bool:
@@ -63,7 +63,7 @@ class Model:
         self.znodes = znodes
 
     def write(self, zxid: int, call: Call) -> Result:
-        """Carry out one write."""
+        """Apply one write, and return the reply that a correct server would give."""
         if call.kind == "create":
             return self._create(zxid, call)
         if call.path not in self.nodes:
@@ -83,12 +83,13 @@ class Model:
         return Err.OK, None, None
 
     def close(self, zxid: int, session: int) -> None:
-        """End a session: its ephemeral znodes go."""
-        ephemerals = [
+        """Close a session and delete its ephemeral znodes."""
+        owned = [
             path for path, (_, stat) in self.nodes.items() if stat.owner == session
         ]
-        for path in ephemerals if session else ():
-            self._remove(zxid, path)
+        if session:
+            for path in owned:
+                self._remove(zxid, path)
 
     def _create(self, zxid: int, call: Call) -> Result:
         parent_path = _parent_path(call.path)

@@ -22,21 +22,21 @@ def inspect_znodes(
 ) -> dict[str, Any] | None:
     """Return the node's zxid and its znodes by path; None if it cannot be asked."""
     try:
-        glance: dict[str, Any] = lab.admin.send(
+        response: dict[str, Any] = lab.admin.send(
             sid, "glance", {"path": path, "deep": deep}
         )
     except LabError:
         return None
-    return glance
+    return response
 
 
 def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
-    """Return what this node answers; None if it does not answer at all."""
+    """Run a read on one node; None if the node does not reply."""
     began = clock.monotonic()
-    seen = inspect_znodes(lab, sid, command.path) if command.kind in READS else None
-    if seen is None:
+    state = inspect_znodes(lab, sid, command.path) if command.kind in READS else None
+    if state is None:
         return clock.run(_read_as_client(lab, sid, command))
-    call = _as_call(command, seen, began)
+    call = _as_call(command, state, began)
     return CommandResult(command, call, sid, (clock.monotonic() - began) * 1000)
 
 
@@ -50,10 +50,10 @@ async def _read_as_client(
         return None
 
 
-def _as_call(command: Command, seen: dict[str, Any], began: float) -> Call:
-    znode = seen["znodes"].get(command.path)
+def _as_call(command: Command, state: dict[str, Any], began: float) -> Call:
+    znode = state["znodes"].get(command.path)
     call = Call(0, 0, 0, command.kind, command.path, began, clock.monotonic())
-    call = call._replace(zxid=seen["zxid"])
+    call = call._replace(zxid=state["zxid"])
     if znode is None:
         return call._replace(err=Err.NO_NODE)
     value = znode["data"] if command.kind == "get" else None

@@ -31,7 +31,7 @@ class Cost(NamedTuple):
 
     woken: tuple[int, ...]  # notifications after each release
     requests: int  # of all clients
-    most_inside: int  # holders at one time; more than one breaks the promise
+    most_inside: int  # simultaneous holders; more than one is a violation
 
 
 class _Round:
@@ -46,21 +46,21 @@ class _Round:
         ]
         self.root = f"/lock-{clock.token(3)}"
         self.wakeups: dict[int, asyncio.Event] = {}  # set by a notification
-        self.waiting: set[int] = set()  # whose watch is set
-        self.left = count  # who has not had it yet
-        self.inside = self.most_inside = 0
+        self.waiting: set[int] = set()  # clients that have set their watch
+        self.remaining = count  # clients that have not held the lock yet
+        self.holders = self.most_inside = 0
         self.woken: list[int] = []
         self.notified = 0
         for client in self.clients:
             client.on_event = self._on_event
 
     async def run(self, *, good: bool) -> Cost:
-        """Let everybody have the lock once."""
+        """Let each client acquire and release the lock once."""
         try:
             await asyncio.gather(*(client.join() for client in self.clients))
             await self.clients[0].call("create", self.root)
-            turn = self._queued_lock if good else self._naive_lock
-            await asyncio.gather(*map(turn, self.clients))
+            take_lock = self._queued_lock if good else self._naive_lock
+            await asyncio.gather(*map(take_lock, self.clients))
             await self.clients[0].call("delete", self.root)
         finally:
             await asyncio.gather(*(client.leave() for client in self.clients))
@@ -77,7 +77,7 @@ class _Round:
         path = f"{self.root}/lock"
         while (await client.call("create", path, flags=EPHEMERAL)).err:
             await self._wait_for(client, path)
-        await self._hold(client, path)
+        await self._hold_lock(client, path)
 
     async def _queued_lock(self, client: Client) -> None:
         created = await client.call(
@@ -90,38 +90,38 @@ class _Round:
             if not before:
                 break
             await self._wait_for(client, f"{self.root}/{before[-1]}")
-        await self._hold(client, f"{self.root}/{own_name}")
+        await self._hold_lock(client, f"{self.root}/{own_name}")
 
     async def _wait_for(self, client: Client, path: str) -> None:
-        """Wait until the znode goes; getData leaves no watch on what is not there."""
-        gone = self.wakeups[client.number] = asyncio.Event()
-        seen = await client.call("get", path, watch=True)
-        if seen.err == Err.NO_NODE:
+        """Wait until the znode is deleted; return at once if it does not exist."""
+        deleted = self.wakeups[client.number] = asyncio.Event()
+        reply = await client.call("get", path, watch=True)
+        if reply.err == Err.NO_NODE:
             self.wakeups.pop(client.number, None)
             return
-        if not gone.is_set():
+        if not deleted.is_set():
             self.waiting.add(client.number)
-        await gone.wait()
+        await deleted.wait()
 
-    async def _hold(self, client: Client, path: str) -> None:
-        self.inside += 1
-        self.most_inside = max(self.most_inside, self.inside)
-        self.left -= 1
-        while len(self.waiting) < self.left:  # noqa: ASYNC110 (two sides change it)
+    async def _hold_lock(self, client: Client, path: str) -> None:
+        self.holders += 1
+        self.most_inside = max(self.most_inside, self.holders)
+        self.remaining -= 1
+        while len(self.waiting) < self.remaining:  # noqa: ASYNC110 (two sides change it)
             await asyncio.sleep(_POLL_S)
         await asyncio.sleep(_SETTLE_S)
         if self.woken:
             self.woken[-1] = self.notified - sum(self.woken[:-1])
-        self.inside -= 1
+        self.holders -= 1
         self.woken.append(0)
         await client.call("delete", path)
-        if not self.left:
+        if not self.remaining:
             await asyncio.sleep(_SETTLE_S)
             self.woken[-1] = self.notified - sum(self.woken[:-1])
 
 
 def lock(lab: OpenLab, count: int, *, good: bool) -> int:
-    """Run one round and show the herd, or that there is none."""
+    """Run one round of the lock recipe, and show how many clients each release woke."""
     console = lab.console
     name = "good" if good else "bad"
 

@@ -18,10 +18,10 @@ from node.members import parse_server
 from node.wire.client import Err, Op, PathRequest, ReconfigRequest
 from node.wire.jute import pack, read_buffer
 
-CONFIG = "/zookeeper/config"  # where clients read who belongs
+CONFIG = "/zookeeper/config"  # the znode that lists the members
 LIMIT_S = 30.0
 _RETRY_S = 0.1
-_TRANSIENT_ERRORS = (  # what may be otherwise a moment later
+_TRANSIENT_ERRORS = (  # a retry may succeed
     Err.NEW_CONFIG_NO_QUORUM,
     Err.RECONFIG_IN_PROGRESS,
     Err.BAD_VERSION,
@@ -39,11 +39,11 @@ class Members(NamedTuple):
 def members(lab: OpenLab, sids: Sequence[int]) -> Members:
     """Read the ensemble's active configuration from one of these nodes."""
 
-    async def ask() -> Members:
+    async def read() -> Members:
         async with client_session(lab, sids) as client:
             return await with_timeout(_read_config(client), sids)
 
-    return clock.run(ask())
+    return clock.run(read())
 
 
 def reconfigure(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members | None:
@@ -68,13 +68,15 @@ async def _reconfigure(
             async with asyncio.timeout(LIMIT_S):
                 while True:
                     try:
-                        await client.identify("digest", f"super:{token(lab.folder)}")
+                        await client.authenticate(
+                            "digest", f"super:{token(lab.folder)}"
+                        )
                         current = await _read_config(client)
                         if current.roles == roles:
                             return current if tried else None
                         request = _request(target, roles, current)
                         tried = True
-                        err = (await client.ask(Op.RECONFIG, pack(request))).err
+                        err = (await client.request_raw(Op.RECONFIG, pack(request))).err
                     except ConnectionLost:
                         continue
                     if err and err not in _TRANSIENT_ERRORS:
@@ -89,7 +91,7 @@ async def _reconfigure(
 
 
 async def _read_config(client: Client) -> Members:
-    reply = await client.ask(Op.GET_DATA, pack(PathRequest(CONFIG)) + b"\0")
+    reply = await client.request_raw(Op.GET_DATA, pack(PathRequest(CONFIG)) + b"\0")
     text = (read_buffer(reply.body, 0)[0] or b"").decode() if not reply.err else ""
     pairs = [line.partition("=")[::2] for line in text.splitlines()]
     servers = {

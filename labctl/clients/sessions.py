@@ -1,15 +1,14 @@
-"""`labctl sessions` and `labctl watches`: asked of every node's AdminServer."""
+"""`labctl sessions` and `labctl watches`, from every node's AdminServer."""
 
 from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.i18n.text import Text
-
-_ID_MASK = 0xFFFFFFFFFFFFFFFF
+from node.zxid import show
 
 
 class SessionInfo(NamedTuple):
-    """One session, put together from what all nodes say."""
+    """One session, merged from the reports of all nodes."""
 
     session: str
     timeout_ms: int
@@ -32,23 +31,25 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
     for dump in dumps.values():  # Java names a timeout only with the connection
         owners = dump["session_id_to_ephemeral_paths"]
         dump.setdefault("session_id_to_timeout_ms", dict.fromkeys(owners, 0))
-    homes: dict[str, tuple[int, str]] = {}
+    connections: dict[str, tuple[int, str]] = {}
     for sid, document in _query_all(lab, "cons").items():
         for conn in document["connections"]:
             if conn.get("session_id"):
-                homes[str(conn["session_id"])] = (sid, conn["remote_socket_address"])
+                session = str(conn["session_id"])
+                connections[session] = (sid, conn["remote_socket_address"])
                 if sid in lab.topology.java and sid in dumps:
                     timeouts = dumps[sid]["session_id_to_timeout_ms"]
-                    timeouts[str(conn["session_id"])] = conn["session_timeout"]
+                    timeouts[session] = conn["session_timeout"]
     ids = {n for dump in dumps.values() for n in dump["session_id_to_timeout_ms"]}
-    seen = [
-        _merge_session(session, dumps, homes.get(session, (0, ""))) for session in ids
+    merged = [
+        _merge_session(session, dumps, connections.get(session, (0, "")))
+        for session in ids
     ]
-    return sorted(seen)
+    return sorted(merged)
 
 
 def _merge_session(
-    session: str, dumps: dict[int, dict[str, Any]], home: tuple[int, str]
+    session: str, dumps: dict[int, dict[str, Any]], connection: tuple[int, str]
 ) -> SessionInfo:
     timeouts = {
         sid: dump["session_id_to_timeout_ms"][session]
@@ -61,13 +62,10 @@ def _merge_session(
         for path in dumps[sid]["session_id_to_ephemeral_paths"].get(session, ())
     }
     timeout_ms = max(timeouts.values())
-    held = tuple(sorted(paths))
-    return SessionInfo(_hex_id(session), timeout_ms, *home, held, tuple(timeouts))
-
-
-def _hex_id(session: int | str) -> str:
-    """Return a session id as logs write it; AdminServers write it in decimal."""
-    return f"0x{int(session) & _ID_MASK:x}"
+    ephemerals = tuple(sorted(paths))
+    return SessionInfo(
+        show(int(session)), timeout_ms, *connection, ephemerals, tuple(timeouts)
+    )
 
 
 def show_sessions(lab: OpenLab) -> None:
@@ -82,11 +80,11 @@ def show_sessions(lab: OpenLab) -> None:
         console.print(Text("data.sessions.none"))
         return
     table = console.table("session", "timeout", "node", "ephemerals", overflow="fold")
-    nobody = console.text(Text("data.sessions.nowhere"))
-    for seen in open_sessions:
-        node = f"n{seen.node}" if seen.node else nobody
-        held = " ".join(seen.ephemerals) or "-"
-        table.add_row(seen.session, f"{seen.timeout_ms} ms", node, held)
+    not_connected = console.text(Text("data.sessions.nowhere"))
+    for info in open_sessions:
+        node = f"n{info.node}" if info.node else not_connected
+        ephemerals = " ".join(info.ephemerals) or "-"
+        table.add_row(info.session, f"{info.timeout_ms} ms", node, ephemerals)
     console.show(table)
     console.print(Text("data.sessions.why"))
 
@@ -96,8 +94,8 @@ def show_watches(lab: OpenLab) -> None:
     console = lab.console
     watches = {
         sid: {
-            path: [_hex_id(session) for session in who]
-            for path, who in document["path_to_session_ids"].items()
+            path: [show(int(session)) for session in watchers]
+            for path, watchers in document["path_to_session_ids"].items()
         }
         for sid, document in _query_all(lab, "wchp").items()
     }
@@ -110,11 +108,11 @@ def show_watches(lab: OpenLab) -> None:
         return
     table = console.table("path", "node", "watchers", overflow="fold")
     rows = sorted(
-        (path, sid, who)
+        (path, sid, watchers)
         for sid, paths in watches.items()
-        for path, who in paths.items()
+        for path, watchers in paths.items()
     )
-    for path, sid, who in rows:
-        table.add_row(path, f"n{sid}", " ".join(who))
+    for path, sid, watchers in rows:
+        table.add_row(path, f"n{sid}", " ".join(watchers))
     console.show(table)
     console.print(Text("data.watches.why"))

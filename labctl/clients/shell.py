@@ -31,7 +31,7 @@ _SESSION_MS = 30_000
 def shell(
     lab: OpenLab, node: str | None, on_line: Callable[[str], None] | None = None
 ) -> int:
-    """Read lines until the end; exit 1 if one of them failed."""
+    """Run commands until the input ends; exit 1 if any failed."""
     sids = nodes_to_try(lab, node)
     interactive = sys.stdin.isatty() and lab.console.out.is_terminal
     with clock.current().runner() as run:
@@ -44,14 +44,14 @@ def shell(
         try:
             with _history() if interactive else contextlib.nullcontext():
                 lines = _prompt_lines(f"n{sid}> ") if interactive else sys.stdin
-                done = []
+                succeeded = []
                 for line in _commands(lines):
                     if on_line:
                         on_line(line)
-                    done.append(_run_line(lab, run, client, line))
+                    succeeded.append(_run_line(lab, run, client, line))
         finally:
             run(client.leave())
-    return DONE if all(done) else ASKED_FALSE
+    return DONE if all(succeeded) else ASKED_FALSE
 
 
 def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
@@ -102,7 +102,7 @@ def _prompt_lines(prompt: str) -> Iterator[str]:
 
 @contextlib.contextmanager
 def _history() -> Iterator[None]:
-    """Keep what was typed, where the platform has readline."""
+    """Load and save the input history, if the platform has readline."""
     try:
         readline = import_module("readline")
     except ImportError:

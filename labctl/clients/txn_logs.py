@@ -1,4 +1,4 @@
-"""The final history: what the servers' transaction logs, taken together, hold.
+"""Merge the servers' transaction logs into the final, committed history.
 
 Read by code of our own, not the node's: a checker must not share a bug with what
 it checks.
@@ -27,21 +27,21 @@ def final_history(servers: Sequence[Entries]) -> list[Txn]:
     before, and may keep what was never committed: the tail of an epoch that another
     log, which has no gap there, does not contain.
     """
-    for one, other in combinations(servers, 2):
-        shared = one.keys() & other.keys()
-        differ = [hex(zxid) for zxid in shared if one[zxid] != other[zxid]]
-        if differ:
-            at = ", ".join(sorted(differ)[:5])
-            raise Contradiction(f"two servers logged different things at {at}")
-    everything = {zxid: entry for log in servers for zxid, entry in log.items()}
-    unbroken = [piece for log in servers for piece in _contiguous_runs(sorted(log))]
-    for piece in unbroken:
-        has = set(piece)
-        for zxid in [z for z in everything if piece[0] < z < piece[-1]]:
-            if zxid not in has:
-                del everything[zxid]
-    heads = [header_of(everything[zxid]) for zxid in sorted(everything)]
-    return [Txn(head.zxid, head.session, head.cxid, head.type) for head in heads]
+    for first, second in combinations(servers, 2):
+        shared = first.keys() & second.keys()
+        conflicts = [hex(zxid) for zxid in shared if first[zxid] != second[zxid]]
+        if conflicts:
+            zxids = ", ".join(sorted(conflicts)[:5])
+            raise Contradiction(f"two servers logged different things at {zxids}")
+    entries = {zxid: entry for log in servers for zxid, entry in log.items()}
+    runs = [run for log in servers for run in _contiguous_runs(sorted(log))]
+    for run in runs:
+        present = set(run)
+        for zxid in [z for z in entries if run[0] < z < run[-1]]:
+            if zxid not in present:
+                del entries[zxid]
+    headers = [header_of(entries[zxid]) for zxid in sorted(entries)]
+    return [Txn(txn.zxid, txn.session, txn.cxid, txn.type) for txn in headers]
 
 
 def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
@@ -52,12 +52,13 @@ def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
     """
     entries: dict[int, bytes] = {}
     for data in files:
-        at = 16
-        while at + 12 <= len(data):
-            checksum, length = struct.unpack_from(">qi", data, at)
-            entry = data[at + 12 : at + 12 + length]
-            at += 13 + length
-            if not length or data[at - 1 : at] != b"B" or adler32(entry) != checksum:
+        offset = 16
+        while offset + 12 <= len(data):
+            checksum, length = struct.unpack_from(">qi", data, offset)
+            entry = data[offset + 12 : offset + 12 + length]
+            offset += 13 + length
+            is_complete = length and data[offset - 1 : offset] == b"B"
+            if not is_complete or adler32(entry) != checksum:
                 break
             entries[header_of(entry).zxid] = entry
     return entries
@@ -65,12 +66,12 @@ def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
 
 def _contiguous_runs(zxids: Sequence[int]) -> list[list[int]]:
     """Split a log where something is missing between two transactions."""
-    pieces: list[list[int]] = []
+    runs: list[list[int]] = []
     last = None
     for zxid in zxids:
-        begins = last is not None and zxid > last and counter_of(zxid) == 1
-        if last is None or not (zxid == last + 1 or begins):
-            pieces.append([])
-        pieces[-1].append(zxid)
+        starts_epoch = last is not None and zxid > last and counter_of(zxid) == 1
+        if last is None or not (zxid == last + 1 or starts_epoch):
+            runs.append([])
+        runs[-1].append(zxid)
         last = zxid
-    return pieces
+    return runs

@@ -1,4 +1,4 @@
-"""A write that is sent and never waited for; its session is held a while.
+"""A background client that sends one write and does not wait for the reply.
 
 `labctl do --async` starts `python -m labctl.clients.unawaited_write SPEC NAME`.  It
 opens a session, sends the request (with `--later`: when `labctl send`
@@ -41,13 +41,14 @@ from labctl.clients.history import History
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.system import clock
+from node.zxid import show
 
 _POLL_S = 0.1
 _GIVE_UP_S = 3600.0  # without any server: the lab will not come back
 
 
 class WriteSpec(NamedTuple):
-    """The helper's parameters."""
+    """The parameters of a background write."""
 
     lab: str
     line: str
@@ -58,21 +59,20 @@ class WriteSpec(NamedTuple):
 
 
 def start_writer(spec: WriteSpec, name: str) -> ClientProcess:
-    """Start the helper, which reports its stage in the file of this name."""
+    """Start the background writer, which reports its stage in a status file."""
     module = (__name__, json.dumps(spec), name)
     return start(lambda: run_writer(spec, name), module, Path(os.devnull))
 
 
 async def run_writer(spec: WriteSpec, name: str) -> None:
-    """Open a session, send, keep it alive; at the end do not close the session."""
+    """Open a session, send the write, keep the session alive, then abandon it."""
     lab = open_lab(spec.lab, Console("en"))
     first = addresses(lab, [spec.node])
     client = Client(0, first, History(), spec.timeout_ms)
     with registered(lab.folder, "async", spec.line, name) as path:
         await client.join()
         later = math.isinf(spec.after_s)
-        session = f"0x{client.session & 0xFFFFFFFFFFFFFFFF:x}"
-        set_stage(path, OPEN if later else SEND_REQUESTED, session=session)
+        set_stage(path, OPEN if later else SEND_REQUESTED, session=show(client.session))
 
         def too_early() -> bool:
             return stage_of(path) == OPEN if later else path.exists()
@@ -99,16 +99,16 @@ async def run_writer(spec: WriteSpec, name: str) -> None:
 
 
 async def _keep_alive(
-    client: Client, wanted: Callable[[], bool], seconds: float
+    client: Client, should_continue: Callable[[], bool], seconds: float
 ) -> bool:
-    """Keep the session alive on any of its client's addresses, while it is wanted.
+    """Keep the session alive for this long, while `should_continue` holds.
 
     Return whether there still is one: it may expire, or the lab end without `down`.
     """
     session = client.session
     deadline = clock.monotonic() + seconds
     give_up_at = clock.monotonic() + _GIVE_UP_S
-    while clock.monotonic() < deadline and wanted():
+    while clock.monotonic() < deadline and should_continue():
         if client.writer is None:
             if clock.monotonic() > give_up_at:
                 return False
@@ -125,16 +125,16 @@ async def _keep_alive(
 
 
 async def _send(lab: OpenLab, client: Client, spec: WriteSpec) -> None:
-    """Ask once; record the answer, if one comes."""
+    """Send the write once, and record its result or that it is unknown."""
     command = parse_command(spec.line)
     try:
-        answer: CommandResult = await execute_command(
+        result: CommandResult = await execute_command(
             client, command, nodes_by_port(lab)
         )
     except (ConnectionLost, asyncio.CancelledError):
         record_unknown(lab, command, spec.node, "async")
         return
-    record_result(lab, answer, "async")
+    record_result(lab, result, "async")
 
 
 if __name__ == "__main__":

@@ -29,7 +29,7 @@ class Txn(NamedTuple):
 
 
 def check(history: History, final: Iterable[Txn]) -> list[str]:
-    """Return a sentence for each violation; none if the history is correct."""
+    """Return a message for each violation; none if the history is correct."""
     txns = sorted(final)
     problems = [*_check_durability(history, txns)]
     writes = _ordered_writes(history, txns)
@@ -53,14 +53,14 @@ def _ordered_writes(history: History, txns: list[Txn]) -> list[tuple[int, Call, 
     by_request = {
         (t.session, t.cxid): t for t in txns if t.type > 0 or t.type == Op.ERROR
     }
-    placed = []
+    ordered = []
     for write in history.writes:
         txn = by_request.get((write.session, write.cxid))
         if write.returned is not None:
-            placed.append((write.zxid, write, txn.type if txn else 0))
+            ordered.append((write.zxid, write, txn.type if txn else 0))
         elif txn is not None:
-            placed.append((txn.zxid, write, txn.type))
-    return sorted(placed, key=lambda one: one[0])
+            ordered.append((txn.zxid, write, txn.type))
+    return sorted(ordered, key=lambda item: item[0])
 
 
 def _check_distinct(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
@@ -75,12 +75,12 @@ def _check_real_time(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
     answered = sorted(
         (call.returned, zxid) for zxid, call, _ in writes if call.returned is not None
     )
-    at = 0
+    index = 0
     newest = -1
     for zxid, call, _ in sorted(writes, key=lambda write: write[1].called):
-        while at < len(answered) and answered[at][0] < call.called:
-            newest = max(newest, answered[at][1])
-            at += 1
+        while index < len(answered) and answered[index][0] < call.called:
+            newest = max(newest, answered[index][1])
+            index += 1
         if zxid < newest:
             yield (
                 f"rule 2: {_name(call)} has zxid 0x{zxid:x},"
@@ -94,11 +94,11 @@ def _replay(
     """Rule 3: replaying the writes in zxid order gives the reported results."""
     model = Model(znodes)
     closings = [(t.zxid, t.session) for t in txns if t.type == Op.CLOSE_SESSION]
-    at = 0
+    index = 0
     for zxid, call, logged_as in writes:
-        while at < len(closings) and closings[at][0] < zxid:
-            model.close(*closings[at])
-            at += 1
+        while index < len(closings) and closings[index][0] < zxid:
+            model.close(*closings[index])
+            index += 1
         known = call.returned is not None
         if (known and call.err in SESSION_ERRORS) or (
             not known and logged_as == Op.ERROR
@@ -113,29 +113,29 @@ def _replay(
             yield f"rule 3: {_name(call)} made {call.value}, history says {value}"
         elif call.stat is not None and call.stat != stat:
             yield f"rule 3: {_name(call)} said {call.stat}, history says {stat}"
-    for closing in closings[at:]:
+    for closing in closings[index:]:
         model.close(*closing)
 
 
 def _check_reads(calls: list[Call], znodes: ZnodeHistory) -> Iterator[str]:
     """Rule 4: a read shows a state not older than the session, not beyond its zxid."""
-    seen = 0
+    highest = 0
     for call in calls:
-        if call.kind in READS and not znodes.shows(call, seen):
+        if call.kind in READS and not znodes.explains_read(call, highest):
             yield (
                 f"rule 4: {_name(call)} saw {call.value!r} {call.stat} err {call.err},"
-                f" true at no zxid in 0x{seen:x}..0x{call.zxid:x}"
+                f" true at no zxid in 0x{highest:x}..0x{call.zxid:x}"
             )
-        seen = max(seen, call.zxid)
+        highest = max(highest, call.zxid)
 
 
 def _check_monotonic(calls: list[Call]) -> Iterator[str]:
     """Rule 5: a session's zxids never go back, whatever server it talks to."""
-    seen = 0
+    highest = 0
     for call in calls:
-        if call.zxid < seen:
-            yield f"rule 5: {_name(call)} came with 0x{call.zxid:x} after 0x{seen:x}"
-        seen = max(seen, call.zxid)
+        if call.zxid < highest:
+            yield f"rule 5: {_name(call)} came with 0x{call.zxid:x} after 0x{highest:x}"
+        highest = max(highest, call.zxid)
 
 
 def _check_watches(
@@ -147,11 +147,11 @@ def _check_watches(
         watched[event.session, event.path].append(event)
     for session, calls in sessions.items():
         zxids = [call.zxid for call in calls]
-        for at, call in enumerate(calls):
+        for index, call in enumerate(calls):
             change = _watched_change(call, znodes)
             if change is None:
                 continue
-            first = max(bisect_left(zxids, change), at + 1)
+            first = max(bisect_left(zxids, change), index + 1)
             if first >= len(calls) or zxids[first] < change:
                 continue  # the session has not looked since
             later = calls[first]
@@ -184,21 +184,21 @@ def _watched_change(call: Call, znodes: ZnodeHistory) -> int | None:
         return None
     children = call.kind == "children"
     changes = (znodes.child_changes if children else znodes.changes)[call.path]
-    at = bisect_right(changes, call.zxid)
-    return changes[at] if at < len(changes) else None
+    index = bisect_right(changes, call.zxid)
+    return changes[index] if index < len(changes) else None
 
 
 def _check_durability(history: History, txns: list[Txn]) -> Iterator[str]:
     """Rule 7: what was acknowledged is there, at its zxid; nothing is there twice."""
-    places: dict[tuple[int, int], list[int]] = defaultdict(list)
+    logged_zxids: dict[tuple[int, int], list[int]] = defaultdict(list)
     for txn in txns:
         if txn.type > 0 or txn.type == Op.ERROR:
-            places[txn.session, txn.cxid].append(txn.zxid)
-    asked = set()
+            logged_zxids[txn.session, txn.cxid].append(txn.zxid)
+    requested = set()
     for write in history.writes:
         key = write.session, write.cxid
-        asked.add(key)
-        zxids = places.get(key, [])
+        requested.add(key)
+        zxids = logged_zxids.get(key, [])
         if len(zxids) > 1:
             yield f"rule 7: {_name(write)} was done {len(zxids)} times"
         if write.returned is None:
@@ -207,7 +207,7 @@ def _check_durability(history: History, txns: list[Txn]) -> Iterator[str]:
             yield f"rule 7: {_name(write)}, answered at 0x{write.zxid:x}, is lost"
         elif write.zxid not in zxids:
             yield f"rule 7: {_name(write)} was answered at 0x{write.zxid:x}, is another"
-    for session, cxid in places.keys() - asked:
+    for session, cxid in logged_zxids.keys() - requested:
         yield f"rule 7: nobody asked for 0x{session:x}/{cxid}"
 
 

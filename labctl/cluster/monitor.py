@@ -224,7 +224,7 @@ def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterSt
             view.node.voter,
             up=view.up,
             paused=view.run.condition == PAUSED,
-            lonely=True,
+            reported_unreachable=True,
         )
         if answer is not None:
             peer = peer._replace(

@@ -1,4 +1,4 @@
-"""Turns a topology into files: `zoo.cfg` and `myid` for each node."""
+"""Turn a topology into files: `zoo.cfg` and `myid` for each node."""
 
 import base64
 import hashlib
@@ -99,11 +99,11 @@ def write_node(folder: Path, node: Node, config: str) -> None:
 
 def write_container(folder: Path, topology: Topology, sid: int) -> None:
     """Write the `zoo.cfg` that is sent to the node's container."""
-    own = folder / f"n{sid}"
-    own.mkdir(parents=True, exist_ok=True)
+    node_folder = folder / f"n{sid}"
+    node_folder.mkdir(parents=True, exist_ok=True)
     lines = _base_lines(topology, "/data", CONTAINER_CLIENT, topology.node(sid))
     text = _full_config(topology, [*lines, "admin.serverPort=8080"], folder, "stderr")
-    (own / "zoo.cfg").write_text(text, encoding="utf-8")
+    (node_folder / "zoo.cfg").write_text(text, encoding="utf-8")
 
 
 def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
@@ -127,14 +127,14 @@ def _full_config(
     topology: Topology, lines: list[str], folder: Path, events: str
 ) -> str:
     settings = topology.settings.items()
-    own = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
+    overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
 
     def unless_set(defaults: list[str]) -> list[str]:
-        return [line for line in defaults if line.partition("=")[0] not in own]
+        return [line for line in defaults if line.partition("=")[0] not in overrides]
 
     lines = [
         *unless_set(lines),
-        *(f"{key}={escape(value)}" for key, value in own.items()),
+        *(f"{key}={escape(value)}" for key, value in overrides.items()),
         *(server_line(topology, peer) for peer in topology.nodes),
         *(_reconfig_lines(folder) if topology.dynamic else ()),
         *unless_set(lab_lines(topology.lab, escape(events))),

@@ -7,7 +7,7 @@ gets its fault commands in its environment, so they hold before it connects.
 """
 
 import json
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -78,10 +78,9 @@ class Ledger:
         self.entries: tuple[Entry, ...] = ()
         with suppress(OSError, ValueError, KeyError, TypeError, AttributeError):
             document = json.loads(self.path.read_text(encoding="utf-8"))
-            is_v1 = document["v"] == 1
-            faults = (
-                map(_migrate_v1, document["faults"]) if is_v1 else document["faults"]
-            )
+            faults = document["faults"]
+            if document["v"] == 1:
+                faults = map(_migrate_v1, faults)
             self.entries = tuple(_parse_entry(fault) for fault in faults)
             self.number = int(document["number"])
 
@@ -89,9 +88,9 @@ class Ledger:
         """Return the faults whose time is not up."""
         return [entry for entry in self.entries if not entry.over]
 
-    def next_id(self, taken: Iterable[str] = ()) -> str:
+    def next_id(self, ids_in_use: Iterable[str] = ()) -> str:
         """Return an id that no fault of this lab ever had."""
-        used = [int(name[1:]) for name in taken if name[1:].isdecimal()]
+        used = [int(name[1:]) for name in ids_in_use if name[1:].isdecimal()]
         return f"f{max([self.number, *used]) + 1}"
 
     def add(self, entry: Entry) -> None:
@@ -109,38 +108,39 @@ class Ledger:
 
     def mark_applied(self, fault: str) -> None:
         """Record that the fault was sent to the nodes."""
-        self._write([e._replace(applied=True) if e.id == fault else e for e in self])
+        self._update(fault, lambda entry: entry._replace(applied=True))
 
     def drop_command(self, fault: str, sid: int, command_id: str) -> None:
         """Remove one command of one node; the rest of the fault stays."""
-        self._write(
-            [_without_command(e, sid, command_id) if e.id == fault else e for e in self]
-        )
+        self._update(fault, lambda entry: _without_command(entry, sid, command_id))
 
     def unapplied(self) -> list[Entry]:
         """Return the faults whose command exited before all nodes received them."""
         return [entry for entry in self.active() if not entry.applied]
 
     def commands_for(self, sid: int) -> Commands:
-        """Return the fault commands that this node gets, with the time that is left."""
+        """Return this node's fault commands, each with its remaining time."""
         parts = self.parts_of(sid)
         parts.pop(CONTAINER_FAULTS, None)
         return parts
 
     def parts_of(self, sid: int) -> Commands:
-        """Return a node's part in all faults: commands and container impairments."""
+        """Return a node's commands for all active faults, container faults too."""
         parts: Commands = {}
         for entry in self.active():
             for kind, commands in entry.commands_of(sid).items():
-                left = entry.left_ms or 0
+                left_ms = entry.left_ms or 0
                 parts.setdefault(kind, []).extend(
-                    {**command, "for_ms": left} for command in commands
+                    {**command, "for_ms": left_ms} for command in commands
                 )
         return parts
 
     def __iter__(self) -> Iterator[Entry]:
-        """All entries, oldest first."""
+        """Iterate over all entries, oldest first."""
         return iter(self.entries)
+
+    def _update(self, fault: str, change: Callable[[Entry], Entry]) -> None:
+        self._write([change(entry) if entry.id == fault else entry for entry in self])
 
     def _write(self, entries: Iterable[Entry]) -> None:
         self.entries = tuple(entries)
@@ -179,7 +179,7 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
 
 
 def token(folder: Path) -> str:
-    """Return the token that the lab's nodes ask for."""
+    """Return the token that authenticates commands to the lab's nodes."""
     return load_or_create_secret(folder / TOKEN)
 
 
@@ -187,7 +187,7 @@ def _migrate_v1(old: dict[str, Any]) -> dict[str, Any]:
     """Return a version 1 entry with the current names."""
     entry = {_V1_FIELDS.get(name, name): value for name, value in old.items()}
     commands = {
-        sid: {_V1_KINDS.get(kind, kind): listed for kind, listed in kinds.items()}
+        sid: {_V1_KINDS.get(kind, kind): items for kind, items in kinds.items()}
         for sid, kinds in entry["commands"].items()
     }
     return {**entry, "commands": commands, "applied": True}

@@ -32,7 +32,9 @@ class LabFile(NamedTuple):
 def read_lab_file(path: Path, options: LabSpec) -> LabFile:
     """Return the file's lab, overridden by command-line options."""
     file = CheckedYaml(at_hand(path), SCHEMA, Text("lab-file.hint"))
-    settings = {key: _value(v) for key, v in file.data.get("settings", {}).items()}
+    settings = {
+        key: _setting_value(v) for key, v in file.data.get("settings", {}).items()
+    }
     for key in settings:
         if why := _setting_problem(key):
             raise file.wrong(("settings", key), why)
@@ -44,7 +46,7 @@ def read_lab_file(path: Path, options: LabSpec) -> LabFile:
     return LabFile(spec._replace(**overrides), bool(fields.get("together")))
 
 
-def _value(value: object) -> str:
+def _setting_value(value: object) -> str:
     return str(value).lower() if isinstance(value, bool) else str(value)
 
 

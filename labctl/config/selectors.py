@@ -33,8 +33,8 @@ _ROLES: Mapping[str, Callable[[SelectableNode], bool]] = {
     "all": lambda _node: True,
 }
 
-_ONE = r"(n?\d+(-n?\d+)?|leader|[a-z]+:\d+)"
-_SINGLE = re.compile(rf"{_ONE}(,{_ONE})*")  # 2, 1-3, leader, follower:1
+_SINGLE_TERM = r"(n?\d+(-n?\d+)?|leader|[a-z]+:\d+)"
+_SINGLE = re.compile(rf"{_SINGLE_TERM}(,{_SINGLE_TERM})*")  # 2, 1-3, leader, follower:1
 
 
 def select(
@@ -48,12 +48,12 @@ def select(
     """
     if not selectors:
         raise LabError.of("target.none", USAGE, hint="target.hint")
-    single = [selector for selector in selectors if _SINGLE.fullmatch(selector)]
+    specific = [selector for selector in selectors if _SINGLE.fullmatch(selector)]
     for term in ",".join(selectors).split(","):
         if _SINGLE.fullmatch(term) and not _match_term(term, nodes):
             raise _no_match_error([term], nodes)
-    groups = [",".join(single)] if single else []
-    groups += [selector for selector in selectors if selector not in single]
+    groups = [",".join(specific)] if specific else []
+    groups += [selector for selector in selectors if selector not in specific]
     chosen = {node.sid for node in nodes}
     for group in groups:
         chosen &= _union(group.split(","), nodes)

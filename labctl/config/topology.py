@@ -72,17 +72,17 @@ class Topology(NamedTuple):
     settings: Mapping[str, str] = {}  # lines of zoo.cfg, in place of the lab's own
     left: tuple[int, ...] = ()  # ids of removed nodes, whose output is kept
     engine: str = ""  # a Docker engine's URL, or a kubeconfig context
-    blind: bool = False  # a quiz: the screen does not show which nodes run Java
+    blind: bool = False  # a quiz: the output hides which nodes run Java
 
     @property
     def java(self) -> tuple[int, ...]:
-        """The ids that run Apache ZooKeeper."""
+        """The ids of the nodes that run Apache ZooKeeper."""
         return tuple(node.sid for node in self.nodes if node.impl == JAVA)
 
-    def require_python(self, sids: Iterable[int], what: str) -> None:
+    def require_python(self, sids: Iterable[int], feature: str) -> None:
         """Raise LabError if one of these nodes runs Java, which lacks the feature."""
         for sid in sorted({*sids} & {*self.java}):
-            raise LabError.of("java.cannot", USAGE, sid=sid, what=what)
+            raise LabError.of("java.cannot", USAGE, sid=sid, what=feature)
 
     @property
     def sids(self) -> tuple[int, ...]:
@@ -91,7 +91,7 @@ class Topology(NamedTuple):
 
     @property
     def voters(self) -> tuple[int, ...]:
-        """The ids that vote."""
+        """The ids of the voters."""
         return tuple(node.sid for node in self.nodes if node.voter)
 
     @property
@@ -115,7 +115,7 @@ class Topology(NamedTuple):
         return ",".join(f"{node.host}:{node.client}" for node in self.nodes)
 
     def node(self, sid: int) -> Node:
-        """Return the member with this id."""
+        """Return the node with this id."""
         return next(node for node in self.nodes if node.sid == sid)
 
 
@@ -173,11 +173,11 @@ def _sync_timeout_s(settings: Mapping[str, str]) -> float:
 def with_roles(topology: Topology, roles: Mapping[int, str], folder: Path) -> Topology:
     """Return the topology with these members; existing ones keep ports and data."""
     existing = {node.sid: node for node in topology.nodes}
-    fresh = _nodes(roles, topology.base_port, folder)
+    planned = _nodes(roles, topology.base_port, folder)
     host = topology.nodes[0].host
-    nodes = [existing.get(n.sid, n)._replace(role=n.role, host=host) for n in fresh]
-    left = {*topology.left, *topology.sids} - {*roles}
-    return topology._replace(nodes=tuple(nodes), left=tuple(sorted(left)))
+    nodes = [existing.get(n.sid, n)._replace(role=n.role, host=host) for n in planned]
+    removed = {*topology.left, *topology.sids} - {*roles}
+    return topology._replace(nodes=tuple(nodes), left=tuple(sorted(removed)))
 
 
 def _nodes(roles: Mapping[int, str], base_port: int, folder: Path) -> tuple[Node, ...]:
@@ -232,7 +232,7 @@ def check_ports(topology: Topology) -> None:
 
 
 def to_json(topology: Topology, indent: int | None = None) -> str:
-    """Return the whole description as JSON."""
+    """Serialize a topology as JSON, in the oldest format that can hold it."""
     document = topology._asdict()
     document["nodes"] = [node._asdict() for node in topology.nodes]
     if any(node.distribution for node in topology.nodes):
@@ -244,7 +244,7 @@ def to_json(topology: Topology, indent: int | None = None) -> str:
 
 
 def from_json(text: str) -> Topology:
-    """Read a description; ValueError, KeyError or TypeError if it is invalid."""
+    """Parse a topology; ValueError, KeyError or TypeError if it is invalid."""
     document = json.loads(text)
     if (version := document.pop("v")) > FORMAT:
         raise newer_format("lab.json", version, FORMAT)
@@ -255,7 +255,7 @@ def from_json(text: str) -> Topology:
 
 
 def save(topology: Topology, folder: Path) -> None:
-    """Write `lab.json`, whole or not at all."""
+    """Write `lab.json` atomically."""
     folder.mkdir(parents=True, exist_ok=True)
     write_atomically(folder / "lab.json", to_json(topology, indent=1).encode())
 

@@ -35,7 +35,7 @@ class VoteChange(NamedTuple):
     at_ms: float
     vote: Ballot
     because: str  # itself | join | a result of `reason_for`
-    heard_from: int  # 0: nobody, it was its own idea
+    heard_from: int  # the peer whose vote caused it; 0 if none
     event: str  # the record's id
 
 
@@ -46,7 +46,7 @@ class Ballots(NamedTuple):
     """One node's state in its current or most recent election."""
 
     vote: Ballot | None = None
-    received: Mapping[int, Ballot] = _EMPTY  # the last heard of each peer
+    received: Mapping[int, Ballot] = _EMPTY  # the latest vote from each peer
     changes: tuple[VoteChange, ...] = ()
     at_ms: float = 0  # when it last voted or decided
     decided: events.ElectionDecided | None = None

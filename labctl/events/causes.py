@@ -19,15 +19,15 @@ _HEALINGS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
 
 
 def latest_cause(
-    records: Sequence[Record], index: int, named: Iterable[int]
+    records: Sequence[Record], index: int, listed_causes: Iterable[int]
 ) -> int | None:
     """Return the index of a record's latest cause.
 
-    `named` are the indices of the causes that the record lists itself.
+    `listed_causes` are the indices of the causes that the record lists itself.
     """
     if (fault := client_fault_cause(records, index)) is not None:
         return fault
-    earlier = [cause for cause in named if cause < index]
+    earlier = [cause for cause in listed_causes if cause < index]
     if not earlier:
         return inferred_cause(records, index)
     unblocked_at = unblocking_event(records, max(earlier), index)
@@ -37,32 +37,32 @@ def latest_cause(
 class Causes:
     """The cause of each record of a stream, by number; old records are forgotten."""
 
-    def __init__(self, kept: int | None = None) -> None:
-        """Remember the newest `kept` records at least; None: all of them."""
-        self.kept = kept
+    def __init__(self, min_kept: int | None = None) -> None:
+        """Keep at least the newest `min_kept` records; None keeps all of them."""
+        self.min_kept = min_kept
         self.records: list[Record] = []
         self.numbers: dict[str, int] = {}
-        self.forgotten = 0
+        self.dropped = 0
 
     def add(self, record: Record) -> int:
-        """Take the next record; return the number of its cause, 0 if it has none."""
+        """Add the next record; return the number of its cause, or 0 if it has none."""
         index = len(self.records)
         self.records.append(record)
-        self.numbers[record.id] = self.forgotten + index + 1
-        known = [self.numbers.get(cause) for cause in record.cause]
-        named = [n - 1 - self.forgotten for n in known if n is not None]
-        latest = latest_cause(self.records, index, named)
-        number = 0 if latest is None else self.forgotten + latest + 1
-        self._forget()
+        self.numbers[record.id] = self.dropped + index + 1
+        numbers = [self.numbers.get(cause) for cause in record.cause]
+        listed_causes = [n - 1 - self.dropped for n in numbers if n is not None]
+        latest = latest_cause(self.records, index, listed_causes)
+        number = 0 if latest is None else self.dropped + latest + 1
+        self._drop_oldest()
         return number
 
-    def _forget(self) -> None:
-        if self.kept is None or len(self.records) < 2 * self.kept:
+    def _drop_oldest(self) -> None:
+        if self.min_kept is None or len(self.records) < 2 * self.min_kept:
             return
-        for record in self.records[: self.kept]:
+        for record in self.records[: self.min_kept]:
             self.numbers.pop(record.id, None)
-        del self.records[: self.kept]
-        self.forgotten += self.kept
+        del self.records[: self.min_kept]
+        self.dropped += self.min_kept
 
 
 def inferred_cause(records: Sequence[Record], index: int) -> int | None:
@@ -73,16 +73,16 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
         return None
     healed: set[str] = set()
     fallback = None  # a fault that was healed by then, if nothing else explains it
-    for at in range(index - 1, -1, -1):
-        event = records[at].event
+    for earlier in range(index - 1, -1, -1):
+        event = records[earlier].event
         if isinstance(event, _HEALINGS):
             healed.add(event.fault.partition(">")[0])
-        if not is_cause(records[at]):
+        if not is_cause(records[earlier]):
             continue
         if not (isinstance(event, lab_events.FaultSet) and event.fault in healed):
-            return at
+            return earlier
         if fallback is None:
-            fallback = at
+            fallback = earlier
     return fallback
 
 
@@ -94,9 +94,9 @@ def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int
     if not isinstance(records[received].event, _ARRIVALS):
         return None
     pair = records[sent].node, records[received].node
-    for at in range(received - 1, sent, -1):
-        if _unblocks(records[at], pair):
-            return at
+    for index in range(received - 1, sent, -1):
+        if _unblocks(records[index], pair):
+            return index
     return None
 
 
@@ -166,14 +166,14 @@ def _starts(command: lab_events.VerbGiven, sid: int) -> bool:
 
 
 def _prompts_connection(record: Record, pair: tuple[int, int]) -> bool:
-    """Whether the record makes one node of the pair connect to the other."""
+    """Return whether the record makes one node of the pair connect to the other."""
     if isinstance(record.event, events.ElectionStarted):
         return record.node in pair
     return _unblocks(record, pair) or _unblocks(record, pair[::-1])
 
 
 def _unblocks(record: Record, pair: tuple[int, int]) -> bool:
-    """Whether the record lets the first node's messages reach the second again."""
+    """Return whether the record lets the pair's first node reach the second again."""
     match record.event:
         case (
             fault_events.LinkFaultCleared(to=to) | fault_events.MessageDelivered(to=to)
@@ -186,7 +186,7 @@ def _unblocks(record: Record, pair: tuple[int, int]) -> bool:
 
 
 def _disrupts_peer(record: Record, sid: int, own_sid: int) -> bool:
-    """Whether the record is a fault of the peer, or of the link to it."""
+    """Return whether the record is a fault of the peer, or of the link to it."""
     match record.event:
         case lab_events.NodeEnded(sid=target) | lab_events.NodePaused(sid=target):
             return target == sid
@@ -200,7 +200,7 @@ def _disrupts_peer(record: Record, sid: int, own_sid: int) -> bool:
 
 
 def _peer_left(record: Record, sid: int) -> bool:
-    """Whether the peer stopped or left its role, which closes its connections."""
+    """Return whether the peer stopped or left its role, closing its connections."""
     leaving = (events.LeadershipLost, events.LeaderLost, events.NodeStopped)
     return record.node == sid and isinstance(record.event, leaving)
 

@@ -1,4 +1,4 @@
-"""Links what happened to a session to the client fault that caused it."""
+"""Link an event of a session to the client fault that caused it."""
 
 from collections.abc import Callable, Sequence
 
@@ -13,7 +13,7 @@ _DROPS = (
     fault_events.ReplyLost,
 )
 _SILENCES = (fault_events.ClientIsolated, fault_events.MessageDelayed)
-_OF_A_FAULT = (*_SILENCES, fault_events.RequestLost, fault_events.ReplyLost)
+_FAULT_EFFECTS = (*_SILENCES, fault_events.RequestLost, fault_events.ReplyLost)
 # The events that can explain each event of the same session.
 _EXPLAINED_BY: dict[type, tuple[type, ...]] = {
     events.ClientLost: (*_DROPS, *_SILENCES),
@@ -27,7 +27,7 @@ _EXPLAINED_BY: dict[type, tuple[type, ...]] = {
 def client_fault_cause(records: Sequence[Record], index: int) -> int | None:
     """Return the index of this record's cause, if a client fault is behind it."""
     event = records[index].event
-    if isinstance(event, _OF_A_FAULT):
+    if isinstance(event, _FAULT_EFFECTS):
         return _latest(
             records, index, lambda e: isinstance(e, FaultSet) and e.fault == event.fault
         )

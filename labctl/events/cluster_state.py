@@ -33,16 +33,18 @@ class NodeState(NamedTuple):
     leader: int = 0  # whom it follows, itself if it leads; 0: nobody
     epoch: int = 0
     serving: bool = False
-    learners: frozenset[int] = frozenset()  # who takes part in its broadcast
+    learners: frozenset[int] = frozenset()  # the sids of its synchronized learners
     # Who acknowledged its NEWLEADER; None unless the epoch's proposal was seen.
     newleader_acks: frozenset[int] | None = None
-    met: frozenset[int] = frozenset()  # election connections seen in this boot
-    lonely: bool = False  # has said that a peer does not answer
+    connected_peers: frozenset[int] = (
+        frozenset()
+    )  # election connections seen in this boot
+    reported_unreachable: bool = False  # it has reported an unreachable peer
     sessions: frozenset[int] = frozenset()  # clients that are connected here
     ballots: Ballots = Ballots()  # of its last election
-    accepted_epoch: int = 0  # on disk: promised to follow no older one
-    current_epoch: int = 0  # on disk: the history is of this epoch
-    log: NodeLog = NodeLog()  # on disk: the rows of the log comparison
+    accepted_epoch: int = 0  # on disk: it follows no older epoch
+    current_epoch: int = 0  # on disk: the epoch of its history
+    log: NodeLog = NodeLog()  # on disk: its transactions
 
     @property
     def word(self) -> str:
@@ -57,17 +59,17 @@ class ClusterState(NamedTuple):
 
     peers: Mapping[int, NodeState]
     faults: Mapping[str, lab_events.FaultSet] = _NO_FAULTS  # the active ones, by id
-    agreed: Spans = ()  # transactions that somebody knows to be committed
+    agreed: Spans = ()  # transactions that some node has committed
     epoch: int = 0  # the newest that a leader was established in
-    groups: Groups | None = None  # by which votes are counted, if not by heads
+    groups: Groups | None = None  # for hierarchical quorums; None: a majority
     config: int = 0  # version of the newest configuration in force; 0: the files'
     reconfiguring: bool = False  # two sets of voters may both have to agree
-    bug_hidden: bool = False  # an exercise asks for it, so nothing may point it out
+    bug_hidden: bool = False  # an exercise asks the student to find the bug
     rule: lab_events.QuorumRuleChanged | None = None  # as recorded at the start
 
     @property
     def voters(self) -> tuple[int, ...]:
-        """The ids that vote, ascending."""
+        """The ids of the voters, ascending."""
         return tuple(sid for sid, peer in sorted(self.peers.items()) if peer.voter)
 
     @property
@@ -90,23 +92,23 @@ class ClusterState(NamedTuple):
         return Quorum(self.voters, self.groups).agree(sids)
 
     def alive(self) -> list[NodeState]:
-        """Nodes that run and are not paused, by id."""
+        """Return the nodes that are running and not paused, sorted by id."""
         running = [p for p in self.peers.values() if p.up and not p.paused]
         return sorted(running, key=lambda peer: peer.sid)
 
     def leader(self) -> NodeState | None:
-        """The node that serves as leader, the one of the newest epoch if two claim."""
+        """Return the serving leader; if there are several, the newest epoch's."""
         return max(self.leaders(), key=lambda peer: peer.epoch, default=None)
 
     def leaders(self) -> list[NodeState]:
-        """All nodes that serve as leader, by id."""
+        """Return all nodes that serve as leader, sorted by id."""
         return [p for p in self.alive() if p.state == LEADING and p.serving]
 
     def backed_leader(self) -> NodeState | None:
-        """The leader that a quorum of running nodes follows, if there is one."""
+        """Return the leader that a quorum of running nodes follows, if any."""
         for leader in sorted(self.leaders(), key=lambda peer: -peer.epoch):
-            backers = [p.sid for p in self.alive() if p.leader == leader.sid]
-            if self.agree([leader.sid, *backers]):
+            followers = [p.sid for p in self.alive() if p.leader == leader.sid]
+            if self.agree([leader.sid, *followers]):
                 return leader
         return None
 
@@ -313,9 +315,9 @@ def _track_connections(peer: NodeState, event: object) -> NodeState:
     """Track a node's connections, sessions and saved epochs."""
     match event:
         case events.PeerConnected(sid=sid):
-            return peer._replace(met=peer.met | {sid})
+            return peer._replace(connected_peers=peer.connected_peers | {sid})
         case events.PeerUnreachable():
-            return peer._replace(lonely=True)
+            return peer._replace(reported_unreachable=True)
         case events.SessionOpened(session=session):
             return peer._replace(sessions=peer.sessions | {session})
         case (

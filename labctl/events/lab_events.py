@@ -20,7 +20,7 @@ class VerbGiven(NamedTuple):
 
     verb: str
     words: tuple[str, ...]  # as typed
-    nodes: tuple[int, ...]  # whom they meant then
+    nodes: tuple[int, ...]  # the nodes that they selected at that time
 
 
 class NodeAdded(NamedTuple):
@@ -62,18 +62,18 @@ class NodeWiped(NamedTuple):
 
 
 class FaultSet(NamedTuple):
-    """A fault is active from now on, until healed or for its time."""
+    """A fault was injected; it lasts until it is healed or expires."""
 
     fault: str  # f1, f2, …
     kind: str  # partition | cut | hold | delay | disk | clock | …
-    nodes: tuple[int, ...]  # whom it concerns
+    nodes: tuple[int, ...]  # the affected nodes
     links: tuple[str, ...]  # "3>1": what 3 sends to 1
     detail: str  # "from COMMIT", "300 ms", "fsync-delay 800 ms"
     for_ms: int  # 0: until healed
 
 
 class FaultHealed(NamedTuple):
-    """A fault is gone."""
+    """A fault was healed, or expired."""
 
     fault: str
     why: str  # asked | time-up | node-gone
@@ -101,7 +101,7 @@ class RecipeDone(NamedTuple):
     first_woken: int  # notifications after the first release
     notifications: int  # in all
     requests: int  # of all clients
-    most_inside: int  # holders at one time; more than one breaks the promise
+    most_inside: int  # simultaneous holders; more than one is a violation
 
 
 class GuaranteeBroken(NamedTuple):

@@ -47,9 +47,9 @@ def union_spans(spans: Spans, more: Spans) -> Spans:
     return tuple(merged)
 
 
-def subtract_spans(spans: Spans, less: Spans) -> Spans:
-    """Return the zxids of `spans` that are not in `less`."""
-    for low, high in less:
+def subtract_spans(spans: Spans, removed: Spans) -> Spans:
+    """Return the zxids of `spans` that are not in `removed`."""
+    for low, high in removed:
         rest: list[tuple[int, int]] = []
         for first, last in spans:
             if high < first or last < low:
@@ -64,7 +64,7 @@ def subtract_spans(spans: Spans, less: Spans) -> Spans:
 
 
 def up_to(spans: Spans, zxid: int) -> Spans:
-    """Return the part that is not above this zxid."""
+    """Return the parts of the spans up to and including this zxid."""
     return tuple((first, min(last, zxid)) for first, last in spans if first <= zxid)
 
 
@@ -79,7 +79,7 @@ def count(spans: Spans) -> int:
 
 
 def batch_spans(first: int, last: int, txns: int) -> Spans:
-    """Return the spans of one group commit; it may reach into the next epoch."""
+    """Return the spans of one group commit, which may cross into the next epoch."""
     if epoch_of(first) == epoch_of(last):
         return ((first, last),)
     start = make_zxid(epoch_of(last), 1)
@@ -88,7 +88,7 @@ def batch_spans(first: int, last: int, txns: int) -> Spans:
 
 
 def advance_log(log: NodeLog, event: object) -> NodeLog:
-    """Return the log after this event of its node."""
+    """Return a node's log state after one of its events."""
     match event:
         case events.TxnsLogged(first=first, last=last, txns=txns):
             new = batch_spans(first, last, txns)

@@ -31,10 +31,10 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
     )
     waiting_for = _causes(by_time)
     effects: dict[int, list[int]] = {}
-    for at, causes in enumerate(waiting_for):
+    for index, causes in enumerate(waiting_for):
         for cause in causes:
-            effects.setdefault(cause, []).append(at)
-    ready = [at for at, causes in enumerate(waiting_for) if not causes]
+            effects.setdefault(cause, []).append(index)
+    ready = [index for index, causes in enumerate(waiting_for) if not causes]
     heapify(ready)
     remaining = set(range(len(by_time)))
     ordered = []
@@ -43,13 +43,13 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
         while oldest not in remaining:
             oldest += 1
         late_ms = by_time[ready[0]].at_ms - by_time[oldest].at_ms if ready else inf
-        at = oldest if late_ms > STUCK_MS else heappop(ready)
-        if at not in remaining:
+        index = oldest if late_ms > STUCK_MS else heappop(ready)
+        if index not in remaining:
             continue
-        remaining.discard(at)
-        ordered.append(by_time[at])
-        for effect in effects.get(at, ()):
-            waiting_for[effect].discard(at)
+        remaining.discard(index)
+        ordered.append(by_time[index])
+        for effect in effects.get(index, ()):
+            waiting_for[effect].discard(index)
             if not waiting_for[effect]:
                 heappush(ready, effect)
     return ordered
@@ -72,8 +72,8 @@ class ReorderBuffer:
             return []
         self.held = causal_order(self.held)
         due = [
-            at
-            for at, record in enumerate(self.held, start=1)
+            index
+            for index, record in enumerate(self.held, start=1)
             if record.at_ms <= now_ms - self.hold_ms
         ]
         end = due[-1] if due else 0
@@ -84,21 +84,23 @@ class ReorderBuffer:
 
 def _causes(by_time: Sequence[Record]) -> list[set[int]]:
     """Return, for each record, the indices of what must come before it."""
-    numbers = {record.id: at for at, record in enumerate(by_time)}
+    index_by_id = {record.id: index for index, record in enumerate(by_time)}
     published, leaders = _index_batches(by_time)
     last_of: dict[tuple[int, str], int] = {}
-    indexes = []
-    for at, record in enumerate(by_time):
-        causes = {numbers[cause] for cause in record.cause if cause in numbers}
+    all_causes = []
+    for index, record in enumerate(by_time):
+        causes = {index_by_id[cause] for cause in record.cause if cause in index_by_id}
         incarnation = (record.node, record.boot)
         if incarnation in last_of:
             causes.add(last_of[incarnation])
-        last_of[incarnation] = at
+        last_of[incarnation] = index
         if isinstance(record.event, _WRITES):
             causes |= _write_causes(record, published, leaders)
-        near = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
-        indexes.append(near - {at})
-    return indexes
+        close_in_time = {
+            c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS
+        }
+        all_causes.append(close_in_time - {index})
+    return all_causes
 
 
 Key = tuple[type, int | None]  # which kind of batch, and whose
@@ -109,13 +111,13 @@ def _index_batches(by_time: Sequence[Record]) -> tuple[Published, dict[int, int]
     """Return the write batches by type and node, and the leader of each epoch."""
     published: Published = {}
     leaders: dict[int, int] = {}
-    for at, record in enumerate(by_time):
+    for index, record in enumerate(by_time):
         event = record.event
         if not isinstance(event, _WRITES):
             continue
         batches = published.setdefault((type(event), record.node), [])
         if not batches or event.first >= batches[-1][0]:  # a restart counts again
-            batches.append((event.first, event.last, at))
+            batches.append((event.first, event.last, index))
         if isinstance(event, events.TxnsProposed):
             leaders[epoch_of(event.first)] = record.node
     return published, leaders
@@ -137,10 +139,10 @@ def _write_causes(
         keys = [(events.TxnsCommitted if committed else events.TxnsProposed, leader)]
     elif committed:
         keys = [(events.TxnsLogged, sid) for _, sid in published if sid != node]
-    known = []
+    indices = []
     for key in {*keys} & published.keys():
         if position := bisect_right(published[key], (event.first, inf)):
-            _, last, at = published[key][position - 1]
+            _, last, index = published[key][position - 1]
             if event.first <= last:
-                known.append(at)
-    return {min(known)} if known else set()
+                indices.append(index)
+    return {min(indices)} if indices else set()

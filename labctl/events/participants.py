@@ -11,13 +11,13 @@ from labctl.events.cluster_state import ClusterState, NodeState
 
 def participants(cluster: ClusterState, sid: int) -> dict[int, NodeState]:
     """Return the voters that vote in the election of this node, by id."""
-    own = cluster.peers[sid]
+    node = cluster.peers[sid]
     began_ms = _began_ms(cluster, sid)
-    ended_ms = inf if own.up else own.ballots.at_ms
+    ended_ms = inf if node.up else node.ballots.at_ms
     return {
         peer.sid: peer
         for peer in _voting(cluster)
-        if _round(peer) == _round(own)
+        if _round(peer) == _round(node)
         and peer.ballots.changes[0].at_ms <= ended_ms
         and (peer.up or peer.ballots.at_ms >= began_ms)
     }

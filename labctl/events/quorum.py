@@ -9,7 +9,7 @@ from node.groups import Groups
 
 
 class Quorum(NamedTuple):
-    """A lab's voters, and how they are counted."""
+    """A lab's voters, and the rule by which their votes are counted."""
 
     voters: tuple[int, ...]
     groups: Groups | None = None  # None: every vote counts the same
@@ -24,9 +24,9 @@ class Quorum(NamedTuple):
         )
 
     def applicable(self, rule: QuorumRuleChanged | None) -> QuorumRuleChanged | None:
-        """Return the rule if it is about a head count of this many voters."""
-        fits = rule and self.groups is None and rule.voters == len(self.voters)
-        return rule if fits else None
+        """Return the changed rule if it applies to this ensemble, or else None."""
+        applies = rule and self.groups is None and rule.voters == len(self.voters)
+        return rule if applies else None
 
     def agree(self, sids: Iterable[int]) -> bool:
         """Return whether these nodes form a quorum."""

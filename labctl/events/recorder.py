@@ -1,17 +1,27 @@
-"""Writes the lab's own events; the nodes write theirs."""
+"""Append the lab's own events to `lab.jsonl`, and read them back."""
 
 import contextlib
 import itertools
 import sys
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
+from labctl.events.lab_events import LAB_EVENTS
 from labctl.system import clock
-from node.events import Record, encode
+from node.events import Record, decode, encode
 
 FILE = "lab.jsonl"
-_WRAPPER_MODULE = "labctl.cluster.lab"  # it records for the verbs
+_WRAPPER_MODULE = "labctl.cluster.lab"  # it records on behalf of commands
 LAB = 0  # the node number of the lab itself
+
+
+class Origin(NamedTuple):
+    """The fields of a record that say where it comes from."""
+
+    lab: str
+    boot: str
+    src: str  # file:line
+    cause: tuple[str, ...] = ()
 
 
 class Recorder:
@@ -19,32 +29,41 @@ class Recorder:
 
     def __init__(self, lab: str, folder: Path) -> None:
         self.lab = lab
-        self.path = folder / FILE
+        self.folder = folder
         self.boot = clock.token(4)  # of this command
         self.numbers = itertools.count(1)
 
     def record(self, event: Any, *cause: str) -> str:
-        """Write one event, now; return its id for whatever it causes."""
-        seq = next(self.numbers)
-        src = _caller()
-        record = Record(
-            id=f"{LAB}.{self.boot}.{seq}",
-            lab=self.lab,
-            node=LAB,
-            boot=self.boot,
-            seq=seq,
-            at_ms=clock.current().stamp_ms(),
-            cause=cause,
-            src=src,
-            event=event,
-        )
-        # A lab that somebody has taken down takes no more records.
-        with (
-            contextlib.suppress(FileNotFoundError),
-            self.path.open("ab", buffering=0) as file,
-        ):
-            file.write(encode(record).encode() + b"\n")
-        return record.id
+        """Record an event now; return its id, for use as the cause of others."""
+        origin = Origin(self.lab, self.boot, _caller(), cause)
+        at_ms = clock.current().stamp_ms()
+        return append_event(self.folder, origin, next(self.numbers), at_ms, event)
+
+
+def append_event(
+    folder: Path, origin: Origin, seq: int, at_ms: float, event: Any
+) -> str:
+    """Append an event with a given time, unless the lab is gone; return its id."""
+    lab, boot, src, cause = origin
+    record = Record(
+        f"{LAB}.{boot}.{seq}", lab, LAB, boot, seq, at_ms, cause, src, event
+    )
+    with (
+        contextlib.suppress(FileNotFoundError),
+        (folder / FILE).open("ab", buffering=0) as file,
+    ):
+        file.write(encode(record).encode() + b"\n")
+    return record.id
+
+
+def read_events(folder: Path, *markers: str) -> list[Record]:
+    """Return the lab's records whose line contains one of these strings."""
+    try:
+        lines = (folder / FILE).read_text("utf-8", "replace").splitlines()
+    except OSError:
+        return []
+    relevant = (line for line in lines if any(text in line for text in markers))
+    return [record for line in relevant if (record := decode(line, LAB_EVENTS))]
 
 
 def _caller() -> str:

@@ -15,8 +15,8 @@ class Recording(NamedTuple):
     name: str  # the lab's name, the run's id, or the file it came from
     records: tuple[Record, ...]  # causes first, else by time
     voters: tuple[int, ...]
-    observers: tuple[int, ...]  # who had no vote at first, or was not there yet
-    before: ClusterState | None = None  # of a part of a run: the world it begins with
+    observers: tuple[int, ...]  # nodes that were not voters at first
+    before: ClusterState | None = None  # for an excerpt: the state at its start
 
 
 def parse(name: str, lines: Iterable[str]) -> Recording:
@@ -25,7 +25,7 @@ def parse(name: str, lines: Iterable[str]) -> Recording:
 
 
 class Parser:
-    """Parses a recording again and again, decoding only the lines that are new."""
+    """Parses a growing recording repeatedly, decoding only the new lines."""
 
     def __init__(self) -> None:
         self._lines: list[str] = []
@@ -33,7 +33,7 @@ class Parser:
         self._recording = Recording("", (), (), ())
 
     def parse(self, name: str, lines: list[str]) -> Recording:
-        """Return what `parse` returns."""
+        """Parse a recording, reusing the records of lines that were seen before."""
         if lines != self._lines:
             self._decoded = {
                 line: self._decoded.get(line) or decode(line, LAB_EVENTS)

@@ -9,12 +9,12 @@ from collections.abc import Iterable
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.states import LOOKING
 
-Blocked = frozenset[tuple[int, int]]  # what the first says, the second never hears
+Blocked = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
 NONE_BLOCKED: Blocked = frozenset()
 
 
 def has_started_voting(cluster: ClusterState, sid: int) -> bool:
-    """Return whether this node is up and votes, or already went beyond that."""
+    """Return whether this node is up and has entered an election."""
     return bool(cluster.peers[sid].up and cluster.peers[sid].state)
 
 
@@ -24,15 +24,15 @@ def serving(cluster: ClusterState) -> tuple[int, ...]:
 
 
 def settled(cluster: ClusterState, blocked: Blocked = NONE_BLOCKED) -> bool:
-    """Return whether nothing more will happen unless somebody acts.
+    """Return whether the ensemble will stay as it is without further commands.
 
     An island with a majority: one leader, and every living node serves under it.
     Without one: no living voter serves any more, because none may.
     """
-    parts = islands(cluster, blocked)
-    if parts is None:
-        return _steady(cluster)
-    return all(_island_settled(cluster, island) for island in parts)
+    groups = islands(cluster, blocked)
+    if groups is None:
+        return _is_steady(cluster)
+    return all(_island_settled(cluster, island) for island in groups)
 
 
 def blocked_by(cluster: ClusterState) -> Blocked:
@@ -53,10 +53,12 @@ def islands(
     relevant = [(a, b) for a, b in blocked if a in alive and b in alive]
     if any((b, a) not in blocked for a, b in relevant):
         return None
-    reaches = dict.fromkeys(
+    reachable_sets = dict.fromkeys(
         tuple(other for other in alive if (sid, other) not in blocked) for sid in alive
     )
-    return tuple(reaches) if sum(map(len, reaches)) == len(alive) else None
+    return (
+        tuple(reachable_sets) if sum(map(len, reachable_sets)) == len(alive) else None
+    )
 
 
 def leader_of(cluster: ClusterState, island: Iterable[int]) -> NodeState | None:
@@ -76,11 +78,11 @@ def fingerprint(cluster: ClusterState) -> object:
 def _island_settled(cluster: ClusterState, island: tuple[int, ...]) -> bool:
     peers = [cluster.peers[sid] for sid in island]
     if cluster.agree(island):
-        return _one_leader(peers)
+        return _has_single_leader(peers)
     return all(peer.state == LOOKING and not peer.serving for peer in peers)
 
 
-def _one_leader(alive: list[NodeState]) -> bool:
+def _has_single_leader(alive: list[NodeState]) -> bool:
     leaders = [peer for peer in alive if peer.state == "LEADING"]
     if len(leaders) != 1 or not leaders[0].serving:
         return False
@@ -98,9 +100,9 @@ def _one_leader(alive: list[NodeState]) -> bool:
     )
 
 
-def _steady(cluster: ClusterState) -> bool:
+def _is_steady(cluster: ClusterState) -> bool:
     """Return whether one leader has its majority, or nobody serves at all."""
-    leaders = [p for p in cluster.alive() if p.state == "LEADING" and p.serving]
+    leaders = cluster.leaders()
     if not leaders:
         return not serving(cluster)
     if len(leaders) > 1 or not _has_quorum(cluster, leaders[0]):

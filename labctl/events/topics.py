@@ -1,4 +1,4 @@
-"""What an event is about: the topics that `labctl watch` and the page filter by."""
+"""The event topics that `labctl watch` and the live page filter by."""
 
 from collections.abc import Mapping
 

@@ -1,1 +1,1 @@
-"""Faults: set in the nodes, kept in the ledger, narrated until things settle."""
+"""Inject and heal faults, and narrate their effects until the lab settles."""

@@ -1,4 +1,4 @@
-"""Which faults are active: as running nodes report, or else as the ledger has it."""
+"""List the active faults, as nodes report them or else from the ledger."""
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
@@ -10,7 +10,7 @@ from labctl.runtimes.base import PAUSED, UP
 
 
 class FaultRow(NamedTuple):
-    """One fault's part in one node, as the node lists it."""
+    """One node's part of a fault."""
 
     fault: str
     sid: int  # the node that it is set in
@@ -18,7 +18,7 @@ class FaultRow(NamedTuple):
     kind: str  # partition, cut, disk, pause, …
     detail: str
     left_ms: int | None  # None: until healed
-    place: str = ""  # the row's own id: f1>3
+    part_id: str = ""  # the row's own id: f1>3
     to: int = 0  # a link fault's other end
     action: str = ""  # a link fault's: cut | hold | delay | lose
     in_force: bool = True  # False: recorded, but the node never got it
@@ -50,16 +50,16 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
     for sid in lab.topology.sids:
         condition = lab.condition(sid)
         if condition == PAUSED:
-            parts.append(_pause(ledger, sid))
+            parts.append(_pause_row(ledger, sid))
         kinds = ledger.parts_of(sid)
         # A node that has just started cannot answer yet, so trust the ledger.
-        if condition == UP and (answer := lab.admin.active_faults(sid)) is not None:
-            kinds = answer | {CONTAINER_FAULTS: kinds.get(CONTAINER_FAULTS, [])}
-            listings.append(answer)
-        for command, listed in kinds.items():
-            parts += [_row(sid, command, one) for one in listed]
+        if condition == UP and (reported := lab.admin.active_faults(sid)) is not None:
+            kinds = reported | {CONTAINER_FAULTS: kinds.get(CONTAINER_FAULTS, [])}
+            listings.append(reported)
+        for command, commands in kinds.items():
+            parts += [_parse_row(sid, command, fields) for fields in commands]
         if condition == UP:
-            applied = {row.place for row in parts if row.sid == sid}
+            applied = {row.part_id for row in parts if row.sid == sid}
             parts += _unapplied(ledger, sid, applied)
     used_up = used_up_client_faults(listings)
     return [row for row in parts if row.fault not in used_up]
@@ -71,12 +71,12 @@ def faults(lab: OpenLab) -> tuple[Fault, ...]:
 
 
 def merge_rows(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
-    """Join the parts that have the same name."""
-    together: dict[str, list[FaultRow]] = {}
+    """Merge the rows of each fault into one `Fault`, oldest first."""
+    by_fault: dict[str, list[FaultRow]] = {}
     for row in parts:
-        together.setdefault(row.fault, []).append(row)
-    joined = [_fault(name, rows) for name, rows in together.items()]
-    return tuple(sorted(joined, key=lambda fault: _age(fault.id)))
+        by_fault.setdefault(row.fault, []).append(row)
+    merged = [_merge_parts(name, rows) for name, rows in by_fault.items()]
+    return tuple(sorted(merged, key=lambda fault: _creation_order(fault.id)))
 
 
 def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
@@ -85,8 +85,8 @@ def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     return frozenset(row.link for row in cuts)
 
 
-def _fault(name: str, parts: Sequence[FaultRow]) -> Fault:
-    left = [row.left_ms for row in parts]
+def _merge_parts(name: str, parts: Sequence[FaultRow]) -> Fault:
+    left_ms = [row.left_ms for row in parts]
     on_nodes = [row for row in parts if row.command != CLIENT_FAULTS]
     return Fault(
         id=name,
@@ -94,49 +94,51 @@ def _fault(name: str, parts: Sequence[FaultRow]) -> Fault:
         nodes=tuple(sorted({sid for row in on_nodes for sid in row.link if sid})),
         links=tuple(sorted({"{}>{}".format(*row.link) for row in parts if row.to})),
         detail=parts[0].detail,
-        left_ms=None if None in left else max(ms for ms in left if ms is not None),
+        left_ms=None
+        if None in left_ms
+        else max(ms for ms in left_ms if ms is not None),
         unapplied=tuple(sorted({row.sid for row in parts if not row.in_force})),
     )
 
 
-def _age(name: str) -> tuple[int, str]:
+def _creation_order(name: str) -> tuple[int, str]:
     return (int(name[1:]) if name[1:].isdecimal() else 1 << 30, name)
 
 
-def _pause(ledger: Ledger, sid: int) -> FaultRow:
+def _pause_row(ledger: Ledger, sid: int) -> FaultRow:
     for entry in reversed(ledger.entries):
         if sid in entry.paused:
             return FaultRow(entry.id, sid, "", "pause", entry.detail, entry.left_ms)
     return FaultRow(f"pause-n{sid}", sid, "", "pause", "", None)
 
 
-def _unapplied(ledger: Ledger, sid: int, has: Container[str]) -> Iterator[FaultRow]:
+def _unapplied(ledger: Ledger, sid: int, applied: Container[str]) -> Iterator[FaultRow]:
     """Yield the parts that never reached a node because the command was killed."""
     for entry in ledger.unapplied():
         if sid in entry.paused:
             row = FaultRow(entry.id, sid, "", "pause", entry.detail, entry.left_ms)
             yield row._replace(in_force=False)
-        for command, listed in entry.commands.get(sid, {}).items():
-            for one in listed:
-                row = _row(sid, command, one)._replace(left_ms=entry.left_ms)
-                if row.place not in has:
+        for command, commands in entry.commands.get(sid, {}).items():
+            for fields in commands:
+                row = _parse_row(sid, command, fields)._replace(left_ms=entry.left_ms)
+                if row.part_id not in applied:
                     yield row._replace(in_force=False)
 
 
-def _row(sid: int, command: str, listed: dict[str, Any]) -> FaultRow:
-    place = str(listed.get("id") or command)
-    left = listed.get("left_ms", listed.get("for_ms") or None)
-    inbound = listed.get("action") == "ignore"
-    action = "cut" if inbound else str(listed.get("action") or "")
+def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
+    part_id = str(fields.get("id") or command)
+    left_ms = fields.get("left_ms", fields.get("for_ms") or None)
+    inbound = fields.get("action") == "ignore"
+    action = "cut" if inbound else str(fields.get("action") or "")
     return FaultRow(
         inbound=inbound,
-        fault=place.partition(">")[0],
+        fault=part_id.partition(">")[0],
         sid=sid,
         command=command,
-        kind=str(listed.get("kind") or action or command),
-        detail=str(listed.get("detail") or ""),
-        left_ms=left if isinstance(left, int) else None,
-        place=place,
-        to=int(listed.get("to") or 0),
+        kind=str(fields.get("kind") or action or command),
+        detail=str(fields.get("detail") or ""),
+        left_ms=left_ms if isinstance(left_ms, int) else None,
+        part_id=part_id,
+        to=int(fields.get("to") or 0),
         action=action if command in ("link-faults", CONTAINER_FAULTS) else "",
     )

@@ -1,4 +1,4 @@
-"""Planned chaos: the same seed and the same lab always give the same plan."""
+"""Random fault plans; the same seed and lab always give the same plan."""
 
 import random
 from collections.abc import Callable, Iterator, Sequence
@@ -52,12 +52,12 @@ class ChaosSpec(NamedTuple):
     spare: tuple[int, ...]  # never killed, paused or put on a side of its own
 
 
-def parse_kinds(words: str) -> tuple[str, ...]:
-    """Return the faults that `kill,pause` names."""
-    names = tuple(word.strip() for word in words.split(",") if word.strip())
-    wrong = [word for word in names if word not in KINDS]
-    if wrong or not names:
-        params = {"words": ", ".join(wrong) or words, "known": ",".join(KINDS)}
+def parse_kinds(argument: str) -> tuple[str, ...]:
+    """Parse a comma-separated list of fault kinds, such as `kill,pause`."""
+    names = tuple(name.strip() for name in argument.split(",") if name.strip())
+    unknown = [name for name in names if name not in KINDS]
+    if unknown or not names:
+        params = {"words": ", ".join(unknown) or argument, "known": ",".join(KINDS)}
         raise LabError.of("chaos.unknown", USAGE, "chaos.hint", **params)
     return names
 
@@ -71,31 +71,31 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
     """Return the faults, in order; they depend only on the spec and the ids."""
     if not spec.every_ms:
         raise duration_error("", "800ms, 8s, 2m")
-    dice = random.Random(f"{spec}|{sorted(sids)}")
+    rng = random.Random(f"{spec}|{sorted(sids)}")
     targets = [sid for sid in sorted(sids) if sid not in spec.spare]
     if not targets:
         raise LabError.of("chaos.nobody", USAGE, hint="chaos.hint-spare")
     steps = []
-    for at in range(spec.every_ms // 2, spec.for_ms, spec.every_ms):
-        longest = min(spec.every_ms, spec.for_ms - at)
-        for_ms = max(100, round(longest * dice.uniform(0.4, 0.9)))
-        kind = dice.choice(spec.kinds)
-        nodes: tuple[int, ...] = (dice.choice(targets),)
+    for at_ms in range(spec.every_ms // 2, spec.for_ms, spec.every_ms):
+        longest_ms = min(spec.every_ms, spec.for_ms - at_ms)
+        for_ms = max(100, round(longest_ms * rng.uniform(0.4, 0.9)))
+        kind = rng.choice(spec.kinds)
+        nodes: tuple[int, ...] = (rng.choice(targets),)
         links: tuple[Link, ...] = ()
         detail = ""
         if kind == "partition":
-            size = dice.randint(1, min(len(targets), max(1, len(sids) // 2)))
-            nodes = tuple(sorted(dice.sample(targets, size)))
+            size = rng.randint(1, min(len(targets), max(1, len(sids) // 2)))
+            nodes = tuple(sorted(rng.sample(targets, size)))
             sides = (nodes, sorted({*sids} - {*nodes}))
             links = links_between(sides)
             detail = format_groups(sides)
         elif kind in ("cut", "hold", "delay"):
-            links = ((nodes[0], dice.choice(sorted({*sids} - {*nodes}))),)
+            links = ((nodes[0], rng.choice(sorted({*sids} - {*nodes}))),)
         if kind in ("disk", "delay"):
-            detail = f"{dice.choice(_DELAYS_MS)} ms"
+            detail = f"{rng.choice(_DELAYS_MS)} ms"
         elif kind == "clock":
-            detail = f"{dice.choice(_JUMPS_S):+d} s"
-        steps.append(ChaosStep(at, kind, nodes, links, detail, for_ms))
+            detail = f"{rng.choice(_JUMPS_S):+d} s"
+        steps.append(ChaosStep(at_ms, kind, nodes, links, detail, for_ms))
     return tuple(steps)
 
 
@@ -120,48 +120,48 @@ def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> Non
         params = {
             "at": f"{step.at_ms / 1000:6.1f}",
             "kind": f"{step.kind:<9}",
-            "what": _where(step),
+            "what": _describe_targets(step),
             "for": f"{step.for_ms / 1000:.1f}",
         }
         lab.console.print(Text("chaos.step", params))
 
 
 def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
-    """Carry out the plan while narrating; heal everything; say how it ended."""
+    """Run and narrate the plan, then heal all faults and report the outcome."""
     if java := lab.topology.java:
         cuts = len(java) == 1 or lab.topology.runtime == "docker"
         possible = ["kill", "pause", *(["partition", "cut"] if cuts else [])]
         if any(step.kind not in possible for step in steps):
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible))
-    with lab.monitor() as watch:
+    with lab.monitor() as monitor:
         lab.record_command("chaos", (), lab.topology.sids)
         began = clock.monotonic()
         leaderless = LeaderlessTimer()
         try:
-            for moment, act, step in sorted(_moments(steps), key=itemgetter(0)):
-                _until(watch, began + moment / 1000, leaderless)
-                act(lab, watch, step)
-            _until(watch, began + for_ms / 1000, leaderless)
+            for due, action, step in sorted(_timed_actions(steps), key=itemgetter(0)):
+                _wait_until(monitor, began + due / 1000, leaderless)
+                action(lab, monitor, step)
+            _wait_until(monitor, began + for_ms / 1000, leaderless)
         finally:
-            _heal_all(lab, watch)
-        watch.until(lambda world: _all_begun(watch, world), SETTLE_LIMIT_S)
-        settle(lab, watch, stable_s=RIPPLE_S)
+            _heal_all(lab, monitor)
+        monitor.until(lambda cluster: _all_voting(monitor, cluster), SETTLE_LIMIT_S)
+        settle(lab, monitor, stable_s=RIPPLE_S)
         params = {"n": len(steps), "leaderless": f"{leaderless.longest_s:.1f}"}
-        lab.console.print(Text("chaos.over", {**params, "votes": watch.elections}))
+        lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
     lab.conclude()
 
 
-def _all_begun(watch: EventMonitor, world: ClusterState) -> bool:
-    """Whether every node that should be running has started to vote."""
-    return all(has_started_voting(world, sid) for sid in watch.expected)
+def _all_voting(monitor: EventMonitor, cluster: ClusterState) -> bool:
+    """Return whether every node that should be running has started to vote."""
+    return all(has_started_voting(cluster, sid) for sid in monitor.expected)
 
 
-def _where(step: ChaosStep) -> str:
+def _describe_targets(step: ChaosStep) -> str:
     """Describe the nodes or links that a step affects."""
     if step.kind == "partition":
         return step.detail
-    whom = [f"n{a}→n{b}" for a, b in step.links] or [f"n{sid}" for sid in step.nodes]
-    return " ".join((*whom, step.detail)).strip()
+    targets = [f"n{a}→n{b}" for a, b in step.links] or [f"n{sid}" for sid in step.nodes]
+    return " ".join((*targets, step.detail)).strip()
 
 
 class LeaderlessTimer:
@@ -171,7 +171,7 @@ class LeaderlessTimer:
         self.since: float | None = None
         self.longest_s = 0.0
 
-    def look(self, *, leader: bool) -> None:
+    def observe(self, *, leader: bool) -> None:
         """Note whether there is a leader now."""
         now = clock.monotonic()
         if leader:
@@ -181,49 +181,51 @@ class LeaderlessTimer:
         self.longest_s = max(self.longest_s, now - self.since)
 
 
-def _until(watch: EventMonitor, moment: float, leaderless: LeaderlessTimer) -> None:
-    def come(world: ClusterState) -> bool:
-        leaderless.look(leader=world.leader() is not None)
-        return clock.monotonic() >= moment
+def _wait_until(monitor: EventMonitor, due: float, leaderless: LeaderlessTimer) -> None:
+    def is_due(cluster: ClusterState) -> bool:
+        leaderless.observe(leader=cluster.leader() is not None)
+        return clock.monotonic() >= due
 
-    watch.until(come, max(0.0, moment - clock.monotonic()) + 1.0)
+    monitor.until(is_due, max(0.0, due - clock.monotonic()) + 1.0)
 
 
-def _moments(steps: Sequence[ChaosStep]) -> Iterator[tuple[int, Action, ChaosStep]]:
+def _timed_actions(
+    steps: Sequence[ChaosStep],
+) -> Iterator[tuple[int, Action, ChaosStep]]:
     """Yield each fault's start, and its end if that requires an action."""
     for step in steps:
-        yield step.at_ms, _begin, step
+        yield step.at_ms, _begin_step, step
         if step.kind in ("kill", "crash", "pause"):
-            yield step.at_ms + step.for_ms, _end, step
+            yield step.at_ms + step.for_ms, _end_step, step
 
 
-def _begin(lab: OpenLab, watch: EventMonitor, step: ChaosStep) -> None:
+def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     up = lab.nodes(UP, among=step.nodes)
     if step.kind == "kill":
         for sid in up:
-            watch.expect_exit(sid)
-            watch.note(sid, Text("NodeEnded.killed"))
+            monitor.expect_exit(sid)
+            monitor.note(sid, Text("NodeEnded.killed"))
             lab.record_event(NodeEnded(sid, "killed"))
             lab.runtime.kill(sid)
-            _await_exit(lab, watch, sid)
+            _await_exit(lab, monitor, sid)
     elif step.kind == "crash":
-        for sid in cut_power(lab, watch, up, torn=False):
-            _await_exit(lab, watch, sid)
+        for sid in cut_power(lab, monitor, up, torn=False):
+            _await_exit(lab, monitor, sid)
     elif step.kind == "pause":
         pause_nodes(lab, up, step.for_ms)
         for sid in up:
-            watch.note(sid, Text("NodePaused"), Text("NodePaused.why"))
-            watch.set_paused(sid, paused=True)
+            monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"))
+            monitor.set_paused(sid, paused=True)
     elif up or step.kind not in ("disk", "clock"):
         fault = _inject(lab, step, up)
-        params = {"fault": fault, "kind": step.kind, "where": _where(step)}
-        watch.note(0, Text("chaos.does", params))
+        params = {"fault": fault, "kind": step.kind, "where": _describe_targets(step)}
+        monitor.note(0, Text("chaos.does", params))
 
 
-def _await_exit(lab: OpenLab, watch: EventMonitor, sid: int) -> None:
+def _await_exit(lab: OpenLab, monitor: EventMonitor, sid: int) -> None:
     """Wait for a node to exit; otherwise its restart would be skipped."""
-    watch.until(lambda _world: lab.condition(sid) == DOWN, SETTLE_LIMIT_S)
-    watch.mark_down(sid)
+    monitor.until(lambda _cluster: lab.condition(sid) == DOWN, SETTLE_LIMIT_S)
+    monitor.mark_down(sid)
 
 
 def _inject(lab: OpenLab, step: ChaosStep, up: Sequence[int]) -> str:
@@ -233,31 +235,31 @@ def _inject(lab: OpenLab, step: ChaosStep, up: Sequence[int]) -> str:
         slow = NodeFaultSpec("disk", "fsync-delay", int(amount), step.for_ms)
         return set_node_fault(lab, up, slow)
     if step.kind == "clock":
-        wrong = NodeFaultSpec("clock", "clock", int(amount) * 1000, step.for_ms)
-        return set_node_fault(lab, up, wrong)
+        skew = NodeFaultSpec("clock", "clock", int(amount) * 1000, step.for_ms)
+        return set_node_fault(lab, up, skew)
     wait = Delay(int(amount) if step.kind == "delay" else 0, 0)
-    wanted = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=wait)
-    return set_links(lab, wanted)
+    spec = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=wait)
+    return set_links(lab, spec)
 
 
-def _end(lab: OpenLab, watch: EventMonitor, step: ChaosStep) -> None:
+def _end_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     """Restart the node that a step killed, or wait for a paused one to resume."""
     (sid,) = step.nodes
     if step.kind == "pause":
-        watch.until(lambda _world: lab.condition(sid) != PAUSED, 2.0)
-        watch.set_paused(sid, paused=False)
-        watch.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))
+        monitor.until(lambda _cluster: lab.condition(sid) != PAUSED, 2.0)
+        monitor.set_paused(sid, paused=False)
+        monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))
     elif lab.condition(sid) == DOWN:
         lab.runtime.start(sid)
-        watch.expect_running(sid)
+        monitor.expect_running(sid)
 
 
-def _heal_all(lab: OpenLab, watch: EventMonitor) -> None:
+def _heal_all(lab: OpenLab, monitor: EventMonitor) -> None:
     """Heal every fault, and resume or start every node."""
-    watch.note(0, Text("chaos.heals"))
+    monitor.note(0, Text("chaos.heals"))
     heal(lab, [fault.id for fault in faults(lab)])
     for sid in lab.topology.sids:
-        watch.set_paused(sid, paused=False)
+        monitor.set_paused(sid, paused=False)
         if lab.condition(sid) == DOWN:
             lab.runtime.start(sid)
-            watch.expect_running(sid)
+            monitor.expect_running(sid)

@@ -74,22 +74,22 @@ class ClientFaultSpec(NamedTuple):
 
 
 def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
-    """Set a fault in every node, say what to expect, and return its id."""
+    """Set a client fault in every node, describe it, and return its id."""
     _validate(spec)
     lab.topology.require_python(lab.topology.sids, spec.kind)
     session = resolve_client(lab, spec.client)
-    who = session_name(session) if session else ALL_CLIENTS
-    late = f"{spec.delay.ms} ms" if spec.delay.ms else ""
-    detail = " ".join(filter(None, (who, spec.filter.detail, late)))
+    target = session_name(session) if session else ALL_CLIENTS
+    delay_text = f"{spec.delay.ms} ms" if spec.delay.ms else ""
+    detail = " ".join(filter(None, (target, spec.filter.detail, delay_text)))
     fault = next_id(lab)
     event = FaultSet(fault, spec.kind, (), (), detail, spec.for_ms)
     command = _command(lab, spec, session) | {"id": fault, "detail": detail}
-    with lab.monitor() as watch:
+    with lab.monitor() as monitor:
         lab.record_command(*_command_line(spec), ())
         what = Text("as-is", {"text": f"{spec.kind} {detail}"})
         expectation = spec.kind.replace("hold", "delay")
         why = Text(f"client.expect.{expectation}")
-        watch.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
+        monitor.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
         lab.record_event(event)  # first: the fault may fire before the last node has it
         commands = {sid: [command] for sid in lab.topology.sids}
         try:
@@ -97,7 +97,7 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
         except LabError:
             lab.record_event(FaultHealed(fault, "node-gone"))
             raise
-        _narrate_so_far(watch)
+        _narrate_so_far(monitor)
     if spec.action == "lose":
         lab.console.print(Text("fault.spends", {"fault": fault, "lab": lab.suffix}))
     else:
@@ -115,16 +115,16 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
         sessions = sorted({*ephemerals, *connected_sessions(lab)})
     if not sessions:
         raise LabError.of("client.none", NO_MATCH)
-    with lab.monitor() as watch:
+    with lab.monitor() as monitor:
         lab.record_command("expire", [client if session else ALL_CLIENTS], ())
         ended: list[int] = []
         for sid in lab.nodes(UP):
             ended += _send_sessions(lab, sid, "expire", sessions)
         if not ended:
             raise LabError.of("client.no-leader", NO_MATCH)
-        if skips_settling(lab, watch):
+        if skips_settling(lab, monitor):
             return [*map(session_name, ended)]
-        _await_expiry(lab, watch, ended)
+        _await_expiry(lab, monitor, ended)
     for session in ended:
         paths = tuple(ephemerals.get(session, ()))
         params = {"session": session_name(session), "paths": paths}
@@ -144,12 +144,12 @@ def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
     if not by_node:
         raise LabError.of("client.not-connected", NO_MATCH, target=client)
     dropped: list[int] = []
-    with lab.monitor() as watch:
+    with lab.monitor() as monitor:
         lab.record_command("disconnect", [client if session else ALL_CLIENTS], ())
         # Each node gets only its own sessions: a client that moves is not hit twice.
         for sid, sessions in by_node.items():
             dropped += _send_sessions(lab, sid, "disconnect", sessions)
-        _narrate_so_far(watch)
+        _narrate_so_far(monitor)
     return [*map(session_name, dropped)]
 
 
@@ -166,25 +166,25 @@ def _send_sessions(
     """Send a list of sessions in pieces that fit a command; return those affected."""
     affected: list[int] = []
     for start in range(0, len(sessions), COUNT_MAX):
-        piece = sessions[start : start + COUNT_MAX]
-        affected += lab.admin.send(sid, CLIENT_FAULTS, {action: piece})
+        chunk = sessions[start : start + COUNT_MAX]
+        affected += lab.admin.send(sid, CLIENT_FAULTS, {action: chunk})
     return affected
 
 
-def _await_expiry(lab: OpenLab, watch: EventMonitor, sessions: list[int]) -> None:
-    """Wait until the sessions' end is applied, wherever no link fault holds it up."""
-    behind = {row.link[1] for row in fault_rows(lab) if row.to}
-    behind.discard(verdict(watch.before).leader)
+def _await_expiry(lab: OpenLab, monitor: EventMonitor, sessions: list[int]) -> None:
+    """Wait until the sessions are gone on every node that no link fault delays."""
+    delayed_nodes = {row.link[1] for row in fault_rows(lab) if row.to}
+    delayed_nodes.discard(verdict(monitor.before).leader)
 
     def gone(_state: object) -> bool:
-        return live_sessions(lab, except_at=behind).keys().isdisjoint(sessions)
+        return live_sessions(lab, except_at=delayed_nodes).keys().isdisjoint(sessions)
 
-    if not watch.until(gone, EXPIRE_LIMIT_S):
+    if not monitor.until(gone, EXPIRE_LIMIT_S):
         raise LabError.of("client.expire-slow", TIMED_OUT, limit=int(EXPIRE_LIMIT_S))
 
 
-def _narrate_so_far(watch: EventMonitor) -> None:
-    watch.until(lambda _state: True, 0.0)
+def _narrate_so_far(monitor: EventMonitor) -> None:
+    monitor.until(lambda _state: True, 0.0)
 
 
 def _validate(spec: ClientFaultSpec) -> None:
@@ -197,8 +197,8 @@ def _validate(spec: ClientFaultSpec) -> None:
         raise LabError.of("client.op-events", USAGE)
     if path and not path.startswith(("/", "*")):
         raise LabError.of("client.path", USAGE, path=path)
-    least = 1 if spec.action == "lose" or skip else 0
-    if not (least <= limit <= COUNT_MAX and 0 <= skip <= COUNT_MAX):
+    minimum = 1 if spec.action == "lose" or skip else 0
+    if not (minimum <= limit <= COUNT_MAX and 0 <= skip <= COUNT_MAX):
         raise LabError.of("client.count", USAGE, most=COUNT_MAX)
 
 

@@ -1,4 +1,4 @@
-"""Selects clients: `clients`, a session id, or `owner:/path`."""
+"""Resolve client selectors: `clients`, a session id, or `owner:/path`."""
 
 import re
 from collections.abc import Container
@@ -54,7 +54,7 @@ def live_sessions(lab: OpenLab, except_at: Container[int] = ()) -> dict[int, lis
 
 
 def connected_sessions(lab: OpenLab) -> dict[int, int]:
-    """Return the node that each connected session is at."""
+    """Return the id of the node that each session is connected to."""
     return {
         int(connection["session_id"]): sid
         for sid, listing in _from_serving_nodes(lab, "cons").items()

@@ -1,4 +1,4 @@
-"""Finds out whether a client fault has affected a message yet."""
+"""Find out whether a client fault has affected a message yet."""
 
 from labctl.cluster.lab import OpenLab
 from labctl.runtimes.base import wait_until
@@ -15,7 +15,7 @@ _POLL_S = 0.02
 
 
 def has_fired(lab: OpenLab, fault: str, timeout_s: float = 0.0) -> bool:
-    """Return whether any node has reported that it fired, waiting so long for it."""
+    """Return whether any node reports that the fault fired, waiting up to a limit."""
     field = f'"fault":"{fault}"'
 
     def reported() -> bool:

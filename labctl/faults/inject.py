@@ -38,8 +38,8 @@ class LinkFaultSpec(NamedTuple):
         return "cut" if self.kind in ("partition", "unplug") else self.kind
 
     @property
-    def ends(self) -> tuple[int, ...]:
-        """The nodes at either end of its links."""
+    def endpoints(self) -> tuple[int, ...]:
+        """The ids of the nodes at either end of its links."""
         return tuple(sorted({sid for link in self.links for sid in link}))
 
 
@@ -53,14 +53,16 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
 
     A node that is down or paused gets its part when it starts or resumes.
     """
-    name = fault.fault
+    fault_id = fault.fault
     ledger = Ledger(lab.folder)
-    commands = {sid: {command: own} for sid, own in bodies.items()}
-    ledger.add(Entry(name, fault.kind, fault.detail, deadline(fault.for_ms), commands))
+    commands = {sid: {command: body_list} for sid, body_list in bodies.items()}
+    ledger.add(
+        Entry(fault_id, fault.kind, fault.detail, deadline(fault.for_ms), commands)
+    )
     if (
         command == CONTAINER_FAULTS and fault.for_ms
     ):  # first: we may be killed at any moment
-        schedule_expiry(lab, name)
+        schedule_expiry(lab, fault_id)
     reached: list[int] = []
     try:
         for sid in lab.nodes(UP, among=bodies):
@@ -70,11 +72,11 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
             else:
                 lab.admin.send(sid, command, bodies[sid])
     except LabError:
-        ledger.drop(name)
+        ledger.drop(fault_id)
         for sid in reached if command == CONTAINER_FAULTS else reached[:-1]:
-            _lift(lab, sid, command, name)
+            _lift(lab, sid, command, fault_id)
         raise
-    ledger.mark_applied(name)
+    ledger.mark_applied(fault_id)
 
 
 def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
@@ -85,32 +87,32 @@ def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
         lab.admin.clear(sid, command, name)
 
 
-def set_links(lab: OpenLab, wanted: LinkFaultSpec) -> str:
+def set_links(lab: OpenLab, spec: LinkFaultSpec) -> str:
     """Set the fault in every node that sends on these links; return its id."""
-    wanted = adapt_to_java(lab, wanted)
-    name = next_id(lab)
-    links = tuple(f"{a}>{b}" for a, b in wanted.links)
+    spec = adapt_to_java(lab, spec)
+    fault_id = next_id(lab)
+    links = tuple(f"{a}>{b}" for a, b in spec.links)
     fault = FaultSet(
-        name, wanted.kind, wanted.ends, links, wanted.detail, wanted.for_ms
+        fault_id, spec.kind, spec.endpoints, links, spec.detail, spec.for_ms
     )
-    bodies = _commands(name, wanted, () if wanted.real else lab.topology.java)
-    inject(lab, fault, CONTAINER_FAULTS if wanted.real else "link-faults", bodies)
+    bodies = _commands(fault_id, spec, () if spec.real else lab.topology.java)
+    inject(lab, fault, CONTAINER_FAULTS if spec.real else "link-faults", bodies)
     lab.record_event(fault)
-    return name
+    return fault_id
 
 
-def adapt_to_java(lab: OpenLab, wanted: LinkFaultSpec) -> LinkFaultSpec:
+def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:
     """Adapt the fault to links on which Java servers send, or refuse it."""
-    if wanted.real:
-        return wanted
-    if wanted.action != "cut":
-        lab.topology.require_python((sender for sender, _ in wanted.links), wanted.kind)
-    for one, other in wanted.links:
-        if {one, other} <= {*lab.topology.java}:
+    if spec.real:
+        return spec
+    if spec.action != "cut":
+        lab.topology.require_python((source for source, _ in spec.links), spec.kind)
+    for sender, receiver in spec.links:
+        if {sender, receiver} <= {*lab.topology.java}:
             if lab.topology.runtime == "docker":
-                return wanted._replace(real=True)
-            raise LabError.of("java.cut", USAGE, one=one, other=other)
-    return wanted
+                return spec._replace(real=True)
+            raise LabError.of("java.cut", USAGE, one=sender, other=receiver)
+    return spec
 
 
 def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
@@ -158,8 +160,8 @@ def heal_links(lab: OpenLab, links: Iterable[Link]) -> None:
     before = {row.fault for row in fault_rows(lab)}
     for row in fault_rows(lab):
         if row.link in set(links):
-            ledger.drop_command(row.fault, row.sid, row.place)
-            _lift(lab, row.sid, row.command, row.place)
+            ledger.drop_command(row.fault, row.sid, row.part_id)
+            _lift(lab, row.sid, row.command, row.part_id)
     for name in sorted(before - {row.fault for row in fault_rows(lab)}):
         ledger.drop(name)
         lab.record_event(FaultHealed(name, "asked"))
@@ -173,40 +175,40 @@ def resume_process(lab: OpenLab, sid: int) -> None:
 
 def reconcile(lab: OpenLab, sid: int) -> None:
     """Send a node the changes to faults that it missed while it was unreachable."""
-    wanted = Ledger(lab.folder).commands_for(sid)
-    known = {entry.id for entry in Ledger(lab.folder)}
-    has = lab.admin.active_faults(sid) or {}
-    for command, listed in has.items():
-        for one in listed:
-            if str(one.get("id", "")).partition(">")[0] not in known:
-                lab.admin.clear(sid, command, str(one.get("id", "")))
-    for command, bodies in wanted.items():
-        names = {one.get("id") for one in has.get(command, [])}
+    expected = Ledger(lab.folder).commands_for(sid)
+    ledger_ids = {entry.id for entry in Ledger(lab.folder)}
+    active = lab.admin.active_faults(sid) or {}
+    for command, faults in active.items():
+        for fault in faults:
+            if str(fault.get("id", "")).partition(">")[0] not in ledger_ids:
+                lab.admin.clear(sid, command, str(fault.get("id", "")))
+    for command, bodies in expected.items():
+        names = {fault.get("id") for fault in active.get(command, [])}
         if missing := [body for body in bodies if body.get("id") not in names]:
             lab.admin.send(sid, command, missing)
 
 
-def _commands(name: str, wanted: LinkFaultSpec, java: Sequence[int]) -> Bodies:
+def _commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> Bodies:
     commands: dict[int, list[dict[str, Any]]] = {}
-    for sender, receiver in wanted.links:
+    for sender, receiver in spec.links:
         command = {
             "id": f"{name}>{receiver}",
             "to": receiver,
-            "action": wanted.action,
-            "from_type": wanted.from_type,
-            "delay_ms": wanted.wait.ms,
-            "jitter_ms": wanted.wait.jitter_ms,
-            "times": wanted.times,
-            "for_ms": wanted.for_ms,
-            "kind": wanted.kind,
-            "detail": wanted.detail[:100],
+            "action": spec.action,
+            "from_type": spec.from_type,
+            "delay_ms": spec.wait.ms,
+            "jitter_ms": spec.wait.jitter_ms,
+            "times": spec.times,
+            "for_ms": spec.for_ms,
+            "kind": spec.kind,
+            "detail": spec.detail[:100],
         }
         if sender in java:
             command |= {"id": f"{name}>from{sender}", "to": sender, "action": "ignore"}
         commands.setdefault(receiver if sender in java else sender, []).append(command)
-    for sid in wanted.unplug:
-        pulled = {"id": name, "to": 0, "action": "unplug", "for_ms": wanted.for_ms}
-        commands[sid].append({**pulled, "kind": wanted.kind, "detail": wanted.detail})
+    for sid in spec.unplug:
+        command = {"id": name, "to": 0, "action": "unplug", "for_ms": spec.for_ms}
+        commands[sid].append({**command, "kind": spec.kind, "detail": spec.detail})
     return commands
 
 
@@ -217,10 +219,10 @@ def deadline(for_ms: int) -> float:
 
 def schedule_expiry(lab: OpenLab, fault: str) -> None:
     """Schedule the fault's end, in a background process or in virtual time."""
-    if acting := clock.virtual():
+    if simulated := clock.virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
         left_s = (entry.until_ms - clock.now_ms()) / 1000
-        acting.world.timers.call_later(left_s, _time_is_up, lab.topology.lab, fault)
+        simulated.world.timers.call_later(left_s, _time_is_up, lab.topology.lab, fault)
         return
     spawn(python("-m", "labctl.faults.timekeeper", str(lab.folder), fault), cwd="/")
 

@@ -43,27 +43,27 @@ MESSAGES = (
 
 
 def partition(
-    lab: OpenLab, words: Sequence[str], for_ms: int, *, real: bool = False
+    lab: OpenLab, args: Sequence[str], for_ms: int, *, real: bool = False
 ) -> None:
     """Cut the network into groups, and narrate until each side has settled."""
-    groups = grammar.parse_groups(words, _candidates(lab))
-    shown = grammar.format_groups(groups)
-    wanted = LinkFaultSpec(
-        "partition", grammar.links_between(groups), shown, for_ms, real=real
+    groups = grammar.parse_groups(args, _candidates(lab))
+    detail = grammar.format_groups(groups)
+    spec = LinkFaultSpec(
+        "partition", grammar.links_between(groups), detail, for_ms, real=real
     )
     overlap = sum(map(len, groups)) > len({sid for group in groups for sid in group})
     why = Text("partition.overlap" if overlap else "partition.why")
-    _break(lab, wanted, Text("partition.set", {"groups": _named(groups)}), why)
+    _disrupt(lab, spec, Text("partition.set", {"groups": _group_names(groups)}), why)
 
 
 def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
-    """Cut links, and say who notices."""
+    """Cut links, and report which nodes notice."""
     links = grammar.parse_links(link, _candidates(lab))
-    wanted = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
-    params = {"links": _arrows(links)}
+    spec = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
+    params = {"links": _format_arrows(links)}
     one_way = any((b, a) not in links for a, b in links)
     why = Text("cut.one-way" if one_way else "cut.why")
-    _break(lab, wanted, Text("cut.set", params), why)
+    _disrupt(lab, spec, Text("cut.set", params), why)
 
 
 def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
@@ -72,8 +72,8 @@ def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
     chosen = select(targets, nodes)
     rest = [node.sid for node in nodes if node.sid not in chosen]
     links = grammar.links_between([rest, *([sid] for sid in chosen)])
-    wanted = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=chosen, real=True)
-    _break(lab, wanted, Text("unplug.set", {"nodes": chosen}), Text("unplug.why"))
+    spec = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=chosen, real=True)
+    _disrupt(lab, spec, Text("unplug.set", {"nodes": chosen}), Text("unplug.why"))
 
 
 def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
@@ -81,64 +81,64 @@ def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None
     links = grammar.parse_links(link, _candidates(lab))
     kind = parse_message_type(kind)
     detail = f"{times} × {kind}"
-    wanted = LinkFaultSpec("lose", links, detail, for_ms, from_type=kind, times=times)
-    params = {"links": _arrows(links), "type": kind, "times": times}
+    spec = LinkFaultSpec("lose", links, detail, for_ms, from_type=kind, times=times)
+    params = {"links": _format_arrows(links), "type": kind, "times": times}
     lab.console.print(Text("model.fifo"))
-    _announce(lab, wanted, Text("lose.set", params), Text("lose.why"))
+    _announce(lab, spec, Text("lose.set", params), Text("lose.why"))
 
 
 def hold(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
-    """Hold messages back, in order, and say what to expect."""
+    """Hold messages back in order, and explain what to expect."""
     links = grammar.parse_links(link, _candidates(lab))
     kind = parse_message_type(kind) if kind else ""
     detail = f"from {kind}" if kind else ""
-    wanted = LinkFaultSpec("hold", links, detail, for_ms, from_type=kind)
-    params: dict[str, object] = {"links": _arrows(links), "type": kind}
+    spec = LinkFaultSpec("hold", links, detail, for_ms, from_type=kind)
+    params: dict[str, object] = {"links": _format_arrows(links), "type": kind}
     params["limit"] = f"{lab.topology.sync_limit_s:g}"
     key = "hold.set-from" if kind else "hold.set"
     why = Text("hold.why-from" if kind else "hold.why", params)
-    _announce(lab, wanted, Text(key, params), why)
+    _announce(lab, spec, Text(key, params), why)
     params["nodes"] = tuple({receiver for _, receiver in links})
     key = "hold.stale" if kind in ("COMMIT", "INFORM") else "hold.later"
     lab.console.print(Text(key, params))
 
 
 def delay(
-    lab: OpenLab, link: str, how_long: str, for_ms: int, *, real: bool = False
+    lab: OpenLab, link: str, duration: str, for_ms: int, *, real: bool = False
 ) -> None:
     """Delay messages without reordering them."""
-    late = grammar.parse_delay(how_long)
+    latency = grammar.parse_delay(duration)
     links = grammar.parse_links(link, _candidates(lab))
-    spread = f" ± {late.jitter_ms} ms" if late.jitter_ms else ""
-    detail = f"{late.ms} ms{spread}"
-    wanted = LinkFaultSpec("delay", links, detail, for_ms, wait=late, real=real)
-    params = {"links": _arrows(links), "late": detail}
-    silent_ms = min(late.ms, for_ms or late.ms)  # everything arrives when it ends
-    patient = silent_ms < lab.topology.sync_limit_s * 1000
-    why = Text("delay.why" if patient else "delay.too-long")
-    _announce(lab, wanted, Text("delay.set", params), why)
+    jitter = f" ± {latency.jitter_ms} ms" if latency.jitter_ms else ""
+    detail = f"{latency.ms} ms{jitter}"
+    spec = LinkFaultSpec("delay", links, detail, for_ms, wait=latency, real=real)
+    params = {"links": _format_arrows(links), "late": detail}
+    silent_ms = min(latency.ms, for_ms or latency.ms)  # everything arrives when it ends
+    within_limit = silent_ms < lab.topology.sync_limit_s * 1000
+    why = Text("delay.why" if within_limit else "delay.too-long")
+    _announce(lab, spec, Text("delay.set", params), why)
 
 
-def heal_faults(lab: OpenLab, what: str) -> None:
+def heal_faults(lab: OpenLab, target: str) -> None:
     """Heal one fault, every fault on a link, or all of them."""
     active = faults(lab)
     names = [fault.id for fault in active]
     if not active:
         lab.console.print(Text("heal.nothing"))
         return
-    if re.fullmatch(r"f\d+", what) and what not in names:
+    if re.fullmatch(r"f\d+", target) and target not in names:
         raise LabError.of(
-            "heal.gone", NO_MATCH, hint="heal.hint", fault=what, active=tuple(names)
+            "heal.gone", NO_MATCH, hint="heal.hint", fault=target, active=tuple(names)
         )
-    if is_client_target(what):
-        _heal_clients(lab, what, active)
+    if is_client_target(target):
+        _heal_clients(lab, target, active)
         return
-    if what and what not in ("all", *names):
-        links = grammar.parse_links(what, candidates(lab.look()))
-        _heal(lab, Text("heal.links", {"links": _arrows(links)}), links=links)
+    if target and target not in ("all", *names):
+        links = grammar.parse_links(target, candidates(lab.look()))
+        _heal(lab, Text("heal.links", {"links": _format_arrows(links)}), links=links)
         return
-    chosen = names if what in ("", "all") else [what]
-    if not what:
+    chosen = names if target in ("", "all") else [target]
+    if not target:
         print_faults(lab, active)
         if not lab.console.asks(Text("heal.sure")):
             raise LabError.of("heal.which", USAGE, hint="heal.hint")
@@ -159,86 +159,86 @@ def _heal_clients(lab: OpenLab, target: str, active: Sequence[Fault]) -> None:
     _heal(lab, Text("heal.done", {"faults": tuple(names)}), names=names)
 
 
-def parse_message_type(word: str) -> str:
-    """Return the message's name in capitals; `fle` is NOTIFICATION, too."""
-    name = "NOTIFICATION" if word.lower() in ("fle", "vote") else word.upper()
+def parse_message_type(argument: str) -> str:
+    """Validate a message type and return its name; `fle` means NOTIFICATION."""
+    name = "NOTIFICATION" if argument.lower() in ("fle", "vote") else argument.upper()
     if name not in MESSAGES:
-        params = {"word": word, "known": " ".join(MESSAGES)}
+        params = {"word": argument, "known": " ".join(MESSAGES)}
         raise LabError.of("message.unknown", USAGE, "message.hint", **params)
     return name
 
 
 def _candidates(lab: OpenLab) -> list[SelectableNode]:
-    """Look up the nodes' roles once, and say which one leads."""
+    """Return the nodes with their current roles, and print which one leads."""
     views = lab.look()
     if leader := verdict(views).leader:
         lab.console.print(Text("leader.is", {"sid": leader}))
     return candidates(views)
 
 
-def _break(lab: OpenLab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
-    """Set the fault, narrate until it settles, say how each side ended."""
-    with lab.monitor() as watch:
-        fault = _set(lab, watch, wanted, what, why)
+def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
+    """Set the fault, narrate until the lab settles, and report each side's state."""
+    with lab.monitor() as monitor:
+        fault = _inject(lab, monitor, spec, what, why)
         lab.changed()
-        end = clock.monotonic() + (wanted.for_ms / 1000 or math.inf)
+        end = clock.monotonic() + (spec.for_ms / 1000 or math.inf)
 
         def over() -> bool:
             return end < clock.monotonic()
 
-        if not skips_settling(lab, watch):
+        if not skips_settling(lab, monitor):
             links = blocked_links(lab)
-            if not settle(lab, watch, links, over=over) and over():
-                watch.note(0, Text("fault.over", {"fault": fault}))
+            if not settle(lab, monitor, links, fault_ended=over) and over():
+                monitor.note(0, Text("fault.over", {"fault": fault}))
                 links = blocked_links(lab)
-                settle(lab, watch, links, stable_s=RIPPLE_S)
-            print_detections(lab, watch)
-            if not watch.losses:
+                settle(lab, monitor, links, stable_s=RIPPLE_S)
+            print_detections(lab, monitor)
+            if not monitor.losses:
                 lab.console.print(Text("noticed.nobody"))
-            print_outcome(lab, watch, always=False)
-            print_sides(lab, watch.cluster, links)
+            print_outcome(lab, monitor, always=False)
+            print_sides(lab, monitor.cluster, links)
         if not over():
             print_fault_end(
-                lab, fault, end - clock.monotonic() if wanted.for_ms else None
+                lab, fault, end - clock.monotonic() if spec.for_ms else None
             )
     lab.conclude()
 
 
-def _announce(lab: OpenLab, wanted: LinkFaultSpec, what: Text, why: Text) -> None:
-    """Set a fault that has no immediate effect, and say how it will end."""
-    with lab.monitor() as watch:
-        fault = _set(lab, watch, wanted, what, why)
-        watch.until(lambda _world: True, 0.3)
-    if wanted.kind == "lose":
+def _announce(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
+    """Set a fault that has no immediate effect, and print how it will end."""
+    with lab.monitor() as monitor:
+        fault = _inject(lab, monitor, spec, what, why)
+        monitor.until(lambda _cluster: True, 0.3)
+    if spec.kind == "lose":
         lab.console.print(Text("fault.spends", {"fault": fault, "lab": lab.suffix}))
     else:
-        print_fault_end(lab, fault, wanted.for_ms / 1000 or None)
+        print_fault_end(lab, fault, spec.for_ms / 1000 or None)
 
 
-def _set(
-    lab: OpenLab, watch: EventMonitor, wanted: LinkFaultSpec, what: Text, why: Text
+def _inject(
+    lab: OpenLab, monitor: EventMonitor, spec: LinkFaultSpec, what: Text, why: Text
 ) -> str:
-    wanted = adapt_to_java(lab, wanted)  # what is refused is not recorded
-    lab.record_command(*_typed(wanted), wanted.ends)
-    fault = set_links(lab, wanted)
-    watch.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
+    spec = adapt_to_java(lab, spec)  # what is refused is not recorded
+    lab.record_command(*_command_line(spec), spec.endpoints)
+    fault = set_links(lab, spec)
+    monitor.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
     return fault
 
 
-def _typed(wanted: LinkFaultSpec) -> tuple[str, tuple[str, ...]]:
+def _command_line(spec: LinkFaultSpec) -> tuple[str, tuple[str, ...]]:
     """Return the command and arguments that set this fault, with roles resolved."""
-    limit = (f"--for {wanted.for_ms / 1000:g}s",) if wanted.for_ms else ()
-    links = _spelled(wanted.links)
-    match wanted.kind:
+    limit = (f"--for {spec.for_ms / 1000:g}s",) if spec.for_ms else ()
+    links = _format_argument(spec.links)
+    match spec.kind:
         case "partition":
-            return "partition", (wanted.detail, *limit)
+            return "partition", (spec.detail, *limit)
         case "lose":
-            count = (f"--count {wanted.times}",) if wanted.times > 1 else ()
-            return "cut", (links, f"--lose {wanted.from_type}", *count, *limit)
-        case "hold" if wanted.from_type:
-            return "hold", (links, f"--from {wanted.from_type}", *limit)
+            count = (f"--count {spec.times}",) if spec.times > 1 else ()
+            return "cut", (links, f"--lose {spec.from_type}", *count, *limit)
+        case "hold" if spec.from_type:
+            return "hold", (links, f"--from {spec.from_type}", *limit)
         case kind:
-            detail = (wanted.detail.replace(" ", ""),) if wanted.detail else ()
+            detail = (spec.detail.replace(" ", ""),) if spec.detail else ()
             return kind, (links, *detail, *limit)
 
 
@@ -253,44 +253,46 @@ def _heal(
     parts = [row for row in fault_rows(lab) if row.fault in names]
     paused = [row.sid for row in parts if not row.command]
     reconnects = links or paused or any(row.to for row in parts)  # not a disk or clock
-    with lab.monitor() as watch:
-        lab.record_command("heal", [_spelled(links)] if links else names, ())
-        watch.note(0, what, Text("heal.why") if reconnects else None)
+    with lab.monitor() as monitor:
+        lab.record_command("heal", [_format_argument(links)] if links else names, ())
+        monitor.note(0, what, Text("heal.why") if reconnects else None)
         if links:
             heal_links(lab, links)
         else:
             heal(lab, names)
         for sid in lab.nodes(UP, DOWN, among=paused):
-            watch.set_paused(sid, paused=False)
+            monitor.set_paused(sid, paused=False)
         if paused:
-            refresh_resumed_nodes(lab, watch, paused)
+            refresh_resumed_nodes(lab, monitor, paused)
         lab.changed()
         still_blocked = blocked_links(lab)
         only_clients = {row.command for row in parts} == {CLIENT_FAULTS}
-        if not only_clients and not skips_settling(lab, watch):
-            settle(lab, watch, still_blocked, stable_s=RIPPLE_S)
-        print_outcome(lab, watch, always=False)
-        print_sides(lab, watch.cluster, still_blocked)
+        if not only_clients and not skips_settling(lab, monitor):
+            settle(lab, monitor, still_blocked, stable_s=RIPPLE_S)
+        print_outcome(lab, monitor, always=False)
+        print_sides(lab, monitor.cluster, still_blocked)
         if left := tuple(fault.id for fault in faults(lab)):
             lab.console.print(Text("heal.left", {"faults": left}))
-        elif settled(watch.cluster):
+        elif settled(monitor.cluster):
             lab.console.print(Text("heal.whole"))
     lab.conclude()
 
 
-def _named(groups: Sequence[Sequence[int]]) -> str:
+def _group_names(groups: Sequence[Sequence[int]]) -> str:
     return " / ".join(" ".join(f"n{sid}" for sid in group) for group in groups)
 
 
-def _spelled(links: Sequence[grammar.Link]) -> str:
-    return ",".join(_paired(links, "{}-{}", "{}->{}"))
+def _format_argument(links: Sequence[grammar.Link]) -> str:
+    return ",".join(_format_links(links, "{}-{}", "{}->{}"))
 
 
-def _arrows(links: Sequence[grammar.Link]) -> str:
-    return ", ".join(_paired(links, "n{}↔n{}", "n{}→n{}"))
+def _format_arrows(links: Sequence[grammar.Link]) -> str:
+    return ", ".join(_format_links(links, "n{}↔n{}", "n{}→n{}"))
 
 
-def _paired(links: Sequence[grammar.Link], two_way: str, one_way: str) -> list[str]:
+def _format_links(
+    links: Sequence[grammar.Link], two_way: str, one_way: str
+) -> list[str]:
     """Format links, joining each pair of opposite directions into one."""
     both = [two_way.format(a, b) for a, b in links if a < b and (b, a) in links]
     return both + [one_way.format(a, b) for a, b in links if (b, a) not in links]

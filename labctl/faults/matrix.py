@@ -1,4 +1,4 @@
-"""The matrix of links, and the list of active faults."""
+"""Print the matrix of links between nodes, and the list of active faults."""
 
 from collections.abc import Mapping, Sequence
 from itertools import permutations
@@ -52,12 +52,12 @@ def print_faults(lab: OpenLab, active: Sequence[Fault]) -> None:
 
 
 def fault_line(fault: Fault) -> Text:
-    """Return a fault as one line."""
+    """Describe a fault in one line."""
     where = " ".join(link.replace(">", "→") for link in fault.links)
     if fault.kind == "partition" or not where:  # its groups already imply the links
         where = " ".join(f"n{sid}" for sid in fault.nodes)
-    spends = fault.kind.startswith("lose")
-    left = Text("fault.until-spent" if spends else "fault.until-healed")
+    is_used_up_by_messages = fault.kind.startswith("lose")
+    left = Text("fault.until-spent" if is_used_up_by_messages else "fault.until-healed")
     if fault.left_ms is not None:
         left = Text("fault.left", {"left": f"{fault.left_ms / 1000:.1f}"})
     params: dict[str, object] = {
@@ -81,12 +81,12 @@ def document(fault: Fault) -> dict[str, Any]:
 def net_document(
     lab: OpenLab, views: Sequence[NodeView], parts: Sequence[FaultRow]
 ) -> dict[str, Any]:
-    """Return the matrix for programs: one object per direction."""
+    """Return the link matrix as JSON, with one object per direction."""
     links = []
     for a, b in permutations(lab.topology.sids, 2):
-        between = [row for row in parts if row.in_force and row.link == (a, b)]
-        state = _worst(between) or "open"
-        names = [row.fault for row in between]
+        link_rows = [row for row in parts if row.in_force and row.link == (a, b)]
+        state = _strongest_action(link_rows) or "open"
+        names = [row.fault for row in link_rows]
         links.append({"from": a, "to": b, "state": state, "faults": names})
     nodes = [{"id": view.node.sid, "state": view.state} for view in views]
     faults = [document(fault) for fault in merge_rows(parts)]
@@ -110,16 +110,16 @@ def _matrix(
     return table
 
 
-def _cell(parts: Sequence[FaultRow], a: int, b: int) -> str:
-    if a == b:
+def _cell(parts: Sequence[FaultRow], sender: int, receiver: int) -> str:
+    if sender == receiver:
         return ""
-    between = [row for row in parts if row.link == (a, b)]
-    if not between:
+    link_rows = [row for row in parts if row.link == (sender, receiver)]
+    if not link_rows:
         return OPEN
-    names = between[0].fault + ("+" if len(between) > 1 else "")
-    return f"{MARKS.get(_worst(between), '?')} {names}"
+    names = link_rows[0].fault + ("+" if len(link_rows) > 1 else "")
+    return f"{MARKS.get(_strongest_action(link_rows), '?')} {names}"
 
 
-def _worst(parts: Sequence[FaultRow]) -> str:
-    """Return the strongest action of these: nothing passes a cut."""
+def _strongest_action(parts: Sequence[FaultRow]) -> str:
+    """Return the most severe action among these rows; a cut is the most severe."""
     return next((m for m in MARKS if any(row.action == m for row in parts)), "")

@@ -32,7 +32,7 @@ class NodeFaultSpec(NamedTuple):
     action: str  # fsync-delay | full | torn-tail | clock
     ms: int
     for_ms: int
-    after_syncs: int = 0  # a full disk still takes this many
+    after_syncs: int = 0  # syncs that succeed before the disk is full
 
     @property
     def detail(self) -> str:
@@ -61,32 +61,32 @@ def set_node_fault(lab: OpenLab, sids: Sequence[int], fault: NodeFaultSpec) -> s
 
 
 def cut_power(
-    lab: OpenLab, watch: EventMonitor, sids: Sequence[int], *, torn: bool
+    lab: OpenLab, monitor: EventMonitor, sids: Sequence[int], *, torn: bool
 ) -> list[int]:
     """Make running nodes lose unsynced data and exit; return their ids."""
     lab.topology.require_python(sids, "crash")
-    runs = {sid: lab.condition(sid) for sid in sids}
-    for sid, condition in runs.items():
+    conditions = {sid: lab.condition(sid) for sid in sids}
+    for sid, condition in conditions.items():
         if condition == PAUSED:  # it loses power the moment it resumes
-            watch.note(sid, Text("crash.resumed"), Text("crash.resumed.why"))
+            monitor.note(sid, Text("crash.resumed"), Text("crash.resumed.why"))
             resume_node(lab, sid)
-            watch.set_paused(sid, paused=False)
+            monitor.set_paused(sid, paused=False)
         if condition == DOWN:
-            watch.note(sid, Text("already", {"sid": sid}))
-    living = [sid for sid, condition in runs.items() if condition != DOWN]
-    for sid in living:
-        watch.expect_exit(sid)
+            monitor.note(sid, Text("already", {"sid": sid}))
+    running = [sid for sid, condition in conditions.items() if condition != DOWN]
+    for sid in running:
+        monitor.expect_exit(sid)
         lab.admin.send(sid, "power", {"torn_tail": True} if torn else {})
         lab.recorder.record(NodeEnded(sid, "unsynced-lost"))
-    return living
+    return running
 
 
 def wipe(lab: OpenLab, sids: Sequence[int], what: str) -> None:
     """Empty the disks of nodes that are down."""
     for sid in sids:
-        gone = lab.runtime.wipe(sid, WIPES[what])
+        removed = lab.runtime.wipe(sid, WIPES[what])
         lab.recorder.record(NodeWiped(sid, what))
-        params = {"sid": sid, "count": gone, "what": Text(f"wipe-of.{what}")}
+        params = {"sid": sid, "count": removed, "what": Text(f"wipe-of.{what}")}
         lab.console.print(Text("wiped", params))
 
 
@@ -107,15 +107,15 @@ def check_wipe_is_safe(
     With `out_of_model`, return a warning instead of refusing.
     """
     voters = {view.node.sid for view in views if view.node.voter}
-    away = voters - {view.node.sid for view in views if view.serving}
-    forgot = voters & set(wiped)
+    absent = voters - {view.node.sid for view in views if view.serving}
+    wiped_voters = voters & set(wiped)
     need = len(voters) // 2 + 1
-    if not forgot or len(forgot | away) < need:
+    if not wiped_voters or len(wiped_voters | absent) < need:
         return None
     params = {
-        "wiped": tuple(sorted(forgot)),
-        "away": tuple(sorted(away - forgot)),
-        "have": len(forgot | away),
+        "wiped": tuple(sorted(wiped_voters)),
+        "away": tuple(sorted(absent - wiped_voters)),
+        "have": len(wiped_voters | absent),
         "voters": len(voters),
     }
     if not out_of_model:
@@ -148,12 +148,12 @@ def parse_limits(memory: str, cpus: float | None) -> Limits:
     return Limits(size, cpus or 0.0)
 
 
-def limit(lab: OpenLab, sids: Sequence[int], wanted: Limits, for_ms: int) -> str:
+def limit(lab: OpenLab, sids: Sequence[int], limits: Limits, for_ms: int) -> str:
     """Limit these nodes' containers; return the fault's id."""
     name = next_id(lab)
-    fault = FaultSet(name, "limit", tuple(sids), (), wanted.detail, for_ms)
-    body = {"id": name, "to": 0, "action": "limit", **wanted._asdict()}
-    body |= {"kind": "limit", "detail": wanted.detail}
+    fault = FaultSet(name, "limit", tuple(sids), (), limits.detail, for_ms)
+    body = {"id": name, "to": 0, "action": "limit", **limits._asdict()}
+    body |= {"kind": "limit", "detail": limits.detail}
     inject(lab, fault, CONTAINER_FAULTS, {sid: [body] for sid in sids})
     lab.record_event(fault)
     return name

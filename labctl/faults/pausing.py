@@ -1,4 +1,4 @@
-"""Pause as a fault: it has a name, may have a duration, and ends without labctl.
+"""Pause nodes as a named fault, optionally for a limited time.
 
 A paused node cannot run its own timer. For `--for`, a small background process resumes
 the node when the time is up; it exits as soon as the pause is healed or the lab is

@@ -1,4 +1,4 @@
-"""Step mode: the messages between servers delivered by hand, one by one.
+"""Step mode: the user delivers the messages between servers one by one.
 
 Each node holds its own messages and its own clock.  A file in the lab's folder
 makes nodes that start later hold theirs, too.
@@ -49,7 +49,7 @@ def is_step_mode(lab: OpenLab) -> bool:
 
 
 def held_messages(lab: OpenLab) -> HeldMessages:
-    """Ask every running node what it is holding."""
+    """Return the messages and timers that the running nodes are holding."""
     on: list[int] = []
     waiting: list[Message] = []
     timers: list[Timer] = []
@@ -58,7 +58,7 @@ def held_messages(lab: OpenLab) -> HeldMessages:
         if not listed["on"]:
             continue
         on.append(sid)
-        waiting += [_message(sid, one) for one in listed["waiting"]]
+        waiting += [_parse_message(sid, fields) for fields in listed["waiting"]]
         timers += [Timer(sid, *timer) for timer in listed["timers"].items()]
     waiting.sort(key=lambda message: (message.at_ms, message.sender, message.number))
     timers.sort(key=lambda timer: timer.left_ms)
@@ -67,19 +67,19 @@ def held_messages(lab: OpenLab) -> HeldMessages:
 
 def step(lab: OpenLab, count: int | None) -> None:
     """Enter step mode, or deliver the oldest messages; then list the rest."""
-    fresh = _enter(lab)
-    if fresh:
-        lab.console.print(Text("step.entered", {"nodes": tuple(fresh)}))
-    words = [] if count is None else [str(count)]
-    lab.record_command("step", words, held_messages(lab).on)
-    number = count if count is not None else (0 if fresh else 1)
-    with _narrating(lab) as watch:
+    entered = _enter_step_mode(lab)
+    if entered:
+        lab.console.print(Text("step.entered", {"nodes": tuple(entered)}))
+    args = [] if count is None else [str(count)]
+    lab.record_command("step", args, held_messages(lab).on)
+    number = count if count is not None else (0 if entered else 1)
+    with _narrating(lab) as monitor:
         for _ in range(number):
             held = held_messages(lab)
             ready = [message for message in held.waiting if message.first]
             if ready:
-                _deliver(lab, watch, ready[0])
-            elif not _pass_time(lab, watch, held):
+                _deliver(lab, monitor, ready[0])
+            elif not _advance_to_next_timer(lab, monitor, held):
                 break
     show(lab)
 
@@ -91,37 +91,37 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> None:
         raise LabError.of("deliver.unknown", USAGE, id=name)
     if not is_step_mode(lab):
         raise LabError.of("step.not", CONFLICT)
-    _enter(lab)
-    wanted = tuple(int(part) for part in match.groups())
+    _enter_step_mode(lab)
+    key = tuple(int(part) for part in match.groups())
     waiting = held_messages(lab).waiting
-    message = next((m for m in waiting if (m.sender, m.to, m.number) == wanted), None)
+    message = next((m for m in waiting if (m.sender, m.to, m.number) == key), None)
     if message is None:
         raise LabError.of("deliver.gone", NO_MATCH, id=name)
     if not message.first and not out_of_model:
         before = _first_on_link(waiting, message)
         raise LabError.of("deliver.order", CONFLICT, id=message.id, before=before)
     lab.record_command("deliver", [message.id], (message.sender, message.to))
-    with _narrating(lab) as watch:
+    with _narrating(lab) as monitor:
         if not message.first:
             lab.console.print(Text("deliver.beyond"))
-        _deliver(lab, watch, message)
+        _deliver(lab, monitor, message)
     show(lab)
 
 
 def go(lab: OpenLab) -> None:
     """Leave step mode; the timers continue from where they were frozen."""
     held = held_messages(lab)
-    was = is_step_mode(lab) or bool(held.on)
+    was_stepping = is_step_mode(lab) or bool(held.on)
     lab.record_command("go", [], held.on)
-    with lab.monitor() as watch:
+    with lab.monitor() as monitor:
         (lab.folder / STEPPING).unlink(missing_ok=True)
         for sid in _running(lab):
             lab.admin.send(sid, "step", {"on": False})
-        if not was:
+        if not was_stepping:
             lab.console.print(Text("step.not"))
             return
         lab.console.print(Text("step.gone", {"waiting": len(held.waiting)}))
-        watch.until(settled, GO_LIMIT_S, stable_s=QUIET_S)
+        monitor.until(settled, GO_LIMIT_S, stable_s=QUIET_S)
     lab.conclude()
 
 
@@ -132,7 +132,7 @@ def show(lab: OpenLab) -> None:
         lab.console.document(document(lab, held))
         return
     if not held.waiting:
-        params = _timer_facts(held) if held.timers else {}
+        params = _timer_params(held) if held.timers else {}
         lab.console.print(Text("step.idle" if params else "step.dead", params))
     else:
         count = len(held.waiting)
@@ -140,7 +140,7 @@ def show(lab: OpenLab) -> None:
         lab.console.print(Text(key, {"count": count}))
     for message in held.waiting[:SHOWN]:
         key = "step.line" if message.first else "step.line.behind"
-        lab.console.print(Text(key, _facts(message)))
+        lab.console.print(Text(key, _message_params(message)))
     if len(held.waiting) > SHOWN:
         lab.console.print(Text("step.more", {"count": len(held.waiting) - SHOWN}))
     ready = [message.id for message in held.waiting[:SHOWN] if message.first]
@@ -170,9 +170,9 @@ def document(lab: OpenLab, held: HeldMessages) -> dict[str, Any]:
     }
 
 
-def wait_until_quiet(watch: EventMonitor) -> None:
+def wait_until_quiet(monitor: EventMonitor) -> None:
     """Narrate until the nodes have been quiet for a moment."""
-    watch.until(lambda _world: True, QUIET_LIMIT_S, stable_s=QUIET_S)
+    monitor.until(lambda _cluster: True, QUIET_LIMIT_S, stable_s=QUIET_S)
 
 
 @contextmanager
@@ -187,54 +187,56 @@ def _narrating(lab: OpenLab) -> Iterator[EventMonitor]:
     if level != WIRE:
         lab.console.level = PROTOCOL
     try:
-        with lab.monitor(show) as watch:
-            yield watch
+        with lab.monitor(show) as monitor:
+            yield monitor
     finally:
         lab.console.level = level
 
 
-def _deliver(lab: OpenLab, watch: EventMonitor, message: Message) -> None:
-    what = Text("step.delivers", _facts(message))
+def _deliver(lab: OpenLab, monitor: EventMonitor, message: Message) -> None:
+    what = Text("step.delivers", _message_params(message))
     lab.console.narrate(Line(clock.now_ms(), 0, STORY, what, content(message)))
     body = {"deliver": message.number, "to": message.to}
     if not message.first:
         body["out_of_order"] = True
     lab.admin.send(message.sender, "step", body)
-    wait_until_quiet(watch)
+    wait_until_quiet(monitor)
 
 
-def _pass_time(lab: OpenLab, watch: EventMonitor, held: HeldMessages) -> bool:
+def _advance_to_next_timer(
+    lab: OpenLab, monitor: EventMonitor, held: HeldMessages
+) -> bool:
     """Advance every clock to the next timeout; False if there is none."""
     if not held.timers:
         return False
     timer = held.timers[0]
-    params = _timer_facts(held)
+    params = _timer_params(held)
     why = text_or_literal(f"timer.{timer.name}", timer.name, params)
     lab.console.narrate(Line(clock.now_ms(), 0, STORY, Text("step.time", params), why))
     for sid in sorted(held.on, key=lambda sid: sid == timer.sid):
         lab.admin.send(sid, "step", {"advance_ms": timer.left_ms})
-    wait_until_quiet(watch)
+    wait_until_quiet(monitor)
     return True
 
 
-def _enter(lab: OpenLab) -> list[int]:
+def _enter_step_mode(lab: OpenLab) -> list[int]:
     """Put every running node in step mode; return those that were not in it."""
     lab.topology.require_python(lab.topology.sids, "step")
     (lab.folder / STEPPING).touch()
-    fresh = []
+    entered = []
     for sid in _running(lab):
         if not lab.admin.listed(sid, "step")["on"]:
             lab.admin.send(sid, "step", {"on": True})
-            fresh.append(sid)
-    return fresh
+            entered.append(sid)
+    return entered
 
 
 def _running(lab: OpenLab) -> list[int]:
-    ours = (sid for sid in lab.topology.sids if sid not in lab.topology.java)
-    return lab.nodes(UP, among=ours)
+    python_nodes = (sid for sid in lab.topology.sids if sid not in lab.topology.java)
+    return lab.nodes(UP, among=python_nodes)
 
 
-def _message(sender: int, listed: Mapping[str, Any]) -> Message:
+def _parse_message(sender: int, listed: Mapping[str, Any]) -> Message:
     return Message(
         sender,
         int(listed["to"]),
@@ -255,11 +257,11 @@ def _first_on_link(waiting: tuple[Message, ...], message: Message) -> str:
     return (same or older)[0].id
 
 
-def _facts(message: Message) -> dict[str, object]:
+def _message_params(message: Message) -> dict[str, object]:
     return {"id": message.id, "type": message.kind, "what": content(message)}
 
 
-def _timer_facts(held: HeldMessages) -> dict[str, object]:
+def _timer_params(held: HeldMessages) -> dict[str, object]:
     """Return the text parameters that describe the next timeout and its node."""
     timer = held.timers[0]
     same = (timer.name, timer.left_ms)

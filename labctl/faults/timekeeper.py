@@ -17,8 +17,8 @@ from labctl.errors import LabError
 from labctl.faults.inject import enforce, expire
 from labctl.system.lock import TIMEKEEPER_COMMAND, locked
 
-_LOOK_S = 1.0  # how often to check whether the fault was healed early
-_BUSY_S = 0.2
+_POLL_S = 1.0  # how often to check whether the fault was healed early
+_RETRY_S = 0.2
 
 
 def main(folder: Path, fault: str) -> None:
@@ -33,9 +33,9 @@ def main(folder: Path, fault: str) -> None:
         if left_s <= 0:
             expire(lab, entry)
             while not _enforced(lab, entry):
-                time.sleep(_BUSY_S)
+                time.sleep(_RETRY_S)
             return
-        time.sleep(min(left_s, _LOOK_S))
+        time.sleep(min(left_s, _POLL_S))
 
 
 def _enforced(lab: OpenLab, entry: Entry) -> bool:

@@ -25,24 +25,26 @@ class ExampleSource(NamedTuple):
 
 
 def is_term(word: str) -> bool:
-    """Whether the glossary has this name or alias."""
+    """Return whether the glossary has this name or alias."""
     return word.strip().casefold() in _names()
 
 
-def find_term(word: str, others: Iterable[str] = ()) -> str:
+def find_term(word: str, other_names: Iterable[str] = ()) -> str:
     """Return the term's name for a name, an alias, or either in another case.
 
-    `others` are names that are explained elsewhere: one may be what was meant.
+    `other_names` are names that are explained elsewhere: one may be what was meant.
     """
     names = _names()
-    asked = word.strip().casefold()
-    if asked in names:
-        return names[asked]
-    names = names | {other.casefold(): other for other in others}
-    similar = difflib.get_close_matches(asked[:80], names, n=3, cutoff=0.6)
-    near = [match.term for match in matches(word)] + [names[name] for name in similar]
-    hint = Text("explain.near" if near else "explain.all")
-    for name in list(dict.fromkeys(near))[:3]:
+    wanted_name = word.strip().casefold()
+    if wanted_name in names:
+        return names[wanted_name]
+    names = names | {other.casefold(): other for other in other_names}
+    similar = difflib.get_close_matches(wanted_name[:80], names, n=3, cutoff=0.6)
+    suggestions = [match.term for match in matches(word)] + [
+        names[name] for name in similar
+    ]
+    hint = Text("explain.near" if suggestions else "explain.all")
+    for name in list(dict.fromkeys(suggestions))[:3]:
         hint = Text("explain.choice", {"above": hint, **suggestion(name)})
     raise LabError(Text("explain.unknown", {"term": word[:80]}), hint, NO_MATCH)
 
@@ -58,7 +60,7 @@ def term_in(question: str) -> str | None:
 
 
 def is_name(question: str) -> bool:
-    """Return whether it is one word: an unknown one is a misspelled name."""
+    """Return whether the question is a single word, so probably a term's name."""
     return bool(re.fullmatch(r"[!-~]*", question))
 
 
@@ -84,7 +86,7 @@ def show_terms(console: Console) -> None:
 def show_term(name: str, source: ExampleSource | None, console: Console) -> None:
     """Print one term, with an example if there is a lab."""
     term = TERMS[name]
-    example = live(name, source) if source is not None else None
+    example = live_example(name, source) if source is not None else None
     if console.quiet:
         console.document(term_document(name, example))
         return
@@ -94,8 +96,8 @@ def show_term(name: str, source: ExampleSource | None, console: Console) -> None
         console.print(Text("explain.live", {"example": example}))
     if commands := _experiment(name, console.lab, lab_is_up=source is not None):
         console.print(Text("explain.try", {"commands": " · ".join(commands)}))
-    console.print(Text("explain.ours", {"path": term.ours}))
-    console.print(Text("explain.theirs", {"where": term.theirs}))
+    console.print(Text("explain.ours", {"path": term.source_file}))
+    console.print(Text("explain.theirs", {"where": term.reference}))
     console.print(Text("explain.related", {"terms": term.related.replace(" ", " · ")}))
 
 
@@ -114,19 +116,19 @@ def term_document(name: str, example: Text | None) -> dict[str, Any]:
         "term": name,
         "text": {lang: text(Text(f"term.{name}"), lang) for lang in LANGUAGES},
         "example": example and {lang: text(example, lang) for lang in LANGUAGES},
-        "source": term.ours,
-        "elsewhere": term.theirs,
+        "source": term.source_file,
+        "elsewhere": term.reference,
         "related": term.related.split(),
         "experiment": _experiment(name, "", lab_is_up=False),
     }
 
 
-def live(name: str, source: ExampleSource) -> Text | None:
+def live_example(name: str, source: ExampleSource) -> Text | None:
     """Return an example of the term from the lab; None if it has none."""
     if name in _EVENT_OF_TERM:
         return _occurrences(source, name)
-    make = _EXAMPLES.get(name)
-    return make(source) if make else None
+    build_example = _EXAMPLES.get(name)
+    return build_example(source) if build_example else None
 
 
 def _zxid(source: ExampleSource) -> Text | None:
@@ -232,7 +234,7 @@ def _occurrences(source: ExampleSource, term: str) -> Text:
 
 
 def _matches_term(event: Any, term: str) -> bool:
-    """Whether a packet or a sync is of the kind that the term names."""
+    """Return whether a packet or sync event is of the kind that the term names."""
     if term in _PACKETS:
         return bool(event.type == term)
     return term not in _MODES or event.mode == term

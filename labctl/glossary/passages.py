@@ -48,6 +48,7 @@ def nearest(question: str, lang: str) -> list[Passage]:
         return []
     index = _index(lang)
     weights = {word: _rarity(word, lang) for word in words}
+    total_weight = math.fsum(weights.values())
     average = sum(counts.total() for _, counts in index) / len(index)
     on_topic = not is_off_topic(words)
     topics = [match.term for match in matches(question)[:1] if on_topic]
@@ -55,24 +56,18 @@ def nearest(question: str, lang: str) -> list[Passage]:
     scores: dict[Passage, float] = {}
     for passage, counts in index:
         shared = words & counts.keys()
-        share = math.fsum(map(weights.__getitem__, shared)) / math.fsum(
-            weights.values()
-        )
+        share = math.fsum(weights[word] for word in shared) / total_weight
         if passage.term in topics or share >= (_MIN_COVERAGE if on_topic else 1):
             length = 1 - _LENGTH_WEIGHT + _LENGTH_WEIGHT * counts.total() / average
             bonus = _ENTRY_BONUS if passage.source.startswith("labctl") else 1
             covered[passage] = share
-            scores[passage] = (
-                bonus
-                * share
-                * math.fsum(
-                    weights[word] * counts[word] / (counts[word] + _SATURATION * length)
-                    for word in shared
-                )
+            relevance = math.fsum(
+                weights[word] * counts[word] / (counts[word] + _SATURATION * length)
+                for word in shared
             )
-    best = sorted(scores, key=lambda entry: (entry.term not in topics, -scores[entry]))[
-        :2
-    ]
+            scores[passage] = bonus * share * relevance
+    ranked = sorted(scores, key=lambda p: (p.term not in topics, -scores[p]))
+    best = ranked[:2]
     entries = all(entry.source.startswith("labctl") for entry in best)
     return sorted(best, key=lambda entry: covered[entry] < 1) if entries else best
 
@@ -94,7 +89,7 @@ def _index(lang: str) -> list[tuple[Passage, Counter[str]]]:
 
 
 def _word_counts(passage: Passage) -> Counter[str]:
-    """Count a passage's words; an entry also has those of the questions it answers."""
+    """Count a passage's words; a glossary entry also gets its questions' words."""
     counts = Counter(words_in(f"{passage.title} {passage.text}"))
     asked = CATALOG.get(f"asked.{passage.term}", ())
     return counts | Counter(set(words_in(" | ".join(asked))))

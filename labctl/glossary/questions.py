@@ -32,7 +32,7 @@ Words = frozenset[str]
 
 
 class Match(NamedTuple):
-    """A term, and how well it fits: 0 to 1."""
+    """A glossary term, with a score from 0 to 1 for how well it fits."""
 
     score: float
     term: str
@@ -53,29 +53,29 @@ def best_term(question: str) -> str | None:
     best, second, *_ = *matches(question), Match(0, ""), Match(0, "")
     if best.score >= CERTAIN:
         return best.term
-    if best.score < max(_LIKELY, second.score + _MIN_MARGIN) or is_off_topic(
-        asked_words(question)
-    ):
+    if best.score < max(_LIKELY, second.score + _MIN_MARGIN):
+        return None
+    if is_off_topic(asked_words(question)):
         return None
     return best.term
 
 
 def is_off_topic(words: Words) -> bool:
-    """Whether many words are new to the glossary, and none is peculiar to the field."""
+    """Return whether many of the words are unknown, and none is ZooKeeper jargon."""
     unknown = words.difference(_rarity(), *map(_explanation, TERMS))
     jargon = words & _words(_stems(" ".join(CATALOG["jargon"])))
     return not jargon and len(unknown) / len(words) >= _OFF_TOPIC_SHARE
 
 
 def covers(term: str, question: str) -> bool:
-    """Return whether an entry speaks of everything that the question names."""
+    """Return whether a term's entry covers every word of the question."""
     return asked_words(question) <= _explanation(term).union(
         *_index()[term], _COMMON_WORDS
     )
 
 
 def words_in(sentence: str) -> list[str]:
-    """Return the words of a text as the index has them."""
+    """Return the normalized words of a text, in the form that the index uses."""
     return _normalize(_stems(sentence))
 
 
@@ -168,7 +168,7 @@ def _words(stems: list[str]) -> Words:
 
 
 def _normalize(stems: list[str]) -> list[str]:
-    """Replace synonyms, the longest first; what is left of Chinese counts in pairs."""
+    """Replace synonyms, longest first; split the remaining Chinese into pairs."""
     parts = []
     while stems:
         starts = (tuple(stems[:length]) for length in range(5, 0, -1))

@@ -8,8 +8,8 @@ class Term(NamedTuple):
     """One entry; its texts are `heading.NAME` and `term.NAME`."""
 
     aliases: str  # split at commas; Chinese ones too
-    ours: str  # file of our source
-    theirs: str  # class of Apache ZooKeeper, or the paper
+    source_file: str  # in this project
+    reference: str  # a class of Apache ZooKeeper, or a paper
     related: str  # split at spaces
 
 

@@ -202,7 +202,7 @@ def _settle(
     if skips_settling(lab, monitor):
         return
     links = blocked_links(lab)
-    at_rest = settle(lab, monitor, links, stable_s=stable_s, over=resumed)
+    at_rest = settle(lab, monitor, links, stable_s=stable_s, fault_ended=resumed)
     if pause and not at_rest and resumed():
         for sid in pause.paused:
             monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))

@@ -9,7 +9,7 @@ from labctl.events.recording import Recording
 from labctl.narration.timeline import narrated
 from node import events, fault_events
 
-_OF_A_SESSION = (
+_SESSION_EVENTS = (
     events.SessionOpened,
     events.SessionRefused,
     events.SessionExpired,
@@ -25,7 +25,7 @@ _OF_A_SESSION = (
     fault_events.RequestLost,
     fault_events.ReplyLost,
 )
-_OF_THE_ENSEMBLE = (
+_ENSEMBLE_EVENTS = (
     lab_events.FaultSet,
     lab_events.FaultHealed,
     lab_events.NodeEnded,
@@ -45,7 +45,7 @@ def client_timeline(recording: Recording) -> Iterator[Line]:
             if event.session in closed:
                 continue
             closed.add(event.session)
-        if isinstance(event, (*_OF_A_SESSION, *_OF_THE_ENSEMBLE)):
+        if isinstance(event, (*_SESSION_EVENTS, *_ENSEMBLE_EVENTS)):
             yield line
 
 
@@ -57,7 +57,7 @@ def latest_session_event(recording: Recording, session: str) -> int:
     latest = 0
     for number in range(len(recording.records), 0, -1):
         event = recording.records[number - 1].event
-        if not isinstance(event, _OF_A_SESSION):
+        if not isinstance(event, _SESSION_EVENTS):
             continue
         if session in ("", f"{event.session % (1 << 64):#x}"):
             if client_fault_cause(recording.records, number - 1) is not None:

@@ -1,4 +1,4 @@
-"""How a vote count is shown: as a head count, or by groups and weights."""
+"""Describe a vote count, as a simple majority or by groups and weights."""
 
 from collections.abc import Collection
 from typing import TypeVar
@@ -10,11 +10,13 @@ from node import events
 T = TypeVar("T")  # a phrase, or its key
 
 
-def count_text(cluster: ClusterState, by_heads: T, sids: Collection[int]) -> T | Text:
-    """Return `by_heads`, or its variant if votes are counted by groups."""
+def count_text(
+    cluster: ClusterState, simple_count: T, sids: Collection[int]
+) -> T | Text:
+    """Return `simple_count`, or the count by groups if the ensemble has groups."""
     groups = cluster.groups
     if groups is None:
-        return by_heads
+        return simple_count
     won = groups.won(sids)
     params = {
         "votes": tuple(sids),
@@ -28,6 +30,6 @@ def count_text(cluster: ClusterState, by_heads: T, sids: Collection[int]) -> T |
 
 def vote_count(event: events.ElectionDecided | events.QuorumAgreed) -> Text:
     """Describe the votes that a server counted, without drawing a conclusion."""
-    whole = event.leader in event.votes
-    key = "ElectionDecided.for" if whole else "ElectionDecided.for-others"
+    includes_leader = event.leader in event.votes
+    key = "ElectionDecided.for" if includes_leader else "ElectionDecided.for-others"
     return Text(key, {**event._asdict(), "have": len(event.votes)})

@@ -1,4 +1,4 @@
-"""Compares what a server counted with ZooKeeper's rules and with the recording.
+"""Compare a server's decisions with ZooKeeper's rules and with the recording.
 
 A server with a planted bug reports its decisions like any other. Whatever explains a
 decision asks here first, so that a changed rule is named instead of justified.
@@ -14,9 +14,8 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
     peer = cluster.peers[sid]
     match event:
         case events.ElectionDecided() if peer.ballots.seen is None:
-            return _wrong_quorum_size(
-                cluster, event.need, event.voters
-            )  # votes may be missing
+            # Votes may be missing from the recording, so check only the size.
+            return _wrong_quorum_size(cluster, event.need, event.voters)
         case events.ElectionDecided(how="join"):
             return _miscount(cluster, len(event.votes), event.need, event.voters)
         case events.ElectionDecided() | events.QuorumAgreed():
@@ -45,22 +44,20 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
             return None
 
 
-def with_deviation(cluster: ClusterState, count: Text, found: Text) -> Text:
+def with_deviation(cluster: ClusterState, count: Text, problem: Text) -> Text:
     """Return a bare count and its deviation; an exercise gets only the count."""
     if cluster.bug_hidden:
         return count
-    return Text("deviation", {"count": count, "deviation": found})
+    return Text("deviation", {"count": count, "deviation": problem})
 
 
 def _miscount(cluster: ClusterState, have: int, need: int, voters: int) -> Text | None:
-    """Check the count of a server that goes ahead."""
+    """Return how a count that the server accepted as a quorum is wrong, if it is."""
     if wrong := _wrong_quorum_size(cluster, need, voters):
         return wrong
-    return (
-        Text("deviation.goes-ahead")
-        if _is_simple_majority(cluster) and have < need
-        else None
-    )
+    if _is_simple_majority(cluster) and have < need:
+        return Text("deviation.goes-ahead")
+    return None
 
 
 def _wrong_quorum_size(cluster: ClusterState, need: int, voters: int) -> Text | None:

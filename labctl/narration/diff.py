@@ -45,7 +45,7 @@ class Milestone(NamedTuple):
 
     number: int
     at_ms: float  # since the beginning of its run
-    essence: ComparisonKey
+    key: ComparisonKey
     line: Line
 
 
@@ -58,7 +58,7 @@ class Divergence(NamedTuple):
 
 
 def milestones(recording: Recording) -> Mapping[int, list[Milestone]]:
-    """Return each node's steps in order; 0 is the lab itself."""
+    """Return each node's milestones in order; node 0 is the lab itself."""
     began = recording.records[0].at_ms if recording.records else 0.0
     lines = {number: line for number, _, line in narrated(recording)}
     by_node: dict[int, list[Milestone]] = {0: []}
@@ -72,14 +72,14 @@ def milestones(recording: Recording) -> Mapping[int, list[Milestone]]:
 
 
 def compare(a: Recording, b: Recording) -> tuple[Divergence | None, int]:
-    """Return the first difference, if any, and how many steps were alike."""
+    """Return the first difference, if any, and the number of matching milestones."""
     steps_a = milestones(a)
     steps_b = milestones(b)
     divergences: list[Divergence] = []
     matching = 0
     for node in sorted({*steps_a, *steps_b}):
         for left, right in zip_longest(steps_a.get(node, []), steps_b.get(node, [])):
-            if not (left and right and left.essence == right.essence):
+            if not (left and right and left.key == right.key):
                 divergences.append(Divergence(node, left, right))
                 break
             matching += 1
@@ -87,11 +87,7 @@ def compare(a: Recording, b: Recording) -> tuple[Divergence | None, int]:
 
 
 def _earliest_ms(divergence: Divergence) -> float:
-    return min(
-        milestone.at_ms
-        for milestone in (divergence.a, divergence.b)
-        if milestone is not None
-    )
+    return min(side.at_ms for side in (divergence.a, divergence.b) if side is not None)
 
 
 def _comparison_key(record: Record, cluster: ClusterState) -> ComparisonKey:

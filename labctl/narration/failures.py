@@ -15,7 +15,7 @@ _ROUTINE = ("closed", "reset", "silent", "refused", "replaced")
 
 
 def failure_reason(why: str) -> Text:
-    """Return the `why` of a connection event in words."""
+    """Describe the `why` field of a connection event."""
     kind, _, detail = why.partition(": ")
     if match := _OLDER_EPOCH.fullmatch(detail):
         return Text("lost.older-epoch", {"epoch": match[1], "accepted": match[2]})
@@ -33,7 +33,7 @@ def failure_reason(why: str) -> Text:
 def join_failures(
     cluster: ClusterState, records: Sequence[events.Record], sid: int = 0
 ) -> tuple[Text, ...]:
-    """Return what keeps a running node from serving; for sid 0, any of them."""
+    """Return the failures that keep a running node from serving; sid 0: any node."""
     waiting = [peer.sid for peer in cluster.alive() if not peer.serving]
     return tuple(
         failure
@@ -68,35 +68,37 @@ def _failures_of(
     return failures[::-1]
 
 
-def _own_failure(cluster: ClusterState, me: int, event: Any) -> tuple[int, Text | None]:
+def _own_failure(
+    cluster: ClusterState, own_sid: int, event: Any
+) -> tuple[int, Text | None]:
     """Return the peer (0 if unknown) and the failure that this event reports."""
     match event:
         case events.LeaderLost(leader=peer, why=why) if why not in _ROUTINE:
-            return peer, _failure("why.failed.leader", me, why, peer=peer)
+            return peer, _failure("why.failed.leader", own_sid, why, peer=peer)
         case events.PeerLost(sid=peer, why=why) if why not in _ROUTINE:
-            return peer, _failure("why.failed.lost", me, why, peer=peer)
+            return peer, _failure("why.failed.lost", own_sid, why, peer=peer)
         case events.PeerUnreachable(sid=peer, host=host, port=port, why=why):
-            runs = any(other.sid == peer for other in cluster.alive())
-            if runs and not cluster.faults:
+            is_running = any(other.sid == peer for other in cluster.alive())
+            if is_running and not cluster.faults:
                 params = {"peer": peer, "host": host, "port": port}
-                return peer, _failure("why.failed.dial", me, why, **params)
+                return peer, _failure("why.failed.dial", own_sid, why, **params)
         case events.TlsRefused(port_of=port, why=why) if port in _PEER_PORTS:
-            return 0, _failure("why.failed.caller", me, f"TLS: {why}")
+            return 0, _failure("why.failed.caller", own_sid, f"TLS: {why}")
         case login_events.PeerLoginRefused(why=why):
-            return 0, _failure("why.failed.caller", me, f"SASL: {why}")
+            return 0, _failure("why.failed.caller", own_sid, f"SASL: {why}")
         case events.PeerRefused(why=why) if why not in _ROUTINE:
-            return 0, _failure("why.failed.caller", me, why)
+            return 0, _failure("why.failed.caller", own_sid, why)
     return 0, None
 
 
-def _refusal(peer: int, me: int, event: Any) -> Text | None:
+def _refusal(peer: int, own_sid: int, event: Any) -> Text | None:
     """Return why another server turned this one away, if the event says so."""
     if not isinstance(event, events.PeerRefused | events.LearnerLost):
         return None
-    if event.sid != me or event.why in _ROUTINE:
+    if event.sid != own_sid or event.why in _ROUTINE:
         return None
-    return _failure("why.failed.refused", me, event.why, peer=peer)
+    return _failure("why.failed.refused", own_sid, event.why, peer=peer)
 
 
-def _failure(key: str, me: int, why: str, **params: object) -> Text:
-    return Text(key, {"sid": me, "reason": failure_reason(why), **params})
+def _failure(key: str, own_sid: int, why: str, **params: object) -> Text:
+    return Text(key, {"sid": own_sid, "reason": failure_reason(why), **params})

@@ -1,12 +1,11 @@
-"""The verdicts on a simulated lab with a planted bug: their sentences and records."""
+"""Describe and record the guarantees that a planted bug has broken in a lab."""
 
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from labctl.events.lab_events import LAB_EVENTS, GuaranteeBroken, LabOpened
-from labctl.events.recorder import FILE, LAB
+from labctl.events.lab_events import GuaranteeBroken, LabOpened
+from labctl.events.recorder import Origin, append_event, read_events
 from labctl.i18n.text import Text, text_or_literal
-from node.events import Record, decode, encode
 from node.zxid import show
 
 if TYPE_CHECKING:
@@ -27,7 +26,7 @@ def guarantee_text(event: GuaranteeBroken) -> Text:
 
 
 def verdict_line(event: GuaranteeBroken) -> Text:
-    """Return the sentence as a line of its own."""
+    """Return the description as a standalone output line."""
     return Text("guarantee.line", {"verdict": guarantee_text(event)})
 
 
@@ -37,13 +36,8 @@ def recorded_verdicts(folder: Path) -> list[GuaranteeBroken]:
 
 
 def dated_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
-    """Return each recorded verdict after its time, in seconds since the lab opened."""
-    try:
-        lines = (folder / FILE).read_text("utf-8", "replace").splitlines()
-    except OSError:
-        return []
-    relevant = (line for line in lines if _BOOT in line or "LabOpened" in line)
-    records = [record for line in relevant if (record := decode(line, LAB_EVENTS))]
+    """Return the recorded verdicts, each with its seconds since the lab opened."""
+    records = read_events(folder, _BOOT, "LabOpened")
     opened_ms = next((r.at_ms for r in records if isinstance(r.event, LabOpened)), 0)
     return [
         ((record.at_ms - opened_ms) / 1000, record.event)
@@ -52,27 +46,17 @@ def dated_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
     ]
 
 
-def record_verdicts(world: "VirtualMachine", folder: Path) -> None:
+def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
     """Append the monitor's new verdicts, each with the time at which it was found.
 
     A `Recorder` would use the present time, and advance the virtual clock.
     """
-    if world.monitor is None:
+    if machine.monitor is None:
         return
-    world.monitor.inspect()
-    known = len(recorded_verdicts(folder))
-    new = list(world.monitor.verdicts.values())[known:]
-    with (folder / FILE).open("ab") as file:
-        for number, (after_ms, verdict) in enumerate(new, start=known + 1):
-            record = Record(
-                id=f"{LAB}.{_BOOT}.{number}",
-                lab=folder.name,
-                node=LAB,
-                boot=_BOOT,
-                seq=number,
-                at_ms=world.origin_ms + after_ms + _DELAY_MS,
-                cause=(),
-                src="simulator/lab/monitored.py:1",
-                event=GuaranteeBroken(*verdict),
-            )
-            file.write(encode(record).encode() + b"\n")
+    machine.monitor.inspect()
+    recorded = len(recorded_verdicts(folder))
+    new = list(machine.monitor.verdicts.values())[recorded:]
+    origin = Origin(folder.name, _BOOT, "simulator/lab/monitored.py:1")
+    for number, (after_ms, verdict) in enumerate(new, start=recorded + 1):
+        at_ms = machine.origin_ms + after_ms + _DELAY_MS
+        append_event(folder, origin, number, at_ms, GuaranteeBroken(*verdict))

@@ -1,4 +1,4 @@
-"""A peer message in words: what a vote or a packet says, decoded from its bytes."""
+"""Decode a vote or packet between servers, and describe it."""
 
 from typing import NamedTuple
 
@@ -34,7 +34,7 @@ class Message(NamedTuple):
 
 
 def content(message: Message) -> Text:
-    """Return what the message says, decoded."""
+    """Decode a message and describe its content."""
     try:
         if message.kind == "NOTIFICATION":
             return _vote(message.data)
@@ -74,17 +74,17 @@ def _packet(kind: str, packet: Batch) -> Text:
 
 
 def _txn(entry: bytes) -> str:
-    """Return what a transaction does: `create /a`."""
+    """Describe a transaction by its type and path, such as `create /a`."""
     header = header_of(entry)
     name = op_name(header.type)
     if header.type not in _OPS_WITH_PATH:
         return name
-    at = HEADER_BYTES
-    length = int.from_bytes(entry[at : at + 4], "big")
-    path = entry[at + 4 : at + 4 + length].decode("utf-8", "replace")
+    offset = HEADER_BYTES
+    length = int.from_bytes(entry[offset : offset + 4], "big")
+    path = entry[offset + 4 : offset + 4 + length].decode("utf-8", "replace")
     return f"{name} {path}"
 
 
 def op_name(number: int) -> str:
-    """Return what a request or transaction of this type does."""
+    """Return the name of a request or transaction type."""
     return _OPS.get(number, f"op {number}")

@@ -81,7 +81,7 @@ class Timeline:
                 self.checkpoints.append(cluster)
 
     def __len__(self) -> int:
-        """How many records there are."""
+        """Return the number of records."""
         return len(self.recording.records)
 
     @property
@@ -93,14 +93,13 @@ class Timeline:
         """Return the state after the first `cursor` records; 0 is the beginning."""
         cursor = max(0, min(cursor, len(self)))
         cluster = self.checkpoints[cursor // _CHECKPOINT_EVERY]
-        for record in self.recording.records[
-            cursor // _CHECKPOINT_EVERY * _CHECKPOINT_EVERY : cursor
-        ]:
+        start = cursor // _CHECKPOINT_EVERY * _CHECKPOINT_EVERY
+        for record in self.recording.records[start:cursor]:
             cluster = advance(cluster, record)
         return cluster
 
     def line(self, number: int) -> Line | None:
-        """Return the line of record e`number`, if it has one."""
+        """Return the narration line of a record, if it has one; numbers start at 1."""
         return narrate(self.at(number - 1), self.recording.records[number - 1])
 
     @cached_property
@@ -120,9 +119,7 @@ class Timeline:
         return numbers[::-1]
 
     def _cause(self, number: int) -> int | None:
-        known = [
-            self.number_of.get(c) for c in self.recording.records[number - 1].cause
-        ]
-        named = [cause - 1 for cause in known if cause is not None]
+        cause_ids = self.recording.records[number - 1].cause
+        named = [self.number_of[c] - 1 for c in cause_ids if c in self.number_of]
         index = latest_cause(self.recording.records, number - 1, named)
         return None if index is None else index + 1

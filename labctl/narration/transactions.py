@@ -1,4 +1,4 @@
-"""`labctl log`: each transaction, which disks hold it, and what became of it.
+"""`labctl log`: each transaction, which nodes hold it, and its fate on each.
 
 The recording knows who logged and who committed; the files on disk know what
 the transactions were.

@@ -13,7 +13,7 @@ from node.zxid import show
 
 
 class VoteRow(NamedTuple):
-    """One changed vote, and whom every voter backs at that moment."""
+    """One vote change, with every voter's candidate at that moment."""
 
     at_ms: float
     round: int
@@ -60,15 +60,17 @@ def show_votes(cluster: ClusterState, console: Console) -> None:
         if (decided := cluster.peers[sid].ballots.decided) is not None:
             params = {**decided._asdict(), "sid": sid, "took": decided.took_ms}
             params["have"] = len(decided.votes)
-            whole = decided.leader in decided.votes
-            key = "votes.decided" if whole else "votes.decided-others"
-            by_heads = Text(key, params)
-            found = deviation(cluster, sid, decided)
+            includes_leader = decided.leader in decided.votes
+            key = "votes.decided" if includes_leader else "votes.decided-others"
+            simple_count = Text(key, params)
+            problem = deviation(cluster, sid, decided)
             console.print(
-                with_deviation(cluster, by_heads, found) if found else by_heads
+                with_deviation(cluster, simple_count, problem)
+                if problem
+                else simple_count
             )
             if cluster.groups:
-                console.print(count_text(cluster, by_heads, decided.votes))
+                console.print(count_text(cluster, simple_count, decided.votes))
 
 
 def _cell(row: VoteRow, sid: int) -> str:

@@ -52,7 +52,7 @@ class CastVote(NamedTuple):
 
     voter: int
     vote: Ballot
-    heard: bool  # by the node that is asked about; its own vote counts as heard
+    heard: bool  # received by the node being explained, or its own vote
 
 
 class ChainStep(NamedTuple):
@@ -92,22 +92,22 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
 
 
 def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
-    """Return why this event happened."""
+    """Explain why the event with this number happened."""
     record = timeline.recording.records[number - 1]
     cluster = timeline.at(number)
-    who = sid or record.node
+    subject_sid = sid or record.node
     event = record.event
     line = timeline.line(number)
     what = line.what if line else Text("as-is", {"text": type(event).__name__})
     steps = [step for n in timeline.chain(number) if (step := _step(timeline, n))]
-    election = isinstance(event, _ELECTION_EVENTS) and who in cluster.peers
+    election = isinstance(event, _ELECTION_EVENTS) and subject_sid in cluster.peers
     return Reason(
-        sid=who,
+        sid=subject_sid,
         number=number,
         state=what,
-        votes=ballots(cluster, who) if election else (),
+        votes=ballots(cluster, subject_sid) if election else (),
         tally=_tally(cluster, record),
-        rules=vote_comparisons(cluster, who) if election else (),
+        rules=vote_comparisons(cluster, subject_sid) if election else (),
         chain=tuple(steps),
     )
 
@@ -119,16 +119,15 @@ def explain_lab(timeline: Timeline) -> Reason:
     if leader := cluster.backed_leader():
         return explain_node(timeline, leader.sid)._replace(sid=0, state=state)
     for number in range(timeline.end, 0, -1):
-        if isinstance(
-            timeline.recording.records[number - 1].event, _LEADER_LOSS_EVENTS
-        ):
+        event = timeline.recording.records[number - 1].event
+        if isinstance(event, _LEADER_LOSS_EVENTS):
             reason = explain_event(timeline, number)
             return reason._replace(sid=0, state=state, repair=repair_advice(cluster))
     return Reason(0, 0, state, repair=repair_advice(cluster))
 
 
 def state_of(cluster: ClusterState, sid: int) -> Text:
-    """Return what this node is now, in one line."""
+    """Describe a node's current state in one line."""
     peer = cluster.peers[sid]
     params: dict[str, object] = {
         "sid": sid,
@@ -160,7 +159,7 @@ def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
 
 
 def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
-    """Return which rivals this node's vote beats and why, and whom it has not heard."""
+    """Explain why this node's vote beats each rival, and list unheard voters."""
     election = cluster.peers[sid].ballots
     decided = election.decided
     if decided is not None and decided.how == "join" and decided.leader != sid:
@@ -172,20 +171,20 @@ def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     heard = {sid} | {
         s for s, vote in election.received.items() if vote.round == best.round
     }
-    found = []
+    reasons = []
     unheard = []
     for peer in participants(cluster, sid).values():
-        own = peer.ballots.changes[0].vote  # each began with a vote for itself
-        if own.leader != peer.sid or peer.sid == best.leader:
+        initial_vote = peer.ballots.changes[0].vote  # each began with a vote for itself
+        if initial_vote.leader != peer.sid or peer.sid == best.leader:
             continue
         if peer.sid not in heard:
             unheard.append(peer.sid)
-        elif best.advantage_over(own):
-            found.append(_why_vote_wins(best, own))
+        elif best.advantage_over(initial_vote):
+            reasons.append(_why_vote_wins(best, initial_vote))
     if unheard:
         unheard_params = {"sid": sid, "nodes": tuple(unheard), "round": best.round}
-        found.append(Text("why.not-compared", unheard_params))
-    return tuple(found)
+        reasons.append(Text("why.not-compared", unheard_params))
+    return tuple(reasons)
 
 
 def _why_vote_wins(best: Ballot, other: Ballot) -> Text:
@@ -211,27 +210,27 @@ def _tally(cluster: ClusterState, record: Record) -> Text | None:
         case _:
             return None
     params = {**event._asdict(), "votes": votes, "have": len(votes)}
-    if found := deviation(cluster, record.node, event):
-        return with_deviation(cluster, Text("why.counted", params), found)
+    if problem := deviation(cluster, record.node, event):
+        return with_deviation(cluster, Text("why.counted", params), problem)
     enough = len(votes) >= event.need
-    by_heads = Text("why.enough" if enough else "why.few", params)
-    return count_text(cluster, by_heads, votes)
+    simple_count = Text("why.enough" if enough else "why.few", params)
+    return count_text(cluster, simple_count, votes)
 
 
 def repair_advice(cluster: ClusterState) -> Text | None:
-    """Return what would restore the quorum; None if there is one."""
+    """Return advice on restoring the quorum; None if there is a quorum."""
     if cluster.backed_leader():
         return None
     voters = [peer for peer in cluster.peers.values() if peer.voter]
     down = tuple(peer.sid for peer in voters if not peer.up)
     paused = tuple(peer.sid for peer in voters if peer.up and peer.paused)
-    short = cluster.effective_quorum_size - (len(voters) - len(down) - len(paused))
+    missing = cluster.effective_quorum_size - (len(voters) - len(down) - len(paused))
     params = {
-        "short": short,
-        "pick": ",".join(map(str, (down or paused)[:short])),
+        "short": missing,
+        "pick": ",".join(map(str, (down or paused)[:missing])),
         "faults": ", ".join(cluster.faults),
     }
-    if short > 0:
+    if missing > 0:
         return Text("why.repair.start" if down else "why.repair.resume", params)
     if cluster.changed_rule and cluster.leaders():
         return None  # they have all the votes they ask for: no election is coming
@@ -274,8 +273,10 @@ def _deciding_event(timeline: Timeline, sid: int) -> int:
 
 def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep, ...]:
     """Return the events between a node's decision and its serving clients."""
+    if not number:
+        return ()
     following = []
-    for later in range(number + 1, timeline.end + 1) if number else ():
+    for later in range(number + 1, timeline.end + 1):
         record = timeline.recording.records[later - 1]
         event = record.event
         subject = event.sid if isinstance(event, events.SyncPlanned) else record.node

@@ -24,8 +24,8 @@ class Blueprint(NamedTuple):
     def shared(self) -> dict[str, str]:
         """The settings that are the same on every server."""
         first, *others = self.settings.values()
-        alike = (k for k in first if all(o.get(k) == first[k] for o in others))
-        return {key: first[key] for key in alike}
+        common = (k for k in first if all(o.get(k) == first[k] for o in others))
+        return {key: first[key] for key in common}
 
     def comment(self, key: str, **params: object) -> list[str]:
         """Return a text from the catalogue as comment lines."""
@@ -36,17 +36,17 @@ class Blueprint(NamedTuple):
         """Yield zoo.cfg and myid of each server, for servers on one machine."""
         for node in self.topology.nodes:
             name = f"n{node.sid}"
-            here = node._replace(data_dir=str(self.folder / name / "data"))
+            local_node = node._replace(data_dir=str(self.folder / name / "data"))
             lab = self.topology._replace(
                 runtime="process", dynamic=False, settings=self.settings[node.sid]
             )
-            lines = zoo_cfg(lab, here, self.folder).splitlines()
-            own = [line for line in lines if not line.startswith("quorumlab.")]
-            yield f"{name}/zoo.cfg", "\n".join(own) + "\n"
+            lines = zoo_cfg(lab, local_node, self.folder).splitlines()
+            plain_lines = [line for line in lines if not line.startswith("quorumlab.")]
+            yield f"{name}/zoo.cfg", "\n".join(plain_lines) + "\n"
             yield f"{name}/data/myid", f"{node.sid}\n"
 
 
 def blueprint(lab: OpenLab, folder: Path) -> Blueprint:
-    """Read the lab's own files; LabError if one cannot be read."""
+    """Build a blueprint from a lab's files; LabError if one cannot be read."""
     settings = {sid: ensemble_settings(lab.folder, sid) for sid in lab.topology.sids}
     return Blueprint(lab.topology, settings, folder, lab.console.page_lang)

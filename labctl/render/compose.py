@@ -17,7 +17,7 @@ VARIABLES: Mapping[str, str] = {
 }
 
 
-def files(plan: Blueprint) -> Files:
+def files(blueprint: Blueprint) -> Files:
     """Return the compose file; docker-compose 1.29 reads it as well as v2."""
 
     def ports(node: Node) -> list[str]:
@@ -25,18 +25,18 @@ def files(plan: Blueprint) -> Files:
         return [f"    ports: {json.dumps(pairs)}"]
 
     lines = [
-        *plan.comment("compose", lab=plan.topology.lab),
-        *plan.comment("compose.image", image=IMAGE),
+        *blueprint.comment("compose", lab=blueprint.topology.lab),
+        *blueprint.comment("compose.image", image=IMAGE),
         "",
         "x-server: &server",
         f"  image: {IMAGE}",
         '  restart: "no"',
-        *_services(plan, ports, plan.comment("compose.volumes")),
+        *_services(blueprint, ports, blueprint.comment("compose.volumes")),
     ]
     return {"docker-compose.yml": "\n".join(lines) + "\n"}
 
 
-def stack(plan: Blueprint) -> Files:
+def stack(blueprint: Blueprint) -> Files:
     """Return the file for `docker stack deploy`."""
 
     def ports(node: Node) -> list[str]:
@@ -47,30 +47,30 @@ def stack(plan: Blueprint) -> Files:
         ]
 
     lines = [
-        *plan.comment("swarm", lab=plan.topology.lab, image=IMAGE),
+        *blueprint.comment("swarm", lab=blueprint.topology.lab, image=IMAGE),
         'version: "3.8"',
         "",
-        *plan.comment("swarm.server"),
+        *blueprint.comment("swarm.server"),
         "x-server: &server",
         f"  image: {IMAGE}",
         "  healthcheck: { disable: true }",
         "  deploy:",
         "    endpoint_mode: dnsrr",
         "    restart_policy: { condition: any, delay: 5s }",
-        *_services(plan, ports, plan.comment("swarm.volumes")),
+        *_services(blueprint, ports, blueprint.comment("swarm.volumes")),
     ]
     return {"stack.yml": "\n".join(lines) + "\n"}
 
 
 def _services(
-    plan: Blueprint, ports: Callable[[Node], list[str]], about_volumes: list[str]
+    blueprint: Blueprint, ports: Callable[[Node], list[str]], volume_comment: list[str]
 ) -> list[str]:
     """Return the shared variables, the services and their volumes."""
-    nodes = plan.topology.nodes
-    shared = variables(plan.shared)
+    nodes = blueprint.topology.nodes
+    shared = variables(blueprint.shared)
     lines = [
         "",
-        *plan.comment("compose.ensemble"),
+        *blueprint.comment("compose.ensemble"),
         "x-ensemble: &ensemble",
         "  ZOO_SERVERS: >-",
         *(f"    {server_line(node)}" for node in nodes),
@@ -79,8 +79,10 @@ def _services(
         "services:",
     ]
     for node in nodes:
-        own = variables(plan.settings[node.sid]).items()
-        specific = {name: text for name, text in own if shared.get(name) != text}
+        node_variables = variables(blueprint.settings[node.sid]).items()
+        specific = {
+            name: text for name, text in node_variables if shared.get(name) != text
+        }
         lines += [
             f"  n{node.sid}:",
             "    <<: *server",
@@ -92,7 +94,7 @@ def _services(
             *_entries("      ", {"ZOO_MY_ID": str(node.sid), **specific}),
         ]
     volumes = [f"  n{node.sid}:" for node in nodes]
-    return [*lines, "", *about_volumes, "volumes:", *volumes]
+    return [*lines, "", *volume_comment, "volumes:", *volumes]
 
 
 def variables(settings: Mapping[str, str]) -> dict[str, str]:
@@ -105,14 +107,14 @@ def variables(settings: Mapping[str, str]) -> dict[str, str]:
 
 
 def server_line(node: Node) -> str:
-    """Return a server's line as ZOO_SERVERS has it; inside, all ports are alike."""
+    """Return a server's ZOO_SERVERS entry; all containers use the same ports."""
     role = "" if node.voter else ":observer"
     return f"server.{node.sid}=n{node.sid}:2888:3888{role};2181"
 
 
-def _entries(margin: str, entries: Mapping[str, str]) -> list[str]:
+def _entries(indent: str, entries: Mapping[str, str]) -> list[str]:
     """Return variables as YAML, with JSON quoting and compose's $$ escape."""
     escaped = {
         name: json.dumps(text).replace("$", "$$") for name, text in entries.items()
     }
-    return [f"{margin}{name}: {text}" for name, text in escaped.items()]
+    return [f"{indent}{name}: {text}" for name, text in escaped.items()]

@@ -18,19 +18,19 @@ FORMATS: Mapping[str, Callable[[Blueprint], Files]] = {
 }
 
 
-def show(lab: OpenLab, form: str) -> Iterator[str]:
+def show(lab: OpenLab, format_name: str) -> Iterator[str]:
     """Yield the lines of all files, as they would be in the present folder."""
-    files = FORMATS[form](blueprint(lab, Path.cwd()))
+    files = FORMATS[format_name](blueprint(lab, Path.cwd()))
     for name, text in files.items():
         if len(files) > 1:
             yield f"# --- {name}"
         yield from text.splitlines()
 
 
-def write(lab: OpenLab, form: str, folder: Path) -> list[Path]:
+def write(lab: OpenLab, format_name: str, folder: Path) -> list[Path]:
     """Write the files, but never overwrite one that differs."""
     target = folder.absolute()
-    files = FORMATS[form](blueprint(lab, target))
+    files = FORMATS[format_name](blueprint(lab, target))
     paths = {target / name: text for name, text in files.items()}
     try:
         for path, text in paths.items():

@@ -8,13 +8,15 @@ from labctl.render.blueprint import Blueprint, Files
 from labctl.runtimes import manifests
 
 
-def files(plan: Blueprint) -> Files:
+def files(blueprint: Blueprint) -> Files:
     """Return one file for `kubectl apply`, a comment above each object."""
-    lab = plan.topology
+    lab = blueprint.topology
     sids = lab.sids
     if sids != tuple(range(sids[0], sids[0] + len(sids))):
         raise LabError.of("render.kubernetes.gap", CONFLICT, nodes=sids)
-    configs = {sid: manifests.zoo_cfg(lab, sid, plan.settings[sid]) for sid in sids}
+    configs = {
+        sid: manifests.zoo_cfg(lab, sid, blueprint.settings[sid]) for sid in sids
+    }
     objects = {  # by the key of their comment, in dependency order
         "config": manifests.config_map(lab, configs),
         "peers": manifests.peers(lab),
@@ -24,9 +26,9 @@ def files(plan: Blueprint) -> Files:
         "servers": manifests.stateful_set(lab),
     }
     name = manifests.name_of(lab)
-    lines = plan.comment("kubernetes", lab=lab.lab, image=IMAGE)
+    lines = blueprint.comment("kubernetes", lab=lab.lab, image=IMAGE)
     for key, manifest in objects.items():
-        lines += ["---", *plan.comment(f"kubernetes.{key}", name=name)]
+        lines += ["---", *blueprint.comment(f"kubernetes.{key}", name=name)]
         lines += yaml.dump(manifest, Dumper=_BlockDumper, sort_keys=False).splitlines()
     return {"kubernetes.yaml": "\n".join(lines) + "\n"}
 

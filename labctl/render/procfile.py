@@ -6,15 +6,17 @@ from labctl.render.blueprint import Blueprint, Files
 from labctl.shipped import SHIPPED, python
 
 
-def files(plan: Blueprint) -> Files:
+def files(blueprint: Blueprint) -> Files:
     """Return the Procfile, and each server's zoo.cfg and myid beside it."""
     server = shlex.join(python("-m", "node"))
     lines = [
-        *plan.comment("procfile", lab=plan.topology.lab, folder=plan.folder),
+        *blueprint.comment(
+            "procfile", lab=blueprint.topology.lab, folder=blueprint.folder
+        ),
         *(
             f"n{node.sid}: exec env {shlex.quote(f'PYTHONPATH={SHIPPED}')} {server}"
-            f" {shlex.quote(str(plan.folder / f'n{node.sid}' / 'zoo.cfg'))}"
-            for node in plan.topology.nodes
+            f" {shlex.quote(str(blueprint.folder / f'n{node.sid}' / 'zoo.cfg'))}"
+            for node in blueprint.topology.nodes
         ),
     ]
-    return {"Procfile": "\n".join(lines) + "\n", **dict(plan.node_files())}
+    return {"Procfile": "\n".join(lines) + "\n", **dict(blueprint.node_files())}

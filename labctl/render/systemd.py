@@ -6,36 +6,36 @@ from labctl.render.blueprint import Blueprint, Files
 from labctl.shipped import SHIPPED
 
 
-def files(plan: Blueprint) -> Files:
+def files(blueprint: Blueprint) -> Files:
     """Return the template, the target, and each server's zoo.cfg and myid."""
-    name = f"quorumlab-{plan.topology.lab}"
-    units = [f"{name}@{node.sid}.service" for node in plan.topology.nodes]
+    name = f"quorumlab-{blueprint.topology.lab}"
+    units = [f"{name}@{node.sid}.service" for node in blueprint.topology.nodes]
     template = [
-        *plan.comment("systemd", name=name, folder=plan.folder),
+        *blueprint.comment("systemd", name=name, folder=blueprint.folder),
         "",
         "[Unit]",
-        f"Description=ZooKeeper server %i of lab {plan.topology.lab}",
+        f"Description=ZooKeeper server %i of lab {blueprint.topology.lab}",
         f"PartOf={name}.target",
         "",
         "[Service]",
         "Type=exec",
         f"Environment={_quote(f'PYTHONPATH={SHIPPED}'.replace('%', '%%'))}",
         f"ExecStart={_quote(sys.executable)} -P -m node"
-        f" {_quote(f'{_literal(str(plan.folder))}/n%i/zoo.cfg')}",
-        *plan.comment("systemd.restart"),
+        f" {_quote(f'{_literal(str(blueprint.folder))}/n%i/zoo.cfg')}",
+        *blueprint.comment("systemd.restart"),
         "Restart=no",
         "NoNewPrivileges=yes",
     ]
     target = [
-        *plan.comment("systemd.target"),
+        *blueprint.comment("systemd.target"),
         "[Unit]",
-        f"Description=The quorumlab lab {plan.topology.lab}",
+        f"Description=The quorumlab lab {blueprint.topology.lab}",
         *(f"Wants={unit}" for unit in units),
     ]
     return {
         f"{name}@.service": "\n".join(template) + "\n",
         f"{name}.target": "\n".join(target) + "\n",
-        **dict(plan.node_files()),
+        **dict(blueprint.node_files()),
     }
 
 

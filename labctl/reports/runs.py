@@ -69,6 +69,6 @@ def _document(beat: Milestone | None, console: Console) -> dict[str, object] | N
         return None
     return {
         "event": beat.number,
-        "essence": list(beat.essence),
+        "essence": list(beat.key),
         "what": text(beat.line.what, console.lang),
     }

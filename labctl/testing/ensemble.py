@@ -138,7 +138,7 @@ _CHANGES: dict[str, Callable[..., object]] = {
     "resume": change.resume,
     "partition": partial(link_faults.partition, for_ms=0),
     "cut": partial(link_faults.cut, for_ms=0),
-    "heal": partial(link_faults.heal_faults, what="all"),
+    "heal": partial(link_faults.heal_faults, target="all"),
 }
 _ensembles: dict[str, Ensemble] = {}  # by the lab's folder
 

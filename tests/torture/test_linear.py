@@ -11,7 +11,7 @@ from labctl.clients.linearizability import (
     Znode,
     by_znode,
     check,
-    explains,
+    is_linearizable,
     step,
 )
 from node.wire.client import Err
@@ -43,7 +43,7 @@ def read(called: float, returned: float, value: str, version: int) -> Operation:
 
 
 def right(*acts: Operation) -> bool:
-    return explains(acts, None, step)
+    return is_linearizable(acts, None, step)
 
 
 def test_calls_that_overlap_may_take_either_order() -> None:
@@ -133,7 +133,7 @@ def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
     for seed in range(5):
         acts = list(concurrent(seed, 1000))
         counted = Counted()
-        assert explains(acts, None, counted), f"seed {seed}"
+        assert is_linearizable(acts, None, counted), f"seed {seed}"
         assert counted.steps <= STEPS_MAX, f"seed {seed}"
 
 
@@ -144,4 +144,4 @@ def test_one_wrong_answer_among_a_thousand_is_found() -> None:
         victim = random.Random(seed).choice([r for r in reads if r.returned < 1e9])
         lie = victim._replace(call=victim.call._replace(value="never written"))
         acts[acts.index(victim)] = lie
-        assert not explains(acts, None, step), f"seed {seed}"
+        assert not is_linearizable(acts, None, step), f"seed {seed}"

@@ -32,6 +32,6 @@ def _exceeds_limits(cluster: ClusterState, sid: int) -> bool:
         log = peer.log
         ballots = peer.ballots
         gaps = max(gaps, len(log.logged), len(log.committed), len(log.cut))
-        sizes = (peer.sessions, peer.learners, peer.met, ballots.received)
+        sizes = (peer.sessions, peer.learners, peer.connected_peers, ballots.received)
         open_items = max(open_items, len(ballots.changes), *map(len, sizes))
     return gaps > GAPS_MAX or open_items > CARRIED_MAX

@@ -11,25 +11,27 @@ from labctl.narration.narrator.narration import (
 from node import events, login_events, service_events
 
 
-def _opened(_cluster: ClusterState, _me: int, event: events.SessionOpened) -> Narration:
-    """A client opened a session, or moved it to this server."""
+def _opened(
+    _cluster: ClusterState, _sid: int, event: events.SessionOpened
+) -> Narration:
+    """Narrate a session that was opened, or moved to this server."""
     if event.reattached:
         return story("SessionOpened.moved", "SessionOpened.moved.why")
     return detail("SessionOpened")
 
 
 def _login_refused(
-    _cluster: ClusterState, _me: int, event: login_events.ClientLoginRefused
+    _cluster: ClusterState, _sid: int, event: login_events.ClientLoginRefused
 ) -> Narration:
-    """A client could not prove who it is, or did not try."""
+    """Narrate a client's failed or missing login."""
     what = "ClientLoginRefused" if event.user else "ClientLoginRefused.nobody"
     return story(what, "ClientLoginRefused.{why}")
 
 
 def _quota_exceeded(
-    _cluster: ClusterState, _me: int, event: service_events.QuotaExceeded
+    _cluster: ClusterState, _sid: int, event: service_events.QuotaExceeded
 ) -> Narration:
-    """Somebody writes more than a quota allows."""
+    """Narrate a write that exceeds a quota."""
     what = "QuotaExceeded.bytes" if event.what == "bytes" else "QuotaExceeded.count"
     return story(what, "QuotaExceeded.refused" if event.hard else "QuotaExceeded.told")
 

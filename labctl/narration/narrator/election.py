@@ -21,10 +21,10 @@ Notification = events.NotificationSent | events.NotificationReceived
 
 
 def _started(
-    cluster: ClusterState, me: int, event: events.ElectionStarted
+    cluster: ClusterState, sid: int, event: events.ElectionStarted
 ) -> Narration:
-    """A server looks for a leader."""
-    if event.leader == NO_VOTE or not cluster.peers[me].voter:
+    """Narrate the start of an election."""
+    if event.leader == NO_VOTE or not cluster.peers[sid].voter:
         return story("ElectionStarted", "ElectionStarted.observer")
     quorum = {"need": cluster.effective_quorum_size, "voters": len(cluster.voters)}
     if cluster.changed_rule:
@@ -33,33 +33,33 @@ def _started(
     return story("ElectionStarted", "ElectionStarted.self", **quorum)
 
 
-def _notification(_cluster: ClusterState, _me: int, event: Notification) -> Narration:
-    """A vote was sent, or arrived."""
+def _notification(_cluster: ClusterState, _sid: int, event: Notification) -> Narration:
+    """Narrate a vote that was sent or received."""
     key = "ballot.none" if event.leader == NO_VOTE else "ballot"
     return detail(type(event).__name__, vote=Text(key, {"leader": event.leader}))
 
 
 def _vote_changed(
-    cluster: ClusterState, me: int, event: events.VoteChanged
+    cluster: ClusterState, sid: int, event: events.VoteChanged
 ) -> Narration:
-    """A server found a better candidate."""
-    if event.old_leader == NO_VOTE or not cluster.peers[me].voter:
+    """Narrate a server's switch to a better candidate."""
+    if event.old_leader == NO_VOTE or not cluster.peers[sid].voter:
         return story("VoteChanged.observer", "VoteChanged.observer.why")
     return story("VoteChanged", f"VoteChanged.{reason_for(event).replace(' ', '-')}")
 
 
 def _round_joined(
-    _cluster: ClusterState, _me: int, event: events.RoundJoined
+    _cluster: ClusterState, _sid: int, event: events.RoundJoined
 ) -> Narration:
-    """A server moves to a peer's round; only one that cannot win ever moves back."""
+    """Narrate a move to a peer's election round, which may be an older one."""
     newer = event.new_round > event.old_round
     return story("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
 
 
 def _grouped(
-    _cluster: ClusterState, _me: int, event: events.QuorumGrouped
+    _cluster: ClusterState, _sid: int, event: events.QuorumGrouped
 ) -> Narration:
-    """Votes are counted by groups rather than by simple majority."""
+    """Narrate a change to or from counting votes by groups."""
     groups = parse_groups(event.lines)
     if groups is None:
         return story("QuorumGrouped.no-more")
@@ -76,57 +76,62 @@ def _grouped(
     return story("QuorumGrouped", why, **params)
 
 
-def _agreed(cluster: ClusterState, me: int, event: events.QuorumAgreed) -> Narration:
-    """A majority agrees on one vote; the finalize wait follows."""
-    if found := deviation(cluster, me, event):
-        why_not = with_deviation(cluster, vote_count(event), found)
+def _agreed(cluster: ClusterState, sid: int, event: events.QuorumAgreed) -> Narration:
+    """Narrate that a quorum agrees on a vote, before the finalize wait."""
+    if problem := deviation(cluster, sid, event):
+        why_not = with_deviation(cluster, vote_count(event), problem)
         return detail("QuorumAgreed.settles", why_not)
     why = count_text(cluster, "QuorumAgreed.why", event.votes)
     return detail("QuorumAgreed", why, have=len(event.votes))
 
 
 def _decided(
-    cluster: ClusterState, me: int, event: events.ElectionDecided
+    cluster: ClusterState, sid: int, event: events.ElectionDecided
 ) -> Narration:
-    """The election ended for this server."""
+    """Narrate the end of the election for this server."""
     observes = event.state == OBSERVING
     what = "ElectionDecided.observes" if observes else "ElectionDecided.follows"
     if event.state == LEADING:
         what = "ElectionDecided.leads"
-    if found := deviation(cluster, me, event):
-        return turning(what, with_deviation(cluster, vote_count(event), found))
+    if problem := deviation(cluster, sid, event):
+        return turning(what, with_deviation(cluster, vote_count(event), problem))
     if event.state == LEADING and event.how != "join":
         why = count_text(cluster, "ElectionDecided.majority", event.votes)
     elif event.state == LEADING or event.how != "join":
         why = count_text(cluster, vote_count(event), event.votes)
-    elif me > event.leader and not observes:
+    elif sid > event.leader and not observes:
         why = "ElectionDecided.no-coup"
     else:
         why = "ElectionDecided.join"
     return turning(what, why, have=len(event.votes))
 
 
-def _peer_lost(_cluster: ClusterState, _me: int, event: events.PeerLost) -> Narration:
-    """Two servers can no longer exchange votes."""
+def _peer_lost(_cluster: ClusterState, _sid: int, event: events.PeerLost) -> Narration:
+    """Narrate the loss of an election connection to a peer."""
     return detail("PeerLost", why=text_or_literal(f"PeerLost.{event.why}", event.why))
 
 
 def _unreachable(
-    cluster: ClusterState, me: int, event: events.PeerUnreachable
+    cluster: ClusterState, sid: int, event: events.PeerUnreachable
 ) -> Narration:
-    """A peer is unreachable; this is shown once, if it was never connected."""
-    peer = cluster.peers[me]
+    """Narrate an unreachable peer: prominently once, if it never connected."""
+    peer = cluster.peers[sid]
     other = cluster.peers.get(event.sid)
     expected = other is None or not other.up
-    if expected and not peer.lonely and event.sid not in peer.met and not peer.serving:
+    if (
+        expected
+        and not peer.reported_unreachable
+        and event.sid not in peer.connected_peers
+        and not peer.serving
+    ):
         return story("PeerUnreachable", "PeerUnreachable.why")
     return detail("PeerUnreachable", "PeerUnreachable.again")
 
 
 def _peer_refused(
-    _cluster: ClusterState, _me: int, event: events.PeerRefused
+    _cluster: ClusterState, _sid: int, event: events.PeerRefused
 ) -> Narration:
-    """A connection was closed before it had joined as a server."""
+    """Narrate a connection that was refused before it identified a valid server."""
     what = "PeerRefused.sid" if event.sid >= 0 else "PeerRefused"
     if event.why == "silent":
         return detail(what, "PeerRefused.silent")

@@ -7,26 +7,26 @@ from node import fault_events
 
 
 def _link_set(
-    _cluster: ClusterState, _me: int, event: fault_events.LinkFaultSet
+    _cluster: ClusterState, _sid: int, event: fault_events.LinkFaultSet
 ) -> Narration:
-    """The link to a peer is blocked or slowed from now on."""
+    """Narrate a link that is now blocked or slowed."""
     what = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
     return detail(what, fault=event.fault.partition(">")[0])
 
 
 def _link_cleared(
-    _cluster: ClusterState, _me: int, event: fault_events.LinkFaultCleared
+    _cluster: ClusterState, _sid: int, event: fault_events.LinkFaultCleared
 ) -> Narration:
-    """A link works again; only a detail if the user has just healed it."""
+    """Narrate a restored link; only as a detail if the user just healed it."""
     level = detail if event.why == "asked" else story
     fault = event.fault.partition(">")[0]
     return level("LinkFaultCleared", "LinkFaultCleared.{why}", fault=fault)
 
 
 def _node_set(
-    _cluster: ClusterState, _me: int, event: fault_events.NodeFaultSet
+    _cluster: ClusterState, _sid: int, event: fault_events.NodeFaultSet
 ) -> Narration:
-    """The disk or the wall clock is faulty from now on."""
+    """Narrate the start of a disk or clock fault."""
     why = text_or_literal(
         f"NodeFaultSet.{event.action}.why", event.fault, event._asdict()
     )
@@ -34,25 +34,25 @@ def _node_set(
 
 
 def _node_cleared(
-    _cluster: ClusterState, _me: int, event: fault_events.NodeFaultCleared
+    _cluster: ClusterState, _sid: int, event: fault_events.NodeFaultCleared
 ) -> Narration:
-    """The disk or the wall clock works again."""
+    """Narrate the end of a disk or clock fault."""
     name = text_or_literal(f"NodeFaultCleared.name.{event.action}", event.action)
     return story("NodeFaultCleared", "NodeFaultCleared.{why}", what=name)
 
 
 def _power_lost(
-    _cluster: ClusterState, _me: int, event: fault_events.PowerLost
+    _cluster: ClusterState, _sid: int, event: fault_events.PowerLost
 ) -> Narration:
-    """A node lost power, and with it its unsynced writes."""
+    """Narrate a power cut, and the unsynced writes that it lost."""
     loss = Text("PowerLost.txns" if event.txns else "PowerLost.none", event._asdict())
     return story("PowerLost", "PowerLost.torn" if event.torn else loss, why=loss)
 
 
 def _stepping(
-    _cluster: ClusterState, _me: int, event: fault_events.SteppingChanged
+    _cluster: ClusterState, _sid: int, event: fault_events.SteppingChanged
 ) -> Narration:
-    """The node enters or leaves step mode."""
+    """Narrate a node entering or leaving step mode."""
     what = "SteppingChanged.on" if event.on else "SteppingChanged.off"
     return detail(what, f"{what}.why")
 

@@ -20,29 +20,29 @@ _ALWAYS_LOGGED = (events.StateChanged, events.PhaseChanged, events.SyncReceived)
 
 
 class JavaLog:
-    """The logs that Java servers would write in place of ours."""
+    """Produces the log lines that Java servers would write for our events."""
 
     def __init__(self, release: Release, *, brief: bool) -> None:
         """Use this release's wording; `brief` omits routine messages."""
         self.release = release
         self.brief = brief
-        self.speakers: dict[int, LogContext] = {}
-        self.waiting: dict[int, LogLines] = {}  # LOOKING, until it votes
-        self.votes: dict[int, LogLines] = {}  # the last one heard
+        self.contexts: dict[int, LogContext] = {}
+        self.waiting: dict[int, LogLines] = {}  # the LOOKING line, until it votes
+        self.votes: dict[int, LogLines] = {}  # the last vote received
 
-    def hear(self, cluster: ClusterState, record: events.Record) -> LogLines:
+    def log_lines_for(self, cluster: ClusterState, record: events.Record) -> LogLines:
         """Return a record's log lines; `cluster` is the state before it."""
         node = record.node
         event = record.event
         if node not in cluster.peers:
             return ()
-        if isinstance(event, events.NodeStarted) or node not in self.speakers:
-            self.speakers[node] = self._speaker(cluster, record)
-        lines = tuple(lines_for(self.speakers[node], event))
-        return self._brief(node, event, lines) if self.brief else lines
+        if isinstance(event, events.NodeStarted) or node not in self.contexts:
+            self.contexts[node] = self._new_context(cluster, record)
+        lines = tuple(lines_for(self.contexts[node], event))
+        return self._condense(node, event, lines) if self.brief else lines
 
-    def _brief(self, node: int, event: Any, lines: LogLines) -> LogLines:
-        """Attach each log line to the sentence it belongs to."""
+    def _condense(self, node: int, event: Any, lines: LogLines) -> LogLines:
+        """Defer routine log lines to the narration line that they belong to."""
         match event:
             case events.StateChanged(new="LOOKING"):
                 self.waiting[node] = lines
@@ -59,14 +59,14 @@ class JavaLog:
 
     def beside(self, line: Line, cluster: ClusterState, record: events.Record) -> Line:
         """Return the narration line with its Java log lines attached."""
-        log_lines = self.hear(cluster, record)
+        log_lines = self.log_lines_for(cluster, record)
         if not self.brief or line.level == STORY:
             return line._replace(java=log_lines)
         # The story leaves this one out; a change of state is logged anyway.
         alone = log_lines if isinstance(record.event, _ALWAYS_LOGGED) else ()
         return line._replace(java=alone, bare=bool(alone))
 
-    def _speaker(self, cluster: ClusterState, record: events.Record) -> LogContext:
+    def _new_context(self, cluster: ClusterState, record: events.Record) -> LogContext:
         event = record.event
         if isinstance(event, events.NodeStarted):
             my_id = record.node if event.role != "standalone" else -1
@@ -74,14 +74,14 @@ class JavaLog:
             if event.client_port == _CONTAINER_PORT:  # a container listens everywhere
                 host = "[0:0:0:0:0:0:0:0]"
             return LogContext(self.release, my_id, f"{host}:{event.client_port}")
-        speaker = LogContext(self.release, record.node, UNKNOWN)
+        context = LogContext(self.release, record.node, UNKNOWN)
         peer = cluster.peers[record.node]
-        speaker.state = peer.state
-        speaker.synced = peer.serving
-        speaker.logging = True
-        return speaker
+        context.state = peer.state
+        context.synced = peer.serving
+        context.logging = True
+        return context
 
 
 def java_log(release: Release | None, *, brief: bool) -> JavaLog | None:
-    """Return the log in this release's words, if one was asked for."""
+    """Return a `JavaLog` for this release; None if no release was requested."""
     return JavaLog(release, brief=brief) if release else None

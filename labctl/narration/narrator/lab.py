@@ -1,4 +1,4 @@
-"""Narrates what the lab itself did: verbs, kills, pauses, faults, clients."""
+"""Narrates the lab's own events: commands, kills, pauses, faults and clients."""
 
 from labctl.events import lab_events
 from labctl.events.cluster_state import ClusterState
@@ -14,8 +14,10 @@ from labctl.narration.narrator.narration import (
 )
 
 
-def _opened(_cluster: ClusterState, _me: int, event: lab_events.LabOpened) -> Narration:
-    """A lab was created."""
+def _opened(
+    _cluster: ClusterState, _sid: int, event: lab_events.LabOpened
+) -> Narration:
+    """Narrate the creation of a lab."""
     return story(
         "LabOpened.observers" if event.observers else "LabOpened",
         voters=len(event.voters),
@@ -25,20 +27,20 @@ def _opened(_cluster: ClusterState, _me: int, event: lab_events.LabOpened) -> Na
 
 
 def _command(
-    _cluster: ClusterState, _me: int, event: lab_events.VerbGiven
+    _cluster: ClusterState, _sid: int, event: lab_events.VerbGiven
 ) -> Narration:
-    """The user ran a command."""
-    whole = event.verb == "do"  # its last word is a client's line
-    arguments = event.words if whole else " ".join(event.words).split()
+    """Narrate a command that the user ran."""
+    keep_args = event.verb == "do"  # its last word is a client's line
+    arguments = event.words if keep_args else " ".join(event.words).split()
     return story(
         "VerbGiven", words=join_command(("labctl", *event.verb.split(), *arguments))
     )
 
 
 def _fault_set(
-    _cluster: ClusterState, _me: int, event: lab_events.FaultSet
+    _cluster: ClusterState, _sid: int, event: lab_events.FaultSet
 ) -> Narration:
-    """A fault is active."""
+    """Narrate an injected fault."""
     where = ", ".join(event.links) or " ".join(f"n{sid}" for sid in event.nodes)
     until = "FaultSet.for" if event.for_ms else "FaultSet.until"
     if not where:
@@ -47,24 +49,24 @@ def _fault_set(
 
 
 def _healed(
-    cluster: ClusterState, _me: int, event: lab_events.FaultHealed
+    cluster: ClusterState, _sid: int, event: lab_events.FaultHealed
 ) -> Narration:
-    """A fault is gone."""
+    """Narrate a healed fault."""
     fault = cluster.faults.get(event.fault)
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind if fault else "")
 
 
 def _client_request(
-    _cluster: ClusterState, _me: int, event: lab_events.ClientDid
+    _cluster: ClusterState, _sid: int, event: lab_events.ClientDid
 ) -> Narration:
-    """A client request finished, or its response was lost."""
+    """Narrate a client request that finished, or lost its response."""
     return detail("ClientDid", took=f"{event.took_ms:.0f}")
 
 
 def _guarantee_broken(
-    _cluster: ClusterState, _me: int, event: lab_events.GuaranteeBroken
+    _cluster: ClusterState, _sid: int, event: lab_events.GuaranteeBroken
 ) -> Narration:
-    """A planted bug broke a guarantee."""
+    """Narrate a guarantee that a planted bug has broken."""
     return turning("GuaranteeBroken", guarantee_text(event))
 
 

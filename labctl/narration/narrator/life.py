@@ -12,22 +12,22 @@ from labctl.narration.narrator.narration import (
 from node import events, login_events
 
 
-def _started(_cluster: ClusterState, _me: int, event: events.NodeStarted) -> Narration:
-    """A process starts."""
+def _started(_cluster: ClusterState, _sid: int, event: events.NodeStarted) -> Narration:
+    """Narrate the start of a server process."""
     why = "NodeStarted.observer" if event.role == "observer" else "NodeStarted.voter"
     return turning("NodeStarted", why)
 
 
-def _stopped(_cluster: ClusterState, _me: int, event: events.NodeStopped) -> Narration:
-    """A process shuts down cleanly."""
+def _stopped(_cluster: ClusterState, _sid: int, event: events.NodeStopped) -> Narration:
+    """Narrate a clean shutdown."""
     why = "NodeStopped.why" if event.exit_code else "NodeStopped.asked"
     return story("NodeStopped", why)
 
 
 def _state_changed(
-    _cluster: ClusterState, _me: int, event: events.StateChanged
+    _cluster: ClusterState, _sid: int, event: events.StateChanged
 ) -> Narration:
-    """A server changed its state, such as from LOOKING to FOLLOWING."""
+    """Narrate a state change, such as from LOOKING to FOLLOWING."""
     old = text_or_literal(f"shape.{event.old}", event.old)
     new = text_or_literal(f"shape.{event.new}", event.new)
     what = "StateChanged" if event.old else new
@@ -35,16 +35,16 @@ def _state_changed(
 
 
 def _port_taken(
-    _cluster: ClusterState, _me: int, event: events.PortUnavailable
+    _cluster: ClusterState, _sid: int, event: events.PortUnavailable
 ) -> Narration:
-    """A port needed for learners, observers or clients is taken."""
+    """Narrate that a port for learners, observers or clients is in use."""
     callers = {"observer master": "observers", "client": "clients", "election": "votes"}
     what = f"PortUnavailable.{callers.get(event.port_of, 'learners')}"
     return story(what, f"{what}.why")
 
 
-def _recovered(_cluster: ClusterState, _me: int, event: events.Recovered) -> Narration:
-    """A node read its disk."""
+def _recovered(_cluster: ClusterState, _sid: int, event: events.Recovered) -> Narration:
+    """Narrate what a node recovered from its disk."""
     if event.torn:
         return story("Recovered", "Recovered.torn")
     if event.last_zxid <= 0 and event.current_epoch == 0:

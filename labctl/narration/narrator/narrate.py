@@ -45,8 +45,8 @@ _HEX_FIELDS = frozenset(  # session ids and zxids
 def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     """Return the line for a record; None if its node is not in the lab."""
     narrator = NARRATORS.get(type(record.event))
-    of_lab = type(record.event) in lab.NARRATORS
-    if narrator is None or not (of_lab or record.node in cluster.peers):
+    is_lab_event = type(record.event) in lab.NARRATORS
+    if narrator is None or not (is_lab_event or record.node in cluster.peers):
         return None
     event = with_epoch(cluster, record).event
     narration = (
@@ -55,7 +55,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     params = {"me": record.node, **_fields(event), **narration.params}
     return Line(
         record.at_ms,
-        _subject(event) if of_lab else record.node,
+        _subject(event) if is_lab_event else record.node,
         narration.level,
         _to_text(narration.what, params),
         _to_text(narration.why, params) if narration.why else None,
@@ -65,7 +65,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
 
 
 def _fields(event: Any) -> dict[str, Any]:
-    """Return an event's fields as a reader sees them."""
+    """Return an event's fields, formatted for display."""
     fields: dict[str, Any] = event._asdict()
     for name in _HEX_FIELDS.intersection(fields):
         fields[name] = show(fields[name])
@@ -85,5 +85,5 @@ def _to_text(wording: Wording, params: dict[str, Any]) -> Text:
 
 
 def _subject(event: object) -> int:
-    """The node that an event of the lab concerns; 0 if it is none, or several."""
+    """Return the node that a lab event concerns; 0 if none or several."""
     return getattr(event, "sid", 0) or getattr(event, "node", 0)

@@ -16,15 +16,15 @@ from node.zxid import counter_of
 
 def _config(
     cluster: ClusterState,
-    me: int,
+    sid: int,
     event: events.ConfigProposed | events.ConfigActivated,
 ) -> Narration:
-    """A configuration was proposed or activated.
+    """Narrate a proposed or activated configuration.
 
     It is news when the leader reports a requested change; the others only repeat it.
     Counter 0 is the list from zoo.cfg, which a new leader only gives a version.
     """
-    is_news = counter_of(event.version) > 0 and cluster.peers[me].state == LEADING
+    is_news = counter_of(event.version) > 0 and cluster.peers[sid].state == LEADING
     level = turning if is_news else detail
     what = type(event).__name__
     why = f"{what}.same" if event.voters == event.old_voters else f"{what}.why"
@@ -34,19 +34,19 @@ def _config(
 
 
 def _unwritten(
-    _cluster: ClusterState, _me: int, event: events.ConfigUnwritten
+    _cluster: ClusterState, _sid: int, event: events.ConfigUnwritten
 ) -> Narration:
-    """The membership was not saved: that matters if it came from a reconfig."""
+    """Narrate an unsaved membership, which matters only after a reconfig."""
     if event.reconfigured:
         return story("ConfigUnwritten", "ConfigUnwritten.why")
     return detail("ConfigUnwritten", "ConfigUnwritten.same")
 
 
 def _designated(
-    _cluster: ClusterState, me: int, event: events.LeaderDesignated
+    _cluster: ClusterState, sid: int, event: events.LeaderDesignated
 ) -> Narration:
-    """A reconfig designated the next leader."""
-    if event.leader == me:
+    """Narrate that a reconfig designated the next leader."""
+    if event.leader == sid:
         return story("LeaderDesignated.stays")
     if event.leader < 0:
         return turning("LeaderDesignated.nobody")

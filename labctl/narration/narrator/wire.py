@@ -1,4 +1,4 @@
-"""The wire: a peer message's bytes beside the fields they encode."""
+"""Narrates a tapped peer message: its bytes beside the fields they encode."""
 
 import struct
 from collections.abc import Iterator, Sequence
@@ -38,11 +38,11 @@ _NO_AUTHINFO_BYTES = 4  # bytes: -1, there is no authinfo
 
 
 def message_tapped(
-    _cluster: ClusterState, me: int, event: events.MessageTapped
+    _cluster: ClusterState, sid: int, event: events.MessageTapped
 ) -> Narration:
     """Narrate a tapped message, with its bytes decoded field by field."""
     data = _bytes(event.data)
-    message = Message(me, event.to, 0, event.type, data, 0.0, first=True)
+    message = Message(sid, event.to, 0, event.type, data, 0.0, first=True)
     what = "MessageTapped.more" if event.left_out else "MessageTapped"
     below = tuple(
         f"{part.hex(' '):<24}{name}"
@@ -52,25 +52,25 @@ def message_tapped(
 
 
 def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:
-    """Yield the bytes of each field with its name and value; `size` is the whole."""
+    """Yield each field's bytes with its name and value; `size` is the full length."""
     vote = kind == "NOTIFICATION"
-    plan = [*(_VOTE if vote else _PACKET), *(_TXN if kind in _WITH_TXN else ())]
-    at = 0
-    for letter, name in plan:
-        end = at + struct.calcsize(f">{letter}")
+    layout = [*(_VOTE if vote else _PACKET), *(_TXN if kind in _WITH_TXN else ())]
+    offset = 0
+    for format_char, name in layout:
+        end = offset + struct.calcsize(f">{format_char}")
         if end > len(data):
             break
-        (value,) = struct.unpack_from(f">{letter}", data, at)
-        yield data[at:end], f"{name} {_value(name, value)}"
-        at = end
-    left = size - at
-    if not left:
+        (value,) = struct.unpack_from(f">{format_char}", data, offset)
+        yield data[offset:end], f"{name} {_value(name, value)}"
+        offset = end
+    remaining = size - offset
+    if not remaining:
         return
     rest = "config" if vote else "data, authinfo"
-    if left == _NO_AUTHINFO_BYTES and not vote:  # no data, and no authinfo
+    if remaining == _NO_AUTHINFO_BYTES and not vote:  # no data, and no authinfo
         rest = "authinfo none"
-    more = f", {left} bytes" if left > _RAW_BYTES_SHOWN else ""
-    yield data[at : at + _RAW_BYTES_SHOWN], rest + more
+    more = f", {remaining} bytes" if remaining > _RAW_BYTES_SHOWN else ""
+    yield data[offset : offset + _RAW_BYTES_SHOWN], rest + more
 
 
 def _bytes(hexadecimal: str) -> bytes:

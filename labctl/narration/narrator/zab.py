@@ -22,9 +22,9 @@ _JOINING = ("discovery", "synchronization")  # initLimit applies, not syncLimit
 
 
 def _phase_changed(
-    _cluster: ClusterState, _me: int, event: events.PhaseChanged
+    _cluster: ClusterState, _sid: int, event: events.PhaseChanged
 ) -> Narration:
-    """A server enters discovery, synchronization or broadcast."""
+    """Narrate a server entering discovery, synchronization or broadcast."""
     key = f"PhaseChanged.{event.phase}"
     return detail(
         "PhaseChanged",
@@ -34,34 +34,36 @@ def _phase_changed(
 
 
 def _oracle_heard(
-    _cluster: ClusterState, _me: int, event: events.OracleHeard
+    _cluster: ClusterState, _sid: int, event: events.OracleHeard
 ) -> Narration:
-    """The oracle says whether the other of two servers is down."""
+    """Narrate the oracle's answer on whether the other of two servers is down."""
     what = "OracleHeard.alone" if event.alone else "OracleHeard.both"
     return story(what, f"{what}.why")
 
 
-def _packet(_cluster: ClusterState, _me: int, event: Packet) -> Narration:
-    """A packet of discovery or synchronization was sent, or arrived."""
+def _packet(_cluster: ClusterState, _sid: int, event: Packet) -> Narration:
+    """Narrate a discovery or synchronization packet that was sent or received."""
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
     who = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
     return detail(type(event).__name__, who=who, zxid=zxid)
 
 
-def _joined(_cluster: ClusterState, _me: int, event: events.LearnerJoined) -> Narration:
-    """A learner reported to the leader."""
+def _joined(
+    _cluster: ClusterState, _sid: int, event: events.LearnerJoined
+) -> Narration:
+    """Narrate a learner's FOLLOWERINFO or OBSERVERINFO."""
     packet = "OBSERVERINFO" if event.observer else "FOLLOWERINFO"
     return detail("LearnerJoined", "LearnerJoined.why", packet=packet)
 
 
 def _epoch_proposed(
-    cluster: ClusterState, me: int, event: events.EpochProposed
+    cluster: ClusterState, sid: int, event: events.EpochProposed
 ) -> Narration:
-    """The leader proposes its epoch."""
-    if found := deviation(cluster, me, event):
+    """Narrate the leader's proposal of a new epoch."""
+    if problem := deviation(cluster, sid, event):
         count = _count(event.heard, len(cluster.voters), event.need)
-        return story("EpochProposed", with_deviation(cluster, count, found))
+        return story("EpochProposed", with_deviation(cluster, count, problem))
     why = count_text(cluster, "EpochProposed.why", event.heard)
     return story(
         "EpochProposed", why, have=len(event.heard), voters=len(cluster.voters)
@@ -69,56 +71,60 @@ def _epoch_proposed(
 
 
 def _epoch_accepted(
-    _cluster: ClusterState, _me: int, event: events.EpochAccepted
+    _cluster: ClusterState, _sid: int, event: events.EpochAccepted
 ) -> Narration:
-    """A server promises to follow no older epoch."""
+    """Narrate a server's promise to follow no older epoch."""
     why = "EpochAccepted.again" if event.already else "EpochAccepted.why"
     return detail("EpochAccepted", why)
 
 
 def _sync_planned(
-    _cluster: ClusterState, _me: int, event: events.SyncPlanned
+    _cluster: ClusterState, _sid: int, event: events.SyncPlanned
 ) -> Narration:
-    """DIFF, TRUNC or SNAP, and the reason."""
+    """Narrate the leader's choice of DIFF, TRUNC or SNAP, with its reason."""
     what = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
     return story(what, "SyncPlanned.{because}")
 
 
 def _established(
-    cluster: ClusterState, me: int, event: events.LeaderEstablished
+    cluster: ClusterState, sid: int, event: events.LeaderEstablished
 ) -> Narration:
-    """A majority has the leader's history on disk."""
-    if found := deviation(cluster, me, event):
+    """Narrate that a quorum has the leader's history on disk."""
+    if problem := deviation(cluster, sid, event):
         count = _count(event.sids, event.voters, event.need)
-        return story("LeaderEstablished", with_deviation(cluster, count, found))
+        return story("LeaderEstablished", with_deviation(cluster, count, problem))
     why = count_text(cluster, "LeaderEstablished.why", event.sids)
     return story("LeaderEstablished", why, have=len(event.sids))
 
 
-def _synced(_cluster: ClusterState, _me: int, event: events.LearnerSynced) -> Narration:
-    """UPTODATE was sent."""
+def _synced(
+    _cluster: ClusterState, _sid: int, event: events.LearnerSynced
+) -> Narration:
+    """Narrate that the leader sent UPTODATE to a learner."""
     return detail("LearnerSynced", kind=_role(event))
 
 
-def _up_to_date(cluster: ClusterState, me: int, _event: events.UpToDate) -> Narration:
-    """A learner may serve."""
-    peer = cluster.peers[me]
+def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Narration:
+    """Narrate that a learner is up to date and may serve."""
+    peer = cluster.peers[sid]
     follows = peer.voter or peer.state == FOLLOWING
     what = "UpToDate.follower" if follows else "UpToDate.observer"
     return story(what, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
-def _txns(_cluster: ClusterState, _me: int, event: Txns) -> Narration:
-    """Transactions were proposed, logged or committed."""
+def _txns(_cluster: ClusterState, _sid: int, event: Txns) -> Narration:
+    """Narrate transactions that were proposed, logged or committed."""
     ends = {"first": show(event.first), "last": show(event.last)}
     which = ends["first"] if event.first == event.last else Text("txns.span", ends)
     return detail(type(event).__name__, which=which)
 
 
-def _leader_lost(cluster: ClusterState, me: int, event: events.LeaderLost) -> Narration:
-    """A learner has lost its leader and looks for a new one."""
-    leader = cluster.peers[me].leader
-    how = _disconnect_reason(event.why, joining=cluster.peers[me].phase in _JOINING)
+def _leader_lost(
+    cluster: ClusterState, sid: int, event: events.LeaderLost
+) -> Narration:
+    """Narrate a learner's loss of its leader."""
+    leader = cluster.peers[sid].leader
+    how = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
     if leader not in (0, event.leader):  # an observer, served by a follower
         params = {"master": event.leader, "leader": leader, "how": how}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
@@ -130,10 +136,10 @@ def _leader_lost(cluster: ClusterState, me: int, event: events.LeaderLost) -> Na
 
 
 def _learner_lost(
-    cluster: ClusterState, me: int, event: events.LearnerLost
+    cluster: ClusterState, sid: int, event: events.LearnerLost
 ) -> Narration:
-    """A leader lost a learner; the rest may or may not be a majority."""
-    joining = cluster.peers[me].phase in _JOINING
+    """Narrate a leader's loss of a learner, and whether a quorum remains."""
+    joining = cluster.peers[sid].phase in _JOINING
     if event.sid in cluster.peers:
         joining = joining or cluster.peers[event.sid].phase in _JOINING
     how = _disconnect_reason(event.why, joining=joining)
@@ -144,21 +150,21 @@ def _learner_lost(
         return turning("LearnerLost", "LearnerLost.observer", **params)
     if event.have == event.voters and event.sid in cluster.voters:
         return turning("LearnerLost", "LearnerLost.back", **params)
-    if found := deviation(cluster, me, event):
+    if problem := deviation(cluster, sid, event):
         count = Text("LearnerLost.count", {**event._asdict(), **params})
-        return turning("LearnerLost", with_deviation(cluster, count, found), **params)
+        return turning("LearnerLost", with_deviation(cluster, count, problem), **params)
     why = "LearnerLost.enough" if event.have >= event.need else "LearnerLost.few"
-    rest = {me, *cluster.peers[me].learners} - {event.sid}
+    rest = {sid, *cluster.peers[sid].learners} - {event.sid}
     return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
 
 
 def _stepped_down(
-    cluster: ClusterState, me: int, event: events.LeadershipLost
+    cluster: ClusterState, sid: int, event: events.LeadershipLost
 ) -> Narration:
-    """A leader steps down."""
-    if found := deviation(cluster, me, event):
+    """Narrate a leader stepping down."""
+    if problem := deviation(cluster, sid, event):
         left = _count(event.synced, len(cluster.voters), event.need)
-        return turning("LeadershipLost", with_deviation(cluster, left, found))
+        return turning("LeadershipLost", with_deviation(cluster, left, problem))
     count = {"have": len(event.synced), "voters": len(cluster.voters)}
     return turning("LeadershipLost", "LeadershipLost.{why}", **count)
 
@@ -174,7 +180,7 @@ def _count(sids: tuple[int, ...], voters: int, need: int) -> Text:
 
 
 def _disconnect_reason(why: str, *, joining: bool) -> Text:
-    """Return how a connection ended."""
+    """Describe why a connection ended."""
     if why == "silent" and joining:
         return Text("lost.silent.joining")
     return failure_reason(why)

@@ -88,7 +88,7 @@ def led_by(leader: int) -> ClusterState:
                 epoch=1,
                 serving=True,
                 learners=frozenset({1, 2, 3} - {leader}) if leads else frozenset(),
-                lonely=True,
+                reported_unreachable=True,
             ),
         )
     return world

@@ -22,7 +22,7 @@ from labctl.events.log_comparison import (
     union_spans,
 )
 from labctl.events.recording import Recording
-from labctl.glossary.explain import ExampleSource, find_term, live
+from labctl.glossary.explain import ExampleSource, find_term, live_example
 from labctl.glossary.terms import TERMS
 from labctl.i18n.text import CATALOG, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.diff import compare
@@ -251,8 +251,8 @@ def test_diff_finds_the_first_differing_user_action() -> None:
     assert parting is not None
     assert parting.a is not None
     assert parting.b is not None
-    assert parting.a.essence[:2] == ("VerbGiven", "kill")
-    assert parting.b.essence[0] == "FaultSet"
+    assert parting.a.key[:2] == ("VerbGiven", "kill")
+    assert parting.b.key[0] == "FaultSet"
 
 
 def test_replay_can_step_backwards(
@@ -284,9 +284,9 @@ def test_every_glossary_term_has_text_a_source_file_and_valid_links() -> None:
         key for key in CATALOG if key.startswith("term.")
     }
     for name, term in TERMS.items():
-        assert (ROOT / term.ours).is_file(), name
+        assert (ROOT / term.source_file).is_file(), name
         assert set(term.related.split()) <= set(TERMS), name
-        assert term.theirs, name
+        assert term.reference, name
 
 
 @pytest.mark.parametrize(
@@ -313,8 +313,8 @@ def test_misspelled_term_gets_a_suggestion() -> None:
 def test_most_glossary_terms_have_a_live_example(lang: str) -> None:
     played = timeline("ghost")
     scene = ExampleSource(played.recording, played.at(played.end))
-    examples = [found for name in TERMS if (found := live(name, scene))]
+    examples = [found for name in TERMS if (found := live_example(name, scene))]
     assert len(examples) > 45
     assert all(text(example, lang) for example in examples)
-    example = live("zxid", scene)
+    example = live_example("zxid", scene)
     assert said(example) == "n1's last zxid is 0x200000003 = epoch 2, counter 3"
