@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from tests.certificates import Authority
-from tests.e2e.ensemble import LOOPBACK, Ensemble, free_ports, ours
+from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, free_ports, ours
+from tests.e2e.procedures import configure
 
 pytestmark = pytest.mark.e2e
 
@@ -22,9 +23,26 @@ def scrape(port: int, context: ssl.SSLContext) -> bytes:
         connection.close()
 
 
-def test_server_uses_a_free_client_port_and_serves_metrics_over_tls(
-    tmp_path: Path,
-) -> None:
+def opened_ports(server: Server, name: str) -> list[int]:
+    """Return the ports that the server has opened for clients, or for metrics."""
+    opened = server.events_named("ListenerOpened")
+    return [event["port"] for event in opened if event["port_of"] == name]
+
+
+def test_client_port_zero_opens_a_free_port(tmp_path: Path) -> None:
+    with Ensemble(tmp_path, [ours]) as alone:
+        server = alone[1]
+        configure(server, {"clientPort": 0})
+        server.events.touch()
+        server.start()
+        alone.wait_for(lambda: server.events_named("ServingClients"), "it serves")
+        (port,) = opened_ports(server, "client")
+        with socket.create_connection((LOOPBACK, port), 30) as link:
+            link.sendall(b"srvr")
+            assert b"Mode: standalone" in link.recv(4096)
+
+
+def test_https_port_serves_metrics_over_tls_only(tmp_path: Path) -> None:
     authority = Authority()
     keys = authority.sign("node").pem(tmp_path / "node.pem")
     trusted = authority.trust_store(tmp_path / "ca.pem")
@@ -37,21 +55,9 @@ def test_server_uses_a_free_client_port_and_serves_metrics_over_tls(
         "metricsProvider.ssl.trustStore.location": trusted,
     }
     with Ensemble(tmp_path, [ours], settings=settings) as alone:
-        server = alone[1]
-        with server.config.open("a") as config:
-            config.write("clientPort=0\n")
-        server.events.touch()
-        server.start()
-        alone.wait_for(lambda: server.events_named("ServingClients"), "it serves")
-        opened = server.events_named("ListenerOpened")
-        ports = {
-            name: [event["port"] for event in opened if event["port_of"] == name]
-            for name in ("client", "metrics")
-        }
-        assert ports["metrics"] == [https_port]
-        with socket.create_connection((LOOPBACK, ports["client"][0]), 30) as link:
-            link.sendall(b"srvr")
-            assert b"Mode: standalone" in link.recv(4096)
+        server = alone.start_alone()
+        alone.wait_for(lambda: opened_ports(server, "metrics"), "metrics are served")
+        assert opened_ports(server, "metrics") == [https_port]
         context = ssl.create_default_context(cafile=trusted)
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         with pytest.raises(OSError, match=r"(?i)certificate|closed|reset|eof|pipe"):

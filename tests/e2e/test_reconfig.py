@@ -81,3 +81,15 @@ def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
         follower.kill()
         follower.start()
         servers.wait_serving()
+
+
+@pytest.mark.stories
+def test_follower_does_not_log_that_enabled_reconfig_is_disabled(
+    tmp_path: Path,
+) -> None:
+    with Ensemble(tmp_path, [ours] * 2, settings=SETTINGS) as servers:
+        servers.start()
+        (follower,) = servers.followers()
+        assert follower.stop() == 0  # so that its log is complete
+        assert "Learner received NEWLEADER message" in follower.log()
+        assert "Dynamic reconfig is disabled" not in follower.log()
