@@ -38,6 +38,7 @@ from node.wire.jute import ustring_bytes
 from node.wire.quorum import (
     Batch,
     PacketType,
+    moved_notice,
     pack_request,
     pack_revalidation,
     pack_touches,
@@ -81,6 +82,7 @@ class Requests:
         self.cleaner = self._new_cleaner()
         self.excesses = Excesses()
         self.owners: dict[int, object] = {}  # by link: who serves a session
+        self.moved: dict[int, set[int]] = {}  # by link: sessions that have left it
         self.expiring = False  # there may be expired sessions still to close
         self.expiry_zxid = 0  # the last close proposed; 0: it has been applied
         self.waiting: list[Request] = []  # writes for the next batch
@@ -151,6 +153,7 @@ class Requests:
         self.expiry_zxid = 0
         self.waiting.clear()
         self.batches.clear()
+        self.moved.clear()
         self.relay.forget()
 
     def use_tree(self, tree: Tree) -> None:
@@ -164,6 +167,7 @@ class Requests:
     def learner_down(self, link: int) -> None:
         """Forget a learner whose connection has ended."""
         self.owners.pop(link, None)
+        self.moved.pop(link, None)
 
     def delivered(self, zxid: int, applied: Iterable[Applied]) -> None:
         """Our transactions up to `zxid` have been applied to the tree."""
@@ -243,6 +247,8 @@ class Requests:
         """Assign zxids to writes, prepare them, and propose them."""
         role = self._leader()
         self.tracker.advance(self.env.now_ms())  # a new session's time begins now
+        if self.moved:
+            self._announce_moves()
         while requests and self.peer.role is role:
             proposals = self._prepare(requests[: max(1, role.agreement.zxids_left)])
             requests = requests[len(proposals) :]
@@ -323,7 +329,7 @@ class Requests:
         owner = self.owners.get(effect.link)
         alive = self._alive(effect.session, effect.timeout_ms, owner)
         if alive:
-            self.service.moved_away(effect.session)
+            self.service.moved_away([effect.session])
         answer = pack_revalidation(effect.session, alive=alive)
         packet = Batch.of(PacketType.REVALIDATE, -1, answer)
         self.env.send((effect.link,), [packet])
@@ -383,8 +389,29 @@ class Requests:
             self._propose_waiting()
         alive = self.tracker.touch(session, timeout_ms, self.env.now_ms())
         if alive:
-            self.tracker.set_owner(session, owner)
+            self._change_owner(session, owner)
         return alive
+
+    def _change_owner(self, session: int, owner: object) -> None:
+        """Give a session to a server, and remember which learner it has left."""
+        previous = self.tracker.owner_of(session)
+        self.tracker.set_owner(session, owner)
+        for link, learner in self.owners.items():
+            if learner is owner:
+                self.moved.get(link, set()).discard(session)
+            elif learner is previous:
+                self.moved.setdefault(link, set()).add(session)
+
+    def _announce_moves(self) -> None:
+        """Tell learners which sessions have left them, ahead of the next proposal.
+
+        A transaction names only a session and an xid.  A learner that kept the old
+        connection could take a write of the new one for the result of its own.
+        """
+        for link, sessions in self.moved.items():
+            if sessions:
+                self.env.send((link,), [moved_notice(sorted(sessions))])
+        self.moved.clear()
 
     # --- containers and TTL nodes -----------------------------------------------------
 

@@ -237,6 +237,7 @@ class Server:
             do.Revalidate: self.requests.revalidate,
             do.Relay: self.requests.relay.forward,
             do.Revalidated: self.requests.relay.revalidated,
+            do.SessionsMoved: lambda e: self.service.moved_away(e.sessions),
             do.SyncDone: self.requests.relay.sync_done,
             do.Serve: self._serve,
             do.ServeReadOnly: lambda _: self.service.start(read_only=True),

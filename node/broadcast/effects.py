@@ -195,6 +195,12 @@ class Revalidated(NamedTuple):
     alive: bool
 
 
+class SessionsMoved(NamedTuple):
+    """Close our connections of these sessions: they have resumed elsewhere."""
+
+    sessions: Sequence[int]
+
+
 class SyncDone(NamedTuple):
     """Complete the oldest pending `sync` of our clients."""
 
@@ -252,6 +258,7 @@ Effect = (
     | Touch
     | Revalidate
     | Revalidated
+    | SessionsMoved
     | SyncDone
     | Serve
     | StopServing

@@ -40,8 +40,10 @@ from node.wire.quorum import (
     Batch,
     LearnerInfo,
     PacketType,
+    moved_notice,
     pack_learner_info,
     unpack_revalidation,
+    unpack_touches,
 )
 from node.zxid import epoch_of, make_zxid
 
@@ -393,19 +395,51 @@ class Learner:
         """Handle broadcast-phase packets other than proposals and commits."""
         match run.type:
             case PacketType.PING:
-                return [do.Pong(run.last)]
+                return self._pinged(run)
             case PacketType.INFORM if self.observer:
                 return self._inform(run.pairs)
             case PacketType.INFORMANDACTIVATE if self.observer:
                 return self._inform_and_activate(run)
             case PacketType.REVALIDATE:
-                return [do.Revalidated(*unpack_revalidation(it)) for _, it in run.pairs]
+                return self._revalidated(run)
             case PacketType.SYNC:
                 return [do.SyncDone() for _ in run.pairs]
             case PacketType.PROPOSAL | PacketType.COMMIT | PacketType.COMMITANDACTIVATE:
                 return []  # an observer may overhear these; it relies on INFORM
             case _:
                 raise ProtocolViolation(f"packet type {run.type} in broadcast")
+
+    def _pinged(self, run: Batch) -> list[do.Effect]:
+        """Answer the last PING; those with data list sessions that have moved."""
+        effects: list[do.Effect] = []
+        for _, data in run.pairs:
+            if data:
+                effects += self._sessions_moved(list(unpack_touches(data)))
+        pings = [zxid for zxid, data in run.pairs if not data]
+        if pings:
+            effects.append(do.Pong(pings[-1]))
+        return effects
+
+    def _revalidated(self, run: Batch) -> list[do.Effect]:
+        """Pass on the leader's answers about sessions that want to resume.
+
+        The leader cannot see a move between us and our observers, so we announce it.
+        The session's new connection is not open yet, and is therefore not closed.
+        """
+        effects: list[do.Effect] = []
+        for _, data in run.pairs:
+            session, alive = unpack_revalidation(data)
+            if alive and self.observers.informed:
+                effects += self._sessions_moved([session])
+            effects.append(do.Revalidated(session, alive))
+        return effects
+
+    def _sessions_moved(self, sessions: list[int]) -> list[do.Effect]:
+        """Close the old connections of sessions, here and at our observers."""
+        effects: list[do.Effect] = [do.SessionsMoved(sessions)]
+        if self.observers.informed:
+            effects.append(do.Send(self.observers.informed, [moved_notice(sessions)]))
+        return effects
 
     # --- the end ------------------------------------------------------------------
 

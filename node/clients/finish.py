@@ -177,8 +177,9 @@ class Finisher:
 def _caused(request: Pending, applied: Applied) -> bool:
     """Return whether a transaction of a session can be the result of this request.
 
-    The xid alone does not tell: on a connection that the client has abandoned, the
-    transaction may come from its next connection, at another server.
+    A Java leader does not tell us when a session moves, so the transaction may come
+    from the session's next connection, with the same xid.  Type and path are all that
+    can tell them apart.
     """
     xid, op, body, _ = request
     if xid != applied.cxid or op not in COMMITTED:

@@ -410,11 +410,12 @@ class Service:
             self._greeter.revalidated(conn, alive=ok)
             self._serve_early(session)
 
-    def moved_away(self, session: int) -> None:
-        """Close the connection of a session that has resumed at another server."""
-        conn = self.state.by_session.get(session)
-        if conn is not None and conn.state == OPEN:
-            self.state.close(conn)
+    def moved_away(self, sessions: Iterable[int]) -> None:
+        """Close the connections of sessions that have resumed at another server."""
+        for session in sessions:
+            conn = self.state.by_session.get(session)
+            if conn is not None and conn.state == OPEN:
+                self.state.close(conn)
 
     def _serve_early(self, session: int) -> None:
         """Serve the requests that a client sent before its session was open."""

@@ -97,6 +97,11 @@ class SessionTracker:
         if known is not None:
             known.owner = owner
 
+    def owner_of(self, session: int) -> object:
+        """Return the server that may send a session's requests; None if unknown."""
+        known = self._sessions.get(session)
+        return known.owner if known is not None else None
+
     def check(self, session: int, owner: object, *, local_too: bool = True) -> int:
         """Return 0 if this owner may send the session's requests, else the error.
 

@@ -8,7 +8,7 @@ link one chunk holds dozens.
 """
 
 import struct
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from enum import IntEnum
 from functools import lru_cache
 from itertools import zip_longest
@@ -332,6 +332,14 @@ def unpack_touches(data: bytes | None) -> dict[int, int]:
     if data is None or len(data) % _TOUCH.size:
         raise ProtocolViolation(f"session table of {len(data or b'')} bytes")
     return dict(_TOUCH.iter_unpack(data))
+
+
+def moved_notice(sessions: Iterable[int]) -> Batch:
+    """Return the packet that tells a learner that sessions have resumed elsewhere.
+
+    It is a PING with a session table, which ZooKeeper takes for an ordinary PING.
+    """
+    return Batch.of(PacketType.PING, -1, pack_touches(dict.fromkeys(sessions, 0)))
 
 
 def pack_revalidation(session: int, *, alive: bool) -> bytes:

@@ -120,6 +120,7 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
     assert back.errors == [Err.OK]
 
 
+@pytest.mark.parametrize("old_path", ["/old", "/new"])
 @pytest.mark.parametrize(
     ("relaying", "old_role", "new_role"),
     [
@@ -128,13 +129,15 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
         if old not in ("leader", new) and (old, new) != ("master", "observer")
     ],
 )
-def test_write_that_arrives_after_the_move_is_refused(relaying, old_role, new_role):
+def test_write_that_arrives_after_the_move_is_refused(
+    relaying, old_role, new_role, old_path
+):
     world, hosts = ensemble(relaying=relaying)
     host = hosts[old_role]
     old = RawClient(host)
     uplink = [(host.sid, host.server.peer.called)]
     world.network.open_cut(uplink)
-    old.ask(Op.CREATE, create("/old"))
+    old.ask(Op.CREATE, create(old_path))
     new = RawClient(hosts[new_role], old.session)
     new.ask(Op.CREATE, create("/new"))
     world.run(SOON_MS)
@@ -142,8 +145,20 @@ def test_write_that_arrives_after_the_move_is_refused(relaying, old_role, new_ro
     world.run(STALL_MS)
 
     assert new.errors == [Err.OK]
-    assert old.errors == [], "the reply for /new is not the reply for /old"
+    assert old.errors == [], "it must not get the reply to the new connection's write"
+    assert old.closed
     assert "/old" not in hosts["leader"].server.service.tree.nodes
+
+
+@pytest.mark.parametrize("role", ROLES)
+def test_session_that_returns_to_its_server_stays_connected(role):
+    world, hosts = ensemble()
+    first = RawClient(hosts[role])
+    RawClient(hosts["other follower"], first.session)
+    back = RawClient(hosts[role], first.session)
+    back.ask(Op.CREATE, create("/back"))
+    world.run(STALL_MS)
+    assert (back.closed, back.errors) == (False, [Err.OK])
 
 
 @pytest.mark.parametrize("role", ROLES)
