@@ -5,7 +5,7 @@ a heap of future events.  The server decides, its environment acts.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Protocol
+from typing import Protocol, TypeVar
 
 from node.effects import Note
 from node.quorum import Ensemble
@@ -14,6 +14,8 @@ from node.storage.recovery import Recovery
 from node.tree.znodes import Tree
 from node.wire.notification import Notification
 from node.wire.quorum import Batch
+
+T = TypeVar("T")
 
 
 class Storage(Protocol):
@@ -104,6 +106,11 @@ class Environment(Protocol):
 
     def publish_soon(self) -> None:
         """Call `publish_txn_ranges` after a short delay, to batch more writes."""
+
+    def run_in_background(
+        self, job: Callable[[], T], done: Callable[[T], None]
+    ) -> None:
+        """Run a job that may block; `done` gets its result, now or later."""
 
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
         """Persist the membership and connect to the servers of both configurations."""

@@ -33,7 +33,7 @@ from node.settings import (
     member,
     snapshot_size_factor,
 )
-from node.storage.log_reader import LogReader
+from node.storage.log_reader import LogReader, Txns
 from node.storage.snapshot import stream_chunks
 from node.tree.znodes import Tree
 from node.txn_ranges import TxnRanges
@@ -66,6 +66,7 @@ class Server:
         self.txn_ranges = TxnRanges()
         disks = env.store.snap_disk, env.store.log_disk
         self.log_reader = LogReader(*disks, snapshot_size_factor(config))
+        self.log_reads: list[do.ReadLog] = []  # not started yet
         recovery = env.store.recover()
         accepted, current = env.store.epochs(recovery.last_zxid)
         recovered = Recovered(
@@ -316,14 +317,19 @@ class Server:
         self.service.deliver(entries, self.env.now_ms())
 
     def _read_log(self, effect: do.ReadLog) -> None:
-        """Begin to read what a learner lacks; `settle` continues the job."""
-        self.log_reader.begin(*effect)
+        """Queue a read of what a learner lacks; `settle` starts it."""
+        self.log_reads.append(effect)
         self.env.settle_soon()
 
-    def _continue_log_reads(self) -> None:
-        """Read a piece of the log; hand over what is complete."""
-        for link, txns in self.log_reader.read_chunk():
-            self.handle(on.LogRead(link, txns))
+    def _start_log_reads(self) -> None:
+        reads, self.log_reads = self.log_reads, []
+        for link, first, last in reads:
+            read = partial(self.log_reader.read, first, last)
+            self.env.run_in_background(read, partial(self._log_read, link))
+
+    def _log_read(self, link: int, txns: Txns) -> None:
+        """Pass on what was read; link numbers are not reused, so it may come late."""
+        self.handle(on.LogRead(link, txns))
         self.env.settle_soon()
 
     def _close_links(self, _effect: do.CloseLinks) -> None:
@@ -335,7 +341,7 @@ class Server:
             self.writing_tree = False
             self.env.store.drop_snapshot()
         self.deferred_packets.clear()
-        self.log_reader.stop()
+        self.log_reads.clear()
         self.env.close_links()
 
     # --- the tree and the disk --------------------------------------------------
@@ -405,8 +411,8 @@ class Server:
         """Process all queued work: propose requests, send output, start a sync."""
         service = self.service
         leading = self.peer.state is LEADING and service.serving
-        if self.log_reader.busy:
-            self._continue_log_reads()
+        if self.log_reads:
+            self._start_log_reads()
         if self.own_ack >= 0:
             ack = on.OwnAck(self.own_ack)
             self.own_ack = -1

@@ -3,18 +3,21 @@
 A simulated lab substitutes its own, and runs the same I/O layer in virtual time.
 """
 
+import asyncio
 import os
 import sys
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from random import Random, SystemRandom
-from typing import NoReturn
+from typing import NoReturn, TypeVar
 
 from node.config import Config
 from node.faults.node_faults import NodeFaults
 from node.shell.storage import StoreOwner, open_store
 from node.shell.timers import monotonic_ms
 from node.storage.store import Store
+
+T = TypeVar("T")
 
 
 class Computer:
@@ -32,6 +35,11 @@ class Computer:
     ) -> Store:
         """Open the store in the directories that zoo.cfg names."""
         return open_store(config, owner, faults)
+
+    def run_in_thread(self, job: Callable[[], T], done: Callable[[T], None]) -> None:
+        """Run a job in a thread; the event loop passes its result to `done`."""
+        future = asyncio.get_running_loop().run_in_executor(None, job)
+        future.add_done_callback(lambda _: done(future.result()))
 
     def complain(self, line: str) -> None:
         """Write a line to standard error."""

@@ -3,7 +3,7 @@
 import asyncio
 import sys
 from collections.abc import Callable, Iterator, Sequence
-from typing import Protocol
+from typing import Protocol, TypeVar
 
 from node.admin.commands import Commands
 from node.admin.metrics import Metrics
@@ -49,6 +49,8 @@ from node.wire.quorum import Batch
 EVENTS_FLUSH_S = 0.2  # how long an event about writes may be gathered
 EXIT_DISK = 10
 EXIT_KILLED = 137
+
+T = TypeVar("T")
 
 
 class HttpPort(Protocol):
@@ -363,6 +365,12 @@ class Node:
         if not self.publish_scheduled:
             self.publish_scheduled = True
             self.loop.call_later(GATHER_MS / 1000, self._flush_events)
+
+    def run_in_background(
+        self, job: Callable[[], T], done: Callable[[T], None]
+    ) -> None:
+        """Run a job that may block; the event loop passes its result to `done`."""
+        self.computer.run_in_thread(job, done)
 
     def _settle_later(self) -> None:
         self.settle_scheduled = False

@@ -172,6 +172,12 @@ class ServerProcess(Process, Computer):
         )
         return Store(config, environment)
 
+    def run_in_thread(
+        self, job: Callable[[], Any], done: Callable[[Any], None]
+    ) -> None:
+        """Run a job at once, in no virtual time."""
+        done(job())
+
     def complain(self, line: str) -> None:
         """Write a line to stderr.log."""
         self.errors.write(f"{line}\n")

@@ -242,6 +242,10 @@ class FastHost(Host):
         self.settling = False
         self.server.settle()
 
+    def run_in_background(self, job: Callable[[], Any], done: Callable) -> None:
+        """Run a job at once, in no virtual time."""
+        done(job())
+
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
         """Save the membership, which outlives the process."""
         self.crash_point()

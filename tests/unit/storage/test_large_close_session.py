@@ -80,8 +80,7 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     recovered = recover(disk, disk)
     assert all_of(recovered.tree) == all_of(crowded.tree)
     reader = LogReader(disk, disk, share=100)
-    reader.begin(7, crowded.zxid, crowded.zxid)
-    ((_, found),) = reader.read_chunk()
+    found = reader.read(crowded.zxid, crowded.zxid)
     for _, sent in (recovered.recent[-1], *found):
         assert sent == with_digest(entry, crowded.tree.digest.value())
         assert digest_in(sent) == crowded.tree.digest.value()

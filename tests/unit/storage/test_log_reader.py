@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.storage.log_reader import CHUNK_TXNS, LogReader
+from node.storage.log_reader import LogReader
 from node.storage.snapshot import file_chunks
 from node.storage.txnlog import TxnLog
 from tests.unit.memory_disk import MemoryDisk
@@ -27,16 +27,10 @@ def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogR
 
 
 def read(log: LogReader, first: int, last: int) -> list[int]:
-    """Read until the reader is done, and return the zxids that it found."""
-    log.begin(7, first, last)
-    while log.busy:
-        for link, found in log.read_chunk():
-            assert (link, log.busy) == (7, False)
-            return [zxid for zxid, _ in found]
-    pytest.fail("the search never ended")
+    return [zxid for zxid, _ in log.read(first, last)]
 
 
-@pytest.mark.parametrize("txns", [3, CHUNK_TXNS, 2 * CHUNK_TXNS + 1])
+@pytest.mark.parametrize("txns", [3, 2001])
 def test_reader_returns_the_whole_requested_range(txns: int) -> None:
     last = FIRST + txns - 1
     assert read(reader(txns), FIRST + 1, last) == list(range(FIRST + 1, last + 1))
