@@ -5,7 +5,7 @@
                 in flight
 
 While they differ, an election and a commit need a majority of both.  Each change is
-persisted before it is announced.  After ZooKeeper's QuorumPeer (quorumVerifier,
+persisted before it is acknowledged.  After ZooKeeper's QuorumPeer (quorumVerifier,
 lastSeenQuorumVerifier) and Shraer, Reed, Malkhi, Junqueira: Dynamic Reconfiguration of
 Primary/Backup Clusters, USENIX ATC 2012.
 """

@@ -12,7 +12,7 @@ runs on it.  `crash_point` is called before each step, and may end the process t
 from collections.abc import Callable
 from random import Random
 
-from node.storage.store import DoneCallback, Job
+from node.storage.store import DoneCallback, Job, run_now
 
 SECTOR = 512
 
@@ -197,6 +197,10 @@ class SimWorker:
         """Begin a job."""
         self.later(self._complete, job, done)
         self.job = job
+
+    def enqueue(self, job: Job, done: DoneCallback) -> None:
+        """Run a job at once, in no virtual time."""
+        run_now(job, done)
 
     def finish(self) -> None:
         """Run the pending job at once."""

@@ -40,7 +40,7 @@ def reconfigured(
 
 
 def proposed(membership: Membership, proposals: Iterable[Proposal]) -> list[do.Effect]:
-    """Persist the configuration of a reconfig proposal before it is sent.
+    """Persist the configuration of a reconfig proposal before it is logged.
 
     From here on it needs a majority of both configurations.
     """

@@ -3,6 +3,7 @@
 import asyncio
 import sys
 from collections.abc import Callable, Iterator, Sequence
+from functools import partial
 from typing import Protocol, TypeVar
 
 from node.admin.commands import Commands
@@ -41,6 +42,7 @@ from node.shell.secure import Sockets, credentials_of
 from node.shell.timers import Timers
 from node.shell.zklog import ZkLog
 from node.storage.disk import Disk
+from node.storage.store import run_now
 from node.tls.settings import client_tls, quorum_tls, secure_endpoint
 from node.txn_ranges import GATHER_MS
 from node.wire.notification import Notification
@@ -377,27 +379,39 @@ class Node:
         self.server.settle()
 
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
-        """Persist the membership and update the ports with the members' addresses."""
-        try:
-            self.config_files.save(committed, last_seen)
-        except OSError as error:
-            why = error.strerror or str(error)
-            path = str(self.config_files.path)
-            newest = max(committed, last_seen, key=lambda ensemble: ensemble.version)
-            unwritten = ConfigUnwritten(path, why, newest.version, newest.reconfigured)
-            self.publish(note(unwritten))
-            if newest.reconfigured:
-                sys.stderr.write(
-                    f"{path}: {why}: the members of reconfig {newest.version:x} are not"
-                    " in it; write them into it before this server starts again, or it"
-                    " may know the old ones only\n"
-                )
+        """Persist the membership and update the ports with the members' addresses.
+
+        While we serve, the log's thread writes the files.  They are therefore durable
+        before we acknowledge the reconfig or anything after it.
+        """
+        save = partial(self.config_files.save, committed, last_seen)
+        newest = max(committed, last_seen, key=lambda ensemble: ensemble.version)
+        saved = partial(self._config_saved, newest)
+        if self.service.serving:
+            self.store.run_before_next_write(save, saved)
+        else:
+            run_now(save, saved)
         members = committed.members | last_seen.members
         self.link_faults.know(members - {self.config.my_id})
         self.election_port.configure(committed, last_seen)
         self.quorum_port.configure(committed, last_seen)
         self.config = reconfigured(self.config, committed)
         self.client_port.move(self.config.client_host, self.config.client_port)
+
+    def _config_saved(self, newest: Ensemble, error: OSError | None) -> None:
+        """Report a configuration that could not be written."""
+        if error is None:
+            return
+        why = error.strerror or str(error)
+        path = str(self.config_files.path)
+        unwritten = ConfigUnwritten(path, why, newest.version, newest.reconfigured)
+        self.publish(note(unwritten))
+        if newest.reconfigured:
+            sys.stderr.write(
+                f"{path}: {why}: the members of reconfig {newest.version:x} are not"
+                " in it; write them into it before this server starts again, or it"
+                " may know the old ones only\n"
+            )
 
     def tell(self, to: int, notification: Notification) -> None:
         """Send a vote."""

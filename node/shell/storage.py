@@ -2,6 +2,7 @@
 
 import asyncio
 import threading
+from collections.abc import Callable
 from pathlib import Path
 from queue import SimpleQueue
 from random import Random
@@ -77,22 +78,26 @@ class WorkerThread:
     def __init__(self, name: str) -> None:
         """Create the worker; its thread starts with the first job."""
         self._name = name
-        self._jobs: SimpleQueue[_Task | None] = SimpleQueue()
+        self._jobs: SimpleQueue[tuple[_Task, Callable[[_Task], None]] | None] = (
+            SimpleQueue()
+        )
         self._worker: threading.Thread | None = None
         self._running: _Task | None = None
+        self._last_enqueued: _Task | None = None
 
     def start(self, job: Job, done: DoneCallback) -> None:
         """Begin a job; `done` is called by the loop."""
-        self._running = task = _Task(job, done, asyncio.get_running_loop())
-        if self._worker is None:
-            self._worker = threading.Thread(
-                target=self._work, name=self._name, daemon=True
-            )
-            self._worker.start()
-        self._jobs.put(task)
+        self._running = self._submit(job, done, self._report_unless_finished)
+
+    def enqueue(self, job: Job, done: DoneCallback) -> None:
+        """Run a job between the others, in order; the loop always calls `done`."""
+        self._last_enqueued = self._submit(job, done, _Task.report)
 
     def finish(self) -> None:
-        """Wait for the job that runs; `done` is not called."""
+        """Wait for all jobs; the started one raises its error and skips `done`."""
+        enqueued, self._last_enqueued = self._last_enqueued, None
+        if enqueued is not None:
+            enqueued.ended.acquire()
         task, self._running = self._running, None
         if task is None:
             return
@@ -106,8 +111,21 @@ class WorkerThread:
             self._jobs.put(None)
             self._worker.join()
 
-    def _work(self) -> None:
-        while (task := self._jobs.get()) is not None:
+    def _submit(
+        self, job: Job, done: DoneCallback, report: Callable[["_Task"], None]
+    ) -> "_Task":
+        if self._worker is None:
+            loop = asyncio.get_running_loop()
+            self._worker = threading.Thread(
+                target=self._work, args=(loop,), name=self._name, daemon=True
+            )
+            self._worker.start()
+        task = _Task(job, done)
+        self._jobs.put((task, report))
+        return task
+
+    def _work(self, loop: asyncio.AbstractEventLoop) -> None:
+        for task, report in iter(self._jobs.get, None):
             try:
                 task.job()
             except OSError as error:
@@ -115,10 +133,10 @@ class WorkerThread:
             except BaseException as error:  # noqa: BLE001 (a callback waits for it)
                 task.error = OSError(repr(error))
             task.ended.release()
-            task.loop.call_soon_threadsafe(self._done, task)
+            loop.call_soon_threadsafe(report, task)
 
-    def _done(self, task: "_Task") -> None:
-        if self._running is task:  # else `finish` has waited for it
+    def _report_unless_finished(self, task: "_Task") -> None:
+        if self._running is task:
             self._running = None
             task.done(task.error)
 
@@ -126,14 +144,14 @@ class WorkerThread:
 class _Task:
     """A job queued for the worker thread, with its outcome."""
 
-    __slots__ = ("done", "ended", "error", "job", "loop")
+    __slots__ = ("done", "ended", "error", "job")
 
-    def __init__(
-        self, job: Job, done: DoneCallback, loop: asyncio.AbstractEventLoop
-    ) -> None:
+    def __init__(self, job: Job, done: DoneCallback) -> None:
         self.job = job
         self.done = done
-        self.loop = loop
         self.error: OSError | None = None
         self.ended = threading.Lock()
         self.ended.acquire()
+
+    def report(self) -> None:
+        self.done(self.error)

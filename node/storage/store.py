@@ -42,14 +42,27 @@ Job = Callable[[], None]
 DoneCallback = Callable[[OSError | None], None]
 
 
+def run_now(job: Job, done: DoneCallback) -> None:
+    """Run a job without a worker, and pass its outcome to `done`."""
+    try:
+        job()
+    except OSError as error:
+        done(error)
+    else:
+        done(None)
+
+
 class Worker(Protocol):
     """Runs blocking jobs in the background, one after another."""
 
     def start(self, job: Job, done: DoneCallback) -> None:
         """Start a job; `done` gets the outcome, possibly before this returns."""
 
+    def enqueue(self, job: Job, done: DoneCallback) -> None:
+        """Run a job between the others, in order; `done` always gets the outcome."""
+
     def finish(self) -> None:
-        """Wait for the running job and raise its error; `done` is not called."""
+        """Wait for all jobs; the started one raises its error and skips `done`."""
 
     def close(self) -> None:
         """Stop running jobs."""
@@ -93,6 +106,7 @@ class Store:
         self._autopurge = Autopurge(config, *disks, env.publish)
         self._syncing: LogBatch | None = None
         self._waiting: list[Job] = []
+        self._queued_jobs = 0  # of `run_before_next_write`
         self._snapshot: Iterator[Job] | None = None
         self._temporary = ""  # the file that it is written to
         self._when_written: Job | None = None
@@ -167,6 +181,18 @@ class Store:
         """Call `callback` once everything appended so far is on disk."""
         self._waiting.append(callback)
 
+    def run_before_next_write(self, job: Job, done: DoneCallback) -> None:
+        """Run a job in the log's worker, before anything appended later is durable.
+
+        No snapshot is due meanwhile, because it could hold such a transaction too.
+        """
+        self._queued_jobs += 1
+        self.env.syncer.enqueue(job, partial(self._queued_job_done, done))
+
+    def _queued_job_done(self, done: DoneCallback, error: OSError | None) -> None:
+        self._queued_jobs -= 1
+        done(error)
+
     def sync(self) -> None:
         """Start a sync for the waiting callbacks, unless one is already running."""
         if self._syncing is not None or not self._waiting:
@@ -210,8 +236,9 @@ class Store:
         """
         self._waiting = []
         running, self._syncing = self._syncing, None
-        if running is not None:
+        if running is not None or self._queued_jobs:
             self._run_or_fail(self.env.syncer.finish)
+        if running is not None:
             self._logged(running)
         batch = self.log.take()
         if batch is not None:
@@ -328,7 +355,7 @@ class Store:
 
     def snapshot_due(self) -> bool:
         """Return whether enough was logged since the last snapshot."""
-        return self._trigger.due(self.log.written)
+        return self._trigger.due(self.log.written) and not self._queued_jobs
 
     def save_tree(self, tree: Tree, zxid: int) -> None:
         """Write a snapshot in the background, unless one is being written.

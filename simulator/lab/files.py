@@ -8,7 +8,7 @@ from random import Random
 
 from node.faults.faulty_files import FaultyFiles
 from node.faults.node_faults import NodeFaults
-from node.storage.store import DoneCallback, Job
+from node.storage.store import DoneCallback, Job, run_now
 from simulator.lab.loop import Loop
 from simulator.scheduler import US_PER_S
 
@@ -124,6 +124,10 @@ class Worker:
         slow_s = len(self.unsynced) * self.disk.faults.fsync_delay_ms / 1000
         takes_s = slow_s + self.rng.randint(*SYNC_US) / US_PER_S
         self.loop.call_later(takes_s, self._on_job_due, self.job_number, done)
+
+    def enqueue(self, job: Job, done: DoneCallback) -> None:
+        """Run a job at once, in no virtual time."""
+        run_now(job, done)
 
     def finish(self) -> None:
         """Complete the job now; `done` is not called."""
