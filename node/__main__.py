@@ -98,7 +98,11 @@ async def serve(config: Config) -> int:
         return _print_error(*_port_failure(config, error))
     except ConfigError as error:
         return _print_error(EXIT_CONFIG, str(error))
-    return await node.stopped
+    log.write_in_background()
+    try:
+        return await node.stopped
+    finally:
+        log.close()
 
 
 def _check_own_host(config: Config) -> None:

@@ -49,6 +49,7 @@ from node.wire.notification import Notification
 from node.wire.quorum import Batch
 
 EVENTS_FLUSH_S = 0.2  # how long an event about writes may be gathered
+LOG_CLOSE_S = 1.0  # how long an immediate exit waits for the last log lines
 EXIT_DISK = 10
 EXIT_KILLED = 137
 
@@ -264,6 +265,7 @@ class Node:
         try:
             self.publish(note(NodeStopped(f"disk: {error}", EXIT_DISK)))
             self.events.flush()
+            self.log.close(LOG_CLOSE_S)
             self.computer.complain(f"{self.config.where('dataDir')}: disk: {error}")
         finally:  # whatever cannot be written on a full disk, the process ends
             self.computer.exit(EXIT_DISK)
@@ -276,6 +278,7 @@ class Node:
         lost = [disk.lose_power(torn=torn and disk is faulty[0]) for disk in faulty]
         self.publish(note(PowerLost(*lost[0])))
         self.events.flush()
+        self.log.close(LOG_CLOSE_S)
         self.computer.exit(EXIT_KILLED)
 
     # --- what the ports and the views look at -----------------------------------

@@ -8,7 +8,6 @@ which file that is.  Lines are made from events, so whatever the log says, the
 event stream says too.
 """
 
-import contextlib
 import sys
 from collections.abc import Callable
 from datetime import datetime
@@ -19,6 +18,7 @@ from node import events as ev
 from node.config import Config
 from node.effects import Note
 from node.settings import config_warnings
+from node.shell.log_writer import LogWriter, write_now
 from node.wording.line import V3_5, Line, LogContext
 from node.wording.say import lines_for
 
@@ -78,6 +78,8 @@ class ZkLog:
         self.me = me
         self.out = out or sys.stdout
         self.now: Callable[[], datetime] = datetime.now  # ZooKeeper logs local time
+        self._writer: LogWriter | None = None
+        self._dropped = 0  # lines, since the last one that was queued
 
     def note(self, note: Note) -> None:
         """Write what ZooKeeper would log for this event, if anything."""
@@ -90,22 +92,35 @@ class ZkLog:
         """Write a line that belongs to no event."""
         self._write(line, str(sys._getframe(1).f_lineno))
 
-    def flush(self) -> None:
-        """Flush the output, ignoring errors such as a full disk."""
-        with contextlib.suppress(OSError):
-            self.out.flush()
+    def write_in_background(self) -> None:
+        """Hand all further lines to a thread; `close` waits for it."""
+        self._writer = LogWriter(self.out)
+
+    def close(self, timeout_s: float | None = None) -> None:
+        """Wait until all lines are written, or for at most this long."""
+        if self._writer is not None:
+            self._writer.close(timeout_s)
 
     def _write(self, line: Line, number: str) -> None:
+        text = self._format(line, number)
+        if self._writer is None:
+            write_now(self.out, text)
+            return
+        if self._dropped:
+            message = f"{self._dropped} log lines were dropped: the output was blocked"
+            warning = Line("main", "QuorumPeer", message, "WARN")
+            text = self._format(warning, str(sys._getframe().f_lineno)) + text
+        self._dropped = 0 if self._writer.offer(text) else self._dropped + 1
+
+    def _format(self, line: Line, number: str) -> str:
         now = self.now()
         stamp = f"{now:%Y-%m-%d %H:%M:%S},{now.microsecond // 1000:03d}"
         my_id = self.me.my_id if self.me.my_id >= 0 else ""
         trace = f"{line.trace}\n" if line.trace else ""
-        with contextlib.suppress(OSError):
-            self.out.write(
-                f"{stamp} [myid:{my_id}] - {line.level:<5} "
-                f"[{line.thread}:{line.place}@{number}] - {line.message}\n{trace}"
-            )
-        self.flush()
+        return (
+            f"{stamp} [myid:{my_id}] - {line.level:<5} "
+            f"[{line.thread}:{line.place}@{number}] - {line.message}\n{trace}"
+        )
 
 
 def log_context(config: Config) -> LogContext:
