@@ -49,6 +49,7 @@ from node.zxid import epoch_of, make_zxid
 
 DIAL_TRIES = 5
 REDIAL_MS = 5  # the leader listens just after we decide; retries at 20, 80, 320 follow
+SYNC_BYTES_MAX = 512 << 20  # of the proposals buffered before NEWLEADER
 _WRITES = (
     PacketType.PROPOSAL,
     PacketType.COMMIT,
@@ -89,6 +90,7 @@ class Learner:
         self.pending: deque[Proposal] = deque()  # proposed, not yet committed
         self.unlogged: list[Proposal] = []  # received before NEWLEADER
         self.committed: list[Proposal] = []  # likewise, but already committed
+        self.unlogged_bytes = 0
         self.last_heard = 0  # the zxid of the last proposal received
         self.half_ticks = 0
         self.quiet = 0  # half ticks since the leader's last packet
@@ -156,7 +158,7 @@ class Learner:
         return [note(unreachable), SetTimer("redial", delay_ms)]
 
     def _receive(self, run: Batch) -> list[do.Effect]:
-        """Handle a batch of packets; a protocol violation changes no state."""
+        """Handle a batch of packets; a protocol violation logs and applies nothing."""
         match self.phase, run.type:
             case Phase.BROADCAST, PacketType.PROPOSAL if not self.observer:
                 return self._log(run.pairs)
@@ -265,6 +267,10 @@ class Learner:
         if self.accepted:
             return self._log(proposals)
         self._in_order(proposals)
+        self.unlogged_bytes += sum(len(entry) for _, entry in proposals)
+        if self.unlogged_bytes > SYNC_BYTES_MAX:
+            self.history.needs_tree = True  # the same DIFF would fail again
+            raise ProtocolViolation("too many writes before NEWLEADER")
         self.pending += proposals
         self.unlogged += proposals
         return []

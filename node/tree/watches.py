@@ -76,6 +76,9 @@ class Watches(Generic[W]):
         """Drop all of a watcher's watches: they die with the connection."""
         for kind, path in tuple(self.by_watcher.get(watcher, ())):
             self._drop(kind, path, watcher)
+        for table in self.tables:
+            if not table:
+                table.clear()  # a dict that is emptied key by key keeps its memory
 
     def count(self) -> int:
         """Return how many watches there are."""

@@ -1,10 +1,13 @@
 """Queues and tables are bounded in bytes, not only by their number of entries."""
 
+import gc
+import tracemalloc
 from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
 
+from node.broadcast import learner
 from node.broadcast.history import History
 from node.broadcast.sync import plan_sync
 from node.shell.client_port import Client, ClientPort
@@ -25,6 +28,9 @@ from node.wire.client import (
     Op,
     SetDataRequest,
 )
+from node.wire.errors import ProtocolViolation
+from node.wire.quorum import PacketType
+from tests.unit.broadcast.following import Following, z
 from tests.unit.clients.asking import create as create_request
 from tests.unit.clients.asking import reading, set_data
 from tests.unit.clients.preparing import READ_ONLY, Leader, err_of
@@ -70,6 +76,45 @@ def test_a_learner_that_lacks_too_many_bytes_gets_a_snap() -> None:
     assert history.window == (269, 300)
     assert plan_sync(268, history).mode == "SNAP"
     assert len(plan_sync(269, history).missing) == 31
+
+
+@pytest.mark.parametrize("kind", [PacketType.PROPOSAL, PacketType.INFORM])
+def test_learner_gives_up_an_oversized_diff_and_asks_for_a_snap(kind, monkeypatch):
+    monkeypatch.setattr(learner, "SYNC_BYTES_MAX", 3 * MIB)
+    following = Following(observer=kind == PacketType.INFORM).syncing()
+    following.hear(PacketType.DIFF, z(1, 4))
+    for counter in (1, 2, 3):
+        following.hear(kind, z(1, counter), bytes(MIB))
+    with pytest.raises(ProtocolViolation, match="too many writes"):
+        following.hear(kind, z(1, 4), bytes(MIB))
+    assert following.history.needs_tree
+
+
+def test_watches_and_sessions_release_their_memory() -> None:
+    server = Standalone()
+
+    def use(sessions: int, watches: int) -> None:
+        for _ in range(sessions):
+            conn = server.connect()
+            for number in range(watches):
+                server.ask(conn, Op.EXISTS, reading(f"/{number:0100}", watch=True))
+            server.ask(conn, Op.CLOSE_SESSION)
+            server.service.disconnect(conn)
+            server.tracker.remove(conn.session)
+        server.service.notes.clear()  # as the server does
+        server.service.touched()
+
+    use(1, 1)
+    tracemalloc.start()
+    try:
+        use(sessions=300, watches=0)
+        use(sessions=1, watches=3000)
+        gc.collect()
+        retained, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak > MIB
+    assert retained < 64 << 10
 
 
 def test_recovery_keeps_no_more_than_the_window(tmp_path: Path, monkeypatch) -> None:
