@@ -488,7 +488,7 @@ class TxnsProposed(NamedTuple):
     first: int
     last: int
     txns: int
-    # Of a small batch only, one per zxid: "set /x 2", or "" if it changes no znode.
+    # In a lab, for a small batch: "set /x 2"; "set" if private; "" without a znode.
     requests: tuple[str, ...] = ()
     sessions: tuple[int, ...] = ()  # that sent them
 

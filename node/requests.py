@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Sequence
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import Proposal, last_in
+from node.broadcast.history import Proposal, first_in, last_in
 from node.broadcast.leader import Leader
 from node.clients.cleaner import Cleaner
 from node.clients.excesses import Excesses
@@ -43,7 +43,7 @@ from node.wire.quorum import (
     pack_revalidation,
     pack_touches,
 )
-from node.wire.txn import with_digest
+from node.wire.txn import summary_of, with_digest
 
 EXPIRY_BATCH_MAX = 128  # expired sessions closed per batch
 EPHEMERALS_PER_SESSION_COST = 100  # as much work as closing one session
@@ -254,7 +254,9 @@ class Requests:
             requests = requests[len(proposals) :]
             self._submit(on.Propose(proposals))
             if self.peer.role is role:  # else the zxids of its epoch were used up
-                self.proposed.add_proposals(proposals)
+                self.proposed.add(
+                    first_in(proposals), last_in(proposals), len(proposals)
+                )
                 self.batches.append(proposals)
 
     def _prepare(self, requests: Sequence[Request]) -> list[Proposal]:
@@ -263,8 +265,13 @@ class Requests:
         wall_ms = self.env.wall_ms()
         prepare = self.preparer.prepare
         proposals: list[Proposal] = []
+        describe = self.proposed.wants_summaries(len(requests))
         for zxid, request in enumerate(requests, first):
-            proposals.append((zxid, prepare(request, zxid, wall_ms)))
+            entry = prepare(request, zxid, wall_ms)
+            proposals.append((zxid, entry))
+            if describe:  # here, because the next request may change an ACL
+                summary = summary_of(entry, self.preparer.is_public)
+                self.proposed.summaries[zxid] = summary, request.session
             if request.op == Op.RECONFIG:
                 break
         if self.tracker.now_ms >= self.digest_due_ms:

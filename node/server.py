@@ -63,7 +63,7 @@ class Server:
         self.deferred_bytes = 0
         self.restoring: tuple[Tree, int, Callable[[int], None]] | None = None
         self.own_ack = -1
-        self.txn_ranges = TxnRanges()
+        self.txn_ranges = TxnRanges(in_lab=bool(config.extra.get("quorumlab.lab")))
         disks = env.store.snap_disk, env.store.log_disk
         self.log_reader = LogReader(*disks, snapshot_size_factor(config))
         self.log_reads: list[do.ReadLog] = []  # not started yet

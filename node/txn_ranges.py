@@ -5,13 +5,11 @@ cost more than the transaction.  So they are published at once while there are f
 otherwise gathered and published together, in order: proposed, logged, committed.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any
 
-from node.broadcast.history import Proposal, first_in, last_in
 from node.effects import Note, note
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
-from node.wire.txn import header_of, summary_of
 
 GATHER_MS = 20  # how long writes are gathered when there are many
 UNBATCHED_MAX = 10  # this many publications per window need no batching
@@ -44,34 +42,32 @@ class TxnRange:
 class ProposedRange(TxnRange):
     """Also says what the transactions of a small batch are, for a lab's pictures."""
 
-    def __init__(self) -> None:
+    def __init__(self, *, in_lab: bool) -> None:
+        """Outside a lab, no event holds a path or a value."""
         super().__init__(TxnsProposed)
-        self.proposals: list[Proposal] = []
+        self.in_lab = in_lab
+        self.summaries: dict[int, tuple[str, int]] = {}  # request and session, by zxid
 
-    def add_proposals(self, proposals: Sequence[Proposal]) -> None:
-        """Count proposals, and keep them while they are few."""
-        self.add(first_in(proposals), last_in(proposals), len(proposals))
-        if self.txns <= DESCRIBED_MAX:
-            self.proposals += proposals
+    def wants_summaries(self, count: int) -> bool:
+        """Return whether this many more transactions would still be described."""
+        return self.in_lab and self.txns + count <= DESCRIBED_MAX
 
     def take(self) -> TxnsProposed:
         """Return the event for this range, and start a new one."""
         event: TxnsProposed = super().take()
-        entries = [entry for _, entry in self.proposals]
-        self.proposals = []
-        if len(entries) != event.txns:
+        summaries, self.summaries = self.summaries, {}
+        zxids = range(event.first, event.last + 1)
+        if not all(zxid in summaries for zxid in zxids):
             return event
-        return event._replace(
-            requests=tuple(summary_of(entry) for entry in entries),
-            sessions=tuple(header_of(entry).session for entry in entries),
-        )
+        requests, sessions = zip(*(summaries[zxid] for zxid in zxids), strict=True)
+        return event._replace(requests=requests, sessions=sessions)
 
 
 class TxnRanges:
     """The zxid ranges proposed, logged and committed, waiting to be published."""
 
-    def __init__(self) -> None:
-        self.proposed = ProposedRange()
+    def __init__(self, *, in_lab: bool) -> None:
+        self.proposed = ProposedRange(in_lab=in_lab)
         self.logged = TxnRange(TxnsLogged)
         self.committed = TxnRange(TxnsCommitted)
         self._window_ms = -WINDOW_MS  # when it began

@@ -128,6 +128,16 @@ class Preparer:
         """Return the paths of all nodes with a change in flight."""
         return self._outstanding.paths()
 
+    def is_public(self, path: str) -> bool:
+        """Return whether everybody will be able to read a node and all its ancestors."""
+        while True:
+            known = self._outstanding.at(path)
+            if known is None or not self.tree.acls.world_may_read(known.acl):
+                return False
+            if path == "/":
+                return True
+            path = parent_of(path)
+
     def forget(self) -> None:
         """Drop all changes in flight when this server starts or stops leading."""
         self._outstanding.forget()

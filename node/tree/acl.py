@@ -143,6 +143,11 @@ class AclTable:
             for entry in self.entries(number)
         )
 
+    def world_may_read(self, number: int | bytes) -> bool:
+        """Return whether an ACL grants READ to everybody, regardless of `skipACL`."""
+        entries = self.entries(number)
+        return any(entry.id == WORLD and entry.perms & Perm.READ for entry in entries)
+
     def _matches(self, pattern: Id, identity: Id) -> bool:
         if (
             pattern.scheme != identity.scheme

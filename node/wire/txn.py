@@ -6,7 +6,7 @@ log and to every follower.  Format: docs/design/protocol/disk.md.
 """
 
 import struct
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from itertools import accumulate
 from typing import Any, NamedTuple
 
@@ -247,16 +247,20 @@ _SUMMARY_PATH_MAX = 64  # characters
 _SUMMARY_DATA_MAX = 8  # bytes; anything longer may be private
 
 
-def summary_of(entry: bytes) -> str:
+def summary_of(entry: bytes, is_public: Callable[[str], bool]) -> str:
     """Return an entry as a client would type it, as in `set /x 2`.
 
-    A transaction that opens or closes a session, or records an error, gives "".
+    A transaction that opens or closes a session, or records an error, gives "".  Path and
+    data are left out unless the node, or a deleted node's parent, `is_public`.
     """
     kind = header_of(entry).type
     command = _COMMANDS.get(kind, "")
     if command in ("", "multi", "reconfig"):
         return command
     record, _ = read(_RECORDS[kind], entry, HEADER_BYTES)
+    parent = record.path.rpartition("/")[0] or "/"
+    if not is_public(parent if command == "delete" else record.path):
+        return command
     words = [command, record.path[:_SUMMARY_PATH_MAX]]
     data = getattr(record, "data", None)
     if data and len(data) <= _SUMMARY_DATA_MAX and data.isascii():

@@ -12,13 +12,13 @@ from node.broadcast import events as on
 from node.clients.request import Request
 from node.config import load_config
 from node.effects import Note
-from node.events import SessionExpired
+from node.events import SessionExpired, TxnsProposed
 from node.requests import EPHEMERALS_PER_SESSION_COST, EXPIRY_BATCH_MAX
 from node.server import Server
 from node.storage.recovery import Recovery
 from node.tree.acl import OPEN_ID
 from node.tree.znodes import CONTAINER_OWNER, Tree, Znode
-from node.wire.client import ACL, CreateRequest, Id, Op
+from node.wire.client import ACL, CreateRequest, DeleteRequest, Id, Op, SetDataRequest
 from node.wire.errors import ProtocolViolation
 from node.wire.jute import pack
 from node.wire.quorum import Batch, PacketType
@@ -414,3 +414,29 @@ def test_closing_links_cancels_the_incoming_snapshot(
     assert world.store.dropped == 1
     server.perform([do.CloseLinks()])
     assert world.store.dropped == 1
+
+
+PRIVATE = (ACL(31, Id("ip", "10.0.0.1")),)
+WRITES = [
+    (Op.CREATE, CreateRequest("/open", b"1", (OPEN,), 0), "create /open 1"),
+    (Op.CREATE, CreateRequest("/pin", b"1234", PRIVATE, 0), "create"),
+    (Op.SET_DATA, SetDataRequest("/pin", b"4321", -1), "set"),
+    (Op.CREATE, CreateRequest("/pin/a", b"1", (OPEN,), 0), "create"),
+    (Op.DELETE, DeleteRequest("/pin/a", -1), "delete"),
+    (Op.DELETE, DeleteRequest("/pin", -1), "delete /pin"),
+    (Op.CREATE, CreateRequest("/pin", b"2", (OPEN,), 0), "create /pin 2"),
+]
+
+
+@pytest.mark.parametrize("lab", ["", "quorumlab.lab=test\n"])
+def test_events_describe_only_public_writes_and_only_in_a_lab(world, tmp_path, lab):
+    server = server_of(world, tmp_path, lab, 0)
+    server.boot()
+    ask(server, 1)
+    ids = (Id("ip", "10.0.0.1"),)
+    for op, record, _ in WRITES:
+        server.service.requests.append(Request(1, 1, op, pack(record), ids, None))
+    server.settle()
+    proposed = [event for event in world.events if isinstance(event, TxnsProposed)]
+    expected = tuple(summary for _, _, summary in WRITES) if lab else ()
+    assert (proposed[-1].txns, proposed[-1].requests) == (len(WRITES), expected)
