@@ -11,6 +11,7 @@ import gc
 import os
 import socket
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from io import TextIOWrapper
 from typing import NoReturn
@@ -23,7 +24,7 @@ from node.shell.server import Node
 from node.shell.zklog import ZkLog, log_configuration, log_context
 from node.storage.disk import StorageError
 from node.system.loop import new_loop
-from node.system.ports import bind
+from node.system.ports import bind, listen_on_free_port
 from node.system.resources import raise_file_limit
 from node.system.signals import on_stop_signal
 from node.tls.settings import admin_tls, client_tls, metrics_tls, quorum_tls
@@ -47,15 +48,17 @@ def main() -> None:
         config = load_config(sys.argv[1])
         _check_own_host(config)
         _check_key_stores(config)
+        client_sockets = []
         if config.wants_free_port:
-            config = config._replace(client_port=_free_port(config))
+            client_sockets = _listen_on_free_port(config)
+            config = config._replace(client_port=client_sockets[0].getsockname()[1])
         with locked_data_folders(config) as warnings:
-            if taken := _client_port_in_use(config):
+            if not client_sockets and (taken := _client_port_in_use(config)):
                 _exit_with_error(*_port_failure(config, taken))
             raise_file_limit()
             config = config._replace(warnings=config.warnings + warnings)
             with asyncio.Runner(loop_factory=new_loop) as runner:
-                code = runner.run(serve(config))
+                code = runner.run(serve(config, client_sockets))
     except ConfigError as error:
         _exit_with_error(EXIT_CONFIG, str(error))
     except FolderError as error:
@@ -63,7 +66,7 @@ def main() -> None:
     sys.exit(code)
 
 
-async def serve(config: Config) -> int:
+async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) -> int:
     """Run one node until it is stopped; return the exit code."""
     log = ZkLog(log_context(config))
     events = EventLog(
@@ -93,7 +96,7 @@ async def serve(config: Config) -> int:
     gc.set_threshold(50_000, 20, 20)
     on_stop_signal(node.stop)
     try:
-        await node.start()
+        await node.start(client_sockets)
     except OSError as error:
         return _print_error(*_port_failure(config, error))
     except ConfigError as error:
@@ -119,15 +122,10 @@ def _check_own_host(config: Config) -> None:
         raise ConfigError(f"{where}: unknown host {own_server.host}: {error}") from None
 
 
-def _free_port(config: Config) -> int:
+def _listen_on_free_port(config: Config) -> list[socket.socket]:
     """Let the system choose the client port; the log and the events will name it."""
     try:
-        family, kind, _, _, address = socket.getaddrinfo(
-            config.client_host or "0.0.0.0", 0, type=socket.SOCK_STREAM
-        )[0]
-        with socket.socket(family, kind) as probe:
-            probe.bind(address)
-            return int(probe.getsockname()[1])
+        return listen_on_free_port(config.client_host or None)
     except OSError as error:
         where = config.where("clientPortAddress")
         raise ConfigError(f"{where}: client port: {error}") from None

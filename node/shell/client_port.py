@@ -5,15 +5,18 @@ and each client gets one write for all its answers.
 """
 
 import asyncio
+import socket
 from collections.abc import Callable, Sequence
+from functools import partial
 from typing import Any, NamedTuple, Protocol
 
 from node.clients.connection import Connection
 from node.clients.service import Service
 from node.effects import Note, note
 from node.events import ListenerOpened, PortUnavailable
+from node.shell.addresses import Listeners
 from node.shell.election_port import set_socket_options
-from node.shell.secure import Sockets, TlsListener
+from node.shell.secure import Sockets
 from node.tls.names import subject
 
 UNSENT_HIGH = 1 << 20  # bytes waiting for a slow reader before we stop reading it
@@ -72,20 +75,31 @@ class ClientPort:
         # not read while too many requests are pending
         self.throttled: dict[Client, None] = {}
         self.pending_bytes = 0  # an upper bound, recounted when it passes the limit
-        self.servers: list[asyncio.Server | TlsListener] = []
+        self.servers: list[Listeners] = []
         self.on_connect: Callable[[Client], None] | None = None  # for a lab's faults
         self.move_task: asyncio.Task[None] | None = None
 
-    async def open(self) -> None:
-        """Listen on all endpoints; OSError if a port cannot be bound."""
-        for endpoint in self.endpoints:
-            self.servers.append(await self._listen(endpoint))
+    async def open(self, bound: Sequence[socket.socket] = ()) -> None:
+        """Listen on all endpoints; OSError if a port cannot be bound.
 
-    async def _listen(self, endpoint: Endpoint) -> asyncio.Server | TlsListener:
+        `bound` are the sockets of the plain endpoint, if the system chose its port.
+        """
+        for endpoint in self.endpoints:
+            own = bound if endpoint.name == "client" else ()
+            self.servers.append(await self._listen(endpoint, own))
+
+    async def _listen(
+        self, endpoint: Endpoint, bound: Sequence[socket.socket] = ()
+    ) -> Listeners:
         name, host, port, sockets = endpoint
-        server = await sockets.listen(lambda: Client(self), host or None, port)
+        listeners = Listeners()
+        factory = partial(Client, self)
+        for sock in bound:
+            listeners.all.append(await sockets.adopt(factory, sock))
+        if not bound:
+            listeners.all.append(await sockets.listen(factory, host or None, port))
         self.owner.publish(note(ListenerOpened(name, host or "0.0.0.0", port)))
-        return server
+        return listeners
 
     def move(self, host: str, port: int) -> None:
         """Move the listener to another port after a reconfig; connections stay open."""

@@ -14,11 +14,11 @@ from typing import Any
 
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.service_events import DescriptorsExhausted
+from node.system.ports import BACKLOG
 from node.system.resources import file_limits
 
 DISK_MIN, DISK_MAX = 32, 2048
 PEER_RESERVE = 32
-BACKLOG = 100  # asyncio's default
 REPORT_EVERY_S = 10.0
 PEER_PORTS = ("quorum", "election")
 
@@ -57,9 +57,11 @@ class Admission:
 
 
 async def listen(
-    factory: Callable[[], Any], admission: Admission, host: str | None, port: int
+    factory: Callable[[], Any], admission: Admission, **where: Any
 ) -> asyncio.Server:
     """Listen without TLS; `factory` makes the protocol of an admitted connection.
+
+    `where` is `host` and `port`, or `sock`, as for `loop.create_server`.
 
     asyncio's own loop accepts up to `backlog` connections per turn, and needs several
     turns to close one: a burst would use up a small reserve.  So it accepts them one by
@@ -73,8 +75,8 @@ async def listen(
         return _Gate(factory, admission)
 
     if not (small_reserve and isinstance(loop, asyncio.SelectorEventLoop)):
-        return await loop.create_server(gate, host, port)
-    server = await loop.create_server(gate, host, port, backlog=1)
+        return await loop.create_server(gate, **where)
+    server = await loop.create_server(gate, backlog=1, **where)
     for listening in server.sockets:
         with suppress(OSError), listening.dup() as duplicate:
             duplicate.listen(BACKLOG)

@@ -8,16 +8,16 @@ import asyncio
 import os
 import socket
 import ssl
-from collections.abc import Callable, Coroutine, Iterable, Iterator
-from contextlib import contextmanager, suppress
+from collections.abc import Callable, Coroutine, Iterator
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Any
 
 from node.config import ConfigError
-from node.shell.descriptors import BACKLOG, Admission, listen
+from node.shell.descriptors import Admission, listen
 from node.shell.failures import HandshakeError, WrongHostError, why_refused
 from node.shell.tls_alerts import AlertingSSLObject, sending_alerts
-from node.system.ports import bind
+from node.system.ports import listening_socket
 from node.tls.jks import KeyStoreError
 from node.tls.names import Certificate, matches_host
 from node.tls.settings import NEED, NONE, PROTOCOLS, TlsSettings
@@ -189,11 +189,25 @@ class Sockets:
         """Listen; OSError if the port cannot be bound."""
         loop = asyncio.get_running_loop()
         if self.credentials is None:
-            return await listen(factory, self.admission, host, port)
+            return await listen(factory, self.admission, host=host, port=port)
         addresses = await loop.getaddrinfo(
             host, port, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE
         )
-        return TlsListener(self, factory, dict.fromkeys(addresses))
+        with ExitStack() as on_failure:
+            listening = [
+                on_failure.enter_context(listening_socket(family, address))
+                for family, *_, address in dict.fromkeys(addresses)
+            ]
+            on_failure.pop_all()
+        return TlsListener(self, factory, listening)
+
+    async def adopt(
+        self, factory: Factory, sock: socket.socket
+    ) -> "asyncio.Server | TlsListener":
+        """Accept connections on a socket that is already listening."""
+        if self.credentials is None:
+            return await listen(factory, self.admission, sock=sock)
+        return TlsListener(self, factory, [sock])
 
     async def connect(
         self, factory: Factory, host: str, port: int, sock: socket.socket | None = None
@@ -276,21 +290,13 @@ class TlsListener:
     """A listener that completes the TLS handshake before handing connections over."""
 
     def __init__(
-        self, sockets: Sockets, factory: Factory, addresses: Iterable[tuple[Any, ...]]
+        self, sockets: Sockets, factory: Factory, listening: list[socket.socket]
     ) -> None:
-        """Listen at these addresses (as getaddrinfo returns them), or OSError."""
+        """Accept connections on these listening sockets."""
         self.sockets = sockets
         self.factory = factory
-        self.listening: list[socket.socket] = []
+        self.listening = listening
         self.tasks: set[asyncio.Task[None]] = set()
-        try:
-            for family, kind, protocol, _name, address in addresses:
-                self.listening.append(
-                    _listening_socket(family, kind, protocol, address)
-                )
-        except OSError:
-            self.close()
-            raise
         for sock in self.listening:
             self._run(self._accept(sock))
 
@@ -333,22 +339,6 @@ class TlsListener:
         except asyncio.CancelledError:  # the port closes
             sock.close()
             raise
-
-
-def _listening_socket(
-    family: int, kind: int, protocol: int, address: Any
-) -> socket.socket:
-    sock = socket.socket(family, kind, protocol)
-    try:
-        sock.settimeout(0)  # as the loop wants it
-        if family == socket.AF_INET6:
-            sock.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
-        bind(sock, address)
-        sock.listen(BACKLOG)
-    except OSError:
-        sock.close()
-        raise
-    return sock
 
 
 class PausedProtocol(asyncio.Protocol):

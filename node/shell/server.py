@@ -1,6 +1,7 @@
 """A running node: a `Server` with real sockets, disks and clocks."""
 
 import asyncio
+import socket
 import sys
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
@@ -205,10 +206,13 @@ class Node:
 
     # --- start and stop -------------------------------------------------------
 
-    async def start(self) -> None:
-        """Open the ports and start an election; OSError if a port cannot be bound."""
+    async def start(self, client_sockets: Sequence[socket.socket] = ()) -> None:
+        """Open the ports and start an election; OSError if a port cannot be bound.
+
+        `client_sockets` already listen on the client port, if the system chose it.
+        """
         config = self.config
-        await self.client_port.open()
+        await self.client_port.open(client_sockets)
         await self._open_admin()
         if config.metrics_port or config.metrics_https_port:
             await self._open_metrics()
