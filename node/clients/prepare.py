@@ -129,7 +129,7 @@ class Preparer:
         return self._outstanding.paths()
 
     def is_public(self, path: str) -> bool:
-        """Return whether everybody will be able to read a node and all its ancestors."""
+        """Return whether everybody will be able to read a node and its ancestors."""
         while True:
             known = self._outstanding.at(path)
             if known is None or not self.tree.acls.world_may_read(known.acl):

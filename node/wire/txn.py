@@ -250,8 +250,8 @@ _SUMMARY_DATA_MAX = 8  # bytes; anything longer may be private
 def summary_of(entry: bytes, is_public: Callable[[str], bool]) -> str:
     """Return an entry as a client would type it, as in `set /x 2`.
 
-    A transaction that opens or closes a session, or records an error, gives "".  Path and
-    data are left out unless the node, or a deleted node's parent, `is_public`.
+    A transaction that opens or closes a session, or records an error, gives "".
+    Path and data are left out unless the node, or a deleted node's parent, `is_public`.
     """
     kind = header_of(entry).type
     command = _COMMANDS.get(kind, "")

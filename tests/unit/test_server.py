@@ -432,6 +432,7 @@ WRITES = [
 def test_events_describe_only_public_writes_and_only_in_a_lab(world, tmp_path, lab):
     server = server_of(world, tmp_path, lab, 0)
     server.boot()
+    server.listening()
     ask(server, 1)
     ids = (Id("ip", "10.0.0.1"),)
     for op, record, _ in WRITES:

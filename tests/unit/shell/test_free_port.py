@@ -1,4 +1,4 @@
-"""With `clientPort=0` the server holds its port from the moment it learns the number."""
+"""With `clientPort=0` the server holds its port as soon as it knows the number."""
 
 import socket
 import subprocess
