@@ -224,7 +224,10 @@ class Checker:
         elif batch.type == PacketType.COMMITANDACTIVATE:
             # A leader that hands over looks for another one in the same step.
             self._agree_up_to(host.sid, batch.zxid)
-        elif batch.type == PacketType.PING and batch.data is not None:  # a learner's
+        elif (
+            batch.type == PacketType.PING and batch.zxid >= 0 and batch.data is not None
+        ):
+            # A learner's answer; a notice of moved sessions has the zxid -1.
             self.sessions.pinged(host.sid, unpack_touches(batch.data))
 
     def _check_proposal(self, host: CheckedServer, zxid: int, entry: bytes) -> None:
