@@ -8,20 +8,23 @@ which file that is.  Lines are made from events, so whatever the log says, the
 event stream says too.
 """
 
+import contextlib
 import sys
+import threading
 from collections.abc import Callable
 from datetime import datetime
 from pathlib import Path
+from queue import SimpleQueue
 from typing import TextIO
 
 from node import events as ev
 from node.config import Config
 from node.effects import Note
 from node.settings import config_warnings
-from node.shell.log_writer import LogWriter, write_now
 from node.wording.line import V3_5, Line, LogContext
 from node.wording.say import lines_for
 
+BACKLOG_MAX = 4 << 20  # characters; further lines are dropped until there is room
 _LEADER, _LEARNER = "node/broadcast/leader.py", "node/broadcast/learner.py"
 
 # The source files behind each Java class name; an event's `src` says which one.
@@ -121,6 +124,44 @@ class ZkLog:
             f"{stamp} [myid:{my_id}] - {line.level:<5} "
             f"[{line.thread}:{line.place}@{number}] - {line.message}\n{trace}"
         )
+
+
+class LogWriter:
+    """Writes lines in a thread, so that a slow disk or reader stops no ping."""
+
+    def __init__(self, out: TextIO) -> None:
+        """Start the thread."""
+        self._out = out
+        self._lines: SimpleQueue[str | None] = SimpleQueue()
+        # Each counter is changed by one thread only, so they need no lock.
+        self._queued = self._written = 0
+        self._thread = threading.Thread(target=self._run, name="LogThread", daemon=True)
+        self._thread.start()
+
+    def offer(self, text: str) -> bool:
+        """Queue text; return False if the backlog is full."""
+        if self._queued - self._written > BACKLOG_MAX:
+            return False
+        self._queued += len(text)
+        self._lines.put(text)
+        return True
+
+    def close(self, timeout_s: float | None = None) -> None:
+        """Wait until the backlog is written, or for at most this long."""
+        self._lines.put(None)
+        self._thread.join(timeout_s)
+
+    def _run(self) -> None:
+        for text in iter(self._lines.get, None):
+            write_now(self._out, text)
+            self._written += len(text)
+
+
+def write_now(out: TextIO, text: str) -> None:
+    """Write and flush text, ignoring errors such as a full disk."""
+    with contextlib.suppress(OSError):
+        out.write(text)
+        out.flush()
 
 
 def log_context(config: Config) -> LogContext:

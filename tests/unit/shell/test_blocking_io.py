@@ -9,7 +9,7 @@ from pathlib import Path
 
 from node.broadcast import effects as do
 from node.config import load_config
-from node.shell import log_writer
+from node.shell import zklog
 from node.shell.eventlog import EventLog
 from node.shell.server import Node
 from node.shell.zklog import ZkLog, log_context
@@ -121,7 +121,7 @@ def test_blocked_output_drops_log_lines_and_reports_how_many(monkeypatch):
     out = BlockedOutput()
     log = ZkLog(LogContext(V3_5, 1, "", {}), out)
     log.write_in_background()
-    monkeypatch.setattr(log_writer, "BACKLOG_MAX", 2500)
+    monkeypatch.setattr(zklog, "BACKLOG_MAX", 2500)
     for number in range(10):
         log.say(Line("main", "QuorumPeer", f"line {number}".ljust(1000)))
     monkeypatch.undo()
