@@ -16,7 +16,7 @@ test: LANES = 4  # none of its tests starts a JVM or a browser
 # Without cached bytecode, each of thousands of processes would compile anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: up play down test test-external check fix bench bench-compiled bench-page bench-sim bench-site site bench-scale stalls sim stories docs docs-site pictures torture mutants windows macos all clean
+.PHONY: up play down test test-external check fix bench bench-compiled bench-page bench-sim bench-site site bench-scale bench-steps stalls sim stories docs docs-site pictures torture mutants windows macos all clean
 
 up: $(READY)  ## three servers, a leader, and what to try next
 	$(BIN)/labctl up --nodes 3
@@ -58,6 +58,9 @@ bench-compiled: $(NEWEST)/ready  ## what mypyc would gain
 
 bench-scale: $(NEWEST)/ready  ## what more voters and observers cost
 	$(NEWEST)/bin/python -m bench.scale $(ARGS)
+
+bench-steps: $(NEWEST)/ready  ## calls, allocations and system calls of one write
+	$(NEWEST)/bin/python -m bench.steps $(ARGS)
 
 stalls: $(DEV)  ## how long our event loop stands still, with a million znodes
 	$(BIN)/python -m bench.stalls $(ARGS)
