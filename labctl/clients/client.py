@@ -113,7 +113,7 @@ class Client:
         """
         async with self.connecting:
             while self.writer is None:
-                await self._connect()
+                await self.try_next_server()
 
     async def request_raw(self, op: int, body: bytes) -> Reply:
         """Send a request that is not recorded in the history, such as a multi."""
@@ -155,7 +155,7 @@ class Client:
 
     # --- connecting -------------------------------------------------------------
 
-    async def _connect(self) -> None:
+    async def try_next_server(self) -> None:
         """Try to connect to the next server."""
         host, port = self.addresses[0]
         self.addresses.append(self.addresses.pop(0))

@@ -31,6 +31,7 @@ from labctl.clients.execute import (
     zxid_text,
 )
 from labctl.clients.grammar import Command, as_lines, parse_command
+from labctl.clients.named_client import ClientSpec, request
 from labctl.clients.node_reads import read
 from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.cluster.lab import OpenLab
@@ -71,6 +72,23 @@ def do(lab: OpenLab, options: DoOptions) -> int:
     if lab.console.quiet:
         lab.console.document({"v": 1, "answers": [document(a) for a in results]})
     return DONE if all(result.ok for result in results) else ASKED_FALSE
+
+
+def do_as(lab: OpenLab, options: DoOptions, name: str) -> int:
+    """Carry out each line in the lasting session of a named client."""
+    for line in options.lines:
+        parse_command(line)
+    sids = nodes_to_try(lab, options.node)
+    spec = ClientSpec(lab.topology.lab, name, sids, options.timeout_ms)
+    answers = []
+    for line in options.lines:
+        lab.record_command("do", ["--client", name, line], ())
+        answers.append(request(lab, spec, line))
+        lab.console.print(result_text(answers[-1]))
+        lab.console.print(zxid_text(answers[-1]))
+    if lab.console.quiet:
+        lab.console.document({"v": 1, "answers": [document(a) for a in answers]})
+    return DONE if all(answer.ok for answer in answers) else ASKED_FALSE
 
 
 async def _run_commands(

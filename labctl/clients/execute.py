@@ -67,13 +67,17 @@ async def _watch(client: Client, command: Command) -> Call:
 
 
 async def _multi(client: Client, command: Command) -> Call:
-    body = b"".join(map(_encode_multi_part, command.parts)) + wire.MULTI_END
-    reply = await client.request_raw(Op.MULTI, body)
+    reply = await client.request_raw(Op.MULTI, multi_body(command))
     err = reply.err
     value = ""
     if not err:
         err, value = _multi_outcome(command, reply.body)
     return client.new_call("multi", command.path, err=err, zxid=reply.zxid, value=value)
+
+
+def multi_body(command: Command) -> bytes:
+    """Serialize the body of a multi."""
+    return b"".join(map(_encode_multi_part, command.parts)) + wire.MULTI_END
 
 
 def _encode_multi_part(part: Command) -> bytes:

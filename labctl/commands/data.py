@@ -59,6 +59,10 @@ def do(
             is_duration=True,
         ),
     ] = "",
+    client: Annotated[
+        str,
+        Option(help="Use a named client, whose session stays open.", metavar="NAME"),
+    ] = "",
 ) -> int:
     """Send one or more requests in one session."""
     from labctl.clients import do
@@ -67,10 +71,14 @@ def do(
     for option, value in (("--later", later), ("--after", after), ("--hold", hold)):
         if value and not is_async:
             raise LabError.of("data.async.only", USAGE, option=option)
+    if client and is_async:
+        raise LabError.of("data.client.async", USAGE)
     if later and after:
         raise LabError.of("data.async.when", USAGE)
     lab = ctx.open_lab()
     requests = do.DoOptions(as_lines(lines), node, parse_duration_ms(session_timeout))
+    if client:
+        return do.do_as(lab, requests, client)
     if not is_async:
         return do.do(lab, requests)
     hold_ms = parse_duration_ms(hold) if hold else requests.timeout_ms

@@ -1,7 +1,9 @@
-"""Resolve client selectors: `clients`, a session id, or `owner:/path`."""
+"""Resolve client selectors: `clients`, a session id, `owner:/path`, `client:NAME`."""
 
+import json
 import re
 from collections.abc import Container
+from contextlib import suppress
 from typing import Any
 
 from labctl.cluster.lab import OpenLab
@@ -10,6 +12,8 @@ from labctl.errors import NO_MATCH, USAGE, LabError
 
 EVERY_CLIENT = 0
 ALL_CLIENTS = "clients"
+NAMED = "named"  # the kind of background client that `do --client` starts
+CLIENT_NAME = "[A-Za-z0-9]{1,20}"
 _OWNER = "owner:"
 _SESSION_ID = re.compile(r"0[xX][0-9a-fA-F]{1,16}")
 _ID_RANGE = 1 << 64
@@ -31,6 +35,8 @@ def resolve_client(lab: OpenLab, target: str) -> int:
         return EVERY_CLIENT
     if target.startswith(f"{_OWNER}/"):
         return _owner_of(lab, target.removeprefix(_OWNER))
+    if named := re.fullmatch(f"client:({CLIENT_NAME})", target):
+        target = _session_of_named(lab, named[1])
     if not _SESSION_ID.fullmatch(target):
         raise LabError.of("client.unknown", USAGE, target=target)
     session = int(target, 16)
@@ -70,6 +76,14 @@ def _from_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]
     serving = [view.node.sid for view in lab.look() if view.serving]
     responses = {sid: lab.admin.look_at(sid, command) for sid in serving}
     return {sid: response for sid, response in responses.items() if response}
+
+
+def _session_of_named(lab: OpenLab, name: str) -> str:
+    """Return the session id that a named client has left in its status file."""
+    with suppress(OSError, ValueError, KeyError):
+        status = (lab.folder / "clients" / f"{NAMED}-{name}.json").read_bytes()
+        return str(json.loads(status)["session"])
+    raise LabError.of("client.no-name", NO_MATCH, target=f"client:{name}")
 
 
 def _owner_of(lab: OpenLab, path: str) -> int:

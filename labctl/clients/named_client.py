@@ -1,0 +1,128 @@
+"""`labctl do --client NAME`: a background client that keeps its session and watches.
+
+`do` and the client take turns with its status file: `do` writes a request there, and
+the client writes back the result.  After an expiry, the next request opens a session.
+"""
+
+import asyncio
+import contextlib
+import json
+import os
+import re
+import sys
+from collections.abc import Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from labctl.clients.background import (
+    read_status,
+    registered,
+    running,
+    set_stage,
+    stage_of,
+    start,
+    status_path,
+)
+from labctl.clients.client import Client, ConnectionLost
+from labctl.clients.endpoints import (
+    LIMIT_S,
+    addresses,
+    nodes_by_port,
+    record_result,
+    record_unknown,
+)
+from labctl.clients.execute import CommandResult, execute_command
+from labctl.clients.grammar import parse_command
+from labctl.clients.history import Call, History, ZnodeStat
+from labctl.cluster.lab import OpenLab, open_lab
+from labctl.console.console import Console
+from labctl.errors import CONFLICT, TIMED_OUT, USAGE, LabError
+from labctl.faults.client_targets import CLIENT_NAME, NAMED, session_name
+from labctl.system import clock
+
+_POLL_S = 0.05
+_IDLE = "idle"
+_REQUESTED = "requested"
+
+
+class ClientSpec(NamedTuple):
+    """The background client's parameters."""
+
+    lab: str
+    name: str
+    sids: Sequence[int]
+    timeout_ms: int
+
+
+def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
+    """Let the client send one request; it is started first if need be."""
+    if not re.fullmatch(CLIENT_NAME, spec.name):
+        raise LabError.of("data.client.name", USAGE, name=spec.name)
+    path = status_path(lab.folder, NAMED, spec.name)
+    if all(client.path != path for client in running(lab.folder)):
+        start(lambda: _serve(spec), (__name__, json.dumps(spec)), Path(os.devnull))
+    elif stage_of(path) == _REQUESTED:
+        raise LabError.of("data.client.busy", CONFLICT, name=spec.name)
+    _wait_until_idle(path, spec)
+    set_stage(path, _REQUESTED, line=line)
+    _wait_until_idle(path, spec)
+    result = json.loads(read_status(path)["result"])
+    if result is None:
+        nodes = tuple(spec.sids)
+        raise LabError.of("data.lost", TIMED_OUT, "data.silent.hint", nodes=nodes)
+    fields, node, took_ms = result
+    call = Call(*fields)
+    call = call._replace(
+        names=tuple(call.names), stat=call.stat and ZnodeStat(*call.stat)
+    )
+    return CommandResult(parse_command(line), call, node, took_ms)
+
+
+def _wait_until_idle(path: Path, spec: ClientSpec) -> None:
+    deadline = clock.monotonic() + LIMIT_S
+    while stage_of(path) != _IDLE:
+        if clock.monotonic() > deadline:
+            nodes = tuple(spec.sids)
+            raise LabError.of(
+                "data.silent", TIMED_OUT, nodes=nodes, limit=f"{LIMIT_S:g}"
+            )
+        clock.sleep(_POLL_S)
+
+
+async def _serve(spec: ClientSpec) -> None:
+    """Send each request that `do` leaves, until the status file is removed."""
+    lab = open_lab(spec.lab, Console("en"))
+    client = Client(0, addresses(lab, spec.sids), History(), spec.timeout_ms)
+    with registered(lab.folder, NAMED, spec.name, spec.name) as path:
+        set_stage(path, _IDLE)
+        sending: asyncio.Task[None] | None = None
+        while path.exists():
+            if sending is None or sending.done():
+                if stage_of(path) == _REQUESTED:
+                    sending = asyncio.create_task(_send(lab, client, spec.name, path))
+                elif client.session and client.writer is None:
+                    with contextlib.suppress(TimeoutError):
+                        await client.try_next_server()
+            await asyncio.sleep(_POLL_S)
+        if sending is not None:
+            sending.cancel()
+        await client.close()
+
+
+async def _send(lab: OpenLab, client: Client, name: str, path: Path) -> None:
+    command = parse_command(read_status(path)["line"])
+    nodes = nodes_by_port(lab)
+    result = None
+    try:
+        answer = await execute_command(client, command, nodes)
+    except (ConnectionLost, TimeoutError):
+        record_unknown(lab, command, nodes.get(client.endpoint, 0), name)
+    else:
+        record_result(lab, answer, name)
+        result = (answer.call, answer.node, answer.took_ms)
+    session = session_name(client.session)
+    set_stage(path, _IDLE, result=json.dumps(result), session=session)
+
+
+if __name__ == "__main__":
+    clock.run(_serve(ClientSpec(*json.loads(sys.argv[1]))))
