@@ -7,12 +7,13 @@ from pathlib import Path
 
 from labctl.code import show
 from labctl.code.check import TRACKS, check
+from labctl.code.recipes.track import SETUP_COMMAND
 from labctl.code.report import Failure, Report, Status
 from labctl.console.streams import redirected
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.i18n.text import Text
-from labctl.runtimes.sim_script import read_script, simulated
+from labctl.runtimes.sim_script import Script, read_script, simulated
 from labctl.system import clock
 from labctl.system.home import lab_folder
 from labctl.usercode.source import Source, read_source
@@ -66,13 +67,19 @@ def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
                 source = read_source(path)
 
 
+def _shows_code(script: Script) -> bool:
+    """Return whether a lab runs a student's rules, or repeats a recipe's run."""
+    after_up = script.commands[1].args if len(script.commands) > 1 else ()
+    return bool(script.rules) or after_up[: len(SETUP_COMMAND)] == SETUP_COMMAND
+
+
 def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:
-    """Repeat the failing run in a lab; only a lab that runs rules is replaced."""
+    """Repeat the failing run in a lab; only an earlier run of code is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)
     folder = lab_folder(name)
     commands = failure.lab_commands(str(path))
     if (folder / "lab.json").exists():
-        if not simulated(folder) or not read_script(folder).rules:
+        if not simulated(folder) or not _shows_code(read_script(folder)):
             ctx.console.print(Text("code.lab-taken", {"name": name}))
             return
         commands.insert(0, ["down"])

@@ -2,13 +2,14 @@
 
 from difflib import get_close_matches
 
+from labctl.code.recipes.track import TRACKS as RECIPE_TRACKS
 from labctl.code.report import Report, error_report
 from labctl.code.rules.track import TRACK as RULES_TRACK
 from labctl.code.track import Progress, Track, no_progress
 from labctl.i18n.text import Text
 from labctl.usercode.source import CodeError, Source
 
-_TRACKS: tuple[Track, ...] = (RULES_TRACK,)
+_TRACKS: tuple[Track, ...] = (RULES_TRACK, *RECIPE_TRACKS)
 TRACKS = {track.name: track for track in _TRACKS}
 
 

@@ -8,13 +8,15 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Command, add, command
 from labctl.execution.params import Argument, Option
 
+_ASSIGNMENTS = ("rules", "counter", "lock", "election", "watcher", "fencing")
+
 add(Command(name="code", example="labctl code new rules", topic="learn"))
 
 
 @command("labctl code new rules", name="code new", unattended=False)
 def new(
     ctx: Context,
-    name: Annotated[str, Argument(help="Which assignment.", complete=("rules",))],
+    name: Annotated[str, Argument(help="Which assignment.", complete=_ASSIGNMENTS)],
 ) -> None:
     """Write a starter file."""
     from labctl.code.assignment import write_starter

@@ -42,14 +42,17 @@ class Program:
         self._random = random.Random(0)
         self._modules = {"random": self._random, **(modules or {})}
         self._filename = f"<student {source.filename}>"
-        self.names: dict[str, Any] = {
-            "__name__": "student",
-            "__builtins__": vars(builtins) | self._replaced_builtins(),
-        }
+        self._builtins = vars(builtins) | self._replaced_builtins()
+        self.names: dict[str, Any] = {}
         with warnings.catch_warnings(action="ignore"):
             tree = instrument(source.parse())
-            code = compile(tree, self._filename, "exec", dont_inherit=True)
-        self.call(source.filename, exec, code, self.names)
+            self._code = compile(tree, self._filename, "exec", dont_inherit=True)
+        self.restart()
+
+    def restart(self) -> None:
+        """Forget all global variables, and run the file's top level again."""
+        self.names = {"__name__": "student", "__builtins__": self._builtins}
+        self.call(self.source.filename, exec, self._code, self.names)
 
     def call(self, what: str, function: Callable[..., Any], *args: object) -> Any:
         """Return `function(*args)`; `what` names the call in a CodeError."""

@@ -1,0 +1,104 @@
+"""Finds the call that mattered in a harmful run, and the hint that goes with it."""
+
+from collections.abc import Sequence
+
+from labctl.clients.grammar import EPHEMERAL, Command
+from labctl.code.recipes.actions import CLEAR, RAISE, WORK, client_of
+from labctl.code.recipes.behavior import wrote
+from labctl.code.recipes.search import Counterexample
+from labctl.code.recipes.world import (
+    CRASH,
+    DISCONNECT,
+    EXPIRE,
+    EXPIRE_REQUEST,
+    LOSE_REPLY,
+    LOSE_REQUEST,
+    Happening,
+)
+
+# Harms that one call explains, whichever faults led to it.
+_OF_WORK = ("refused", "lost-update", "worked-twice")
+_HINT_OF_FAULT = {
+    LOSE_REPLY: "lost-reply",
+    LOSE_REQUEST: "lost-request",
+    EXPIRE_REQUEST: "expired",
+    EXPIRE: "expired",
+    DISCONNECT: "disconnected",
+    CRASH: "crashed",
+}
+
+
+def blame(found: Counterexample) -> tuple[Happening | None, str]:
+    """Return the step to cite, if any, and the name of a hint."""
+    harm, steps = found
+    calls = [step for step in steps if step.reply is not None]
+    own = [step for step in calls if step.client.point.name == harm.client]
+    last_request = _last_request(own)
+    if harm.kind == RAISE:
+        interrupted = last_request is not None and last_request.move in _HINT_OF_FAULT
+        return last_request, "retry" if interrupted else "uncaught"
+    for step in calls:
+        if _deletes_foreign_znode(step):
+            return step, "foreign-delete"
+    for step in own[-1:]:
+        if step.client.point.action.kind == CLEAR and step.reply and step.reply.events:
+            return step, "cleared"
+    if harm.kind in _OF_WORK:
+        works = [step for step in own if step.client.point.action.kind == WORK]
+        return works[-1], harm.kind
+    for step in reversed(steps):
+        if step.move in _HINT_OF_FAULT:
+            victim = step.client.point.name
+            if step.move != CRASH:
+                own = [call for call in calls if call.client.point.name == victim]
+            culprit = _blame_fault(step, calls, _last_request(own))
+            return culprit, _HINT_OF_FAULT[step.move]
+    if harm.kind == "stuck":
+        return last_request, _why_stuck(last_request)
+    return last_request or (own[-1] if own else None), harm.kind
+
+
+def _blame_fault(
+    fault: Happening, calls: Sequence[Happening], last_request: Happening | None
+) -> Happening | None:
+    """Return the request that a fault hit, or that left a znode behind a crash."""
+    if fault.reply is not None:
+        return fault
+    if fault.move == CRASH:
+        for step in calls:
+            command = step.client.point.action.command
+            is_own = step.client.point.name == fault.client.point.name
+            if (
+                is_own
+                and command
+                and command.kind == "create"
+                and not command.flags & EPHEMERAL
+            ):
+                return step
+    return last_request
+
+
+def _why_stuck(last_request: Happening | None) -> str:
+    command = last_request.client.point.action.command if last_request else None
+    if last_request is None or command is None or not command.watch:
+        return "stuck"
+    return "stuck" if command.path in last_request.tree.znodes else "already-gone"
+
+
+def _last_request(steps: Sequence[Happening]) -> Happening | None:
+    requests = [step for step in steps if step.client.point.action.command]
+    return requests[-1] if requests else None
+
+
+def _deletes_foreign_znode(step: Happening) -> bool:
+    """Return whether a step deleted another client's ephemeral znode."""
+    action = step.client.point.action
+    if action.command is None or step.reply is None or not wrote(action, step.reply):
+        return False
+    parts: Sequence[Command] = action.command.parts or (action.command,)
+    for part in parts:
+        if part.kind == "delete" and part.path in step.tree.znodes:
+            owner = step.tree.znodes[part.path][1].ephemeral_owner
+            if owner and client_of(owner) != step.client.point.name:
+                return True
+    return False

@@ -1,0 +1,78 @@
+"""Shows a client's actions and their results as Python."""
+
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
+from labctl.code.recipes.actions import (
+    ANNOUNCE,
+    APPLY,
+    WORK,
+    WRITE,
+    Action,
+    Reply,
+    as_bytes,
+)
+from labctl.code.recipes.client import ZnodeStat, multi_results
+from labctl.code.recipes.exceptions import BY_CODE
+from labctl.usercode.program import printable
+from node.wire.client import Err
+
+_METHODS = {"children": "get_children", "multi": "commit"}
+
+
+def method_of(action: Action) -> str:
+    """Return the name that the student's code calls for this action."""
+    if action.command is None:
+        return WORK if action.kind == WRITE else action.kind
+    return _METHODS.get(action.command.kind, action.command.kind)
+
+
+def call_text(action: Action) -> str:
+    """Return an action as a call with its arguments."""
+    if action.command is not None:
+        return printable(_request_text(action.command))
+    argument = (
+        "" if action.value is None and action.kind != ANNOUNCE else repr(action.value)
+    )
+    if action.kind == APPLY:
+        argument = repr(as_bytes(str(action.value)))
+    return printable(f"{method_of(action)}({argument})")
+
+
+def result_text(command: Command, reply: Reply) -> str:
+    """Return what a request returned, or the name of the exception that it raised."""
+    if command.kind == "exists" and reply.err == Err.NO_NODE:
+        return "None"
+    if reply.err:
+        return BY_CODE[reply.err].__name__
+    stat = ZnodeStat(reply.stat)
+    result: object
+    match command.kind:
+        case "get":
+            result = (as_bytes(reply.value), stat)
+        case "children":
+            result = list(reply.value)
+        case "set" | "exists":
+            result = stat
+        case "delete":
+            result = True
+        case "multi":
+            result = multi_results(command, reply)
+        case _:
+            result = reply.value
+    return printable(repr(result))
+
+
+def _request_text(command: Command) -> str:
+    if command.kind == "multi":
+        return f"transaction({', '.join(map(_request_text, command.parts))})"
+    arguments = [repr(command.path)]
+    if command.data or command.kind == "set":
+        arguments.append(repr(as_bytes(command.data)))
+    if command.version != -1:
+        arguments.append(f"version={command.version}")
+    if command.flags & EPHEMERAL:
+        arguments.append("ephemeral=True")
+    if command.flags & SEQUENTIAL:
+        arguments.append("sequence=True")
+    if command.watch:
+        arguments.append("watch=…")
+    return f"{_METHODS.get(command.kind, command.kind)}({', '.join(arguments)})"

@@ -1,0 +1,59 @@
+"""Checks a student's recipe, or repeats a check from its record."""
+
+from labctl.code.recipes.actions import ERROR, Action, History
+from labctl.code.recipes.lesson import lesson, summary
+from labctl.code.recipes.record import RecordedRecipe, encode
+from labctl.code.recipes.search import Result, search
+from labctl.code.recipes.specs import SPECS
+from labctl.code.recipes.student import StudentRecipe
+from labctl.code.recipes.world import World
+from labctl.code.report import Answers, Failure, Report, Status
+from labctl.code.track import Progress
+from labctl.i18n.text import Text
+from labctl.usercode.source import Source, is_stub
+
+
+def check(name: str, source: Source, progress: Progress) -> Report:
+    """Check a file; CodeError if it cannot be loaded."""
+    spec = SPECS[name]
+    function = source.functions().get(spec.function)
+    if function is None or is_stub(function):
+        return Report(Status.EMPTY)
+    student = StudentRecipe(spec, source)
+    actions = []
+
+    def decide(client: str, history: History) -> Action:
+        actions.append(student.next_action(client, history))
+        return actions[-1]
+
+    result = search(World(spec, decide, student.stat_fields), progress)
+    found = result.counterexample
+    failure = lesson(student, found) if found else None
+    if found and found.harm.kind == ERROR:
+        return Report(Status.ERROR, (spec.function,), failure=failure)
+    answers = encode(spec, student.stat_fields, actions)
+    return _report(spec.function, result, failure, answers)
+
+
+def replay(name: str, answers: Answers, progress: Progress) -> Report:
+    """Repeat a check from its record; ValueError unless that is complete."""
+    spec = SPECS[name]
+    recorded = RecordedRecipe(spec, answers)
+    result = search(World(spec, recorded.next_action, recorded.stat_fields), progress)
+    recorded.require_finished()
+    found = result.counterexample
+    if found and found.harm.kind == ERROR:
+        raise ValueError("the recorded program failed")
+    failure = Failure(found.harm.kind, summary(found.harm)) if found else None
+    return _report(spec.function, result, failure, answers)
+
+
+def _report(
+    function: str, result: Result, failure: Failure | None, answers: Answers
+) -> Report:
+    report = Report(Status.FAILED, (function,), answers=answers, stages=result.stages)
+    if failure is not None:
+        return report._replace(failure=failure)
+    key = "recipes.tried.partly" if result.cut_short else "recipes.tried"
+    tried = Text(key, {"states": f"{result.states:,}", "rounds": result.cut_short})
+    return report._replace(status=Status.PASSED, tried=tried)

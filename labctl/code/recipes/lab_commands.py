@@ -1,0 +1,67 @@
+"""Turns a run into the labctl commands that repeat it on three simulated servers."""
+
+import shlex
+from collections.abc import Iterator, Sequence
+
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
+from labctl.code.recipes.specs import Spec
+from labctl.code.recipes.track import SETUP_COMMAND
+from labctl.code.recipes.world import (
+    ACT,
+    DISCONNECT,
+    EXPIRE_REQUEST,
+    LOSE_REPLY,
+    LOSE_REQUEST,
+    Happening,
+)
+
+_VERBS = {"children": "ls"}
+_LOST = {LOSE_REQUEST: "request", LOSE_REPLY: "reply"}
+
+
+def lab_commands(spec: Spec, steps: Sequence[Happening]) -> tuple[str, ...]:
+    """Return the commands, `up` first.  Those whose request fails exit non-zero."""
+    setup = " ".join([*SETUP_COMMAND, _quoted(_line(spec.setup))])
+    return ("up", setup, *_commands(steps))
+
+
+def _commands(steps: Sequence[Happening]) -> Iterator[str]:
+    connected = set()  # a client's session begins with its first request
+    for step in steps:
+        name = step.client.point.name
+        command = step.client.point.action.command
+        if step.reply is None or step.move == EXPIRE_REQUEST:
+            if name in connected:
+                verb = "disconnect" if step.move == DISCONNECT else "expire"
+                yield f"{verb} client:{name}"
+            if step.move != DISCONNECT:
+                connected.discard(name)
+        elif command is not None:
+            if step.move != ACT:
+                yield f"cut clients --lose {_LOST[step.move]} --op {command.kind}"
+            connected.add(name)
+            yield f"do --client {name} {_quoted(_line(command))}"
+
+
+def _line(command: Command) -> str:
+    """Return a request in the syntax of `labctl do`."""
+    if command.kind == "multi":
+        return shlex.join(["multi", *map(_line, command.parts)])
+    words = [_VERBS.get(command.kind, command.kind)]
+    flags = {
+        "-e": command.flags & EPHEMERAL,
+        "-s": command.flags & SEQUENTIAL,
+        "-w": command.watch,
+    }
+    words += [flag for flag, is_set in flags.items() if is_set]
+    words.append(command.path)
+    if command.data or command.kind == "set":
+        words.append(command.data)
+    if command.version != -1:
+        words += ["-v", str(command.version)]
+    return shlex.join(words)
+
+
+def _quoted(line: str) -> str:
+    """Quote a request for a shell, in double quotes where that is enough."""
+    return shlex.quote(line) if set(line) & set('"\\$`!') else f'"{line}"'

@@ -1,0 +1,157 @@
+"""Words a harmful run: what a client saw, each step, and the call that mattered."""
+
+from labctl.code.recipes.actions import (
+    ERROR,
+    LOST,
+    POLL,
+    RAISE,
+    RETURN,
+    SUSPENDED,
+    WAIT,
+    WORK,
+    WRITE,
+    Action,
+    Event,
+)
+from labctl.code.recipes.blame import blame
+from labctl.code.recipes.calls import call_text, method_of, result_text
+from labctl.code.recipes.lab_commands import lab_commands
+from labctl.code.recipes.process import EVENT_TYPES
+from labctl.code.recipes.search import Counterexample
+from labctl.code.recipes.state import Harm
+from labctl.code.recipes.student import StudentRecipe
+from labctl.code.recipes.world import ACT, DISCONNECT, Happening
+from labctl.code.report import Call, Failure, Step
+from labctl.i18n.text import Text
+from labctl.usercode.source import Source
+
+_ENDLESS_STEPS = 10  # shown of a run that never ends
+
+
+def summary(harm: Harm) -> Text:
+    """Return what a client saw."""
+    return Text(f"recipes.harm.{harm.kind}", harm.params)
+
+
+def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
+    """Return the explanation of a harmful run."""
+    harm = found.harm
+    last = found.steps[-1].client.point if found.steps else None
+    shown = [step for step in found.steps if _is_shown(step)]
+    if harm.kind == "endless":
+        shown = shown[:_ENDLESS_STEPS]
+        found = found._replace(steps=tuple(shown))
+    steps = tuple(map(_step, shown))
+    commands = lab_commands(student.spec, found.steps)
+    if harm.kind == ERROR and last is not None:
+        student.next_action(last.name, last.history)  # fail again, for the message
+        error = student.error
+        assert error is not None
+        return Failure(
+            "error",
+            error.message,
+            steps,
+            hint=error.hint,
+            line=error.line,
+            commands=commands if steps else (),
+        )
+    culprit, hint = blame(found)
+    return Failure(
+        "uncaught" if harm.kind == RAISE else harm.kind,
+        summary(harm),
+        steps,
+        call=_call(student, found, culprit, shown) if culprit else None,
+        hint=Text(f"recipes.hint.{hint}"),
+        commands=commands,
+    )
+
+
+def _is_shown(step: Happening) -> bool:
+    """Leave out what the summary says, and what changes nothing."""
+    action = step.client.point.action
+    if step.reply is None:
+        return True
+    if action.kind == RETURN:
+        return action.value is not None
+    if action.kind == POLL:
+        return bool(step.reply.events)
+    return action.kind not in (RAISE, ERROR)
+
+
+def _step(step: Happening) -> Step:
+    point = step.client.point
+    action = point.action
+    params = {"client": point.name, "value": action.value}
+    if step.reply is None:
+        text = Text(f"recipes.fault.{step.move}", params)
+        return Step(text, _ephemerals_lost(step))
+    events = step.reply.events
+    if action.command is None:
+        kind = WAIT if action.kind == POLL else action.kind
+        kind = "fenced-work" if kind == WORK and action.value is not None else kind
+        text = Text(f"recipes.step.{kind}", {**params, "call": call_text(action)})
+        is_noticed = events and action.kind != WRITE
+        return Step(text, _event(events[-1]) if is_noticed else None)
+    text = Text("recipes.step.request", {**params, "call": _call_and_result(step)})
+    if step.move != ACT:
+        return Step(text, Text(f"recipes.fault.{step.move}"))
+    return Step(text, _event(LOST) if LOST in events else None)
+
+
+def _ephemerals_lost(step: Happening) -> Text | None:
+    paths = tuple(
+        path
+        for path, (_, stat) in step.tree.znodes.items()
+        if stat.ephemeral_owner == step.client.session
+    )
+    if not paths or step.move == DISCONNECT:
+        return None
+    return Text("recipes.step.ephemerals", {"paths": paths})
+
+
+def _event(event: Event) -> Text:
+    if event == SUSPENDED:
+        return Text("recipes.event.suspended")
+    if event == LOST:
+        return Text("recipes.event.lost")
+    event_type, path = event
+    return Text("recipes.event.watch", {"type": EVENT_TYPES[event_type], "path": path})
+
+
+def _call_and_result(step: Happening) -> str:
+    action = step.client.point.action
+    if action.command is None or step.reply is None:
+        return call_text(action)
+    return f"{call_text(action)} → {result_text(action.command, step.reply)}"
+
+
+def _call(
+    student: StudentRecipe,
+    found: Counterexample,
+    culprit: Happening,
+    shown: list[Happening],
+) -> Call | None:
+    numbers = [number for number, step in enumerate(shown, 1) if step is culprit]
+    if not numbers:
+        return None
+    point = culprit.client.point
+    params = {
+        "call": _call_and_result(culprit),
+        "client": point.name,
+        "step": numbers[0],
+    }
+    last = [step for step in found.steps if step.client.point.name == point.name][-1]
+    history = last.client.point.history
+    if last.reply is not None and last.client.point.action.kind not in (RETURN, RAISE):
+        history += ((last.client.point.action, last.reply),)
+    return Call(
+        Text("recipes.call", params),
+        _line(student.source, point.action),
+        student.printed(point.name, history),
+    )
+
+
+def _line(source: Source, action: Action) -> int:
+    """Return the line that names the method, rather than one in a retry helper."""
+    naming = (line for line in action.stack if method_of(action) in source.line(line))
+    return next(naming, action.stack[0] if action.stack else 0)

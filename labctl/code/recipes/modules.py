@@ -1,0 +1,146 @@
+"""Stand-ins for the modules that a recipe imports: none blocks, and all repeat."""
+
+import queue
+import uuid
+from collections import deque
+from functools import partial
+from types import SimpleNamespace
+from typing import Any, NoReturn
+
+from labctl.code.recipes.actions import CLEAR
+from labctl.code.recipes.exceptions import BY_NAME
+from labctl.code.recipes.process import EVENT_TYPES, Process, WatchedEvent
+from labctl.i18n.text import Text
+
+_REFUSED = ("asyncio", "concurrent", "datetime", "multiprocessing", "secrets")
+
+
+class Event:
+    """`threading.Event`, to be set by a watch callback."""
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+        self._is_set = False
+
+    def set(self) -> None:
+        """Wake whoever waits."""
+        self._is_set = True
+
+    def clear(self) -> None:
+        """Forget that it was set, even if that was a moment ago."""
+        self._process.poll(CLEAR)
+        self._is_set = False
+
+    def is_set(self) -> bool:
+        """Return whether it is set."""
+        return self.wait(0)
+
+    def wait(self, timeout: float | None = None) -> bool:
+        """Block until it is set."""
+        return self._process.wait_for(lambda: self._is_set, timeout)
+
+
+class Lock:
+    """`threading.Lock`: watch callbacks wait until it is released."""
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+
+    def acquire(self, *_: object, **_options: object) -> bool:
+        """Take it."""
+        self._process.locks_held += 1
+        return True
+
+    def release(self, *_: object) -> None:
+        """Give it back."""
+        self._process.locks_held -= 1
+        self._process.run_callbacks()
+
+    __enter__ = acquire
+    __exit__ = release
+
+
+class Queue:
+    """An unbounded `queue.Queue`, to be filled by watch callbacks."""
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+        self._items: deque[object] = deque()
+
+    def put(self, item: object) -> None:
+        """Add an item."""
+        self._items.append(item)
+
+    def get(self, block: bool = True, timeout: float | None = None) -> object:
+        """Remove and return the oldest item."""
+        if not self._process.wait_for(lambda: self._items, timeout if block else 0):
+            raise queue.Empty
+        return self._items.popleft()
+
+
+class _Module:
+    """A module with some of the real one's names; the others are an error."""
+
+    def __init__(self, process: Process, name: str, /, **members: object) -> None:
+        self._process = process
+        self._name = name
+        vars(self).update(members)
+
+    def __getattr__(self, name: str) -> NoReturn:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        names = tuple(known for known in vars(self) if not known.startswith("_"))
+        self._process.fail(
+            Text("recipes.unavailable", {"name": f"{self._name}.{name}"}),
+            Text("recipes.unavailable.names", {"module": self._name, "names": names}),
+        )
+
+
+def stand_ins(process: Process, client_type: type) -> dict[str, object | None]:
+    """Return the modules by dotted name; None refuses one."""
+
+    def sleep(seconds: float) -> None:
+        process.seconds += seconds
+        process.poll()
+
+    def now() -> float:
+        process.seconds += 0.001
+        return process.seconds
+
+    def uuid4() -> uuid.UUID:
+        return uuid.UUID(int=process.random.getrandbits(128), version=4)
+
+    module = partial(_Module, process)
+    lock = partial(Lock, process)
+    event = partial(Event, process)
+    return {
+        **dict.fromkeys(_REFUSED),
+        **_kazoo(process, client_type),
+        "queue": module("queue", Queue=partial(Queue, process), Empty=queue.Empty),
+        "random": process.random,
+        "threading": module("threading", Event=event, Lock=lock, RLock=lock),
+        "time": module("time", sleep=sleep, time=now, monotonic=now),
+        "uuid": module("uuid", uuid4=uuid4, UUID=uuid.UUID),
+    }
+
+
+def _kazoo(process: Process, client_type: type) -> dict[str, object]:
+    def constants(*names: str) -> SimpleNamespace:
+        return SimpleNamespace(**{name: name for name in names})
+
+    module = partial(_Module, process)
+    enums: dict[str, Any] = {
+        "KazooState": constants("CONNECTED", "SUSPENDED", "LOST"),
+        "EventType": constants(*EVENT_TYPES.values(), "NONE"),
+    }
+    states = module("kazoo.protocol.states", WatchedEvent=WatchedEvent, **enums)
+    packages = {
+        "client": module("kazoo.client", KazooClient=client_type, **enums),
+        "exceptions": module("kazoo.exceptions", **BY_NAME),
+        "protocol": module("kazoo.protocol", states=states),
+    }
+    return {
+        "kazoo": module("kazoo", **packages),
+        "kazoo.protocol.states": states,
+        **{f"kazoo.{name}": package for name, package in packages.items()},
+    }

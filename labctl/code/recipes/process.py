@@ -1,0 +1,167 @@
+"""One run of a client's code, from its start to the first action that has no reply yet.
+
+As in kazoo, watch callbacks run one at a time, a broken connection fires every watch
+with an event of type NONE, and an expired session is replaced by a new one.
+"""
+
+from collections import deque
+from collections.abc import Callable
+from inspect import currentframe
+from random import Random
+from typing import Any, NamedTuple, NoReturn
+
+from labctl.clients.grammar import Command
+from labctl.code.recipes.actions import (
+    LOST,
+    POLL,
+    SUSPENDED,
+    WAIT,
+    Action,
+    Event,
+    History,
+    Reply,
+)
+from labctl.i18n.text import Text
+from labctl.usercode.program import Program, Suspend
+from labctl.usercode.source import CodeError
+from node.wire.client import Err, EventType
+
+EVENT_TYPES = {
+    EventType.NODE_CREATED: "CREATED",
+    EventType.NODE_DELETED: "DELETED",
+    EventType.NODE_DATA_CHANGED: "CHANGED",
+    EventType.NODE_CHILDREN_CHANGED: "CHILD",
+}
+Callback = Callable[[Any], object]
+
+
+class WatchedEvent(NamedTuple):
+    """The argument of a watch callback."""
+
+    type: str
+    state: str
+    path: str | None
+
+
+class NextAction(Suspend):
+    """The code has reached an action that is not in its history."""
+
+    def __init__(self, action: Action) -> None:
+        super().__init__()
+        self.action = action
+
+
+class Process:
+    """The state of the client that is being run; `begin` resets it."""
+
+    def __init__(self) -> None:
+        self.program: Program | None = None  # None while the file is first loaded
+        self.random = Random(0)
+        self.begin("A", ())
+
+    def begin(self, name: str, history: History) -> None:
+        """Prepare to run a client on these replies."""
+        self.name = name
+        self.random.seed(ord(name))
+        self.seconds = 0.0
+        self.expiries = 0
+        self.listeners: list[Callback] = []
+        self.locks_held = 0  # callbacks wait while this is not 0
+        self._history = iter(history)
+        self._watchers: dict[tuple[bool, str], list[Callback]] = {}  # on children?
+        self._due: deque[tuple[Callback, WatchedEvent]] = deque()
+
+    def perform(
+        self,
+        kind: str,
+        value: int | str | None = None,
+        command: Command | None = None,
+        watch: Callback | None = None,
+    ) -> Reply:
+        """Return an action's reply, or leave the student's code if it has none yet."""
+        if self.program is None:
+            raise CodeError(Text("recipes.top-level"))
+        earlier, reply = next(self._history, (None, None))
+        if earlier is None or reply is None:
+            action = Action(kind, command, value, self._stack(self.program))
+            self.program.interrupt(NextAction(action))
+        if (earlier.kind, earlier.command, earlier.value) != (kind, command, value):
+            self.fail(Text("recipes.unrepeatable"))
+        for event in reply.events:
+            self._receive(event)
+        if watch is not None and command is not None:
+            self._register(watch, command, reply.err)
+        self.run_callbacks()
+        return reply
+
+    def poll(self, kind: str = POLL) -> None:
+        """Let events arrive, if any code is listening for them."""
+        if self._watchers or self.listeners:
+            self.perform(kind)
+
+    def wait_for(self, ready: Callable[[], object], timeout: float | None) -> bool:
+        """Block until a callback makes `ready` true; a timeout may end at any time."""
+        if timeout is not None and not ready():
+            self.seconds += timeout
+            self.poll()
+        while timeout is None and not ready():
+            self.perform(WAIT)
+        return bool(ready())
+
+    def run_callbacks(self) -> None:
+        """Call the watches that have fired."""
+        while self._due and not self.locks_held:
+            callback, event = self._due.popleft()
+            self.locks_held += 1
+            try:
+                callback(event)
+            finally:
+                self.locks_held -= 1
+
+    def fail(self, message: Text, hint: Text | None = None) -> NoReturn:
+        """Stop the program with an error at the student's current line."""
+        if self.program is None:
+            raise CodeError(message, hint=hint)
+        self.program.interrupt(CodeError(message, self.program.current_line(), hint))
+
+    def _register(self, watch: Callback, command: Command, err: int) -> None:
+        if not err or (err == Err.NO_NODE and command.kind == "exists"):
+            key = (command.kind == "children", command.path)
+            callbacks = self._watchers.setdefault(key, [])
+            if watch not in callbacks:
+                callbacks.append(watch)
+
+    def _receive(self, event: Event) -> None:
+        event_type, path = event
+        if event in (SUSPENDED, LOST):
+            self._reconnect(expired=event == LOST)
+            return
+        keys = [(event_type == EventType.NODE_CHILDREN_CHANGED, path)]
+        if event_type == EventType.NODE_DELETED:
+            keys.append((True, path))
+        self._fire(keys, WatchedEvent(EVENT_TYPES[event_type], "CONNECTED", path))
+
+    def _reconnect(self, *, expired: bool) -> None:
+        self._fire(list(self._watchers), WatchedEvent("NONE", "CONNECTING", None))
+        self.expiries += expired
+        for state in ("SUSPENDED", "LOST", "CONNECTED"):
+            if expired or state != "LOST":
+                self.listeners = [
+                    listener
+                    for listener in self.listeners
+                    if listener(state) is not True
+                ]
+
+    def _fire(self, keys: list[tuple[bool, str]], event: WatchedEvent) -> None:
+        for key in keys:
+            for callback in self._watchers.pop(key, ()):
+                self._due.append((callback, event))
+
+    def _stack(self, program: Program) -> tuple[int, ...]:
+        lines = []
+        frame = currentframe()
+        while frame is not None:
+            if frame.f_globals is program.names:
+                lines.append(frame.f_lineno)
+            frame = frame.f_back
+        return tuple(lines)

@@ -1,0 +1,100 @@
+"""A recipe's actions in the order in which the search asked for them, as JSON.
+
+The search is deterministic, so this record repeats it without the student's code.
+"""
+
+import base64
+import json
+import struct
+import zlib
+from collections.abc import Sequence
+from typing import Any
+
+from labctl.clients.client import request_body
+from labctl.clients.grammar import IN_MULTI, Command
+from labctl.code.recipes.actions import (
+    CLEAR,
+    ERROR,
+    POLL,
+    RAISE,
+    REQUEST,
+    RETURN,
+    WAIT,
+    Action,
+    History,
+)
+from labctl.code.recipes.server import STAT_FIELDS
+from labctl.code.recipes.specs import Spec
+from labctl.code.report import Answers
+
+_VERSION = 1
+_BYTES_MAX = 16 << 20  # unpacked
+_REQUESTS = frozenset(
+    ("create", "set", "delete", "get", "exists", "children", "sync", "multi")
+)
+
+
+def encode(spec: Spec, fields: frozenset[str], actions: Sequence[Action]) -> Answers:
+    """Return the record of a search."""
+    numbers: dict[Action, int] = {}
+    order = [numbers.setdefault(action, len(numbers)) for action in actions]
+    packed = zlib.compress(json.dumps([list(numbers), order]).encode())
+    return {
+        "v": _VERSION,
+        "recipe": spec.name,
+        "stat": sorted(fields),
+        "actions": base64.b64encode(packed).decode(),
+    }
+
+
+class RecordedRecipe:
+    """Gives a search the recorded actions; ValueError if they are not a full record."""
+
+    def __init__(self, spec: Spec, answers: Answers) -> None:
+        try:
+            if (answers["v"], answers["recipe"]) != (_VERSION, spec.name):
+                raise ValueError(f"not a record of the recipe {spec.name}")
+            self.stat_fields = frozenset(answers["stat"]).intersection(STAT_FIELDS)
+            packed = base64.b64decode(answers["actions"], validate=True)
+            rows, order = json.loads(
+                zlib.decompressobj().decompress(packed, _BYTES_MAX)
+            )
+            distinct = [_action(spec, *row) for row in rows]
+            actions: list[Action] = [distinct[number] for number in order]
+        except (LookupError, TypeError, RecursionError, struct.error, zlib.error):
+            raise ValueError("the recorded actions are malformed") from None
+        self._actions = iter(actions)
+
+    def next_action(self, _name: str, _history: History) -> Action:
+        """Return the next recorded action."""
+        action = next(self._actions, None)
+        if action is None:
+            raise ValueError("the recorded actions end before the search does")
+        return action
+
+    def require_finished(self) -> None:
+        """Refuse a record that belongs to a longer search."""
+        if next(self._actions, None) is not None:
+            raise ValueError("the recorded actions go on after the search has ended")
+
+
+def _action(spec: Spec, kind: Any, command: Any, value: Any, stack: Any) -> Action:
+    value_types: dict[str, Any] = {
+        **dict.fromkeys((REQUEST, WAIT, POLL, CLEAR, RETURN, ERROR), type(None)),
+        RAISE: str,
+        **spec.value_types,
+    }
+    if not isinstance(value, value_types[kind]):
+        raise TypeError(kind)
+    request = _command(command, _REQUESTS) if kind == REQUEST else None
+    return Action(kind, request, value, tuple(map(int, stack)))
+
+
+def _command(row: Any, kinds: frozenset[str]) -> Command:
+    command = Command(*row)
+    if list(map(type, command)) != [str, str, str, int, int, bool, list]:
+        raise TypeError(row)
+    if command.kind not in kinds or (command.kind == "multi") != bool(command.parts):
+        raise TypeError(row)
+    request_body(command)  # its numbers and strings fit the wire
+    return command._replace(parts=tuple(_command(p, IN_MULTI) for p in command.parts))

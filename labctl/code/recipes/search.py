@@ -1,0 +1,152 @@
+"""Tries the orders of the clients' actions and faults, in rounds of growing size.
+
+A round is a breadth-first search that visits each state once, so the first harmful run
+that it finds has the fewest moves within its bounds.  The largest rounds also bound how
+often a client that could go on is interrupted: most races need that once or never.
+"""
+
+from collections import deque
+from collections.abc import Callable
+from contextlib import suppress
+from typing import NamedTuple
+
+from labctl.code.recipes.state import Harm, State
+from labctl.code.recipes.track import STAGES
+from labctl.code.recipes.world import (
+    ACT,
+    CONNECTION_FAULTS,
+    SESSION_FAULTS,
+    Happening,
+    Move,
+    World,
+    is_busy,
+)
+from labctl.code.track import Progress
+
+STATES_MAX = 30_000  # of one round; a count, so that no verdict depends on the machine
+_PROGRESS_EVERY = 1000  # states
+_ALL_FAULTS = CONNECTION_FAULTS | SESSION_FAULTS
+
+
+class Round(NamedTuple):
+    """The bounds of one search."""
+
+    stage: str
+    clients: int
+    faults: int = 0
+    kinds: frozenset[str] = frozenset()
+    switches: int | None = None  # away from a client that could go on; None: any
+
+
+class _Visit(NamedTuple):
+    """A state, and how freely the search may go on from it."""
+
+    state: State
+    switches_left: int | None
+    busy: int | None = None  # the client that goes next, unless a switch is spent
+
+
+ROUNDS = (
+    Round("interleavings", 1),
+    Round("interleavings", 2),
+    Round("interleavings", 3),
+    Round("connections", 1, 1, CONNECTION_FAULTS),
+    Round("connections", 2, 1, CONNECTION_FAULTS),
+    Round("connections", 3, 1, CONNECTION_FAULTS, switches=1),
+    Round("connections", 1, 2, CONNECTION_FAULTS),
+    Round("sessions", 1, 1, SESSION_FAULTS),
+    Round("sessions", 2, 1, SESSION_FAULTS),
+    Round("sessions", 3, 1, SESSION_FAULTS, switches=0),
+    Round("sessions", 2, 2, _ALL_FAULTS, switches=0),
+)
+
+
+class Counterexample(NamedTuple):
+    """A run that ends in harm."""
+
+    harm: Harm
+    steps: tuple[Happening, ...]
+
+
+class Result(NamedTuple):
+    """What a search has found, and how much it has tried."""
+
+    counterexample: Counterexample | None
+    stages: tuple[str, ...]  # that have passed
+    states: int
+    cut_short: int  # rounds that reached STATES_MAX
+
+
+def search(world: World, progress: Progress) -> Result:
+    """Run the rounds until one finds harm."""
+    rounds = [bounds for bounds in ROUNDS if bounds.clients > bool(world.spec.admin)]
+    total = 100
+    states = cut_short = 0
+    for done, bounds in enumerate(rounds):
+
+        def report(visited: int, done: int = done) -> None:
+            progress(int(total * (done + visited / STATES_MAX) / len(rounds)), total)
+
+        found, visited = _explore(world, bounds, report)
+        states += visited
+        if found is not None:
+            passed = STAGES[: STAGES.index(bounds.stage)]
+            return Result(found, passed, states, cut_short)
+        cut_short += visited == STATES_MAX
+    progress(total, total)
+    return Result(None, STAGES, states, cut_short)
+
+
+def _explore(
+    world: World, bounds: Round, report: Callable[[int], None]
+) -> tuple[Counterexample | None, int]:
+    """Return the shortest harmful run, if any, and the number of states visited."""
+    start = _Visit(world.start(bounds.clients, bounds.faults), bounds.switches)
+    reached_by: dict[_Visit, tuple[_Visit, Move] | None] = {start: None}
+    frontier = deque([start])
+    visited = 0
+    while frontier and visited < STATES_MAX:
+        if visited % _PROGRESS_EVERY == 0:
+            report(visited)
+        visit = frontier.popleft()
+        visited += 1
+        moves: list[Move] = []  # stays empty if the state itself is the harm
+        try:
+            for move in world.moves(visit.state, bounds.kinds):
+                moves = [move]
+                successor = _successor(world, visit, move)
+                if successor is not None and successor not in reached_by:
+                    reached_by[successor] = (visit, move)
+                    frontier.append(successor)
+        except Harm as harm:
+            while (link := reached_by[visit]) is not None:
+                visit, move = link
+                moves.insert(0, move)
+            return Counterexample(harm, _steps(world, start.state, moves)), visited
+    return None, visited
+
+
+def _successor(world: World, visit: _Visit, move: Move) -> _Visit | None:
+    """Return where a move leads; None if it needs one switch too many."""
+    state, switches_left, busy = visit
+    if switches_left is None:
+        return _Visit(world.after(state, move), None)
+    index, kind = move
+    if busy not in (None, index):
+        if not switches_left:
+            return None
+        switches_left -= 1
+    state = world.after(state, move)
+    goes_on = kind == ACT and is_busy(state, index)  # any client may follow a fault
+    return _Visit(state, switches_left, index if goes_on else None)
+
+
+def _steps(world: World, state: State, moves: list[Move]) -> tuple[Happening, ...]:
+    """Repeat a run, and return each of its steps."""
+    steps: list[Happening] = []
+    world.log = steps
+    with suppress(Harm):
+        for move in moves:
+            state = world.after(state, move)
+    world.log = None
+    return tuple(steps)

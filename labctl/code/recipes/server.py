@@ -1,0 +1,132 @@
+"""The states of the server that a search has met, and its replies in each of them.
+
+Equal states are one object, and each request is executed only once in a state.
+"""
+
+from typing import NamedTuple
+
+from labctl.clients.client import request_body
+from labctl.clients.execute import multi_body
+from labctl.clients.grammar import Command
+from labctl.code.recipes.actions import Reply, StatFields
+from node.wire.client import STAT, Op, Stat
+from node.wire.jute import INT, read_buffer, read_ustring
+from simulator.single_server import SingleServer, Watch, Written
+
+# kazoo's names for the fields of a Stat, in their order.
+STAT_FIELDS = (
+    *("czxid", "mzxid", "ctime", "mtime", "version", "cversion", "aversion"),
+    *("ephemeralOwner", "dataLength", "numChildren", "pzxid"),
+)
+_READS = {"get": Op.GET_DATA, "exists": Op.EXISTS, "children": Op.GET_CHILDREN2}
+_WRITES = {"create": Op.CREATE2, "set": Op.SET_DATA, "delete": Op.DELETE}
+
+
+class Outcome(NamedTuple):
+    """What a request, or the end of a session, does."""
+
+    reply: Reply
+    tree: "TreeState"
+    triggers: tuple[tuple[int, str, int], ...] = ()  # empty unless the tree changed
+    watches: frozenset[Watch] = frozenset()  # that the request set
+
+
+class TreeState:
+    """One state of the server.
+
+    Replies hold only the Stat fields that the student's code reads.  States that differ
+    in nothing else, usually in their zxids, count as one.
+    """
+
+    def __init__(
+        self,
+        fields: frozenset[str],
+        server: SingleServer | None = None,
+        known: "dict[object, TreeState] | None" = None,
+    ) -> None:
+        self._fields = fields
+        self._server = server or SingleServer()
+        self._known = {} if known is None else known
+        self._outcomes: dict[tuple[int, Command | None], Outcome] = {}
+        self.znodes = self._server.znodes()
+        self.owners = {stat.ephemeral_owner for _, stat in self.znodes.values()}
+
+    def execute(self, session: int, command: Command | None) -> Outcome:
+        """Return the outcome of a request; None ends the session."""
+        outcome = self._outcomes.get((session, command))
+        if outcome is None:
+            if command is None:
+                outcome = self._close(session)
+            elif command.writes:
+                outcome = self._write(session, command)
+            else:
+                outcome = self._read(command)
+            self._outcomes[session, command] = outcome
+        return outcome
+
+    def _close(self, session: int) -> Outcome:
+        if session not in self.owners:
+            return Outcome(Reply(), self)
+        written = self._server.write(session, Op.CLOSE_SESSION, b"")
+        return Outcome(Reply(), self._after(written), written.triggers)
+
+    def _write(self, session: int, command: Command) -> Outcome:
+        if command.kind == "multi":
+            op, body = Op.MULTI, multi_body(command)
+        else:
+            op, body = _WRITES[command.kind], request_body(command)
+        written = self._server.write(session, op, body)
+        tree = self._after(written) if written.triggers else self
+        replies = tuple(
+            Reply(err, path, tree.stat_of(path))
+            for err, path in zip(written.errors, written.paths, strict=True)
+        )
+        reply = Reply(value=replies) if command.kind == "multi" else replies[0]
+        return Outcome(reply, tree, written.triggers)
+
+    def _read(self, command: Command) -> Outcome:
+        if command.kind == "sync":  # a single server is never behind
+            return Outcome(Reply(value=command.path), self)
+        op = _READS[command.kind]
+        err, body, watches = self._server.read(op, request_body(command))
+        if err:
+            return Outcome(Reply(err), self, watches=watches)
+        value: object = None
+        if command.kind == "get":
+            value = (read_buffer(body, 0)[0] or b"").decode()
+        elif command.kind == "children":
+            # ZooKeeper promises no order, so code that relies on one must fail.
+            value = tuple(sorted(_names(body), reverse=True))
+        stat = self._visible(Stat(*STAT.unpack(body[-STAT.size :])))
+        return Outcome(Reply(0, value, stat), self, watches=watches)
+
+    def _after(self, written: Written) -> "TreeState":
+        tree = TreeState(self._fields, written.server, self._known)
+        znodes = frozenset(
+            (path, data, stat.cversion, stat.ephemeral_owner, self._visible(stat))
+            for path, (data, stat) in tree.znodes.items()
+        )
+        reads_zxids = any(field.endswith("zxid") for field in self._fields)
+        key = (znodes, len(written.server.log) if reads_zxids else 0)
+        return self._known.setdefault(key, tree)
+
+    def stat_of(self, path: str) -> StatFields:
+        """Return the visible Stat of a znode; () if there is none."""
+        return self._visible(self.znodes[path][1]) if path in self.znodes else ()
+
+    def _visible(self, stat: Stat) -> StatFields:
+        return tuple(
+            (name, value)
+            for name, value in zip(STAT_FIELDS, stat, strict=True)
+            if name == "version" or name in self._fields
+        )
+
+
+def _names(body: bytes) -> list[str]:
+    (count,) = INT.unpack_from(body)
+    names = []
+    offset = INT.size
+    for _ in range(count):
+        name, offset = read_ustring(body, offset)
+        names.append(name or "")
+    return names

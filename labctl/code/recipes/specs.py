@@ -1,0 +1,326 @@
+"""The five recipes: how each is called, and what its users must never observe."""
+
+from collections.abc import Callable, Mapping
+from types import MappingProxyType
+from typing import Any, NamedTuple
+
+from labctl.clients.grammar import Command
+from labctl.code.recipes.actions import (
+    ANNOUNCE,
+    APPLY,
+    RETURN,
+    WORK,
+    WRITE,
+    Action,
+    as_bytes,
+    as_text,
+)
+from labctl.code.recipes.process import Process
+from labctl.code.recipes.state import ClientState, Harm, State
+from labctl.i18n.text import Text
+from labctl.usercode.program import printable
+
+NAMES = "ABC"  # of the student's clients
+ADMIN = "admin"  # our client, which changes the configuration
+Recipe = Callable[..., Any]  # the student's function, with `zk` filled in
+
+
+class Spec:
+    """A recipe's promise.  What it observes is an immutable part of each `State`."""
+
+    name: str
+    function: str
+    signature: str
+    setup: Command  # runs before any client
+    admin: tuple[Command, ...] = ()  # the requests of ADMIN, if it takes part
+    nothing_observed: Any
+    value_types: Mapping[str, Any]  # of its own kinds of action
+
+    def run(self, recipe: Recipe, name: str, process: Process) -> int | None:
+        """Call the student's function for one client; return its result."""
+        raise NotImplementedError
+
+    def observe(self, state: State, client: ClientState, action: Action) -> Any:
+        """Return what is observed once a client has acted; raise Harm if it is bad."""
+        raise NotImplementedError
+
+    def session_ended(self, observed: Any, _name: str) -> Any:
+        """Return what is observed once a client's session has ended."""
+        return observed
+
+    def check_at_rest(self, state: State) -> None:
+        """Raise Harm unless it is fine that none of the student's clients can act."""
+        for client in state.clients:
+            if client.running:
+                raise Harm("stuck", client.point.name)
+
+
+class _Counted(NamedTuple):
+    floors: frozenset[tuple[str, int]] = frozenset()  # the highest result at each start
+    results: frozenset[tuple[int, str]] = frozenset()
+
+
+class Counter(Spec):
+    """The calls return 1, 2, 3 in some order that agrees with real time."""
+
+    name = "counter"
+    function = "increment"
+    signature = "increment(zk, name)"
+    setup = Command("create", "/counter")
+    nothing_observed = _Counted()
+    value_types = MappingProxyType({RETURN: int})
+
+    def run(self, recipe: Recipe, name: str, process: Process) -> int:
+        """Return the new count."""
+        return _checked_int(process, recipe(name), "recipes.type.count")
+
+    def observe(self, state: State, client: ClientState, action: Action) -> _Counted:
+        """Check each result against the calls that have begun and ended."""
+        floors, results = state.observed
+        name = client.point.name
+        if not client.point.history:
+            floors |= {(name, max(results, default=(0, ""))[0])}
+        if action.kind == RETURN:
+            count = action.value
+            assert isinstance(count, int)
+            for earlier, other in results:
+                if earlier == count:
+                    raise Harm("same-count", name, other=other, count=count)
+            if count > len(floors):
+                raise Harm("high-count", name, count=count, calls=len(floors))
+            if count <= (floor := dict(floors)[name]):
+                raise Harm("low-count", name, count=count, floor=floor)
+            results |= {(count, name)}
+        return _Counted(floors, results)
+
+
+class _Locked(NamedTuple):
+    holder: str = ""
+    worked: frozenset[str] = frozenset()
+
+
+class Lock(Spec):
+    """Each client works once, and never beside another whose session is alive."""
+
+    name = "lock"
+    function = "run_locked"
+    signature = "run_locked(zk, name, work)"
+    setup = Command("create", "/lock")
+    nothing_observed = _Locked()
+    value_types = MappingProxyType({WORK: type(None)})
+
+    def run(self, recipe: Recipe, name: str, process: Process) -> None:
+        """Give the recipe its `work`."""
+
+        def work() -> None:
+            process.perform(WORK)
+
+        recipe(name, work)
+
+    def observe(self, state: State, client: ClientState, action: Action) -> _Locked:
+        """Count a client as working from `work()` until its next action."""
+        name = client.point.name
+        holder = self.session_ended(state.observed, name).holder
+        worked = _once_each(state.observed.worked, name, action)
+        if action.kind == WORK and not client.unaware:
+            if holder:
+                raise Harm("two-holders", name, other=holder)
+            holder = name
+        return _Locked(holder, worked)
+
+    def session_ended(self, observed: _Locked, name: str) -> _Locked:
+        """Excuse the holder: no lock can stop one that has lost its session."""
+        return observed._replace(holder="") if observed.holder == name else observed
+
+
+class _Stored(NamedTuple):
+    highest: tuple[int, str] | None = None  # token, and the client that showed it
+    writer: str = ""  # of the stored value
+    up_to_date: frozenset[str] = frozenset()  # have read since the last write
+    worked: frozenset[str] = frozenset()
+
+
+class Fencing(Spec):
+    """A storage that refuses old tokens loses no update, and refuses no true holder."""
+
+    name = "fencing"
+    function = "run_fenced"
+    signature = "run_fenced(zk, name, work)"
+    setup = Command("create", "/lock")
+    nothing_observed = _Stored()
+    value_types = MappingProxyType({WORK: int, WRITE: int})
+
+    def run(self, recipe: Recipe, name: str, process: Process) -> None:
+        """Give the recipe its `work`, which reads the storage and then writes it."""
+
+        def work(token: object) -> None:
+            checked = _checked_int(process, token, "recipes.type.token")
+            process.perform(WORK, checked)
+            process.perform(WRITE, checked)
+
+        recipe(name, work)
+
+    def observe(self, state: State, client: ClientState, action: Action) -> _Stored:
+        """Play the storage."""
+        name = client.point.name
+        stored: _Stored = state.observed
+        stored = stored._replace(worked=_once_each(stored.worked, name, action))
+        if action.kind not in (WORK, WRITE):
+            return stored
+        token = action.value
+        assert isinstance(token, int)
+        if stored.highest is not None and token < stored.highest[0]:
+            if client.unaware:
+                return stored
+            highest, other = stored.highest
+            raise Harm("refused", name, token=token, other=other, highest=highest)
+        stored = stored._replace(highest=(token, name))
+        if action.kind == WORK:
+            return stored._replace(up_to_date=stored.up_to_date | {name})
+        if name not in stored.up_to_date:
+            raise Harm("lost-update", name, other=stored.writer, token=token)
+        return stored._replace(writer=name, up_to_date=frozenset())
+
+
+class _Elected(NamedTuple):
+    leader: str = ""  # has announced itself, in a session that is alive
+    announced: tuple[str | None, ...] = (None,) * len(NAMES)
+
+
+class Election(Spec):
+    """At most one client leads, and in the end all know a leader that is alive."""
+
+    name = "election"
+    function = "elect"
+    signature = "elect(zk, name, announce)"
+    setup = Command("create", "/election")
+    nothing_observed = _Elected()
+    value_types = MappingProxyType({ANNOUNCE: str | None})
+
+    def run(self, recipe: Recipe, name: str, process: Process) -> None:
+        """Give the recipe its `announce`; callbacks go on if it returns."""
+
+        def announce(leader: object) -> None:
+            if leader is not None and leader not in tuple(NAMES):
+                process.fail(Text("recipes.type.leader", {"value": _shown(leader)}))
+            process.perform(ANNOUNCE, None if leader is None else str(leader))
+
+        recipe(name, announce)
+        process.wait_for(lambda: False, None)
+
+    def observe(self, state: State, client: ClientState, action: Action) -> _Elected:
+        """Count a client as leading from its own name until its next announcement."""
+        elected: _Elected = state.observed
+        if action.kind != ANNOUNCE:
+            return elected
+        name = client.point.name
+        leader = self.session_ended(elected, name).leader
+        if action.value == name and not client.unaware:
+            if leader:
+                raise Harm("two-leaders", name, other=leader)
+            leader = name
+        return _Elected(leader, _replaced(elected.announced, name, action.value))
+
+    def session_ended(self, observed: _Elected, name: str) -> _Elected:
+        """Give a leader that has lost its session time to find out."""
+        return observed._replace(leader="") if observed.leader == name else observed
+
+    def check_at_rest(self, state: State) -> None:
+        """Require that the living clients agree on one of them."""
+        announced = dict(zip(NAMES, state.observed.announced, strict=True))
+        living = [client.point.name for client in state.clients if client.running]
+        for name in living:
+            leader = announced[name]
+            if leader is None:
+                raise Harm("no-leader", name)
+            if leader not in living:
+                raise Harm("dead-leader", name, leader=leader)
+            first = living[0]
+            if leader != announced[first]:
+                params = {"leader": leader, "other": first, "theirs": announced[first]}
+                raise Harm("disagreement", name, **params)
+
+
+class Watcher(Spec):
+    """A client never goes back to an older configuration, and ends on the newest."""
+
+    name = "watcher"
+    function = "watch_config"
+    signature = "watch_config(zk, apply)"
+    setup = Command("create", "/config", "v1")
+    admin = (
+        Command("set", "/config", "v2"),
+        Command("delete", "/config"),
+        Command("create", "/config", "v3"),
+    )
+    nothing_observed = (None,) * len(NAMES)  # what each client has applied last
+    value_types = MappingProxyType({APPLY: str})
+
+    def run(self, recipe: Recipe, _name: str, process: Process) -> None:
+        """Give the recipe its `apply`; callbacks go on if it returns."""
+
+        def apply(data: object) -> None:
+            if not isinstance(data, bytes):
+                process.fail(Text("recipes.type.config", {"value": _shown(data)}))
+            process.perform(APPLY, as_text(data))
+
+        recipe(apply)
+        process.wait_for(lambda: False, None)
+
+    def observe(self, state: State, client: ClientState, action: Action) -> Any:
+        """Check each configuration against those that have been published."""
+        if action.kind != APPLY:
+            return state.observed
+        name = client.point.name
+        sent = self.admin[: len(state.clients[-1].point.history)]
+        published = [command.data for command in (self.setup, *sent) if command.data]
+        if action.value not in published:
+            raise Harm("invented-config", name, value=_shown_data(action.value))
+        previous = state.observed[NAMES.index(name)] or published[0]
+        if published.index(action.value) < published.index(previous):
+            raise Harm("older-config", name, value=action.value, previous=previous)
+        return _replaced(state.observed, name, action.value)
+
+    def check_at_rest(self, state: State) -> None:
+        """Require the current configuration at every living client."""
+        if self.setup.path not in state.tree.znodes:
+            return
+        current = as_text(state.tree.znodes[self.setup.path][0])
+        for client, applied in zip(state.clients[:-1], state.observed, strict=False):
+            if client.running and applied != current:
+                raise Harm("stale-config", client.point.name, current=current)
+
+
+SPECS = {
+    spec.name: spec for spec in (Counter(), Lock(), Election(), Watcher(), Fencing())
+}
+
+
+def _once_each(worked: frozenset[str], name: str, action: Action) -> frozenset[str]:
+    """Return who has called `work`; each client must do so exactly once."""
+    if action.kind == RETURN and name not in worked:
+        raise Harm("no-work", name)
+    if action.kind != WORK:
+        return worked
+    if name in worked:
+        raise Harm("worked-twice", name)
+    return worked | {name}
+
+
+def _replaced(values: tuple[Any, ...], name: str, value: object) -> tuple[Any, ...]:
+    index = NAMES.index(name)
+    return (*values[:index], value, *values[index + 1 :])
+
+
+def _checked_int(process: Process, value: object, key: str) -> int:
+    if not isinstance(value, int) or isinstance(value, bool) or abs(value) >= 2**128:
+        process.fail(Text(key, {"value": _shown(value)}), Text("recipes.type.int"))
+    return int(value)
+
+
+def _shown(value: object) -> str:
+    return printable(repr(value))
+
+
+def _shown_data(text: object) -> str:
+    return _shown(as_bytes(str(text)))

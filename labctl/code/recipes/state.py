@@ -1,0 +1,38 @@
+"""One state of a run: the server, the clients, and what an observer has seen."""
+
+from typing import Any, NamedTuple
+
+from labctl.code.recipes.actions import Event
+from labctl.code.recipes.behavior import Point
+from labctl.code.recipes.server import TreeState
+
+
+class ClientState(NamedTuple):
+    """A client and its session."""
+
+    point: Point
+    session: int
+    watches: frozenset[tuple[int, str]] = frozenset()
+    events: tuple[Event, ...] = ()  # on their way to it
+    unaware: bool = False  # its session has expired since its last request
+    running: bool = True  # it has neither returned nor crashed
+
+
+class State(NamedTuple):
+    """Everything that decides how a run can go on."""
+
+    tree: TreeState
+    clients: tuple[ClientState, ...]
+    observed: Any  # belongs to the recipe's `Spec`
+    faults_left: int
+
+
+class Harm(Exception):
+    """A run has broken the recipe's promise."""
+
+    def __init__(self, kind: str, client: str, **params: object) -> None:
+        """`client` did or suffered it; the text recipes.harm.KIND takes `params`."""
+        super().__init__(kind)
+        self.kind = kind
+        self.client = client
+        self.params = {"client": client, **params}

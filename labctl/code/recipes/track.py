@@ -1,0 +1,50 @@
+"""The five recipes, as `labctl code` sees them.  The search is imported when needed."""
+
+from functools import partial
+from pathlib import Path
+
+from labctl.code.report import Answers, Report
+from labctl.code.track import Progress, Track
+from labctl.usercode.source import Source
+
+STAGES = ("interleavings", "connections", "sessions")
+SETUP_COMMAND = ("do", "--client", "admin")  # follows `up` in every counterexample
+_FUNCTIONS = {
+    "counter": "increment",
+    "lock": "run_locked",
+    "election": "elect",
+    "watcher": "watch_config",
+    "fencing": "run_fenced",
+}
+
+
+def _starter(name: str, lang: str) -> str:
+    """Return the recipe's own text, followed by the notes on `zk` that all share."""
+    folder = Path(__file__).with_name("starters")
+    parts = (folder / f"{part}.{lang}.txt" for part in (name, "kazoo"))
+    return "\n\n".join(path.read_text("utf-8") for path in parts)
+
+
+def _check(name: str, source: Source, progress: Progress) -> Report:
+    from labctl.code.recipes.check import check
+
+    return check(name, source, progress)
+
+
+def _replay(name: str, answers: Answers, progress: Progress) -> Report:
+    from labctl.code.recipes.check import replay
+
+    return replay(name, answers, progress)
+
+
+TRACKS = tuple(
+    Track(
+        name,
+        (function,),
+        partial(_starter, name),
+        partial(_check, name),
+        partial(_replay, name),
+        STAGES,
+    )
+    for name, function in _FUNCTIONS.items()
+)

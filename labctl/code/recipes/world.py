@@ -1,0 +1,265 @@
+"""The moves of a run: a client acts, or suffers a fault."""
+
+from collections.abc import Iterator
+from functools import lru_cache
+from typing import NamedTuple
+
+from labctl.code.recipes.actions import (
+    ANNOUNCE,
+    APPLY,
+    CONNECTION_LOSS,
+    ERROR,
+    LOST,
+    NO_REPLY,
+    RAISE,
+    RETURN,
+    SUSPENDED,
+    WAIT,
+    WORK,
+    Reply,
+    session_id,
+)
+from labctl.code.recipes.behavior import Decide, Point, scripted
+from labctl.code.recipes.server import Outcome, TreeState
+from labctl.code.recipes.specs import ADMIN, NAMES, Spec
+from labctl.code.recipes.state import ClientState, Harm, State
+from node.wire.client import Err
+from simulator.single_server import fire
+
+ACT = "act"  # no fault
+LOSE_REQUEST = "lose-request"
+LOSE_REPLY = "lose-reply"
+DISCONNECT = "disconnect"
+EXPIRE = "expire"  # during a pause: the next request runs in a new session
+EXPIRE_REQUEST = "expire-request"  # the waiting request raises SessionExpiredError
+CRASH = "crash"
+CONNECTION_FAULTS = frozenset((LOSE_REQUEST, LOSE_REPLY, DISCONNECT))
+SESSION_FAULTS = frozenset((EXPIRE, EXPIRE_REQUEST, CRASH))
+
+ACTIONS_MAX = 120  # of one client
+_LONG_RUNNING = 30  # actions, after which a client lets the others go first
+# These happen as early as they can, which is the worst case for every recipe.
+_IMMEDIATE = frozenset((WORK, ANNOUNCE, APPLY, RETURN, RAISE, ERROR))
+_fire = lru_cache(maxsize=4096)(fire)
+
+Move = tuple[int, str]  # the index of a client, and ACT or a fault
+
+
+class Happening(NamedTuple):
+    """One step of a run, for its explanation."""
+
+    client: ClientState  # before the step
+    tree: TreeState  # before the step
+    move: str
+    reply: Reply | None  # what the client got; None if the fault hit no request
+
+
+class World:
+    """A recipe's clients and server; states and behaviors are shared by all runs."""
+
+    def __init__(self, spec: Spec, decide: Decide, stat_fields: frozenset[str]) -> None:
+        self.spec = spec
+        self.log: list[Happening] | None = None  # steps are added to it, if it is set
+        self._tree = TreeState(stat_fields).execute(0, spec.setup).tree
+        self._clients = [_new_client(decide, name) for name in NAMES]
+        self._admins = [_new_client(scripted(spec.admin), ADMIN)] if spec.admin else []
+
+    def start(self, clients: int, faults: int) -> State:
+        """Return the state in which none of so many clients has begun."""
+        students = self._clients[: clients - len(self._admins)]
+        everyone = (*students, *self._admins)
+        return State(self._tree, everyone, self.spec.nothing_observed, faults)
+
+    def moves(self, state: State, faults: frozenset[str]) -> Iterator[Move]:
+        """Yield what may happen next; Harm if the clients are stuck."""
+        ready = [i for i, client in enumerate(state.clients) if _can_act(state, client)]
+        if all(state.clients[index].point.name == ADMIN for index in ready):
+            self.spec.check_at_rest(state)
+        ready = _scheduled(state, ready)
+        for index in ready:
+            yield index, ACT
+        if not state.faults_left:
+            return
+        for index, client in enumerate(state.clients):
+            if client.running and client.point.name != ADMIN:
+                for fault in _faults(state, client, ready=index in ready):
+                    if fault in faults:
+                        yield index, fault
+
+    def after(self, state: State, move: Move) -> State:
+        """Return the state after a move; Harm if it breaks the recipe's promise."""
+        index, kind = move
+        if kind != ACT:
+            state = state._replace(faults_left=state.faults_left - 1)
+        if kind in (DISCONNECT, EXPIRE, CRASH):
+            if self.log is not None:
+                self.log.append(Happening(state.clients[index], state.tree, kind, None))
+            if kind == DISCONNECT:
+                return _with(state, index, _disconnected(state.clients[index]))
+            return self._end_session(state, index, crashed=kind == CRASH)
+        state = self._act(state, index, kind)
+        while _continues_at_once(state.clients[index]):
+            state = self._act(state, index, ACT)
+        return state
+
+    def _act(self, state: State, index: int, kind: str) -> State:
+        before = state
+        point = state.clients[index].point
+        action = point.action
+        reply = NO_REPLY
+        if action.command is not None:
+            state, reply = self._request(state, index, kind)
+        client = state.clients[index]
+        if client.events and action.kind not in _IMMEDIATE:
+            reply = reply._replace(events=client.events)
+            client = client._replace(events=())
+        if self.log is not None:
+            self.log.append(Happening(before.clients[index], before.tree, kind, reply))
+        if action.kind in (RAISE, ERROR):
+            raise Harm(action.kind, point.name, error=action.value)
+        if len(point.history) >= ACTIONS_MAX:
+            raise Harm("endless", point.name, steps=ACTIONS_MAX)
+        observed = self.spec.observe(state, client, action)
+        if action.kind == RETURN:
+            client = self._ended(client)
+        else:
+            client = ClientState(point.after(reply), *client[1:])
+        clients = (*state.clients[:index], client, *state.clients[index + 1 :])
+        return State(state.tree, clients, observed, state.faults_left)
+
+    def _request(self, state: State, index: int, kind: str) -> tuple[State, Reply]:
+        if kind == EXPIRE_REQUEST:
+            state = self._end_session(state, index, crashed=False)
+            client = state.clients[index]._replace(unaware=False)
+            return _with(state, index, client), Reply(Err.SESSION_EXPIRED)
+        client = state.clients[index]
+        outcome = state.tree.execute(client.session, client.point.action.command)
+        if kind != ACT:
+            state = _with(state, index, _disconnected(client))
+        elif outcome.watches or client.unaware:
+            watches = client.watches | outcome.watches
+            state = _with(state, index, client._replace(watches=watches, unaware=False))
+        if kind != LOSE_REQUEST:
+            state = _applied(state, outcome)
+        return state, outcome.reply if kind == ACT else Reply(CONNECTION_LOSS)
+
+    def _end_session(self, state: State, index: int, *, crashed: bool) -> State:
+        client = state.clients[index]
+        outcome = state.tree.execute(client.session, None)
+        if crashed:
+            client = self._ended(client)
+        else:
+            events = (*client.events, LOST)
+            client = ClientState(
+                client.point, client.session + 1, events=events, unaware=True
+            )
+        observed = self.spec.session_ended(state.observed, client.point.name)
+        state = _with(state._replace(observed=observed), index, client)
+        return _applied(state, outcome)
+
+    def _ended(self, client: ClientState) -> ClientState:
+        """Return a client that has stopped.  Its history no longer matters."""
+        if client.point.name != ADMIN:
+            client = self._clients[NAMES.index(client.point.name)]
+        return ClientState(client.point, client.session, running=False)
+
+
+def _new_client(decide: Decide, name: str) -> ClientState:
+    return ClientState(Point(decide, name), session_id(name, 0))
+
+
+def _can_act(state: State, client: ClientState) -> bool:
+    if not client.running:
+        return False
+    if client.events:
+        return True
+    if client.point.action.kind == WAIT:
+        return False
+    loop = client.point.polling_loop
+    return not loop or any(
+        state.tree.execute(client.session, action.command).reply != reply
+        for action, reply in loop
+        if action.command is not None
+    )
+
+
+def _scheduled(state: State, ready: list[int]) -> list[int]:
+    """Return the ready clients that may go next.
+
+    Three clients begin in the order of their names, since they run the same code; two
+    begin in either order.  Clients that have run for long take turns, so that one which
+    retries cannot keep the others from ever running.
+    """
+    lengths = [len(client.point.history) for client in state.clients]
+    if len(lengths) == len(NAMES) and 0 in lengths:
+        not_begun = [
+            index
+            for index in ready
+            if not lengths[index] and state.clients[index].point.name != ADMIN
+        ]
+        ready = [index for index in ready if index not in not_begun[1:]]
+    fresh = [index for index in ready if lengths[index] < _LONG_RUNNING]
+    if fresh or not ready:
+        return fresh
+    return [min(ready, key=lambda index: lengths[index] // _LONG_RUNNING)]
+
+
+def _faults(state: State, client: ClientState, *, ready: bool) -> Iterator[str]:
+    """Yield the faults that would make a difference to this client now."""
+    action = client.point.action
+    if ready and action.command is not None:
+        if state.tree.execute(client.session, action.command).triggers:
+            yield LOSE_REPLY
+        yield LOSE_REQUEST
+    if client.watches and action.command is None:
+        yield DISCONNECT
+    if client.point.history:
+        yield CRASH
+    if client.watches or client.session in state.tree.owners:
+        yield EXPIRE
+    if ready and action.command is not None:
+        yield EXPIRE_REQUEST
+
+
+def is_busy(state: State, index: int) -> bool:
+    """Return whether letting another client go next would interrupt this one."""
+    client = state.clients[index]
+    if not _can_act(state, client):
+        return False
+    return len(client.point.history) < _LONG_RUNNING and not _is_working(client.point)
+
+
+def _is_working(point: Point) -> bool:
+    return bool(point.history) and point.history[-1][0].kind == WORK
+
+
+def _continues_at_once(client: ClientState) -> bool:
+    point = client.point
+    if not client.running or point.action.kind not in _IMMEDIATE:
+        return False
+    return not _is_working(point) and not point.polling_loop
+
+
+def _disconnected(client: ClientState) -> ClientState:
+    return client._replace(watches=frozenset(), events=(*client.events, SUSPENDED))
+
+
+def _with(state: State, index: int, client: ClientState) -> State:
+    clients = (*state.clients[:index], client, *state.clients[index + 1 :])
+    return State(state.tree, clients, state.observed, state.faults_left)
+
+
+def _applied(state: State, outcome: Outcome) -> State:
+    """Return the state with a write's tree, and its events sent to the watchers."""
+    if not outcome.triggers:
+        return state
+    clients = []
+    for client in state.clients:
+        events, watches = _fire(client.watches, outcome.triggers)
+        if events:
+            clients.append(
+                client._replace(watches=watches, events=client.events + events)
+            )
+        else:
+            clients.append(client)
+    return State(outcome.tree, tuple(clients), state.observed, state.faults_left)
