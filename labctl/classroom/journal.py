@@ -98,6 +98,23 @@ class RunJudged(NamedTuple):
     seal: str
 
 
+class CodeChecked(NamedTuple):
+    """The student checked a file with `labctl code check`."""
+
+    track: str
+    status: str  # passed | failed | error | empty
+    stages: tuple[str, ...]  # those that the file passes
+    digest: str  # names the stored file; empty if it passes no stage
+    seal: str
+
+
+class CodeAttached(NamedTuple):
+    """A part of a checked file and its answers, at the end of a submission."""
+
+    digest: str
+    text: str  # compressed JSON, in base64
+
+
 class CommandGiven(NamedTuple):
     """The student gave a lab command, or typed a line into `labctl sh`."""
 
@@ -134,6 +151,8 @@ EXERCISE_EVENTS: dict[str, Any] = {
         LogRead,
         LogChange,
         RunJudged,
+        CodeChecked,
+        CodeAttached,
         CommandGiven,
         CommandsUndone,
         AttemptPaused,

@@ -131,6 +131,9 @@ def _solved(exercise: Exercise, seeds: int, *, real: bool) -> Iterator[Text]:
         return
     if stated := tuple(_stated_answers(exercise)):
         yield Text("lint.doubt.stated", {"names": stated})
+    if exercise.tracks:
+        yield Text("lint.doubt.code")
+        return
     if exercise.files:
         yield Text("lint.doubt.files")
         return

@@ -5,7 +5,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from labctl.classroom.attempts import attempt, submission
+from labctl.classroom.attempts import attempt, code_files, submission
 from labctl.classroom.attempts.attempt import Asked, Attempt
 from labctl.classroom.attempts.feedback import (
     answer_form,
@@ -65,8 +65,8 @@ def ls(console: Console) -> None:
         for name, begun_attempt in begun.items()
         if _is_finished(begun_attempt, console)
     }
-    exercises = [library.find(str(path)) for path in library.files()]
-    for exercise in exercises:
+    paths = [*library.files(), *library.code_files()]
+    for exercise in (library.find(str(path)) for path in paths):
         params: dict[str, object] = {
             "id": exercise.id,
             "title": exercise.title.render(console.lang, {}),
@@ -126,7 +126,9 @@ def _recommend(console: Console, *, after_level: bool = False) -> None:
 
 def _print_ending(active: Attempt, console: Console) -> None:
     params = {"id": active.exercise.id, "lab": lab_option(active.lab)}
-    if attempt.is_complete(active):
+    if active.exercise.tracks:
+        console.print(Text("ex.after.code"))
+    elif attempt.is_complete(active):
         console.print(Text("ex.after.last", params))
         _recommend(console, after_level=bool(active.exercise.puzzle))
     else:
@@ -179,7 +181,7 @@ def _without_done_commands(
     step: Step, records: Sequence[Record], variables: Variables
 ) -> Step:
     """Return the step with only the commands that are still to be run."""
-    if step.exhibits or not any(map(is_action, records)):
+    if not step.needs_lab or not any(map(is_action, records)):
         return step
     left = progress([words_of(line, variables) for line in step.do], records).left
     return step._replace(do=step.do[len(step.do) - len(left) :])
@@ -339,7 +341,8 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
         head = submission.Head(
             exercise.id, exercise.variant, active.student, active.origin
         )
-        submission.write(path, head, records)
+        code = code_files.attachments(active.folder, records)
+        submission.write(path, head, [*records, *code])
     except submission.Refused as refused:
         hint = Text("ex.submit.hint")
         raise LabError(refused.why, hint, CONFLICT) from None

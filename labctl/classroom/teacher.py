@@ -38,11 +38,12 @@ class Wanted(NamedTuple):
     output: Path | None = None
     fresh: int | None = None  # rerun the commands from this seed
     roster: Path | None = None
+    run_code: bool = False
 
 
 def grade_all(paths: Sequence[Path], options: Wanted, console: Console) -> int:
     """Grade and report; exit 9 if a submission was refused or belongs to nobody."""
-    form, output, fresh, _ = options
+    form, output, fresh, _, run_code = options
     roster = _checked_roster(options)
     with Downloads(paths) as downloads:
         found = downloads.found
@@ -55,7 +56,10 @@ def grade_all(paths: Sequence[Path], options: Wanted, console: Console) -> int:
         if form in SINGLE_SUBMISSION_FORMATS and len(found) != 1:
             raise LabError.of("grade.one-only", USAGE, name=form, count=len(found))
         graded = with_copies(
-            [grade_found(file, console, fresh=fresh) for file in found]
+            [
+                grade_found(file, console, fresh=fresh, run_code=run_code)
+                for file in found
+            ]
         )
     complete = all(result.marks for result in graded)
     if roster:
@@ -77,7 +81,7 @@ def grade_all(paths: Sequence[Path], options: Wanted, console: Console) -> int:
 
 def _checked_roster(options: Wanted) -> Roster | None:
     """Check the options before any grading, and return the roster if there is one."""
-    form, output, _, roster = options
+    form, output, _, roster, _ = options
     if form not in (known := (TEXT, *FORMATS, *LAYOUTS)):
         raise LabError.of("grade.format", USAGE, name=form, known=known)
     if roster is None:
@@ -176,13 +180,13 @@ def print_result(result: Graded, path: Path, console: Console, *, full: bool) ->
     console.print(Text("grade.row", params))
     if full:
         show_marks(result.lines, result.marks, result.evidence, console, result.moments)
-        if result.evidence:
+        if any(event.name for event in result.evidence.values()):
             console.print(Text("grade.why", {"file": path}))
 
 
-def only(path: Path, name: str, fresh: int | None, console: Console) -> int:
+def only(path: Path, name: str, options: Wanted, console: Console) -> int:
     """Report whether one check passed: exit 0 or 1, or 9 if it was not reached."""
-    result = grade(path, console, fresh=fresh)
+    result = grade(path, console, fresh=options.fresh, run_code=options.run_code)
     if result.marks is None:
         refusal = Text("grade.refused", {"file": result.file, "why": result.why})
         raise LabError(refusal, Text("grade.none.hint"), INCONCLUSIVE)

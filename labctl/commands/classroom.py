@@ -297,7 +297,12 @@ def ex_lint(
     return DONE if passed else ASKED_FALSE
 
 
-@command("labctl grade submissions/ --format csv", topic="learn", json=False)
+@command(
+    "labctl grade submissions/ --format csv",
+    topic="learn",
+    json=False,
+    needs_machine=lambda values: values["run_code"],
+)
 def grade(
     ctx: Context,
     paths: Annotated[
@@ -323,6 +328,10 @@ def grade(
     seed: Annotated[
         int | None, Option(help="The seed of that second run [a new one].", min=0)
     ] = None,
+    run_code: Annotated[
+        bool,
+        Option("--run-code", help="Run the submitted code; this is not a sandbox."),
+    ] = False,
     roster: Annotated[
         Path | None,
         Option(
@@ -344,9 +353,9 @@ def grade(
         file_format = format_of(file, GRADE_FORMATS)
     if rerun and seed is None:
         seed = secrets.randbelow(1 << 31)
+    options = teacher.Wanted(file_format, file, seed, roster, run_code)
     if not only:
-        options = teacher.Wanted(file_format, file, seed, roster)
         return teacher.grade_all(paths, options, ctx.console)
     if file or roster or file_format != teacher.TEXT or len(paths) > 1:
         raise LabError.of("grade.only.alone", USAGE)
-    return teacher.only(paths[0], only, seed, ctx.console)
+    return teacher.only(paths[0], only, options, ctx.console)

@@ -1,5 +1,6 @@
 """Commands for assignments in which the student writes code."""
 
+from functools import partial
 from pathlib import Path
 from typing import Annotated
 
@@ -39,12 +40,11 @@ def check(
     ] = False,
 ) -> int:
     """Search for a short run that breaks a file."""
+    from labctl.classroom.attempts.code_checks import record_and_show
     from labctl.code.assignment import check_file, watch_file
     from labctl.usercode.source import read_source
 
-    def on_report(_source: object, _report: object) -> None:
-        pass
-
+    on_report = partial(record_and_show, ctx.console)
     if watch:
         watch_file(ctx, file, on_report)
         return DONE

@@ -4,6 +4,7 @@ LABCTL_HOME/classroom/ID/attempt.json   student, exercise, start time and lab
 LABCTL_HOME/classroom/ID/lab.jsonl      steps, predictions and hints, as events
 LABCTL_HOME/classroom/ID/done.jsonl.gz  the lab's events up to the last step done
 LABCTL_HOME/classroom/ID/files/         the student's copy of the exercise's files
+LABCTL_HOME/classroom/ID/code/          the student's code that passed a stage
 LABCTL_HOME/classroom/current           the exercise that was begun or resumed last
 """
 
@@ -279,8 +280,14 @@ def unfinished(lab: str, *, paused: bool = True) -> Iterator[Attempt]:
         with suppress(LabError, OSError, ValueError):
             if paused or not is_paused(_read_journal(path.parent)):
                 attempt = _read(path.parent)
-                if attempt.lab == lab and not is_complete(attempt):
+                if uses_lab(attempt, lab):
                     yield attempt
+
+
+def uses_lab(attempt: Attempt, lab: str) -> bool:
+    """Return whether the attempt has work left to do on this lab."""
+    on_a_lab = not attempt.exercise.tracks
+    return on_a_lab and attempt.lab == lab and not is_complete(attempt)
 
 
 def _read(folder: Path) -> Attempt:
@@ -359,6 +366,8 @@ def records(attempt: Attempt, console: Console) -> list[Record]:
     The evidence for finished steps is kept here, because recordings are eventually
     deleted and the lab gets reused.
     """
+    if attempt.exercise.tracks:  # the student's code is checked without a lab
+        return list(attempt.journal)
     if is_finished(attempt.journal):
         return merged(_kept_records(attempt), attempt.journal)
     return _all_records(attempt, console)

@@ -82,7 +82,8 @@ def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> Non
     """Print what blocks the step, and how to proceed."""
     console.print(Text("ex.blocked", {"cause": obstacle.cause}))
     print_commands(console, "ex.repair", repair_of(attempt, obstacle))
-    console.print(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
+    if not attempt.exercise.tracks:
+        console.print(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
 
 
 def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:

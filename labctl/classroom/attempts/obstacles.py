@@ -1,6 +1,7 @@
 """Diagnoses why a step is not done, and finds the commands that unblock it."""
 
 from collections.abc import Sequence
+from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.attempt import Attempt
@@ -42,6 +43,10 @@ def obstacle(
 ) -> Obstacle:
     """Return the first thing that stands in the way of a step that is not done."""
     commands = [words_of(line, variables) for line in step.do]
+    if step.track:
+        cause = Text("blocked.code", {"track": step.track})
+        is_new = not Path(f"{step.track}.py").exists()
+        return Obstacle(cause, commands if is_new else commands[-1:])
     if step.exhibits:
         return Obstacle(Text("blocked.remaining"), commands)
     if window.rebuilding:

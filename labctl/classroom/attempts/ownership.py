@@ -29,7 +29,7 @@ def owner_of(lab: str) -> Attempt | None:
     """Return the attempt that commands in this lab count for, if there is one."""
     with suppress(LabError):  # a damaged attempt must not block the lab
         current = attempt.current()
-        if current.lab == lab and not attempt.is_complete(current):
+        if attempt.uses_lab(current, lab):
             return current
     return None
 

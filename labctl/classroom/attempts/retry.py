@@ -31,7 +31,7 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
     ]
     if commands and "--config" not in commands[0]:
         commands[0] += _runtime_and_port_options(active, records, console)
-    if active.lab_is_up and not step.exhibits:
+    if active.lab_is_up and step.needs_lab:
         warning = Text("ex.retry.sure", {"name": active.lab})
         if not sure and not console.asks(warning):
             raise LabError(warning, Text("ex.retry.hint"), CONFLICT)

@@ -157,6 +157,17 @@ class Step(NamedTuple):
         return bool(self.logs or self.simulated)
 
     @property
+    def track(self) -> str:
+        """The track of `labctl code` that the step's checks are about, if any."""
+        specs = (check.form["code"] for check in self.checks if "code" in check.form)
+        return next((spec["track"] for spec in specs), "")
+
+    @property
+    def needs_lab(self) -> bool:
+        """Whether the step is done on a lab."""
+        return not self.exhibits and not self.track
+
+    @property
     def solution(self) -> tuple[str, ...]:
         """The reference solution's commands."""
         return self.solve or self.do
@@ -213,6 +224,11 @@ class Exercise(NamedTuple):
         return self.steps[0].puzzle
 
     @property
+    def tracks(self) -> set[str]:
+        """The tracks of `labctl code`, if the student writes code in this exercise."""
+        return {step.track for step in self.steps if step.track}
+
+    @property
     def scoring(self) -> str:
         """The scoring mode: the value of the file's `predict` key."""
         return "correctness" if self.correct_only else "participation"
@@ -239,7 +255,7 @@ class Exercise(NamedTuple):
         """Return the commands, from `up` on, that lead to the beginning of a step."""
         if step.puzzle:
             return list(step.puzzle.setup)
-        if step.starts_lab or step.exhibits:
+        if step.starts_lab or not step.needs_lab:
             return []
         earlier = self.steps[: self.steps.index(step)]
         lines = [

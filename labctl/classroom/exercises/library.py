@@ -20,6 +20,11 @@ def files() -> list[Path]:
     )
 
 
+def code_files() -> list[Path]:
+    """Return the bundled exercises in which the student writes code, rules first."""
+    return sorted(SHIPPED.glob("conf/exercises/code/*.yaml"), reverse=True)
+
+
 def find(name: str, variant: str = "") -> Exercise:
     """Return the exercise with this id or path, as an unnamed student gets it."""
     return _load_cached(
@@ -75,11 +80,12 @@ def path_of(name: str) -> Path:
     # These need Apache ZooKeeper, so they are not listed with the course's.
     with_java = {file.stem: file for file in SHIPPED.glob("conf/java/*.yaml")}
     levels = {file.stem: file for file in SHIPPED.glob("conf/exercises/levels/*.yaml")}
-    if path := (with_java | levels | by_id()).get(name):
+    with_code = {file.stem: file for file in code_files()}
+    if path := (with_java | levels | with_code | by_id()).get(name):
         return path
     if Path(name).is_file():
         raise LabError.of("ex.suffix", NO_MATCH, name=name)
-    near = difflib.get_close_matches(name, ids(), 1, 0.6)
+    near = difflib.get_close_matches(name, [*ids(), *with_code], 1, 0.6)
     hint = Text("ex.none.hint")
     if near:
         hint = Text("ex.none.near", {"name": near[0]})

@@ -15,7 +15,7 @@ from labctl.i18n.text import Text
 from labctl.system.checked_yaml import CheckedYaml, Field
 from node.events import EVENTS
 
-KINDS = "eventually never sequence count before state history all any not".split()
+KINDS = "eventually never sequence count before state history code all any not".split()
 SCHEMA = Path(__file__).with_name("schema.json")
 EVENT_KINDS: dict[str, Any] = {**KNOWN, **EVENTS}
 _RECORD_FIELDS = ("event", "node")
@@ -122,6 +122,7 @@ class ExerciseFile(CheckedYaml):
         self._check_texts(where, step, "say", "explain", "limit")
         self._run_check(self._check_exhibits, where, step)
         self._run_check(self._check_puzzle, where, step)
+        self._run_check(self._check_code, where, step)
         for name, capture in step.get("capture", {}).items():
             self._run_check(self._check_capture, (*where, "capture", name), capture)
             self.variables.add(name)
@@ -149,6 +150,25 @@ class ExerciseFile(CheckedYaml):
                 self._add_error((*where, "solve"), "ex.schema.required")
         elif puzzle["impossible"] not in puzzle.get("reasons", ()):
             self._add_error((*location, "impossible"), "level.file.reason")
+
+    def _check_code(self, where: Field, step: Any) -> None:
+        """Check that an exercise is about code throughout, or not at all."""
+        first_check = self.data["steps"][0]["expect"][0]
+        for location, check in _entries(where, step, "expect"):
+            if ("code" in check) != ("code" in first_check):
+                self._add_error(location, "ex.code.mixed")
+            elif "code" in check:
+                self._check_stage((*location, "code"), check["code"])
+
+    def _check_stage(self, where: Field, spec: Any) -> None:
+        from labctl.code.check import TRACKS  # it imports the whole simulator
+
+        if spec["track"] not in TRACKS:
+            params = {"name": spec["track"], "names": tuple(TRACKS)}
+            self._add_error((*where, "track"), "code.unknown", **params)
+        elif spec["stage"] not in (stages := TRACKS[spec["track"]].stages):
+            location = (*where, "stage")
+            self._add_error(location, "ex.no-stage", name=spec["stage"], known=stages)
 
     def _check_exhibits(self, where: Field, step: Any) -> None:
         for location, name in _entries(where, step, "logs"):

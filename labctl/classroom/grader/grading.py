@@ -1,7 +1,6 @@
 """Grades untrusted submissions within limits on size and CPU time."""
 
-import contextlib
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -10,9 +9,11 @@ from labctl.classroom.attempts.attempt import merged
 from labctl.classroom.attempts.feedback import Evidence, evidence_of
 from labctl.classroom.attempts.submission import Refused, Submission, packed, parse
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import LEVEL_SEED, Variables
+from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, Variables
 from labctl.classroom.exercises.origin import Origin
+from labctl.classroom.grader.code import Confirmed, SubmittedFile, confirm
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
+from labctl.classroom.grader.limits import TooSlow, cpu_limit
 from labctl.classroom.grader.rerun import confirmed, repeatable, rerun
 from labctl.classroom.journal import is_note
 from labctl.classroom.levels.simulate import rerun_level
@@ -24,7 +25,6 @@ from labctl.classroom.scoring.moments import Moment, moments, numbers
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import Text, text
-from labctl.system.processes.cpu_alarm import cpu_alarm
 
 _NO_MOMENTS: Mapping[str, Moment] = {}
 _COPIES_SHOWN = 10
@@ -46,6 +46,8 @@ class Graded(NamedTuple):
     fingerprints: frozenset[str] = frozenset()
     copies: tuple[str, ...] = ()  # files of other students that hold the same work
     origin: Origin = Origin()
+    code: tuple[SubmittedFile, ...] = ()
+    code_remarks: tuple[Text, ...] = ()  # how the code was verified
 
     @property
     def score(self) -> float:
@@ -84,6 +86,7 @@ class Graded(NamedTuple):
     def remarks(self) -> list[Text]:
         """Return the refusal, the rerun's outcome, and notes on conduct."""
         remarks = [remark for remark in (self.why, self.remark) if remark]
+        remarks += self.code_remarks
         remarks += self.conduct.remarks()
         if self.origin.seed is not None:
             remarks.append(Text("conduct.seed", {"seed": self.origin.seed}))
@@ -106,10 +109,12 @@ def grade(
     console: Console,
     cpu_limit_s: float = CPU_LIMIT_S,
     fresh: int | None = None,
+    *,
+    run_code: bool = False,
 ) -> Graded:
     """Return the marks of the submission in this file."""
     found = Found(path.name, str(path), partial(packed, path))
-    return grade_found(found, console, cpu_limit_s, fresh)
+    return grade_found(found, console, cpu_limit_s, fresh, run_code=run_code)
 
 
 def grade_found(
@@ -117,17 +122,28 @@ def grade_found(
     console: Console,
     cpu_limit_s: float = CPU_LIMIT_S,
     fresh: int | None = None,
+    *,
+    run_code: bool = False,
 ) -> Graded:
     """Grade one submission; a bad file gives a refusal, not an exception.
 
     With a `fresh` seed the commands are rerun, and a mark counts only if the rerun
-    earns it too.
+    earns it too. Submitted code runs only with `run_code`.
     """
     submission: Submission | None = None
     try:
         with cpu_limit(cpu_limit_s):
             submission = parse(found.read())
-            return _grade_submission(found, submission, console, fresh)
+            exercise = _exercise_of(submission)
+            if not exercise.tracks:
+                return _grade_submission(found, submission, console, fresh)
+        code = Confirmed(list(submission.records), (), ())
+        if submission.intact:  # each file has a time limit of its own
+            code = confirm(exercise, submission.records, run_code=run_code)
+        with cpu_limit(cpu_limit_s):
+            submission = submission._replace(records=tuple(code.records))
+            graded = _grade_submission(found, submission, console, fresh=None)
+        return graded._replace(code=code.files, code_remarks=code.remarks)
     except Refused as refused:
         why = refused.why
     except LabError as error:
@@ -142,16 +158,20 @@ def grade_found(
     except (ArithmeticError, LookupError, TypeError, ValueError, AttributeError):
         why = Text("sub.breaks")
     student = submission.student if submission else ""
-    exercise = submission.exercise if submission else ""
-    return Graded(found.name, student, exercise, None, why, {})
+    exercise_id = submission.exercise if submission else ""
+    return Graded(found.name, student, exercise_id, None, why, {})
+
+
+def _exercise_of(submission: Submission) -> Exercise:
+    return library.attempted(
+        submission.exercise, submission.variant, submission.origin, submission.seed
+    )
 
 
 def _grade_submission(
     found: Found, submission: Submission, console: Console, fresh: int | None
 ) -> Graded:
-    exercise = library.attempted(
-        submission.exercise, submission.variant, submission.origin, submission.seed
-    )
+    exercise = _exercise_of(submission)
     journal = [record for record in submission.records if is_note(record)]
     lab = [record for record in submission.records if not is_note(record)]
     records = merged(lab, journal)
@@ -207,23 +227,3 @@ def _author(work: Graded) -> str:
         return work.student
     # Moodle's number differs from one assignment to the next, but so does the work.
     return f"{uploader.lms} {uploader.id}"
-
-
-class TooSlow(Exception):
-    """Grading a submission exceeded its CPU time limit."""
-
-
-@contextlib.contextmanager
-def cpu_limit(cpu_s: float) -> Iterator[None]:
-    """Raise TooSlow after this much CPU time, on systems that can measure it."""
-    expired = False
-
-    def on_expiry() -> None:
-        nonlocal expired
-        expired = True
-        raise TooSlow
-
-    with cpu_alarm(cpu_s, on_expiry):
-        yield
-    if expired:  # the exception was swallowed
-        raise TooSlow

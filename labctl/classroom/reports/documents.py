@@ -42,6 +42,9 @@ def _submission_entry(result: Graded, lang: str) -> dict[str, Any]:
     head |= {"variant": exercise.variant, "scoring": exercise.scoring}
     head |= {"version": exercise.version, "personal": result.origin.personal}
     head |= {"conduct": result.conduct._asdict(), "same_work_as": result.copies}
+    if exercise.tracks:
+        head["code"] = [file._asdict() for file in result.code]
+        head["code_remarks"] = [text(remark, lang) for remark in result.code_remarks]
     return {**head, "results": lines}
 
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from labctl.classroom.exercises.exercise import Form, Variables
-from labctl.classroom.journal import LogRead, RunJudged
+from labctl.classroom.journal import CodeChecked, LogRead, RunJudged
 from labctl.classroom.scoring.histories import lost_ack, lost_write, stale_read
 from labctl.classroom.scoring.matching import (
     Unresolved,
@@ -20,7 +20,7 @@ from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid, NodeEnded, RecipeDone, VerbGiven
 from node.events import ElectionStarted, LeaderEstablished, Record, UpToDate
 
-_ACTION_EVENTS = ClientDid | RecipeDone | LogRead | RunJudged
+_ACTION_EVENTS = ClientDid | RecipeDone | LogRead | RunJudged | CodeChecked
 _STATE_CHANGES = ElectionStarted | LeaderEstablished | UpToDate | NodeEnded
 _EVIDENCE_MAX = 8  # events that are named as evidence of one check
 
@@ -60,6 +60,8 @@ def is_action(record: Record) -> bool:
 
 def judge(form: Form, step_state: StepState) -> Verdict:
     """Evaluate a condition; its result is None if nothing has been done yet."""
+    if "code" in form:
+        return _code(form["code"], step_state)
     if not step_state.acted:
         return Verdict(None)
     try:
@@ -98,6 +100,18 @@ def _evaluate(form: Form, step_state: StepState) -> Verdict:
             return Verdict(passed, verdict.evidence)
         case _:
             return _combine(kind, spec, step_state)
+
+
+def _code(spec: Any, step_state: StepState) -> Verdict:
+    """Look for a file that passed a stage; one from an earlier step counts too."""
+    for record in step_state.lab_records:
+        match record.event:
+            case CodeChecked(track=track, stages=stages) if track == spec["track"]:
+                if spec["stage"] in stages:
+                    return Verdict(passed=True, evidence=(record.id,))
+            case _:
+                pass
+    return Verdict(False if step_state.acted else None)
 
 
 def _first_match(pattern: Any, step_state: StepState) -> Record | None:

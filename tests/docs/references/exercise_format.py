@@ -19,6 +19,7 @@ _TITLES = {
     "count": "`count`",
     "before": "`before`",
     "state": "`state`",
+    "code": "`code`",
     "puzzle": "`puzzle`",
     "bug": "`bug`",
     "misconception": "An entry of `misconceptions`",

@@ -1,0 +1,48 @@
+"""Counts the result of `labctl code check` for the student's exercise."""
+
+from contextlib import suppress
+
+from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.code_files import CheckedFile, store
+from labctl.classroom.attempts.feedback import show_marks, show_sum
+from labctl.classroom.journal import CodeChecked
+from labctl.code.check import track_of
+from labctl.code.report import Report
+from labctl.console.console import Console
+from labctl.errors import LabError
+from labctl.i18n.text import Text
+from labctl.usercode.source import CodeError, Source
+
+
+def record_check(source: Source, report: Report) -> Attempt | None:
+    """Record a check in the current attempt, and return that attempt.
+
+    Return None if the attempt is finished, or is not about this file's track.
+    """
+    with suppress(LabError, CodeError):  # no attempt, or a file without a track
+        active = attempt.current()
+        track = track_of(source).name
+        if track not in active.exercise.tracks or attempt.is_complete(active):
+            return None
+        digest = ""
+        if report.stages:
+            file = CheckedFile(source.text, dict(report.answers))
+            digest = store(active.folder, file)
+        event = CodeChecked(track, report.status.value, report.stages, digest, "")
+        attempt.note(active, event)
+        return active
+    return None
+
+
+def record_and_show(console: Console, source: Source, report: Report) -> None:
+    """Record a check, then print the step's marks and what to do next."""
+    active = record_check(source, report)
+    if active is None:
+        return
+    marks, _ = attempt.marks(active, console)
+    step_marks = marks.of(attempt.step_of(active).id)
+    show_marks(step_marks, marks, {}, console)
+    show_sum(marks, console)
+    if all(mark.passed for mark in step_marks):
+        console.print(Text("ex.next-action", {"command": "labctl ex check"}))

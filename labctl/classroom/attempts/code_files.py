@@ -1,0 +1,74 @@
+"""The student's checked files, as an attempt stores them and a submission carries them.
+
+Each is kept with the answers that it gave during its check, so that a grader can repeat
+the check without running it.  Nothing here runs student code.
+"""
+
+import base64
+import json
+import zlib
+from collections.abc import Iterator, Sequence
+from hashlib import sha256
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from labctl.classroom.journal import CodeAttached, CodeChecked, events_of
+from labctl.system.atomic import write_whole
+from labctl.usercode.source import SIZE_MAX
+from node.events import Record
+
+_PART_LENGTH = 4000  # characters; an event's text may not be much longer
+_UNPACKED_MAX = 8 << 20
+
+
+class CheckedFile(NamedTuple):
+    """A student's source, and what it answered during its check."""
+
+    source: str
+    answers: dict[str, Any]
+
+
+def store(folder: Path, file: CheckedFile) -> str:
+    """Save a file in an attempt's folder, and return its digest."""
+    packed = base64.b64encode(zlib.compress(json.dumps(file._asdict()).encode()))
+    digest = sha256(packed).hexdigest()[:16]
+    (folder / "code").mkdir(exist_ok=True)
+    write_whole(folder / "code" / digest, packed)
+    return digest
+
+
+def decisive_checks(records: Sequence[Record]) -> list[CodeChecked]:
+    """Return the checks that passed a stage which no later check did, newest first."""
+    covered: set[tuple[str, str]] = set()
+    checks = []
+    for check in reversed(events_of(CodeChecked, records)):
+        passed = {(check.track, stage) for stage in check.stages}
+        if not passed <= covered:
+            checks.append(check)
+            covered |= passed
+    return checks
+
+
+def attachments(folder: Path, records: Sequence[Record]) -> Iterator[Record]:
+    """Yield the records that carry an attempt's files in its submission."""
+    last = records[-1]
+    for check in decisive_checks(records):
+        packed = (folder / "code" / check.digest).read_text(encoding="ascii")
+        for start in range(0, len(packed), _PART_LENGTH):
+            part = CodeAttached(check.digest, packed[start : start + _PART_LENGTH])
+            yield last._replace(id=f"{last.id}.{check.digest}.{start}", event=part)
+
+
+def attached(records: Sequence[Record], digest: str) -> CheckedFile:
+    """Return a file from an untrusted submission; ValueError if it is unusable."""
+    parts = events_of(CodeAttached, records)
+    packed = "".join(part.text for part in parts if part.digest == digest)
+    try:
+        text = zlib.decompressobj().decompress(base64.b64decode(packed), _UNPACKED_MAX)
+        file = CheckedFile(**json.loads(text))
+    except (zlib.error, ValueError, TypeError, RecursionError):
+        raise ValueError("the attached file is missing or damaged") from None
+    is_source = isinstance(file.source, str) and len(file.source) <= SIZE_MAX
+    if not is_source or not isinstance(file.answers, dict):
+        raise ValueError("the attached file is malformed")
+    return file

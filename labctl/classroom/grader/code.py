@@ -1,0 +1,101 @@
+"""Confirms the stages that a submission's code is recorded to have passed.
+
+By default no submitted code runs: each check is repeated on the answers that the file
+gave.  That proves that those answers pass, but not that the source gives them.
+"""
+
+import json
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import NamedTuple
+
+from labctl.classroom.attempts.code_files import attached, decisive_checks
+from labctl.classroom.exercises.exercise import Exercise
+from labctl.classroom.grader.code_process import answers_of
+from labctl.classroom.grader.limits import cpu_limit
+from labctl.classroom.journal import CodeAttached, CodeChecked
+from labctl.code.check import TRACKS
+from labctl.code.track import no_progress
+from labctl.errors import LabError
+from labctl.i18n.text import Text
+from labctl.usercode.program import printable
+from labctl.usercode.source import CodeError
+from node.events import Record
+
+_REPLAY_CPU_S = 300.0  # a full pass takes about a tenth of this
+
+
+class SubmittedFile(NamedTuple):
+    """A student's source, for the teacher to read."""
+
+    track: str
+    stages: tuple[str, ...]  # those that were confirmed
+    source: str
+
+
+class Confirmed(NamedTuple):
+    """A submission's records, in which only confirmed stages remain."""
+
+    records: list[Record]
+    remarks: tuple[Text, ...]
+    files: tuple[SubmittedFile, ...]
+
+
+def confirm(
+    exercise: Exercise, records: Sequence[Record], *, run_code: bool
+) -> Confirmed:
+    """Repeat the checks that earned points; with `run_code`, from their source."""
+    checks = [c for c in decisive_checks(records) if c.track in exercise.tracks]
+    checks_max = sum(len(TRACKS[track].stages) for track in exercise.tracks)
+    files = []
+    remarks = []
+    for check in checks[:checks_max]:
+        file, problem = _repeat(check, records, run_code=run_code)
+        files.append(file)
+        if problem is not None:
+            params = {"track": check.track, "why": problem}
+            remarks.append(Text("grade.code.unconfirmed", params))
+    if files:
+        remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
+    kept = [
+        _with_confirmed_stages(record, files)
+        for record in records
+        if not isinstance(record.event, CodeAttached)
+    ]
+    return Confirmed(kept, tuple(remarks), tuple(files))
+
+
+def _repeat(
+    check: CodeChecked, records: Sequence[Record], *, run_code: bool
+) -> tuple[SubmittedFile, Text | None]:
+    """Return a check's file, and why it does not pass what it claims, if so."""
+    file = SubmittedFile(check.track, (), "")
+    try:
+        source, answers = attached(records, check.digest)
+        file = file._replace(source=source)
+        if run_code:
+            answers = answers_of(check.track, source)
+        stages = _replay(check.track, json.dumps(answers, sort_keys=True))
+    except (LabError, CodeError) as error:
+        return file, error.message
+    except ValueError as error:
+        return file, Text("grade.code.unusable", {"why": printable(str(error))})
+    file = file._replace(stages=stages)
+    if missing := tuple(printable(s) for s in check.stages if s not in stages):
+        return file, Text("grade.code.fails", {"stages": missing})
+    return file, None
+
+
+@lru_cache(maxsize=256)  # correct solutions mostly give the same answers
+def _replay(track: str, answers: str) -> tuple[str, ...]:
+    with cpu_limit(_REPLAY_CPU_S):
+        return TRACKS[track].replay(json.loads(answers), no_progress).stages
+
+
+def _with_confirmed_stages(record: Record, files: Sequence[SubmittedFile]) -> Record:
+    check = record.event
+    if not isinstance(check, CodeChecked):
+        return record
+    confirmed = {(file.track, stage) for file in files for stage in file.stages}
+    stages = tuple(s for s in check.stages if (check.track, s) in confirmed)
+    return record._replace(event=check._replace(stages=stages))

@@ -1,0 +1,102 @@
+"""`grade --run-code`: runs a submitted file in a process with limits.
+
+This is not a sandbox: the code has the grader's files and network.  The process only
+reports the file's answers; the grader replays them and reaches the verdict itself.
+"""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from contextlib import suppress
+from importlib import import_module
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+from labctl.code.check import TRACKS
+from labctl.code.report import Status
+from labctl.code.track import no_progress
+from labctl.errors import INCONCLUSIVE, LabError
+from labctl.shipped import our_environment, python
+from labctl.usercode.source import Source
+
+TIME_LIMIT_S = 300
+MEMORY_LIMIT_MB = 1024
+_FILE_BYTES_MAX = 64 << 20
+_INHERITED = ("PYTHONPATH", "PYTHONIOENCODING", "SYSTEMROOT")  # so no CI token is
+_SOURCE = "submitted.py"
+_ANSWERS = "answers.json"
+
+
+def answers_of(track: str, source: str) -> dict[str, Any]:
+    """Check a source in a new process; LabError if it fails or exceeds a limit."""
+    with TemporaryDirectory(prefix="labctl-", ignore_cleanup_errors=True) as name:
+        folder = Path(name)
+        (folder / _SOURCE).write_text(source, encoding="utf-8")
+        _run(track, folder)
+        try:
+            with (folder / _ANSWERS).open("rb") as file:
+                return dict(json.loads(file.read(_FILE_BYTES_MAX)))
+        except (OSError, ValueError, TypeError, RecursionError):
+            raise LabError.of(
+                "grade.code.crashed", INCONCLUSIVE, mb=MEMORY_LIMIT_MB
+            ) from None
+
+
+def _run(track: str, folder: Path) -> None:
+    variables = our_environment()
+    variables = {name: variables[name] for name in _INHERITED if name in variables}
+    variables |= dict.fromkeys(("HOME", "USERPROFILE", "TMPDIR"), str(folder))
+    with subprocess.Popen(  # noqa: S603  (our own interpreter and module)
+        python("-m", __name__, track),
+        cwd=folder,
+        env=variables,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.DEVNULL,
+        stderr=subprocess.DEVNULL,
+        start_new_session=True,
+    ) as process:
+        try:
+            process.wait(TIME_LIMIT_S)
+        except subprocess.TimeoutExpired:
+            raise LabError.of(
+                "grade.code.slow", INCONCLUSIVE, seconds=TIME_LIMIT_S
+            ) from None
+        finally:
+            process.kill()
+            if sys.platform != "win32":  # and whatever it has started
+                with suppress(OSError):
+                    os.killpg(process.pid, signal.SIGKILL)
+
+
+def _limit_resources() -> None:
+    """Set the limits that this system supports; Linux supports all of them."""
+    if sys.platform != "win32":
+        import resource
+
+        limits = {
+            resource.RLIMIT_AS: MEMORY_LIMIT_MB << 20,
+            resource.RLIMIT_CPU: TIME_LIMIT_S,  # in case the grader is killed
+            resource.RLIMIT_FSIZE: _FILE_BYTES_MAX,
+            resource.RLIMIT_CORE: 0,
+        }
+        for kind, limit in limits.items():
+            with suppress(ValueError, OSError):
+                resource.setrlimit(kind, (limit, limit))
+
+
+def _main(track: str) -> None:
+    _limit_resources()
+    # Imported by name, because the commands are a layer above the classroom.
+    import_module("labctl.commands")
+    source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
+    answers_path = Path(_ANSWERS).absolute()
+    report = TRACKS[track].check(source, no_progress)
+    if report.status is not Status.ERROR or report.stages:
+        answers_path.write_text(json.dumps(dict(report.answers)), encoding="utf-8")
+
+
+if __name__ == "__main__":
+    _main(sys.argv[1])
