@@ -11,12 +11,13 @@ from importlib.metadata import distribution
 from importlib.util import find_spec
 from pathlib import Path
 
-from labctl.browser import nodejs, pyodide
+from labctl.browser import editor, nodejs, pyodide
 from labctl.browser.chapters import chapters
 from labctl.browser.levels import level_map
 from labctl.browser.tour import STORIES, openings, recorded
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
+from labctl.code.check import TRACKS
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
 from labctl.execution.sandbox import environment
@@ -45,11 +46,15 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
     contents = _contents(exercises)
     python = pyodide.files(runtime)
     console.print(Text("site.building"))
+    code_editor = editor.library()
+    if code_editor is None:
+        console.remark(Text("site.no-editor", {"name": editor.NAME}))
     with tempfile.TemporaryDirectory() as scratch:
         app = Path(scratch)
         for name, folder in _folders(exercises).items():
             shutil.copytree(folder, app / name, ignore=_UNUSED)
         (app / "contents.json").write_text(json.dumps(contents), encoding="utf-8")
+        (app / "editor.json").write_text(json.dumps(code_editor), encoding="utf-8")
         (app / "runtime").mkdir()
         for name, content in python.items():
             (app / "runtime" / name).write_bytes(content)
@@ -110,6 +115,7 @@ def _page(bundle_name: str, packed: bytes, lang: str) -> str:
         "lang": lang,
         "stories": stories,
         "chapters": level_map(),
+        "tracks": list(TRACKS),
         "openings": openings(stories),
         "contents": _bundled_contents(packed),
         "bundle": bundle_name,
@@ -178,6 +184,7 @@ def _licenses() -> str:
         " Source and license: https://github.com/pyodide/pyodide",
         "CPython: Copyright (c) 2001 Python Software Foundation; All Rights Reserved."
         " License: https://docs.python.org/3/license.html",
+        editor.NOTICE,
     ]
     for name in ("quorumlab", *_LIBRARIES.values()):
         files = distribution(name).files or ()

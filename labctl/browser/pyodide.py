@@ -1,12 +1,11 @@
 """CPython for browsers: the Pyodide project's npm package, checked by its hashes."""
 
-import shutil
-import subprocess
 import tarfile
-import tempfile
 from hashlib import sha256
+from io import BytesIO
 from pathlib import Path
 
+from labctl.browser import npm
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.system.home import home
@@ -52,21 +51,16 @@ def _mismatch(folder: Path) -> Path | None:
 
 
 def _fetch(folder: Path) -> None:
-    npm = shutil.which("npm")
-    if npm is None:
-        raise LabError(Text("site.pyodide.npm"), _HINT, ENVIRONMENT)
-    command = [npm, "pack", f"pyodide@{VERSION}", "--prefer-offline"]
-    command += ["--ignore-scripts", "--loglevel=error", "--no-update-notifier"]
-    with tempfile.TemporaryDirectory() as scratch:
-        result = subprocess.run(  # noqa: S603
-            command, cwd=scratch, capture_output=True, encoding="utf-8", check=False
-        )
-        if result.returncode:
-            params = {"why": result.stderr.strip().partition("\n")[0]}
-            raise LabError(Text("site.pyodide.failed", params), _HINT, ENVIRONMENT)
-        folder.mkdir(parents=True, exist_ok=True)
-        with tarfile.open(Path(scratch, f"pyodide-{VERSION}.tgz")) as package:
-            for member in package:
-                name = member.name.removeprefix("package/")
-                if name in SHA256 and (content := package.extractfile(member)):
-                    (folder / name).write_bytes(content.read())
+    try:
+        archive = npm.download("pyodide", VERSION)
+    except FileNotFoundError:
+        raise LabError(Text("site.pyodide.npm"), _HINT, ENVIRONMENT) from None
+    except npm.DownloadFailed as error:
+        message = Text("site.pyodide.failed", {"why": str(error)})
+        raise LabError(message, _HINT, ENVIRONMENT) from None
+    folder.mkdir(parents=True, exist_ok=True)
+    with tarfile.open(fileobj=BytesIO(archive)) as package:
+        for member in package:
+            name = member.name.removeprefix("package/")
+            if name in SHA256 and (content := package.extractfile(member)):
+                (folder / name).write_bytes(content.read())

@@ -102,6 +102,7 @@ class Tab:
             "contents": self._contents,
             "exercise": self._exercise,
             "level": self._level,
+            "code": self._code,
         }
         if name not in handlers:
             return self.feed.view(name, query, self.lang) or "null"
@@ -315,6 +316,12 @@ class Tab:
         self.saved = {}
         error = self.game.play(request["args"]) if "args" in request else ""
         return self.game.status() | {"error": error}
+
+    def _code(self, request: Json) -> Json | None:
+        from labctl.browser.code import answer  # the checker is not needed to start
+
+        self.saved = {}
+        return answer(request, self.box)
 
     def _exercise(self, _request: Json) -> Json | None:
         from labctl.browser.card import card  # the classroom is not needed to start

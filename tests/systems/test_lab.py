@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.classroom.grader.grading import TooSlow, cpu_limit
+from labctl.classroom.grader.limits import TooSlow, cpu_limit
 from labctl.clients.background import running
 from labctl.system.lock import locked
 from labctl.system.processes.here import is_alive

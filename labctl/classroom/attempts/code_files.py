@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from labctl.classroom.journal import CodeAttached, CodeChecked, events_of
-from labctl.system.atomic import write_whole
+from labctl.system.atomic import write_atomically
 from labctl.usercode.source import SIZE_MAX
 from node.events import Record
 
@@ -33,7 +33,7 @@ def store(folder: Path, file: CheckedFile) -> str:
     packed = base64.b64encode(zlib.compress(json.dumps(file._asdict()).encode()))
     digest = sha256(packed).hexdigest()[:16]
     (folder / "code").mkdir(exist_ok=True)
-    write_whole(folder / "code" / digest, packed)
+    write_atomically(folder / "code" / digest, packed)
     return digest
 
 

@@ -45,6 +45,11 @@ def answers_of(track: str, source: str) -> dict[str, Any]:
             ) from None
 
 
+def declare_commands() -> None:
+    """Load the commands that a check plays, in a process that is not `labctl`."""
+    import_module("labctl.commands")  # by name: they are a layer above the classroom
+
+
 def _run(track: str, folder: Path) -> None:
     variables = our_environment()
     variables = {name: variables[name] for name in _INHERITED if name in variables}
@@ -89,8 +94,7 @@ def _limit_resources() -> None:
 
 def _main(track: str) -> None:
     _limit_resources()
-    # Imported by name, because the commands are a layer above the classroom.
-    import_module("labctl.commands")
+    declare_commands()
     source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
     answers_path = Path(_ANSWERS).absolute()
     report = TRACKS[track].check(source, no_progress)

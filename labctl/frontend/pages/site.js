@@ -1,6 +1,7 @@
 // The lab in a browser. To add a screen, put it into the list below.
 import { LANGUAGES, language, onLanguageChange, setLanguage } from "../core/i18n.js";
 import { App } from "../site/app.js";
+import { CodeScreen } from "../site/code.js";
 import { LabScreen } from "../site/lab-screen.js";
 import { LevelsScreen } from "../site/levels.js";
 import { Python } from "../site/python.js";
@@ -21,7 +22,7 @@ const firstVisit = !location.hash && !readSetting("place");
 setLanguage(readSetting("language") ?? (navigator.language.startsWith("zh") ? "zh" : data.lang));
 onLanguageChange(() => writeSetting("language", language()));
 const started = session.queue(() => {});
-app.start([new StoriesScreen(app), new LevelsScreen(app), labScreen]);
+app.start([new StoriesScreen(app), new LevelsScreen(app), new CodeScreen(app), labScreen]);
 
 /** A released site kept no `place`; its visitors return to their last lab. */
 async function resumeReleasedLab() {

@@ -10,6 +10,8 @@ export class Python {
   #bundle = null;
   /** @type {{resolve: (value: any) => void, reject: (error: Error) => void}[]} */
   #pending = [];
+  /** @type {(share: number) => unknown} Called during a long request, with a number from 0 to 1. */
+  onProgress = () => {};
 
   /**
    * @param {string} bundleName Empty if the bundle is at the end of the page.
@@ -30,7 +32,8 @@ export class Python {
     const worker = new Worker(`data:text/javascript,${encodeURIComponent(this.workerSource)}`, { type: "module" });
     worker.onerror = (event) => this.stop(event.message);
     worker.onmessage = ({ data }) => {
-      if (data.error) this.stop(data.error); // the interpreter may be beyond repair
+      if (typeof data === "number") this.onProgress(data);
+      else if (data.error) this.stop(data.error); // the interpreter may be beyond repair
       else this.#pending.shift()?.resolve(JSON.parse(new TextDecoder().decode(data.answer)));
     };
     const files = await decompress(this.#bundle, "gzip").arrayBuffer();

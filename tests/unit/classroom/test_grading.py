@@ -299,13 +299,16 @@ def test_github_classroom_gets_a_command_for_each_mark(
     codes = set()
     for test, line in zip(tests, one.lines, strict=True):
         *_, name = test["run"].split()
-        code = only(folder / one.file, name, None, Console("en"))
+        code = only(folder / one.file, name, Wanted("text"), Console("en"))
         assert (code == DONE) == (line.passed is True)
         assert (code == INCONCLUSIVE) == (line.passed is None)
         codes.add(code)
     assert codes == {DONE, INCONCLUSIVE}
     wrong = of(graded, "kill-leader", "wrong0")
-    assert only(folder / wrong.file, "equal/next", None, Console("en")) == ASKED_FALSE
+    assert (
+        only(folder / wrong.file, "equal/next", Wanted("text"), Console("en"))
+        == ASKED_FALSE
+    )
 
 
 def test_nbgrader_gets_a_bare_number_last(graded: list[Graded]) -> None:
@@ -335,7 +338,7 @@ def test_unknown_format_or_check_gives_a_one_line_error(folder: Path) -> None:
     with pytest.raises(LabError):
         grade_all([folder], Wanted("gradescope"), Console("en"))
     with pytest.raises(LabError):
-        only(one, "no/such", None, Console("en"))
+        only(one, "no/such", Wanted("text"), Console("en"))
 
 
 def test_too_many_submissions_are_refused_not_skipped(tmp_path):

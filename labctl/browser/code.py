@@ -1,0 +1,142 @@
+"""Answers the Code screen: starter files, checks, and the exercise that scores them."""
+
+import base64
+import json
+import sys
+import zlib
+from pathlib import Path
+from typing import Any
+
+from labctl.classroom.attempts import attempt
+from labctl.classroom.attempts.code_checks import record_check
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.exercise import Bilingual
+from labctl.code.check import TRACKS, check
+from labctl.code.report import Failure, Report
+from labctl.console.console import Console
+from labctl.errors import USAGE, LabError
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
+from labctl.shipped import SHIPPED
+from labctl.usercode.source import SIZE_MAX, Source
+
+Json = dict[str, Any]
+
+
+def answer(request: Json, box: Sandbox) -> Json | None:
+    """Answer a request about the track `track`; `action` says which."""
+    if request["action"] == "editor":
+        return json.loads((SHIPPED / "editor.json").read_bytes())  # type: ignore[no-any-return]
+    track = request["track"]
+    exercise = exercise_of(track)
+    with box.entered():
+        is_begun = exercise in attempt.begun()
+    if is_begun:  # make it the current one
+        box.run(["ex", "start", exercise], mute=True)
+    result: Json = {"exercise": exercise}
+    if request["action"] == "check":
+        result["lesson"] = _check(track, request["source"], box)
+    else:
+        result["starter"] = [TRACKS[track].starter(lang) for lang in LANGUAGES]
+    with box.entered():
+        result["step"] = _current_step() if is_begun else None
+        result["attempts"] = _packed(attempt.classroom(), box.home.parent)
+    return result
+
+
+def exercise_of(track: str) -> str:
+    """Return the id of the bundled exercise that scores a track; "" if none does."""
+    exercises = (library.find(str(path)) for path in library.code_files())
+    ids = (exercise.id for exercise in exercises if track in exercise.tracks)
+    return next(ids, "")
+
+
+def _check(track: str, code: str, box: Sandbox) -> Json:
+    """Check the editor's text, and repeat a failing run in the tab's lab."""
+    source = Source(code, f"{track}.py")
+    if len(code.encode(errors="replace")) > SIZE_MAX:
+        kb = SIZE_MAX // 1024
+        raise LabError.of("code.too-large", USAGE, path=source.filename, kb=kb)
+    Path(source.filename).write_text(code, encoding="utf-8", errors="replace")
+    report = check(source, _post_progress)
+    with box.entered():
+        record_check(source, report)
+    commands = []
+    if report.failure and report.failure.commands:
+        commands = report.failure.lab_commands(source.filename)
+    if box.folder.exists():
+        box.run(["down", "--yes"], mute=True)
+    for args in commands:
+        box.run(args, mute=True)
+    return _lesson(report) | {"hasRun": bool(commands) and box.folder.exists()}
+
+
+def _post_progress(done: int, total: int) -> None:
+    """Tell the page, which cannot ask while the worker is busy."""
+    if sys.platform == "emscripten":
+        import js  # type: ignore[import-not-found]
+
+        js.postMessage(done / total)
+
+
+def _lesson(report: Report) -> Json:
+    lesson = {
+        "status": report.status.value,
+        "written": report.written,
+        "tried": _translated(report.tried),
+    }
+    return lesson | (_failure(report.failure) if report.failure else {})
+
+
+def _failure(failure: Failure) -> Json:
+    call = failure.call
+    return {
+        "summary": _translated(failure.summary),
+        "steps": [
+            (_translated(step.action), _translated(step.remark))
+            for step in failure.steps
+        ],
+        "call": _translated(call.text if call else None),
+        "printed": call.printed if call else (),
+        "line": failure.line or (call.line if call else 0),
+        "hint": _translated(failure.hint),
+    }
+
+
+def _current_step() -> Json:
+    """Return the current step of the current attempt, with its marks."""
+    active, step, marks, _ = attempt.current_state(Console(ENGLISH))
+    steps = active.exercise.steps
+    taken = attempt.hints_taken(active)
+    return {
+        "track": step.track,
+        "step": steps.index(step) + 1,
+        "steps": len(steps),
+        "score": marks.score,
+        "most": marks.max_score,
+        "text": _rendered(step.say),
+        "marks": [
+            (bool(mark.passed), _rendered(mark.title), mark.max_score)
+            for mark in marks.of(step.id)
+        ],
+        "hints": [_rendered(hint.text) for hint in step.hints[:taken]],
+        "cost": step.hints[taken].cost if taken < len(step.hints) else None,
+        "explanation": _rendered(step.explain),
+    }
+
+
+def _packed(folder: Path, root: Path) -> dict[str, str]:
+    """Return a folder's files as the tab's `restore` takes them."""
+    files = {}
+    for path in filter(Path.is_file, folder.rglob("*")):
+        content = base64.b64encode(zlib.compress(path.read_bytes()))
+        files[path.relative_to(root).as_posix()] = content.decode()
+    return files
+
+
+def _translated(message: Text | None) -> list[str] | None:
+    return [text(message, lang) for lang in LANGUAGES] if message else None
+
+
+def _rendered(message: Bilingual) -> list[str]:
+    return [message.render(lang, {}) for lang in LANGUAGES]

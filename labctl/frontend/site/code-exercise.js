@@ -1,0 +1,58 @@
+// The exercise that scores a track: its start, and its current step. Every button runs a command.
+/** @import {Translated} from "../core/types.js" */
+import { button, el, singleClick } from "../core/dom.js";
+import { local, t } from "../core/i18n.js";
+
+/**
+ * As labctl/browser/code.py describes it.
+ * @typedef {object} Step
+ * @property {string} track
+ * @property {number} step
+ * @property {number} steps
+ * @property {number} score
+ * @property {number} most
+ * @property {Translated} text
+ * @property {[boolean, Translated, number][]} marks Whether it has passed, its title and its points.
+ * @property {Translated[]} hints
+ * @property {number | null} cost Of the next hint.
+ * @property {Translated} explanation
+ */
+
+/** @param {(student: string) => void} start */
+export function startForm(start) {
+  const field = el("input", { id: "code-student", type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*" });
+  /** @param {Event} event */
+  const onsubmit = (event) => {
+    event.preventDefault();
+    start(field.value.trim());
+  };
+  return el("form", { onsubmit },
+    el("p", {}, t("code.exercise.why")),
+    el("label", {}, t("code.student"), field),
+    el("button", { id: "code-start" }, t("code.start")));
+}
+
+/**
+ * @param {Step} step
+ * @param {string} track The one in the editor.
+ * @param {(...args: string[]) => void} run Runs `labctl ex` with these arguments.
+ */
+export function stepView(step, track, run) {
+  const done = step.marks.every(([passed]) => passed);
+  const isLast = step.step === step.steps;
+  /** @type {(args: string[], label: string, style?: string) => HTMLElement} */
+  const action = (args, label, style) => button({ id: `code-${args.join("")}`, class: style }, singleClick(() => run(...args)), label);
+  const skip = () => confirm(t("code.skip.sure")) && run("next", "--skip");
+  return [
+    el("p", {}, local(done ? step.explanation : step.text)),
+    step.track !== track && el("p", {}, el("a", { href: `#code=${step.track}` }, t("code.other-track", step))),
+    el("ul", {}, ...step.marks.map(([passed, title, points]) =>
+      el("li", { class: "score", "data-right": String(passed) }, el("b", {}, passed ? `✓ ${points}/${points}` : `○ 0/${points}`), local(title)))),
+    ...(done ? [] : step.hints.map((hint) => el("p", { class: "hint" }, local(hint)))),
+    el("div", { class: "buttons" },
+      done && !isLast && action(["next"], t("do.ex.next"), "primary"),
+      !done && step.cost !== null && action(["hint"], t("ex.hint", step)),
+      action(["submit"], t("do.ex.submit"), done && isLast ? "primary" : undefined),
+      !done && !isLast && button({ id: "code-skip", class: "plain" }, skip, t("code.skip"))),
+  ];
+}

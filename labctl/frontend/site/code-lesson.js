@@ -1,0 +1,44 @@
+// The result of a check, as labctl/browser/code.py describes it.
+/** @import {Translated} from "../core/types.js" */
+import { button, el } from "../core/dom.js";
+import { local, t } from "../core/i18n.js";
+
+/**
+ * @typedef {object} Lesson
+ * @property {"passed" | "failed" | "error" | "empty"} status
+ * @property {string[]} written
+ * @property {Translated | null} tried
+ * @property {boolean} hasRun The failing run is in the tab's lab.
+ * @property {Translated} [summary]
+ * @property {[Translated, Translated | null][]} [steps] Each action, and what came of it.
+ * @property {Translated | null} [call]
+ * @property {string[]} [printed]
+ * @property {number} [line]
+ * @property {Translated | null} [hint]
+ */
+
+/**
+ * @param {Lesson} lesson
+ * @param {(line: number) => void} goToLine
+ */
+export function lessonView(lesson, goToLine) {
+  const { status, steps = [], printed = [], line = 0, call, hint } = lesson;
+  if (status === "empty") return [el("p", {}, t("code.empty"))];
+  if (status === "passed") {
+    return [
+      el("h2", {}, `✓ ${t("code.passed", { names: lesson.written.join(", ") })}`),
+      el("p", {}, t("code.tried", { tried: local(lesson.tried) })),
+      el("p", { class: "note" }, t("code.no-proof")),
+    ];
+  }
+  return [
+    el("h2", {}, `✕ ${local(lesson.summary)}`),
+    steps.length > 0 && el("ol", {}, ...steps.map(([action, remark]) =>
+      el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
+    (line > 0 || Boolean(call)) && el("p", { class: "call" },
+      line > 0 && button({ id: "code-line", class: "link-like" }, () => goToLine(line), t("code.line", { line })),
+      call && el("code", {}, local(call))),
+    printed.length > 0 && el("pre", {}, printed.join("\n")),
+    hint && el("p", { class: "hint" }, local(hint)),
+  ];
+}

@@ -1,0 +1,274 @@
+// The Code screen: write the server's rules or a recipe, check it, and watch the run that breaks it.
+// The code stays in this browser's storage; the address names only the track.
+/** @import {Translated} from "../core/types.js" */
+/** @import {App} from "./app.js" */
+/** @import {Step} from "./code-exercise.js" */
+/** @import {Lesson} from "./code-lesson.js" */
+/** @import {Job, Span} from "./session.js" */
+import { commandLine } from "../core/commands.js";
+import { button, el, fill, fillKeepingFocus, openDialog } from "../core/dom.js";
+import { local, onLanguageChange, t, translate } from "../core/i18n.js";
+import { standardMoves } from "../stage/moves.js";
+import { CodeEditor } from "./code-editor.js";
+import { startForm, stepView } from "./code-exercise.js";
+import { lessonView } from "./code-lesson.js";
+import { base64Of, download } from "./files.js";
+import { readSetting, requestPersistence, writeSetting } from "./storage.js";
+
+/** @param {Span[]} spans */
+const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
+const OUTPUT_COLUMNS = 80;
+const STACK_OVERFLOW = /call stack|too much recursion/i; // as the browsers word it
+
+export class CodeScreen {
+  name = "code";
+  /** @type {Translated | null} Null until Python has started. */
+  starter = null;
+  /** @type {Lesson | null} */
+  lesson = null;
+  /** @type {Step | null} Null unless the track's exercise has been started. */
+  step = null;
+  exercise = "";
+  /** @type {{started: boolean} | null} The check that is queued or running. */
+  checking = null;
+  /** Why the last request failed. */
+  error = "";
+  #hasLibrary = false;
+  editor = new CodeEditor({
+    change: (value) => this.#save(value),
+    submit: () => this.check(),
+    leave: () => this.#checkButton.focus(),
+  });
+  #tracks = el("nav", { class: "tabs", "data-label": "code.tracks" });
+  #checkButton = button({ id: "code-check", class: "primary" }, () => (this.checking ? this.#stop() : this.check()));
+  #progress = el("progress", { "data-label": "code.checking" });
+  #lesson = el("div", { id: "lesson", "aria-live": "polite" });
+  #runButtons = el("div", { class: "buttons run-buttons" },
+    button({ id: "code-why", "data-text": "code.why" }, () => this.#run(["why"])),
+    button({ id: "code-undo", "data-text": "undo" }, () => this.#run(["undo"])));
+  #error = el("p", { id: "code-error", role: "alert" });
+  #exerciseTitle = el("summary");
+  #exerciseBody = el("div");
+  #exercise = el("details", { id: "code-exercise" }, this.#exerciseTitle, this.#exerciseBody);
+  panel = el("div", { class: "code" },
+    this.#tracks,
+    this.#exercise,
+    this.editor.element,
+    el("div", { class: "code-bar" },
+      this.#checkButton,
+      this.#progress,
+      el("small", { id: "editor-keys", "data-text": "code.keys" }),
+      button({ id: "code-download", class: "plain", "data-text": "code.download" }, () => this.#download()),
+      button({ id: "code-reset", class: "plain", "data-text": "code.reset" }, () => this.#reset())));
+  drawer = el("section", { class: "code-result reading", tabindex: 0, "data-label": "code.result" }, this.#error, this.#lesson);
+
+  /** @param {App} app */
+  constructor(app) {
+    this.app = app;
+    /** @type {string[]} */
+    this.tracks = app.data.tracks;
+    this.track = this.tracks[0];
+    onLanguageChange(() => {
+      if (app.screen !== this) return;
+      if (this.#saved === null) this.#openEditor();
+      this.#draw();
+    });
+  }
+
+  /** @returns {string | null} Null while the starter file is unchanged. */
+  get #saved() {
+    return readSetting(`code ${this.track}`);
+  }
+
+  home() {
+    return `code=${this.track}`;
+  }
+
+  /** @param {URLSearchParams} route */
+  matches(route) {
+    return route.has("code");
+  }
+
+  /** @param {URLSearchParams} route */
+  open(route) {
+    this.track = this.tracks.find((name) => name === route.get("code")) ?? this.tracks[0];
+    this.starter = this.lesson = this.step = null;
+    this.exercise = this.error = "";
+    this.#exercise.open = false;
+    this.app.setAddress(this.home());
+    this.app.remember(this.home());
+    this.#openEditor();
+    this.#draw();
+    this.#queue(async (job) => {
+      await this.#request(job, "open");
+      if (job.isCurrent() && this.#saved === null && !this.editor.value) this.#openEditor();
+      await this.#loadLibrary(job);
+    });
+  }
+
+  close() {
+    if (this.checking) this.#stop();
+  }
+
+  check() {
+    if (this.checking || this.editor.textarea.disabled) return;
+    const { session, stage } = this.app;
+    const source = this.editor.value;
+    const check = { started: false };
+    this.checking = check;
+    this.lesson = null;
+    this.error = "";
+    this.#progress.removeAttribute("value");
+    session.python.onProgress = (share) => (this.#progress.value = share);
+    stage.player.pause();
+    this.#draw();
+    this.#queue(async (job) => {
+      if (this.checking !== check) return;
+      check.started = true;
+      const { lesson } = await this.#request(job, "check", { source });
+      if (lesson?.hasRun) await job.show();
+      if (!lesson || !job.isCurrent()) return;
+      this.lesson = lesson;
+      if (this.editor.value === source) this.editor.markLine(lesson.line ?? 0);
+    }).then(() => this.checking === check && this.#finishCheck());
+  }
+
+  #finishCheck() {
+    this.checking = null;
+    this.#draw();
+    this.drawer.scrollTo(0, 0);
+    this.drawer.scrollIntoView({ block: "nearest" });
+    if (!this.lesson?.hasRun) return;
+    const { stage } = this.app;
+    stage.configure({ transport: true, live: true, moves: standardMoves, onMove: ({ args }) => this.#run(args) });
+    stage.overlay.replaceChildren(this.#runButtons);
+    translate(this.#runButtons);
+    stage.player.end();
+    stage.player.play();
+  }
+
+  /** Python cannot be interrupted, so it is ended; the next job starts it again. */
+  #stop() {
+    if (this.checking?.started) this.app.session.python.stop(t("code.stopped"));
+    this.checking = null;
+    this.#draw();
+    this.#queue(() => {});
+  }
+
+  /**
+   * Queue a job, before which Python gets the exercise attempts if another screen has used it.
+   * @param {(job: Job) => unknown} work
+   */
+  #queue(work) {
+    return this.app.session.queue(async (job) => {
+      if (job.fresh) await job.request("restore", { seed: 1, files: readSetting("code attempts") ?? {} });
+      if (job.isCurrent()) await work(job);
+    }, (message) => (this.error = STACK_OVERFLOW.test(message) ? t("code.overflow") : message)).then(() => this.#draw());
+  }
+
+  /**
+   * @param {Job} job
+   * @param {"open" | "check"} action
+   */
+  async #request(job, action, body = {}) {
+    const answer = await job.request("code", { action, track: this.track, ...body });
+    if (answer.attempts) writeSetting("code attempts", answer.attempts);
+    if (!job.isCurrent()) return answer;
+    if (answer.spans) {
+      this.error = plainText(answer.spans);
+    } else {
+      this.starter = answer.starter ?? this.starter;
+      this.exercise = answer.exercise;
+      if (answer.step && !this.step) this.#exercise.open = true;
+      this.step = answer.step;
+    }
+    return answer;
+  }
+
+  /** @param {Job} job */
+  async #loadLibrary(job) {
+    if (this.#hasLibrary) return;
+    const library = await job.request("code", { action: "editor" });
+    this.#hasLibrary = true;
+    if (library) await this.editor.upgrade(library);
+  }
+
+  /** @param {string[]} args A command for the failing run. */
+  #run(args) {
+    this.#queue(async (job) => {
+      const line = commandLine(args);
+      this.app.stage.player.end();
+      const { spans, code } = await job.request("do", { line, columns: OUTPUT_COLUMNS });
+      await job.show();
+      if (!job.isCurrent()) return;
+      if (args[0] === "why") openDialog(line, el("pre", { id: "code-output", tabindex: 0 }, plainText(spans)));
+      else this.app.stage.notify(code ? plainText(spans) : "");
+    });
+  }
+
+  /** @param {string[]} args The arguments of `labctl ex`. */
+  #runExercise(args) {
+    this.#queue(async (job) => {
+      const { spans, code, files } = await job.request("do", { line: commandLine(["ex", ...args]), columns: OUTPUT_COLUMNS });
+      this.error = code ? plainText(spans) : "";
+      for (const [name, content] of Object.entries(files ?? {})) download(name, content);
+      await this.#request(job, "open");
+      if (!job.isCurrent() || !["start", "next"].includes(args[0])) return;
+      if (this.lesson?.status === "passed") this.lesson = null;
+      if (this.step && this.step.track !== this.track) this.app.navigate(`code=${this.step.track}`);
+    });
+  }
+
+  #openEditor() {
+    const source = this.#saved ?? local(this.starter);
+    this.editor.open(source, `${this.track}.py`);
+    this.editor.textarea.disabled = this.#saved === null && !this.starter;
+  }
+
+  /** @param {string} source */
+  #save(source) {
+    writeSetting(`code ${this.track}`, source);
+    requestPersistence();
+    if (this.#saved === source) return;
+    this.error = t("code.unsaved");
+    this.#draw();
+  }
+
+  #reset() {
+    if (!this.starter || !confirm(t("code.reset.sure", { track: this.track }))) return;
+    writeSetting(`code ${this.track}`, null);
+    this.#openEditor();
+  }
+
+  async #download() {
+    download(`${this.track}.py`, await base64Of(new Blob([this.editor.value])));
+  }
+
+  #draw() {
+    if (this.app.screen !== this) return;
+    const { lesson, step, track } = this;
+    document.title = `${t(`code.track.${track}`)} · quorumlab`;
+    this.app.setLayout(lesson?.hasRun ? "split" : "panel");
+    fill(this.#tracks, ...this.tracks.map((name) =>
+      el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`))));
+    this.#checkButton.textContent = t(this.checking ? "stop" : "do.ex.check");
+    this.#progress.hidden = !this.checking && Boolean(this.starter);
+    this.#lesson.dataset.status = lesson?.status ?? "";
+    fill(this.#lesson, ...(lesson ? lessonView(lesson, (line) => this.editor.goToLine(line)) : this.#introduction()));
+    this.#error.textContent = this.error;
+    this.#exerciseTitle.textContent = step ? t("ex.step", step) : t("code.exercise");
+    this.#exercise.hidden = !this.exercise;
+    fillKeepingFocus(this.#exerciseBody, ...(step
+      ? stepView(step, track, (...args) => this.#runExercise(args))
+      : [startForm((student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
+  }
+
+  #introduction() {
+    if (this.checking) return [el("h2", {}, t("code.checking")), el("p", { class: "note" }, t("code.checking.long"))];
+    return [
+      el("h2", {}, t(this.track === "rules" ? "code.rules.title" : "code.recipe.title")),
+      el("p", {}, t(this.track === "rules" ? "code.rules.intro" : "code.recipe.intro")),
+      el("p", { class: "note" }, t(this.starter ? "code.local" : "link.loading")),
+    ];
+  }
+}

@@ -1,0 +1,73 @@
+"""The Code screen, by real clicks and keys."""
+
+import pytest
+
+from tests.browser.axe import load_axe, serious
+from tests.browser.driver import CONTROL
+from tests.browser.site import Reader
+
+pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(600)]
+SOURCE = "document.querySelector('#source')"
+
+
+@pytest.fixture
+def reader(browser, url, tmp_path):
+    browser.renew()
+    browser.download_to(tmp_path)
+    return Reader(browser, tmp_path)
+
+
+def paste(reader, code):
+    reader.click("#source")
+    reader.page.evaluate(f"{SOURCE}.select()")
+    reader.page.ask("Input.insertText", text=code)
+
+
+def lesson(reader):
+    return "".join(reader.texts("#lesson"))
+
+
+def test_starter_fails_and_its_run_can_be_explained_and_undone(reader, url):
+    reader.visit(f"{url}#code=rules")
+    assert "def" in reader.texts("#editor .keyword")
+    reader.click("#code-check")
+    assert "/a was acknowledged and is now gone" in lesson(reader)
+    assert reader.texts("#editor .blamed") == ["def vote_beats(a, b):\n"]
+    assert reader.leader == 3
+    load_axe(reader.page)
+    assert not serious(reader.page)
+    reader.click("#code-why")
+    assert "n3 leads epoch 2" in reader.texts("#code-output")[0]
+    reader.page.press("Escape")
+    reader.click("#code-undo")
+    assert reader.leader == 0
+    assert reader.page.evaluate("location.hash") == "#code=rules"
+    reader.click("#language")
+    assert "已确认" in lesson(reader)
+
+
+def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
+    reader.visit(f"{url}#code=rules", (390, 844))
+    paste(reader, "def is_quorum(servers, voters):")
+    for key in ("Enter", *"while True: pass"):
+        reader.page.press(key)
+    reader.page.press("Enter", CONTROL)
+    reader.page.until("Boolean(document.querySelector('#code-line'))")
+    assert "this loop may never endLine 2" in lesson(reader)
+    reader.page.press("Escape")
+    assert reader.page.evaluate("document.activeElement.id") == "code-check"
+    assert reader.page.evaluate("document.documentElement.scrollWidth") == 390
+    reader.reload()
+    assert reader.page.evaluate(f"{SOURCE}.value").endswith("\n    while True: pass")
+
+
+def test_stop_ends_a_call_that_no_budget_can(reader, url):
+    reader.visit(f"{url}#code=rules")
+    paste(reader, "import itertools\nall(itertools.count(1))\ndef is_quorum(): 1 / 0")
+    reader.page.press("Enter", CONTROL)
+    reader.page.until("Boolean(quorumlab.app.screen.checking?.started)")
+    reader.click("#code-check")
+    assert reader.texts("#code-error") == ["Stopped. Your code is unchanged."]
+    paste(reader, "def is_quorum(servers, voters)")
+    reader.click("#code-check")
+    assert "syntax error" in lesson(reader)
