@@ -11,7 +11,7 @@ SOURCE = "document.querySelector('#source')"
 
 
 @pytest.fixture
-def reader(browser, url, tmp_path):
+def reader(browser, tmp_path):
     browser.renew()
     browser.download_to(tmp_path)
     return Reader(browser, tmp_path)
