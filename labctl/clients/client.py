@@ -88,7 +88,7 @@ class Client:
         self.on_event: Callable[[Event], None] = lambda _event: None
 
     async def call(self, kind: str, path: str, **fields: object) -> Call:
-        """Send one request and return its outcome; Lost if there is no reply."""
+        """Send a request and return its outcome; ConnectionLost if no reply comes."""
         return await (await self.send(kind, path, **fields))
 
     async def send(
@@ -109,7 +109,7 @@ class Client:
     async def join(self) -> None:
         """Wait for a connection and a session, however long it takes.
 
-        Gone if all servers are known to be dead.
+        AllServersDown if all servers are known to be dead.
         """
         async with self.connecting:
             while self.writer is None:

@@ -38,7 +38,7 @@ class CommandResult(NamedTuple):
 async def execute_command(
     client: Client, command: Command, nodes: dict[int, int]
 ) -> CommandResult:
-    """Execute a command; `nodes` maps ports to ids. Raise Lost if no reply comes."""
+    """Execute a command; `nodes` maps ports to ids. ConnectionLost if no reply."""
     began = clock.monotonic()
     if command.kind == "check":  # Java answers it only inside a multi
         command = Command("multi", command.path, parts=(command,))

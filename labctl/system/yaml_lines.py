@@ -20,7 +20,7 @@ class YamlError(Exception):
 
 
 def read(text: str) -> tuple[Any, Lines]:
-    """Return the data and its lines; Unreadable if it is not YAML that we accept.
+    """Return the data and its lines; YamlError if it is not YAML that we accept.
 
     Aliases are refused: a few of them can expand to fill all memory.
     """

@@ -70,7 +70,7 @@ PACKS: Mapping[str, Pack] = {
 @pytest.mark.parametrize("pack", PACKS)
 def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> None:
     path = PACKS[pack](tmp_path, ALL)
-    found = report.of_files([path], lambda _: ["192.0.2.1"])
+    found = report.check_files([path], lambda _: ["192.0.2.1"])
     where = {one.key: one.where for one in found}
     assert where["typo"] == f"{path}!a/conf/zoo.cfg:3"
     assert where["data-log-empty"] == f"{path}!a/var/lib/zk/version-2/log.200000002"
@@ -83,14 +83,14 @@ def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
     reads = read_files([str(PACKS[pack](tmp_path, ALL))])
     assert [one.known.key for one in reads if one.known] == ["looking"] * 4
     (found,) = [one for one in find(reads) if one.key == "one-myid"]
-    assert dict(found.facts)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
+    assert dict(found.params)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
     assert sorted(path.suffix for path in tmp_path.iterdir()) != [".log"]
 
 
 def test_files_of_one_name_are_told_apart_by_their_folder(tmp_path: Path) -> None:
     files = {"zk-a/logs/zookeeper.log": LOG, "zk-b/logs/zookeeper.log": LOG}
     (found,) = find(read_files([str(zipped(tmp_path, files))]))
-    assert dict(found.facts)["hosts"] == (
+    assert dict(found.params)["hosts"] == (
         "zk-a/logs/zookeeper.log, zk-b/logs/zookeeper.log"
     )
 
@@ -168,7 +168,7 @@ def test_a_hostile_archive_is_refused_with_one_line(tmp_path: Path, name: str) -
 
 def refused(path: Path, why: str) -> None:
     def doctor() -> None:
-        report.of_files([path], lambda _: [])
+        report.check_files([path], lambda _: [])
 
     for look in (doctor, lambda: read_files([str(path)])):
         with pytest.raises(LabError) as told:
@@ -217,13 +217,13 @@ def test_memory_held_for_archive_members_is_limited(
     monkeypatch.setattr(held, "KEPT_MAX", 5000)
     path = zipped(tmp_path, {f"{n}.cfg": b"#" * 1000 for n in range(9)})
     with pytest.raises(LabError) as told:
-        report.of_files([path], lambda _: [])
+        report.check_files([path], lambda _: [])
     assert told.value.message.key == "archive.refused"
 
 
 def test_escape_sequences_in_member_names_are_neutralized(tmp_path: Path) -> None:
     path = PACKS["tar"](tmp_path, {"\x1b[2J/zoo.cfg": CFG})
-    found = report.of_files([path], lambda _: ["192.0.2.1"])
+    found = report.check_files([path], lambda _: ["192.0.2.1"])
     assert found
     assert all(one.where.isprintable() for one in found)
 

@@ -17,7 +17,7 @@ from labctl.diagnosis.logs.ask import answer
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.layout import read_lines
-from labctl.diagnosis.logs.merge import merged, spoken
+from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.report import LineFilter, show_log
 from labctl.errors import LabError
 from labctl.glossary.explain import find_term, is_term, show_term, term_in
@@ -36,7 +36,7 @@ CASES: dict[str, Case] = {
 def read(case: Case, lang: str) -> set[str]:
     """Run `read` on a log; return the keys of its findings and verdicts."""
     lines = case["text"].strip("\n").split("\n")
-    reads = explain_log(merged([spoken(read_lines(lines))]))
+    reads = explain_log(merged([attribute_lines(read_lines(lines))]))
     unsure = pytest.raises(LabError, match="not sure")
     with unsure if case.get("unsure") else nullcontext():
         show_log(Console(lang), reads, LineFilter())
@@ -55,10 +55,10 @@ def examine(case: Case, lang: str, folder: Path) -> set[str]:
     path = folder / case["file"] if "file" in case else folder
     if "beside" in case:
         (folder / case["beside"]).write_text(case["beside_text"].lstrip("\n"))
-    found = doctor.of_files([path], lambda _: ["192.0.2.1"])
+    found = doctor.check_files([path], lambda _: ["192.0.2.1"])
     monkey = pytest.MonkeyPatch()
     with monkey.context() as patch:
-        patch.setattr(doctor, "of_files", lambda *_: found)
+        patch.setattr(doctor, "check_files", lambda *_: found)
         doctor.doctor(Console(lang), [path])
     return {finding.key for finding in found} - {"unread"}
 

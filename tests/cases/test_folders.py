@@ -12,7 +12,7 @@ from labctl.console.console import Console
 from labctl.diagnosis.doctor import data_folder, report
 from labctl.diagnosis.doctor.finding import FINE, FIX
 from labctl.diagnosis.logs import sources
-from labctl.diagnosis.logs.explain import Read
+from labctl.diagnosis.logs.explain import LogEntry
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
 from node.__main__ import main
@@ -92,7 +92,7 @@ def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> Non
         "x.bin": b"z",
     }
     written(tmp_path, files)
-    found = {one.key for one in report.of_files([tmp_path], lambda _: ["192.0.2.1"])}
+    found = {one.key for one in report.check_files([tmp_path], lambda _: ["192.0.2.1"])}
     assert {"data-log-empty", "typo", "c-no-servers"} <= found
 
 
@@ -103,7 +103,7 @@ def test_config_is_read_from_standard_input(
         buffer = io.BytesIO(b"tickTime=2000\ndataDir=/srv/zk\nclientport=2181\n")
 
     monkeypatch.setattr(sys, "stdin", Standard)
-    found = report.of_files([Path("-")], lambda _: ["192.0.2.1"])
+    found = report.check_files([Path("-")], lambda _: ["192.0.2.1"])
     assert "typo" in {one.key for one in found}
     assert all(one.severity != FINE for one in found)
 
@@ -114,11 +114,11 @@ def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) ->
     lines = b"".join(b"server.%d=z%d:2888:3888;2181\n" % (n, n) for n in (1, 2, 3))
     files = {"z.cfg": cfg, "z.cfg.dynamic": lines, "myid": b"2\n"}
     paths = [written(tmp_path, files) / name for name in files]
-    every = report.of_files(paths, lambda _: ["192.0.2.1"])
-    assert every == report.of_files(paths[:1], lambda _: ["192.0.2.1"])
+    every = report.check_files(paths, lambda _: ["192.0.2.1"])
+    assert every == report.check_files(paths[:1], lambda _: ["192.0.2.1"])
     assert all(one.severity != FIX for one in every)
     (tmp_path / "myid").write_bytes(b"two\n")
-    findings = report.of_files(paths[1:], lambda _: ["192.0.2.1"])
+    findings = report.check_files(paths[1:], lambda _: ["192.0.2.1"])
     assert [one.key for one in findings if one.key != "unread"] == ["my-id-text"]
 
 
@@ -127,7 +127,7 @@ def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) ->
 LINE = "2024-02-11 08:{m:02}:00,000 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n"
 
 
-def read(folder: Path, minutes: Mapping[str, tuple[int, int]]) -> list[Read]:
+def read(folder: Path, minutes: Mapping[str, tuple[int, int]]) -> list[LogEntry]:
     for name, (first, last) in minutes.items():
         text = "".join(LINE.format(m=minute) for minute in range(first, last))
         (folder / name).write_text(text)
@@ -142,7 +142,7 @@ def test_consecutive_rotated_logs_count_as_one_server(tmp_path: Path) -> None:
 def test_overlapping_logs_with_one_myid_count_as_two_servers(tmp_path: Path) -> None:
     reads = read(tmp_path, {"a.log": (0, 10), "b.log": (3, 12)})
     (found,) = [one for one in find(reads) if one.key == "one-myid"]
-    assert dict(found.facts)["hosts"] == "a.log, b.log"
+    assert dict(found.params)["hosts"] == "a.log, b.log"
     assert {one.host for one in reads} == {"a.log", "b.log"}
 
 

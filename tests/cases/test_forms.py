@@ -41,7 +41,7 @@ FAULTS = [
 
 
 def examine(files, folder):
-    findings = report.of_files([write(files, folder)], lambda _: ["192.0.2.1"])
+    findings = report.check_files([write(files, folder)], lambda _: ["192.0.2.1"])
     for one in findings:
         for lang in LANGUAGES:  # every sentence has its facts
             assert text(one.what, lang)
@@ -159,7 +159,7 @@ def test_known_bitnami_variables_are_not_reported_as_ignored(tmp_path):
     ):
         variables.setdefault(name, "")
     (finding,) = examine(files, tmp_path)
-    assert finding.facts["name"] == "ZOO_TLS_CLIENT_ENABLED"
+    assert finding.params["name"] == "ZOO_TLS_CLIENT_ENABLED"
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ from labctl.diagnosis.logs import rare_templates, sources, templates
 from labctl.diagnosis.logs.ask import answer
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import read_lines
-from labctl.diagnosis.logs.merge import spoken
+from labctl.diagnosis.logs.merge import attribute_lines
 from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
 from labctl.errors import LabError
 from labctl.i18n.text import text
@@ -77,7 +77,7 @@ def test_escapes_never_reach_the_terminal(
         write.format(e=coded, h=entities),
         "java.io.IOException: Permission denied" + escape,
     ]
-    reads = explain_log(spoken(read_lines(lines)))
+    reads = explain_log(attribute_lines(read_lines(lines)))
     for lang in ("en", "zh"):
         try:
             show_log(Console(lang), reads, LineFilter())
@@ -152,9 +152,9 @@ def test_few_templates_are_tried_per_line(monkeypatch: pytest.MonkeyPatch) -> No
 
         return counted
 
-    counted = counting(rare_templates._that_may_fit)
-    monkeypatch.setattr(rare_templates, "_that_may_fit", counted)
-    templates._of_a_class.cache_clear()  # else it knows the lines from other tests
+    counted = counting(rare_templates._candidates)
+    monkeypatch.setattr(rare_templates, "_candidates", counted)
+    templates._recognise_by_class.cache_clear()  # other tests have filled it
     reads = read_files([str(LOG)])
     assert len(reads) > 400
     assert all(read.known for read in reads)
@@ -186,7 +186,7 @@ def test_a_yaml_bomb_is_refused(tmp_path: Path, levels: int) -> None:
         documents(bomb(levels))
     path = tmp_path / "docker-compose.yml"
     path.write_text(bomb(levels))
-    (found,) = report.of_files([path], lambda _: ["192.0.2.1"])
+    (found,) = report.check_files([path], lambda _: ["192.0.2.1"])
     assert found.key == "c-yaml"
 
 
@@ -199,7 +199,7 @@ def test_malformed_yaml_is_reported_without_crashing(
     path = tmp_path / "docker-compose.yml"
     path.write_text(content)
     try:
-        found = report.of_files([path], lambda _: ["192.0.2.1"])
+        found = report.check_files([path], lambda _: ["192.0.2.1"])
     except LabError as refused:
         assert refused.message.key == "doctor.nothing"
     else:
@@ -210,7 +210,7 @@ def test_a_huge_configuration_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "zoo.cfg"
     path.write_bytes(b"# x\n" * (2 << 20))
     with pytest.raises(LabError) as refused:
-        report.of_files([path], lambda _: [])
+        report.check_files([path], lambda _: [])
     assert refused.value.message.key == "doctor.unreadable"
 
 
@@ -258,5 +258,7 @@ def test_explain_accepts_input_that_starts_with_a_brace() -> None:
 )
 def test_a_vote_with_a_masked_number_is_not_counted(vote: str, masked: str) -> None:
     line = f"[myid:1] - INFO  [main:FastLeaderElection@1] - Notification: {vote}"
-    reads = explain_log(spoken(read_lines([line, line.replace(masked, "0xNNNN")])))
+    reads = explain_log(
+        attribute_lines(read_lines([line, line.replace(masked, "0xNNNN")]))
+    )
     assert [one.key == "vote" for one in reads] == [True, False]

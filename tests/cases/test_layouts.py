@@ -7,9 +7,9 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.diagnosis.logs.explain import explain_log
-from labctl.diagnosis.logs.inner import guess
+from labctl.diagnosis.logs.inner import guess_pattern
 from labctl.diagnosis.logs.layout import layout_of, read_lines
-from labctl.diagnosis.logs.merge import merged, spoken
+from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.report import LineFilter, named_layout, read_files, show_log
 from labctl.errors import USAGE, LabError
 from tests.cases.layouts import ENCODED, INNER, KEYS, LIFE, OUTER, crossed, wrapped
@@ -19,7 +19,7 @@ STAMP = "2024-02-11 08:20:00,101"
 
 
 def keys(lines: list[str]) -> list[str | None]:
-    reads = explain_log(merged([spoken(read_lines(lines))]))
+    reads = explain_log(merged([attribute_lines(read_lines(lines))]))
     return [one.known.key if one.known else None for one in reads]
 
 
@@ -42,7 +42,7 @@ def test_an_exception_below_a_line_is_found_through_every_layout(outer: str) -> 
     found = {}
     for inner, write in INNER.items():
         lines = [wrapped(outer, line, 4) for line in (write(LIFE[-1]), *trace)]
-        reads = explain_log(spoken(read_lines(lines)))
+        reads = explain_log(attribute_lines(read_lines(lines)))
         found[inner] = [one.verdict.how.key for one in reads if one.verdict]
     assert found == {key: ["cause.log-empty"] for key in INNER}
 
@@ -75,7 +75,7 @@ def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
 def test_a_layout_can_be_given_by_hand() -> None:
     lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in LIFE]
     given = named_layout("%c~%p~%d~%m")
-    found = explain_log(spoken(read_lines(lines, given)))
+    found = explain_log(attribute_lines(read_lines(lines, given)))
     assert [one.known.key for one in found if one.known] == list(KEYS)
     assert found[0].line.at_ms is not None
     named = layout_of("compose,kafka")
@@ -103,14 +103,16 @@ def test_invalid_layout_is_rejected(words: str) -> None:
     ],
 )
 def test_a_layout_is_guessed_from_a_line(line: str, pattern: str) -> None:
-    assert guess(line) == pattern
+    assert guess_pattern(line) == pattern
 
 
 def test_detected_layout_is_reported_in_one_line(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     lines = CROSSED["compose/kafka"]
-    show_log(Console("en"), explain_log(spoken(read_lines(lines))), LineFilter())
+    show_log(
+        Console("en"), explain_log(attribute_lines(read_lines(lines))), LineFilter()
+    )
     first = capsys.readouterr().out.splitlines()[0]
     assert first == " layout   compose › kafka 6, of 6 lines"
 
@@ -141,4 +143,4 @@ def test_layout_detection_attempts_are_limited_on_noise() -> None:
         assert len(list(read_lines(f"noise {n}" for n in range(6000)))) == 6000
     finally:
         patch.undo()
-    assert tried <= layout._SAMPLE + layout._LOOKS
+    assert tried <= layout._SAMPLE + layout._SEARCHES_MAX

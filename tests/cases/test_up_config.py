@@ -42,7 +42,7 @@ def test_up_reports_config_errors_like_doctor_and_starts_nothing(
 ) -> None:
     faulty = file.read_text().replace(*FAULTS[key])
     file.write_text(faulty.replace("FOLDER", file.parent.as_posix()))
-    found = report.of_files([file], lambda _: ["192.0.2.1"])
+    found = report.check_files([file], lambda _: ["192.0.2.1"])
     faults = [one for one in found if one.severity == FIX]
     assert key in {one.key for one in faults}
     with pytest.raises(LabError) as refused:
@@ -69,7 +69,7 @@ def test_each_config_warning_is_printed_once_across_files(
         (folder / f"zoo{number}.cfg").rename(folder / f"n{number}/zoo.cfg")
         (folder / f"n{number}/myid").write_text(f"{number}\n")
     every = sorted(folder.glob("n*/zoo.cfg"))
-    found = report.of_files(every, lambda _: ["192.0.2.1"])
+    found = report.check_files(every, lambda _: ["192.0.2.1"])
     assert {one.severity for one in found} == {CONSIDER}
     report.refuse_faults(Console(lang), every)
     said = capsys.readouterr().out

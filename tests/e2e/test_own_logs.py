@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.diagnosis.logs.explain import Read
+from labctl.diagnosis.logs.explain import LogEntry
 from labctl.diagnosis.logs.report import read_files
 from tests.e2e.labs import Cli
 
@@ -50,7 +50,7 @@ def test_log_reader_recognizes_every_line_our_node_logs(cli: Cli) -> None:
     assert unexplained == []
 
 
-def causes(reads: list[Read]) -> set[str]:
+def causes(reads: list[LogEntry]) -> set[str]:
     for one in reads:
         assert one.why is not None or not one.transition, one.line.raw
     return {one.why.key for one in reads if one.why}

@@ -7,7 +7,7 @@ from random import Random
 
 import pytest
 
-from labctl.diagnosis.doctor.report import of_files
+from labctl.diagnosis.doctor.report import check_files
 from tests.interop.java import java_main
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
@@ -123,7 +123,7 @@ def test_doctor_flags_what_java_refuses_and_no_other_syntax(tmp_path):
     refusals = java_refusals(paths, tmp_path / "hosts")
     disagreements = []
     for path, refusal in zip(paths, refusals, strict=True):
-        findings = of_files([path], lambda _: ["127.0.0.1"])
+        findings = check_files([path], lambda _: ["127.0.0.1"])
         faults = {one.key for one in findings if one.severity == "fix"}
         if (refusal and not faults) or (not refusal and faults & SYNTAX):
             disagreements.append((path.read_bytes(), refusal, faults))

@@ -32,7 +32,7 @@ def test_node_starts_with_a_warning_and_doctor_flags_it(old, new, line, tmp_path
     (tmp_path / "myid").write_text("1\n")
     (warning,) = load_config(str(path)).warnings
     assert warning.startswith(f"{path}:{line}: Java ZooKeeper would not start")
-    findings = report.of_files([path], lambda _: ["127.0.0.1"])
+    findings = report.check_files([path], lambda _: ["127.0.0.1"])
     faults = [(one.key, one.where) for one in findings if one.severity == "fix"]
     assert faults == [("java-refuses", f"{path}:{line}")]
     assert "trailing" not in {one.key for one in findings}

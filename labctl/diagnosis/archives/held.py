@@ -7,14 +7,14 @@ from pathlib import Path, PurePosixPath
 
 from labctl.diagnosis.archives.members import ArchiveError, members, refused
 
-KEPT_MAX = 64 << 20  # bytes of one archive that are held
+KEPT_MAX = 64 << 20  # bytes of one archive that are kept in memory
 
 
 @dataclass(frozen=True)
 class ArchivePath:
     """A read-only, Path-like view of a file or folder inside an archive."""
 
-    _archive: "Held"
+    _archive: "LoadedArchive"
     _path: PurePosixPath  # it need not exist
 
     def __str__(self) -> str:
@@ -25,7 +25,7 @@ class ArchivePath:
 
     @property
     def name(self) -> str:
-        """The last part of its path."""
+        """The last component of its path."""
         return self._path.name
 
     @property
@@ -39,19 +39,19 @@ class ArchivePath:
         return ArchivePath(self._archive, self._path.parent)
 
     def is_dir(self) -> bool:
-        """Whether it has children."""
+        """Return whether it is a folder."""
         return self._path in self._archive.folders
 
     def is_file(self) -> bool:
-        """Whether it is a file."""
+        """Return whether it is a file."""
         return self._path in self._archive.files
 
     def is_symlink(self) -> bool:
-        """Always false: links in an archive are skipped."""
+        """Return False: links in an archive are skipped."""
         return False
 
     def iterdir(self) -> "Iterator[ArchivePath]":
-        """Its direct children."""
+        """Yield its direct children."""
         for path in sorted(self._archive.folders.get(self._path, ())):
             yield ArchivePath(self._archive, path)
 
@@ -62,26 +62,26 @@ class ArchivePath:
         except KeyError:
             raise FileNotFoundError(2, "no such file", str(self)) from None
 
-    def as_named(self, path: Path) -> "ArchivePath | None":
+    def locate(self, path: Path) -> "ArchivePath | None":
         """Map a path on the original machine into the archive; None if absent."""
         parts = path.parts[1:] if path.is_absolute() else path.parts
-        for above in (self._path.parent, *self._path.parent.parents):
-            place = ArchivePath(self._archive, above.joinpath(*parts))
-            if place.is_file() or place.is_dir():
-                return place
+        for ancestor in (self._path.parent, *self._path.parent.parents):
+            candidate = ArchivePath(self._archive, ancestor.joinpath(*parts))
+            if candidate.is_file() or candidate.is_dir():
+                return candidate
         return None
 
 
-Place = Path | ArchivePath  # on the disk, or in an archive
+AnyPath = Path | ArchivePath  # on the disk, or in an archive
 
 
-def below(folder: Place) -> list[Place]:
+def children_of(folder: AnyPath) -> list[AnyPath]:
     """Return a folder's children, sorted by name."""
-    places: list[Place] = [*folder.iterdir()]
+    places: list[AnyPath] = [*folder.iterdir()]
     return sorted(places, key=str)
 
 
-class Held:
+class LoadedArchive:
     """The parts of an archive's files that are kept in memory."""
 
     def __init__(self, archive: Path, keep: Callable[[PurePosixPath], int]) -> None:
@@ -90,13 +90,13 @@ class Held:
         self.files: dict[PurePosixPath, bytes] = {}
         self.folders: dict[PurePosixPath, set[PurePosixPath]] = {PurePosixPath(): set()}
         self.root = ArchivePath(self, PurePosixPath())
-        held = 0
+        kept_bytes = 0
         for path, file in members(archive):
             self.files[path] = data = file.read(keep(path))
-            held += len(data)
-            if held > KEPT_MAX:
+            kept_bytes += len(data)
+            if kept_bytes > KEPT_MAX:
                 raise refused(archive, ArchiveError("unfolds", mb=KEPT_MAX >> 20).why)
-            below = path
-            for above in path.parents:
-                self.folders.setdefault(above, set()).add(below)
-                below = above
+            child = path
+            for parent in path.parents:
+                self.folders.setdefault(parent, set()).add(child)
+                child = parent

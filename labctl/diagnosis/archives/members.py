@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from _typeshed import WriteableBuffer as Buffer
 
 MEMBERS_MAX = 20_000
-UNFOLDED_MAX = 4 << 30  # bytes of one archive, unfolded
+UNFOLDED_MAX = 4 << 30  # decompressed bytes of one archive
 _HEADER_MAX = 8 << 20  # bytes between two files of a tar, and of a zip's list
 _SUFFIXES = (".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".zip")
 _READ_ERRORS = (
@@ -45,7 +45,7 @@ Member = tuple[PurePosixPath, IO[bytes]]
 
 
 def is_archive(path: Path) -> bool:
-    """Whether a file is an archive, by its name."""
+    """Return whether a file's name has an archive extension."""
     return path.name.lower().endswith(_SUFFIXES) and path.is_file()
 
 
@@ -87,11 +87,11 @@ def _archive_errors(archive: Path) -> Iterator[None]:
 
 
 class ArchiveError(Exception):
-    """Why an archive is not read any further."""
+    """The reason why an archive is refused."""
 
-    def __init__(self, key: str, **facts: object) -> None:
+    def __init__(self, key: str, **params: object) -> None:
         super().__init__(key)
-        self.why = Text(f"archive.{key}", facts)
+        self.why = Text(f"archive.{key}", params)
 
 
 def refused(archive: Path, why: Text) -> LabError:
@@ -141,30 +141,27 @@ class _LimitedStream(io.RawIOBase):
 
 def _tar_members(archive: Path) -> Iterator[Member]:
     with archive.open("rb") as raw:
-        counted = _LimitedStream(_decompressed(raw))
-        stream = cast(IO[bytes], counted)
+        limited = _LimitedStream(_decompressed(raw))
+        stream = cast(IO[bytes], limited)
         with tarfile.open(fileobj=stream, mode="r|") as tar:
             for number, info in enumerate(tar):
                 if number >= MEMBERS_MAX:
                     raise ArchiveError("members", n=MEMBERS_MAX)
                 path = _safe_path(info.name)
-                counted.allowed = info.size + _HEADER_MAX
+                limited.allowed = info.size + _HEADER_MAX
                 if info.issym() or info.islnk():
-                    whole = PurePosixPath("x") if info.islnk() else path
-                    _check_link(whole, info.linkname)
+                    link_path = PurePosixPath("x") if info.islnk() else path
+                    _check_link(link_path, info.linkname)
                 elif info.isfile() and (file := tar.extractfile(info)):
                     yield path, file
 
 
 def _decompressed(raw: io.BufferedReader) -> IO[bytes]:
     start = raw.peek(6)
-    for magic, opened in (
-        (b"\x1f\x8b", gzip.open),
-        (b"BZh", bz2.open),
-        (b"\xfd7zXZ\x00", lzma.open),
-    ):
+    codecs = {b"\x1f\x8b": gzip, b"BZh": bz2, b"\xfd7zXZ\x00": lzma}
+    for magic, codec in codecs.items():
         if start.startswith(magic):
-            return cast(IO[bytes], opened(raw))
+            return cast(IO[bytes], codec.open(raw))
     return raw
 
 

@@ -10,24 +10,24 @@ Resolver = Callable[[str], Sequence[str]]
 
 
 def is_here(config: Config, resolve: Resolver) -> bool:
-    """Whether a configuration lists this machine by name, or several servers on it."""
+    """Return whether a config lists this machine by name, or all servers on it."""
     hosts = [member.line.host for member in config.members.values()]
-    ours = [host for host in hosts if any(map(_is_local, resolve(host)))]
-    named = [h for h in ours if not is_loopback(h) and h.strip("0.:[]")]  # not 0.0.0.0
-    return bool(named) or len(ours) == len(hosts) > 1
+    local = [host for host in hosts if any(map(_is_local, resolve(host)))]
+    named = [h for h in local if not is_loopback(h) and h.strip("0.:[]")]  # not 0.0.0.0
+    return bool(named) or len(local) == len(hosts) > 1
 
 
 def unresolved(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding]:
-    """Yield the hosts without an address, or with one that only they can reach."""
+    """Report hosts that do not resolve, or resolve only to a loopback address."""
     hosts: dict[str, str] = {}
     for config in configs:
         for line, where in config.members.values():
             hosts.setdefault(line.host, where)
     if unknown := [host for host in hosts if not resolve(host)]:
         yield consider("unresolved", hosts[unknown[0]], hosts=", ".join(unknown))
-    own = [host for host in hosts if any(map(is_loopback, resolve(host)))]
-    for host in own if len(own) < len(hosts) else ():
-        if not is_loopback(host):
+    loopback = [host for host in hosts if any(map(is_loopback, resolve(host)))]
+    for host in loopback:
+        if len(loopback) < len(hosts) and not is_loopback(host):
             address = resolve(host)[0]
             yield consider("resolves-loopback", hosts[host], host=host, address=address)
 
@@ -42,7 +42,7 @@ def addresses_of(host: str) -> Sequence[str]:
 
 
 def _is_local(address: str) -> bool:
-    """Whether this machine has the address: only then can a socket be bound to it."""
+    """Return whether this machine has the address, by binding a socket to it."""
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     try:
         with socket.socket(family, socket.SOCK_DGRAM) as probe:

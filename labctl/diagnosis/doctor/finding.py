@@ -22,47 +22,47 @@ class Finding(NamedTuple):
     severity: str  # fix | consider | fine
     key: str  # its words are doctor.KEY, doctor.KEY.why, doctor.KEY.repair
     where: str = ""  # file:line, or ""
-    facts: Mapping[str, object] = {}
+    params: Mapping[str, object] = {}
     notation: Notation = Notation()
 
     @property
     def what(self) -> Text:
         """The description of the finding."""
-        return Text(f"doctor.{self.key}", self._shown)
+        return Text(f"doctor.{self.key}", self._printable_params)
 
     def why(self, lang: str) -> str | None:
         """Return why it matters; None if that is obvious."""
-        return self._part("why", lang)
+        return self._text("why", lang)
 
     def repair(self, lang: str) -> str | None:
         """Return what to do about it, in the notation of the reader's files."""
-        advice = self._part("repair", lang)
+        advice = self._text("repair", lang)
         if advice and self.notation.place and settings_in(advice):
-            key, facts = self.notation.place
-            return visible(text(Text(key, {**facts, "advice": advice}), lang))
+            key, params = self.notation.place
+            return escape_controls(text(Text(key, {**params, "advice": advice}), lang))
         return advice and self.notation.rewrite(advice)
 
     def brief(self, lang: str) -> str:
         """Return a general remark in a few words, with the setting that it advises."""
-        return self.notation.rewrite(self._part("brief", lang) or "")
+        return self.notation.rewrite(self._text("brief", lang) or "")
 
-    def _part(self, part: str, lang: str) -> str | None:
+    def _text(self, part: str, lang: str) -> str | None:
         key = f"doctor.{self.key}.{part}"
-        return text(Text(key, self._shown), lang) if key in CATALOG else None
+        return text(Text(key, self._printable_params), lang) if key in CATALOG else None
 
     @property
-    def _shown(self) -> dict[str, object]:
-        return {name: _printable(fact) for name, fact in self.facts.items()}
+    def _printable_params(self) -> dict[str, object]:
+        return {name: _printable(value) for name, value in self.params.items()}
 
 
-def fix(key: str, where: str, /, **facts: object) -> Finding:
+def fix(key: str, where: str, /, **params: object) -> Finding:
     """Return a finding that must be fixed."""
-    return Finding(FIX, key, where, facts)
+    return Finding(FIX, key, where, params)
 
 
-def consider(key: str, where: str, /, **facts: object) -> Finding:
+def consider(key: str, where: str, /, **params: object) -> Finding:
     """Return advice about something that works but could be better."""
-    return Finding(CONSIDER, key, where, facts)
+    return Finding(CONSIDER, key, where, params)
 
 
 def unread(name: str | Text) -> Finding:
@@ -70,15 +70,15 @@ def unread(name: str | Text) -> Finding:
     return consider(UNREAD, "", name=name)
 
 
-def _printable(fact: object) -> object:
-    if isinstance(fact, Text):
-        return Text(fact.key, {k: _printable(v) for k, v in fact.params.items()})
-    if isinstance(fact, tuple):
-        return tuple(map(_printable, fact))
-    return visible(str(fact)) if isinstance(fact, str | Path) else fact
+def _printable(value: object) -> object:
+    if isinstance(value, Text):
+        return Text(value.key, {k: _printable(v) for k, v in value.params.items()})
+    if isinstance(value, tuple):
+        return tuple(map(_printable, value))
+    return escape_controls(str(value)) if isinstance(value, str | Path) else value
 
 
-def visible(raw: str) -> str:
+def escape_controls(raw: str) -> str:
     r"""Return the text with control characters as numbers: a line break is \x0a.
 
     \n could be mistaken for a Windows folder whose name begins with n.

@@ -7,22 +7,16 @@ from itertools import islice
 from os.path import realpath
 from pathlib import Path, PurePosixPath
 
-from labctl.diagnosis.archives.held import Held, Place, below
+from labctl.diagnosis.archives.held import AnyPath, LoadedArchive, children_of
 from labctl.diagnosis.archives.members import is_archive
-from labctl.diagnosis.doctor import data_folder, monitor
+from labctl.diagnosis.doctor import data_folder, located, monitor
 from labctl.diagnosis.doctor.checks.syntax import lookalike
 from labctl.diagnosis.doctor.finding import NO_SETTINGS, Finding, fix, unread
 from labctl.diagnosis.doctor.forms import helm, kubernetes, systemd, zoo_cfg
 from labctl.diagnosis.doctor.forms.compose import Project
-from labctl.diagnosis.doctor.forms.container import is_zookeeper, settle, start
+from labctl.diagnosis.doctor.forms.container import configure, is_zookeeper, set_config
 from labctl.diagnosis.doctor.forms.environment import Variables, dotenv
-from labctl.diagnosis.doctor.located import (
-    SIZE_MAX,
-    Located,
-    documents,
-    first_file,
-    read_file,
-)
+from labctl.diagnosis.doctor.located import SIZE_MAX, Located, documents, first_file
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Config, Server
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
@@ -56,7 +50,7 @@ class Inputs:
         """Read everything; LabError if nothing in it is about ZooKeeper."""
         self.servers: list[Server] = []
         self.findings: list[Finding] = []
-        self.named: set[Place] = {*paths}
+        self.named: set[AnyPath] = {*paths}
         self.is_here = is_here
         self.objects: list[Located] = []  # of Kubernetes, from all files
         self.used: set[str] = set()  # files that are part of another one
@@ -66,7 +60,7 @@ class Inputs:
         for path in paths:
             if ".env" in path.name and path in files:
                 self.variables |= dotenv(files[path])
-        for place in sorted(files, key=lambda one: _order(one, files[one])):
+        for place in sorted(files, key=lambda p: _sort_key(p, files[p])):
             if realpath(str(place)) not in self.used:
                 self._read(place, files[place])
         self.servers += kubernetes.servers(self.objects)
@@ -79,28 +73,29 @@ class Inputs:
             key = "doctor.is-script" if script else "doctor.nothing"
             raise LabError.of(key, NO_MATCH, path=names)
 
-    def _note(self, findings: Sequence[Finding]) -> None:
+    def _add_findings(self, findings: Sequence[Finding]) -> None:
         self.findings += findings
         self.understood = True
 
-    def _files(self, path: Path) -> Iterator[tuple[Place, Located]]:
+    def _files(self, path: Path) -> Iterator[tuple[AnyPath, Located]]:
         """Yield the configuration files at a path, and examine its data folders."""
         if path.name == "myid":
-            self._note([*data_folder.my_id(path.parent)])
+            self._add_findings([*data_folder.check_my_id(path.parent)])
         elif path.is_dir() or is_archive(path):
-            places = _walk(path if path.is_dir() else Held(path, _kept).root, 4)
+            root = path if path.is_dir() else LoadedArchive(path, _bytes_needed).root
+            places = _walk(root, 4)
             for place in islice(places, _FILES_MAX):
                 if place.is_dir():
-                    self._note(data_folder.examine(place))
+                    self._add_findings(data_folder.examine(place))
                 elif file := first_file(place):
                     yield place, file
                 else:
                     self.findings.append(unread(str(place)))
-            self.findings += [unread(f"{one} …") for one in islice(places, 1)]
+            self.findings += [unread(f"{rest} …") for rest in islice(places, 1)]
         else:
-            yield path, read_file(path)
+            yield path, located.read_file(path)
 
-    def _read(self, path: Place, file: Located) -> None:
+    def _read(self, path: AnyPath, file: Located) -> None:
         named = path in self.named
         if named and not file.text.strip() and self.named == {path}:
             raise LabError.of("doctor.empty", NO_MATCH, path=file.path)
@@ -108,54 +103,54 @@ class Inputs:
             raise LabError.of("doctor.is-log", NO_MATCH, path=file.path)
         if _is_yaml(path, file):
             self._yaml(path, file)
-        elif monitor.is_answer(file.text):
-            self._note([*monitor.examine(file.path, file.text)])
+        elif monitor.is_mntr_output(file.text):
+            self._add_findings([*monitor.examine(file.path, file.text)])
         elif "[Service]" in file.text:
             servers, findings = systemd.read(file)
             self.servers += servers
             if findings:
-                self._note(findings)
+                self._add_findings(findings)
         elif _RUN_LINE.search(file.text):
             self.findings += [unread(file.path), unread(NO_SETTINGS)]
         elif ".env" in path.name or _ENV_LINE.search(file.text):
             server = Server(file.path, file.at(1), variables=dotenv(file))
             if is_zookeeper(server):
                 server.unread.append(Text("doctor.unread.container"))
-                self.servers.append(start(server))
+                self.servers.append(configure(server))
         elif ".dynamic" in path.name and named and not self.servers:
             self.servers.append(Server(file.path, file.path, zoo_cfg.parse(file)))
-            self.servers[-1].miss("zoo.cfg")
+            self.servers[-1].mark_unread("zoo.cfg")
         elif named or ".dynamic" in path.name or _CFG_LINE.search(file.text):
             self._zoo_cfg(path, file)
 
-    def _zoo_cfg(self, path: Place, file: Located) -> None:
+    def _zoo_cfg(self, path: AnyPath, file: Located) -> None:
         if ".dynamic" in path.name or not zoo_cfg.is_zoo_cfg(file.text):
             self.findings.append(unread(file.path))
             return
-        server = zoo_cfg.on_a_host(path, file, self.is_here)
+        server = zoo_cfg.on_host(path, file, self.is_here)
         config = server.config
-        values = [one for one in config.settings if "password" not in one.key]
-        if any(PLACEHOLDER.search(f"{one.key} {one.value}") for one in values):
-            settle(server, config)
+        values = [s for s in config.settings if "password" not in s.key]
+        if any(PLACEHOLDER.search(f"{i.key} {i.value}") for i in values):
+            set_config(server, config)
             server.unread += [Text("doctor.unread.template"), NO_SETTINGS]
         elif zoo_cfg.is_excerpt(config):
-            lines = [one for one in config.settings if zoo_cfg.is_key(one.key)]
+            lines = [s for s in config.settings if zoo_cfg.is_key(s.key)]
             server.config = replace(config, settings=lines)
-            server.miss(Text("doctor.unread.excerpt"))
+            server.mark_unread(Text("doctor.unread.excerpt"))
         self.servers.append(server)
         self.used.add(realpath(config.dynamic.path))
 
-    def _yaml(self, path: Place, file: Located) -> None:
+    def _yaml(self, path: AnyPath, file: Located) -> None:
         named = path in self.named
         try:
-            every = documents(file.text, file.path)
+            parsed = documents(file.text, file.path)
         except YamlError as error:
             if not named or re.search(r"\{\{-? *(?:\.Values|if |include )", file.text):
                 self.findings.append(unread(file.path))
             else:
-                self._note([_yaml_error(file, error)])
+                self._add_findings([_yaml_error(file, error)])
             return
-        for document in every:
+        for document in parsed:
             servers = []
             kind = document.get("kind").text
             sized = "replicaCount" in document.entries and not document.get("image")
@@ -182,28 +177,30 @@ def _yaml_error(file: Located, error: YamlError) -> Finding:
     return fix("c-yaml", file.at(error.line), why=error.why)
 
 
-def _is_yaml(path: Place, file: Located) -> bool:
+def _is_yaml(path: AnyPath, file: Located) -> bool:
     return path.suffix in _YAML or bool(_YAML_TEXT.search(file.text))
 
 
-def _order(path: Place, file: Located) -> tuple[bool, ...]:
+def _sort_key(path: AnyPath, file: Located) -> tuple[bool, ...]:
     """Return a sort key that puts files that may include others first."""
     part = ".override." in path.name or ".dynamic" in path.name
     return not _is_yaml(path, file), part, "extends:" not in file.text
 
 
-def _kept(path: PurePosixPath) -> int:
-    """How many bytes of a file in an archive are needed."""
+def _bytes_needed(path: PurePosixPath) -> int:
+    """Return how many bytes of a file in an archive to keep."""
     whole = _CONFIGURATION.search(path.name) or path.suffix == ".sh"
-    return SIZE_MAX + 1 if whole else data_folder.HEAD
+    return SIZE_MAX + 1 if whole else data_folder.HEAD_BYTES
 
 
-def _walk(folder: Place, depth: int) -> Iterator[Place]:
+def _walk(folder: AnyPath, depth: int) -> Iterator[AnyPath]:
     """Yield data folders and configuration files."""
     if data_folder.is_data_folder(folder):
         yield folder
     spares = ("zoo_sample.cfg", "zoo.cfg.bak") if (folder / "zoo.cfg").is_file() else ()
-    for path in below(folder) if depth >= 0 else ():
+    if depth < 0:
+        return
+    for path in children_of(folder):
         if path.is_symlink() or path.name in ("version-2", ".git", *spares):
             continue
         if path.is_dir():

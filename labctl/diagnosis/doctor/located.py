@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 import yaml
 
-from labctl.diagnosis.archives.held import Place
+from labctl.diagnosis.archives.held import AnyPath
 from labctl.diagnosis.logs.sources import encoding_of
 from labctl.errors import NO_MATCH, LabError
 from labctl.system.yaml_lines import YamlError
@@ -24,7 +24,7 @@ _DEPTH_MAX = 60
 class Located:
     """A value with its file and line; an absent one is empty and false."""
 
-    value: "str | list[Located] | dict[str, Located]" = ""
+    value: "Value" = ""
     path: str = ""
     line: int = 0  # 0: the whole file
     utf16: bool = False  # how the file was saved
@@ -33,15 +33,15 @@ class Located:
         return bool(self.path)
 
     def get(self, *keys: str) -> "Located":
-        """Return what is nested below these keys."""
+        """Return the value nested below these keys, or ABSENT."""
         return self.entries.get(keys[0], ABSENT).get(*keys[1:]) if keys else self
 
-    def holding(self, value: "str | list[Located] | dict[str, Located]") -> "Located":
-        """Return another value at the same place."""
+    def with_value(self, value: "Value") -> "Located":
+        """Return another value with the same file and line."""
         return Located(value, self.path, self.line)
 
     def number(self, default: int) -> int:
-        """Return the value if it is a small number."""
+        """Return the value as a number below 1000, or else the default."""
         small = self.text.isdecimal() and len(self.text) < 4
         return int(self.text) if small else default
 
@@ -56,14 +56,14 @@ class Located:
 
     @property
     def text(self) -> str:
-        """A scalar, or the words of a list such as a command."""
+        """The scalar value, or a list's items joined by spaces."""
         if isinstance(self.value, str):
             return self.value
-        return " ".join(one.text for one in self.items)
+        return " ".join(item.text for item in self.items)
 
     @property
     def entries(self) -> "dict[str, Located]":
-        """The value if it is a mapping."""
+        """The entries of a mapping; empty for any other value."""
         return self.value if isinstance(self.value, dict) else {}
 
     @property
@@ -72,10 +72,11 @@ class Located:
         return self.value if isinstance(self.value, list) else []
 
 
+Value = str | list[Located] | dict[str, Located]
 ABSENT = Located()
 
 
-def read_file(path: Place) -> Located:
+def read_file(path: AnyPath) -> Located:
     """Return a file's text; - is standard input.  LabError if it cannot be read."""
     why = f"> {SIZE_MAX >> 20} MB"
     try:
@@ -93,7 +94,7 @@ def read_file(path: Place) -> Located:
     raise LabError.of("doctor.unreadable", NO_MATCH, path=path, why=why)
 
 
-def first_file(*paths: Place | None) -> Located:
+def first_file(*paths: AnyPath | None) -> Located:
     """Return the first of these that is a readable file, if any is."""
     for path in paths:
         try:
@@ -105,7 +106,7 @@ def first_file(*paths: Place | None) -> Located:
 
 
 def documents(text: str, path: str = "-") -> list[Located]:
-    """Return every document of the text; Unreadable if it is not YAML."""
+    """Return every document of the text; YamlError if it is not YAML."""
     try:
         nodes = list(yaml.compose_all(text, Loader=yaml.SafeLoader))
     except yaml.MarkedYAMLError as error:
@@ -122,10 +123,10 @@ def _located(node: yaml.Node, path: str, visits: Iterator[int], depth: int) -> L
     if next(visits, None) is None or depth > _DEPTH_MAX:
         raise YamlError("its aliases unfold to too much", here.line)
     if isinstance(node, yaml.SequenceNode):
-        items = [_located(one, path, visits, depth + 1) for one in node.value]
-        return here.holding(items)
+        items = [_located(item, path, visits, depth + 1) for item in node.value]
+        return here.with_value(items)
     if not isinstance(node, yaml.MappingNode):
-        return here if node.tag.endswith(":null") else here.holding(node.value)
+        return here if node.tag.endswith(":null") else here.with_value(node.value)
     entries: dict[str, Located] = {}
     for key, value in node.value:
         inner = _located(value, path, visits, depth + 1)
@@ -134,4 +135,4 @@ def _located(node: yaml.Node, path: str, visits: Iterator[int], depth: int) -> L
                 entries = base.entries | entries
         elif isinstance(key, yaml.ScalarNode):
             entries[key.value] = Located(inner.value, path, key.start_mark.line + 1)
-    return here.holding(entries)
+    return here.with_value(entries)

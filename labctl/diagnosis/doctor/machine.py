@@ -1,4 +1,4 @@
-"""Whether this machine can hold a lab, and what earlier labs left on it."""
+"""Check whether this machine can run a lab, and what earlier labs left on it."""
 
 import contextlib
 import importlib.util
@@ -36,11 +36,12 @@ _CLOCK_OFF_MS = 20.0
 
 def examine() -> list[Finding]:
     """Check this machine; the findings include the checks that passed."""
-    parts = (_python, _engine, _ports, _ephemeral, _clock, _disk, _files, _leftovers)
-    return [finding for part in parts for finding in part()]
+    software = (_check_python, _check_engine, _check_ports, _check_port_range)
+    resources = (_check_clock, _check_disk, _check_file_limit, _check_leftovers)
+    return [finding for check in (*software, *resources) for finding in check()]
 
 
-def _python() -> Iterator[Finding]:
+def _check_python() -> Iterator[Finding]:
     version = platform.python_version()
     good = sys.version_info >= _PYTHON
     yield Finding(FINE if good else FIX, "python", "", {"version": version})
@@ -49,7 +50,7 @@ def _python() -> Iterator[Finding]:
             yield Finding(FIX if name == "h11" else CONSIDER, f"no-{name}")
 
 
-def _engine() -> Iterator[Finding]:
+def _check_engine() -> Iterator[Finding]:
     from labctl.runtimes.engine import connect  # 270 ms
 
     try:
@@ -62,7 +63,7 @@ def _engine() -> Iterator[Finding]:
     client.close()
 
 
-def _ports() -> Iterator[Finding]:
+def _check_ports() -> Iterator[Finding]:
     busy = {
         port: kind
         for kind, first in _PORTS.items()
@@ -73,8 +74,8 @@ def _ports() -> Iterator[Finding]:
         yield Finding(FINE, "ports-free")
     for lab in _labs():
         if own := [port for port in _in_use(lab) if busy.pop(port, None)]:
-            facts = {"ports": ", ".join(map(str, sorted(own))), "lab": lab.lab}
-            yield Finding(FINE, "ports-own", "", facts)
+            params = {"ports": ", ".join(map(str, sorted(own))), "lab": lab.lab}
+            yield Finding(FINE, "ports-own", "", params)
     for port, kind in busy.items():
         taken_by = {"port": port, "kind": kind, "who": describe_listener(port) or "?"}
         yield Finding(CONSIDER, "port-taken", "", taken_by)
@@ -88,7 +89,7 @@ def _labs() -> Iterator[Topology]:
 
 
 def _in_use(lab: Topology) -> list[int]:
-    """Return the ports of those of its nodes that run."""
+    """Return the ports of a lab's running nodes."""
     with contextlib.suppress(LabError):
         runtime = make_runtime(lab, lab_folder(lab.lab))
         up = [node for node in lab.nodes if runtime.run(node.sid).condition != DOWN]
@@ -96,7 +97,7 @@ def _in_use(lab: Topology) -> list[int]:
     return []
 
 
-def _ephemeral() -> Iterator[Finding]:
+def _check_port_range() -> Iterator[Finding]:
     """Check the ports of the labs that exist, and of the next one."""
     kernel = ephemeral_range()
     if kernel is None:
@@ -107,11 +108,11 @@ def _ephemeral() -> Iterator[Finding]:
     if risky := kernel.of(ports):
         yield Finding(CONSIDER, "ports-ephemeral", "", kernel.params(risky))
     else:
-        facts = {"first": kernel.first, "last": kernel.last}
-        yield Finding(FINE, "ports-kept", "", facts)
+        params = {"first": kernel.first, "last": kernel.last}
+        yield Finding(FINE, "ports-kept", "", params)
 
 
-def _clock() -> Iterator[Finding]:
+def _check_clock() -> Iterator[Finding]:
     wall, steady = time.time(), time.monotonic()
     time.sleep(_CLOCK_SPAN_S)
     off_ms = ((time.time() - wall) - (time.monotonic() - steady)) * 1000
@@ -120,25 +121,23 @@ def _clock() -> Iterator[Finding]:
     yield Finding(severity, key, "", {"off": f"{off_ms:+.1f}"})
 
 
-def _disk() -> Iterator[Finding]:
+def _check_disk() -> Iterator[Finding]:
     folder = home()
     while not folder.exists():
         folder = folder.parent
     free_mb = shutil.disk_usage(folder).free >> 20
-    facts: dict[str, object] = {"folder": folder, "free": free_mb, "least": _FREE_MB}
-    severity = FINE if free_mb >= _FREE_MB else FIX
-    yield Finding(severity, "disk-free" if severity == FINE else "disk-full", "", facts)
+    params: dict[str, object] = {"folder": folder, "free": free_mb, "least": _FREE_MB}
+    severity, key = (FINE, "disk-free") if free_mb >= _FREE_MB else (FIX, "disk-full")
+    yield Finding(severity, key, "", params)
     try:
-        facts["ms"] = f"{(took := _sync_ms(folder)):.2f}"
+        params["ms"] = f"{(took := _sync_ms(folder)):.2f}"
     except OSError as error:
-        yield Finding(FIX, "disk-refuses", "", facts | {"why": error})
+        yield Finding(FIX, "disk-refuses", "", params | {"why": error})
         return
-    slow = took > _SLOW_SYNC_MS
-    yield Finding(
-        CONSIDER if slow else FINE, "sync-slow" if slow else "sync", "", facts
-    )
+    severity, key = (CONSIDER, "sync-slow") if took > _SLOW_SYNC_MS else (FINE, "sync")
+    yield Finding(severity, key, "", params)
     if _file_system(folder) == "tmpfs":
-        yield Finding(CONSIDER, "tmpfs", "", facts)
+        yield Finding(CONSIDER, "tmpfs", "", params)
 
 
 def _sync_ms(folder: Path) -> float:
@@ -154,7 +153,7 @@ def _sync_ms(folder: Path) -> float:
 
 
 def _file_system(folder: Path) -> str:
-    """The file system that a folder is on; "" if the OS does not tell."""
+    """Return the type of a folder's file system; "" if it is unknown."""
     try:
         mounts = Path("/proc/mounts").read_text(encoding="utf-8").splitlines()
     except OSError:
@@ -167,25 +166,24 @@ def _file_system(folder: Path) -> str:
     return kind
 
 
-def _files() -> Iterator[Finding]:
+def _check_file_limit() -> Iterator[Finding]:
     if (limits := file_limits()) is None:
         return
     _, hard = limits  # a server raises its limit to this one, ours as well as Java's
-    good = not 0 <= hard < _FILES_MIN
-    facts = {"limit": hard, "least": _FILES_MIN}
-    yield Finding(
-        FINE if good else CONSIDER, "files" if good else "few-files", "", facts
+    severity, key = (
+        (CONSIDER, "few-files") if 0 <= hard < _FILES_MIN else (FINE, "files")
     )
+    yield Finding(severity, key, "", {"limit": hard, "least": _FILES_MIN})
 
 
-def _leftovers() -> Iterator[Finding]:
-    """What labs left behind, or others have here: counted by lab and kind."""
+def _check_leftovers() -> Iterator[Finding]:
+    """Report resources that labs left behind, or that belong to other users."""
     counted = Counter(
-        (ownership(thing), thing.kind, thing.lab)
-        for thing in find().things
-        if thing.lab and not of_home(thing)
+        (ownership(resource), resource.kind, resource.lab)
+        for resource in find().things
+        if resource.lab and not of_home(resource)
     )
     for (owner, kind, lab), count in sorted(counted.items()):
-        facts = {"n": count, "kind": Text(f"kind.{kind}"), "lab": lab}
+        params = {"n": count, "kind": Text(f"kind.{kind}"), "lab": lab}
         key = "left-over" if owner == LEFT_OVER else "elsewhere"
-        yield Finding(CONSIDER if owner == LEFT_OVER else FINE, key, "", facts)
+        yield Finding(CONSIDER if owner == LEFT_OVER else FINE, key, "", params)

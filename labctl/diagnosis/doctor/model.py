@@ -28,7 +28,7 @@ PLACEHOLDER = re.compile(  # filled in by others
 
 
 def is_loopback(host: str) -> bool:
-    """Whether a host is a loopback name or address."""
+    """Return whether a host is a loopback name or address."""
     return host in ("localhost", "::1") or host.startswith("127.")
 
 
@@ -68,10 +68,10 @@ class Config:
 
     @cached_property
     def _by_key(self) -> dict[str, Setting]:
-        return {one.key.removeprefix("zookeeper."): one for one in self.settings}
+        return {item.key.removeprefix("zookeeper."): item for item in self.settings}
 
     def value(self, key: str) -> str:
-        """Return the last value of a key, which is the one that counts."""
+        """Return a key's value; if it is set twice, the last one."""
         return self._by_key[key].value if key in self._by_key else ""
 
     def number(self, key: str, default: int) -> int:
@@ -82,23 +82,23 @@ class Config:
             return default
 
     def at(self, key: str) -> str:
-        """Return where a key is set, or else where it belongs."""
+        """Return the location that sets a key, or else that of the config."""
         return self._by_key[key].where if key in self._by_key else self.where
 
     @cached_property
     def members(self) -> dict[int, Member]:
         """The members by id: all of them, or none if the list is not known."""
-        return {one.line.sid: one for one in map(Member.of, self.settings) if one}
+        return {m.line.sid: m for m in map(Member.of, self.settings) if m}
 
     @cached_property
     def hosts(self) -> set[str]:
         """The hosts of its members."""
-        return {one.line.host for one in self.members.values()} - {*ANY_ADDRESS}
+        return {member.line.host for member in self.members.values()} - {*ANY_ADDRESS}
 
     @property
     def voters(self) -> set[int]:
-        """The ids that vote."""
-        return {sid for sid, one in self.members.items() if one.line.role != OBSERVER}
+        """The ids of the voters."""
+        return {sid for sid, m in self.members.items() if m.line.role != OBSERVER}
 
 
 class Lifetime(Enum):
@@ -110,7 +110,7 @@ class Lifetime(Enum):
 
 
 class Volume(NamedTuple):
-    """Something mounted into a container."""
+    """A volume or file that is mounted into a container."""
 
     source: str
     target: str
@@ -193,19 +193,19 @@ class Server:
         """Return an environment variable."""
         return self.variables.get(name, ABSENT)
 
-    def miss(self, name: str | Text) -> None:
+    def mark_unread(self, name: str | Text) -> None:
         """Record an input that could not be read and may hold settings."""
         self.unread.append(name)
         self.complete = False
 
     def volume(self, path: str) -> Volume | None:
         """Return the innermost volume that holds a path."""
-        holds = PurePosixPath(path).is_relative_to
-        around = [one for one in self.volumes or () if holds(one.target)]
-        return max(around, key=lambda one: len(one.target), default=None)
+        is_below = PurePosixPath(path).is_relative_to
+        containing = [v for v in self.volumes or () if is_below(v.target)]
+        return max(containing, key=lambda v: len(v.target), default=None)
 
     def answers_to(self, host: str) -> bool:
-        """Whether a host is this server, with or without a domain."""
+        """Return whether a host name refers to this server, ignoring the domain."""
         host = host.lower().removeprefix("tasks.")  # Swarm's name for the containers
         return host in self.names or host.partition(".")[0] in self.names
 
@@ -218,7 +218,7 @@ class Server:
 
     @property
     def own(self) -> Member | None:
-        """Its own entry in the member list; of several copies, the first one's."""
+        """Its own entry in the member list; for several copies, the first one's."""
         return self.config.members.get(self.ids[0]) if self.ids else None
 
 
@@ -226,7 +226,7 @@ def ensembles(servers: Sequence[Server]) -> list[list[Server]]:
     """Group the servers that are meant to work together."""
     groups: list[list[Server]] = []
     for server in servers:
-        group = next((one for one in groups if _belongs(server, one)), None)
+        group = next((group for group in groups if _belongs(server, group)), None)
         if group is None:
             groups.append([server])
         else:
@@ -239,12 +239,12 @@ def _belongs(server: Server, group: Sequence[Server]) -> bool:
         return False
     if not server.network:
         return True
-    if any(one.name == server.name for one in group):
+    if any(peer.name == server.name for peer in group):
         return False  # two variants of one description
     return any(
-        one.config.hosts & server.config.hosts
-        or not one.config.hosts | server.config.hosts
-        or any(map(one.answers_to, server.config.hosts))
-        or any(map(server.answers_to, one.config.hosts))
-        for one in group
+        peer.config.hosts & server.config.hosts
+        or not peer.config.hosts | server.config.hosts
+        or any(map(peer.answers_to, server.config.hosts))
+        or any(map(server.answers_to, peer.config.hosts))
+        for peer in group
     )

@@ -16,28 +16,29 @@ _LIMITS = (
 )
 
 
-def is_answer(text: str) -> bool:
-    """Whether this is `mntr` output."""
+def is_mntr_output(text: str) -> bool:
+    """Return whether a text is `mntr` output."""
     return text.lstrip().startswith("zk_") and _ROW.search(text) is not None
 
 
 def examine(path: str, text: str) -> Iterator[Finding]:
-    """Yield what the numbers show, each with its line."""
+    """Report the metrics that show a problem, each with its line."""
     value: dict[str, float] = defaultdict(float)
-    at = {}
+    where = {}
     for number, line in enumerate(text.splitlines(), 1):
         if row := _ROW.match(line):
-            at[row[1]] = f"{path}:{number}"
+            where[row[1]] = f"{path}:{number}"
             with suppress(ValueError):
                 value[row[1]] = int(row[2]) if row[2].isdecimal() else float(row[2])
     files = value["open_file_descriptor_count"]
-    most = value["max_file_descriptor_count"]
-    if files >= _FILES_SHARE * most > 0:
-        yield fix("m-files", at["open_file_descriptor_count"], files=files, most=most)
-    name = "learners" if "learners" in at else "followers"
+    limit = value["max_file_descriptor_count"]
+    if files >= _FILES_SHARE * limit > 0:
+        line = where["open_file_descriptor_count"]
+        yield fix("m-files", line, files=files, most=limit)
+    name = "learners" if "learners" in where else "followers"
     synced = value["synced_followers"] + value["synced_observers"]
     if value[name] > synced >= 0:
-        yield consider("m-behind", at[name], synced=f"{synced:g}", all=value[name])
-    for key, metric, least in _LIMITS:
-        if value[metric] >= least:
-            yield consider(key, at[metric], count=value[metric], ms=value[metric])
+        yield consider("m-behind", where[name], synced=f"{synced:g}", all=value[name])
+    for key, metric, threshold in _LIMITS:
+        if value[metric] >= threshold:
+            yield consider(key, where[metric], count=value[metric], ms=value[metric])

@@ -1,4 +1,4 @@
-"""`labctl doctor`: examine, show, and say whether something must be fixed."""
+"""`labctl doctor`: run the checks, print the findings, and set the exit code."""
 
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -16,7 +16,7 @@ from labctl.diagnosis.doctor.finding import (
     NO_SETTINGS,
     UNREAD,
     Finding,
-    visible,
+    escape_controls,
 )
 from labctl.diagnosis.doctor.inputs import Inputs
 from labctl.diagnosis.doctor.model import Config, ensembles
@@ -33,12 +33,14 @@ _OLDER_KEYS = {  # by today's key and, for what is left over, its kind
 
 def doctor(console: Console, files: Sequence[Path]) -> int:
     """Examine the files, or else this machine; exit 1 if something must be fixed."""
-    findings = of_files(files, addresses.addresses_of) if files else machine.examine()
-    unread = tuple(console.text(one.what) for one in findings if one.key == UNREAD)
-    findings = [one for one in findings if one.key != UNREAD]
+    findings = (
+        check_files(files, addresses.addresses_of) if files else machine.examine()
+    )
+    unread = tuple(console.text(i.what) for i in findings if i.key == UNREAD)
+    findings = [item for item in findings if item.key != UNREAD]
     if files and not findings and console.text(NO_SETTINGS) not in unread:
         findings = [Finding(FINE, "files-good")]
-    findings.sort(key=lambda one: ([*GLYPHS].index(one.severity), one.key in _GENERAL))
+    findings.sort(key=lambda f: ([*GLYPHS].index(f.severity), f.key in _GENERAL))
     scope = Text("doctor.sum.scope") if files else None
     to_fix = sum(finding.severity == FIX for finding in findings)
     unsure = not to_fix and console.text(NO_SETTINGS) in unread
@@ -49,8 +51,8 @@ def doctor(console: Console, files: Sequence[Path]) -> int:
         limits = {"not_read": unread, "scope": scope and console.text(scope)}
         console.document({"v": 1, **counts, "findings": rows, **limits})
     else:
-        _show_all(console, [one for one in findings if one.key not in _GENERAL])
-        _show_general(console, [one for one in findings if one.key in _GENERAL])
+        _show_all(console, [item for item in findings if item.key not in _GENERAL])
+        _show_general(console, [item for item in findings if item.key in _GENERAL])
         if scope:
             console.print(scope)
         if unread:
@@ -65,14 +67,14 @@ def doctor(console: Console, files: Sequence[Path]) -> int:
 
 def _show_general(console: Console, findings: Sequence[Finding]) -> None:
     """Print the remarks that fit almost any file, in one line."""
-    remarks = {one.key: one.brief(console.lang) for one in findings}
+    remarks = {item.key: item.brief(console.lang) for item in findings}
     if line := " · ".join(remarks.values()):
         console.print(Text("doctor.sum.general", {"text": line}))
 
 
 def refuse_faults(console: Console, files: Sequence[Path]) -> None:
     """Check files before they run: raise LabError for faults, else print advice."""
-    findings = of_files(files, addresses.addresses_of)
+    findings = check_files(files, addresses.addresses_of)
     faults = [finding for finding in findings if finding.severity == FIX]
     if any(fault.key != JAVA_ONLY for fault in faults):
         _show_all(console, faults)
@@ -100,8 +102,8 @@ def _show_all(console: Console, findings: Sequence[Finding]) -> None:
         shown.add(finding.key)
 
 
-def of_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Finding]:
-    """Return everything found in these files, and between them, each thing once."""
+def check_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Finding]:
+    """Return the distinct findings for these files, alone and in combination."""
     resolve = cache(resolver)
     local: list[Config] = []
 
@@ -115,14 +117,14 @@ def of_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Findin
     for ensemble in ensembles(inputs.servers):
         findings += examine(ensemble)
     findings += addresses.unresolved(local, resolve)
-    return [*{(one.key, one.where, repr(one.facts)): one for one in findings}.values()]
+    return [*{(i.key, i.where, repr(i.params)): i for i in findings}.values()]
 
 
 def _show(finding: Finding, console: Console) -> None:
     """Print a finding without its cause and its repair."""
     word = console.text(Text(f"doctor.word.{finding.severity}"))
     glyph = GLYPHS[finding.severity]
-    where = f"{visible(finding.where)}  " if finding.where else ""
+    where = f"{escape_controls(finding.where)}  " if finding.where else ""
     what = console.text(finding.what)
     console.print(Text("as-is", {"text": f"{glyph} {word}  {where}{what}"}))
 
@@ -130,7 +132,7 @@ def _show(finding: Finding, console: Console) -> None:
 def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:
     """Repeat each finding that an earlier release reported under another key."""
     for finding in findings:
-        kind = getattr(finding.facts.get("kind"), "key", "")
+        kind = getattr(finding.params.get("kind"), "key", "")
         if older := _OLDER_KEYS.get((finding.key, kind)):
             yield _row(finding, lang) | {"key": older, "alias_of": finding.key}
 

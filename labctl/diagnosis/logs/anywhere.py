@@ -13,10 +13,10 @@ from labctl.diagnosis.logs.rare_templates import compiled, templates
 
 _WORDS_MAX = 60  # of one line that are looked up
 _GROUP = re.compile(r"\((?:[^()]|\([^()]*\))*\)")  # what may be left out, or varies
-_OWN = re.compile(r"(?<![A-Za-z)\\])([A-Za-z]{3,})(?![A-Za-z)(\[?*+{])")
+_LITERAL_WORD = re.compile(r"(?<![A-Za-z)\\])([A-Za-z]{3,})(?![A-Za-z)(\[?*+{])")
 _LETTERS = re.compile(r"[A-Za-z]+")
-_OWN_MIN = 21  # letters of a pattern that are its own
-_TEXT_MIN = 14  # letters of a template that are its own
+_LITERALS_MIN = 21  # literal letters in a pattern
+_TEXT_MIN = 14  # literal letters in a template
 _TOO_COMMON = frozenset({"ending", "audit", "setting"})
 
 
@@ -45,23 +45,25 @@ Rules = Mapping[str, list[Rule]]  # by each word that one of them needs
 
 
 def rules(table: Iterable[tuple[str, str]]) -> Rules:
-    """Return the rules that are specific enough to search for in mid-line."""
+    """Index the patterns that are specific enough to search for within a line."""
     index: dict[str, list[Rule]] = {}
     for rank, (key, text) in enumerate(table):
-        if len(re.sub(r"\(\?P<\w+>|[^A-Za-z ]", "", text)) < _OWN_MIN:
+        if len(re.sub(r"\(\?P<\w+>|[^A-Za-z ]", "", text)) < _LITERALS_MIN:
             continue
-        own = [_OWN.findall(_GROUP.sub(")", one)) for one in alternatives(text)]
-        if all(own):
-            words = frozenset(max(some, key=len) for some in own)
+        literals = [
+            _LITERAL_WORD.findall(_GROUP.sub(")", p)) for p in alternatives(text)
+        ]
+        if all(literals):
+            words = frozenset(max(group, key=len) for group in literals)
             pattern = text.removeprefix(".*").replace(" ?", r"\s*").replace(" ", r"\s+")
             for word in words:
                 index.setdefault(word, []).append(Rule(rank, key, re.compile(pattern)))
     return index
 
 
-def search(among: Rules, text: str) -> tuple[str, re.Match[str]] | None:
-    """Return the first rule that matches in the text, and where."""
-    needed = {rule for word in _words(text) for rule in among.get(word, ())}
+def search(index: Rules, text: str) -> tuple[str, re.Match[str]] | None:
+    """Return the key and match of the first rule that matches the text."""
+    needed = {rule for word in _words(text) for rule in index.get(word, ())}
     for _, key, pattern in sorted(needed):
         if match := pattern.search(text):
             return key, match
@@ -90,11 +92,11 @@ def _words(text: str) -> list[str]:
 def _index() -> Mapping[str, list[tuple[re.Pattern[str], str]]]:
     index: dict[str, list[tuple[re.Pattern[str], str]]] = {}
     for _, text, theme in sorted(templates(), key=lambda t: -len(t.text)):
-        own = text.replace("<>", "")
+        literals = text.replace("<>", "")
         first = _LETTERS.match(text)
         if first is None or theme in _TOO_COMMON:
             continue
-        if len(own) < _TEXT_MIN or len(own.split()) < 2:
+        if len(literals) < _TEXT_MIN or len(literals.split()) < 2:
             continue
         pattern = compiled(text.rstrip("<>"), ".{0,200}?", before="(?<![A-Za-z])")
         index.setdefault(first[0], []).append((pattern, theme))

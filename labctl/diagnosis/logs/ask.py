@@ -22,7 +22,7 @@ _QUESTION_MAX = 200  # characters: a longer text is not a question
 _EVERYDAY = ("system", "followers", "learners", "version")
 _ABOUT_A_STATE = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
 _LONG = re.compile(r"-?\d{7,20}")
-_OF_A_SUMMARY = re.compile(r"_(?:avg|min|max|cnt|sum|count|total|p\d+)$")
+_SUMMARY_SUFFIX = re.compile(r"_(?:avg|min|max|cnt|sum|count|total|p\d+)$")
 _KEY_LINE = re.compile(r"(?:-D)?(?:zookeeper\.)?([\w.]+)\s*(?:=.*)?")
 
 CODES: Mapping[str, str] = {
@@ -73,11 +73,9 @@ class Answer(NamedTuple):
 
 
 def answer(text: str) -> Answer | None:
-    """Return what the text means; None if nothing fits."""
+    """Explain pasted text; None if it is not recognized."""
     query = "\n".join(clean(line) for line in text.strip().splitlines())
-    by_name = (_error, _keeper, _key, _variable, _property, _word, _metric, _port)
-    by_content = (_line, _refused, _mention, _length, _ports)
-    return next(filter(None, (look(query) for look in by_name + by_content)), None)
+    return next(filter(None, (explain(query) for explain in _EXPLAINERS)), None)
 
 
 def names() -> Iterator[str]:
@@ -87,15 +85,15 @@ def names() -> Iterator[str]:
         yield from CATALOG.below(f"ask.{kind}.")
 
 
-def _plain(name: str) -> str:
+def _normalize_error(name: str) -> str:
     """Reduce an error name such as NodeExistsError to its bare lowercase form."""
     bare = re.sub(r"^(?:.*[.$])?", "", name.strip())
     bare = re.sub(r"(?:Exception|Error)$", "", bare)
     return re.sub(r"[^a-z]", "", bare.lower())
 
 
-_PLAIN_ERRORS = {_plain(name) or "ok": name for name in CATALOG.below("ask.error.")}
-_PLAIN_ERRORS |= {
+_ERROR_NAMES = {_normalize_error(n) or "ok": n for n in CATALOG.below("ask.error.")}
+_ERROR_NAMES |= {
     "systemerror": "SystemError",
     "connectionclosed": "ConnectionLoss",
     "directorynotempty": "NotEmpty",  # as KeeperException words them
@@ -109,31 +107,31 @@ _PLAIN_ERRORS |= {
 _KEEPER = re.compile(r"KeeperErrorCode = (.+?)(?: for (\S+))?\s*$", re.MULTILINE)
 
 
-def _error(query: str) -> Answer | None:
+def _explain_error(query: str) -> Answer | None:
     if name := CODES.get(query):
-        return _of_error(name, Text("ask.code", {"code": query}))
-    plain = _plain(query)
+        return _error_answer(name, Text("ask.code", {"code": query}))
+    plain = _normalize_error(query)
     for form in (plain, plain.removeprefix("z")):
-        if form != "ok" and (name := _PLAIN_ERRORS.get(form)):
-            return _of_error(name, Text("ask.exact"))
+        if form != "ok" and (name := _ERROR_NAMES.get(form)):
+            return _error_answer(name, Text("ask.exact"))
     return None
 
 
-def _keeper(query: str) -> Answer | None:
+def _explain_keeper_error(query: str) -> Answer | None:
     """Explain text that contains `KeeperErrorCode = …`."""
     match = _KEEPER.search(query)
-    if match and (name := _PLAIN_ERRORS.get(_plain(match[1]))):
-        return _of_error(name, Text("ask.inside", {"word": match[1]}))
+    if match and (name := _ERROR_NAMES.get(_normalize_error(match[1]))):
+        return _error_answer(name, Text("ask.inside", {"word": match[1]}))
     return None
 
 
-def _of_error(name: str, because: Text) -> Answer:
+def _error_answer(name: str, because: Text) -> Answer:
     code = next(code for code, named in CODES.items() if named == name)
     title = Text("ask.error", {"name": name, "code": code})
     return Answer(title, Text(f"ask.error.{name}"), because)
 
 
-def _key(query: str) -> Answer | None:
+def _explain_key(query: str) -> Answer | None:
     match = _KEY_LINE.fullmatch(query)
     known = find_key(match[1]) if match else None
     if known is None and match:
@@ -142,11 +140,11 @@ def _key(query: str) -> Answer | None:
     if known is None or f"set.{known.name}" not in CATALOG:
         return None
     title = Text("ask.key", {"name": known.name})
-    facts = {"what": Text(f"set.{known.name}"), "default": known.default or "-"}
-    return Answer(title, Text("ask.key.what", facts), Text("ask.exact"))
+    params = {"what": Text(f"set.{known.name}"), "default": known.default or "-"}
+    return Answer(title, Text("ask.key.what", params), Text("ask.exact"))
 
 
-def _variable(query: str) -> Answer | None:
+def _explain_variable(query: str) -> Answer | None:
     """Explain an image's variable, such as ZOO_TICK_TIME."""
     name = query.partition("=")[0].strip()
     for image in (OFFICIAL, BITNAMI, CONFLUENT):
@@ -156,18 +154,18 @@ def _variable(query: str) -> Answer | None:
             part = "my-id" if name == image.my_id else "servers"
             return Answer(title, Text(f"ask.variable.{part}"), because)
         key = "clientPort" if name == image.client_port else image.keys.get(name)
-        if key is not None and (setting := _key(key)) is not None:
+        if key is not None and (setting := _explain_key(key)) is not None:
             return setting._replace(title=title, because=because)
     return None
 
 
-def _property(query: str) -> Answer | None:
+def _explain_property(query: str) -> Answer | None:
     """Explain a system property, such as -Dzookeeper.sasl.client=false."""
     match = _KEY_LINE.fullmatch(query)
     return _look_up("property", match[1]) if match else None
 
 
-def _refused(query: str) -> Answer | None:
+def _explain_refusal(query: str) -> Answer | None:
     """Explain "connection refused" outside any ZooKeeper log line."""
     match = re.search("connection refused|econnrefused", query, re.IGNORECASE)
     if match is None:
@@ -178,24 +176,24 @@ def _refused(query: str) -> Answer | None:
     return Answer(title, Text("ask.refused"), because, None, repair)
 
 
-def _word(query: str) -> Answer | None:
+def _explain_command(query: str) -> Answer | None:
     return _look_up("word", query.lower())
 
 
-def _metric(query: str) -> Answer | None:
+def _explain_metric(query: str) -> Answer | None:
     name = re.split(r"[{\s]", query.lower(), maxsplit=1)[0]
     if name in _EVERYDAY and re.search(r"\s[^\W\d]", query):  # a sentence begins so
         return None
     name = "zk_" + name.removeprefix("zookeeper_").removeprefix("zk_")
-    return _look_up("metric", name) or _look_up("metric", _OF_A_SUMMARY.sub("", name))
+    return _look_up("metric", name) or _look_up("metric", _SUMMARY_SUFFIX.sub("", name))
 
 
-def _port(query: str) -> Answer | None:
+def _explain_port(query: str) -> Answer | None:
     match = _PORT.fullmatch(query)
     return _look_up("port", match[1]) if match else None
 
 
-def _ports(query: str) -> Answer | None:
+def _explain_ports(query: str) -> Answer | None:
     """Explain each port that a question mentions."""
     named = re.findall(r"(?<!\d)\d{4}(?!\d)", query)
     named = [port for port in named if f"ask.port.{port}" in CATALOG]
@@ -217,7 +215,7 @@ def _look_up(kind: str, name: str) -> Answer | None:
     return Answer(title, Text(f"ask.{kind}.{name}"), Text("ask.exact"))
 
 
-def _line(query: str) -> Answer | None:
+def _explain_log_line(query: str) -> Answer | None:
     """Explain a log line, or an exception and its message."""
     first, *more = query.splitlines() or [""]
     line = parse(first)._replace(more=tuple(more))
@@ -229,38 +227,46 @@ def _line(query: str) -> Answer | None:
     if known is not None and known.key != "exception":
         title = Text("ask.line")
     if cause is not None and not (line.level == "INFO" and title.key == "ask.line"):
-        return _of_cause(cause, title, Text("ask.template"))
+        return _cause_answer(cause, title, Text("ask.template"))
     if known is None or known.key == "exception":
         return None
     advice = [f"{kind}.{known.key}" for kind in ("act", "depends", "expected")]
     verdict = next((key for key in advice if key in CATALOG), "")
-    repair = Text(verdict, known.facts) if verdict else None
-    what = Text(f"log.{known.key}", known.facts)
+    repair = Text(verdict, known.params) if verdict else None
+    what = Text(f"log.{known.key}", known.params)
     return Answer(title, what, Text("ask.template"), None, repair)
 
 
-def _mention(query: str) -> Answer | None:
+def _explain_mention(query: str) -> Answer | None:
     """Explain an error, metric or key that a longer text mentions."""
     words = re.findall(r"[A-Za-z][\w.]{4,80}", query)
     words = [word for word in words if word.lower() not in _EVERYDAY]
     for word in words:
-        if reply := _error(word):
+        if reply := _explain_error(word):
             return reply._replace(because=Text("ask.inside", {"word": word}))
     for word in words:
-        if len(query.split()) < 8 and (reply := _metric(word) or _key(word)):
+        if len(query.split()) < 8 and (
+            reply := _explain_metric(word) or _explain_key(word)
+        ):
             return reply._replace(because=Text("ask.inside", {"word": word}))
     return None
 
 
-def _length(query: str) -> Answer | None:
+def _explain_length(query: str) -> Answer | None:
     """Explain a number that is text misread as a length, such as 1195725856."""
     if not _LONG.fullmatch(query):
         return None
     title = Text("ask.number", {"name": query})
-    return _of_cause(length_cause(int(query)), title, Text("ask.bytes"))
+    return _cause_answer(length_cause(int(query)), title, Text("ask.bytes"))
 
 
-def _of_cause(cause: Cause, title: Text, because: Text) -> Answer:
-    key, facts = cause.how
-    keep = Text(f"{key}.keep", facts) if f"{key}.keep" in CATALOG else None
-    return Answer(title, cause.how, because, keep, Text(f"{key}.repair", facts))
+def _cause_answer(cause: Cause, title: Text, because: Text) -> Answer:
+    key, params = cause.how
+    keep = Text(f"{key}.keep", params) if f"{key}.keep" in CATALOG else None
+    return Answer(title, cause.how, because, keep, Text(f"{key}.repair", params))
+
+
+_BY_NAME = (_explain_error, _explain_keeper_error, _explain_key, _explain_variable)
+_BY_SYNTAX = (_explain_property, _explain_command, _explain_metric, _explain_port)
+_BY_CONTENT = (_explain_log_line, _explain_refusal, _explain_mention, _explain_length)
+_EXPLAINERS = (*_BY_NAME, *_BY_SYNTAX, *_BY_CONTENT, _explain_ports)  # tried in order

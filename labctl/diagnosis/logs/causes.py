@@ -1,4 +1,4 @@
-"""The cause that a line or its stack trace names, by the records of causes.txt."""
+"""Find the cause that a log line or its stack trace names, using causes.txt."""
 
 import re
 from collections.abc import Mapping
@@ -11,7 +11,7 @@ from labctl.i18n.text import Text
 
 ACT, DEPENDS = "act", "depends"
 OWN_ADDRESS = re.compile(r"QuorumPeer\[myid=\d+\]\S*")  # in the name of a thread
-NOT_SAID = Text("cause.address-not-said")
+NOT_LOGGED = Text("cause.address-not-said")
 
 
 class Cause(NamedTuple):
@@ -19,12 +19,12 @@ class Cause(NamedTuple):
 
     key: str  # its words are cause.KEY
     kind: str  # act | depends
-    facts: Mapping[str, object]
+    params: Mapping[str, object]
 
     @property
     def how(self) -> Text:
         """The description of the cause."""
-        return Text(f"cause.{self.key}", self.facts)
+        return Text(f"cause.{self.key}", self.params)
 
 
 _CATALOG_FOLDER = Path(__file__).parents[1] / "i18n"
@@ -50,7 +50,7 @@ _SNAPSHOT = re.compile(
 
 
 @cache
-def rows(kind: str) -> list[tuple[str, str]]:
+def catalog_rows(kind: str) -> list[tuple[str, str]]:
     """Return the `~` lines of a file in i18n/, each with the key of its record."""
     listed = []
     key = ""
@@ -65,20 +65,20 @@ def rows(kind: str) -> list[tuple[str, str]]:
 @cache
 def patterns() -> list[tuple[str, str, re.Pattern[str]]]:
     """Return the key, the verdict and the pattern of every cause, in order."""
-    parts = ((key, *row.split(" ", 1)) for key, row in rows("cause"))
+    parts = ((key, *row.split(" ", 1)) for key, row in catalog_rows("cause"))
     return [(key, kind, re.compile(text, re.DOTALL)) for key, kind, text in parts]
 
 
 def caller_in(text: str) -> str:
-    """Return the remote address in a line; it comes after any local one."""
+    """Return the remote address in a line, which follows any local one."""
     wildcards = ("/0.", "/[0:0:0:0:0:0:0:0]")
     text = OWN_ADDRESS.sub("", text)
-    addresses = [one for one in _CALLER.findall(text) if not one.startswith(wildcards)]
+    addresses = [a for a in _CALLER.findall(text) if not a.startswith(wildcards)]
     return addresses[-1] if addresses else ""
 
 
 def cause_of(line: LogLine) -> Cause | None:
-    """Return the cause that the line, or the exception below it, names."""
+    """Return the cause that the line or its stack trace names, if any."""
     return _cause_in("\n".join((line.message, *line.more))[:_TEXT_MAX])
 
 
@@ -92,35 +92,35 @@ def _cause_in(trace: str) -> Cause | None:
     return None
 
 
-def _cause(key: str, kind: str, facts: dict[str, str], caller: str) -> Cause:
+def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> Cause:
     if key == "not-tls":
-        facts["text"] = _as_text(int(facts["hex"], 16)) or "0x" + facts["hex"]
+        params["text"] = _as_text(int(params["hex"], 16)) or "0x" + params["hex"]
     if key == "chroot-each":
-        hosts = [one.partition("/")[0] for one in facts["string"].split(",")]
-        facts = {"value": facts["string"], "right": ",".join(hosts) + facts["root"]}
-    if key == "epoch-behind" and facts["zxid"].isdecimal():
-        zxid = int(facts["zxid"])
-        facts["zxid"] = f"0x{zxid:x}: epoch {zxid >> 32}"
+        hosts = [host.partition("/")[0] for host in params["string"].split(",")]
+        params = {"value": params["string"], "right": ",".join(hosts) + params["root"]}
+    if key == "epoch-behind" and params["zxid"].isdecimal():
+        zxid = int(params["zxid"])
+        params["zxid"] = f"0x{zxid:x}: epoch {zxid >> 32}"
     if key == "client-ahead":
-        ours = int(facts["ours"], 16)
-        lagging = ours >> 32 and int(facts["theirs"], 16) - ours < _LAG_MAX
+        ours = int(params["ours"], 16)
+        lagging = ours >> 32 and int(params["theirs"], 16) - ours < _LAG_MAX
         kind = DEPENDS if lagging else kind
-    return Cause(key, kind, {"who": caller or NOT_SAID, **_UNNAMED, **facts})
+    return Cause(key, kind, {"who": caller or NOT_LOGGED, **_UNNAMED, **params})
 
 
 def length_cause(number: int, trace: str = "") -> Cause:
     """Explain an impossible length: from the disk, a client, or another protocol."""
     size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
-    who = caller_in(trace) or NOT_SAID
-    facts = {"number": number, "text": _as_text(number), "size": size, "who": who}
+    who = caller_in(trace) or NOT_LOGGED
+    params = {"number": number, "text": _as_text(number), "size": size, "who": who}
     if protocol := _protocol(number):
-        return Cause(f"length.{protocol}", ACT, facts)
+        return Cause(f"length.{protocol}", ACT, params)
     if _SNAPSHOT.search(trace):
-        return Cause("length.disk", ACT, facts)
+        return Cause("length.disk", ACT, params)
     kind = "large" if 0 <= number < _PACKET_MAX else "odd"
     if kind == "large" and "Packet len" in trace:
-        return Cause("length.answer", ACT, facts)
-    return Cause(f"length.{kind}", DEPENDS, facts)
+        return Cause("length.answer", ACT, params)
+    return Cause(f"length.{kind}", DEPENDS, params)
 
 
 def _protocol(length: int) -> str:
@@ -141,6 +141,6 @@ def _protocol(length: int) -> str:
 
 
 def _as_text(length: int) -> str:
-    """Return its four bytes as text, if they are printable."""
+    """Decode a length's four bytes as text; "" unless they are printable."""
     data = (length & 0xFFFFFFFF).to_bytes(4, "big")
     return data.decode() if all(31 < byte < 127 for byte in data) else ""

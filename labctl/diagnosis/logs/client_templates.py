@@ -1,4 +1,4 @@
-"""What clients log: Java's, Kafka's, Curator's, kazoo's and the C client's lines."""
+"""Log patterns of the Java, Kafka, Curator, kazoo, C and Go clients."""
 
 import re
 
@@ -177,7 +177,6 @@ CLASSES = {
     for names, table in _BY_CLASSES.items()
     for name in names.split()
 }
-KEYS = frozenset(key for rules in CLASSES.values() for key, _ in rules)
 
 
 CLIENT_RULES = rules(

@@ -10,16 +10,16 @@ from collections.abc import Iterator, Sequence
 from itertools import chain
 
 from labctl.diagnosis.logs.failure import (
-    HOWS,
+    FAILURE_KINDS,
     UNKNOWN,
     Failure,
-    how_of,
-    joined,
+    evidence_in,
+    failure_kind,
+    join_texts,
     reason,
-    signs_in,
 )
-from labctl.diagnosis.logs.merge import Spoken
-from labctl.diagnosis.logs.templates import Known
+from labctl.diagnosis.logs.merge import NodeLine
+from labctl.diagnosis.logs.templates import Recognized
 from labctl.i18n.text import Text
 
 _TOPICS = (
@@ -82,18 +82,18 @@ _PROMPT_MS = 1000  # from starting a client to its first attempt
 _BELOW_MAX = 30  # lines that continue a failure
 _SHOWN_MAX = 9  # addresses
 
-Line = tuple[Spoken, Known | None]
+Line = tuple[NodeLine, Recognized | None]
 
 
 def failures(lines: Sequence[Line]) -> dict[int, Failure | None]:
     """Return each client's failure at the index of its first line; None at the rest."""
     clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
-    for at, (spoken, known) in enumerate(lines):
+    for index, (logged, known) in enumerate(lines):
         key = known.key if known else "cl."
-        release = key == "setting" and "Client environment" in spoken.line.message
-        if release or key.startswith(("cl.", "exception")) or not spoken.line.cls:
-            clients[spoken.file, spoken.line.source].read(at, spoken, key)
-    return {at: how for client in clients.values() for at, how in client.verdicts()}
+        release = key == "setting" and "Client environment" in logged.line.message
+        if release or key.startswith(("cl.", "exception")) or not logged.line.cls:
+            clients[logged.file, logged.line.source].read(index, logged, key)
+    return {index: how for c in clients.values() for index, how in c.verdicts()}
 
 
 class _Client:
@@ -105,23 +105,23 @@ class _Client:
         self.named: dict[str, None] = {}  # every address, in order
         self.latest: list[str] = []
         self.failed: dict[int, tuple[str, list[str]]] = {}  # reason, addresses
-        self.sure = False  # a lost connection alone may have been a working one
+        self.confirmed = False  # a lost connection alone may have been a working one
         self.last = 0
-        self.below = 0
+        self.continuations = 0
         self.evidence: set[str] = set()
         self.times: dict[str, float] = {}  # began, dialed, connected
 
-    def read(self, at: int, spoken: Spoken, key: str) -> None:
+    def read(self, index: int, logged: NodeLine, key: str) -> None:
         """Process one line of its log."""
-        line = spoken.line
+        line = logged.line
         text = "\n".join((line.message, *line.more))
         if (
             key == "cl."
-            and not self.below
+            and not self.continuations
             and not any(map(text.lower().__contains__, _TOPICS))
         ):
             return  # most lines of another program's log
-        self._note(text, line.at_ms or 0.0)
+        self._collect_evidence(text, line.at_ms or 0.0)
         if "Client environment" in text:
             return
         if key in ("cl.session", "cl.app-up") or _CONNECTED.search(text):
@@ -130,64 +130,68 @@ class _Client:
             self.times.setdefault("connected", line.at_ms or 0.0)
             self.latest = _addresses(text) or self.latest
             self.failed.clear()
-            self.below = 0
+            self.continuations = 0
             return
         self.had_session = self.had_session or bool(_HAD_SESSION.search(text))
         fails = key in _FAILURES or bool(_FAILS.search(text))
-        new_entry = line.placed or _NEW_ENTRY.search(text)
-        continues = self.below and (not new_entry or _ATTEMPT.search(text))
-        self.below = self.below - 1 if continues else 0
+        new_entry = line.has_layout or _NEW_ENTRY.search(text)
+        continues = self.continuations and (not new_entry or _ATTEMPT.search(text))
+        self.continuations = self.continuations - 1 if continues else 0
         if fails or (_LOSS.search(text) and not continues):
-            self.sure |= fails or self.tries
+            self.confirmed |= fails or self.tries
             addresses = _addresses(text) or _addresses(line.thread) or self.latest
-            self.failed[at] = (how_of(text), addresses)
+            self.failed[index] = (failure_kind(text), addresses)
             if not _GAVE_UP.search(text):
                 self.times.pop("connected", None)
             self.named |= dict.fromkeys(addresses)
-            self.last = at
-            self.below = _BELOW_MAX
+            self.last = index
+            self.continuations = _BELOW_MAX
         elif key in ("cl.dials", "cl.reaches") or _TRIES.search(text):
             self.tries = True
             self.latest = _addresses(text) or self.latest
             self.named |= dict.fromkeys(self.latest)
-        elif continues and (how := how_of(text)):
-            self.failed[at] = (how, _addresses(text) or self.failed[self.last][1])
+        elif continues and (how := failure_kind(text)):
+            self.failed[index] = (how, _addresses(text) or self.failed[self.last][1])
 
-    def _note(self, text: str, at_ms: float) -> None:
-        self.evidence |= signs_in(text)
+    def _collect_evidence(self, text: str, at_ms: float) -> None:
+        self.evidence |= evidence_in(text)
         if _BEGINS in text:
             self.times = {"began": at_ms}
         elif "Opening socket" in text:
             self.times.setdefault("dialed", at_ms)
 
     def verdicts(self) -> Iterator[tuple[int, Failure | None]]:
-        """Yield what its failures mean, if they go on to the end of its log."""
+        """Yield the verdicts on its failures, if they last to the end of its log."""
         counts = Counter(how for how, _ in self.failed.values() if how)
         del counts["sasl"]  # a login fails after the connection is made
-        if not self.failed or not self.sure:
+        if not self.failed or not self.confirmed:
             return
-        if not counts and (late := self._late()):
+        if not counts and (late := self._late_connection()):
             yield next(iter(self.failed)), late
         if self.had_session:  # then a silent or closing server is an ordinary move
             del counts["silent"], counts["turned-away"], counts["protocol"]
             if not counts:
                 return
-        hows = [one for one in HOWS if one in counts] or [UNKNOWN]
-        hows.sort(key=lambda one: (one != "protocol", one == "silent", -counts[one]))
-        main, *whys = [reason(how, _shown(self._towards(how))) for how in hows]
-        why = joined([main, *(one for one in whys if one.params != main.params)])
+        kinds = [k for k in FAILURE_KINDS if k in counts] or [UNKNOWN]
+        kinds.sort(key=lambda k: (k != "protocol", k == "silent", -counts[k]))
+        main, *reasons = [
+            reason(how, _listed(self._addresses_for(how))) for how in kinds
+        ]
+        why = join_texts(
+            [main, *(other for other in reasons if other.params != main.params)]
+        )
         state = "again" if self.had_session else "never"
-        what = Text(f"failure.{state}", {"server": _shown([*self.named]), "why": why})
+        what = Text(f"failure.{state}", {"server": _listed([*self.named]), "why": why})
         first, *others = [
-            at
-            for at, (how, _) in self.failed.items()
+            index
+            for index, (how, _) in self.failed.items()
             if how in counts or state == "never"
         ]
-        yield first, self._failure(hows[0], what)
+        yield first, self._failure(kinds[0], what)
         if state == "never":
             yield from dict.fromkeys(others).items()
 
-    def _late(self) -> Failure | None:
+    def _late_connection(self) -> Failure | None:
         """Return a failure if the program gave up although its client got a session."""
         if "began" not in self.times or "connected" not in self.times:
             return None
@@ -196,35 +200,33 @@ class _Client:
         idle = (self.times.get("dialed", began) - began) / 1000
         if took < 1:
             return None  # it was not late, so the program waited for something else
-        facts = {"server": _shown(self.latest), "took": int(took), "idle": int(idle)}
+        params = {"server": _listed(self.latest), "took": int(took), "idle": int(idle)}
         self.evidence |= {"accepted", "delayed"} if idle > took / 2 else {"accepted"}
-        return self._failure("late", Text("failure.late", facts))
+        return self._failure("late", Text("failure.late", params))
 
     def _failure(self, how: str, what: Text) -> Failure:
         evidence = self.evidence | ({"worked-before"} if self.had_session else set())
         if 0 < self.times.get("dialed", 0) < self.times.get("began", 0) + _PROMPT_MS:
             evidence.add("prompt")
-        address = next(iter(self._towards(how)), "")
+        address = next(iter(self._addresses_for(how)), "")
         return Failure(f"client-{how}", "session", how, address, evidence, what)
 
-    def _towards(self, how: str) -> list[str]:
+    def _addresses_for(self, how: str) -> list[str]:
         lists = [addresses for why, addresses in self.failed.values() if why == how]
         return [*chain.from_iterable(lists)] or [*self.named]
 
 
 def _addresses(text: str) -> list[str]:
-    named = [one for some in _ADDRESSES.findall(text) for one in re.split(", ?", some)]
-    named = [
-        one for one in named if not re.search(r"\.(?:java|scala|clj|cpp|go|py):", one)
-    ]
+    named = [p for g in _ADDRESSES.findall(text) for p in re.split(", ?", g)]
+    named = [n for n in named if not re.search(r"\.(?:java|scala|clj|cpp|go|py):", n)]
     return named or _DEFAULT_PORT.findall(text) or _HOST.findall(text)
 
 
-def _shown(addresses: Sequence[str]) -> tuple[str, ...] | Text:
-    """Return each once; zk/10.0.0.1:2181 stands for zk:2181 and zk, too."""
-    every = [*dict.fromkeys(one.replace("/<unresolved>", "") for one in addresses)]
-    implied = {re.sub(r"[/(].*:", ":", one) for one in every if re.search("[/(]", one)}
-    implied |= {re.split("[/:(]", one)[0] for one in every if ":" in one}
-    kept = [one for one in every if one not in implied]
+def _listed(addresses: Sequence[str]) -> tuple[str, ...] | Text:
+    """Deduplicate addresses for display; zk/10.0.0.1:2181 covers zk:2181 and zk."""
+    unique = [*dict.fromkeys(a.replace("/<unresolved>", "") for a in addresses)]
+    implied = {re.sub(r"[/(].*:", ":", a) for a in unique if re.search("[/(]", a)}
+    implied |= {re.split("[/:(]", a)[0] for a in unique if ":" in a}
+    kept = [address for address in unique if address not in implied]
     more = ["…"] if len(kept) > _SHOWN_MAX else []
     return (*kept[:_SHOWN_MAX], *more) if kept else Text("failure.unnamed")

@@ -23,7 +23,7 @@ _RECORDS_MAX = 200_000
 
 
 def may_begin(start: bytes) -> bool:
-    """Whether a file with this start may be one JSON document, not JSON lines."""
+    """Return whether a file that starts like this may be one JSON document."""
     return _BEGINS.match(start) is not None
 
 
@@ -33,46 +33,46 @@ def records(data: bytes) -> list[str] | None:
     try:
         text = data.decode("utf-8-sig", "replace").strip()
         decoder = json.JSONDecoder()
-        at = 0
-        while at < len(text):  # journalctl and jq write one document after another
-            document, at = decoder.raw_decode(text, at)
+        offset = 0
+        while offset < len(text):  # journalctl and jq write one document after another
+            document, offset = decoder.raw_decode(text, offset)
             entries += islice(
-                _within(document, {}, _DEPTH_MAX), _RECORDS_MAX - len(entries)
+                _find_records(document, {}, _DEPTH_MAX), _RECORDS_MAX - len(entries)
             )
-            while at < len(text) and text[at] in ", \t\r\n":
-                at += 1
+            while offset < len(text) and text[offset] in ", \t\r\n":
+                offset += 1
     except (ValueError, RecursionError):
         return None
-    times = [str(one.get("time", "")) for one in entries]
+    times = [str(record.get("time", "")) for record in entries]
     if len(times) > 1 and times[0] > times[-1]:
         entries.reverse()
-    return [json.dumps(one, ensure_ascii=False) for one in entries] or None
+    return [json.dumps(record, ensure_ascii=False) for record in entries] or None
 
 
-def _within(value: object, around: Fields, deep: int) -> Iterator[Fields]:
+def _find_records(value: object, context: Fields, depth: int) -> Iterator[Fields]:
     """Yield every mapping that holds a message, with its context."""
-    if isinstance(value, list) and deep:
-        for one in value:
-            match one:
+    if isinstance(value, list) and depth:
+        for item in value:
+            match item:
                 case [str(ns), str(line), *_] if re.fullmatch(r"\d{19}", ns):  # Loki
-                    yield {**around, "time": time_of({"time": ns}), "message": line}
+                    yield {**context, "time": time_of({"time": ns}), "message": line}
                 case _:
-                    yield from _within(one, around, deep - 1)
+                    yield from _find_records(item, context, depth - 1)
     elif isinstance(value, dict):
         plain = {k: v for k, v in value.items() if isinstance(v, str | int | float)}
-        own = {**around, **plain}
-        name = _source_name(value, 4) or str(around.get("pod", ""))
-        own |= {"time": time_of(value) or around.get("time", ""), "pod": name}
+        fields = {**context, **plain}
+        name = _source_name(value, 4) or str(context.get("pod", ""))
+        fields |= {"time": time_of(value) or context.get("time", ""), "pod": name}
         if any(isinstance(value.get(key), str) for key in TEXT_KEYS):
-            yield value | own
-        elif deep:
+            yield value | fields
+        elif depth:
             for inner in value.values():
-                yield from _within(inner, own, deep - 1)
+                yield from _find_records(inner, fields, depth - 1)
 
 
-def _source_name(value: object, deep: int) -> str:
-    """Return the pod, container or host that a record names, however deep."""
-    if not isinstance(value, dict) or not deep:
+def _source_name(value: object, depth: int) -> str:
+    """Return the pod, container or host that a record names at any depth."""
+    if not isinstance(value, dict) or not depth:
         return ""
     for key in NAME_KEYS:
         named = value.get(key)
@@ -80,4 +80,4 @@ def _source_name(value: object, deep: int) -> str:
             named = named.get("name")
         if isinstance(named, str) and named:
             return named
-    return next((n for v in value.values() if (n := _source_name(v, deep - 1))), "")
+    return next((n for v in value.values() if (n := _source_name(v, depth - 1))), "")

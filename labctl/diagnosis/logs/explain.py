@@ -1,4 +1,4 @@
-"""Folds a log's lines into each node's state, with its start time and cause."""
+"""Explain each log line, tracking every node's state to give the causes."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -7,9 +7,9 @@ from typing import NamedTuple
 from labctl.diagnosis.logs.connections import failures
 from labctl.diagnosis.logs.failure import Failure
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.diagnosis.logs.merge import Spoken
-from labctl.diagnosis.logs.templates import Known, recognise
-from labctl.diagnosis.logs.verdicts import LogJudge, LogVerdict, loss
+from labctl.diagnosis.logs.merge import NodeLine
+from labctl.diagnosis.logs.templates import Recognized, recognise
+from labctl.diagnosis.logs.verdicts import LogJudge, LogVerdict, leader_loss
 from labctl.i18n.text import Text
 
 _STATES = ("looking", "following", "leading", "observing")
@@ -31,24 +31,24 @@ _NO_ZXID = "0x8000000000000000"  # what an observer proposes
 
 
 class HeardVote(NamedTuple):
-    """A vote as heard, in the order in which votes are compared."""
+    """A vote from the log; its fields are in the order of comparison."""
 
     epoch: int
     zxid: int
     leader: int
 
 
-class Read(NamedTuple):
+class LogEntry(NamedTuple):
     """A log line with its meaning, cause and verdict."""
 
     node: int
     line: LogLine
-    known: Known | None
+    known: Recognized | None
     why: Text | None = None  # the cause, if the line is a transition
     verdict: LogVerdict | None = None  # for WARN and ERROR
     host: str = ""  # where several hosts use one id
     file: str = ""
-    key: str = ""  # what the line is known as
+    key: str = ""  # the key of its template
     failure: Failure | None = None  # on the first line of a client's failure
 
     @property
@@ -57,20 +57,20 @@ class Read(NamedTuple):
         return "\n".join((self.line.message, *self.line.more))
 
     @property
-    def facts(self) -> Mapping[str, str]:
+    def params(self) -> Mapping[str, str]:
         """The values that the line's template captured."""
-        return self.known.facts if self.known else {}
+        return self.known.params if self.known else {}
 
     @property
     def who(self) -> str:
-        """Who wrote the line: n1, a host's name, a client, or nobody."""
+        """The line's writer: n1, a host name, "cl" for a client, or ""."""
         if self.key.startswith("cl."):
             return "cl"
         return self.host or (f"n{self.node}" if self.node else "")
 
     @property
     def transition(self) -> bool:
-        """Whether the node's state or its way of catching up changed here."""
+        """Whether the line shows a state change, or the choice of a sync method."""
         return self.key in (*_STATES, *_SYNCS)
 
 
@@ -84,60 +84,62 @@ class _NodeState:
         self.votes: set[HeardVote] = set()
         self.leader = 0
         self.settled: set[int] = set()  # leaders that others follow or are
-        self.stood_still_ms: float | None = None
+        self.paused_at_ms: float | None = None
         self.zxid = ""  # where its history ends, while the log tells it
         self.reached = False  # the leader of its present role
         self.round = 0
 
 
-def explain_log(log: Iterable[Spoken]) -> list[Read]:
+def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
     """Return every line with its meaning, its cause and its verdict."""
-    lines = [(spoken, recognise(spoken.line)) for spoken in log]
+    lines = [(logged, recognise(logged.line)) for logged in log]
     judge = LogJudge(lines)
     nodes: dict[tuple[int, str], _NodeState] = defaultdict(_NodeState)
     explained = []
-    for at, (spoken, known) in enumerate(lines):
+    for index, (logged, known) in enumerate(lines):
         why = None
         if known and known.key in _NARRATED:
-            why = _advance(nodes[spoken.who], spoken, known)
+            why = _advance(nodes[logged.who], logged, known)
         elif known and known.key == "plan":
-            nodes[int(known.facts["sid"]), ""].zxid = known.facts["peer"]
-        verdict = judge.judge(at, spoken, known)
-        node_id, line, file, host = spoken
+            nodes[int(known.params["sid"]), ""].zxid = known.params["peer"]
+        verdict = judge.judge(index, logged, known)
+        node_id, line, file, host = logged
         key = known.key if known else ""
-        explained.append(Read(node_id, line, known, why, verdict, host, file, key))
-    for at, failure in failures(lines).items():
-        read = explained[at]
-        if not read.key.startswith("cl.") or read.key == "cl.suspended":
-            known = Known("cl.unconnected", {"text": read.line.message[:_QUOTED_MAX]})
-            read = read._replace(known=known, key=known.key)
-        if not (read.verdict and read.verdict.how.key.startswith(_DEEPER)):
+        explained.append(LogEntry(node_id, line, known, why, verdict, host, file, key))
+    for index, failure in failures(lines).items():
+        entry = explained[index]
+        if not entry.key.startswith("cl.") or entry.key == "cl.suspended":
+            known = Recognized(
+                "cl.unconnected", {"text": entry.line.message[:_QUOTED_MAX]}
+            )
+            entry = entry._replace(known=known, key=known.key)
+        if not (entry.verdict and entry.verdict.how.key.startswith(_DEEPER)):
             how = failure.what if failure else Text("read.unconnected")
-            read = read._replace(verdict=LogVerdict("act", how), failure=failure)
-        explained[at] = read
+            entry = entry._replace(verdict=LogVerdict("act", how), failure=failure)
+        explained[index] = entry
     return explained
 
 
-def _advance(node: _NodeState, spoken: Spoken, known: Known) -> Text | None:
+def _advance(node: _NodeState, logged: NodeLine, known: Recognized) -> Text | None:
     """Process the line; return the cause if it is a transition."""
-    key, facts = known
+    key, params = known
     if key in _LIMITS:
         _begin_or_end(node, key)
     elif key == "election":
-        node.zxid = facts["zxid"] if facts["zxid"] != _NO_ZXID else ""
+        node.zxid = params["zxid"] if params["zxid"] != _NO_ZXID else ""
     elif key == "vote":
-        _record_vote(node, spoken.node, facts)
+        _record_vote(node, logged.node, params)
     elif key in ("lost", "retry", "no-leader"):
-        node.cause = Text(f"logwhy.{_loss_reason(node, spoken.line, key)}")
+        node.cause = Text(f"logwhy.{_loss_reason(node, logged.line, key)}")
     elif key == "jvm.pause":
-        node.stood_still_ms = spoken.line.at_ms
+        node.paused_at_ms = logged.line.at_ms
     elif key == "gave-up":
-        node.cause = _gave_up(spoken.line, facts["reason"]) or node.cause
+        node.cause = _step_down_reason(logged.line, params["reason"]) or node.cause
     elif key in ("connected", "newleader"):
         node.reached = True
     elif key in _SYNCS:
         node.reached = True
-        return _sync_reason(key, node.zxid, facts.get("zxid", "?"))
+        return _sync_reason(key, node.zxid, params.get("zxid", "?"))
     elif key in _STATES:
         node.state = key
         node.reached = False
@@ -149,7 +151,7 @@ def _advance(node: _NodeState, spoken: Spoken, known: Known) -> Text | None:
             return cause
         if key == "observing":
             return Text("logwhy.observer")
-        return _elected(node, spoken.node if key == "leading" else node.leader)
+        return _election_reason(node, logged.node if key == "leading" else node.leader)
     return None
 
 
@@ -168,70 +170,70 @@ def _begin_or_end(node: _NodeState, key: str) -> None:
 
 def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
     """Return why the leader was lost."""
-    cause = loss(line, key)
-    if cause in ("eof", "reset") and _soon_after(node.stood_still_ms, line.at_ms):
+    cause = leader_loss(line, key)
+    if cause in ("eof", "reset") and _soon_after(node.paused_at_ms, line.at_ms):
         return "own-pause"
     if cause == "reset" and not node.reached and node.cause.key == "logwhy.refused":
         return "refused"  # the end of trying in vain
     return cause
 
 
-def _sync_reason(key: str, mine: str, last: str) -> Text:
+def _sync_reason(key: str, own_zxid: str, last: str) -> Text:
     """Explain the sync method by where the node's history ended, if logged."""
-    if not mine:
+    if not own_zxid:
         return Text(f"logwhy.{key}.bare")
-    if key == "diff" and mine == last:
-        return Text("logwhy.same", {"mine": mine})
-    return Text(f"logwhy.{key}", {"mine": mine})
+    if key == "diff" and own_zxid == last:
+        return Text("logwhy.same", {"mine": own_zxid})
+    return Text(f"logwhy.{key}", {"mine": own_zxid})
 
 
 def _soon_after(then_ms: float | None, now_ms: float | None) -> bool:
-    """Whether the second time is shortly after the first."""
+    """Return whether the second time is shortly after the first."""
     if then_ms is None or now_ms is None:
         return False
     return 0 <= now_ms - then_ms <= _MOMENT_MS
 
 
-def _record_vote(node: _NodeState, myself: int, facts: Mapping[str, str]) -> None:
-    sid = int(facts["sid"])
-    leader = int(facts["leader"])
-    zxid = int(facts["zxid"], 16)
-    round_ = int(facts["round"], 16)
-    if facts["state"] == "LEADING" and sid == leader != myself:
+def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> None:
+    sid = int(params["sid"])
+    leader = int(params["leader"])
+    zxid = int(params["zxid"], 16)
+    round_ = int(params["round"], 16)
+    if params["state"] == "LEADING" and sid == leader != own_sid:
         node.settled = {leader}
         node.leader = leader
-    elif facts["state"] == "LOOKING" and leader >= 0 and zxid < 1 << 63:
+    elif params["state"] == "LOOKING" and leader >= 0 and zxid < 1 << 63:
         if round_ > node.round:  # votes of older rounds are void
             node.votes = set()
             node.round = round_
         if round_ == node.round:
-            node.votes.add(HeardVote(int(facts["epoch"], 16), zxid, leader))
+            node.votes.add(HeardVote(int(params["epoch"], 16), zxid, leader))
             node.leader = max(node.votes).leader
 
 
-def _elected(node: _NodeState, leader: int) -> Text:
+def _election_reason(node: _NodeState, leader: int) -> Text:
     """Return the rule by which this server won the election."""
-    facts: dict[str, object] = {"leader": leader}
+    params: dict[str, object] = {"leader": leader}
     if leader in node.settled:
-        return Text("logwhy.joined", facts)
+        return Text("logwhy.joined", params)
     best = max((vote for vote in node.votes if vote.leader == leader), default=None)
     others = [vote for vote in node.votes if vote.leader != leader]
     if best is None:
         return Text("logwhy.unsaid")
     if not others:
-        return Text("logwhy.only", facts)
+        return Text("logwhy.only", params)
     other = max(others)
-    facts["other"] = other.leader
+    params["other"] = other.leader
     if best.epoch != other.epoch:
-        facts |= {"a": f"{best.epoch:x}", "b": f"{other.epoch:x}"}
-        return Text("logwhy.newer-epoch", facts)
+        params |= {"a": f"{best.epoch:x}", "b": f"{other.epoch:x}"}
+        return Text("logwhy.newer-epoch", params)
     if best.zxid != other.zxid:
-        facts |= {"a": f"{best.zxid:x}", "b": f"{other.zxid:x}"}
-        return Text("logwhy.newer-zxid", facts)
-    return Text("logwhy.higher-id", facts)
+        params |= {"a": f"{best.zxid:x}", "b": f"{other.zxid:x}"}
+        return Text("logwhy.newer-zxid", params)
+    return Text("logwhy.higher-id", params)
 
 
-def _gave_up(line: LogLine, reason: str) -> Text | None:
+def _step_down_reason(line: LogLine, reason: str) -> Text | None:
     """Return why a leader stepped down; 3.5 logs it in the exception below."""
     trace = " ".join((reason, *line.more))
     if "Not sufficient followers" in trace:

@@ -1,4 +1,4 @@
-"""A failed connection reduced to facts, and the causes that fit those facts.
+"""Describe a failed connection, and find the causes that fit the evidence.
 
 `connections.py` and `peers.py` collect the facts from a log.  The table in
 `i18n/candidates.txt` turns them into causes: a row fits by how and in which phase it
@@ -9,10 +9,10 @@ import re
 from functools import lru_cache, reduce
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import rows
+from labctl.diagnosis.logs.causes import catalog_rows
 from labctl.i18n.text import Text
 
-HOWS = {  # the first that fits; the words of Java, glibc, macOS and Windows
+FAILURE_KINDS = {  # the first that fits; the words of Java, glibc, macOS and Windows
     "sasl": r"SaslException|LoginException|GSSException",
     "protocol": r"Packet len ?-?\d{9,}|Unexpected handshake length|NotSslRecord"
     r"|not an SSL/TLS record",
@@ -50,7 +50,7 @@ _SIGNS = {  # evidence that the words of a line give
 
 
 class PossibleCause(NamedTuple):
-    """A possible cause, and the command that tells it from the others."""
+    """A possible cause, with a command that confirms or rules it out."""
 
     key: str
     command: str
@@ -58,26 +58,26 @@ class PossibleCause(NamedTuple):
     @property
     def phrase(self) -> Text:
         """The cause and its command, as text."""
-        facts = {"cause": Text(f"candidate.{self.key}"), "command": self.command}
-        return Text("failure.candidate", facts)
+        params = {"cause": Text(f"candidate.{self.key}"), "command": self.command}
+        return Text("failure.candidate", params)
 
 
 class Failure(NamedTuple):
-    """A connection that failed, and did not work later."""
+    """A connection failure that did not resolve later in the log."""
 
     key: str  # of its finding
     phase: str  # session | election | join (the leader's quorum port) | sync
     how: str  # one of HOWS, UNKNOWN, or "late"
-    towards: str  # an address, as logged; "" if there is none
+    address: str  # an address, as logged; "" if there is none
     evidence: set[str]
     what: Text
 
     def candidates(self) -> list[PossibleCause]:
         """Return the causes that fit, the likeliest first."""
-        host, port = host_and_port(self.towards)
+        host, port = host_and_port(self.address)
         evidence = self._with_conclusions(host)
         fitting = []
-        for key, row in rows("candidate"):
+        for key, row in catalog_rows("candidate"):
             hows, phases, signs, command = row.split("|", 3)
             fits = self.how in hows.split() and self.phase in phases.split()
             if fits and all(
@@ -90,9 +90,9 @@ class Failure(NamedTuple):
     def advice(self) -> Text:
         """Return all the candidates as one sentence."""
         parts = [candidate.phrase for candidate in self.candidates()]
-        host, port = host_and_port(self.towards)
-        facts = {"host": host or "HOST", "port": port or "PORT"}
-        return joined(parts) if parts else Text("failure.unsure", facts)
+        host, port = host_and_port(self.address)
+        params = {"host": host or "HOST", "port": port or "PORT"}
+        return join_texts(parts) if parts else Text("failure.unsure", params)
 
     def _with_conclusions(self, host: str) -> set[str]:
         known = self.evidence
@@ -100,7 +100,7 @@ class Failure(NamedTuple):
             known = known - {"accepted"}  # that was before this failure
         loopback = host in ("localhost", "::1") or host.startswith("127.")
         old_on_new = known >= {"old-client", "new-java"}
-        two_ports = bool(re.fullmatch(r"[^:]+:\d+:\d+", self.towards))
+        two_ports = bool(re.fullmatch(r"[^:]+:\d+:\d+", self.address))
         conclusions = {
             "loopback": loopback,
             "own-machine": loopback and self.how == "refused",
@@ -114,14 +114,15 @@ class Failure(NamedTuple):
 
 
 @lru_cache(maxsize=128)  # a log says the same again and again
-def how_of(text: str) -> str:
+def failure_kind(text: str) -> str:
     """Return how a connection failed, by a line and its exception; "" if unknown."""
     words = re.sub(r"\bat [\w.$/<>]+\(.*", "", text)  # not the names in a stack trace
-    how = next((h for h, one in HOWS.items() if re.search(f"(?i){one}", words)), "")
+    found = (k for k, text in FAILURE_KINDS.items() if re.search(f"(?i){text}", words))
+    how = next(found, "")
     return "" if how == "refused" and _LOCAL.search(words) else how
 
 
-def signs_in(text: str) -> set[str]:
+def evidence_in(text: str) -> set[str]:
     """Return the evidence that a line gives."""
     return {name for name, sign in _SIGNS.items() if re.search(sign, text)}
 
@@ -135,10 +136,10 @@ def host_and_port(address: str) -> tuple[str, str]:
 
 
 def reason(how: str, server: object) -> Text:
-    """Say how a connection to a server failed."""
+    """Describe how a connection to a server failed."""
     return Text(f"failure.{how}", {"server": server})
 
 
-def joined(parts: list[Text]) -> Text:
-    """Return the phrases as one."""
+def join_texts(parts: list[Text]) -> Text:
+    """Join texts into one, with "and"."""
     return reduce(lambda a, b: Text("failure.and", {"one": a, "other": b}), parts)

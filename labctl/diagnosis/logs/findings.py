@@ -6,8 +6,8 @@ from statistics import median
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.causes import caller_in, cause_of
-from labctl.diagnosis.logs.explain import Read
-from labctl.diagnosis.logs.failure import Failure, host_and_port, signs_in
+from labctl.diagnosis.logs.explain import LogEntry
+from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
 from labctl.diagnosis.logs.peers import GENERIC, SERVES, larger_id, peer_failures
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
 from labctl.i18n.text import CATALOG, Text
@@ -56,7 +56,7 @@ class LogFinding(NamedTuple):
     """One finding; its texts are cause.KEY, cause.KEY.keep and cause.KEY.repair."""
 
     key: str
-    facts: Mapping[str, object]
+    params: Mapping[str, object]
     who: str  # n1, a host, or ""
     line: int  # where it was seen first
     act: bool = True
@@ -69,7 +69,7 @@ class LogFinding(NamedTuple):
         """The description of the finding."""
         if self.failure:
             return self.failure.what
-        return Text(f"cause.{self.key}", self.facts)
+        return Text(f"cause.{self.key}", self.params)
 
     @property
     def unsure(self) -> bool:
@@ -80,328 +80,340 @@ class LogFinding(NamedTuple):
     def keep(self) -> Text | None:
         """What to back up first; None if nothing is at risk."""
         key = f"cause.{self.key}.keep"
-        return Text(key, self.facts) if key in CATALOG else None
+        return Text(key, self.params) if key in CATALOG else None
 
     @property
     def repair(self) -> Text:
         """The advice on how to repair it."""
         if self.failure:
             return self.failure.advice()
-        return Text(f"cause.{self.key}.repair", self.facts)
+        return Text(f"cause.{self.key}.repair", self.params)
 
 
 def finding_of(
-    key: str, read: Read, facts: Mapping[str, object], *, act: bool = True
+    key: str, entry: LogEntry, params: Mapping[str, object], *, act: bool = True
 ) -> LogFinding:
     """Return a finding located at this line."""
-    return LogFinding(key, facts, read.who, read.line.number, act, read.line.at_ms)
+    return LogFinding(key, params, entry.who, entry.line.number, act, entry.line.at_ms)
 
 
-def find(reads: Sequence[Read]) -> list[LogFinding]:
-    """Return what the log shows, each thing once, causes before their consequences."""
+def find(entries: Sequence[LogEntry]) -> list[LogFinding]:
+    """Return the log's distinct findings, with causes before consequences."""
     # Most lines cannot contribute to a finding.
-    some = [one for one in reads if one.verdict or one.host or one.key in _LOOKED_AT]
+    relevant = [e for e in entries if e.verdict or e.host or e.key in _LOOKED_AT]
     of_servers = (_shared_ids, _addresses, _causes, _stalls, _isolated, _full_epochs)
     of_clients = (_bad_chroots, _clamped_timeouts, _sessions, _kept_sessions)
     checks = (*of_servers, *of_clients, _elections, _clocks, _probes)
-    findings = [one for check in checks for one in check(some)]
-    keys = {one.key for one in findings}
+    findings = [finding for check in checks for finding in check(relevant)]
+    keys = {item.key for item in findings}
     if "no-space" in keys:  # otherwise it is a choice
-        unpurged = [one for one in reads if _NO_PURGE.search(one.line.message)]
-        findings += [finding_of("no-purge", one, {}) for one in unpurged]
-    for read, failure, blocks in peer_failures(reads):
-        if _ADDRESS.search(failure.towards):
+        unpurged = [entry for entry in entries if _NO_PURGE.search(entry.line.message)]
+        findings += [finding_of("no-purge", entry, {}) for entry in unpurged]
+    for entry, failure, blocks in peer_failures(entries):
+        if _ADDRESS.search(failure.address):
             continue  # it calls itself, which `_addresses` reports
-        named = ("name-unknown", host_and_port(failure.towards)[0])
-        findings = [f for f in findings if (f.key, f.facts.get("host")) != named]
-        found = finding_of(failure.key, read, read.facts, act=blocks)
+        named = ("name-unknown", host_and_port(failure.address)[0])
+        findings = [f for f in findings if (f.key, f.params.get("host")) != named]
+        found = finding_of(failure.key, entry, entry.params, act=blocks)
         findings.append(found._replace(failure=failure))
     first: dict[object, LogFinding] = {}
-    for one in findings:
-        first.setdefault((one.key, repr(one.facts), one.who), _with_evidence(one, keys))
-    roots = [one for one in first.values() if one.act and _explains(one)]
-    linked = [one._replace(after=_root(one, roots)) for one in first.values()]
+    for item in findings:
+        first.setdefault(
+            (item.key, repr(item.params), item.who), _with_evidence(item, keys)
+        )
+    roots = [i for i in first.values() if i.act and _is_root_cause(i)]
+    linked = [item._replace(after=_root_cause(item, roots)) for item in first.values()]
     return sorted(linked, key=_rank)
 
 
-def _with_evidence(one: LogFinding, keys: set[str]) -> LogFinding:
+def _with_evidence(finding: LogFinding, keys: set[str]) -> LogFinding:
     """Add what the log's other findings show to the evidence of a failure."""
-    if one.failure is None:
-        return one
-    evidence = one.failure.evidence | keys
+    if finding.failure is None:
+        return finding
+    evidence = finding.failure.evidence | keys
     if keys & _REFUSALS and "not-serving" not in keys:
         evidence.add("server-refuses")
-    return one._replace(failure=one.failure._replace(evidence=evidence))
+    return finding._replace(failure=finding.failure._replace(evidence=evidence))
 
 
-def _rank(one: LogFinding) -> tuple[bool, ...]:
-    return not one.act, one.key not in _ROOTS, one.key in _CONSEQUENCES, one.unsure
+def _rank(finding: LogFinding) -> tuple[bool, ...]:
+    key = finding.key
+    return not finding.act, key not in _ROOTS, key in _CONSEQUENCES, finding.unsure
 
 
-def _explains(one: LogFinding) -> bool:
-    return one.key in _ROOTS or bool(one.failure and one.failure.phase != "session")
+def _is_root_cause(finding: LogFinding) -> bool:
+    between_servers = finding.failure and finding.failure.phase != "session"
+    return finding.key in _ROOTS or bool(between_servers)
 
 
-def _root(one: LogFinding, roots: Sequence[LogFinding]) -> LogFinding | None:
-    """Return the cause that explains a consequence; a stall is logged as it ends."""
-    for root in roots if one.key in _CONSEQUENCES else ():
-        later_ms = one.at_ms - root.at_ms if one.at_ms and root.at_ms else 0
+def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding | None:
+    """Return the root cause that explains a finding, if it is a consequence."""
+    if finding.key not in _CONSEQUENCES:
+        return None
+    for root in roots:
+        later_ms = finding.at_ms - root.at_ms if finding.at_ms and root.at_ms else 0
         over = root.key in STALLS.values() and later_ms > _IMPACT_MS
         if later_ms > -_IMPACT_MS and not over:
             return root
     return None
 
 
-def _causes(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _causes(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     """Yield the causes that single lines name, once per server and address."""
     seen: dict[tuple[str, str], set[str]] = {}
-    clients = {read.line.source or read.file for read in reads if read.who == "cl"}
-    for read in reads:
-        who = read.who
+    clients = {e.line.source or e.file for e in entries if e.who == "cl"}
+    for entry in entries:
+        who = entry.who
         if who == "cl" and len(clients) > 1:
-            who = read.line.source or read.file
-        if read.failure:
-            found = finding_of(read.failure.key, read, {})
-            yield found._replace(who=who, failure=read.failure)
-        if read.verdict is None or not read.verdict.how.key.startswith("cause."):
+            who = entry.line.source or entry.file
+        if entry.failure:
+            found = finding_of(entry.failure.key, entry, {})
+            yield found._replace(who=who, failure=entry.failure)
+        if entry.verdict is None or not entry.verdict.how.key.startswith("cause."):
             continue
-        kind, (key, facts) = read.verdict
-        if read.key in ("open", "broken") and key in GENERIC:
+        kind, (key, params) = entry.verdict
+        if entry.key in ("open", "broken") and key in GENERIC:
             continue  # peers.py says more
         key = key.removeprefix("cause.")
-        caller = str(facts.get("who")).rpartition(":")[0]
+        caller = str(params.get("who")).rpartition(":")[0]
         named = "{who}" in CATALOG[f"cause.{key}"][0]
-        about = caller if named else str(facts.get("host", "?"))
+        about = caller if named else str(params.get("host", "?"))
         others = seen.setdefault((key, who), set())
         if about not in others and len(others) < _EACH_MAX:
             others.add(about)
-            found = finding_of(key, read, facts, act=kind == "act")
-            yield found._replace(who=who, failure=_failure(found, read, reads))
+            found = finding_of(key, entry, params, act=kind == "act")
+            yield found._replace(who=who, failure=_failure(found, entry, entries))
 
 
-def _failure(found: LogFinding, read: Read, reads: Sequence[Read]) -> Failure | None:
-    """Return the facts of a failed look-up, login or TLS handshake."""
+def _failure(
+    found: LogFinding, entry: LogEntry, entries: Sequence[LogEntry]
+) -> Failure | None:
+    """Return the `Failure` for a failed lookup, login or TLS handshake."""
     if found.key == "name-unknown":
-        host = str(found.facts["host"])
+        host = str(found.params["host"])
         return Failure(found.key, "election", "no-name", host, set(), found.what)
     how = {"sasl-login": "sasl", "tls-common": "tls"}.get(found.key)
     if how is None:
         return None
-    traces = [one.text for one in reads if one.verdict and "Exception" in one.text]
-    evidence = signs_in(" ".join(traces))
-    phase = "election" if "Quorum" in read.line.cls else "session"
-    thrown = read.line.more[0] if read.line.more else read.line.message
-    facts = {"what": found.what, "text": thrown[:300]}
-    what = Text(f"failure.{phase}.handshake", facts)
+    traces = [e.text for e in entries if e.verdict and "Exception" in e.text]
+    evidence = evidence_in(" ".join(traces))
+    phase = "election" if "Quorum" in entry.line.cls else "session"
+    thrown = entry.line.more[0] if entry.line.more else entry.line.message
+    params = {"what": found.what, "text": thrown[:300]}
+    what = Text(f"failure.{phase}.handshake", params)
     return Failure(found.key, phase, how, "", evidence, what)
 
 
-def _shared_ids(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    hosts: dict[int, dict[str, Read]] = {}
-    for read in reads:
-        if read.host:
-            hosts.setdefault(read.node, {}).setdefault(read.host, read)
-    standalone = {read.host for read in reads if read.key == "standalone"}
+def _shared_ids(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+    hosts: dict[int, dict[str, LogEntry]] = {}
+    for entry in entries:
+        if entry.host:
+            hosts.setdefault(entry.node, {}).setdefault(entry.host, entry)
+    standalone = {entry.host for entry in entries if entry.key == "standalone"}
     for sid, sharing in hosts.items():
         if len(sharing.keys() - standalone) > 1:
             first = next(iter(sharing.values()))
-            facts = {"hosts": ", ".join(sorted(sharing)), "sid": sid}
-            yield LogFinding("one-myid", facts, "", first.line.number)
+            params = {"hosts": ", ".join(sorted(sharing)), "sid": sid}
+            yield LogFinding("one-myid", params, "", first.line.number)
 
 
-def _addresses(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _addresses(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     seen = set()
-    for read in reads:
-        if read.node in seen or read.key != "open":
+    for entry in entries:
+        if entry.node in seen or entry.key != "open":
             continue
-        facts = read.facts
-        if (match := _ADDRESS.search(facts["addr"])) and int(facts["sid"]) != read.node:
+        params = entry.params
+        if (match := _ADDRESS.search(params["addr"])) and int(
+            params["sid"]
+        ) != entry.node:
             wildcard = match["ip"] in ("0.0.0.0", "::")
             key = "own-address" if wildcard else "loopback-address"
-            details = {**facts, "who": read.node or "?", "addr": match["ip"]}
-            seen.add(read.node)
-            yield finding_of(key, read, details)
+            details = {**params, "who": entry.node or "?", "addr": match["ip"]}
+            seen.add(entry.node)
+            yield finding_of(key, entry, details)
 
 
-def _isolated(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _isolated(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
-    asked: dict[int, Read] = {}
+    asked: dict[int, LogEntry] = {}
     larger: dict[int, set[int]] = {}
-    gone_on = set()
-    for read in reads:
-        key = read.key
+    progressed = set()
+    for entry in entries:
+        key = entry.key
         if key in _ASKS:
-            asked.setdefault(read.node, read)
-        if peer := larger_id(read):
-            larger.setdefault(read.node, set()).add(peer)
-        elif key in SERVES or (key == "vote" and int(read.facts["sid"]) != read.node):
-            gone_on.add(read.node)
-    elected = {read.node for read in reads if read.key == "asks"}
-    for node, read in asked.items():
-        if node in gone_on or node not in elected or read.host or not node:
+            asked.setdefault(entry.node, entry)
+        if peer := larger_id(entry):
+            larger.setdefault(entry.node, set()).add(peer)
+        elif key in SERVES or (
+            key == "vote" and int(entry.params["sid"]) != entry.node
+        ):
+            progressed.add(entry.node)
+    elected = {entry.node for entry in entries if entry.key == "asks"}
+    for node, entry in asked.items():
+        if node in progressed or node not in elected or entry.host or not node:
             continue
         if ids := larger.get(node):
-            facts = {"who": node, "larger": ", ".join(f"n{sid}" for sid in sorted(ids))}
-            yield finding_of("no-majority.smaller", read, facts)
+            params = {"who": node, "larger": ", ".join(f"n{n}" for n in sorted(ids))}
+            yield finding_of("no-majority.smaller", entry, params)
         else:
-            yield finding_of("no-majority", read, {"who": node})
+            yield finding_of("no-majority", entry, {"who": node})
 
 
-def _stalls(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _stalls(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     """Report each server's worst fsync and pause, preferably a harmful one."""
-    latest: dict[tuple[str, str], Read] = {}
-    worst: dict[tuple[str, str], tuple[bool, int, Read]] = {}
-    for read in reads:
-        if read.key in STALLS:
-            latest[read.who, read.key] = read
-        elif read.key not in _TROUBLE:
+    latest: dict[tuple[str, str], LogEntry] = {}
+    worst: dict[tuple[str, str], tuple[bool, int, LogEntry]] = {}
+    for entry in entries:
+        if entry.key in STALLS:
+            latest[entry.who, entry.key] = entry
+        elif entry.key not in _TROUBLE:
             continue
         for kind, stall in latest.items():
-            soon = (read.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
-            weight = (soon and read.key in _TROUBLE, stall_ms(stall.line))
+            soon = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
+            weight = (soon and entry.key in _TROUBLE, stall_ms(stall.line))
             if kind not in worst or weight > worst[kind][:2]:
                 worst[kind] = (*weight, stall)
-    for harmful, ms, read in sorted(worst.values(), key=lambda one: -one[1]):
-        often = read.verdict is not None and read.verdict.kind == "act"
-        facts = {"seconds": f"{ms / 1000:.1f}"}
-        yield finding_of(STALLS[read.key], read, facts, act=harmful or often)
+    for harmful, ms, entry in sorted(worst.values(), key=lambda item: -item[1]):
+        often = entry.verdict is not None and entry.verdict.kind == "act"
+        params = {"seconds": f"{ms / 1000:.1f}"}
+        yield finding_of(STALLS[entry.key], entry, params, act=harmful or often)
 
 
-def _full_epochs(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """Leaders that stepped down because their epoch had no zxid left."""
-    for read in reads:
-        if read.key == "gave-up" and _FULL in read.line.message:
-            yield finding_of("epoch-full", read, {}, act=False)
+def _full_epochs(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+    """Report leaders that stepped down because their epoch ran out of zxids."""
+    for entry in entries:
+        if entry.key == "gave-up" and _FULL in entry.line.message:
+            yield finding_of("epoch-full", entry, {}, act=False)
 
 
-def _elections(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    looked: dict[int, list[Read]] = {}
-    for read in reads:
-        if read.key == "looking" and not read.host:
-            looked.setdefault(read.node, []).append(read)
+def _elections(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+    looked: dict[int, list[LogEntry]] = {}
+    for entry in entries:
+        if entry.key == "looking" and not entry.host:
+            looked.setdefault(entry.node, []).append(entry)
     for node, times in looked.items():
-        caused = [one for one in times if one.why and not one.why.key.endswith("start")]
+        caused = [e for e in times if e.why and not e.why.key.endswith("start")]
         if len(caused) >= _ELECTIONS_MIN:
-            facts = {"who": node, "count": len(caused)}
-            yield finding_of("elections", caused[0], facts, act=False)
+            params = {"who": node, "count": len(caused)}
+            yield finding_of("elections", caused[0], params, act=False)
 
 
-def _clocks(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _clocks(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     """Detect clock skew: a vote logged as received before it was sent."""
     sent: dict[tuple[str, ...], float] = {}
-    heard: dict[tuple[int, tuple[str, ...]], Read] = {}
-    for read in reads:
-        if read.key != "vote" or read.line.at_ms is None:
+    heard: dict[tuple[int, tuple[str, ...]], LogEntry] = {}
+    for entry in entries:
+        if entry.key != "vote" or entry.line.at_ms is None:
             continue
-        facts = read.facts
-        if facts["state"] != "LOOKING":  # later votes are sent without being logged
+        params = entry.params
+        if params["state"] != "LOOKING":  # later votes are sent without being logged
             continue
-        what = tuple(facts[k] for k in ("sid", "leader", "zxid", "round", "epoch"))
-        if read.node == int(facts["sid"]):
-            sent.setdefault(what, read.line.at_ms)
+        what = tuple(params[k] for k in ("sid", "leader", "zxid", "round", "epoch"))
+        if entry.node == int(params["sid"]):
+            sent.setdefault(what, entry.line.at_ms)
         else:
-            heard.setdefault((read.node, what), read)
-    worst: dict[tuple[int, int], tuple[float, Read]] = {}
-    for (node, what), read in heard.items():
-        early_ms = sent.get(what, 0.0) - (read.line.at_ms or 0.0)
+            heard.setdefault((entry.node, what), entry)
+    worst: dict[tuple[int, int], tuple[float, LogEntry]] = {}
+    for (node, what), entry in heard.items():
+        early_ms = sent.get(what, 0.0) - (entry.line.at_ms or 0.0)
         pair = (node, int(what[0]))
-        if early_ms > max(_SKEW_MIN_MS, worst.get(pair, (0.0, read))[0]):
-            worst[pair] = early_ms, read
-    for (node, other), (early_ms, read) in worst.items():
+        if early_ms > max(_SKEW_MIN_MS, worst.get(pair, (0.0, entry))[0]):
+            worst[pair] = early_ms, entry
+    for (node, other), (early_ms, entry) in worst.items():
         details = {"who": node, "other": other, "apart": f"{early_ms / 1000:.1f}"}
-        yield finding_of("clocks-apart", read, details, act=False)
+        yield finding_of("clocks-apart", entry, details, act=False)
 
 
-def _bad_chroots(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _bad_chroots(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     """Report connect strings that repeat the chroot after each server."""
-    for read in reads:
-        if read.key == "cl.begins":
-            cause = cause_of(read.line)
+    for entry in entries:
+        if entry.key == "cl.begins":
+            cause = cause_of(entry.line)
             if cause is not None and cause.key == "chroot-each":
-                yield finding_of(cause.key, read, cause.facts)
+                yield finding_of(cause.key, entry, cause.params)
 
 
-def _clamped_timeouts(reads: Sequence[Read]) -> Iterator[LogFinding]:
+def _clamped_timeouts(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
     """Report session timeouts that differ from what the client requested."""
     asked = ""
-    for read in reads:
-        if read.key == "cl.begins":
-            asked = read.facts["ms"]
-        elif read.key == "cl.session" and asked:
-            if asked != (got := read.facts["ms"]):
-                facts = {"asked": asked, "got": got}
-                yield finding_of("session-bounded", read, facts, act=False)
+    for entry in entries:
+        if entry.key == "cl.begins":
+            asked = entry.params["ms"]
+        elif entry.key == "cl.session" and asked:
+            if asked != (got := entry.params["ms"]):
+                params = {"asked": asked, "got": got}
+                yield finding_of("session-bounded", entry, params, act=False)
             asked = ""
 
 
-def _sessions(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """Sessions that a client lost, with the timeout that was agreed on."""
+def _sessions(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+    """Report the sessions that a client lost, with their negotiated timeouts."""
     agreed: dict[str, str] = {}
     seen = False
-    for read in reads:
-        facts = read.facts
-        if read.key == "cl.session":
-            agreed[facts["id"]] = f"{int(facts['ms']) / 1000:g}"
-        elif read.key in _LOST:
-            sid = facts.get("id", "?")
+    for entry in entries:
+        params = entry.params
+        if entry.key == "cl.session":
+            agreed[params["id"]] = f"{int(params['ms']) / 1000:g}"
+        elif entry.key in _LOST:
+            sid = params.get("id", "?")
             if sid == "?" and seen:
                 continue  # the application says what its client said before
             seen = True
-            one = agreed.get(sid) or next(iter(agreed.values()), "")
-            kind = "unnamed" if sid == "?" else "named" if one else "untimed"
-            which = Text(f"cause.session.{kind}", {"id": sid, "timeout": one})
-            yield finding_of("session-lost", read, {"which": which})
+            timeout = agreed.get(sid) or next(iter(agreed.values()), "")
+            kind = "unnamed" if sid == "?" else "named" if timeout else "untimed"
+            which = Text(f"cause.session.{kind}", {"id": sid, "timeout": timeout})
+            yield finding_of("session-lost", entry, {"which": which})
 
 
-def _kept_sessions(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """Sessions that outlived their server: the client moved, and lost nothing."""
-    broke: dict[str, Read] = {}
-    had: set[str] = set()
-    for read in reads:
-        if not (sid := read.facts.get("id")):
+def _kept_sessions(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+    """Report sessions that survived a server failure by moving to another."""
+    broken: dict[str, LogEntry] = {}
+    established: set[str] = set()
+    for entry in entries:
+        if not (sid := entry.params.get("id")):
             continue
-        if read.key in _BROKE:
-            broke.setdefault(sid, read)
-        elif read.key == "cl.session":
-            first = broke.pop(sid, None)
-            if first is not None and sid in had:
-                gap_ms = (read.line.at_ms or 0.0) - (first.line.at_ms or 0.0)
-                facts = {"id": sid, "seconds": f"{gap_ms / 1000:.1f}"}
-                facts["server"] = read.facts["server"]
-                facts["timeout"] = f"{int(read.facts['ms']) / 1000:g}"
-                yield finding_of("session-kept", first, facts, act=False)
-            had.add(sid)
+        if entry.key in _BROKE:
+            broken.setdefault(sid, entry)
+        elif entry.key == "cl.session":
+            first = broken.pop(sid, None)
+            if first is not None and sid in established:
+                gap_ms = (entry.line.at_ms or 0.0) - (first.line.at_ms or 0.0)
+                params = {"id": sid, "seconds": f"{gap_ms / 1000:.1f}"}
+                params["server"] = entry.params["server"]
+                params["timeout"] = f"{int(entry.params['ms']) / 1000:g}"
+                yield finding_of("session-kept", first, params, act=False)
+            established.add(sid)
 
 
-def _probes(reads: Sequence[Read]) -> Iterator[LogFinding]:
-    """Hosts that connect but never ask for a session: health checks and port scans."""
-    visits: dict[tuple[str, str], Read] = {}  # by server and host:port
+def _probes(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+    """Report hosts that connect without opening a session, such as probes."""
+    visits: dict[tuple[str, str], LogEntry] = {}  # by server and host:port
     clients = set()
     latest: dict[str, str] = {}
-    for read in reads:
-        if read.key.startswith("cl.") or not (read.key in _VISITS or read.verdict):
+    for entry in entries:
+        if entry.key.startswith("cl.") or not (entry.key in _VISITS or entry.verdict):
             continue
-        who = read.who
-        text = "\n".join((read.line.message, *read.line.more[:1]))
+        who = entry.who
+        text = "\n".join((entry.line.message, *entry.line.more[:1]))
         latest[who] = caller_in(text) or latest.get(who, "")
-        cause = read.verdict.how if read.verdict else None
+        cause = entry.verdict.how if entry.verdict else None
         if cause and cause.key.startswith(("cause.not-", "cause.length")):
             clients |= {latest[who], str(cause.params.get("who"))}  # was turned away
         elif _HANDSHAKE.search(text):
             clients.add(latest[who])
-        elif latest[who] and (read.key == "word" or _SILENT.search(text)):
-            visits.setdefault((who, latest[who]), read)
-    hosts: dict[tuple[str, str], list[Read]] = {}
-    for (who, address), read in visits.items():
+        elif latest[who] and (entry.key == "word" or _SILENT.search(text)):
+            visits.setdefault((who, latest[who]), entry)
+    hosts: dict[tuple[str, str], list[LogEntry]] = {}
+    for (who, address), entry in visits.items():
         if address not in clients:
-            hosts.setdefault((who, address.rpartition(":")[0]), []).append(read)
+            hosts.setdefault((who, address.rpartition(":")[0]), []).append(entry)
     for (_, host), seen in hosts.items():
-        facts = {"host": host.lstrip("/"), "count": len(seen)}
-        if period_ms := _period([one.line.at_ms or 0.0 for one in seen]):
-            facts["seconds"] = round(period_ms / 1000)
-            yield finding_of("probe", seen[0], facts, act=False)
-        elif all(one.key not in ("word", "cnx.handshake") for one in seen):
-            yield finding_of("sessionless", seen[0], facts, act=False)
+        params = {"host": host.lstrip("/"), "count": len(seen)}
+        if period_ms := _period([entry.line.at_ms or 0.0 for entry in seen]):
+            params["seconds"] = round(period_ms / 1000)
+            yield finding_of("probe", seen[0], params, act=False)
+        elif all(entry.key not in ("word", "cnx.handshake") for entry in seen):
+            yield finding_of("sessionless", seen[0], params, act=False)
 
 
 def _period(times: Sequence[float]) -> float:

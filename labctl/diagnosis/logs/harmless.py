@@ -1,4 +1,4 @@
-"""Sanitises untrusted text, so that it cannot control the terminal."""
+"""Sanitize untrusted text, so that it cannot control the terminal."""
 
 import re
 

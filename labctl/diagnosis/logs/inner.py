@@ -116,10 +116,10 @@ _BEFORE_MESSAGE = re.compile(r"\s*[:;|,)\]>-]{0,2}\s+")
 
 
 @lru_cache(maxsize=256)
-def conversion(pattern: str) -> re.Pattern[str]:
+def compile_pattern(pattern: str) -> re.Pattern[str]:
     """Return a conversion pattern as a regular expression; ValueError if invalid."""
     out: list[str] = []
-    taken: set[str] = set()
+    used_groups: set[str] = set()
     for word, space, other in _PART.findall(pattern.strip()):
         if space:
             out.append(r"\s+")
@@ -130,22 +130,22 @@ def conversion(pattern: str) -> re.Pattern[str]:
         else:
             named = _PARTS[word]
             name = re.match(r"\(\?P<(\w+)>", named)
-            again = name is not None and name[1] in taken
+            again = name is not None and name[1] in used_groups
             out.append("(?:" + named[name.end() :] if name and again else named)
-            taken |= {name[1]} if name else set()
-    if "message" not in taken:
+            used_groups |= {name[1]} if name else set()
+    if "message" not in used_groups:
         raise ValueError("%m")
     return re.compile("".join(out) + r"\s*")
 
 
-def guess(text: str) -> str:
-    """Return the conversion pattern that a line might have been written by."""
+def guess_pattern(text: str) -> str:
+    """Guess the conversion pattern that produced a line."""
     rest = text
     pattern = ""
-    left = dict(_FIELDS)
-    while sign := _next_field(rest, left):
-        part, gap, rest = sign
-        del left[part]
+    remaining = dict(_FIELDS)
+    while field := _next_field(rest, remaining):
+        part, gap, rest = field
+        del remaining[part]
         pattern += gap + part
         if part == "%c" and (at := _SOURCE_LINE.match(rest)):
             pattern = f"{pattern}{at[1]}%L"
@@ -157,24 +157,24 @@ def guess(text: str) -> str:
 
 
 def _next_field(
-    text: str, left: Mapping[str, re.Pattern[str]]
+    text: str, remaining: Mapping[str, re.Pattern[str]]
 ) -> tuple[str, str, str] | None:
     """Return the next specifier, with the text before and after it."""
-    for part, sign in left.items():
-        if match := sign.match(text):
+    for part, field in remaining.items():
+        if match := field.match(text):
             return part, match["gap"], text[match.end() :]
     return None
 
 
-def inferred(text: str) -> str:
+def infer_pattern(text: str) -> str:
     """Infer a layout, if the line has a class and either a time or a level."""
-    pattern = guess(text[:_HEAD])
+    pattern = guess_pattern(text[:_HEAD])
     enough = "%c" in pattern and ("%d" in pattern or "%p" in pattern)
-    return pattern if enough and conversion(pattern).fullmatch(text) else ""
+    return pattern if enough and compile_pattern(pattern).fullmatch(text) else ""
 
 
 @cache
-def inners() -> Mapping[str, re.Pattern[str]]:
+def line_patterns() -> Mapping[str, re.Pattern[str]]:
     """Return every known layout by name, the most specific first."""
     raw = {name: re.compile(text) for name, text in _RAW.items()}
-    return {**raw, **{name: conversion(text) for name, text in _PATTERNS.items()}}
+    return {**raw, **{name: compile_pattern(text) for name, text in _PATTERNS.items()}}

@@ -18,8 +18,13 @@ from operator import itemgetter
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.harmless import clean
-from labctl.diagnosis.logs.inner import STAMP, conversion, inferred, inners
-from labctl.diagnosis.logs.outer import OUTERS, Peeled, entry
+from labctl.diagnosis.logs.inner import (
+    STAMP,
+    compile_pattern,
+    infer_pattern,
+    line_patterns,
+)
+from labctl.diagnosis.logs.outer import PREFIXES, Unwrapped, json_fields
 from labctl.diagnosis.logs.structured import event
 
 _TRACE = re.compile(
@@ -36,7 +41,7 @@ _TRACE_INSIDE = re.compile(
 _ANY_DIGIT = str.maketrans("123456789", "0" * 9)
 _PREFIX_MAX = 500
 _SAMPLE = 400  # lines that vote
-_LOOKS = 2000  # lines of a file, beyond the sample, for which every layout is tried
+_SEARCHES_MAX = 2000  # lines after the sample for which all layouts are tried
 _PREFIXES_MAX = 3  # prefixes around a line
 _MORE_MAX = 60  # lines of a stack trace that are kept
 _CAUSES_MAX = 500  # lines among which its causes are kept
@@ -66,12 +71,12 @@ class LogLine(NamedTuple):
     layout: str = ""  # which layout it fits; empty if none
 
     @property
-    def placed(self) -> bool:
-        """Whether the line has a log's layout at all."""
+    def has_layout(self) -> bool:
+        """Whether the line matched a log layout."""
         return bool(self.cls or self.level)
 
 
-Fit = Callable[[str, int], LogLine | None]  # a line and its number
+LineParser = Callable[[str, int], LogLine | None]  # a line and its number
 
 
 class Layout(NamedTuple):
@@ -84,17 +89,17 @@ class Layout(NamedTuple):
         return " › ".join((*self.outers, self.inner))
 
 
-def layout_of(words: str) -> Layout:
+def layout_of(names_text: str) -> Layout:
     """Return the layout that the user names; ValueError says what is unknown."""
-    if "%" in words:
-        conversion(words)
-        return Layout((), words)
-    names = [name.strip() for name in re.split("[,›>]", words) if name.strip()]
-    known = {*inners(), *OUTERS}
+    if "%" in names_text:
+        compile_pattern(names_text)
+        return Layout((), names_text)
+    names = [name.strip() for name in re.split("[,›>]", names_text) if name.strip()]
+    known = {*line_patterns(), *PREFIXES}
     if unknown := [name for name in names if name not in known]:
         raise ValueError(unknown[0])
-    inner = names[-1] if names and names[-1] in inners() else "zookeeper"
-    return Layout(tuple(name for name in names if name in OUTERS), inner)
+    inner = names[-1] if names and names[-1] in line_patterns() else "zookeeper"
+    return Layout(tuple(name for name in names if name in PREFIXES), inner)
 
 
 def read_lines(
@@ -104,31 +109,33 @@ def read_lines(
 
     `first` is the number of the first line, if older ones were left out.
     """
-    waiting: LogLine | None = None
+    previous: LogLine | None = None
     more: list[str] = []
     for line in _parse_lines(enumerate(lines, first), chosen):
         if (
-            waiting is not None
-            and not line.placed
-            and (trace := _trace_line(waiting, line))
+            previous is not None
+            and not line.has_layout
+            and (trace := _trace_line(previous, line))
         ):
-            more += [trace] if _kept(len(more), trace) else []
+            more += [trace] if _should_keep(len(more), trace) else []
             continue
-        if waiting is not None:
-            yield waiting._replace(more=(*waiting.more, *more)) if more else waiting
-        waiting = line
+        if previous is not None:
+            yield previous._replace(more=(*previous.more, *more)) if more else previous
+        previous = line
         more = []
-    if waiting is not None:
-        yield waiting._replace(more=(*waiting.more, *more)) if more else waiting
+    if previous is not None:
+        yield previous._replace(more=(*previous.more, *more)) if more else previous
 
 
-def _kept(place: int, trace: str) -> bool:
-    """Whether to keep a line of a stack trace; the root cause comes last."""
-    return place < _MORE_MAX or (place < _CAUSES_MAX and "Caused by" in trace)
+def _should_keep(index: int, trace: str) -> bool:
+    """Return whether to keep a line of a stack trace; its root cause comes last."""
+    return index < _MORE_MAX or (index < _CAUSES_MAX and "Caused by" in trace)
 
 
-def _shortened(trace: str) -> tuple[str, ...]:
-    return tuple(one for n, one in enumerate(trace.splitlines()) if _kept(n, one))
+def _trim_trace(trace: str) -> tuple[str, ...]:
+    return tuple(
+        line for n, line in enumerate(trace.splitlines()) if _should_keep(n, line)
+    )
 
 
 def _trace_line(above: LogLine, line: LogLine) -> str:
@@ -160,21 +167,23 @@ def _parse_lines(
         if chosen is None and not _TRACE.match(text) and (fitting := find_layout(text))
     )
     # A layout that names a class beats one that only has a level.
-    known = sorted(votes, key=lambda lay: (lay.inner.startswith(_UNNAMED), -votes[lay]))
+    known = sorted(
+        votes, key=lambda layout: (layout.inner.startswith(_UNNAMED), -votes[layout])
+    )
     known = [chosen] if chosen else known[:8]
-    fits = [_parser_for(layout) for layout in known]
-    looks = 0 if chosen else _LOOKS
-    for at, (number, text) in enumerate(chain(sample, cleaned)):
+    parsers = [_parser_for(layout) for layout in known]
+    searches = 0 if chosen else _SEARCHES_MAX
+    for position, (number, text) in enumerate(chain(sample, cleaned)):
         line = None
-        for fit in fits:
+        for fit in parsers:
             if (line := fit(text, number)) is not None:
                 break
-        if line is None and looks and at >= _SAMPLE and not _TRACE.match(text):
-            looks -= 1
+        if line is None and searches and position >= _SAMPLE and not _TRACE.match(text):
+            searches -= 1
             if fitting := find_layout(text):
                 known.append(fitting)
-                fits.append(_parser_for(fitting))
-                line = fits[-1](text, number)
+                parsers.append(_parser_for(fitting))
+                line = parsers[-1](text, number)
         yield line or _unparsed(text, number, known[0].outers if known else ())
 
 
@@ -187,74 +196,75 @@ def parse(text: str, number: int = 1) -> LogLine:
 
 def find_layout(text: str) -> Layout | None:
     """Return the first layout that this line fits: a known one, or an inferred one."""
-    insides = []
+    candidates = []
     for outers, rest in _unwrapped(text, _PREFIXES_MAX):  # usually the first one fits
-        insides.append((outers, rest))
-        if (fields := entry(rest)) is not None and event(fields):
+        candidates.append((outers, rest))
+        if (fields := json_fields(rest)) is not None and event(fields):
             return Layout(outers, "json")
-        for name, pattern in inners().items():
+        for name, pattern in line_patterns().items():
             if not name.startswith(_UNNAMED) and pattern.fullmatch(rest):
                 return Layout(outers, name)
-    for outers, rest in insides:
-        if guessed := inferred(rest):
+    for outers, rest in candidates:
+        if guessed := infer_pattern(rest):
             return Layout(outers, guessed)
-    for outers, rest in insides:
-        for name, pattern in inners().items():
+    for outers, rest in candidates:
+        for name, pattern in line_patterns().items():
             if name.startswith(_UNNAMED) and pattern.fullmatch(rest):
                 return Layout(outers, name)
     return None
 
 
-def _unwrapped(text: str, deep: int) -> Iterator[tuple[tuple[str, ...], str]]:
+def _unwrapped(text: str, depth: int) -> Iterator[tuple[tuple[str, ...], str]]:
     """Yield the text, and what is inside each prefix that it may have."""
     yield (), text
-    for name, peel in OUTERS.items() if deep else ():
+    for name, peel in PREFIXES.items() if depth else ():
         if (peeled := peel(text)) is not None and peeled.rest:
             first = peeled.rest.partition("\n")[0]
-            for outers, rest in _unwrapped(first, deep - 1):
+            for outers, rest in _unwrapped(first, depth - 1):
                 yield (name, *outers), rest
 
 
-def _peeled(text: str, outers: tuple[str, ...]) -> Peeled | None:
+def _strip_prefixes(text: str, outers: tuple[str, ...]) -> Unwrapped | None:
     if len(outers) == 1:  # most often
-        return OUTERS[outers[0]](text)
-    whole = Peeled(text)
+        return PREFIXES[outers[0]](text)
+    whole = Unwrapped(text)
     for name in outers:
-        if (inside := OUTERS[name](whole.rest)) is None:
+        if (inside := PREFIXES[name](whole.rest)) is None:
             return None
-        whole = Peeled(
-            inside.rest, inside.source or whole.source, inside.at or whole.at
-        )
+        source = inside.source or whole.source
+        whole = Unwrapped(inside.rest, source, inside.at or whole.at)
     return whole
 
 
 @cache
-def _parser_for(layout: Layout) -> Fit:
+def _parser_for(layout: Layout) -> LineParser:
     """Return the parser for this layout; it runs for every line."""
     outers = layout.outers
     name = str(layout)
     if layout.inner == "json":
-        return lambda text, number: _fit_json(text, number, outers)
-    pattern = inners().get(layout.inner) or conversion(layout.inner)
+        return lambda text, number: _parse_json(text, number, outers)
+    pattern = line_patterns().get(layout.inner) or compile_pattern(layout.inner)
     own = "go" if layout.inner == "go-client" else ""  # that client names no class
     # The last group is empty: it stands for what the pattern does not have.
-    places = itemgetter(*(pattern.groupindex.get(one, 0) - 1 for one in _GROUPS))
+    pick = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUPS))
 
     def fit(text: str, number: int) -> LogLine | None:
         rest = text
-        source = seen = below = ""
+        source = prefix_stamp = trace = ""
         if outers:
-            if (inside := _peeled(text, outers)) is None:
+            if (inside := _strip_prefixes(text, outers)) is None:
                 return None
-            rest, source, seen = inside
+            rest, source, prefix_stamp = inside
             if "\n" in rest:  # a record holds the stack trace, too
-                rest, _, below = rest.partition("\n")
+                rest, _, trace = rest.partition("\n")
         if (match := pattern.fullmatch(rest)) is None:
             return None
-        at, myid, level, thread, cls, srcline, message = places((*match.groups(""), ""))
+        stamp, myid, level, thread, cls, srcline, message = pick(
+            (*match.groups(""), "")
+        )
         return LogLine(
             number,
-            moment(at or seen),
+            parse_time(stamp or prefix_stamp),
             int(myid) if myid and len(myid) <= 3 else None,
             _level(level),
             thread,
@@ -262,7 +272,7 @@ def _parser_for(layout: Layout) -> Fit:
             int(srcline) if srcline.isdecimal() and len(srcline) < 9 else 0,
             message.strip(),
             text,
-            _shortened(below) if below else (),
+            _trim_trace(trace) if trace else (),
             source,
             name,
         )
@@ -270,36 +280,37 @@ def _parser_for(layout: Layout) -> Fit:
     return fit
 
 
-def _fit_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | None:
-    inside = _peeled(text, outers)
-    fields = entry(inside.rest) if inside else None
-    if inside is None or fields is None or (one := event(fields)) is None:
+def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | None:
+    inside = _strip_prefixes(text, outers)
+    fields = json_fields(inside.rest) if inside else None
+    if inside is None or fields is None or (record := event(fields)) is None:
         return None
-    message, _, trace = one.message.partition("\n")
+    message, _, trace = record.message.partition("\n")
+    myid = record.myid
     return LogLine(
         number=number,
-        at_ms=moment(one.at or inside.at),
-        myid=int(one.myid) if one.myid.isdecimal() and len(one.myid) <= 3 else None,
-        level=_level(one.level),
-        thread=one.thread,
-        cls=class_name(one.logger),
+        at_ms=parse_time(record.at or inside.at),
+        myid=int(myid) if myid.isdecimal() and len(myid) <= 3 else None,
+        level=_level(record.level),
+        thread=record.thread,
+        cls=class_name(record.logger),
         srcline=0,
         message=message.strip(),
         raw=text,
-        more=_shortened(trace),
-        source=inside.source or one.source,
+        more=_trim_trace(trace),
+        source=inside.source or record.source,
         layout="json",
     )
 
 
 def _unparsed(text: str, number: int, outers: tuple[str, ...]) -> LogLine:
-    rest, source, _ = _peeled(text, outers) or Peeled(text)
+    rest, source, _ = _strip_prefixes(text, outers) or Unwrapped(text)
     rest, _, below = rest.partition("\n")
     if dated := _DATED_TRACE.match(rest):  # a collector dated every line
         rest = rest[dated.end() :]
-    more = _shortened(below)
+    more = _trim_trace(below)
     stamp = _STAMP_INSIDE.search(text, 0, _PREFIX_MAX)
-    at_ms = moment(stamp[0]) if stamp else None
+    at_ms = parse_time(stamp[0]) if stamp else None
     return LogLine(number, at_ms, None, "", "", "", 0, rest, text, more, source)
 
 
@@ -316,8 +327,8 @@ def class_name(logger: str) -> str:
     return logger.removesuffix(".java").rpartition(".")[2].removesuffix("~")
 
 
-def moment(stamp: str) -> float | None:
-    """Return a time stamp in ms since 1970; a bare clock or counter stays small."""
+def parse_time(stamp: str) -> float | None:
+    """Parse a timestamp into ms since 1970; a bare time or counter stays small."""
     try:
         if len(stamp) == _STAMP and stamp[19] in ",.":  # most
             return _second_ms(stamp[:19]) + int(stamp[20:])
@@ -353,7 +364,7 @@ def _second_ms(whole: str) -> float:
     return datetime.fromisoformat(re.sub("[/.]", "-", whole)).timestamp() * 1000
 
 
-def clock(at_ms: float | None) -> str:
+def format_time(at_ms: float | None) -> str:
     """Return the time of day as the log showed it, to the millisecond."""
     if at_ms is None:
         return ""

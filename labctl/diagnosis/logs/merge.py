@@ -25,8 +25,8 @@ _DIGITS = re.compile(r"(\d+)\D*$")
 _APART_MS = 60_000.0  # a container that replaced another came later
 
 
-class Spoken(NamedTuple):
-    """A line and the node that wrote it; 0 if unknown."""
+class NodeLine(NamedTuple):
+    """A log line with the id of the node that wrote it; 0 if that is unknown."""
 
     node: int
     line: LogLine
@@ -39,43 +39,46 @@ class Spoken(NamedTuple):
         return self.node, self.host
 
 
-def spoken(lines: Iterable[LogLine], file: str = "") -> list[Spoken]:
-    """Return one file's lines with their nodes; a file may quote several."""
-    kept = list(lines)
-    sources = sorted({line.source for line in kept if line.source})
+Log = list[NodeLine]
+
+
+def attribute_lines(lines: Iterable[LogLine], file: str = "") -> list[NodeLine]:
+    """Attribute one file's lines to nodes; a file may hold lines of several."""
+    parsed = list(lines)
+    sources = sorted({line.source for line in parsed if line.source})
     if not sources:
-        return _of_one_source(kept, 0, file)
-    claimed = {*map(_own_id, kept)}
+        return _attribute_source(parsed, 0, file)
+    claimed = {*map(_own_id, parsed)}
     guesses = {name: n for name, n in _guess_ids(sources).items() if n not in claimed}
     entries = []
     for source in ("", *sources):
-        own = [line for line in kept if line.source == source]
-        entries += _of_one_source(own, guesses.get(source, 0), file)
+        own = [line for line in parsed if line.source == source]
+        entries += _attribute_source(own, guesses.get(source, 0), file)
     return sorted(entries, key=lambda entry: entry.line.number)
 
 
-def _of_one_source(kept: list[LogLine], guess: int, file: str) -> list[Spoken]:
-    """The lines of one container, pod, host or file."""
-    named = [_own_id(line) for line in kept]
+def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[NodeLine]:
+    """Attribute the lines of one container, pod, host or file to nodes."""
+    named = [_own_id(line) for line in parsed]
     known = {sid for sid in named if sid}
     if len(known) < 2:
         node = next(iter(known), guess)
-        return [Spoken(node, line, file) for line in kept]
+        return [NodeLine(node, line, file) for line in parsed]
     # For each line, the next id that the log names.
     ahead = named.copy()
-    for at in reversed(range(len(kept) - 1)):
-        ahead[at] = named[at] or ahead[at + 1]
+    for index in reversed(range(len(parsed) - 1)):
+        ahead[index] = named[index] or ahead[index + 1]
     current = 0
-    joined = []
-    for at, line in enumerate(kept):
-        near = ahead[at] if line.thread in _FORWARD or not current else current
-        current = named[at] or near
-        joined.append(Spoken(current, line, file))
-    return joined
+    attributed = []
+    for index, line in enumerate(parsed):
+        near = ahead[index] if line.thread in _FORWARD or not current else current
+        current = named[index] or near
+        attributed.append(NodeLine(current, line, file))
+    return attributed
 
 
 def _guess_ids(sources: list[str]) -> dict[str, int]:
-    """Return the server that each name's own number points to, if they differ."""
+    """Guess server ids from the numbers in source names; empty if they clash."""
     if any(name.endswith("-0") for name in sources):
         ids = {n: int(m[1]) + 1 for n in sources if (m := _ORDINAL.search(n))}
     else:
@@ -85,53 +88,53 @@ def _guess_ids(sources: list[str]) -> dict[str, int]:
     return ids if len(set(ids.values())) == len(ids) else {}
 
 
-def _with_hosts(files: list[list[Spoken]], names: Sequence[str]) -> list[list[Spoken]]:
-    """Return the lines with their host where hosts use one id at the same time."""
+def _with_hosts(files: list[Log], names: Sequence[str]) -> list[Log]:
+    """Label lines with their host where several hosts use one id at once."""
     if len(files) == 1 and not any(entry.line.source for entry in files[0]):
         return files  # one host's
-    called = names or [f"#{at + 1}" for at in range(len(files))]
+    labels = names or [f"#{index + 1}" for index in range(len(files))]
     spans: dict[tuple[int, str], tuple[float, float]] = {}
-    for at, file in enumerate(files):
+    for index, file in enumerate(files):
         # An id that was guessed from a name, such as kafka_1, is no evidence.
         servers = {entry.line.source for entry in file if _own_id(entry.line)}
         for entry in file:
             at_ms = entry.line.at_ms
             if entry.node and entry.line.source in servers and at_ms is not None:
-                key = (entry.node, entry.line.source or f"#{called[at]}")
+                key = (entry.node, entry.line.source or f"#{labels[index]}")
                 low, high = spans.get(key) or (at_ms, at_ms)
                 if not low < at_ms <= high:
                     spans[key] = min(low, at_ms), max(high, at_ms)
     shared = {
         sid
-        for (sid, a), one in spans.items()
+        for (sid, a), span in spans.items()
         for (other_sid, b), other in spans.items()
-        if sid == other_sid and a != b and _overlap(one, other, named="#" not in a + b)
+        if sid == other_sid and a != b and _overlap(span, other, named="#" not in a + b)
     }
     if not shared:
         return files
     return [
         [
-            entry._replace(host=entry.line.source or called[at])
+            entry._replace(host=entry.line.source or labels[index])
             if entry.node in shared
             else entry
             for entry in file
         ]
-        for at, file in enumerate(files)
+        for index, file in enumerate(files)
     ]
 
 
 def _overlap(
-    one: tuple[float, float], other: tuple[float, float], *, named: bool
+    first: tuple[float, float], second: tuple[float, float], *, named: bool
 ) -> bool:
-    """Whether two time spans overlap; one node's consecutive files do not."""
-    gap_ms = max(one[0], other[0]) - min(one[1], other[1])
+    """Return whether two time spans overlap; a node's consecutive files do not."""
+    gap_ms = max(first[0], second[0]) - min(first[1], second[1])
     return gap_ms < (_APART_MS if named else -1000)
 
 
-def merged(files: Iterable[list[Spoken]], names: Sequence[str] = ()) -> list[Spoken]:
+def merged(files: Iterable[Log], names: Sequence[str] = ()) -> list[NodeLine]:
     """Return all lines by time, or file by file if one has no timestamps."""
     logs = [file for file in _with_hosts(list(files), names) if file]
-    timed: list[tuple[float, Spoken]] = []
+    timed: list[tuple[float, NodeLine]] = []
     for file in logs:
         last = next((e.line.at_ms for e in file if e.line.at_ms is not None), None)
         if last is None:
@@ -143,16 +146,16 @@ def merged(files: Iterable[list[Spoken]], names: Sequence[str] = ()) -> list[Spo
 
 
 def _own_id(line: LogLine) -> int:
-    if sid := _of_thread(line.thread):
+    if sid := _id_in_thread(line.thread):
         return sid
-    if line.placed:
+    if line.has_layout:
         return _number(_OWN_ID.match(line.message)) or line.myid or 0
     likely = any(words in line.message for words in _OWN_ID_WORDS)
     return _number(_OWN_ID.search(line.message)) if likely else 0
 
 
 @lru_cache(maxsize=1024)
-def _of_thread(name: str) -> int:
+def _id_in_thread(name: str) -> int:
     return _number(_SELF.search(name))
 
 

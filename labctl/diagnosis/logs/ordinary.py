@@ -2,7 +2,7 @@
 
 import re
 
-from labctl.diagnosis.logs.failure import how_of
+from labctl.diagnosis.logs.failure import failure_kind
 from labctl.diagnosis.logs.layout import LogLine
 
 _THROWN = re.compile(r"\b(?:\w+\.)+[\w$]*(?:Exception|Error)\b.*|\bEndOfStreamExc.*")
@@ -26,13 +26,13 @@ _NETWORK = re.compile(r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Excep
 def exceptions(line: LogLine) -> list[str]:
     """Return each exception in a line and below it, without its package."""
     thrown = _THROWN.findall(line.message)
-    thrown = thrown or [f"IOException: {one}" for one in _REASON.findall(line.message)]
-    thrown += [one for one in line.more if not _FRAME.match(one)]
+    thrown = thrown or [f"IOException: {t}" for t in _REASON.findall(line.message)]
+    thrown += [t for t in line.more if not _FRAME.match(t)]
     return [re.sub(r"^\s*(?:Caused by: )?(?:\w+[.$])*", "", t).strip() for t in thrown]
 
 
 def is_harmless(line: LogLine) -> bool:
-    """Whether a usually harmless line shows no sign of a real error."""
+    """Return whether a usually harmless line shows no sign of a real error."""
     thrown = exceptions(line)
     if not thrown:  # if it speaks of a failure, the reason is missing
         fails = line.level in ("ERROR", "FATAL") or "exception" in line.message.lower()
@@ -41,8 +41,8 @@ def is_harmless(line: LogLine) -> bool:
 
 
 def is_understood(line: LogLine) -> bool:
-    """Whether each exception is an ordinary one, or a known failure of the network."""
+    """Return whether each exception is routine, or a known network failure."""
     return all(
-        _ORDINARY.fullmatch(one) or (_NETWORK.search(one) and how_of(one))
-        for one in exceptions(line)
+        _ORDINARY.fullmatch(error) or (_NETWORK.search(error) and failure_kind(error))
+        for error in exceptions(line)
     )

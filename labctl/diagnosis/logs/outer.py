@@ -16,7 +16,7 @@ from labctl.diagnosis.logs.inner import STAMP
 from labctl.diagnosis.logs.structured import time_of
 
 
-class Peeled(NamedTuple):
+class Unwrapped(NamedTuple):
     """The text inside a prefix, and the prefix's fields."""
 
     rest: str
@@ -24,7 +24,7 @@ class Peeled(NamedTuple):
     at: str = ""
 
 
-Peel = Callable[[str], Peeled | None]
+Unwrapper = Callable[[str], Unwrapped | None]
 _ISO = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)"
 _MONTHS = "Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec"
 _PREFIXES: Mapping[str, str] = {
@@ -50,34 +50,34 @@ TEXT_KEYS = ("log", "message", "msg", "MESSAGE", "textPayload", "short_message",
 NAME_KEYS = ("pod_name", "container_name", "pod", "container", "_HOSTNAME")
 
 
-def _prefix(pattern: str) -> Peel:
+def _prefix(pattern: str) -> Unwrapper:
     compiled = re.compile(pattern)
     names, dates = (name in compiled.groupindex for name in ("source", "at"))
 
-    def peel(text: str) -> Peeled | None:
+    def peel(text: str) -> Unwrapped | None:
         if (match := compiled.match(text)) is None:
             return None
         source = (match["source"] or "") if names else ""
-        return Peeled(text[match.end() :], source, match["at"] if dates else "")
+        return Unwrapped(text[match.end() :], source, match["at"] if dates else "")
 
     return peel
 
 
-def _markup(text: str) -> Peeled | None:
+def _markup(text: str) -> Unwrapped | None:
     bare = html.unescape(_TAG.sub("", text)).replace("\xa0", " ")
-    return Peeled(clean(bare.strip())) if bare != text else None
+    return Unwrapped(clean(bare.strip())) if bare != text else None
 
 
-def _quoted(text: str) -> Peeled | None:
+def _quoted(text: str) -> Unwrapped | None:
     body = text.strip().removeprefix("- ").removesuffix(",")
     for mark in ('"', "'"):
         if len(body) > 2 and body[0] == body[-1] == mark:
             inside = body[1:-1].replace(mark * 2, mark).replace("\\" + mark, mark)
-            return Peeled(inside.replace("\\t", "\t").removesuffix("\\n"))
+            return Unwrapped(inside.replace("\\t", "\t").removesuffix("\\n"))
     return None
 
 
-def _csv(text: str) -> Peeled | None:
+def _csv(text: str) -> Unwrapped | None:
     if "," not in text or '"' not in text:
         return None
     try:
@@ -87,10 +87,10 @@ def _csv(text: str) -> Peeled | None:
     if len(fields) < 2:
         return None
     last = text.rstrip().endswith('"')  # what is quoted is what was said
-    return Peeled(fields[-1] if last else max(fields, key=len))
+    return Unwrapped(fields[-1] if last else max(fields, key=len))
 
 
-def entry(text: str) -> Mapping[str, object] | None:
+def json_fields(text: str) -> Mapping[str, object] | None:
     """Return a JSON line's fields; None if it is not a JSON object."""
     if not text.lstrip().startswith("{"):
         return None
@@ -101,26 +101,26 @@ def entry(text: str) -> Mapping[str, object] | None:
     return fields if isinstance(fields, dict) else None
 
 
-def _json(text: str) -> Peeled | None:
-    fields = entry(text)
+def _json(text: str) -> Unwrapped | None:
+    fields = json_fields(text)
     if fields is None:
         return None
     for key in TEXT_KEYS:
         if isinstance(inside := fields.get(key), str):
             source = next((str(fields[k]) for k in NAME_KEYS if fields.get(k)), "")
-            return Peeled(clean(inside), clean(source.lstrip("/")), time_of(fields))
+            return Unwrapped(clean(inside), clean(source.lstrip("/")), time_of(fields))
     return None
 
 
-def _logfmt(text: str) -> Peeled | None:
-    """time="…" level=info msg="…", as Go's programs write."""
+def _logfmt(text: str) -> Unwrapped | None:
+    """Unwrap a logfmt line, such as `time="…" level=info msg="…"`."""
     if (message := _MESSAGE.search(text)) is None:
         return None
     at = _TIME.search(text)
-    return Peeled(message[1].replace('\\"', '"'), "", at[1] if at else "")
+    return Unwrapped(message[1].replace('\\"', '"'), "", at[1] if at else "")
 
 
-OUTERS: Mapping[str, Peel] = {
+PREFIXES: Mapping[str, Unwrapper] = {
     "json": _json,
     "quoted": _quoted,
     **{name: _prefix(pattern) for name, pattern in _PREFIXES.items()},

@@ -8,13 +8,13 @@ from collections.abc import Mapping
 from functools import cache, lru_cache
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import rows
+from labctl.diagnosis.logs.causes import catalog_rows
 
-BEGINNING = 8  # letters by which a message's templates are looked up
+PREFIX_LENGTH = 8  # letters by which a message's templates are looked up
 
 
 class Template(NamedTuple):
-    """A line as the source has it, and what it is about."""
+    """A log message as ZooKeeper's source has it, with its theme."""
 
     cls: str  # without its package: QuorumCnxManager
     text: str  # with <> for what is filled in
@@ -23,24 +23,24 @@ class Template(NamedTuple):
 
 @cache
 def templates() -> tuple[Template, ...]:
-    """Return the whole list."""
+    """Return all templates from the catalog."""
     listed = []
-    for theme, row in rows("log"):
+    for theme, row in catalog_rows("log"):
         classes, _, text = row.partition(": ")
         listed += [Template(cls, text, theme) for cls in classes.split()]
     return tuple(listed)
 
 
 def theme_of(cls: str, message: str) -> str | None:
-    """Return what such a line of this class is about; None if it is not listed."""
-    for pattern, theme in _that_may_fit(cls, message[:BEGINNING]):
+    """Return the theme of a message that this class logs; None if it is unlisted."""
+    for pattern, theme in _candidates(cls, message[:PREFIX_LENGTH]):
         if pattern.fullmatch(message):
             return theme
     return None
 
 
 def is_zookeeper(cls: str) -> bool:
-    """Whether ZooKeeper has a class of that name that logs."""
+    """Return whether ZooKeeper has a class of this name that writes logs."""
     return cls in _by_class() or cls in _OTHERS
 
 
@@ -62,7 +62,7 @@ def _by_class() -> Mapping[str, list[Template]]:
 
 
 @lru_cache(maxsize=4096)
-def _that_may_fit(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ...]:
+def _candidates(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ...]:
     """Compile the class's templates that could match a message with this start."""
     return tuple(
         (compiled(template.text), template.theme)
@@ -72,7 +72,7 @@ def _that_may_fit(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ..
 
 
 def may_begin(plain: str, start: str) -> bool:
-    """Whether a template's literal prefix is compatible with this start."""
+    """Return whether a template's literal prefix is compatible with this start."""
     return start.startswith(plain) or plain.startswith(start)
 
 

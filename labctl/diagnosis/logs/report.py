@@ -13,15 +13,15 @@ from typing import Any, NamedTuple
 from labctl.console.console import Console
 from labctl.console.line import STORY
 from labctl.diagnosis.logs.causes import OWN_ADDRESS
-from labctl.diagnosis.logs.explain import Read, explain_log
+from labctl.diagnosis.logs.explain import LogEntry, explain_log
 from labctl.diagnosis.logs.findings import LogFinding, find
-from labctl.diagnosis.logs.inner import guess, inners
-from labctl.diagnosis.logs.layout import Layout, clock, layout_of, read_lines
-from labctl.diagnosis.logs.merge import merged, spoken
+from labctl.diagnosis.logs.inner import guess_pattern, line_patterns
+from labctl.diagnosis.logs.layout import Layout, format_time, layout_of, read_lines
+from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.ordinary import is_understood
-from labctl.diagnosis.logs.outer import OUTERS
+from labctl.diagnosis.logs.outer import PREFIXES
 from labctl.diagnosis.logs.sources import read_sources
-from labctl.diagnosis.logs.templates import FOLDED, run_together
+from labctl.diagnosis.logs.templates import FOLDED, has_second_entry
 from labctl.diagnosis.logs.verdicts import KINDS, LogVerdict
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
@@ -51,7 +51,7 @@ _KNOWN_MIN = 0.1  # of the lines: with fewer known ones there is no verdict
 
 
 class LineFilter(NamedTuple):
-    """Which lines the user wants to see."""
+    """Selects which lines to show."""
 
     unknown: bool = False
     transitions: bool = False
@@ -59,7 +59,7 @@ class LineFilter(NamedTuple):
 
 def read_files(
     names: Sequence[str], layout: Layout | None = None, console: Console | None = None
-) -> list[Read]:
+) -> list[LogEntry]:
     """Return the explained lines of these logs, merged by time."""
     files = []
     sources = []
@@ -67,11 +67,11 @@ def read_files(
         for source in read_sources(names):
             sources.append(source.name)
             lines = read_lines(source.lines, layout, source.dropped + 1)
-            files.append(spoken(lines, source.name))
+            files.append(attribute_lines(lines, source.name))
             if source.dropped and console is not None:
                 kept = len(source.lines)
-                facts = {"file": source.name, "kept": kept, "dropped": source.dropped}
-                console.print(Text("read.dropped", facts))
+                params = {"file": source.name, "kept": kept, "dropped": source.dropped}
+                console.print(Text("read.dropped", params))
         return explain_log(merged(files, _short_names(sources)))
 
 
@@ -96,36 +96,36 @@ def _gc_paused() -> Iterator[None]:
         gc.enable()
 
 
-def named_layout(words: str) -> Layout | None:
+def named_layout(names_text: str) -> Layout | None:
     """Return the layout that the user specified, if any."""
     try:
-        return layout_of(words) if words else None
+        return layout_of(names_text) if names_text else None
     except ValueError as error:
-        facts = {"word": str(error), "names": ", ".join((*OUTERS, *inners()))}
-        raise LabError.of("read.layout-unknown", USAGE, **facts) from None
+        params = {"word": str(error), "names": ", ".join((*PREFIXES, *line_patterns()))}
+        raise LabError.of("read.layout-unknown", USAGE, **params) from None
 
 
-def show_log(console: Console, reads: list[Read], shown: LineFilter) -> None:
-    """Show the lines and the summary, or one document for a program."""
-    chosen = [one for one in reads if _is_shown(one, shown)]
-    findings = find(reads)
-    images = _images(reads)
-    totals = summary(reads)
-    unclear = _not_understood(reads, findings)
-    mistake = None if findings else _not_a_log(reads)
+def show_log(console: Console, entries: list[LogEntry], shown: LineFilter) -> None:
+    """Print the lines and the summary, as text or JSON."""
+    chosen = [entry for entry in entries if _is_shown(entry, shown)]
+    findings = find(entries)
+    images = _images(entries)
+    totals = summary(entries)
+    unclear = _not_understood(entries, findings)
+    mistake = None if findings else _not_a_log(entries)
     if console.quiet:
         console.document(
             {
                 "v": 1,
-                "layout": dict(_layouts(reads)),
-                "lines": (_entry(console, one) for one in chosen),
-                "findings": [_finding(console, one, images) for one in findings],
+                "layout": dict(_layouts(entries)),
+                "lines": (_entry_json(console, entry) for entry in chosen),
+                "findings": [_finding_json(console, item, images) for item in findings],
                 "summary": totals,
-                "not_understood": [one.line.number for one in unclear],
+                "not_understood": [entry.line.number for entry in unclear],
             }
         )
     elif not mistake:
-        console.print(_layout(reads))
+        console.print(_layout(entries))
         lines = _narrated(console, chosen)
         while batch := list(islice(lines, _BATCH_LINES)):
             console.raw("\n".join(batch))
@@ -134,84 +134,88 @@ def show_log(console: Console, reads: list[Read], shown: LineFilter) -> None:
             console.print(Text("read.verdicts", totals["verdicts"]))
         for finding in findings:
             _show_finding(console, finding, images, first=finding is findings[0])
-        for one in unclear[:_QUOTED_MAX]:
-            causes = [line for line in one.line.more if "Caused by" in line]
-            quoted = " | ".join((one.line.message, *(causes[-1:] or one.line.more[:1])))
-            facts = {"line": one.line.number, "text": quoted[:300]}
-            console.print(Text("read.not-understood", facts))
+        for entry in unclear[:_QUOTED_MAX]:
+            causes = [line for line in entry.line.more if "Caused by" in line]
+            quoted = " | ".join(
+                (entry.line.message, *(causes[-1:] or entry.line.more[:1]))
+            )
+            params = {"line": entry.line.number, "text": quoted[:300]}
+            console.print(Text("read.not-understood", params))
         if not (findings or unclear or totals["verdicts"]["act"]):
             console.print(Text("read.no-cause"))
         console.print(Text("read.scope"))
     if mistake:
         raise LabError.of(mistake, INCONCLUSIVE)
-    _refuse_the_unreadable(reads, findings)
-    if unclear and not any(one.act and not one.unsure for one in findings):
+    _refuse_unreadable(entries, findings)
+    if unclear and not any(item.act and not item.unsure for item in findings):
         raise LabError.of("read.unsure", INCONCLUSIVE, count=len(unclear))
 
 
-def _not_a_log(reads: list[Read]) -> str | None:
+def _not_a_log(entries: list[LogEntry]) -> str | None:
     """Return the error for input that is empty, or meant for the doctor."""
-    if not reads:
+    if not entries:
         return "read.empty"
-    if any(one.line.level or one.line.at_ms or one.verdict for one in reads):
+    if any(entry.line.level or entry.line.at_ms or entry.verdict for entry in entries):
         return None
-    for_doctor = any(_CONFIGURATION.match(one.line.raw) for one in reads)
+    for_doctor = any(_CONFIGURATION.match(entry.line.raw) for entry in entries)
     return "read.for-doctor" if for_doctor else None
 
 
-def _not_understood(reads: list[Read], findings: list[LogFinding]) -> list[Read]:
+def _not_understood(
+    entries: list[LogEntry], findings: list[LogFinding]
+) -> list[LogEntry]:
     """Return the lines that look like errors and have no known cause, each once."""
-    distinct: dict[str, Read] = {}
-    unsure = {one.line for one in findings if one.act and one.unsure}
-    for one in reads:
-        line = one.line
-        how = one.verdict.how.key if one.verdict else "read.look"
-        if one.known is None and how == "read.look":
+    distinct: dict[str, LogEntry] = {}
+    unsure = {item.line for item in findings if item.act and item.unsure}
+    for entry in entries:
+        line = entry.line
+        how = entry.verdict.how.key if entry.verdict else "read.look"
+        if entry.known is None and how == "read.look":
             bare = not line.level and (line.more or _ERROR_LIKE.search(line.message))
-            unclear = bool(one.verdict or bare) or run_together(line)
-        elif one.verdict and how == "read.look":
+            unclear = bool(entry.verdict or bare) or has_second_entry(line)
+        elif entry.verdict and how == "read.look":
             unclear = True
         else:  # a known line can come with an exception that is not
             explained = how.startswith(("cause.", "failure.", "read.unconnected"))
             unclear = bool(line.more) and not (explained or is_understood(line))
-        if unclear or (one.verdict and line.number in unsure):
-            distinct.setdefault(re.sub(r"\d+", "", line.message), one)
-    return sorted(distinct.values(), key=lambda one: one.line.level == "WARN")
+        if unclear or (entry.verdict and line.number in unsure):
+            distinct.setdefault(re.sub(r"\d+", "", line.message), entry)
+    return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
 
 
-def _refuse_the_unreadable(reads: list[Read], findings: list[LogFinding]) -> None:
+def _refuse_unreadable(entries: list[LogEntry], findings: list[LogFinding]) -> None:
     """Refuse a log that was not understood, so that it does not look healthy."""
-    known = sum(one.known is not None for one in reads)
-    facts: dict[str, Any] = {"known": known, "lines": len(reads)}
+    known = sum(entry.known is not None for entry in entries)
+    params: dict[str, Any] = {"known": known, "lines": len(entries)}
     if not known and not findings:
-        if any(one.line.layout and one.line.level for one in reads):
-            raise LabError.of("read.other-messages", INCONCLUSIVE, **facts)
-        odd = reads[0].line.raw
-        facts |= {"text": odd[:120], "layout": guess(odd)}
-        raise LabError.of("read.stranger", INCONCLUSIVE, **facts)
-    if known < _KNOWN_MIN * len(reads) and not any(one.act for one in findings):
-        raise LabError.of("read.few", INCONCLUSIVE, **facts)
+        if any(entry.line.layout and entry.line.level for entry in entries):
+            raise LabError.of("read.other-messages", INCONCLUSIVE, **params)
+        sample = entries[0].line.raw
+        params |= {"text": sample[:120], "layout": guess_pattern(sample)}
+        raise LabError.of("read.stranger", INCONCLUSIVE, **params)
+    if known < _KNOWN_MIN * len(entries) and not any(item.act for item in findings):
+        raise LabError.of("read.few", INCONCLUSIVE, **params)
 
 
-def _narrated(console: Console, chosen: list[Read]) -> Iterator[str]:
+def _narrated(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
     """Yield a line for each entry, collapsing runs of unimportant ones."""
     fold = console.level == STORY
     for (_, _, key), group in groupby(chosen, attrgetter("node", "host", "key")):
         lines = list(group)
         if fold and key in FOLDED and len(lines) > 1:
-            what = Text(f"log.{key}", lines[0].facts)
+            what = Text(f"log.{key}", lines[0].params)
             folded = Text("read.folded", {"count": len(lines), "what": what})
-            yield _head(lines[0]) + text(folded, console.lang)
+            yield _line_prefix(lines[0]) + text(folded, console.lang)
         else:
-            yield from (_sentence(console, one) for one in lines)
+            yield from (_format_entry(console, entry) for entry in lines)
 
 
-def _images(reads: list[Read]) -> list[Dialect]:
+def _images(entries: list[LogEntry]) -> list[Dialect]:
     """Return the images that may have written a log."""
-    start = " ".join(one.line.raw for one in reads[:_BATCH_LINES]).lower()
+    start = " ".join(entry.line.raw for entry in entries[:_BATCH_LINES]).lower()
     images = (BITNAMI, CONFLUENT)
-    signs = {one: (one.name, one.conf_dir, one.data_dir) for one in images}
-    named = [one for one in signs if any(sign in start for sign in signs[one])]
+    signs = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
+    named = [image for image in signs if any(sign in start for sign in signs[image])]
     return named or [OFFICIAL, BITNAMI]
 
 
@@ -221,107 +225,109 @@ def _variables(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
         return {image.name: f"{image.my_id}=…" for image in images}
     variables = {}
     for image in images:
-        fixed = ("server.", *(one.key for one in image.settings if not one.variable))
+        fixed = ("server.", *(item.key for item in image.settings if not item.variable))
         if settings := [s for s in settings_in(repair) if not s.startswith(fixed)]:
             variables[image.name] = Notation(image).rewrite(" ".join(settings))
     return variables
 
 
-def _place(one: LogFinding) -> dict[str, object]:
-    return {"who": f"{one.who} " if one.who else "", "line": one.line, "what": one.what}
+def _finding_params(finding: LogFinding) -> dict[str, object]:
+    who = f"{finding.who} " if finding.who else ""
+    return {"who": who, "line": finding.line, "what": finding.what}
 
 
 def _show_finding(
-    console: Console, one: LogFinding, images: list[Dialect], *, first: bool
+    console: Console, finding: LogFinding, images: list[Dialect], *, first: bool
 ) -> None:
     urgency = "first" if first else "act"
-    label = "then" if one.after else urgency if one.act else "see"
-    console.print(Text(f"read.found.{label}", _place(one)))
-    if one.after is not None:
-        console.print(Text("read.found.after", _place(one.after)))
-    if one.keep is not None:
-        console.print(Text("read.found.keep", {"text": one.keep}))
-    candidates = one.failure.candidates() if one.failure else []
+    label = "then" if finding.after else urgency if finding.act else "see"
+    console.print(Text(f"read.found.{label}", _finding_params(finding)))
+    if finding.after is not None:
+        console.print(Text("read.found.after", _finding_params(finding.after)))
+    if finding.keep is not None:
+        console.print(Text("read.found.keep", {"text": finding.keep}))
+    candidates = finding.failure.candidates() if finding.failure else []
     for rank, candidate in enumerate(candidates, 1):
-        facts = {"rank": rank, "text": candidate.phrase}
-        console.print(Text("read.found.maybe", facts))
+        params = {"rank": rank, "text": candidate.phrase}
+        console.print(Text("read.found.maybe", params))
     if not candidates:
-        console.print(Text("read.found.repair", {"text": one.repair}))
-    for image, variables in _variables(
-        one.key, console.text(one.repair), images
-    ).items():
+        console.print(Text("read.found.repair", {"text": finding.repair}))
+    by_image = _variables(finding.key, console.text(finding.repair), images)
+    for image, variables in by_image.items():
         console.print(Text("read.found.image", {"image": image, "text": variables}))
 
 
-def _layouts(reads: list[Read]) -> list[tuple[str, int]]:
-    counted = Counter(one.line.layout for one in reads if one.line.layout)
+def _layouts(entries: list[LogEntry]) -> list[tuple[str, int]]:
+    counted = Counter(entry.line.layout for entry in entries if entry.line.layout)
     return counted.most_common(3)
 
 
-def _layout(reads: list[Read]) -> Text:
-    if not (layouts := _layouts(reads)):
+def _layout(entries: list[LogEntry]) -> Text:
+    if not (layouts := _layouts(entries)):
         return Text("read.no-layout")
     names = ", ".join(f"{name} {count}" for name, count in layouts)
-    return Text("read.layout", {"names": names, "lines": len(reads)})
+    return Text("read.layout", {"names": names, "lines": len(entries)})
 
 
-def _finding(
-    console: Console, one: LogFinding, images: list[Dialect]
+def _finding_json(
+    console: Console, finding: LogFinding, images: list[Dialect]
 ) -> dict[str, Any]:
-    candidates = one.failure.candidates() if one.failure else []
+    candidates = finding.failure.candidates() if finding.failure else []
     return {
-        "key": one.key,
-        "who": one.who or None,
-        "line": one.line,
-        "act": one.act,
-        "what": console.text(one.what),
-        "keep": console.text(one.keep) if one.keep else None,
-        "repair": console.text(one.repair),
-        "variables": _variables(one.key, console.text(one.repair), images),
-        "follows": one.after.key if one.after else None,
+        "key": finding.key,
+        "who": finding.who or None,
+        "line": finding.line,
+        "act": finding.act,
+        "what": console.text(finding.what),
+        "keep": console.text(finding.keep) if finding.keep else None,
+        "repair": console.text(finding.repair),
+        "variables": _variables(finding.key, console.text(finding.repair), images),
+        "follows": finding.after.key if finding.after else None,
         "candidates": [row._asdict() for row in candidates],
     }
 
 
-def summary(reads: list[Read]) -> dict[str, Any]:
+def summary(entries: list[LogEntry]) -> dict[str, Any]:
     """Return how many lines there are and how many are known."""
-    known = sum(one.known is not None for one in reads)
-    verdicts = Counter(one.verdict.kind for one in reads if one.verdict)
+    known = sum(entry.known is not None for entry in entries)
+    verdicts = Counter(entry.verdict.kind for entry in entries if entry.verdict)
     return {
-        "lines": len(reads),
+        "lines": len(entries),
         "known": known,
-        "unknown": len(reads) - known,
-        "percent": f"{100 * known / max(1, len(reads)):.1f}",
-        "transitions": sum(one.transition for one in reads),
+        "unknown": len(entries) - known,
+        "percent": f"{100 * known / max(1, len(entries)):.1f}",
+        "transitions": sum(entry.transition for entry in entries),
         "verdicts": {kind: verdicts[kind] for kind in KINDS},
     }
 
 
-def _is_shown(one: Read, shown: LineFilter) -> bool:
-    if not any(shown) or (shown.transitions and one.transition):
+def _is_shown(entry: LogEntry, shown: LineFilter) -> bool:
+    if not any(shown) or (shown.transitions and entry.transition):
         return True
-    error = one.line.level in ("ERROR", "FATAL")  # shown whatever was asked for
-    if one.known is None:
+    error = entry.line.level in ("ERROR", "FATAL")  # shown whatever was asked for
+    if entry.known is None:
         return shown.unknown or error
-    return error and one.verdict is not None and one.verdict.kind == "act"
+    return error and entry.verdict is not None and entry.verdict.kind == "act"
 
 
-def _head(one: Read) -> str:
-    mark = _MARKS[one.verdict.kind] if one.verdict else " "
-    return f" {clock(one.line.at_ms):<12} {one.who:<4} {mark} "
+def _line_prefix(entry: LogEntry) -> str:
+    mark = _MARKS[entry.verdict.kind] if entry.verdict else " "
+    return f" {format_time(entry.line.at_ms):<12} {entry.who:<4} {mark} "
 
 
-def _meaning(one: Read) -> Text:
-    if one.known is None:
-        return Text("read.unknown", {"text": one.line.message or one.line.raw})
-    if one.facts.get("server") == "null":  # 3.4, before the socket is connected
+def _meaning(entry: LogEntry) -> Text:
+    if entry.known is None:
+        return Text("read.unknown", {"text": entry.line.message or entry.line.raw})
+    if entry.params.get("server") == "null":  # 3.4, before the socket is connected
         return Text("read.attempt-failed")
-    meaning = Text(f"log.{one.key}", one.facts)
-    if one.verdict is None and not one.key.startswith(_CONNECTIONS):
+    meaning = Text(f"log.{entry.key}", entry.params)
+    if entry.verdict is None and not entry.key.startswith(_CONNECTIONS):
         return meaning
-    message = one.line.message if one.line.placed else ""  # else it has its prefix
-    addresses = _addresses(OWN_ADDRESS.sub("", " ".join((message, *one.line.more[:1]))))
-    address = one.facts.get("server", "?")
+    message = entry.line.message if entry.line.has_layout else ""  # else: prefixed
+    addresses = _addresses(
+        OWN_ADDRESS.sub("", " ".join((message, *entry.line.more[:1])))
+    )
+    address = entry.params.get("server", "?")
     if addresses and addresses[-1] not in address:
         address = addresses[-1]
     if address == "?" or "0.0.0.0" in address or address in text(meaning, "en"):
@@ -329,34 +335,34 @@ def _meaning(one: Read) -> Text:
     return Text("read.address", {"what": meaning, "address": address})
 
 
-def _sentence(console: Console, one: Read) -> str:
-    sentence = text(_meaning(one), console.lang)
-    if one.why is not None:
-        sentence += " | " + text(one.why, console.lang)
-    if (verdict := one.verdict) is not None:
-        key, facts = verdict.how
-        plain = _plain_verdict(verdict.kind, key, console.lang) if not facts else ""
+def _format_entry(console: Console, entry: LogEntry) -> str:
+    sentence = text(_meaning(entry), console.lang)
+    if entry.why is not None:
+        sentence += " | " + text(entry.why, console.lang)
+    if (verdict := entry.verdict) is not None:
+        key, params = verdict.how
+        plain = _plain_verdict(verdict.kind, key, console.lang) if not params else ""
         sentence += " | " + (plain or text(verdict.phrase(), console.lang))
-    return _head(one) + sentence  # `Console.raw` sees to the glyphs of the whole line
+    return _line_prefix(entry) + sentence  # `Console.raw` adapts the glyphs
 
 
 @cache
 def _plain_verdict(kind: str, key: str, lang: str) -> str:
-    """A verdict with no details from its line; there are only a few of these."""
+    """Render a verdict that has no parameters; there are few, so they are cached."""
     return text(LogVerdict(kind, Text(key)).phrase(), lang)
 
 
-def _entry(console: Console, one: Read) -> dict[str, Any]:
+def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
     return {
-        "node": one.node,
-        "host": one.host or None,
-        "number": one.line.number,
-        "time": clock(one.line.at_ms),
-        "level": one.line.level,
-        "key": one.key if one.known else None,
-        "meaning": console.text(_meaning(one)),
-        "why": console.text(one.why) if one.why else None,
-        "verdict": one.verdict.kind if one.verdict else None,
-        "how": console.text(one.verdict.how) if one.verdict else None,
-        "raw": one.line.raw,
+        "node": entry.node,
+        "host": entry.host or None,
+        "number": entry.line.number,
+        "time": format_time(entry.line.at_ms),
+        "level": entry.line.level,
+        "key": entry.key if entry.known else None,
+        "meaning": console.text(_meaning(entry)),
+        "why": console.text(entry.why) if entry.why else None,
+        "verdict": entry.verdict.kind if entry.verdict else None,
+        "how": console.text(entry.verdict.how) if entry.verdict else None,
+        "raw": entry.line.raw,
     }

@@ -34,7 +34,7 @@ _GZIP = b"\x1f\x8b"
 
 
 class Source(NamedTuple):
-    """The lines of one file that are kept."""
+    """The newest lines of one file."""
 
     name: str
     lines: deque[str]
@@ -93,28 +93,28 @@ def _read_stream(name: str, file: IO[bytes]) -> Source:
         return _lines(name, _entries(io.BufferedReader(unfolded), UNFOLDED_MAX))
 
 
-def _entries(file: io.BufferedReader, most: int = 0) -> Iterator[str]:
+def _entries(file: io.BufferedReader, max_bytes: int = 0) -> Iterator[str]:
     """Yield a file's lines, or its records if it is a JSON document."""
     if not documents.may_begin(file.peek(_PEEK)[:_PEEK]):
-        return split(file, most)
+        return split(file, max_bytes)
     start = file.read(documents.DOCUMENT_MAX)
     records = documents.records(start) if not file.peek(1) else None
-    return iter(records) if records else split(file, most, start)
+    return iter(records) if records else split(file, max_bytes, start)
 
 
-def _lines(name: str, every: Iterator[str]) -> Source:
+def _lines(name: str, source_lines: Iterator[str]) -> Source:
     lines: deque[str] = deque()
-    dropped = held = 0
-    for line in every:
+    dropped = kept_chars = 0
+    for line in source_lines:
         lines.append(line)
-        held += len(line)
-        while len(lines) > LINES_MAX or held > CHARACTERS_MAX:
-            held -= len(lines.popleft())
+        kept_chars += len(line)
+        while len(lines) > LINES_MAX or kept_chars > CHARACTERS_MAX:
+            kept_chars -= len(lines.popleft())
             dropped += 1
     return Source(name, lines, dropped)
 
 
-def split(file: IO[bytes], most: int = 0, start: bytes = b"") -> Iterator[str]:
+def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[str]:
     """Yield the lines of a stream, each cut at a limit, in bounded memory.
 
     `start` holds the bytes that were already read.
@@ -129,8 +129,8 @@ def split(file: IO[bytes], most: int = 0, start: bytes = b"") -> Iterator[str]:
     block = start
     while block:
         seen += len(block)
-        if most and seen > most:
-            raise EOFError(f"unfolds to more than {most >> 20} MB")
+        if max_bytes and seen > max_bytes:
+            raise EOFError(f"unfolds to more than {max_bytes >> 20} MB")
         first, *others = decoder.decode(block).split("\n")
         line = (line + first)[:LINE_MAX]
         for other in others:

@@ -1,4 +1,4 @@
-"""One event of a JSON layout: ECS, GELF, GCP, Logstash, log4j2's or logback's own.
+"""Read one event of a JSON layout: ECS, GELF, GCP, Logstash, log4j2 or logback.
 
 They hold the same few things under different names.  Names are compared flattened and
 by their letters alone, so `log.level`, `{"log": {"level"}}` and `_logLevel` are one.
@@ -45,7 +45,7 @@ def event(record: Fields) -> JsonEvent | None:
     if not level or (not logger and _WRAPPED.search(message)):
         return None
     if isinstance(arguments := fields.get("arguments"), list):
-        values = (clean(str(one)) for one in arguments)
+        values = (clean(str(arg)) for arg in arguments)
         message = re.sub(r"\{\}", lambda hole: next(values, hole[0]), message)
     return JsonEvent(
         at=_time(fields),
@@ -92,13 +92,13 @@ def _trace(fields: Fields, message: str) -> Iterator[str]:
         yield _first(fields, "stacktrace extendedstacktrace", name)
 
 
-def _flat(record: Fields, prefix: str, deep: int) -> Iterator[tuple[str, object]]:
+def _flat(record: Fields, prefix: str, depth: int) -> Iterator[tuple[str, object]]:
     for key, value in record.items():
         if not isinstance(value, dict):
             yield prefix + _letters(key), value
-        elif deep:
+        elif depth:
             inner = prefix if key in _WRAPPERS else prefix + _letters(key)
-            yield from _flat(value, inner, deep - 1)
+            yield from _flat(value, inner, depth - 1)
 
 
 @lru_cache(maxsize=512)

@@ -12,7 +12,6 @@ from typing import NamedTuple
 from labctl.diagnosis.logs.anywhere import rules, search, theme_in
 from labctl.diagnosis.logs.causes import cause_of
 from labctl.diagnosis.logs.client_templates import CLASSES, CLIENT_RULES
-from labctl.diagnosis.logs.client_templates import KEYS as CLIENT_KEYS
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
 
@@ -152,23 +151,13 @@ _RULES = tuple(
     for key, pattern in _TABLE
 )
 _ANY_RULE = re.compile(  # all at once; the group that matches tells which
-    "|".join(re.sub(r"\?P<\w+>", "?:", f"(?:{one.pattern})()") for _, one in _RULES)
+    "|".join(re.sub(r"\?P<\w+>", "?:", f"(?:{rule.pattern})()") for _, rule in _RULES)
 )
 # A property and its value, whatever a later release may call it.
 _SETTING = re.compile(
     r"zookeeper\.[\w.]+\s*[=:].*|[a-z]\w*[A-Z.][\w.]* set to .*|[\w.]+=\S*"
 )
 FOLDED = frozenset({"setting", "ending", "banner", "word", "jmx", "audit"})
-KEYS = frozenset(key for key, _ in _TABLE) | CLIENT_KEYS
-KEYS |= {
-    "banner",
-    "setting",
-    "ending",
-    "exception",
-    "script",
-    "jetty",
-    "cl.unconnected",
-}
 # What a shell, a kubelet or Java itself says of a failure, without those words.
 _FAILS = re.compile(
     r"unexpected EOF|No such file|Permission denied|probe failed|找不到"
@@ -190,89 +179,90 @@ _ENTRY = re.compile(r"\d\d:\d\d:\d\d.{0,60}?\b(?:INFO|WARN|ERROR|FATAL)\b")
 _ANYWHERE = rules(_TABLE)
 
 
-class Known(NamedTuple):
+class Recognized(NamedTuple):
     """A recognised line: its catalog key `log.KEY`, and the captured values."""
 
     key: str
-    facts: Mapping[str, str]
+    params: Mapping[str, str]
 
 
-def run_together(line: LogLine) -> bool:
-    """Whether a line holds the beginning of another entry."""
-    return len(_ENTRY.findall(line.message)) > (0 if line.placed else 1)
+def has_second_entry(line: LogLine) -> bool:
+    """Return whether a line also contains the start of another log entry."""
+    return len(_ENTRY.findall(line.message)) > (0 if line.has_layout else 1)
 
 
-def recognise(line: LogLine) -> Known | None:
-    """Return what the line is; None if we do not know it."""
-    if _ENTRY.search(line.message) and run_together(line):  # the search is quicker
+def recognise(line: LogLine) -> Recognized | None:
+    """Match a line against the templates; None if none fits."""
+    if _ENTRY.search(line.message) and has_second_entry(line):  # the search is quicker
         return None
     cls = line.cls.partition("$")[0]
     if not cls:
-        return _without_a_class(line) or _thrown(line, ours=False)
-    if known := _of_a_class(cls, line.level, line.message):
+        return _recognise_by_text(line) or _recognise_error(line, is_ours=False)
+    if known := _recognise_by_class(cls, line.level, line.message):
         return known
-    ours = is_zookeeper(cls) or cls in CLASSES
-    if ours and (glued := _GLUED.search(line.message)):
+    is_ours = is_zookeeper(cls) or cls in CLASSES
+    if is_ours and (glued := _GLUED.search(line.message)):
         message = line.message[: glued.start()]
         trace = (line.message[glued.end() :], *line.more)
         return recognise(line._replace(message=message, more=trace))
     # An inferred layout may have left a part of the prefix in the message.
-    if ours and not line.message[:1].isupper() and (known := _without_a_class(line)):
+    has_prefix = is_ours and not line.message[:1].isupper()
+    if has_prefix and (known := _recognise_by_text(line)):
         return known
-    return _thrown(line, ours=is_zookeeper(cls))
+    return _recognise_error(line, is_ours=is_zookeeper(cls))
 
 
-def _thrown(line: LogLine, *, ours: bool) -> Known | None:
+def _recognise_error(line: LogLine, *, is_ours: bool) -> Recognized | None:
     """Recognise an error from ZooKeeper's code, whichever program logged it."""
-    ours = ours or any(map(_OUR_CODE.search, line.more))
-    if line.more and ours and cause_of(line) is not None:
-        return Known("exception", {"text": line.more[0]})
+    is_ours = is_ours or any(map(_OUR_CODE.search, line.more))
+    if line.more and is_ours and cause_of(line) is not None:
+        return Recognized("exception", {"text": line.more[0]})
     return None
 
 
 @lru_cache(maxsize=4096)  # every second line of a server's log was there before
-def _of_a_class(cls: str, level: str, message: str) -> Known | None:
+def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None:
     if cls == "ZookeeperBanner" or (
         cls == "ZooKeeperServer" and _BANNER.fullmatch(message)
     ):
-        return Known("banner", {})
+        return Recognized("banner", {})
     if cls.endswith("Handler") and _JETTY.search(message):
-        return Known("jetty", {})
+        return Recognized("jetty", {})
     for key, pattern in CLASSES.get(cls, ()):
         if match := pattern.fullmatch(_KAFKA_NAME.sub("", message)):
-            return Known(key, match.groupdict("?"))
+            return Recognized(key, match.groupdict("?"))
     if not is_zookeeper(cls):
         return None
     if which := _ANY_RULE.fullmatch(message):
         key, pattern = _RULES[(which.lastindex or 0) - 1]
-        return Known(key, _facts(pattern.fullmatch(message) or which))
+        return Recognized(key, _captures(pattern.fullmatch(message) or which))
     if theme := theme_of(cls, message):
-        return Known(theme, {})
+        return Recognized(theme, {})
     if level in ("", "INFO") and _SETTING.fullmatch(message):
-        return Known("setting", {})
+        return Recognized("setting", {})
     return None
 
 
-def _without_a_class(line: LogLine) -> Known | None:
+def _recognise_by_text(line: LogLine) -> Recognized | None:
     """Search a truncated line, or one of unknown layout, for a template."""
     text = line.message
     ends = text.rstrip().endswith(_STATES)
     if ends and (match := _STATE_AT_END.fullmatch(text)):
-        return Known(match["state"].lower(), {})
+        return Recognized(match["state"].lower(), {})
     if server := search(_ANYWHERE, text):
-        return Known(server[0], _facts(server[1]))
+        return Recognized(server[0], _captures(server[1]))
     if client := search(CLIENT_RULES, text):
-        return Known(client[0], client[1].groupdict("?"))
+        return Recognized(client[0], client[1].groupdict("?"))
     if theme := theme_in(text):
-        return Known(theme, {})
+        return Recognized(theme, {})
     fails = "xception" in text or "rror" in text or _FAILS.search(text)
-    ours = not line.placed or "==>" in text  # so Bitnami's start script logs
-    if (fails or line.more) and ours and cause_of(line) is not None:
-        return Known("exception", {"text": text if fails else line.more[0]})
+    is_ours = not line.has_layout or "==>" in text  # Bitnami's start script
+    if (fails or line.more) and is_ours and cause_of(line) is not None:
+        return Recognized("exception", {"text": text if fails else line.more[0]})
     if line.level != "ERROR" and not fails and _SCRIPT.search(text):
-        return Known("script", {"text": text})
+        return Recognized("script", {"text": text})
     return None
 
 
-def _facts(match: re.Match[str]) -> dict[str, str]:
+def _captures(match: re.Match[str]) -> dict[str, str]:
     return {name: value or "?" for name, value in match.groupdict().items()}

@@ -1,4 +1,4 @@
-"""What to do about a WARN or ERROR: nothing, something, or what it depends on.
+"""Judge each WARN or ERROR line: expected, needs action, or depends on more.
 
 A verdict needs more than its line.  A peer that could not be reached and is heard
 a second later was only slow to start; a disk that was slow once had a hiccup.
@@ -11,12 +11,12 @@ from collections.abc import Sequence
 from functools import cache
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import NOT_SAID, caller_in, cause_of
-from labctl.diagnosis.logs.failure import UNKNOWN, how_of, reason
-from labctl.diagnosis.logs.layout import LogLine, clock
-from labctl.diagnosis.logs.merge import Spoken
+from labctl.diagnosis.logs.causes import NOT_LOGGED, caller_in, cause_of
+from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
+from labctl.diagnosis.logs.layout import LogLine, format_time
+from labctl.diagnosis.logs.merge import NodeLine
 from labctl.diagnosis.logs.ordinary import is_harmless, is_understood
-from labctl.diagnosis.logs.templates import Known
+from labctl.diagnosis.logs.templates import Recognized
 from labctl.i18n.text import CATALOG, Text
 
 KINDS = ("expected", "act", "depends")
@@ -24,7 +24,7 @@ _HEARD = ("vote", "joins", "plan")  # lines that show that a peer is up
 _REACHED = ("connected", "diff", "snap", "trunc", "newleader")
 _OFTEN = 3  # times: more than a hiccup
 _PEER = ("open", "broken")
-_HICCUPS = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
+_TRANSIENT = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
 _LATER = ("lost", "retry", "no-leader", "handler")  # judged by what follows them
 _BEHIND_A_LOSS = frozenset(  # causes that matter more than the lost connection
     f"cause.{key}"
@@ -70,7 +70,7 @@ class LogVerdict(NamedTuple):
         return Text(f"read.kind.{self.kind}", {"how": self.how})
 
 
-def loss(line: LogLine, key: str) -> str:
+def leader_loss(line: LogLine, key: str) -> str:
     """Return how a leader was lost: eof, silent, sync, refused or reset."""
     trace = " ".join((line.message, *line.more))
     if "timed out" in trace and re.search("(?:sync|register)WithLeader", trace):
@@ -87,8 +87,8 @@ def stall_ms(line: LogLine) -> int:
     return int(duration[1]) if duration else 0
 
 
-def _serious(line: LogLine, key: str) -> bool:
-    """Whether a line needs a verdict; without a layout, its text has to tell."""
+def _needs_verdict(line: LogLine, key: str) -> bool:
+    """Return whether a line needs a verdict, by its level or else by its text."""
     if line.level or not key:
         return line.level in _SERIOUS or key in _ALWAYS
     if key == "exception" or key in _ALWAYS or f"act.{key}" in _advice():
@@ -114,9 +114,9 @@ def _advice() -> frozenset[str]:
 
 
 class LogJudge:
-    """Judges each line in the light of the lines that follow it."""
+    """Gives each line a verdict, taking the lines after it into account."""
 
-    def __init__(self, lines: Sequence[tuple[Spoken, Known | None]]) -> None:
+    def __init__(self, lines: Sequence[tuple[NodeLine, Recognized | None]]) -> None:
         """Index where each peer was heard from, and count each kind of line."""
         self.lines = lines
         self.heard: dict[tuple[Who, int], list[tuple[int, str]]] = {}
@@ -126,83 +126,91 @@ class LogJudge:
         self.times: Counter[tuple[Who, str]] = Counter()
         self.peers: dict[str, int] = {}  # ids by host name
         self.without_sasl: set[tuple[str, str]] = set()  # clients, by file and source
-        for at, (spoken, known) in enumerate(lines):
+        for i, (logged, known) in enumerate(lines):
             if known is None:
                 continue
-            if known.key in _HICCUPS:
-                self.times[spoken.who, known.key] += 1
+            if known.key in _TRANSIENT:
+                self.times[logged.who, known.key] += 1
             elif known.key in _HEARD:
-                pair = (spoken.who, int(known.facts["sid"]))
-                self.heard.setdefault(pair, []).append((at, clock(spoken.line.at_ms)))
+                pair = (logged.who, int(known.params["sid"]))
+                self.heard.setdefault(pair, []).append(
+                    (i, format_time(logged.line.at_ms))
+                )
             elif known.key == "open":
-                host = re.split("[/:]", known.facts["addr"])[0]
-                self.peers[host] = int(known.facts["sid"])
-            elif known.key == "cl.auth-ok" and "without SASL" in spoken.line.message:
-                self.without_sasl.add((spoken.file, spoken.line.source))
+                host = re.split("[/:]", known.params["addr"])[0]
+                self.peers[host] = int(known.params["sid"])
+            elif known.key == "cl.auth-ok" and "without SASL" in logged.line.message:
+                self.without_sasl.add((logged.file, logged.line.source))
             elif known.key == "retry":
-                retries.setdefault(spoken.who, []).append(at)
+                retries.setdefault(logged.who, []).append(i)
             elif known.key in _REACHED:
-                self.recovered.update(retries.pop(spoken.who, ()))
+                self.recovered.update(retries.pop(logged.who, ()))
             elif known.key == "looking":
-                retries.pop(spoken.who, None)
-                moment = (at, clock(spoken.line.at_ms))
-                self.looked.setdefault(spoken.who, []).append(moment)
+                retries.pop(logged.who, None)
+                moment = (i, format_time(logged.line.at_ms))
+                self.looked.setdefault(logged.who, []).append(moment)
 
-    def judge(self, at: int, spoken: Spoken, known: Known | None) -> LogVerdict | None:
-        """Return the verdict on the line at this place; None if it needs none."""
-        line = spoken.line
+    def judge(
+        self, i: int, logged: NodeLine, known: Recognized | None
+    ) -> LogVerdict | None:
+        """Return the verdict on the line at index `i`; None if it needs none."""
+        line = logged.line
         key = known.key if known else ""
-        serious = _serious(line, key)
+        serious = _needs_verdict(line, key)
         bare_trace = key and line.more and not line.level
         if not (serious or key in _PEER or bare_trace):
             return None
         cause = cause_of(line)
         if cause and not key and not cause.key.startswith(_CLIENTS):
             cause = None  # another program's line: the words mean something else there
-        verdict = LogVerdict(cause.kind, self._placed(at, cause.how)) if cause else None
+        verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
         if known is None:
             return verdict or LogVerdict("depends", Text("read.look"))
-        if key == "cl.app-auth" and (spoken.file, line.source) in self.without_sasl:
+        if key == "cl.app-auth" and (logged.file, line.source) in self.without_sasl:
             return LogVerdict("depends", Text("cause.sasl-skipped"))
-        sid = int(known.facts["sid"]) if key in _PEER else None
+        sid = int(known.params["sid"]) if key in _PEER else None
         if sid is None and cause and cause.key == "name-unknown":
-            sid = self.peers.get(str(cause.facts["host"]))  # a pod that is not up yet?
+            sid = self.peers.get(str(cause.params["host"]))  # a pod that is not up yet?
         if sid is not None:
-            peer = self._peer(at, spoken, known, sid)
+            peer = self._of_peer(i, logged, known, sid)
             if peer.kind == "act":
                 return verdict or peer
             return _confirmed(peer, line)
         if verdict and (key not in _LATER or verdict.how.key in _BEHIND_A_LOSS):
             return verdict
-        return _confirmed(self._known(at, spoken, known), line) if serious else None
+        return (
+            _confirmed(self._by_template(i, logged, known), line) if serious else None
+        )
 
-    def _placed(self, at: int, how: Text) -> Text:
+    def _with_caller(self, i: int, how: Text) -> Text:
         """Name the caller by the line that closed its connection, or accepted it."""
-        if how.params.get("who") is not NOT_SAID:
+        if how.params.get("who") is not NOT_LOGGED:
             return how
-        for near, word in ((at + 1, "Clos"), (at - 1, "Accepted|Received connection")):
-            for spoken, _ in self.lines[near : near + 1]:
-                message = spoken.line.message
+        for near, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):
+            for logged, _ in self.lines[near : near + 1]:
+                message = logged.line.message
                 if re.search(word, message) and (caller := caller_in(message)):
                     return Text(how.key, {**how.params, "who": caller})
         return how
 
-    def _known(self, at: int, spoken: Spoken, known: Known) -> LogVerdict:
+    def _by_template(self, i: int, logged: NodeLine, known: Recognized) -> LogVerdict:
         key = known.key
-        if _NO_SESSION.search(" ".join((spoken.line.message, *spoken.line.more[:1]))):
+        if _NO_SESSION.search(" ".join((logged.line.message, *logged.line.more[:1]))):
             return LogVerdict("expected", Text("read.sessionless"))
-        if key in STALLS and stall_ms(spoken.line) >= STALL_MS:
+        if key in STALLS and stall_ms(logged.line) >= STALL_MS:
             return LogVerdict("act", Text(f"read.{STALLS[key]}"))
-        if key == "first-proposal" and known.facts["want"] != _FIRST:
+        if key == "first-proposal" and known.params["want"] != _FIRST:
             return LogVerdict("act", Text("act.order"))
-        if key == "retry" and at not in self.recovered:
+        if key == "retry" and i not in self.recovered:
             return LogVerdict("depends", Text("depends.retry"))
-        if key == "handler" and how_of("\n".join(spoken.line.more)) == "silent":
+        if key == "handler" and failure_kind("\n".join(logged.line.more)) == "silent":
             return LogVerdict("depends", Text("read.learner-silent"))
         if key == "lost":
-            return LogVerdict("depends", Text(f"depends.lost.{loss(spoken.line, key)}"))
-        count = self.times[spoken.who, key]
-        if key in _HICCUPS and count >= _OFTEN:
+            return LogVerdict(
+                "depends", Text(f"depends.lost.{leader_loss(logged.line, key)}")
+            )
+        count = self.times[logged.who, key]
+        if key in _TRANSIENT and count >= _OFTEN:
             how = Text(f"depends.{key}")
             return LogVerdict("act", Text("read.often", {"count": count, "how": how}))
         for advice in (f"expected.{key}", f"act.{key}", f"depends.{key}"):
@@ -210,23 +218,25 @@ class LogJudge:
                 return LogVerdict(advice.partition(".")[0], Text(advice))
         return LogVerdict("depends", Text("read.look"))
 
-    def _peer(self, at: int, spoken: Spoken, known: Known, sid: int) -> LogVerdict:
-        """A peer that did not answer, or left: is it heard later?"""
-        times = self.heard.get((spoken.who, sid), [])
-        place = bisect_right(times, (at, "\U0010ffff"))
-        facts: dict[str, object] = {"sid": sid}
-        own = [seen for seen in self.looked.get((sid, ""), ()) if seen[0] > at]
-        if place == len(times) and own:  # its own log is here, too
-            facts["when"] = own[0][1] or f"+{own[0][0] - at}"
-            return LogVerdict("expected", Text("read.open.itself", facts))
-        if place == len(times):
+    def _of_peer(
+        self, i: int, logged: NodeLine, known: Recognized, sid: int
+    ) -> LogVerdict:
+        """Judge an unreachable or lost peer by whether it is heard from later."""
+        times = self.heard.get((logged.who, sid), [])
+        position = bisect_right(times, (i, "\U0010ffff"))
+        params: dict[str, object] = {"sid": sid}
+        own = [seen for seen in self.looked.get((sid, ""), ()) if seen[0] > i]
+        if position == len(times) and own:  # its own log is here, too
+            params["when"] = own[0][1] or f"+{own[0][0] - i}"
+            return LogVerdict("expected", Text("read.open.itself", params))
+        if position == len(times):
             if known.key == "broken":
-                return LogVerdict("depends", Text("depends.broken", facts))
-            how = how_of("\n".join(spoken.line.more)) or UNKNOWN
-            facts["why"] = reason(how, known.facts.get("addr", f"n{sid}"))
-            return LogVerdict("act", Text("read.open.never", facts))
-        later, when = times[place]
-        facts["when"] = when or f"+{later - at}"
-        back = known.key == "broken" or place
+                return LogVerdict("depends", Text("depends.broken", params))
+            how = failure_kind("\n".join(logged.line.more)) or UNKNOWN
+            params["why"] = reason(how, known.params.get("addr", f"n{sid}"))
+            return LogVerdict("act", Text("read.open.never", params))
+        later, when = times[position]
+        params["when"] = when or f"+{later - i}"
+        back = known.key == "broken" or position
         key = "read.open.again" if back else "read.open.later"
-        return LogVerdict("expected", Text(key, facts))
+        return LogVerdict("expected", Text(key, params))

@@ -42,7 +42,7 @@ def ensemble(folder: Path, change: Change, *, of: int = 1) -> list[Path]:
 
 
 def found(paths: list[Path]) -> list[Finding]:
-    findings = report.of_files(
+    findings = report.check_files(
         paths, lambda host: [] if host == "nowhere" else ["127.0.0.1"]
     )
     # the tests' own folder may be below /tmp
@@ -210,13 +210,13 @@ def test_ports_held_by_a_running_lab_are_not_reported_as_conflicts(
         machine, "is_port_in_use", lambda port: port in (2181, 2888, 2182)
     )
     monkeypatch.setattr(machine, "describe_listener", lambda _port: "pid 7 (java)")
-    own, foreign = machine._ports()
-    assert (own.key, own.facts["ports"], own.facts["lab"]) == (
+    own, foreign = machine._check_ports()
+    assert (own.key, own.params["ports"], own.params["lab"]) == (
         "ports-own",
         "2181, 2888",
         "mine",
     )
-    assert (foreign.key, foreign.facts["port"]) == ("port-taken", 2182)
+    assert (foreign.key, foreign.params["port"]) == ("port-taken", 2182)
 
 
 def test_machine_check_reports_python_and_disk_sync(

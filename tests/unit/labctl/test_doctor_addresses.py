@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from labctl.diagnosis.doctor import report
-from labctl.diagnosis.doctor.finding import FIX, visible
+from labctl.diagnosis.doctor.finding import FIX, escape_controls
 from labctl.diagnosis.doctor.forms.environment import interpolated
 from labctl.diagnosis.doctor.located import Located, documents
 
@@ -15,7 +15,7 @@ GIVEN = {"HOST": Located("10.1.4.20"), "EMPTY": Located("")}
 
 
 def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
-    return {one.key for one in report.of_files([path], lambda _: [address])} - ADVICE
+    return {one.key for one in report.check_files([path], lambda _: [address])} - ADVICE
 
 
 @pytest.mark.parametrize(
@@ -122,8 +122,8 @@ def test_pod_host_names_must_match_the_headless_service(
 ) -> None:
     path = tmp_path / "zk.yaml"
     path.write_text(PODS.replace("SAID", said).replace("CALLED", called) + service)
-    found = report.of_files([path], lambda _: [ELSEWHERE])
-    named = [one.facts["right"] for one in found if one.key == "c-pod-names"]
+    found = report.check_files([path], lambda _: [ELSEWHERE])
+    named = [one.params["right"] for one in found if one.key == "c-pod-names"]
     assert named == ([right] if right else [])
 
 
@@ -135,12 +135,12 @@ def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -
     path.write_text(f"dataDir={tmp_path}/data\nclientPort=2181\n{servers}")
     assert "my-id-text" in keys(path, HERE)
     assert "my-id-text" not in keys(path, ELSEWHERE)
-    assert report.of_files([path], lambda _: []) == report.of_files(
+    assert report.check_files([path], lambda _: []) == report.check_files(
         [path], lambda _: [ELSEWHERE]
     )
-    unknown = report.of_files([path], lambda host: [HERE] if host == "zk1" else [])
+    unknown = report.check_files([path], lambda host: [HERE] if host == "zk1" else [])
     (lost,) = [one for one in unknown if one.key == "unresolved"]
-    assert lost.facts["hosts"] == "zk2, zk3"
+    assert lost.params["hosts"] == "zk2, zk3"
 
 
 def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
@@ -149,14 +149,14 @@ def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
     path = tmp_path / "zoo.cfg"
     for folder, severity in ((tmp_path, [FIX]), (tmp_path.parent, [])):
         path.write_text(f"dataDir=/srv/zk\ndynamicConfigFile={folder}/zoo.dynamic\n")
-        found = report.of_files([path], lambda _: [HERE])
+        found = report.check_files([path], lambda _: [HERE])
         graded = [one.severity for one in found if one.key == "dynamic-missing"]
         assert graded == severity
 
 
 def test_control_characters_are_escaped() -> None:
-    assert visible("D:zk\node\x1b[2J") == "D:zk\\x0aode\\x1b[2J"
-    assert visible("数据/zk 1") == "数据/zk 1"
+    assert escape_controls("D:zk\node\x1b[2J") == "D:zk\\x0aode\\x1b[2J"
+    assert escape_controls("数据/zk 1") == "数据/zk 1"
 
 
 FILES = """

@@ -56,7 +56,7 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
     kernel = EphemeralRange(1024, 65535)
     monkeypatch.setattr(machine, "find", lambda: SimpleNamespace(things=things))
     monkeypatch.setattr(machine, "ephemeral_range", lambda: kernel)
-    findings = [*machine._ephemeral(), *machine._leftovers()]
+    findings = [*machine._check_port_range(), *machine._check_leftovers()]
     monkeypatch.setattr(machine, "examine", lambda: findings)
     console = Console("en")
     console.quiet = True

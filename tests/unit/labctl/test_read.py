@@ -10,25 +10,26 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from labctl.console.console import Console
-from labctl.diagnosis.logs.explain import Read, explain_log
+from labctl.diagnosis.logs.explain import LogEntry, explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
-from labctl.diagnosis.logs.merge import merged, spoken
+from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.report import LineFilter, read_files, show_log, summary
-from labctl.diagnosis.logs.templates import KEYS, recognise
+from labctl.diagnosis.logs.templates import recognise
 from labctl.errors import INCONCLUSIVE, NO_MATCH, LabError
 from labctl.i18n.text import CATALOG, LANGUAGES
 from tests.goldens import approve
+from tests.unit.labctl.template_keys import KEYS
 
 VECTORS = Path(__file__).parents[2] / "vectors" / "logs"
 JAVA = [str(VECTORS / f"java-3.8.0-{sid}.log.gz") for sid in (1, 2, 3, 4)]
 
 
 @pytest.fixture(scope="module")
-def java() -> list[Read]:
+def java() -> list[LogEntry]:
     return read_files(JAVA)
 
 
-def causes(reads: list[Read]) -> list[tuple[int, str, str]]:
+def causes(reads: list[LogEntry]) -> list[tuple[int, str, str]]:
     return [
         (one.node, one.known.key, one.why.key.removeprefix("logwhy."))
         for one in reads
@@ -36,14 +37,14 @@ def causes(reads: list[Read]) -> list[tuple[int, str, str]]:
     ]
 
 
-def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[Read]):
+def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[LogEntry]):
     told = [one for one in java if one.line.level in ("INFO", "WARN")]
     known = [one for one in told if one.known]
     assert len(told) > 1500
     assert len(known) / len(told) >= 0.95
 
 
-def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[Read]):
+def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[LogEntry]):
     found = causes(java)
     assert found[:2] == [(1, "looking", "start"), (2, "looking", "start")]
     assert (1, "following", "higher-id") in found
@@ -57,7 +58,7 @@ def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[Read]):
     assert not [one for one in found if one[2] == "unsaid"]
 
 
-def test_successor_of_a_paused_leader_is_identified(java: list[Read]):
+def test_successor_of_a_paused_leader_is_identified(java: list[LogEntry]):
     after = [one for one in java if one.why and one.why.key == "logwhy.silent"]
     at = java.index(after[-1])
     elected = [
@@ -155,7 +156,7 @@ def test_log_explanation_matches_the_golden_file(
 
 
 def verdicts(*lines: str) -> list[tuple[str, str]]:
-    reads = explain_log(spoken(read_lines(lines)))
+    reads = explain_log(attribute_lines(read_lines(lines)))
     return [(one.verdict.kind, one.verdict.how.key) for one in reads if one.verdict]
 
 
@@ -209,14 +210,16 @@ def test_leader_loss_right_after_a_jvm_pause_is_blamed_on_the_pause() -> None:
     again = line("QuorumPeer", "LOOKING", "INFO", second=41)
     for said, cause in ((lost, "own-pause"), (much_later, "eof")):
         text = (pause, said, "java.io.EOFException", again)
-        (why,) = [one.why for one in explain_log(spoken(read_lines(text))) if one.why]
+        (why,) = [
+            one.why for one in explain_log(attribute_lines(read_lines(text))) if one.why
+        ]
         assert why.key == f"logwhy.{cause}"
 
 
 def test_unrecognized_error_line_is_counted_and_flagged() -> None:
     odd = line("QuorumPeer", "the quick brown fox", "ERROR")
     assert verdicts(odd) == [("depends", "read.look")]
-    assert summary(explain_log(spoken(read_lines([odd]))))["unknown"] == 1
+    assert summary(explain_log(attribute_lines(read_lines([odd]))))["unknown"] == 1
 
 
 def test_terminal_escape_sequences_in_a_log_are_neutralized() -> None:
@@ -242,7 +245,7 @@ def test_corrupt_gzip_file_is_rejected(tmp_path: Path) -> None:
 
 @given(st.lists(st.text(max_size=200), max_size=20))
 def test_random_input_never_crashes_the_log_reader(lines: list[str]):
-    assert len(explain_log(merged([spoken(read_lines(lines))]))) <= len(lines)
+    assert len(explain_log(merged([attribute_lines(read_lines(lines))]))) <= len(lines)
 
 
 def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
@@ -250,7 +253,7 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
         "2024-05-04 08:00:00,100 [myid:1] - ERROR [main:QuorumPeerMain@1] - Odd words"
     )
     trace = "java.io.IOException: No space left on device"
-    reads = explain_log(spoken(read_lines([said, said, trace, said])))
+    reads = explain_log(attribute_lines(read_lines([said, said, trace, said])))
     keys = [one.known.key if one.known else "" for one in reads]
     assert keys == ["", "exception", ""]
 

@@ -10,11 +10,12 @@ import pytest
 from labctl.diagnosis.logs.client_templates import CLASSES
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
-from labctl.diagnosis.logs.merge import spoken
+from labctl.diagnosis.logs.merge import attribute_lines
 from labctl.diagnosis.logs.rare_templates import templates
-from labctl.diagnosis.logs.templates import _RULES, KEYS, recognise
+from labctl.diagnosis.logs.templates import _RULES, recognise
 from labctl.diagnosis.logs.verdicts import KINDS
 from labctl.i18n.text import CATALOG
+from tests.unit.labctl.template_keys import KEYS
 
 LIST = Path(__file__).parents[2] / "vectors" / "logs" / "templates.tsv"
 LEVELS = {"I": "INFO", "W": "WARN", "E": "ERROR"}
@@ -85,7 +86,7 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
         if r.level != "I"
     ]
     lines = [one for line in lines for one in (line, "java.io.EOFException")]
-    reads = explain_log(spoken(read_lines(lines)))
+    reads = explain_log(attribute_lines(read_lines(lines)))
     assert len(reads) > 350
     assert all(one.verdict for one in reads)
     without = {one.key for one in reads if one.verdict.how.key == "read.look"}

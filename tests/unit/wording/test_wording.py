@@ -118,7 +118,7 @@ def test_vote_fields_round_trip_through_the_log() -> None:
         (said,) = lines_for(speaker(release), VOTE)
         known = recognise(read_back(release, said))
         assert known is not None
-        assert known.facts == {
+        assert known.params == {
             "mine": "LOOKING",
             "sid": "3",
             "state": "LOOKING",
@@ -152,7 +152,7 @@ def java_shapes(names: list[str]) -> set[str]:
     return {
         shape(line.thread, line.cls, line.level, line.message)
         for line in lines()
-        if line.placed
+        if line.has_layout
     }
 
 

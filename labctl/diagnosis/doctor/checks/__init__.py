@@ -1,1 +1,1 @@
-"""What can be wrong with an ensemble. Checks read the model, never a file."""
+"""The checks of an ensemble; they read the model, never a file."""

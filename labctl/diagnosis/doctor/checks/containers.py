@@ -48,7 +48,7 @@ def _check_variables(server: Server) -> Iterator[Finding]:
     if dialect is None:
         return
     meanings = {
-        name: key for one in DIALECTS for name, key in _variable_keys(one).items()
+        name: key for image in DIALECTS for name, key in _variable_keys(image).items()
     }
     meanings |= dict.fromkeys(("ZOO_ID", "ZK_ID", "ZOOKEEPER_ID"), "myid")
     names = {key: name for name, key in _variable_keys(dialect).items()}
@@ -63,14 +63,14 @@ def _check_variables(server: Server) -> Iterator[Finding]:
         close = difflib.get_close_matches(name, dialect.variables, 1, 0.85)
         near = names.get(meanings.get(name, "")) or next(iter(close), "")
         key = meanings.get(near, "")
-        usual = {"clientPort": "2181", "myid": "1"}.get(key)
-        harmless = value.text == (server.config.value(key) or usual)
-        facts = {"name": name, "image": dialect.name, "near": near}
+        default = {"clientPort": "2181", "myid": "1"}.get(key)
+        harmless = value.text == (server.config.value(key) or default)
+        params = {"name": name, "image": dialect.name, "near": near}
         if near and near not in server.variables:
-            grade = consider if harmless or not server.complete else fix
-            yield grade("c-variable-near", value.where, **facts)
+            report = consider if harmless or not server.complete else fix
+            yield report("c-variable-near", value.where, **params)
         elif server.complete:
-            yield consider("c-variable", value.where, **facts)
+            yield consider("c-variable", value.where, **params)
 
 
 def _check_image(server: Server) -> Iterator[Finding]:
@@ -110,12 +110,12 @@ def _check_mounted_config(server: Server) -> Iterator[Finding]:
     if not config.file:
         for volume in server.volumes or ():
             if volume.target.endswith("/zoo.cfg") or "zoo.cfg" in volume.files:
-                facts = {"target": volume.target, "folder": dialect.conf_dir}
-                yield consider("c-config-astray", volume.where, **facts)
+                params = {"target": volume.target, "folder": dialect.conf_dir}
+                yield consider("c-config-astray", volume.where, **params)
         return
     replaced = {dialect.servers, EXTRA, *dialect.keys} - {"ZOO_DATA_DIR"}
-    if idle := sorted(replaced & server.variables.keys()):
-        yield consider("c-idle", server.variable(idle[0]).where, names=tuple(idle))
+    if unused := sorted(replaced & server.variables.keys()):
+        yield consider("c-idle", server.variable(unused[0]).where, names=tuple(unused))
     expected = server.variable("ZOO_DATA_DIR").text or dialect.data_dir
     folder = config.value("dataDir").rstrip("/")
     by_variable = server.id_source is IdSource.WRITTEN and (
@@ -123,9 +123,9 @@ def _check_mounted_config(server: Server) -> Iterator[Finding]:
     )
     if config.members and by_variable and folder not in ("", expected.rstrip("/")):
         data = server.volume(folder)
-        grade = consider if data and data.read else fix  # it may bring its own
+        report = consider if data and data.read else fix  # it may bring its own
         where = config.at("dataDir")
-        yield grade("c-my-id-astray", where, folder=folder, expected=expected)
+        yield report("c-my-id-astray", where, folder=folder, expected=expected)
 
 
 def _check_storage(server: Server) -> Iterator[Finding]:
@@ -137,8 +137,8 @@ def _check_storage(server: Server) -> Iterator[Finding]:
     if not data and not server.volumes:
         data = "dataDir"  # wherever that is
     elif not data.startswith("/"):  # then go by the volumes: is none of them lasting?
-        disks = [one for one in server.volumes if _HOLDS_DATA.search(one.target)]
-        if not disks or any(one.lifetime is not Lifetime.RESTART for one in disks):
+        disks = [v for v in server.volumes if _HOLDS_DATA.search(v.target)]
+        if not disks or any(d.lifetime is not Lifetime.RESTART for d in disks):
             return
         data = disks[0].target
     log = server.config.value("dataLogDir") or data
@@ -150,8 +150,8 @@ def _check_storage(server: Server) -> Iterator[Finding]:
             yield consider("c-no-volume", server.where, name=name, folders=folders)
     elif snapshots.lifetime is Lifetime.RESTART:
         # A single server on such a volume is usually a deliberate throwaway.
-        grade = fix if max(server.copies, len(server.config.members)) > 1 else consider
-        yield grade("c-ephemeral", snapshots.where, name=name, volume=snapshots.source)
+        report = fix if max(server.copies, len(server.config.members)) > 1 else consider
+        yield report("c-ephemeral", snapshots.where, name=name, volume=snapshots.source)
     elif transactions is None or transactions.lifetime is not Lifetime.LASTING:
         yield fix("c-log-not-kept", server.where, name=name, log=log, data=data)
 
@@ -164,31 +164,31 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
     host = line.host
     if host in ANY_ADDRESS or is_loopback(host) or server.answers_to(host):
         return
-    facts = {"name": server.name, "sid": line.sid, "host": host}
+    params = {"name": server.name, "sid": line.sid, "host": host}
     inner = {port.outer: port.inner for port in server.ports}
     ports = {"quorum": str(line.quorum_port), "election": str(line.election_port)}
-    astray = [port for port in ports.values() if inner.get(port, port) != port]
+    wrong = [port for port in ports.values() if inner.get(port, port) != port]
     # For an unset variable, the published ports suggest that it names the host.
-    if not (astray if "$" in host else {".", ":"} & {*host}):
+    if not (wrong if "$" in host else {".", ":"} & {*host}):
         return
     if server.config.value("quorumListenOnAllIPs").lower() not in YES:
         if server.complete:
-            yield fix("c-own-outside", where, **facts, **ports)
-    elif astray:
-        yield fix("c-own-port", where, **facts, port=astray[0], inner=inner[astray[0]])
+            yield fix("c-own-outside", where, **params, **ports)
+    elif wrong:
+        yield fix("c-own-port", where, **params, port=wrong[0], inner=inner[wrong[0]])
 
 
 def _check_callers(server: Server) -> Iterator[Finding]:
     """Report containers that call this one at the port published on the host."""
     own = server.own.line.client_port if server.own else 0
-    right = server.config.number("clientPort", own)
+    correct = server.config.number("clientPort", own)
     others = ("secureClientPort", "admin.serverPort", "metricsProvider.httpPort")
-    listens = {right, 8080, 7000, *(server.config.number(key, 0) for key in others)}
-    for name, variable, value in server.callers if right and server.complete else ():
+    listens = {correct, 8080, 7000, *(server.config.number(key, 0) for key in others)}
+    for name, variable, value in server.callers if correct and server.complete else ():
         for host, port in _HOST_PORT.findall(value.text):
             if host in server.names and int(port) not in listens:
-                facts = {"name": name, "variable": variable, "host": host, "port": port}
-                yield fix("c-wrong-port", value.where, **facts, right=right)
+                params = {"name": name, "variable": variable, "right": correct}
+                yield fix("c-wrong-port", value.where, **params, host=host, port=port)
 
 
 def _check_pods(server: Server) -> Iterator[Finding]:
@@ -206,13 +206,13 @@ def _check_pods(server: Server) -> Iterator[Finding]:
             yield fix("c-not-ready-hidden", pods.hides_unready, name=name)
     service = pods.service.text
     pattern = rf"(?<!\S){re.escape(name)}-\d+\.([a-z0-9-]+)"
-    astray = {*re.findall(pattern, " ".join(server.config.hosts))} - {service}
-    if service and (astray or (pods.headless and service not in pods.headless)):
-        called = min(astray, default=service)
-        usable = [one for one in (called, service) if one in pods.headless]
-        right = [*usable, *pods.headless, called][0]
-        facts = {"name": name, "service": service, "called": called, "right": right}
-        yield fix("c-pod-names", pods.service.where, **facts)
+    wrong = {*re.findall(pattern, " ".join(server.config.hosts))} - {service}
+    if service and (wrong or (pods.headless and service not in pods.headless)):
+        called = min(wrong, default=service)
+        usable = [c for c in (called, service) if c in pods.headless]
+        correct = [*usable, *pods.headless, called][0]
+        params = {"name": name, "service": service, "called": called, "right": correct}
+        yield fix("c-pod-names", pods.service.where, **params)
     elif (
         service and not pods.headless and f".{service}" in " ".join(server.config.hosts)
     ):
@@ -222,11 +222,11 @@ def _check_pods(server: Server) -> Iterator[Finding]:
 
 def _check_memory(server: Server) -> Iterator[Finding]:
     """Report a heap that may grow past the container's limit."""
-    texts = [server.script, *(one.text for one in server.variables.values())]
+    texts = [server.script, *(value.text for value in server.variables.values())]
     heaps = re.findall(r"-Xmx(\w+)", " ".join(texts))
     if heaps and _size(heaps[-1]) > _size(server.memory.text) > 0:
-        facts = {"name": server.name, "heap": heaps[-1], "limit": server.memory.text}
-        yield fix("c-heap", server.memory.where, **facts)
+        params = {"name": server.name, "heap": heaps[-1], "limit": server.memory.text}
+        yield fix("c-heap", server.memory.where, **params)
 
 
 def _size(size: str) -> float:
@@ -243,8 +243,8 @@ def _check_probes(server: Server) -> Iterator[Finding]:
     for probe in server.probes:
         word = _SENT_WORD.search(probe.text)
         if word and _READS_ANSWER.search(probe.text) and word[1] not in allowed:
-            facts = {"name": server.name, "word": word[1], "allowed": allowed}
-            yield fix("c-probe-word", probe.where, **facts)
+            params = {"name": server.name, "word": word[1], "allowed": allowed}
+            yield fix("c-probe-word", probe.where, **params)
 
 
 CHECKS = (

@@ -27,23 +27,25 @@ def examine(ensemble: Sequence[Server]) -> list[Finding]:
     """Return everything that is wrong with these servers, alone and together."""
     findings: dict[tuple[str, ...], Finding] = {}
 
-    def note(server: Server, found: Iterable[Finding]) -> None:
-        for one in found:
+    def collect(server: Server, found: Iterable[Finding]) -> None:
+        for finding in found:
             # Variables repeat one list for each server: report its mistakes once.
-            place = one.where if server.config.file else ""
-            spelled = one._replace(notation=server.notation)
-            findings.setdefault((one.key, place, repr(one.facts)), spelled)
+            location = finding.where if server.config.file else ""
+            annotated = finding._replace(notation=server.notation)
+            findings.setdefault(
+                (finding.key, location, repr(finding.params)), annotated
+            )
 
     for server in ensemble:
-        note(server, _check_server(server))
-        note(server, _check_hosts(server, ensemble))
-    known = [one for one in ensemble if one.config.members or _standalone(one)]
+        collect(server, _check_server(server))
+        collect(server, _check_hosts(server, ensemble))
+    known = [peer for peer in ensemble if peer.config.members or _standalone(peer)]
     for server in known[1:]:  # against the first alone: each difference once
-        note(server, _compare_configs(known[0].config, server.config))
-    for one, other in combinations(ensemble, 2):
-        note(other, _check_conflicts(one, other))
-    for check in (_check_absent, _unconnected, _shared_volumes):
-        note(ensemble[0], check(ensemble))
+        collect(server, _compare_configs(known[0].config, server.config))
+    for first, other in combinations(ensemble, 2):
+        collect(other, _check_conflicts(first, other))
+    for check in (_check_absent, _check_unconnected, _check_shared_volumes):
+        collect(ensemble[0], check(ensemble))
     return [*findings.values()]
 
 
@@ -54,10 +56,10 @@ def _check_server(server: Server) -> list[Finding]:
     findings = [finding for check in checks for finding in check(server)]
     findings += [*syntax.examine(server, findings)]
     if server.guessed and (unchecked := [f for f in findings if f.key in _BY_IMAGE]):
-        findings = [one for one in findings if one not in unchecked]
-        facts = {"image": server.dialect and server.dialect.name}
-        for one in unchecked:
-            doubt = Text("doctor.unread.if", facts | {"what": one.what})
+        findings = [item for item in findings if item not in unchecked]
+        params = {"image": server.dialect and server.dialect.name}
+        for skipped in unchecked:
+            doubt = Text("doctor.unread.if", params | {"what": skipped.what})
             findings.append(unread(doubt))
         findings.append(unread(NO_SETTINGS))
     findings += map(unread, server.unread)
@@ -66,56 +68,56 @@ def _check_server(server: Server) -> list[Finding]:
 
 def _standalone(server: Server) -> bool:
     config = server.config
-    listed = any(one.key.startswith(("server.", "dynamic")) for one in config.settings)
+    listed = any(s.key.startswith(("server.", "dynamic")) for s in config.settings)
     return server.complete and not listed and not config.broken
 
 
 def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
-    """Whether a host must be one of these containers, but matches none."""
-    if any(one.answers_to(host) for one in ensemble):
+    """Return whether a host should be one of these containers, but matches none."""
+    if any(peer.answers_to(host) for peer in ensemble):
         return False
     if server.pods and re.match(rf"{re.escape(server.name)}-\d+(?:\.|$)", host):
         return True
-    own = server.own.line.election_port if server.own else 0
-    published = any(port.inner == str(own) for port in server.ports or ())
+    election_port = server.own.line.election_port if server.own else 0
+    published = any(port.inner == str(election_port) for port in server.ports or ())
     if server.neighbours is None or (published and len(ensemble) == 1):
         return False  # the others may be on other machines
     # Compose and Swarm also make names such as project-zoo1-1 and stack_zoo1.
     bare = re.sub(r"[_-]\d+$", "", host)
-    made = any(bare.endswith((f"_{one.name}", f"-{one.name}")) for one in ensemble)
+    generated = any(bare.endswith((f"_{p.name}", f"-{p.name}")) for p in ensemble)
     plain = re.fullmatch(r"[\w-]+", host) and not is_loopback(host)
-    return bool(plain) and not made and host.lower() not in server.neighbours
+    return bool(plain) and not generated and host.lower() not in server.neighbours
 
 
 def _check_hosts(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report entries that lead to no container, or to the wrong one."""
-    running = sum(one.copies for one in ensemble) >= len(server.config.members)
+    running = sum(peer.copies for peer in ensemble) >= len(server.config.members)
     for sid, (line, where) in server.config.members.items():
         host = line.host
-        exists = running or any(sid in one.ids for one in ensemble)
+        exists = running or any(sid in peer.ids for peer in ensemble)
         if exists and _is_unknown(host, server, ensemble):
             yield fix("c-stranger", where, sid=sid, host=host)
-        taken = sid in server.ids and any(one.answers_to(host) for one in ensemble)
+        taken = sid in server.ids and any(peer.answers_to(host) for peer in ensemble)
         if taken and not server.answers_to(host):
             yield fix("c-own-other", where, name=server.name, sid=sid, host=host)
 
 
 def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report members that are listed but never started."""
-    server = max(ensemble, key=lambda one: len(one.config.members))
+    server = max(ensemble, key=lambda peer: len(peer.config.members))
     config = server.config
-    copies = sum(one.copies for one in ensemble)
+    copies = sum(peer.copies for peer in ensemble)
     if copies >= len(config.members):
         return
     absent = [
         sid
         for sid, member in config.members.items()
-        if not any(sid in one.ids for one in ensemble)
+        if not any(sid in peer.ids for peer in ensemble)
         and (server.runs_all or _is_unknown(member.line.host, server, ensemble))
     ]
     if not absent:
-        facts = {"n": len(config.members) - copies, "all": len(config.members)}
-        yield unread(Text("doctor.unread.servers", facts))
+        params = {"n": len(config.members) - copies, "all": len(config.members)}
+        yield unread(Text("doctor.unread.servers", params))
         return
     majority = len(config.voters) // 2 + 1
     spare = len(config.voters - {*absent}) - majority
@@ -131,26 +133,26 @@ def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
     )
 
 
-def _unconnected(ensemble: Sequence[Server]) -> Iterator[Finding]:
+def _check_unconnected(ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report several servers that do not list one another."""
     first = ensemble[0]
     counted = first.copies > 1 and first.id_source is IdSource.COUNTED
     if not (counted or len(ensemble) > 1) or not all(map(_standalone, ensemble)):
         return
     called_as_one = any(
-        sum(f"{one.name}:" in value.text for one in ensemble) > 1
+        sum(f"{peer.name}:" in value.text for peer in ensemble) > 1
         for _, _, value in first.callers
     )
-    numbered = len({one.ids for one in ensemble if one.ids}) > 1
+    numbered = len({peer.ids for peer in ensemble if peer.ids}) > 1
     dialect = first.notation.dialect
     # Otherwise they may be separate on purpose, one for each application.
-    grade = fix if counted or called_as_one or numbered else consider
-    names = tuple(one.name for one in ensemble)
+    report = fix if counted or called_as_one or numbered else consider
+    names = tuple(peer.name for peer in ensemble)
     variable = dialect.servers if dialect else "server.N"
-    yield grade("c-no-servers", first.where, names=names, variable=variable)
+    yield report("c-no-servers", first.where, names=names, variable=variable)
 
 
-def _shared_volumes(ensemble: Sequence[Server]) -> Iterator[Finding]:
+def _check_shared_volumes(ensemble: Sequence[Server]) -> Iterator[Finding]:
     users: dict[PurePosixPath, Server] = {}
     for server in ensemble:
         for key in ("dataDir", "dataLogDir"):
@@ -160,88 +162,93 @@ def _shared_volumes(ensemble: Sequence[Server]) -> Iterator[Finding]:
                 continue
             folder = PurePosixPath(volume.source, volume.inside(path))
             other = users.setdefault(folder, server)
-            facts = {"name": server.name, "folder": volume.source.rstrip("/")}
+            params = {"name": server.name, "folder": volume.source.rstrip("/")}
             if other is not server:
-                yield fix("c-volume-twice", volume.where, **facts, other=other.name)
+                yield fix("c-volume-twice", volume.where, **params, other=other.name)
             elif server.copies > 1:
-                yield fix("c-volume-copies", volume.where, **facts)
+                yield fix("c-volume-copies", volume.where, **params)
 
 
-def _compare_configs(one: Config, other: Config) -> Iterator[Finding]:
+def _compare_configs(first: Config, second: Config) -> Iterator[Finding]:
     """Report where two servers disagree about members and limits."""
-    for has, lacks in ((one, other), (other, one)):
-        for sid in sorted(has.members.keys() - lacks.members.keys()):
-            yield fix("list-lacks", lacks.where, sid=sid, other=has.where)
-    both = sorted(one.members.keys() & other.members.keys())
-    pairs = [(one.members[sid].line, *other.members[sid]) for sid in both]
-    crossed = [a.sid for a, b, _ in pairs if a.host != b.host and a.host in other.hosts]
+    for with_entry, without in ((first, second), (second, first)):
+        for sid in sorted(with_entry.members.keys() - without.members.keys()):
+            yield fix("list-lacks", without.where, sid=sid, other=with_entry.where)
+    both = sorted(first.members.keys() & second.members.keys())
+    pairs = [(first.members[sid].line, *second.members[sid]) for sid in both]
+    crossed = [
+        a.sid for a, b, _ in pairs if a.host != b.host and a.host in second.hosts
+    ]
     if len(crossed) > 1:
         ids = ", ".join(f"server.{sid}" for sid in crossed)
-        where = other.members[crossed[0]].where
-        yield fix("list-crossed", where, ids=ids, other=one.where)
+        where = second.members[crossed[0]].where
+        yield fix("list-crossed", where, ids=ids, other=first.where)
     for left, right, where in pairs:
-        facts = {"sid": left.sid, "other": one.where}
+        params = {"sid": left.sid, "other": first.where}
         ports = f"{left.quorum_port}:{left.election_port}"
         theirs = f"{right.quorum_port}:{right.election_port}"
         # An entry with 0.0.0.0 is seen from inside, perhaps behind mapped ports.
         inside = left.host in ANY_ADDRESS or right.host in ANY_ADDRESS
         if ports != theirs and ports == f"{right.election_port}:{right.quorum_port}":
-            yield fix("swapped", where, **facts, ports=ports, theirs=theirs)
+            yield fix("swapped", where, **params, ports=ports, theirs=theirs)
         elif ports != theirs:
-            grade = consider if inside else fix
-            yield grade("list-ports", where, **facts, ports=ports, theirs=theirs)
+            report = consider if inside else fix
+            yield report("list-ports", where, **params, ports=ports, theirs=theirs)
         if left.role != right.role:
-            yield fix("list-roles", where, **facts, role=left.role, their=right.role)
+            yield fix("list-roles", where, **params, role=left.role, their=right.role)
         if left.host != right.host and not inside and len(crossed) < 2:
             yield consider(
-                "list-hosts", where, **facts, host=left.host, their=right.host
+                "list-hosts", where, **params, host=left.host, their=right.host
             )
     for key in ("tickTime", "initLimit", "syncLimit") if both else ():
-        values = {"mine": one.value(key), "theirs": other.value(key)}
+        values = {"mine": first.value(key), "theirs": second.value(key)}
         if len({*values.values()} - {""}) > 1:
-            where = other.at(key)
-            yield consider("limits-differ", where, key=key, other=one.where, **values)
+            where = second.at(key)
+            yield consider("limits-differ", where, key=key, other=first.where, **values)
 
 
-def _check_conflicts(one: Server, other: Server) -> Iterator[Finding]:
+def _check_conflicts(first: Server, second: Server) -> Iterator[Finding]:
     """Report an id, an entry, a port or a folder that two servers both claim."""
-    config = other.config
-    if (same := {*one.ids} & {*other.ids}) and config.members:
-        yield fix("my-id-twice", other.where, my_id=min(same), other=one.where)
-    for sid, (line, where) in config.members.items() if not other.ids else ():
-        theirs = one.config.members.get(sid)
+    config = second.config
+    if (same := {*first.ids} & {*second.ids}) and config.members:
+        yield fix("my-id-twice", second.where, my_id=min(same), other=first.where)
+    for sid, (line, where) in config.members.items() if not second.ids else ():
+        theirs = first.config.members.get(sid)
         # They cannot both own it.
         if theirs and line.host in ANY_ADDRESS and theirs.line.host in ANY_ADDRESS:
             yield fix("any-address-other", where, sid=sid, host=line.host)
-    published = {port.outer: port.address for port in one.ports or ()}
-    for address, port, _, where in other.ports or ():
+    published = {port.outer: port.address for port in first.ports or ()}
+    for address, port, _, where in second.ports or ():
         taken = port in published and len({address, published[port]} - {""}) < 2
         if taken and port.isdecimal() and port != "0":
-            yield fix("c-port-twice", where, port=port, other=one.name, name=other.name)
-    if not _host(one) or _host(one) != _host(other) or one.isolated or other.isolated:
+            yield fix(
+                "c-port-twice", where, port=port, other=first.name, name=second.name
+            )
+    same_host = _host(first) and _host(first) == _host(second)
+    if not same_host or first.isolated or second.isolated:
         return
-    facts = {"other": one.where, "host": _host(one)}
+    params = {"other": first.where, "host": _host(first)}
     client = config.number("clientPort", -1)
-    if client == one.config.number("clientPort", 0):
-        yield fix("client-port-twice", config.at("clientPort"), **facts, port=client)
+    if client == first.config.number("clientPort", 0):
+        yield fix("client-port-twice", config.at("clientPort"), **params, port=client)
     folder = config.value("dataDir")
-    if folder and one.dialect is None and _data(one) == _data(other):
-        yield fix("data-dir-twice", config.at("dataDir"), **facts, folder=folder)
-    if (admin := _admin_port(one)) and admin == _admin_port(other):
+    if folder and first.dialect is None and _data_dir(first) == _data_dir(second):
+        yield fix("data-dir-twice", config.at("dataDir"), **params, folder=folder)
+    if (admin := _admin_port(first)) and admin == _admin_port(second):
         yield fix(
-            "admin-port-twice", config.at("admin.serverPort"), **facts, port=admin
+            "admin-port-twice", config.at("admin.serverPort"), **params, port=admin
         )
 
 
 def _host(server: Server) -> str:
-    """Where a server runs, as far as its member list tells."""
+    """Return the host that a server runs on, if its member list shows it."""
     entries = [server.own] if server.own else server.config.members.values()
-    hosts = {one.line.host for one in entries}
+    hosts = {entry.line.host for entry in entries}
     return hosts.pop() if len(hosts) == 1 and hosts.isdisjoint(ANY_ADDRESS) else ""
 
 
-def _data(server: Server) -> PurePosixPath:
-    """The data folder; a relative one is taken from the folder of its file."""
+def _data_dir(server: Server) -> PurePosixPath:
+    """Return the dataDir; a relative one is resolved from the config's folder."""
     return PurePosixPath(server.where).parent / server.config.value("dataDir")
 
 

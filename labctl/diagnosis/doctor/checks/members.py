@@ -38,16 +38,16 @@ def _check_id(server: Server) -> Iterator[Finding]:
         text = repr(written.text.strip("\n"))
         if server.copies:
             yield fix("my-id-text", written.where, text=text, holder=holder)
-    elif strays := [sid for sid in server.ids if not config.value(f"server.{sid}")]:
+    elif unlisted := [sid for sid in server.ids if not config.value(f"server.{sid}")]:
         ids = ", ".join(map(str, sorted(config.members)))
-        facts = {"my_id": ", ".join(map(str, strays)), "ids": ids, "holder": holder}
-        yield fix("my-id-not-listed", written.where, **facts)
+        params = {"my_id": ", ".join(map(str, unlisted)), "ids": ids, "holder": holder}
+        yield fix("my-id-not-listed", written.where, **params)
     elif not 1 <= server.ids[-1] <= 255:
         yield consider("my-id-range", written.where, my_id=server.ids[-1])
 
 
 def _first_by_default(server: Server) -> bool:
-    """Whether the 1 that most images assume is this server's id anyway."""
+    """Return whether the default id of most images, 1, is right for this server."""
     first = server.config.members.get(1)
     if len(server.config.members) == 1:
         return True
@@ -56,10 +56,12 @@ def _first_by_default(server: Server) -> bool:
 
 
 def _check_entries(server: Server) -> Iterator[Finding]:
-    for one in {one.key: one for one in server.config.settings}.values():
-        if one.key.startswith("server.") and Member.of(one) is None:
-            yield fix("server-line", one.where, key=one.key, value=one.value)
-    taken: dict[tuple[str, int], str] = {}
+    for setting in {s.key: s for s in server.config.settings}.values():
+        if setting.key.startswith("server.") and Member.of(setting) is None:
+            yield fix(
+                "server-line", setting.where, key=setting.key, value=setting.value
+            )
+    port_owners: dict[tuple[str, int], str] = {}
     for sid, (line, where) in server.config.members.items():
         key = f"server.{sid}"
         if line.role not in (PARTICIPANT, OBSERVER):
@@ -67,7 +69,7 @@ def _check_entries(server: Server) -> Iterator[Finding]:
         if line.quorum_port == line.election_port:
             yield fix("ports-same", where, sid=sid, port=line.quorum_port)
         for port in (line.quorum_port, line.election_port):
-            other = taken.setdefault((line.host, port), key)
+            other = port_owners.setdefault((line.host, port), key)
             if not 0 < port <= 65535:
                 yield fix("port-range", where, key=key, port=port)
             elif other != key and not PLACEHOLDER.search(f"{line.host}:"):
@@ -79,23 +81,23 @@ def _check_entries(server: Server) -> Iterator[Finding]:
 
 def _check_addresses(server: Server) -> Iterator[Finding]:
     config = server.config
-    apart = server.isolated or not all(map(is_loopback, config.hosts))
+    distributed = server.isolated or not all(map(is_loopback, config.hosts))
     for sid, (line, where) in config.members.items():
         if line.host in ANY_ADDRESS and {*server.ids} - {sid}:
             yield fix("any-address-other", where, sid=sid, host=line.host)
         elif line.host in ANY_ADDRESS and len(config.members) > 1:
             # The images' own examples do this; it works until the list is passed on.
-            grade = fix if config.value("reconfigEnabled") == "true" else consider
-            yield grade("any-address", where, sid=sid, host=line.host)
-        elif is_loopback(line.host) and apart and len(config.members) > 1:
+            report = fix if config.value("reconfigEnabled") == "true" else consider
+            yield report("any-address", where, sid=sid, host=line.host)
+        elif is_loopback(line.host) and distributed and len(config.members) > 1:
             yield fix("loopback", where, sid=sid, host=line.host)
 
 
 def _check_own_entry(server: Server) -> Iterator[Finding]:
     config = server.config
     if server.own is None:  # whichever it is: do all entries disagree?
-        each = [[*_client_address(config, one)] for one in config.members.values()]
-        yield from each[0] if each and all(each) else ()
+        per_member = [[*_client_address(config, m)] for m in config.members.values()]
+        yield from per_member[0] if per_member and all(per_member) else ()
         return
     line = server.own.line
     port = config.number("clientPort", line.client_port)
@@ -104,8 +106,8 @@ def _check_own_entry(server: Server) -> Iterator[Finding]:
     yield from _client_address(config, server.own)
     role = config.value("peerType").lower()
     if role not in ("", line.role):
-        grade = fix if role == OBSERVER else consider
-        yield grade("peer-type", config.at("peerType"), value=role, role=line.role)
+        report = fix if role == OBSERVER else consider
+        yield report("peer-type", config.at("peerType"), value=role, role=line.role)
 
 
 def _client_address(config: Config, member: Member) -> Iterator[Finding]:

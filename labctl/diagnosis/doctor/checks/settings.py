@@ -38,17 +38,17 @@ def _check_file(server: Server) -> Iterator[Finding]:
         key, _, raw = (part.strip() for part in line.partition("="))
         if key in ("dataDir", "dataLogDir", "dynamicConfigFile"):
             value = server.config.value(key)
-            right = re.sub(r"\\+", "/", raw.replace("\\:", ":"))
+            fixed = re.sub(r"\\+", "/", raw.replace("\\:", ":"))
             if re.search(r"\\[^:= ]", re.sub(r"\\\\|\\u[0-9a-fA-F]{4}", "", raw)):
                 at = file.at(number)
-                yield fix("backslash", at, key=key, raw=raw, folder=value, right=right)
+                yield fix("backslash", at, key=key, raw=raw, folder=value, right=fixed)
             elif re.match(r"[A-Za-z]:[^\\/]", value):
                 yield fix("backslash-lost", file.at(number), key=key, folder=value)
 
 
 def _check_keys(server: Server) -> Iterator[Finding]:
     seen: dict[str, str] = {}
-    values = {one.key: one.value for one in reversed(server.config.settings)}  # first
+    values = {s.key: s.value for s in reversed(server.config.settings)}  # first
     lacks_secret = False  # the previous line: its password may have slipped to this one
     for key, value, where in server.config.settings:
         shown = HIDDEN if lacks_secret else key
@@ -161,14 +161,14 @@ def _check_client_port(server: Server) -> Iterator[Finding]:
     own = [server.own] if server.own else [*config.members.values()]
     if config.value("clientPort") or config.value("secureClientPort"):
         return
-    if any(one.line.client_port or one.line.secure_port for one in own):
+    if any(member.line.client_port or member.line.secure_port for member in own):
         return
     if server.notation.dialect is CONFLUENT:
         yield fix("c-client-port", server.where, name=server.name)
     elif server.notation.dialect is not OFFICIAL:
         yield fix("no-client-port", config.where)
     elif own and "quorumlab" not in server.image:
-        bare = [sid for sid, one in config.members.items() if not one.line.client_port]
+        bare = [sid for sid, m in config.members.items() if not m.line.client_port]
         ids = ", ".join(f"server.{sid}" for sid in bare)
         yield fix("c-no-client-part", own[0].where, ids=ids)
 

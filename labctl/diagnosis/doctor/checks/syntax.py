@@ -16,15 +16,15 @@ _LOOKALIKE = re.compile("[\xa0\u3000\uff1a]")
 def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the faults of syntax that the other findings do not cover."""
     config = server.config
-    faulty = {one.where for one in others if one.severity == FIX}
+    faulty = {other.where for other in others if other.severity == FIX}
     refused = {config.at(key): why for key, why in _refusals(server)}
     for number, line in enumerate(re.split("\r\n|[\r\n]", config.file.text), 1):
         where = config.file.at(number)
         if line.lstrip().startswith(("#", "!")):
             continue
-        if sign := lookalike(line):
+        if character := lookalike(line):
             key = JAVA_ONLY if refused.pop(where, None) else "lookalike"
-            yield (fix if key == JAVA_ONLY else consider)(key, where, why=sign)
+            yield (fix if key == JAVA_ONLY else consider)(key, where, why=character)
         elif "=" in line and line.endswith((" ", "\t")) and where not in refused:
             key = line.partition("=")[0].strip()
             shown = f"{key}={HIDDEN}" if is_secret(key) else line.strip()
@@ -47,7 +47,7 @@ def _refusals(server: Server) -> Iterator[java_rules.Refusal]:
     if not server.modern:
         return
     config = server.config
-    written = {one.key: one.value for one in config.settings}
+    written = {setting.key: setting.value for setting in config.settings}
     static = java_rules.as_java_reads(config.file.text)
     if config.file and server.complete and not PLACEHOLDER.search(config.file.text):
         yield from java_rules.conflicts(static)

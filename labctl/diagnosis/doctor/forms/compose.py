@@ -5,8 +5,8 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from labctl.diagnosis.archives.held import Place
-from labctl.diagnosis.doctor.forms.container import SLOT, is_zookeeper, start
+from labctl.diagnosis.archives.held import AnyPath
+from labctl.diagnosis.doctor.forms.container import SLOT, configure, is_zookeeper
 from labctl.diagnosis.doctor.forms.environment import (
     Variables,
     dotenv,
@@ -26,10 +26,10 @@ _EXTENDS_MAX = 5
 class Project:
     """A compose file and the files around it."""
 
-    def __init__(self, path: Place, document: Located, variables: Variables) -> None:
-        """`variables` come from .env files that were named; they beat the usual one."""
+    def __init__(self, path: AnyPath, document: Located, variables: Variables) -> None:
+        """`variables` are from .env files that the user named; they take precedence."""
         self.folder = path.parent
-        self.used = {one.path for one in variables.values()}  # files that it includes
+        self.used = {v.path for v in variables.values()}  # included files
         self.parsed: dict[str, Located] = {}
         self.variables = dotenv(self._file(".env")) | variables
         override = f"{path.name.removesuffix(path.suffix)}.override{path.suffix}"
@@ -39,31 +39,33 @@ class Project:
     def servers(self) -> list[Server]:
         """Return its ZooKeeper servers."""
         services = (self.raw.get("services") or self.raw).entries
-        whole = {name: self._extended(one) for name, one in services.items()}
-        services = interpolated(self.raw.holding(whole), self.variables).entries
-        every = [
-            self._container(name, one)
-            for name, one in services.items()
-            if one.entries.keys() & {"image", "build", "extends"}
+        extended = {name: self._extended(spec) for name, spec in services.items()}
+        services = interpolated(self.raw.with_value(extended), self.variables).entries
+        containers = [
+            self._container(name, spec)
+            for name, spec in services.items()
+            if spec.entries.keys() & {"image", "build", "extends"}
             or self.raw.get("services")
-            or one.get("environment").value
+            or spec.get("environment").value
         ]
-        servers = [one for one in every if is_zookeeper(one) and one.copies]
+        servers = [
+            other for other in containers if is_zookeeper(other) and other.copies
+        ]
         callers = [
-            (one.name, name, value)
-            for one in every
-            for name, value in one.variables.items()
-            if one.isolated and _CLIENT_VARIABLE.search(name) and one not in servers
+            (other.name, name, value)
+            for other in containers
+            for name, value in other.variables.items()
+            if other.isolated and _CLIENT_VARIABLE.search(name) and other not in servers
         ]
-        names = {name for one in every for name in one.names}
+        names = {name for other in containers for name in other.names}
         networks = self.document.get("networks").entries.values()
-        joins = self.raw.get("include") or any(one.get("external") for one in networks)
+        is_shared = self.raw.get("include") or any(n.get("external") for n in networks)
         for server in servers:
             service = services[server.name]
             server.callers = callers
-            if server.isolated and not joins and not service.get("dns_search"):
+            if server.isolated and not is_shared and not service.get("dns_search"):
                 server.neighbours = names | _external_names(service)
-            start(server)
+            configure(server)
         return servers
 
     def _file(self, name: str) -> Located:
@@ -94,25 +96,25 @@ class Project:
                 document = self._yaml(file)
             base = document.get("services", (link.get("service") or link).text)
             if base:
-                service = _merged(base, service.holding(own))
-        return _merged(service, service.holding({"environment": ABSENT}))
+                service = _merged(base, service.with_value(own))
+        return _merged(service, service.with_value({"environment": ABSENT}))
 
     def _container(self, name: str, service: Located) -> Server:
         server = Server(name, service.where, image=service.get("image").text)
         copies = service.get("deploy", "replicas") or service.get("scale")
         server.copies = copies.number(1)
         if "$" in copies.text:
-            server.miss(copies.text)
+            server.mark_unread(copies.text)
         if link := service.get("extends"):
-            server.miss(link.get("file").text or "extends")
+            server.mark_unread(link.get("file").text or "extends")
         if service.get("build"):
-            server.miss("Dockerfile")
+            server.mark_unread("Dockerfile")
         for entry in _as_list(service.get("env_file")):
             path = (entry.get("path") or entry).text
             if file := self._file(path):
                 server.variables |= dotenv(file, self.variables)
             else:
-                server.miss(path)
+                server.mark_unread(path)
         server.variables |= service.get("environment").entries
         command = (service.get(key).text for key in ("entrypoint", "command"))
         server.script = " ".join(command).strip()
@@ -123,7 +125,7 @@ class Project:
         # Swarm puts these on machines of their own, where volumes and ports are local.
         placed = bool(service.get("deploy", "placement"))
         if not service.get("volumes_from"):
-            volumes = {one.target: one for one in self._volumes(service, placed=placed)}
+            volumes = {v.target: v for v in self._volumes(service, placed=placed)}
             server.volumes = [*volumes.values()]
         server.network = self.raw.path
         server.names = _names(name, service, server.copies)
@@ -139,27 +141,27 @@ class Project:
             # The image declares these as volumes, so they hide a mount of their parent.
             for target in ("/var/lib/zookeeper/data", "/var/lib/zookeeper/log"):
                 yield Volume("", target, service.where, Lifetime.CONTAINER)
-        for one in service.get("volumes").items:
-            short = re.match(r"(?:((?:\w:(?=[\\/].*:/))?[^:]+):)?(/[^:]*)", one.text)
-            source = (short[1] or "") if short else one.get("source").text
-            target = short[2] if short else one.get("target").text
+        for mount in service.get("volumes").items:
+            short = re.match(r"(?:((?:\w:(?=[\\/].*:/))?[^:]+):)?(/[^:]*)", mount.text)
+            source = (short[1] or "") if short else mount.get("source").text
+            target = short[2] if short else mount.get("target").text
             declared = self.document.get("volumes", source)
-            kinds = (one.get("type").text, declared.get("driver_opts", "type").text)
+            kinds = (mount.get("type").text, declared.get("driver_opts", "type").text)
             shared = not placed and "{{" not in source + declared.get("name").text
             if "tmpfs" in kinds:
-                yield Volume("tmpfs", target, one.where, Lifetime.RESTART)
+                yield Volume("tmpfs", target, mount.where, Lifetime.RESTART)
             elif not source:
-                yield Volume("", target, one.where, Lifetime.CONTAINER)
+                yield Volume("", target, mount.where, Lifetime.CONTAINER)
             elif re.search(r"^[.~$]|[/\\]", source):
-                yield self._bind(source, target, one.where)._replace(shared=shared)
+                yield self._bind(source, target, mount.where)._replace(shared=shared)
             else:
-                yield Volume(source, target, one.where, shared=shared)
-        for one in _as_list(service.get("tmpfs")):
-            target = one.text.partition(":")[0]
-            yield Volume("tmpfs", target, one.where, Lifetime.RESTART)
+                yield Volume(source, target, mount.where, shared=shared)
+        for tmpfs in _as_list(service.get("tmpfs")):
+            target = tmpfs.text.partition(":")[0]
+            yield Volume("tmpfs", target, tmpfs.where, Lifetime.RESTART)
         for kind in ("configs", "secrets"):
-            for one in service.get(kind).items:
-                yield self._config(kind, one)
+            for use in service.get(kind).items:
+                yield self._config(kind, use)
 
     def _bind(self, source: str, target: str, where: str) -> Volume:
         def read(name: str) -> Located:
@@ -178,17 +180,19 @@ class Project:
         return Volume(f"{kind}: {name}", target, use.where, read=lambda _: content)
 
 
-def _merged(base: Located, over: Located, key: str = "") -> Located:
+def _merged(base: Located, override: Located, key: str = "") -> Located:
     """Merge one file or service into another, as compose does."""
     if key == "environment":
-        return (over or base).holding(variables_of(base) | variables_of(over))
+        return (override or base).with_value(
+            variables_of(base) | variables_of(override)
+        )
     if key in _APPENDED and base.items:
-        return base.holding(base.items + over.items)
-    if not base.entries or not over.entries:
-        return over or base
-    names = base.entries | over.entries
-    both = {name: _merged(base.get(name), over.get(name), name) for name in names}
-    return over.holding(both)
+        return base.with_value(base.items + override.items)
+    if not base.entries or not override.entries:
+        return override or base
+    names = base.entries | override.entries
+    both = {name: _merged(base.get(name), override.get(name), name) for name in names}
+    return override.with_value(both)
 
 
 def _as_list(value: Located) -> list[Located]:
@@ -202,24 +206,24 @@ def _names(name: str, service: Located, copies: int) -> set[str]:
     for network in service.get("networks").entries.values():
         for key in ("aliases", "ipv4_address", "ipv6_address"):
             names.update(network.get(key).text.split())
-    return {one.lower() for one in names if one}
+    return {alias.lower() for alias in names if alias}
 
 
 def _external_names(service: Located) -> set[str]:
     """Return the names that a service is told about besides those of the project."""
     lists = [service.get(key) for key in ("extra_hosts", "links", "external_links")]
-    words = " ".join(one.text or " ".join(one.entries) for one in lists)
+    words = " ".join(value.text or " ".join(value.entries) for value in lists)
     return set(re.split("[ :=]", words.lower()))
 
 
 def _ports(service: Located, machine: str) -> Iterator[Port]:
-    for one in service.get("ports").items:
-        address, outer, inner = f"::{one.text}".partition("/")[0].rsplit(":", 2)
+    for port in service.get("ports").items:
+        address, outer, inner = f"::{port.text}".partition("/")[0].rsplit(":", 2)
         if outer:
             address = address.strip(":").replace("0.0.0.0", "")
             address = address or service.get("profiles").text  # may be alternatives
-            yield Port(address, outer, inner, one.where)
-        elif outer := one.get("published").text:
-            address = machine if one.get("mode").text == "host" else ""
-            address = address or one.get("host_ip").text
-            yield Port(address, outer, one.get("target").text, one.where)
+            yield Port(address, outer, inner, port.where)
+        elif outer := port.get("published").text:
+            address = machine if port.get("mode").text == "host" else ""
+            address = address or port.get("host_ip").text
+            yield Port(address, outer, port.get("target").text, port.where)

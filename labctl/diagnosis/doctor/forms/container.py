@@ -47,22 +47,22 @@ _PROPERTY = re.compile(
 
 
 def is_zookeeper(server: Server) -> bool:
-    """Whether a container runs a ZooKeeper server, not a client or a tool."""
+    """Return whether a container runs a ZooKeeper server, not a client or tool."""
     name = re.split("[:@]", server.image.rpartition("/")[2])[0]
     if _STARTS.search(server.script):
         return True
     if _TOOL.search(name) or re.search("zkCli|zookeeper-shell", server.script):
         return False
     return bool(re.search("zookeeper|k8szk", name)) or any(
-        one.my_id in server.variables
-        or re.search(r":\d+:\d+", server.variable(one.servers).text)
-        or (not name and {one.client_port, *one.keys} & server.variables.keys())
-        for one in DIALECTS
+        image.my_id in server.variables
+        or re.search(r":\d+:\d+", server.variable(image.servers).text)
+        or (not name and {image.client_port, *image.keys} & server.variables.keys())
+        for image in DIALECTS
     )
 
 
-def start(server: Server, preparation: str = "") -> Server:
-    """Fill in configuration and id; `preparation` is what init containers run."""
+def configure(server: Server, preparation: str = "") -> Server:
+    """Derive a server's config and id; `preparation` is the init containers' code."""
     server.dialect = _dialect(server)
     if release := re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image):
         since = (5, 4) if server.dialect is CONFLUENT else (3, 5)
@@ -70,7 +70,7 @@ def start(server: Server, preparation: str = "") -> Server:
     # Elsewhere a custom image is taken for a rebuild; for pods it often derives ids.
     stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
     if server.dialect is None or (server.pods and not stock):
-        server.miss(Text("doctor.unread.image", {"image": server.image}))
+        server.mark_unread(Text("doctor.unread.image", {"image": server.image}))
     _follow_scripts(server, preparation)
     bypassed = server.own_entrypoint and not _STOCK.search(server.script)
     # A script that is handed the official member list is taken to pass it on.
@@ -80,7 +80,7 @@ def start(server: Server, preparation: str = "") -> Server:
     server.guessed = server.dialect is not None and not known
     id_unread = not server.complete
     if _EDITS.search(server.script) or _LISTS.search(server.script):
-        server.miss(Text("doctor.unread.command", {"name": server.name}))
+        server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
     config = _mounted(server)
     if config is None:
         server.notation = Notation(server.dialect)
@@ -91,7 +91,7 @@ def start(server: Server, preparation: str = "") -> Server:
         for key, value in _PROPERTY.findall(variable.text)
         if find_key(key) and not (config.file and config.value(key))
     ]
-    settle(server, replace(config, settings=[*config.settings, *properties]))
+    set_config(server, replace(config, settings=[*config.settings, *properties]))
     if server.pods and not server.complete and not server.config.members:
         settings = [*server.config.settings, *_counted_members(server)]
         server.config = replace(server.config, settings=settings)
@@ -99,23 +99,23 @@ def start(server: Server, preparation: str = "") -> Server:
     return server
 
 
-def settle(server: Server, config: Config) -> None:
-    """Give a server its configuration, minus any unfilled placeholders."""
+def set_config(server: Server, config: Config) -> None:
+    """Set a server's configuration, leaving out unfilled placeholders."""
     settings = []
     listed = not _LISTS.search(server.script)
-    for one in config.settings:
-        blanks = PLACEHOLDER.findall(f"{one.key} {one.value}")
-        if blanks and "password" not in one.key:
-            server.unread += blanks
-            if Member.of(one) is None:
+    for setting in config.settings:
+        placeholders = PLACEHOLDER.findall(f"{setting.key} {setting.value}")
+        if placeholders and "password" not in setting.key:
+            server.unread += placeholders
+            if Member.of(setting) is None:
                 server.complete = False
-                listed = listed and not one.key.startswith("server.")
+                listed = listed and not setting.key.startswith("server.")
                 continue
-        settings.append(one)
-    settings = [one for one in settings if listed or not one.key.startswith("server.")]
+        settings.append(setting)
+    settings = [i for i in settings if listed or not i.key.startswith("server.")]
     server.config = replace(config, settings=settings)
     if (name := config.value("dynamicConfigFile")) and not config.dynamic:
-        server.miss(name)
+        server.mark_unread(name)
 
 
 def pod_members(name: str, count: int, where: str, first: int = 1) -> list[Setting]:
@@ -147,7 +147,7 @@ def _dialect(server: Server) -> Dialect | None:
     for dialect in (OFFICIAL, CONFLUENT):
         if names & {dialect.my_id, dialect.servers}:
             return dialect
-    likeliest = max(DIALECTS, key=lambda one: len(names & one.variables))
+    likeliest = max(DIALECTS, key=lambda image: len(names & image.variables))
     return None if server.image else likeliest
 
 
@@ -165,38 +165,38 @@ def _follow_scripts(server: Server, preparation: str) -> None:
         if script := _read(server, path) if path.endswith(".sh") else ABSENT:
             server.script += "\n" + script.text
         elif path.endswith(".sh") and path in _STOCK.sub(" ", server.script):
-            server.miss(path)
+            server.mark_unread(path)
     if command and server.complete and not _STOCK.search(server.script):
-        server.miss(Text("doctor.unread.command", {"name": server.name}))
+        server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
 
 
 def _mounted(server: Server) -> Config | None:
     """Return the zoo.cfg that a volume provides; it overrides the variables."""
     paths = re.findall(r"(?<![\w./-])/[\w./-]+\.(?:cfg|properties)\b", server.script)
-    paths = [one for one in paths if re.search(r"(?:zoo|zk)[^/]*$", one)]
+    paths = [file for file in paths if re.search(r"(?:zoo|zk)[^/]*$", file)]
     if server.dialect in (OFFICIAL, BITNAMI) and server.dialect:
         folder = server.variable("ZOO_CONF_DIR").text or server.dialect.conf_dir
         paths.append(f"{folder}/zoo.cfg")
     if server.dialect is None or server.script:  # it may be copied from anywhere
-        for one in server.volumes or ():
-            offered = (one.target, *(f"{one.target}/{name}" for name in one.files))
-            paths += [path for path in offered if path.endswith(FILE_NAMES)]
+        for mount in server.volumes or ():
+            offered = (mount.target, *(f"{mount.target}/{n}" for n in mount.files))
+            paths += [p for p in offered if p.endswith(FILE_NAMES)]
     missing = ""
     for path in paths:
         volume = server.volume(path)
         if volume and (file := _read(server, path)):
-            facts = {"file": path.rpartition("/")[2], "source": volume.source}
-            place = Text("doctor.place.inline", facts) if file.line else None
+            params = {"file": path.rpartition("/")[2], "source": volume.source}
+            place = Text("doctor.place.inline", params) if file.line else None
             server.notation = Notation(place=place)
             return parse(file, lambda name: _read(server, name))
         if volume and volume.read and not volume.files:
             missing = volume.source
             if volume.target != path:  # a folder, which the image may yet fill
-                server.miss(f"{missing}: {volume.inside(path)}")
+                server.mark_unread(f"{missing}: {volume.inside(path)}")
                 missing = ""
     if not missing:
         return None
-    server.miss(missing)
+    server.mark_unread(missing)
     return Config(server.where)
 
 
@@ -205,7 +205,7 @@ def _generated(server: Server) -> Iterator[Setting]:
     dialect = server.dialect
     if dialect is None:
         return
-    environment = {name: one.text for name, one in server.variables.items()}
+    environment = {name: value.text for name, value in server.variables.items()}
     for name, key, value in dialect.lines(environment):
         # A default counts only if nothing unread can override it.
         likely = key == "dataDir" and (server.volume(value) or not server.volumes)
@@ -223,10 +223,10 @@ def _generated(server: Server) -> Iterator[Setting]:
         key, _, value = word.partition("=")
         yield Setting(key, value, extra.where)
     words = r"[^,\s]+" if dialect is OFFICIAL else r"[^;,\s]+"
-    for place, word in enumerate(re.findall(words, members.text), 1):
+    for position, word in enumerate(re.findall(words, members.text), 1):
         entry = re.fullmatch(r"server\.(?P<sid>\d+)=(?P<line>.*)", word)
         entry = entry or re.fullmatch(r"(?P<line>.*)::(?P<sid>\d+)", word)
-        sid, line = entry.group("sid", "line") if entry else (place, word)
+        sid, line = entry.group("sid", "line") if entry else (position, word)
         yield Setting(f"server.{sid}", line, members.where)
 
 
@@ -241,7 +241,7 @@ def _identify(server: Server, *, id_unread: bool) -> None:
     volume = server.volume(path)
     if server.pods and (scripted or (id_unread and (server.script or not written))):
         members = server.config.members
-        own = [sid for sid, one in members.items() if server.answers_to(one.line.host)]
+        own = [sid for sid, m in members.items() if server.answers_to(m.line.host)]
         first = min(own or members, default=1)  # assume that the script counts right
         if _UNSHIFTED.search(server.script) and "+" not in server.script:
             first = 0
@@ -252,9 +252,9 @@ def _identify(server: Server, *, id_unread: bool) -> None:
     elif counter == SLOT or re.fullmatch(rf"{re.escape(ORDINAL)}(\+\d+)?", counter):
         offset = counter.partition("+")[2]
         server.id_source = IdSource.COUNTED
-        server.id_text = written.holding("1" if counter == SLOT else offset or "0")
-    elif not verbatim and (blanks := PLACEHOLDER.findall(written.text)):
-        server.unread += blanks
+        server.id_text = written.with_value("1" if counter == SLOT else offset or "0")
+    elif not verbatim and (placeholders := PLACEHOLDER.findall(written.text)):
+        server.unread += placeholders
     elif written.text:
         server.id_source = IdSource.WRITTEN
         server.id_text = written

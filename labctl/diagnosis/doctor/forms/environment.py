@@ -11,7 +11,7 @@ from labctl.diagnosis.doctor.located import Located
 
 Variables = dict[str, Located]
 
-_FILLED_MAX = 5_000  # places in one file
+_FILLED_MAX = 5_000  # references filled in per file
 _VALUE_MAX = 4_000  # characters: a longer value is not filled in
 _DEFAULT = r"(?P<how>:?[-+?])(?P<other>(?:[^{}]|\{[^{}]*\}){0,4000})"
 _REFERENCE = re.compile(
@@ -31,7 +31,7 @@ def dotenv(file: Located, outer: Variables | None = None) -> Variables:
     """Return the variables of an .env file; values may use earlier and outer ones."""
     variables: Variables = {}
     known = ChainMap(outer or {}, variables)
-    places = iter(range(_FILLED_MAX))
+    budget = iter(range(_FILLED_MAX))
     text = file.text.removeprefix("\ufeff")
     line = 1
     counted = 0
@@ -42,44 +42,46 @@ def dotenv(file: Located, outer: Variables | None = None) -> Variables:
         if match["quote"] == "'":
             value = value.replace("\\'", "'").replace("$", "$$")
         elif match["quote"]:
-            value = re.sub(r"\\(.)", lambda one: _ESCAPES.get(one[1], one[0]), value)
+            value = re.sub(r"\\(.)", lambda m: _ESCAPES.get(m[1], m[0]), value)
         else:
             value = re.split(r"\s#", match["plain"])[0].strip()
-        value = _expand(value, known, places)
+        value = _expand(value, known, budget)
         variables[match["name"]] = Located(value, file.path, line)
     return variables
 
 
 def variables_of(environment: Located) -> Variables:
-    """Return a mapping, a list of NAME=value, or a list of names and values."""
+    """Return the variables of a mapping, NAME=value list, or name/value list."""
     variables = dict(environment.entries)
-    for one in environment.items:
-        name, equals, value = one.text.partition("=")
+    for item in environment.items:
+        name, equals, value = item.text.partition("=")
         if name:  # without a value it is passed on from outside
-            variables[name.strip()] = one.holding(value if equals else f"${{{name}}}")
-        elif name := one.get("name").text:
-            value = f"$({name})" if one.get("valueFrom") else one.get("value").text
-            variables[name] = one.holding(value)
+            variables[name.strip()] = item.with_value(
+                value if equals else f"${{{name}}}"
+            )
+        elif name := item.get("name").text:
+            value = f"$({name})" if item.get("valueFrom") else item.get("value").text
+            variables[name] = item.with_value(value)
     return variables
 
 
 def interpolated(document: Located, variables: Variables) -> Located:
     """Return a compose file with these variables filled in."""
-    places = iter(range(_FILLED_MAX))
+    budget = iter(range(_FILLED_MAX))
 
     def fill(part: Located) -> Located:
         if isinstance(part.value, str):
-            return part.holding(_expand(part.value, variables, places))
+            return part.with_value(_expand(part.value, variables, budget))
         if isinstance(part.value, list):
-            return part.holding([fill(one) for one in part.value])
-        return part.holding({key: fill(one) for key, one in part.value.items()})
+            return part.with_value([fill(item) for item in part.value])
+        return part.with_value({key: fill(item) for key, item in part.value.items()})
 
     return fill(document)
 
 
-def _expand(text: str, variables: Mapping[str, Located], places: Iterator[int]) -> str:
+def _expand(text: str, variables: Mapping[str, Located], budget: Iterator[int]) -> str:
     def replacement(match: re.Match[str]) -> str:
-        if next(places, None) is None:
+        if next(budget, None) is None:
             return match[0]
         if match["dollar"]:
             return "$"
@@ -87,9 +89,9 @@ def _expand(text: str, variables: Mapping[str, Located], places: Iterator[int]) 
         value = variables.get(match["bare"] or match["name"])
         missing = value is None or (how.startswith(":") and not value.text)
         if how.endswith("+"):
-            return "" if missing else _expand(match["other"], variables, places)
+            return "" if missing else _expand(match["other"], variables, budget)
         if missing and how.endswith("-"):
-            return _expand(match["other"], variables, places)
+            return _expand(match["other"], variables, budget)
         return match[0] if value is None or len(value.text) > _VALUE_MAX else value.text
 
     return _REFERENCE.sub(replacement, text)

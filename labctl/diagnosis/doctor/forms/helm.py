@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from labctl.diagnosis.doctor.forms.container import (
+    configure,
     is_zookeeper,
     pod_members,
-    settle,
-    start,
+    set_config,
 )
 from labctl.diagnosis.doctor.forms.environment import variables_of
 from labctl.diagnosis.doctor.forms.zoo_cfg import parse
@@ -50,30 +50,30 @@ _EPHEMERAL = (
 
 
 def is_values(document: Located) -> bool:
-    """Whether a document is a chart's values, not a compose file without `services`."""
+    """Return whether a document is a chart's values rather than a compose file."""
     sections = (document, *document.entries.values())
-    return any(_first(one, *_COPIES, *_KEYS, "image.tag", "env") for one in sections)
+    return any(_first(part, *_COPIES, *_KEYS, "image.tag", "env") for part in sections)
 
 
-def servers(values: Located, name: str = "", maker: str = "chart") -> Iterator[Server]:
+def servers(values: Located, name: str = "", origin: str = "chart") -> Iterator[Server]:
     """Yield the ensembles that these values describe, at any depth."""
     if values.get("enabled").text == "false":
         return
     if values.get("kind").text in ("Kafka", "ZookeeperCluster"):
-        maker = "operator"
+        origin = "operator"
     image = _first(values, "image.repository", "image").text
     server = Server("zookeeper", values.where, image=image, network=values.where)
     for key in _ENVIRONMENTS:
         server.variables |= variables_of(values.get(key))
-    sized = _first(values, *_COPIES).text.isdecimal() or values.get("persistence")
-    named = "zookeeper" in name.lower() and sized
+    has_size = _first(values, *_COPIES).text.isdecimal() or values.get("persistence")
+    named = "zookeeper" in name.lower() and has_size
     if named or is_zookeeper(server) or _first(values, *_KEYS, "minServerId"):
-        server.miss(Text(f"doctor.unread.{maker}"))
+        server.mark_unread(Text(f"doctor.unread.{origin}"))
         yield _chart(server, values)
         return
     for key, inner in values.entries.items():
         section = values.get("kind").text if key == "spec" else key
-        yield from servers(inner, section, maker)
+        yield from servers(inner, section, origin)
 
 
 def _first(values: Located, *paths: str) -> Located:
@@ -97,7 +97,7 @@ def _chart(server: Server, values: Located) -> Server:
                 settings.append(Setting(key, value.text, value.where))
                 names[key] = prefix + name
     if server.variables:
-        for setting in start(server).config.settings:
+        for setting in configure(server).config.settings:
             settings.append(setting)
             names.pop(setting.key, None)  # repair it where it is set: in the variable
     config = Config(server.where, settings)
@@ -106,13 +106,13 @@ def _chart(server: Server, values: Located) -> Server:
         config = parse(file)
         server.notation = Notation()
     if other := values.get("existingConfigmap").text:
-        server.miss(f"ConfigMap {other}")
+        server.mark_unread(f"ConfigMap {other}")
     if not config.members:
         members = pod_members(server.name, server.copies, server.where, first)
         config = replace(config, settings=[*config.settings, *members])
-    settle(server, config)
+    set_config(server, config)
     server.id_source = IdSource.COUNTED if copies else IdSource.UNKNOWN
-    server.id_text = copies.holding(str(first)) if copies else ABSENT
+    server.id_text = copies.with_value(str(first)) if copies else ABSENT
     server.runs_all = bool(copies)
     if (claim := values.get("persistence", "existingClaim")).text:
         server.volumes = [Volume(claim.text, "/", claim.where, shared=True)]

@@ -3,7 +3,12 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from labctl.diagnosis.doctor.forms.container import ORDINAL, is_zookeeper, settle, start
+from labctl.diagnosis.doctor.forms.container import (
+    ORDINAL,
+    configure,
+    is_zookeeper,
+    set_config,
+)
 from labctl.diagnosis.doctor.forms.environment import variables_of
 from labctl.diagnosis.doctor.forms.zoo_cfg import parse
 from labctl.diagnosis.doctor.located import ABSENT, Located
@@ -19,16 +24,16 @@ def servers(objects: Sequence[Located]) -> list[Server]:
     """Return the ZooKeeper servers, and one for each zoo.cfg that none mounts."""
     running = [
         server
-        for one in objects
-        if one.get("kind").text != "Job"
-        for server in _Workload(one, objects).servers()
+        for obj in objects
+        if obj.get("kind").text != "Job"
+        for server in _Workload(obj, objects).servers()
     ]
     mounted = {server.config.file.where for server in running}
     return running + [
-        _unmounted(one, name)
-        for one in objects
-        for name, file in one.get("data").entries.items()
-        if one.get("kind").text == "ConfigMap"
+        _unmounted(obj, name)
+        for obj in objects
+        for name, file in obj.get("data").entries.items()
+        if obj.get("kind").text == "ConfigMap"
         and re.search(r"\.cfg$|^zookeeper\.properties$", name)
         and re.search("dataDir|clientPort|tickTime", file.text)
         and file.where not in mounted
@@ -40,15 +45,15 @@ def _unmounted(config_map: Located, name: str) -> Server:
     source = f"ConfigMap {_name(config_map)}"
     where = files.get(name).where
     server = Server(source, where, network=where, unread=["StatefulSet"])
-    facts = {"file": name, "source": source}
-    server.notation = Notation(place=Text("doctor.place.inline", facts))
+    params = {"file": name, "source": source}
+    server.notation = Notation(place=Text("doctor.place.inline", params))
     config = parse(files.get(name), lambda path: files.get(path.rpartition("/")[2]))
-    settle(server, config)
+    set_config(server, config)
     return server
 
 
-def _name(one: Located) -> str:
-    return one.get("metadata", "name").text
+def _name(obj: Located) -> str:
+    return obj.get("metadata", "name").text
 
 
 def _command(container: Located) -> str:
@@ -75,38 +80,40 @@ class _Workload:
             server.own_entrypoint = bool(container.get("command").text)
             self._environment(server, container)
             if is_zookeeper(server):
-                self._place(server, container)
+                self._describe_pod(server, container)
                 preparation = map(_command, self.pod.get("initContainers").items)
-                yield start(server, "\n".join(preparation))
+                yield configure(server, "\n".join(preparation))
                 return
 
-    def _all(self, kind: str) -> list[Located]:
+    def _of_kind(self, kind: str) -> list[Located]:
         """Return the objects of a kind in its namespace, its own file's first."""
         near = [
-            one
-            for one in self.objects
-            if one.get("kind").text == kind
-            and len({one.get("metadata", "namespace").text, self.namespace} - {""}) < 2
+            obj
+            for obj in self.objects
+            if obj.get("kind").text == kind
+            and len({obj.get("metadata", "namespace").text, self.namespace} - {""}) < 2
         ]
-        return sorted(near, key=lambda one: one.path != self.workload.path)
+        return sorted(near, key=lambda obj: obj.path != self.workload.path)
 
     def _named(self, kind: str, name: str) -> Located:
-        return next((one for one in self._all(kind) if _name(one) == name), ABSENT)
+        return next((obj for obj in self._of_kind(kind) if _name(obj) == name), ABSENT)
 
     def _data(self, reference: Located) -> Located:
         return self._named("ConfigMap", reference.get("name").text).get("data")
 
     def _environment(self, server: Server, container: Located) -> None:
-        for one in container.get("envFrom").items:
-            data = self._data(one.get("configMapRef"))
+        for origin in container.get("envFrom").items:
+            data = self._data(origin.get("configMapRef"))
             for name, value in data.entries.items():
-                server.variables[one.get("prefix").text + name] = value
-            if secret := one.get("secretRef", "name").text:
-                server.miss(f"Secret {secret}")
+                server.variables[origin.get("prefix").text + name] = value
+            if secret := origin.get("secretRef", "name").text:
+                server.mark_unread(f"Secret {secret}")
             elif not data:
-                server.miss(f"ConfigMap {one.get('configMapRef', 'name').text}")
+                server.mark_unread(
+                    f"ConfigMap {origin.get('configMapRef', 'name').text}"
+                )
         env = container.get("env")
-        sources = {one.get("name").text: one.get("valueFrom") for one in env.items}
+        sources = {item.get("name").text: item.get("valueFrom") for item in env.items}
         for name, written in variables_of(env).items():
             source = sources.get(name, ABSENT)
             key = source.get("configMapKeyRef")
@@ -122,35 +129,35 @@ class _Workload:
             elif field == "metadata.name" and name.endswith("_ID"):
                 text = f"{server.name}-0"
             mapped = self._data(key).get(key.get("key").text) if key else ABSENT
-            server.variables[name] = mapped or written.holding(text[:_VALUE_MAX])
+            server.variables[name] = mapped or written.with_value(text[:_VALUE_MAX])
 
-    def _place(self, server: Server, container: Located) -> None:
+    def _describe_pod(self, server: Server, container: Located) -> None:
         """Fill in copies, names, volumes and probes."""
         copies = self.spec.get("replicas")
         server.copies = copies.number(1)
         server.network = f"namespace {self.namespace}"
         server.isolated = self.pod.get("hostNetwork").text != "true"
         server.memory = container.get("resources", "limits", "memory")
-        server.probes = [container.get(one, "exec", "command") for one in _PROBES]
+        server.probes = [container.get(probe, "exec", "command") for probe in _PROBES]
         server.volumes = [*map(self._volume, container.get("volumeMounts").items)]
         labels = self.template.get("metadata", "labels")
         services = [
-            one
-            for one in self._all("Service")
-            if (selector := one.get("spec", "selector").entries)
+            service
+            for service in self._of_kind("Service")
+            if (selector := service.get("spec", "selector").entries)
             and all(labels.get(key).text == selector[key].text for key in selector)
         ]
         server.names = {self.pod.get("hostname").text or server.name}
         server.names |= {*map(_name, services)}
         if copies and not copies.text.isdecimal():
-            server.miss("replicas")
+            server.mark_unread("replicas")
         elif self.workload.get("kind").text == "StatefulSet":
             first = self.spec.get("ordinals", "start").number(0)
             server.names |= {f"{server.name}-{first + n}" for n in range(server.copies)}
             server.pods = self._pods(services, server.probes[-1].text)
             for name, value in server.variables.items():
                 if first and value.text == ORDINAL:
-                    server.variables[name] = value.holding(f"{ORDINAL}+{first}")
+                    server.variables[name] = value.with_value(f"{ORDINAL}+{first}")
 
     def _pods(self, services: list[Located], readiness: str) -> Pods:
         name = self.spec.get("serviceName")
@@ -171,7 +178,7 @@ class _Workload:
         name = mount.get("name").text
         target = mount.get("mountPath").text
         part = mount.get("subPath").text
-        volumes = {one.get("name").text: one for one in self.pod.get("volumes").items}
+        volumes = {i.get("name").text: i for i in self.pod.get("volumes").items}
         volume = volumes.get(name, ABSENT)
         if not volume or name in map(
             _name, self.spec.get("volumeClaimTemplates").items
@@ -189,11 +196,11 @@ class _Workload:
                 name = f"ConfigMap {reference.get('name').text}"
                 data = self._data(reference)
                 files |= {
-                    one.get("path").text: data.get(one.get("key").text)
-                    for one in reference.get("items").items
+                    item.get("path").text: data.get(item.get("key").text)
+                    for item in reference.get("items").items
                     if data
                 } or data.entries
         if part:
             files = {".": files[part]} if part in files else {}
-        read = volume.holding(files).get
+        read = volume.with_value(files).get
         return Volume(name, target, volume.where, read=read, files=[*files])

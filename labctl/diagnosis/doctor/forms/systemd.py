@@ -10,13 +10,13 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from labctl.diagnosis.doctor.finding import Finding, consider, fix
-from labctl.diagnosis.doctor.forms.container import is_zookeeper, start
+from labctl.diagnosis.doctor.forms.container import configure, is_zookeeper
 from labctl.diagnosis.doctor.forms.environment import Variables
 from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Server
 from node.image.dialects import DIALECTS
 
-_FOR_IMAGES = {name for one in DIALECTS for name in one.variables - one.others}
+_FOR_IMAGES = {name for image in DIALECTS for name in image.variables - image.others}
 _RUNS = re.compile(r"(?:docker|podman|nerdctl)(?:\s+container)?\s+(?:run|create)\s")
 _SCRIPT = re.compile(r"zkServer|zookeeper-server|org\.apache\.zookeeper")
 _FORKS = re.compile(r"zkServer\.sh\s+(?:--config\s+\S+\s+)?(?:re)?start(?!-)\b")
@@ -27,50 +27,50 @@ def read(file: Located) -> tuple[list[Server], list[Finding]]:
     """Return the server that a unit runs as a container, and what else is wrong."""
     variables: Variables = {}
     findings: list[Finding] = []
-    unit = file.holding({key: value for key, value in _settings(file) if value.text})
+    unit = file.with_value({key: value for key, value in _settings(file) if value.text})
     for key, value in _settings(file):
         for word in _words(value.text) if key == "Environment" else ():
             if assignment := _VARIABLE.fullmatch(word):
-                variables[assignment[1]] = value.holding(assignment[2])
+                variables[assignment[1]] = value.with_value(assignment[2])
             elif variables and not findings:
                 name = [*variables][-1]
                 findings.append(fix("c-unit-split", value.where, name=name, word=word))
     command = unit.get("ExecStart")
     if _RUNS.search(command.text):
         server = _container(command, variables)
-        return [start(server)] if is_zookeeper(server) else [], findings
+        return [configure(server)] if is_zookeeper(server) else [], findings
     kind = unit.get("Type").text or "simple"
     if kind in ("simple", "exec") and _FORKS.search(command.text):
         findings.append(fix("c-unit-forks", command.where, kind=kind))
     if names := [name for name in variables if name in _FOR_IMAGES]:
         where = variables[names[0]].where
         program = next(iter(_words(command.text)), "ExecStart").lstrip("-@:+!")
-        facts = {"names": ", ".join(names), "program": program}
+        params = {"names": ", ".join(names), "program": program}
         if _SCRIPT.search(command.text):
-            findings.append(fix("c-unit-script", where, **facts))
+            findings.append(fix("c-unit-script", where, **params))
         else:
-            findings.append(consider("c-unit-program", where, **facts))
+            findings.append(consider("c-unit-program", where, **params))
     return [], findings
 
 
 def _settings(file: Located) -> Iterator[tuple[str, Located]]:
     """Yield keys and values; a backslash at the end continues a line."""
-    begun = ""
+    pending = ""
     first = 0
     for number, line in enumerate(file.text.splitlines(), 1):
-        first = first if begun else number
-        begun += line.strip()
-        if begun.endswith("\\"):
-            begun = begun[:-1] + " "
+        first = first if pending else number
+        pending += line.strip()
+        if pending.endswith("\\"):
+            pending = pending[:-1] + " "
             continue
-        key, equals, value = begun.partition("=")
-        if equals and not begun.startswith(("#", ";")):
+        key, equals, value = pending.partition("=")
+        if equals and not pending.startswith(("#", ";")):
             yield key.strip(), Located(value.strip(), file.path, first)
-        begun = ""
+        pending = ""
 
 
 def _words(value: str) -> list[str]:
-    """Split as systemd does, by spaces outside quotes."""
+    """Split a value as systemd does, at spaces outside quotes."""
     try:
         return shlex.split(value)
     except ValueError:  # a quote that never ends
@@ -85,7 +85,7 @@ def _container(command: Located, variables: Variables) -> Server:
         name, _, value = word.partition("=")
         if option in ("-e", "--env"):
             if value and value.strip("${}") != name:
-                variables[name] = command.holding(value)
+                variables[name] = command.with_value(value)
         elif option in ("--env-file", "-v", "--volume", "--mount"):
             server.unread.append(word)
             server.complete &= option != "--env-file" and "conf" not in word
