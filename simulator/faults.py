@@ -102,7 +102,7 @@ class Faults:
             return leader
         return rng.choice(list(self.world.hosts.values()))
 
-    def _kill(self, host: Host, rng: Random, how: str = KILL) -> bool:
+    def _inject_kill(self, host: Host, rng: Random, how: str = KILL) -> bool:
         """Start the crash countdown on one server, or on several."""
         victims = [host]
         if rng.random() < 0.3:
@@ -114,26 +114,22 @@ class Faults:
             victim.crash_how = how
         return bool(running)
 
-    def _power(self, host: Host, rng: Random) -> bool:
-        return self._kill(host, rng, POWER)
+    def _inject_power_cut(self, host: Host, rng: Random) -> bool:
+        return self._inject_kill(host, rng, POWER)
 
     def _set_crash_trigger(self, host: Host, rng: Random) -> bool:
         how = rng.choice((KILL, POWER, POWER))
         host.crash_trigger = rng.choice(TRIGGER_EVENTS), rng.randint(0, 10), how
         return True
 
-    def _partition(self, host: Host, rng: Random) -> bool:
+    def _inject_partition(self, host: Host, rng: Random) -> bool:
         """Cut some servers off from the others: one way, or both."""
         sids = list(self.world.hosts)
         isolated = {host.sid}
         if rng.random() < 0.6 and len(sids) > 1:
             isolated |= set(rng.sample(sids, rng.randint(1, len(sids) // 2)))
-        pairs = [
-            (sender, receiver)
-            for sender in isolated
-            for receiver in sids
-            if receiver not in isolated
-        ]
+        rest = [sid for sid in sids if sid not in isolated]
+        pairs = [(sender, receiver) for sender in isolated for receiver in rest]
         if not pairs:
             return False
         direction = rng.choice(("both", "out", "in"))
@@ -144,34 +140,34 @@ class Faults:
         self.world.later(rng.randint(300, 4000), network.close_cut, cut)
         return True
 
-    def _reset(self, host: Host, rng: Random) -> bool:
+    def _inject_reset(self, host: Host, rng: Random) -> bool:
         return host.reset()
 
-    def _delay(self, _host: Host, rng: Random) -> bool:
+    def _inject_delay(self, _host: Host, rng: Random) -> bool:
         network = self.world.network
         network.slow(rng.choice((20, 80, 300)), rng.choice((0.0, 0.1, 0.4)))
         self.world.later(rng.randint(500, 4000), network.slow, 2)
         return True
 
-    def _pause(self, host: Host, rng: Random) -> bool:
+    def _inject_pause(self, host: Host, rng: Random) -> bool:
         host.pause()
         self.world.later(rng.randint(200, 4000), host.resume)
         return host.up
 
-    def _clock(self, host: Host, rng: Random) -> bool:
+    def _inject_skew(self, host: Host, rng: Random) -> bool:
         host.skew(rng.randint(-86_400_000, 86_400_000))
         return True
 
-    def _fsync(self, host: Host, _rng: Random) -> bool:
+    def _fail_fsync(self, host: Host, _rng: Random) -> bool:
         host.disk.failing_syncs = 1
         return host.up
 
-    def _slow(self, host: Host, rng: Random) -> bool:
+    def _slow_down_disk(self, host: Host, rng: Random) -> bool:
         host.slow(rng.choice((30, 200, 1000)))
         self.world.later(rng.randint(500, 3000), host.slow)
         return True
 
-    def _client(self, host: Host, rng: Random) -> bool:
+    def _disrupt_client(self, host: Host, rng: Random) -> bool:
         if not self.world.clients:
             return False
         client = rng.choice(self.world.clients)
@@ -187,16 +183,16 @@ class Faults:
 
 
 _INJECTORS: Mapping[str, Callable[[Faults, Host, Random], bool]] = {
-    "kill": Faults._kill,  # the process ends between two effects; its writes survive
-    "power": Faults._power,  # the same, and what was not synced may be lost
+    "kill": Faults._inject_kill,  # between two effects; its writes survive
+    "power": Faults._inject_power_cut,  # unsynced writes may be lost
     "ambush": Faults._set_crash_trigger,  # a crash soon after a certain event
-    "partition": Faults._partition,  # one way or both; partitions overlap
-    "reset": Faults._reset,  # a server's quorum connections break
-    "delay": Faults._delay,  # messages take long, votes get lost
-    "pause": Faults._pause,  # a server is paused, then resumed
-    "clock": Faults._clock,  # a server's wall clock jumps
-    "fsync": Faults._fsync,  # a sync fails: the server ends and recovers
-    "slow": Faults._slow,  # disk jobs are slow
-    "client": Faults._client,  # a client is disconnected or cut off
+    "partition": Faults._inject_partition,  # one way or both; partitions overlap
+    "reset": Faults._inject_reset,  # a server's quorum connections break
+    "delay": Faults._inject_delay,  # messages take long, votes get lost
+    "pause": Faults._inject_pause,  # a server is paused, then resumed
+    "clock": Faults._inject_skew,  # a server's wall clock jumps
+    "fsync": Faults._fail_fsync,  # a sync fails: the server ends and recovers
+    "slow": Faults._slow_down_disk,  # disk jobs are slow
+    "client": Faults._disrupt_client,  # a client is disconnected or cut off
 }
 KINDS = tuple(_INJECTORS)

@@ -30,7 +30,7 @@ class Operation(NamedTuple):
     call: Call
 
 
-# Returns the state after a call, or raises Unexplained if the call does not fit.
+# Returns the state after a call, or raises ImpossibleReply.
 Step = Callable[[S, Operation], S]
 
 

@@ -36,9 +36,7 @@ class NodeState(NamedTuple):
     learners: frozenset[int] = frozenset()  # the sids of its synchronized learners
     # Who acknowledged its NEWLEADER; None unless the epoch's proposal was seen.
     newleader_acks: frozenset[int] | None = None
-    connected_peers: frozenset[int] = (
-        frozenset()
-    )  # election connections seen in this boot
+    connected_peers: frozenset[int] = frozenset()  # since it started
     reported_unreachable: bool = False  # it has reported an unreachable peer
     sessions: frozenset[int] = frozenset()  # clients that are connected here
     ballots: Ballots = Ballots()  # of its last election

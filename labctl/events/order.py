@@ -96,10 +96,8 @@ def _causes(by_time: Sequence[Record]) -> list[set[int]]:
         last_of[incarnation] = index
         if isinstance(record.event, _WRITES):
             causes |= _write_causes(record, published, leaders)
-        close_in_time = {
-            c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS
-        }
-        all_causes.append(close_in_time - {index})
+        nearby = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
+        all_causes.append(nearby - {index})
     return all_causes
 
 

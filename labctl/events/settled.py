@@ -53,12 +53,10 @@ def islands(
     relevant = [(a, b) for a, b in blocked if a in alive and b in alive]
     if any((b, a) not in blocked for a, b in relevant):
         return None
-    reachable_sets = dict.fromkeys(
+    groups = dict.fromkeys(
         tuple(other for other in alive if (sid, other) not in blocked) for sid in alive
     )
-    return (
-        tuple(reachable_sets) if sum(map(len, reachable_sets)) == len(alive) else None
-    )
+    return tuple(groups) if sum(map(len, groups)) == len(alive) else None
 
 
 def leader_of(cluster: ClusterState, island: Iterable[int]) -> NodeState | None:

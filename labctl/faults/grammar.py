@@ -32,17 +32,14 @@ def parse_links(argument: str, nodes: Sequence[SelectableNode]) -> tuple[Link, .
     text = argument.replace("→", "->").replace(" ", "")
     parts = text.split(",")
     separator = "->" if "->" in text else "-"
-    if len(parts) > 1 and all(
-        separator in part for part in parts
-    ):  # 2->1,2->3 or 1-2,3-4
-        return tuple(
-            sorted({link for part in parts for link in parse_links(part, nodes)})
-        )
+    if len(parts) > 1 and all(separator in part for part in parts):  # as in 1-2,3-4
+        links = {link for part in parts for link in parse_links(part, nodes)}
+        return tuple(sorted(links))
     two_way = re.fullmatch(r"([^<>]+?)(?:<->|-)([^<>-]+)", text)
     match = re.fullmatch(r"([^<>]+?)->([^<>]+)", text) or two_way
     if match is None:
         raise LabError.of("link.unknown", USAGE, hint="link.hint", words=argument)
-    senders, receivers = (_select_endpoints(match[group], nodes) for group in (1, 2))
+    senders, receivers = (_endpoints(match[group], nodes) for group in (1, 2))
     pairs = {(a, b) for a in senders for b in receivers if a != b}
     if two_way and "->" not in text.replace("<->", ""):
         pairs |= {(b, a) for a, b in pairs}
@@ -51,9 +48,7 @@ def parse_links(argument: str, nodes: Sequence[SelectableNode]) -> tuple[Link, .
     return tuple(sorted(pairs))
 
 
-def _select_endpoints(
-    selector: str, nodes: Sequence[SelectableNode]
-) -> tuple[int, ...]:
+def _endpoints(selector: str, nodes: Sequence[SelectableNode]) -> tuple[int, ...]:
     return select(["all" if selector == "*" else selector], nodes)
 
 

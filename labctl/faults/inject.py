@@ -59,9 +59,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
     ledger.add(
         Entry(fault_id, fault.kind, fault.detail, deadline(fault.for_ms), commands)
     )
-    if (
-        command == CONTAINER_FAULTS and fault.for_ms
-    ):  # first: we may be killed at any moment
+    if command == CONTAINER_FAULTS and fault.for_ms:  # first, in case we are killed
         schedule_expiry(lab, fault_id)
     reached: list[int] = []
     try:
@@ -124,11 +122,8 @@ def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
 
 def enforce_again(lab: OpenLab) -> None:
     """Impair all containers again after one was started: addresses may have changed."""
-    if any(
-        CONTAINER_FAULTS in kinds
-        for e in Ledger(lab.folder)
-        for kinds in e.commands.values()
-    ):
+    parts = (part for entry in Ledger(lab.folder) for part in entry.commands.values())
+    if any(CONTAINER_FAULTS in part for part in parts):
         enforce(lab, lab.topology.sids)
 
 

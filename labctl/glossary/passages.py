@@ -91,8 +91,8 @@ def _index(lang: str) -> list[tuple[Passage, Counter[str]]]:
 def _word_counts(passage: Passage) -> Counter[str]:
     """Count a passage's words; a glossary entry also gets its questions' words."""
     counts = Counter(words_in(f"{passage.title} {passage.text}"))
-    asked = CATALOG.get(f"asked.{passage.term}", ())
-    return counts | Counter(set(words_in(" | ".join(asked))))
+    questions = CATALOG.get(f"asked.{passage.term}", ())
+    return counts | Counter(set(words_in(" | ".join(questions))))
 
 
 def _entries(lang: str) -> Iterator[Passage]:

@@ -20,7 +20,6 @@ another phrase.
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from string import Formatter
 
 # The files that most commands need are read first.
 _READ_FIRST = (
@@ -111,19 +110,6 @@ def parse_catalog(source: str, file: str) -> dict[str, Translations]:
             raise ValueError(f"{file}:{_line_number(key, source)}: {why}")
         texts[key] = english, chinese
     return texts
-
-
-def check(source: str, file: str) -> list[str]:
-    """Return a file's keys; ValueError if the languages use different parameters."""
-    entries = parse_catalog(source, file)
-    for key, columns in entries.items():
-        params = [
-            {name for _, name, _, _ in Formatter().parse(column)} for column in columns
-        ]
-        if unmatched := sorted(str(name) for name in params[0] ^ params[1] if name):
-            why = f"{key!r} names {', '.join(unmatched)} in one language"
-            raise ValueError(f"{file}:{_line_number(key, source)}: {why}")
-    return list(entries)
 
 
 def key_location(key: str) -> str:

@@ -29,8 +29,6 @@ def duration_error(text: str, example: str) -> LabError:
 
 def seconds(duration: str) -> float:
     """Parse a duration that may be zero into seconds."""
-    return (
-        0.0
-        if re.fullmatch(r"0+(ms|s|m|h)", duration)
-        else parse_duration_ms(duration) / 1000
-    )
+    if re.fullmatch(r"0+(ms|s|m|h)", duration):
+        return 0.0
+    return parse_duration_ms(duration) / 1000

@@ -12,9 +12,7 @@ from labctl.errors import CONFLICT, LabError
 from node.system.folder_lock import LockHeldError, take
 from node.system.sharing import EXCLUSIVE, retry_while_in_use
 
-TIMEKEEPER_COMMAND = (
-    "heal in time"  # the timekeeper's verb; it holds the lock only briefly
-)
+TIMEKEEPER_COMMAND = "heal in time"  # it holds the lock only briefly
 _TIMEKEEPER_WAIT_S = 20.0
 
 
@@ -83,9 +81,7 @@ def _acquire(path: Path, lab: str) -> TextIO:
         except (LockHeldError, OSError) as error:
             file.close()
             conflict = _locked_error(path, lab)
-            command = conflict.message.params[
-                "verb"
-            ]  # "?": its owner has not written it yet
+            command = conflict.message.params["verb"]  # "?": not written yet
             if command in (TIMEKEEPER_COMMAND, "?") and time.monotonic() < deadline:
                 time.sleep(0.05)
                 continue

@@ -78,14 +78,8 @@ def _leads_too_early() -> list[Swap]:
     in_step = Leader._in_step
 
     def count_unsynchronized(self: Leader) -> set[int]:
-        synchronizing = (
-            learner
-            for learner in self.learners.values()
-            if learner.stage is Stage.SYNCHRONIZING
-        )
-        return in_step(self) | {
-            learner.sid for learner in synchronizing if not learner.observer
-        }
+        voters = [learner for learner in self.learners.values() if not learner.observer]
+        return in_step(self) | {v.sid for v in voters if v.stage is Stage.SYNCHRONIZING}
 
     return [(Leader, "_in_step", count_unsynchronized)]
 

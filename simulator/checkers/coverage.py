@@ -21,14 +21,8 @@ class Coverage(Counter[str]):
         """Count a vote by its receiver, its sender and its round."""
         receiver = peer.state.name
         sender = PeerState(notification.state).name
-        own_round = peer.election.round
-        age = (
-            "older"
-            if notification.round < own_round
-            else "newer"
-            if notification.round > own_round
-            else "same"
-        )
+        lead = notification.round - peer.election.round
+        age = "older" if lead < 0 else "newer" if lead > 0 else "same"
         self[f"{receiver} <- {sender}, {age} round"] += 1
 
     def received(self, peer: Peer, link: int, batch: Batch) -> None:
@@ -38,24 +32,20 @@ class Coverage(Counter[str]):
         if isinstance(role, Leader):
             learner = role.learners.get(link)
             if learner is not None:
-                role_name = "observer" if learner.observer else "learner"
+                who = "observer" if learner.observer else "learner"
                 stage = learner.stage
-                self[
-                    f"leader in {role.phase.value}, {role_name} {stage} <- {kind}"
-                ] += 1
+                self[f"leader in {role.phase.value}, {who} {stage} <- {kind}"] += 1
         elif isinstance(role, Learner) and link in role.observers.handlers:
             stage = role.observers.handlers[link].stage
             self[f"observer master, observer {stage} <- {kind}"] += 1
         elif isinstance(role, Learner):
-            role_name = "observer" if role.observer else "follower"
+            who = "observer" if role.observer else "follower"
             acked = role.phase.value == "synchronization" and role.accepted
             phase = "NEWLEADER acked" if acked else role.phase.value
-            self[f"{role_name} in {phase} <- {kind}"] += 1
+            self[f"{who} in {phase} <- {kind}"] += 1
 
     def planned(self, peer: Peer, event: SyncPlanned) -> None:
         """Count the way in which a leader chose to synchronize a learner."""
-        has_outstanding = (
-            isinstance(peer.role, Leader) and peer.role.agreement.outstanding
-        )
+        pending = isinstance(peer.role, Leader) and peer.role.agreement.outstanding
         plan = f"sync {event.mode} {event.because}"
-        self[plan + (" + outstanding" if has_outstanding else "")] += 1
+        self[plan + (" + outstanding" if pending else "")] += 1

@@ -139,10 +139,8 @@ class Model:
     def _apply_multi(self, header: TxnHeader, record: bytes) -> None:
         """Apply all operations or none: one failure fails them all."""
         operations = read(MultiTxn, record, 0)[0].operations
-        failed = [failure for failure in operations if failure.type == Op.ERROR]
-        if errors := [
-            read(ErrorTxn, failure.record or b"", 0)[0].err for failure in failed
-        ]:
+        failed = [op for op in operations if op.type == Op.ERROR]
+        if errors := [read(ErrorTxn, op.record or b"", 0)[0].err for op in failed]:
             if errors[0] == Err.OK or set(errors[1:]) - {Err.RUNTIME_INCONSISTENCY}:
                 raise Violation(f"Multi: {header.zxid:#x} is refused by {errors}")
             return
@@ -228,10 +226,8 @@ class Model:
     def _remove(self, header: TxnHeader, path: str) -> None:
         parent_path = parent_of(path)
         self._put(path, None)
-        self._put(
-            parent_path,
-            self._existing_node(header, parent_path)._replace(pzxid=header.zxid),
-        )
+        parent = self._existing_node(header, parent_path)
+        self._put(parent_path, parent._replace(pzxid=header.zxid))
 
     def _set_data(self, header: TxnHeader, txn: SetDataTxn) -> None:
         node = self._existing_node(header, txn.path)

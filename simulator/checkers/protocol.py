@@ -168,17 +168,9 @@ class Checker:
         if self.spec.lacks_quorum(saved_by, voters):
             raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {saved_by}")
 
-    def on_vote_sent(self, host: CheckedServer, notification: Notification) -> None:
+    def on_vote_sent(self, host: CheckedServer, vote: Notification) -> None:
         """Record a vote that a server has sent."""
-        self.votes.add(
-            (
-                host.sid,
-                notification.round,
-                notification.leader,
-                notification.zxid,
-                notification.peer_epoch,
-            )
-        )
+        self.votes.add((host.sid, vote.round, vote.leader, vote.zxid, vote.peer_epoch))
 
     def received(self, host: CheckedServer, link: int, batch: Batch) -> None:
         """Check packets that a server received, and note sessions that they touch."""

@@ -105,12 +105,12 @@ class ReplyChecker:
 
     def _check_sync(self, request: PendingRequest, zxid: int) -> None:
         """Check that a sync caught up; a deposed leader's successors do not count."""
-        required_zxid = max(
+        required = max(
             (z for e, z in request.seen.items() if e <= self.epoch), default=0
         )
-        if zxid < required_zxid:
+        if zxid < required:
             raise Violation(
-                f"Sync: it brought {zxid:#x}, {required_zxid:#x} was shown before it"
+                f"Sync: it brought {zxid:#x}, {required:#x} was shown before it"
             )
 
     def _check_write(

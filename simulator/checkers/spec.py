@@ -45,9 +45,7 @@ class Spec:
         self.servers: dict[int, Server] = {}
         self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
         self.voters_of: dict[int, frozenset[int]] = {}  # epoch -> its voters
-        self.initial_zxids: dict[
-            int, int
-        ] = {}  # epoch -> its leader's initial last zxid
+        self.initial_zxids: dict[int, int] = {}  # epoch -> the last zxid before it
         self.proposed: dict[int, tuple[int, int]] = {}  # epoch -> (leader, last)
         self.committed: dict[int, tuple[int, int]] = {}  # epoch -> (sid, last)
         self.saved: set[tuple[int, int]] = set()  # (sid, epoch)
@@ -158,10 +156,8 @@ class Spec:
     def _check_accepted_epoch(
         self, sid: int, server: Server, event: events.EpochAccepted
     ) -> None:
-        if (
-            event.epoch < server.accepted
-            or (event.epoch == server.accepted) != event.already
-        ):
+        is_repeated = event.epoch == server.accepted
+        if event.epoch < server.accepted or is_repeated != event.already:
             raise Violation(f"n{sid} accepted {event.epoch} after {server.accepted}")
         server.accepted = event.epoch
 
@@ -185,10 +181,8 @@ class Spec:
         server.current = event.epoch
         server.durable = max(server.durable, server.tree_zxid)
         server.tree_zxid = -1
-        if (
-            event.epoch == server.sync_target[0]
-            and server.durable < server.sync_target[1]
-        ):
+        target_epoch, target_zxid = server.sync_target
+        if event.epoch == target_epoch and server.durable < target_zxid:
             raise Violation(f"n{sid} dated its history too early", vars(server))
         self.saved.add((sid, event.epoch))
 
@@ -201,17 +195,13 @@ class Spec:
         if event.mode == "TRUNC":
             server.end_before_trunc = server.durable
             server.durable = server.committed = event.zxid
-        elif (
-            event.mode == "SNAP" or event.zxid == 0
-        ):  # a leader without history: no history
+        elif event.mode == "SNAP" or event.zxid == 0:  # 0: the leader has no history
             server.tree_zxid = event.zxid
 
     def _on_leader_lost(
         self, _sid: int, server: Server, event: events.LeaderLost
     ) -> None:
-        if (
-            event.why == "cannot-truncate"
-        ):  # nothing was cut: it claims its log as it is
+        if event.why == "cannot-truncate":  # so its log is unchanged
             server.durable = server.end_before_trunc
 
     def _on_new_leader(

@@ -62,9 +62,7 @@ def ahead_of_the_leader(world: World, rng: Random) -> Iterator[Wait]:
             world.end(host, KILL)
     for host in rest:
         world.boot(host)
-    with held_from_packet(
-        world, "FOLLOWERINFO", *permutations(rest, 2)
-    ):  # nobody joins
+    with held_from_packet(world, "FOLLOWERINFO", *permutations(rest, 2)):
         yield lambda: any(is_leading(host, phase="discovery") for host in rest)
         world.boot(ahead)
         yield rng.randint(60, 350)
@@ -107,9 +105,8 @@ def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
         yield lambda: not receiver.up
         world.end(first, KILL)
         world.end(third, KILL)
-    with held_links(
-        world, *[(receiver.sid, host.sid) for host in rest]
-    ):  # it may be back
+    # The receiver may have restarted already; keep it out of this election.
+    with held_links(world, *[(receiver.sid, host.sid) for host in rest]):
         for host in rest:
             world.boot(host)
         yield lambda: all(is_serving(host) for host in rest)

@@ -54,31 +54,31 @@ class Drills:
             if only in ("", drill.__name__) and voters in (None, len(world.voters)):
                 self.drills += [drill] * (_MORE_OFTEN if voters else 1)
         self.steps: Iterator[Wait] = iter(())
-        world.later(rng.randint(300, 900), self._next)
+        world.later(rng.randint(300, 900), self._advance)
 
-    def _next(self) -> None:
+    def _advance(self) -> None:
         """Go on to the next wait of this drill, or to the next drill."""
         if self.world.faults_over:
-            self._end()
+            self._abandon_drill()
             return
         wait = next(self.steps, None)
         if wait is None:
             self.steps = self.rng.choice(self.drills)(self.world, self.rng)
             wait = self.rng.randint(20, 300)
         if isinstance(wait, int):
-            self.world.later(wait, self._next)
+            self.world.later(wait, self._advance)
         else:
             self._poll(wait, self.world.now_ms + TIMEOUT_MS)
 
     def _poll(self, condition: Callable[[], bool], until_ms: int) -> None:
         if self.world.faults_over or self.world.now_ms > until_ms:
-            self._end()
+            self._abandon_drill()
         elif not condition():
             self.world.later(POLL_MS, self._poll, condition, until_ms)
             return
-        self._next()
+        self._advance()
 
-    def _end(self) -> None:
+    def _abandon_drill(self) -> None:
         """Abandon a drill and release whatever it holds back."""
         if hasattr(self.steps, "close"):
             self.steps.close()

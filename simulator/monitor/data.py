@@ -60,9 +60,9 @@ class DataMonitor:
 
     def _check_writes(self, sid: int, server: Server) -> None:
         tree = server.service.tree
-        required_zxid = required_position(server)
+        required = required_position(server)
         for write in self.acknowledged.values():
-            if write.zxid <= required_zxid and not _reflects(tree, write):
+            if write.zxid <= required and not _reflects(tree, write):
                 self.missing.add((sid, write))
                 kind = "lost-update" if write.path in tree.nodes else "lost"
                 kind = "lost-delete" if write.deletes else kind
@@ -70,11 +70,7 @@ class DataMonitor:
         for write in self.readable.values():
             acknowledged = self.acknowledged.get(write.path)
             reported = (sid, acknowledged) in self.missing
-            if (
-                write.zxid <= required_zxid
-                and not reported
-                and not _reflects(tree, write)
-            ):
+            if write.zxid <= required and not reported and not _reflects(tree, write):
                 self.report(Verdict("lost-readable", (sid,), write.path))
 
     def _check_ephemerals(self, sid: int, tree: Tree) -> None:

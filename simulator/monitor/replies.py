@@ -142,9 +142,7 @@ class ConnectionMonitor:
             seen[epoch_of(zxid)] = max(zxid, seen.get(epoch_of(zxid), 0))
 
     def _pop_request(self, xid: int) -> Request | None:
-        request = next(
-            (candidate for candidate in self.pending if candidate.xid == xid), None
-        )
+        request = next((item for item in self.pending if item.xid == xid), None)
         if request is None:
             return None
         if request is not self.pending[0]:

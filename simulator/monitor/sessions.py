@@ -60,11 +60,8 @@ class SessionMonitor:
         if session := self.sessions.get(session_id):
             oldest_ms = now_ms - session.timeout_ms
             recent = [contact for contact in session.heard if contact[0] > oldest_ms]
-            if (
-                not recent
-                or now_ms - recent[-1][0] > _COALESCE_MS
-                or recent[-1][1] != sid
-            ):
+            last_ms, last_sid = recent[-1] if recent else (0.0, None)
+            if last_sid != sid or now_ms - last_ms > _COALESCE_MS:
                 recent.append((now_ms, sid))
             session.heard = recent
 
@@ -82,18 +79,14 @@ class SessionMonitor:
             return
         session.ending = True
         leads_since_ms = self.serving_since_ms[leader]
-        contacts_ms = [
-            leads_since_ms
-        ]  # a new leader gives every session its full timeout
+        contacts_ms = [leads_since_ms]  # a new leader restarts every timeout
         for at_ms, sid in session.heard:
             # A learner reports its clients in its answer to the next PING.
             healthy_ms = max(self.disturbed_ms.get(sid, 0), self.serving_since_ms[sid])
             reported = at_ms > healthy_ms and now_ms - at_ms > tick_ms
             if sid == leader or reported:
                 contacts_ms.append(at_ms)
-        if (
-            now_ms - max(contacts_ms) < session.timeout_ms - 1
-        ):  # a server counts whole ms
+        if now_ms - max(contacts_ms) < session.timeout_ms - 1:  # clocks count whole ms
             self.report(Verdict("session-cut-short", (leader,), "", session_id))
 
     def committed(self, sid: int, txn: Applied, now_ms: float) -> None:

@@ -119,14 +119,14 @@ def documents(text: str, path: str = "-") -> list[Located]:
 
 
 def _located(node: yaml.Node, path: str, visits: Iterator[int], depth: int) -> Located:
-    here = Located("", path, node.start_mark.line + 1)
+    located = Located("", path, node.start_mark.line + 1)
     if next(visits, None) is None or depth > _DEPTH_MAX:
-        raise YamlError("its aliases unfold to too much", here.line)
+        raise YamlError("its aliases unfold to too much", located.line)
     if isinstance(node, yaml.SequenceNode):
         items = [_located(item, path, visits, depth + 1) for item in node.value]
-        return here.with_value(items)
+        return located.with_value(items)
     if not isinstance(node, yaml.MappingNode):
-        return here if node.tag.endswith(":null") else here.with_value(node.value)
+        return located if node.tag.endswith(":null") else located.with_value(node.value)
     entries: dict[str, Located] = {}
     for key, value in node.value:
         inner = _located(value, path, visits, depth + 1)
@@ -135,4 +135,4 @@ def _located(node: yaml.Node, path: str, visits: Iterator[int], depth: int) -> L
                 entries = base.entries | entries
         elif isinstance(key, yaml.ScalarNode):
             entries[key.value] = Located(inner.value, path, key.start_mark.line + 1)
-    return here.with_value(entries)
+    return located.with_value(entries)

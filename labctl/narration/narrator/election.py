@@ -118,12 +118,8 @@ def _unreachable(
     peer = cluster.peers[sid]
     other = cluster.peers.get(event.sid)
     expected = other is None or not other.up
-    if (
-        expected
-        and not peer.reported_unreachable
-        and event.sid not in peer.connected_peers
-        and not peer.serving
-    ):
+    is_first = not peer.reported_unreachable and event.sid not in peer.connected_peers
+    if expected and is_first and not peer.serving:
         return story("PeerUnreachable", "PeerUnreachable.why")
     return detail("PeerUnreachable", "PeerUnreachable.again")
 

@@ -26,11 +26,8 @@ def _phase_changed(
 ) -> Narration:
     """Narrate a server entering discovery, synchronization or broadcast."""
     key = f"PhaseChanged.{event.phase}"
-    return detail(
-        "PhaseChanged",
-        text_or_literal(f"{key}.why", ""),
-        phase=text_or_literal(key, ""),
-    )
+    why = text_or_literal(f"{key}.why", "")
+    return detail("PhaseChanged", why, phase=text_or_literal(key, ""))
 
 
 def _oracle_heard(

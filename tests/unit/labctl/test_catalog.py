@@ -1,11 +1,26 @@
 """The text catalog's file format, and its error messages."""
 
+from string import Formatter
+
 import pytest
 
 from labctl.i18n import catalog
 from labctl.i18n import text as phrase
 from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import Text, text
+
+
+def check(source, file):
+    """Return a file's keys; ValueError if the languages use different parameters."""
+    entries = catalog.parse_catalog(source, file)
+    for key, columns in entries.items():
+        params = [
+            {name for _, name, _, _ in Formatter().parse(column)} for column in columns
+        ]
+        if unmatched := sorted(str(name) for name in params[0] ^ params[1] if name):
+            why = f"{key!r} names {', '.join(unmatched)} in one language"
+            raise ValueError(f"{file}:{catalog._line_number(key, source)}: {why}")
+    return list(entries)
 
 
 def test_catalog_entry_has_a_key_and_both_languages() -> None:
@@ -47,14 +62,14 @@ def test_an_english_sentence_is_its_own_key() -> None:
 )
 def test_catalog_error_gives_the_file_and_line(written: str, message: str) -> None:
     with pytest.raises(ValueError, match="lab.txt") as error:
-        catalog.check(written, "lab.txt")
+        check(written, "lab.txt")
     assert str(error.value) == message
 
 
 def test_all_catalog_files_are_valid_and_keys_are_unique() -> None:
     keys: list[str] = []
     for path in catalog.FILES:
-        keys += catalog.check(path.read_text(encoding="utf-8"), path.name)
+        keys += check(path.read_text(encoding="utf-8"), path.name)
     assert len(keys) == len(set(keys)), "a phrase stands in two files"
 
 
