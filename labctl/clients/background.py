@@ -15,7 +15,7 @@ from typing import Any, NamedTuple, Protocol
 from labctl.shipped import python
 from labctl.system import clock
 from labctl.system.atomic import write_atomically
-from labctl.system.processes.here import is_alive, start_time
+from labctl.system.processes.local import is_alive, start_time
 from labctl.system.processes.spawn import spawn
 from node.system.sharing import retry_while_in_use
 

@@ -22,7 +22,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.base import Resource
 from labctl.system.home import home
 from labctl.system.lock import locked
-from labctl.system.processes.here import nodes
+from labctl.system.processes.local import nodes
 from node.system.sharing import retry_while_in_use
 
 OF_A_LAB, LEFT_OVER, ELSEWHERE = "lab", "left-over", "elsewhere"

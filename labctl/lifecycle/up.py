@@ -25,7 +25,7 @@ from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder
 from labctl.system.lock import locked
 from labctl.system.ports import describe_listener, is_port_in_use
-from labctl.system.processes.here import find
+from labctl.system.processes.local import find
 
 _KILL_TIMEOUT_S = 30.0  # how long a killed process may take to disappear
 

@@ -23,7 +23,7 @@ from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.timeline import Timeline
 
 if TYPE_CHECKING:
-    from labctl.diagnosis.logs.ask import Answer
+    from labctl.diagnosis.logs.lookup import Answer
 
 _SERVER = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGNORECASE)
 _SUPPOSED = re.compile(r"\b(?:if|when|would|will)\b|如果|会怎|怎么办", re.IGNORECASE)
@@ -38,9 +38,9 @@ def explain(question: str, ctx: Context) -> None:
     if is_term(question):
         show_term(find_term(question), _scene(ctx), ctx.console)
         return
-    from labctl.diagnosis.logs import ask
+    from labctl.diagnosis.logs import lookup
 
-    if answer := ask.answer(question):
+    if answer := lookup.answer(question):
         show_answer(answer, ctx.console)
         return
     term = term_in(question)
@@ -49,7 +49,7 @@ def explain(question: str, ctx: Context) -> None:
         if passages:
             _show_nearest(passages, term, ctx.console)
             return
-    term = term or find_term(question, ask.names())
+    term = term or find_term(question, lookup.names())
     show_term(term, _scene(ctx), ctx.console)
     best, *others = matches(question)[:3]
     if best.score < CERTAIN:

@@ -22,7 +22,7 @@ from labctl.runtimes.local import LocalFiles
 from labctl.shipped import our_environment, python
 from labctl.system.atomic import write_atomically
 from labctl.system.processes import table
-from labctl.system.processes.here import BOOT, nodes
+from labctl.system.processes.local import BOOT, nodes
 from labctl.system.processes.spawn import spawn
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.diagnosis.archives import held
+from labctl.diagnosis.archives import in_memory
 from labctl.diagnosis.archives import members as archives
 from labctl.diagnosis.archives.members import members
 from labctl.diagnosis.doctor import report
@@ -214,7 +214,7 @@ def test_decompression_bomb_is_rejected(
 def test_memory_held_for_archive_members_is_limited(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(held, "KEPT_MAX", 5000)
+    monkeypatch.setattr(in_memory, "KEPT_MAX", 5000)
     path = zipped(tmp_path, {f"{n}.cfg": b"#" * 1000 for n in range(9)})
     with pytest.raises(LabError) as told:
         report.check_files([path], lambda _: [])

@@ -13,10 +13,10 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.diagnosis.doctor import report as doctor
-from labctl.diagnosis.logs.ask import answer
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.layout import read_lines
+from labctl.diagnosis.logs.lookup import answer
 from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.report import LineFilter, show_log
 from labctl.errors import LabError

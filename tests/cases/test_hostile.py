@@ -13,9 +13,9 @@ from labctl.console.console import Console
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.located import documents
 from labctl.diagnosis.logs import rare_templates, sources, templates
-from labctl.diagnosis.logs.ask import answer
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import read_lines
+from labctl.diagnosis.logs.lookup import answer
 from labctl.diagnosis.logs.merge import attribute_lines
 from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
 from labctl.errors import LabError

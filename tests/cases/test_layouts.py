@@ -7,9 +7,9 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.diagnosis.logs.explain import explain_log
-from labctl.diagnosis.logs.inner import guess_pattern
 from labctl.diagnosis.logs.layout import layout_of, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merged
+from labctl.diagnosis.logs.patterns import guess_pattern
 from labctl.diagnosis.logs.report import LineFilter, named_layout, read_files, show_log
 from labctl.errors import USAGE, LabError
 from tests.cases.layouts import ENCODED, INNER, KEYS, LIFE, OUTER, crossed, wrapped

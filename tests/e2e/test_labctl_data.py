@@ -9,7 +9,7 @@ import pytest
 
 from labctl.clients.background import BackgroundClient, running
 from labctl.errors import NO_MATCH
-from labctl.system.processes.here import is_alive
+from labctl.system.processes.local import is_alive
 from tests.e2e.labs import ROOT, Cli
 from tests.forked import labctl
 from tests.waiting import wait_for

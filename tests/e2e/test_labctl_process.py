@@ -11,7 +11,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from labctl.system.lock import locked
-from labctl.system.processes.here import is_alive
+from labctl.system.processes.local import is_alive
 from tests.e2e.labs import ROOT, Cli, article_files
 from tests.waiting import wait_for
 

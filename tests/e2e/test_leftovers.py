@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from labctl.system.processes import here
+from labctl.system.processes import local
 from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
@@ -36,7 +36,7 @@ def pids(cli: Cli) -> list[int]:
 
 
 def alive(pids: list[int]) -> list[int]:
-    return [pid for pid in pids if here.is_alive(pid)]
+    return [pid for pid in pids if local.is_alive(pid)]
 
 
 def lose_the_folder(cli: Cli) -> None:

@@ -17,7 +17,7 @@ import pytest
 from labctl.classroom.grader.limits import TooSlow, cpu_limit
 from labctl.clients.background import running
 from labctl.system.lock import locked
-from labctl.system.processes.here import is_alive
+from labctl.system.processes.local import is_alive
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
 from tests.e2e.kazoos import connected

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from contextlib import suppress
 
-from labctl.diagnosis.archives.held import AnyPath, children_of
+from labctl.diagnosis.archives.in_memory import AnyPath, children_of
 from labctl.diagnosis.doctor.finding import FINE, FIX, Finding, consider, fix
 from node.zxid import epoch_of
 

@@ -7,7 +7,7 @@ from itertools import islice
 from os.path import realpath
 from pathlib import Path, PurePosixPath
 
-from labctl.diagnosis.archives.held import AnyPath, LoadedArchive, children_of
+from labctl.diagnosis.archives.in_memory import AnyPath, LoadedArchive, children_of
 from labctl.diagnosis.archives.members import is_archive
 from labctl.diagnosis.doctor import data_folder, located, monitor
 from labctl.diagnosis.doctor.checks.syntax import lookalike

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 import yaml
 
-from labctl.diagnosis.archives.held import AnyPath
+from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.diagnosis.logs.sources import encoding_of
 from labctl.errors import NO_MATCH, LabError
 from labctl.system.yaml_lines import YamlError

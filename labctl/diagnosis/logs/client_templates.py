@@ -2,7 +2,7 @@
 
 import re
 
-from labctl.diagnosis.logs.anywhere import rules
+from labctl.diagnosis.logs.template_search import rules
 
 _ID = r"(?P<id>0x\w+)"
 _JAVA: tuple[tuple[str, str], ...] = (

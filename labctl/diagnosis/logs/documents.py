@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator
 from itertools import islice
 
-from labctl.diagnosis.logs.outer import NAME_KEYS, TEXT_KEYS
+from labctl.diagnosis.logs.prefixes import NAME_KEYS, TEXT_KEYS
 from labctl.diagnosis.logs.structured import Fields, time_of
 
 DOCUMENT_MAX = 16 << 20  # bytes: a longer document is read as lines

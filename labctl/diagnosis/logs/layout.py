@@ -17,14 +17,14 @@ from itertools import chain, islice
 from operator import itemgetter
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.harmless import clean
-from labctl.diagnosis.logs.inner import (
+from labctl.diagnosis.logs.patterns import (
     STAMP,
     compile_pattern,
     infer_pattern,
     line_patterns,
 )
-from labctl.diagnosis.logs.outer import PREFIXES, Unwrapped, json_fields
+from labctl.diagnosis.logs.prefixes import PREFIXES, Unwrapped, json_fields
+from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.structured import event
 
 _TRACE = re.compile(

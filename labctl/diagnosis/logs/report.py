@@ -15,11 +15,11 @@ from labctl.console.line import STORY
 from labctl.diagnosis.logs.causes import OWN_ADDRESS
 from labctl.diagnosis.logs.explain import LogEntry, explain_log
 from labctl.diagnosis.logs.findings import LogFinding, find
-from labctl.diagnosis.logs.inner import guess_pattern, line_patterns
 from labctl.diagnosis.logs.layout import Layout, format_time, layout_of, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merged
-from labctl.diagnosis.logs.ordinary import is_understood
-from labctl.diagnosis.logs.outer import PREFIXES
+from labctl.diagnosis.logs.patterns import guess_pattern, line_patterns
+from labctl.diagnosis.logs.prefixes import PREFIXES
+from labctl.diagnosis.logs.routine_errors import is_understood
 from labctl.diagnosis.logs.sources import read_sources
 from labctl.diagnosis.logs.templates import FOLDED, has_second_entry
 from labctl.diagnosis.logs.verdicts import KINDS, LogVerdict

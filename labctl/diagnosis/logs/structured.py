@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.harmless import clean
+from labctl.diagnosis.logs.sanitize import clean
 
 _SYSLOG = dict(
     zip("01234567", "FATAL FATAL FATAL ERROR WARN INFO INFO DEBUG".split(), strict=True)

@@ -9,11 +9,11 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.anywhere import rules, search, theme_in
 from labctl.diagnosis.logs.causes import cause_of
 from labctl.diagnosis.logs.client_templates import CLASSES, CLIENT_RULES
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
+from labctl.diagnosis.logs.template_search import rules, search, theme_in
 
 _HEX = r"(?:0x)?[0-9a-f-]+"
 _LEFT = r"(?: sessionid \S+)?(?:,? (?:likely client|it probably) .*)?"

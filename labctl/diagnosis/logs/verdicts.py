@@ -15,7 +15,7 @@ from labctl.diagnosis.logs.causes import NOT_LOGGED, caller_in, cause_of
 from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
 from labctl.diagnosis.logs.layout import LogLine, format_time
 from labctl.diagnosis.logs.merge import NodeLine
-from labctl.diagnosis.logs.ordinary import is_harmless, is_understood
+from labctl.diagnosis.logs.routine_errors import is_harmless, is_understood
 from labctl.diagnosis.logs.templates import Recognized
 from labctl.i18n.text import CATALOG, Text
 

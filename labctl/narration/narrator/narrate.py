@@ -14,7 +14,7 @@ from labctl.narration.narrator import (
     election,
     faults,
     lab,
-    life,
+    process,
     reconfig,
     zab,
 )
@@ -24,7 +24,7 @@ from node import events
 from node.zxid import show
 
 NARRATORS: Narrators = {
-    **life.NARRATORS,
+    **process.NARRATORS,
     **election.NARRATORS,
     **zab.NARRATORS,
     **reconfig.NARRATORS,

@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
-from labctl.system.processes.here import JAVA_NODE
+from labctl.system.processes.local import JAVA_NODE
 from node.config_keys import JVM_PROPERTIES
 from node.properties import decode_settings, parse_properties
 

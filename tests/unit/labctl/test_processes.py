@@ -17,7 +17,7 @@ from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.lifecycle.down import down
 from labctl.system.home import lab_folder
-from labctl.system.processes import here, table
+from labctl.system.processes import local, table
 from labctl.system.processes.spawn import spawn
 from node.system.folder_lock import take
 from tests.waiting import wait_for
@@ -38,16 +38,16 @@ def deny(*_):
 
 
 def test_process_is_identified_by_command_line_and_start_time(child):
-    command = wait_for(lambda: here.find(child.pid), "its command line shows")
+    command = wait_for(lambda: local.find(child.pid), "its command line shows")
     assert command.endswith("a b zoo.cfg")
-    assert here.is_alive(child.pid, here.start_time(child.pid))
-    assert not here.is_alive(child.pid, "another day"), "its id is another's by now"
+    assert local.is_alive(child.pid, local.start_time(child.pid))
+    assert not local.is_alive(child.pid, "another day"), "its id is another's by now"
 
 
 @LINUX
 def test_process_start_time_matches_the_proc_stat_field(child):
     columns = Path(f"/proc/{child.pid}/stat").read_text().rpartition(")")[2].split()
-    assert here.start_time(child.pid) == columns[19]
+    assert local.start_time(child.pid) == columns[19]
 
 
 def test_one_resume_undoes_any_number_of_pauses(child):
@@ -60,8 +60,8 @@ def test_one_resume_undoes_any_number_of_pauses(child):
 
 def test_unreaped_process_counts_as_exited(child):
     table.kill(child.pid)
-    wait_for(lambda: here.find(child.pid) is None, "it has ended")
-    assert not here.is_alive(child.pid)
+    wait_for(lambda: local.find(child.pid) is None, "it has ended")
+    assert not local.is_alive(child.pid)
     child.wait()
     table.kill(child.pid)  # there is nothing to do
 
@@ -74,8 +74,8 @@ def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
     if proc != "unmounted":
         (tmp_path / "self").symlink_to("0")
     monkeypatch.setattr(psutil, "PROCFS_PATH", str(tmp_path))
-    assert here.is_alive(os.getppid())
-    for look in (lambda: here.find(os.getppid()), lambda: list(here.nodes())):
+    assert local.is_alive(os.getppid())
+    for look in (lambda: local.find(os.getppid()), lambda: list(local.nodes())):
         with pytest.raises(LabError) as refused:
             look()
         assert refused.value.code == ENVIRONMENT
@@ -87,16 +87,16 @@ def test_unreadable_command_line_is_an_error_only_for_python_processes(
 ):
     monkeypatch.setattr(psutil.Process, "cmdline", deny)
     monkeypatch.setattr(psutil.Process, "name", lambda _: "svchost.exe")
-    assert here.find(child.pid) == "svchost.exe"
+    assert local.find(child.pid) == "svchost.exe"
     monkeypatch.setattr(psutil.Process, "name", lambda _: "Python")
     with pytest.raises(LabError, match=str(child.pid)):
-        here.find(child.pid)
+        local.find(child.pid)
 
 
 def test_process_with_an_empty_command_line_is_still_alive(monkeypatch, child):
     """An exiting process loses its command line before it releases its locks."""
     monkeypatch.setattr(psutil.Process, "cmdline", lambda _: [])
-    assert here.is_alive(child.pid)
+    assert local.is_alive(child.pid)
 
 
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows tells everybody")

@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
-from labctl.diagnosis.archives.held import AnyPath
+from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.diagnosis.doctor.forms.container import SLOT, configure, is_zookeeper
 from labctl.diagnosis.doctor.forms.environment import (
     Variables,

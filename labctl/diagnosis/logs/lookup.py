@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.causes import Cause, cause_of, length_cause
-from labctl.diagnosis.logs.harmless import clean
 from labctl.diagnosis.logs.layout import parse
+from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.templates import recognise
 from labctl.i18n.text import CATALOG, Text
 from node.config_keys import KEYS, find_key

@@ -11,8 +11,8 @@ import re
 from collections.abc import Callable, Mapping
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.harmless import clean
-from labctl.diagnosis.logs.inner import STAMP
+from labctl.diagnosis.logs.patterns import STAMP
+from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.structured import time_of
 
 
