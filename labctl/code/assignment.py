@@ -1,8 +1,8 @@
 """What `labctl code new` and `labctl code check` do."""
 
 from collections.abc import Callable
-from contextlib import suppress
 from io import StringIO
+from itertools import count
 from pathlib import Path
 
 from labctl.code import show
@@ -41,9 +41,59 @@ def write_starter(ctx: Context, name: str) -> None:
 
 def check_file(ctx: Context, path: Path, source: Source, on_report: OnReport) -> int:
     """Check a file, report, and leave a failing run open; return the exit code."""
-    console = ctx.console
-    with show.progress_bar(console) as progress:
+    with show.progress_bar(ctx.console) as progress:
         report = check(source, progress)
+    _show_report(ctx, path, source, report, on_report)
+    return DONE if report.status is Status.PASSED else ASKED_FALSE
+
+
+def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
+    """Check a file again whenever its text changes, until interrupted."""
+    source = read_source(path)
+    for number in count(1):
+        ctx.console.print(Text("code.checking", {"path": str(path), "number": number}))
+        try:
+            report = _check_until_saved(ctx, path, source)
+        except _SavedAgain:
+            source = _reread(path, source)
+            continue
+        _show_report(ctx, path, source, report, on_report)
+        ctx.console.print(Text("code.watching", {"path": str(path)}))
+        while (saved := _reread(path, source)) == source:
+            clock.sleep(_POLL_S)
+        source = saved
+
+
+class _SavedAgain(Exception):
+    """The file has changed during its check."""
+
+
+def _check_until_saved(ctx: Context, path: Path, source: Source) -> Report:
+    with show.progress_bar(ctx.console) as draw:
+
+        def progress(done: int, total: int) -> None:
+            if _reread(path, source) != source:
+                raise _SavedAgain
+            draw(done, total)
+
+        return check(source, progress)
+
+
+def _reread(path: Path, last: Source) -> Source:
+    """Return the file; `last` while an editor's save has it missing or empty."""
+    try:
+        source = read_source(path)
+    except LabError as error:
+        if error.message.key == "code.too-large":
+            raise
+        return last
+    return source if source.text else last
+
+
+def _show_report(
+    ctx: Context, path: Path, source: Source, report: Report, on_report: OnReport
+) -> None:
+    console = ctx.console
     for line in show.lines(report, source):
         console.print(line)
     if report.failure and report.failure.commands:
@@ -51,26 +101,6 @@ def check_file(ctx: Context, path: Path, source: Source, on_report: OnReport) ->
     on_report(source, report)
     if console.quiet:
         console.document(show.document(report, console))
-    return DONE if report.status is Status.PASSED else ASKED_FALSE
-
-
-def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
-    """Check a file again whenever its text changes, until interrupted."""
-    source = read_source(path)
-    while True:
-        check_file(ctx, path, source, on_report)
-        ctx.console.print(Text("code.watching", {"path": str(path)}))
-        checked = source
-        while source == checked or not source.text:
-            clock.sleep(_POLL_S)
-            with suppress(LabError):  # an editor may save by deleting and renaming
-                source = read_source(path)
-
-
-def _shows_code(script: Script) -> bool:
-    """Return whether a lab runs a student's rules, or repeats a recipe's run."""
-    after_up = script.commands[1].args if len(script.commands) > 1 else ()
-    return bool(script.rules) or after_up[: len(SETUP_COMMAND)] == SETUP_COMMAND
 
 
 def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:

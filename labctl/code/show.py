@@ -40,7 +40,9 @@ def lines(report: Report, source: Source) -> Iterator[Text]:
     if report.status is Status.EMPTY:
         yield Text("code.empty", {"file": source.filename})
     elif report.failure is None:
-        yield Text("code.passed", {"names": report.written, "tried": report.tried})
+        yield Text("code.passed", {"names": report.written})
+        yield Text("code.tried", {"tried": report.tried})
+        yield Text("code.no-proof")
     else:
         yield from _failure_lines(report.failure, source)
 

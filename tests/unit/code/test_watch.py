@@ -1,0 +1,89 @@
+"""`code check --watch`, and the progress bar."""
+
+import io
+from pathlib import Path
+
+import pytest
+
+import labctl.commands  # noqa: F401  (declares the commands)
+from labctl.code import assignment
+from labctl.code.report import Report, Status
+from labctl.errors import INTERRUPTED
+from labctl.execution.sandbox import Sandbox
+
+
+class Terminal(io.StringIO):
+    encoding = "utf-8"
+
+    def isatty(self):
+        return True
+
+
+@pytest.fixture
+def file(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("rules.py").write_text("first")
+    return Path("rules.py")
+
+
+def watch(monkeypatch, check, *edits):
+    """Make one edit during each wait, then press Ctrl-C; return the output."""
+    remaining = list(edits)
+
+    def sleep(_seconds):
+        if not remaining:
+            raise KeyboardInterrupt
+        remaining.pop(0)()
+
+    monkeypatch.setattr(assignment, "check", check)
+    monkeypatch.setattr(assignment.clock, "sleep", sleep)
+    with Sandbox() as box:
+        result = box.run("code check rules.py --watch")
+    assert (result.code, result.err) == (INTERRUPTED, "")
+    return result.out
+
+
+def test_each_changed_text_is_checked_once(file, monkeypatch):
+    checked = []
+
+    def check(source, _progress):
+        checked.append(source.text)
+        return Report(Status.EMPTY)
+
+    def save(text):
+        return lambda: file.write_text(text)
+
+    edits = (save("first"), file.unlink, save(""), save("second"))
+    assert "rules.py, check 2" in watch(monkeypatch, check, *edits)
+    assert checked == ["first", "second"]
+
+
+def test_a_save_abandons_the_running_check(file, monkeypatch):
+    finished = []
+
+    def check(source, progress):
+        file.write_text("second")
+        progress(1, 2)
+        finished.append(source.text)
+        return Report(Status.EMPTY)
+
+    assert watch(monkeypatch, check).count("nothing to check yet") == 1
+    assert finished == ["second"]
+
+
+@pytest.mark.usefixtures("file")
+@pytest.mark.parametrize("stream", [Terminal, io.StringIO])
+def test_the_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, stream):
+    def check(_source, progress):
+        progress(1, 3)
+        return Report(Status.EMPTY)
+
+    monkeypatch.setattr(assignment, "check", check)
+    monkeypatch.setenv("TERM", "xterm")
+    out = stream()
+    with Sandbox() as box:
+        box.run("code check rules.py", out=out)
+    *drawn, report = out.getvalue().split("\r")
+    bars = [line.strip() for line in drawn if line]
+    assert bars == ([f"[{'#' * 10:<30}] 1/3", ""] if stream is Terminal else [])
+    assert "nothing to check yet" in report
