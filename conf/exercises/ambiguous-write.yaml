@@ -40,9 +40,11 @@ steps:
         rule:
           en: "A broken connection does not say whether a write happened."
           zh: "连接断开并不能说明写入是否发生。"
-        sequence:
-          - {event: ReplyLost, op: create, result: OK}
-          - {event: ClientDid, op: create, path: "{path}/n-", result: "!=unknown"}
+        all:
+          - sequence:
+              - {event: ReplyLost, op: create, result: OK}
+              - {event: ClientDid, op: create, path: "{path}/n-", result: "!=unknown"}
+          - count: {match: {event: ClientDid, op: create, path: "{path}/n-"}, is: 2}
     hints:
       - cost: 0.5
         en: "What did the server do before it replied?"

@@ -21,6 +21,7 @@ from node.events import (
     Record,
     SessionExpired,
 )
+from node.fault_events import ReplyLost, RequestLost
 
 _DOWN_COMMAND = ("labctl", "down", "--yes")
 _STOP_COMMANDS = ("kill", "stop", "crash")
@@ -75,6 +76,8 @@ def obstacle(
         return Obstacle(Text("blocked.down", {"nodes": down}), repair)
     if not step.starts_lab and _jumped_ahead(window.lab_records):
         return Obstacle(Text("blocked.early"))
+    if not step_progress.left and (fault := _unfired_fault(window.records)):
+        return Obstacle(Text("blocked.unfired", fault._asdict()))
     if not step_progress.left:  # this step is complete: check the earlier ones
         overall = progress([*earlier, *commands], window.lab_records)
         step_progress = step_progress if overall.left else overall
@@ -111,6 +114,16 @@ def _timed_out(records: Sequence[Record]) -> bool:
             case SessionExpired() if record.at_ms > client_exit_ms:
                 expired = True
     return expired
+
+
+def _unfired_fault(records: Sequence[Record]) -> FaultSet | None:
+    """Return a fault that was to lose a client's request or reply, and lost none."""
+    fired = {loss.fault for loss in events_of(RequestLost, records)}
+    fired |= {loss.fault for loss in events_of(ReplyLost, records)}
+    for fault in events_of(FaultSet, records):
+        if fault.kind in ("lose-request", "lose-reply") and fault.fault not in fired:
+            return fault
+    return None
 
 
 def _jumped_ahead(lab_records: Sequence[Record]) -> bool:

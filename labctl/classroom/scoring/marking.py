@@ -121,6 +121,8 @@ def mark(
             prediction = _mark_prediction(
                 exercise, step, question, step_state, window.tries
             )
+            if exercise.waits_for_checks and _is_unproven(step, question, checks):
+                prediction = prediction._replace(correct_answer="")
             names = [
                 name
                 for name in placeholders_in(str(question.answer))
@@ -320,6 +322,12 @@ def _mark_prediction(
         predicted=prediction,
         reply=next(replies, None) if correct is False else None,
     )
+
+
+def _is_unproven(step: Step, question: Question, checks: Sequence[Mark]) -> bool:
+    """Return whether the check behind a fixed answer has not passed."""
+    basis = f"{step.id}/{question.basis}"
+    return any(check.id == basis and not check.passed for check in checks)
 
 
 def _truth(question: Question, step_state: StepState) -> str:

@@ -1,0 +1,35 @@
+"""The exercise `ambiguous-write`, done in other ways than it suggests."""
+
+import re
+
+import pytest
+
+import labctl.commands  # noqa: F401  (declares the commands)
+from labctl.errors import ASKED_FALSE
+from labctl.execution.sandbox import Sandbox
+
+CREATE = 'do "create -s {path}/n- 1"'
+
+
+@pytest.mark.parametrize(
+    ("commands", "cause"),
+    [
+        (
+            ["cut clients --lose reply --op set", CREATE, CREATE],
+            "f1 (lose-reply clients set) never fired",
+        ),
+        (
+            [CREATE, CREATE, "cut clients --lose reply", CREATE, CREATE],
+            "an extra command changed the outcome",
+        ),
+    ],
+)
+def test_a_deviation_is_named_and_no_wrong_count_is_reported(commands, cause):
+    with Sandbox() as box:
+        path = re.search(r"/\w+", box.run("ex start ambiguous-write").out)[0]
+        for line in ("ex predict 2", "up", 'do "create {path} 0"', *commands):
+            box.run(line.format(path=path))
+        result = box.run("ex check")
+    assert result.code == ASKED_FALSE
+    assert cause in result.out
+    assert "it was" not in result.out
