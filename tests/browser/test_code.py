@@ -2,9 +2,13 @@
 
 import pytest
 
+from labctl.classroom.grader.grading import grade
+from labctl.console.console import Console
 from tests.browser.axe import load_axe, serious
 from tests.browser.driver import CONTROL
 from tests.browser.site import Reader
+from tests.unit.classroom.test_code_exercises import COUNTER
+from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(600)]
 SOURCE = "document.querySelector('#source')"
@@ -71,3 +75,27 @@ def test_stop_ends_a_call_that_no_budget_can(reader, url):
     paste(reader, "def is_quorum(servers, voters)")
     reader.click("#code-check")
     assert "syntax error" in lesson(reader)
+
+
+def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
+    reader.visit(f"{url}#code=counter")
+    reader.click("#code-exercise summary")
+    reader.fill("#code-student", "Ann")
+    reader.click("#code-start")
+    reader.click("#code-hint")
+    reader.click("#code-check")
+    assert reader.texts("#lesson[data-status=failed] li")
+    assert reader.leader
+    reader.click("#to-lab")
+    reader.click("#to-code")
+    paste(reader, COUNTER)
+    reader.click("#code-check")
+    assert "not a proof" in lesson(reader)
+    reader.click("#code-next")
+    reader.reload()
+    assert "def run_locked" in reader.page.evaluate(f"{SOURCE}.value")
+    assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 2.5 of 15 points"]
+    reader.click("#code-submit")
+    path = reader.downloads / "write-recipes-Ann.sub.gz"
+    wait_for(path.exists, "the download")
+    assert grade(path, Console("en")).score == 2.5

@@ -1,0 +1,202 @@
+"""Exercises in which the student writes code, and their grading."""
+
+import json
+import sys
+from pathlib import Path
+
+import pytest
+
+import labctl.commands  # noqa: F401  (declares the commands)
+from labctl.classroom.attempts import code_files, submission
+from labctl.classroom.attempts.code_files import CheckedFile
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.validation import review
+from labctl.classroom.grader import code_process
+from labctl.classroom.grader.grading import grade
+from labctl.classroom.journal import CodeAttached, CodeChecked
+from labctl.code.check import TRACKS
+from labctl.console.console import Console
+from labctl.errors import ASKED_FALSE, DONE
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import text
+from tests.unit.classroom.handing_in import sealed_up
+from tests.unit.code.solutions import RIGHT
+
+RECIPES = Path(__file__).parents[2] / "data" / "recipes"
+COUNTER = (RECIPES / "right" / "counter-list.txt").read_text("utf-8")
+NO_RETRY = (RECIPES / "wrong" / "counter-no-retry.txt").read_text("utf-8")
+
+
+@pytest.fixture
+def box(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with Sandbox() as sandbox:
+        yield sandbox
+
+
+def check(box, track, code):
+    Path(f"{track}.py").write_text(code, encoding="utf-8")
+    return box.run(f"code check {track}.py")
+
+
+@pytest.fixture(scope="module")
+def honest(tmp_path_factory):
+    """A submission whose counter passes only the first stage."""
+    folder = tmp_path_factory.mktemp("honest")
+    (folder / "counter.py").write_text(NO_RETRY, encoding="utf-8")
+    with Sandbox() as box:
+        box.run("ex start write-recipes --student Ann")
+        box.run(["code", "check", str(folder / "counter.py")])
+        box.run(["ex", "submit", "-o", str(folder / "ann.sub.gz")])
+    return submission.read(folder / "ann.sub.gz")
+
+
+def forged(honest, folder, *, stages=None, **changes):
+    """Write the submission with another file or claim, and with valid checksums."""
+    (event,) = code_files.decisive_checks(honest.records)
+    file = code_files.attached(honest.records, event.digest)
+    digest = code_files.store(folder, CheckedFile(**file._asdict() | changes))
+    claim = event._replace(digest=digest, stages=stages or event.stages)
+    records = [
+        record._replace(event=claim) if record.event == event else record
+        for record in honest.records
+        if not isinstance(record.event, CodeAttached)
+    ]
+    records = sealed_up(records, "Ann", honest.exercise)
+    head = submission.Head(honest.exercise, "", "Ann", honest.origin)
+    path = folder / "forged.sub.gz"
+    submission.write(path, head, [*records, *code_files.attachments(folder, records)])
+    return path
+
+
+def graded(path, **options):
+    result = grade(path, Console("en"), **options)
+    assert result.why is None
+    return result.score, " ".join(result.notes("en"))
+
+
+def test_the_bundled_exercises_score_every_stage_of_every_track():
+    scored = [
+        (check.form["code"]["track"], check.form["code"]["stage"])
+        for path in library.code_files()
+        for step in library.find(path.stem).steps
+        for check in step.checks
+    ]
+    stages = [(name, stage) for name in TRACKS for stage in TRACKS[name].stages]
+    assert sorted(scored) == sorted(stages)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("stage: is_quorum", "stage: quorum", "has no stage quorum"),
+        ("track: rules", "track: rule", "no assignment is named rule"),
+        ("code: {track: rules, stage: is_quorum}", "history: no-lost-acks", "or none"),
+    ],
+)
+def test_a_wrong_code_check_is_reported(tmp_path, old, new, message):
+    path = tmp_path / "write-rules.yaml"
+    original = library.path_of("write-rules").read_text("utf-8")
+    path.write_text(original.replace(old, new, 1), encoding="utf-8")
+    (error,), _ = review(path)
+    assert message in text(error, "en")
+
+
+def test_a_step_stays_open_until_every_stage_passes(box):
+    box.run("ex start write-recipes")
+    assert "labctl code new counter" in box.run("ex check").out
+    assert "1 of 15" in check(box, "counter", NO_RETRY).out
+    assert "points" not in check(box, "rules", "def is_quorum(): 1 / 0").out
+    assert box.run("ex next").code == ASKED_FALSE
+    box.run("ex hint")
+    assert "0.5 of 15" in box.run("ex submit").out
+
+
+def test_grade_runs_no_submitted_code_and_says_so(honest, tmp_path):
+    marker = tmp_path / "ran"
+    source = f"open({str(marker)!r}, 'w').close()\n{NO_RETRY}"
+    score, notes = graded(forged(honest, tmp_path, source=source))
+    assert (score, marker.exists()) == (1, False)
+    assert "code not run" in notes
+
+
+@pytest.mark.parametrize(
+    ("changes", "score", "note"),
+    [
+        ({"stages": TRACKS["counter"].stages}, 1, "not pass connections, sessions"),
+        ({"answers": {}}, 0, "cannot be replayed"),
+        ({"answers": []}, 0, "malformed"),
+    ],
+)
+def test_a_stage_counts_only_if_its_answers_pass(
+    honest, tmp_path, changes, score, note
+):
+    actual_score, notes = graded(forged(honest, tmp_path, **changes))
+    assert actual_score == score
+    assert note in notes
+
+
+def test_only_checks_that_no_later_one_covers_are_replayed(honest):
+    def record(*stages):
+        event = CodeChecked("rules", "passed", stages, "", "")
+        return honest.records[0]._replace(event=event)
+
+    records = [record("a"), record("b"), record("a", "c"), record()]
+    decisive = code_files.decisive_checks(records)
+    assert [check.stages for check in decisive] == [("a", "c"), ("b",)]
+
+
+@pytest.mark.stories
+@pytest.mark.parametrize(
+    ("source", "score", "note"),
+    [
+        (NO_RETRY, 1, "the submitted code was run"),
+        ("def increment(zk, name):\n    return 1", 0, "not pass interleavings"),
+        ("import os\nos._exit(0)", 0, "it failed"),
+        (f"import os\nassert 'CI_TOKEN' not in os.environ\n{NO_RETRY}", 1, "was run"),
+        pytest.param(
+            f"bytearray(2 << 30)\n{NO_RETRY}",
+            0,
+            "more than 1024 MB",
+            marks=pytest.mark.skipif(sys.platform != "linux", reason="no such limit"),
+        ),
+    ],
+    ids=["honest", "borrowed-answers", "exits", "environment", "memory"],
+)
+def test_run_code_scores_the_source(  # noqa: PLR0917
+    honest, tmp_path, monkeypatch, source, score, note
+):
+    monkeypatch.setenv("CI_TOKEN", "example")
+    path = forged(honest, tmp_path, source=source)
+    actual_score, notes = graded(path, run_code=True)
+    assert actual_score == score
+    assert note in notes
+
+
+@pytest.mark.stories
+def test_run_code_ends_a_call_that_never_returns(honest, tmp_path, monkeypatch):
+    monkeypatch.setattr(code_process, "TIME_LIMIT_S", 3)
+    source = f"import itertools\nall(itertools.count(1))\n{NO_RETRY}"
+    score, notes = graded(forged(honest, tmp_path, source=source), run_code=True)
+    assert score == 0
+    assert "still running after 3 s" in notes
+
+
+@pytest.mark.stories
+def test_a_recipe_is_solved_handed_in_and_graded(box):
+    box.run("ex start write-recipes --student Ann")
+    assert check(box, "counter", COUNTER).code == DONE
+    assert "labctl code new lock" in box.run("ex next").out
+    box.run("ex submit -o ann.sub.gz")
+    (result,) = json.loads(box.run("grade ann.sub.gz --json").out)["submissions"]
+    assert result["score"] == 3
+    assert result["code"][0]["source"] == COUNTER
+
+
+@pytest.mark.stories
+def test_one_file_with_every_rule_finishes_all_steps(box):
+    box.run("ex start write-rules --student Ann")
+    assert check(box, "rules", RIGHT["reference"]).code == DONE
+    assert [box.run("ex next").code for _ in range(5)] == [DONE] * 5
+    box.run("ex submit -o ann.sub.gz")
+    assert graded(Path("ann.sub.gz"))[0] == 16
