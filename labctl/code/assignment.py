@@ -103,6 +103,12 @@ def _show_report(
         console.document(show.document(report, console))
 
 
+def _shows_code(script: Script) -> bool:
+    """Return whether a lab runs a student's rules, or repeats a recipe's run."""
+    after_up = script.commands[1].args if len(script.commands) > 1 else ()
+    return bool(script.rules) or after_up[: len(SETUP_COMMAND)] == SETUP_COMMAND
+
+
 def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:
     """Repeat the failing run in a lab; only an earlier run of code is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)

@@ -98,7 +98,7 @@ def _main(track: str) -> None:
     source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
     answers_path = Path(_ANSWERS).absolute()
     report = TRACKS[track].check(source, no_progress)
-    if report.status is not Status.ERROR or report.stages:
+    if report.status in (Status.PASSED, Status.FAILED):
         answers_path.write_text(json.dumps(dict(report.answers)), encoding="utf-8")
 
 

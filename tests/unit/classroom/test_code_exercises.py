@@ -152,7 +152,7 @@ def test_only_checks_that_no_later_one_covers_are_replayed(honest):
     [
         (NO_RETRY, 1, "the submitted code was run"),
         ("def increment(zk, name):\n    return 1", 0, "not pass interleavings"),
-        ("import os\nos._exit(0)", 0, "it failed"),
+        (f"import os\nos._exit(0)\n{NO_RETRY}", 0, "it failed"),
         (f"import os\nassert 'CI_TOKEN' not in os.environ\n{NO_RETRY}", 1, "was run"),
         pytest.param(
             f"bytearray(2 << 30)\n{NO_RETRY}",
