@@ -112,7 +112,7 @@ class Host(ABC):
         self.stalled_until_ms = self.world.now_ms + for_ms
 
     def die(self, how: str, steps: int = -1) -> None:
-        """Crash the process, `steps` steps into a disk job; -1 picks at random."""
+        """Crash the process after `steps` steps of its disk job (-1: random)."""
         rng = self.world.rng
         self.crash_countdown = -1
         self.crash_trigger = None

@@ -52,7 +52,7 @@ class ClientProcess(Protocol):
 def start(
     work: Callable[[], Coroutine[Any, Any, None]], module: Sequence[str], log: Path
 ) -> ClientProcess:
-    """Start a background client: `work` in a simulation, else the module."""
+    """Start a client: as a coroutine in a simulated lab, or else as a process."""
     if simulated := clock.virtual():
         return simulated.world.spawn(work())
     with log.open("wb") as out:

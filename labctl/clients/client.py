@@ -101,7 +101,7 @@ class Client:
         return self._request(call.cxid, _OPS[kind], request_body(call))
 
     def new_call(self, kind: str, path: str, **fields: Any) -> Call:
-        """Return the record of a call made now, in this session and connection."""
+        """Create the history record of a request that is sent now."""
         now = clock.monotonic()
         call = Call(self.number, self.session, self.cxid, kind, path, now, None)
         return call._replace(link=self.link, endpoint=self.endpoint)._replace(**fields)

@@ -33,9 +33,8 @@ _OLDER_KEYS = {  # by today's key and, for what is left over, its kind
 
 def doctor(console: Console, files: Sequence[Path]) -> int:
     """Examine the files, or else this machine; exit 1 if something must be fixed."""
-    findings = (
-        check_files(files, addresses.addresses_of) if files else machine.examine()
-    )
+    resolver = addresses.addresses_of
+    findings = check_files(files, resolver) if files else machine.examine()
     unread = tuple(console.text(i.what) for i in findings if i.key == UNREAD)
     findings = [item for item in findings if item.key != UNREAD]
     if files and not findings and console.text(NO_SETTINGS) not in unread:

@@ -174,12 +174,8 @@ class _Client:
                 return
         kinds = [k for k in FAILURE_KINDS if k in counts] or [UNKNOWN]
         kinds.sort(key=lambda k: (k != "protocol", k == "silent", -counts[k]))
-        main, *reasons = [
-            reason(how, _listed(self._addresses_for(how))) for how in kinds
-        ]
-        why = join_texts(
-            [main, *(other for other in reasons if other.params != main.params)]
-        )
+        main, *reasons = [reason(how, _listed(self._targets(how))) for how in kinds]
+        why = join_texts([main, *(r for r in reasons if r.params != main.params)])
         state = "again" if self.had_session else "never"
         what = Text(f"failure.{state}", {"server": _listed([*self.named]), "why": why})
         first, *others = [
@@ -208,10 +204,10 @@ class _Client:
         evidence = self.evidence | ({"worked-before"} if self.had_session else set())
         if 0 < self.times.get("dialed", 0) < self.times.get("began", 0) + _PROMPT_MS:
             evidence.add("prompt")
-        address = next(iter(self._addresses_for(how)), "")
+        address = next(iter(self._targets(how)), "")
         return Failure(f"client-{how}", "session", how, address, evidence, what)
 
-    def _addresses_for(self, how: str) -> list[str]:
+    def _targets(self, how: str) -> list[str]:
         lists = [addresses for why, addresses in self.failed.values() if why == how]
         return [*chain.from_iterable(lists)] or [*self.named]
 

@@ -102,16 +102,15 @@ def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
             why = _advance(nodes[logged.who], logged, known)
         elif known and known.key == "plan":
             nodes[int(known.params["sid"]), ""].zxid = known.params["peer"]
-        verdict = judge.judge(index, logged, known)
+        verdict = judge.judge(index)
         node_id, line, file, host = logged
         key = known.key if known else ""
         explained.append(LogEntry(node_id, line, known, why, verdict, host, file, key))
     for index, failure in failures(lines).items():
         entry = explained[index]
         if not entry.key.startswith("cl.") or entry.key == "cl.suspended":
-            known = Recognized(
-                "cl.unconnected", {"text": entry.line.message[:_QUOTED_MAX]}
-            )
+            quoted = entry.line.message[:_QUOTED_MAX]
+            known = Recognized("cl.unconnected", {"text": quoted})
             entry = entry._replace(known=known, key=known.key)
         if not (entry.verdict and entry.verdict.how.key.startswith(_DEEPER)):
             how = failure.what if failure else Text("read.unconnected")

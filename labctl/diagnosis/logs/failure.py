@@ -88,7 +88,7 @@ class Failure(NamedTuple):
         return fitting
 
     def advice(self) -> Text:
-        """Return all the candidates as one sentence."""
+        """Describe all possible causes in one sentence."""
         parts = [candidate.phrase for candidate in self.candidates()]
         host, port = host_and_port(self.address)
         params = {"host": host or "HOST", "port": port or "PORT"}

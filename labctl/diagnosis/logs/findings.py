@@ -52,6 +52,9 @@ _PERIOD_MIN_MS = 900
 _JITTER = 0.1  # of the period; a client that retries waits a random time
 
 
+Log = Sequence[LogEntry]
+
+
 class LogFinding(NamedTuple):
     """One finding; its texts are cause.KEY, cause.KEY.keep and cause.KEY.repair."""
 
@@ -97,7 +100,7 @@ def finding_of(
     return LogFinding(key, params, entry.who, entry.line.number, act, entry.line.at_ms)
 
 
-def find(entries: Sequence[LogEntry]) -> list[LogFinding]:
+def find(entries: Log) -> list[LogFinding]:
     """Return the log's distinct findings, with causes before consequences."""
     # Most lines cannot contribute to a finding.
     relevant = [e for e in entries if e.verdict or e.host or e.key in _LOOKED_AT]
@@ -118,9 +121,8 @@ def find(entries: Sequence[LogEntry]) -> list[LogFinding]:
         findings.append(found._replace(failure=failure))
     first: dict[object, LogFinding] = {}
     for item in findings:
-        first.setdefault(
-            (item.key, repr(item.params), item.who), _with_evidence(item, keys)
-        )
+        identity = (item.key, repr(item.params), item.who)
+        first.setdefault(identity, _with_evidence(item, keys))
     roots = [i for i in first.values() if i.act and _is_root_cause(i)]
     linked = [item._replace(after=_root_cause(item, roots)) for item in first.values()]
     return sorted(linked, key=_rank)
@@ -158,7 +160,7 @@ def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding 
     return None
 
 
-def _causes(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _causes(entries: Log) -> Iterator[LogFinding]:
     """Yield the causes that single lines name, once per server and address."""
     seen: dict[tuple[str, str], set[str]] = {}
     clients = {e.line.source or e.file for e in entries if e.who == "cl"}
@@ -185,9 +187,7 @@ def _causes(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             yield found._replace(who=who, failure=_failure(found, entry, entries))
 
 
-def _failure(
-    found: LogFinding, entry: LogEntry, entries: Sequence[LogEntry]
-) -> Failure | None:
+def _failure(found: LogFinding, entry: LogEntry, entries: Log) -> Failure | None:
     """Return the `Failure` for a failed lookup, login or TLS handshake."""
     if found.key == "name-unknown":
         host = str(found.params["host"])
@@ -204,7 +204,7 @@ def _failure(
     return Failure(found.key, phase, how, "", evidence, what)
 
 
-def _shared_ids(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _shared_ids(entries: Log) -> Iterator[LogFinding]:
     hosts: dict[int, dict[str, LogEntry]] = {}
     for entry in entries:
         if entry.host:
@@ -217,15 +217,14 @@ def _shared_ids(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             yield LogFinding("one-myid", params, "", first.line.number)
 
 
-def _addresses(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _addresses(entries: Log) -> Iterator[LogFinding]:
     seen = set()
     for entry in entries:
         if entry.node in seen or entry.key != "open":
             continue
         params = entry.params
-        if (match := _ADDRESS.search(params["addr"])) and int(
-            params["sid"]
-        ) != entry.node:
+        match = _ADDRESS.search(params["addr"])
+        if match and int(params["sid"]) != entry.node:
             wildcard = match["ip"] in ("0.0.0.0", "::")
             key = "own-address" if wildcard else "loopback-address"
             details = {**params, "who": entry.node or "?", "addr": match["ip"]}
@@ -233,7 +232,7 @@ def _addresses(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             yield finding_of(key, entry, details)
 
 
-def _isolated(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _isolated(entries: Log) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
     asked: dict[int, LogEntry] = {}
     larger: dict[int, set[int]] = {}
@@ -259,7 +258,7 @@ def _isolated(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             yield finding_of("no-majority", entry, {"who": node})
 
 
-def _stalls(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _stalls(entries: Log) -> Iterator[LogFinding]:
     """Report each server's worst fsync and pause, preferably a harmful one."""
     latest: dict[tuple[str, str], LogEntry] = {}
     worst: dict[tuple[str, str], tuple[bool, int, LogEntry]] = {}
@@ -279,14 +278,14 @@ def _stalls(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
         yield finding_of(STALLS[entry.key], entry, params, act=harmful or often)
 
 
-def _full_epochs(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _full_epochs(entries: Log) -> Iterator[LogFinding]:
     """Report leaders that stepped down because their epoch ran out of zxids."""
     for entry in entries:
         if entry.key == "gave-up" and _FULL in entry.line.message:
             yield finding_of("epoch-full", entry, {}, act=False)
 
 
-def _elections(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _elections(entries: Log) -> Iterator[LogFinding]:
     looked: dict[int, list[LogEntry]] = {}
     for entry in entries:
         if entry.key == "looking" and not entry.host:
@@ -298,7 +297,7 @@ def _elections(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             yield finding_of("elections", caused[0], params, act=False)
 
 
-def _clocks(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _clocks(entries: Log) -> Iterator[LogFinding]:
     """Detect clock skew: a vote logged as received before it was sent."""
     sent: dict[tuple[str, ...], float] = {}
     heard: dict[tuple[int, tuple[str, ...]], LogEntry] = {}
@@ -324,7 +323,7 @@ def _clocks(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
         yield finding_of("clocks-apart", entry, details, act=False)
 
 
-def _bad_chroots(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _bad_chroots(entries: Log) -> Iterator[LogFinding]:
     """Report connect strings that repeat the chroot after each server."""
     for entry in entries:
         if entry.key == "cl.begins":
@@ -333,7 +332,7 @@ def _bad_chroots(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
                 yield finding_of(cause.key, entry, cause.params)
 
 
-def _clamped_timeouts(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _clamped_timeouts(entries: Log) -> Iterator[LogFinding]:
     """Report session timeouts that differ from what the client requested."""
     asked = ""
     for entry in entries:
@@ -346,7 +345,7 @@ def _clamped_timeouts(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             asked = ""
 
 
-def _sessions(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _sessions(entries: Log) -> Iterator[LogFinding]:
     """Report the sessions that a client lost, with their negotiated timeouts."""
     agreed: dict[str, str] = {}
     seen = False
@@ -365,7 +364,7 @@ def _sessions(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             yield finding_of("session-lost", entry, {"which": which})
 
 
-def _kept_sessions(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _kept_sessions(entries: Log) -> Iterator[LogFinding]:
     """Report sessions that survived a server failure by moving to another."""
     broken: dict[str, LogEntry] = {}
     established: set[str] = set()
@@ -385,7 +384,7 @@ def _kept_sessions(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
             established.add(sid)
 
 
-def _probes(entries: Sequence[LogEntry]) -> Iterator[LogFinding]:
+def _probes(entries: Log) -> Iterator[LogFinding]:
     """Report hosts that connect without opening a session, such as probes."""
     visits: dict[tuple[str, str], LogEntry] = {}  # by server and host:port
     clients = set()

@@ -17,12 +17,8 @@ from itertools import chain, islice
 from operator import itemgetter
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.patterns import (
-    STAMP,
-    compile_pattern,
-    infer_pattern,
-    line_patterns,
-)
+from labctl.diagnosis.logs import patterns
+from labctl.diagnosis.logs.patterns import STAMP, compile_pattern, line_patterns
 from labctl.diagnosis.logs.prefixes import PREFIXES, Unwrapped, json_fields
 from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.structured import event
@@ -133,9 +129,8 @@ def _should_keep(index: int, trace: str) -> bool:
 
 
 def _trim_trace(trace: str) -> tuple[str, ...]:
-    return tuple(
-        line for n, line in enumerate(trace.splitlines()) if _should_keep(n, line)
-    )
+    lines = enumerate(trace.splitlines())
+    return tuple(line for index, line in lines if _should_keep(index, line))
 
 
 def _trace_line(above: LogLine, line: LogLine) -> str:
@@ -167,9 +162,7 @@ def _parse_lines(
         if chosen is None and not _TRACE.match(text) and (fitting := find_layout(text))
     )
     # A layout that names a class beats one that only has a level.
-    known = sorted(
-        votes, key=lambda layout: (layout.inner.startswith(_UNNAMED), -votes[layout])
-    )
+    known = sorted(votes, key=lambda it: (it.inner.startswith(_UNNAMED), -votes[it]))
     known = [chosen] if chosen else known[:8]
     parsers = [_parser_for(layout) for layout in known]
     searches = 0 if chosen else _SEARCHES_MAX
@@ -205,7 +198,7 @@ def find_layout(text: str) -> Layout | None:
             if not name.startswith(_UNNAMED) and pattern.fullmatch(rest):
                 return Layout(outers, name)
     for outers, rest in candidates:
-        if guessed := infer_pattern(rest):
+        if guessed := patterns.infer_pattern(rest):
             return Layout(outers, guessed)
     for outers, rest in candidates:
         for name, pattern in line_patterns().items():
@@ -259,9 +252,8 @@ def _parser_for(layout: Layout) -> LineParser:
                 rest, _, trace = rest.partition("\n")
         if (match := pattern.fullmatch(rest)) is None:
             return None
-        stamp, myid, level, thread, cls, srcline, message = pick(
-            (*match.groups(""), "")
-        )
+        groups = pick((*match.groups(""), ""))
+        stamp, myid, level, thread, cls, srcline, message = groups
         return LogLine(
             number,
             parse_time(stamp or prefix_stamp),

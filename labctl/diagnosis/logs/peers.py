@@ -63,13 +63,11 @@ def _elections(
             served = entry.key in SERVES
         elif entry.verdict and entry.verdict.how.key == "cause.name-unknown":
             unresolved.add(entry.verdict.how.params["host"])
-    for sid, attempts in failed.items():
-        last = attempts[-1]
+    for sid, tries in failed.items():
+        last = tries[-1]
         address = last.params.get("addr", "")
         how = failure_kind("\n".join(last.line.more) or last.line.message) or UNKNOWN
-        if last.key == "broken" and (
-            len(attempts) < 2 or sid in heard or how == UNKNOWN
-        ):
+        if last.key == "broken" and (len(tries) < 2 or sid in heard or how == UNKNOWN):
             continue  # a peer that restarts looks the same
         if how == UNKNOWN and host_and_port(address)[0] in unresolved:
             how = "no-name"
@@ -82,7 +80,7 @@ def _elections(
         what = Text("failure.election", {"sid": sid, "why": why})
         key = _KEYS.get(how, f"peer-{how}")
         failure = Failure(key, "election", how, address, evidence, what)
-        yield attempts[0], failure, not served
+        yield tries[0], failure, not served
 
 
 def _joining(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:

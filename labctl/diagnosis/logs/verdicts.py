@@ -133,9 +133,8 @@ class LogJudge:
                 self.times[logged.who, known.key] += 1
             elif known.key in _HEARD:
                 pair = (logged.who, int(known.params["sid"]))
-                self.heard.setdefault(pair, []).append(
-                    (i, format_time(logged.line.at_ms))
-                )
+                moment = (i, format_time(logged.line.at_ms))
+                self.heard.setdefault(pair, []).append(moment)
             elif known.key == "open":
                 host = re.split("[/:]", known.params["addr"])[0]
                 self.peers[host] = int(known.params["sid"])
@@ -150,10 +149,9 @@ class LogJudge:
                 moment = (i, format_time(logged.line.at_ms))
                 self.looked.setdefault(logged.who, []).append(moment)
 
-    def judge(
-        self, i: int, logged: NodeLine, known: Recognized | None
-    ) -> LogVerdict | None:
+    def judge(self, i: int) -> LogVerdict | None:
         """Return the verdict on the line at index `i`; None if it needs none."""
+        logged, known = self.lines[i]
         line = logged.line
         key = known.key if known else ""
         serious = _needs_verdict(line, key)
@@ -172,15 +170,15 @@ class LogJudge:
         if sid is None and cause and cause.key == "name-unknown":
             sid = self.peers.get(str(cause.params["host"]))  # a pod that is not up yet?
         if sid is not None:
-            peer = self._of_peer(i, logged, known, sid)
+            peer = self._judge_peer(i, known, sid)
             if peer.kind == "act":
                 return verdict or peer
             return _confirmed(peer, line)
         if verdict and (key not in _LATER or verdict.how.key in _BEHIND_A_LOSS):
             return verdict
-        return (
-            _confirmed(self._by_template(i, logged, known), line) if serious else None
-        )
+        if not serious:
+            return None
+        return _confirmed(self._by_template(i, logged, known), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Name the caller by the line that closed its connection, or accepted it."""
@@ -206,9 +204,8 @@ class LogJudge:
         if key == "handler" and failure_kind("\n".join(logged.line.more)) == "silent":
             return LogVerdict("depends", Text("read.learner-silent"))
         if key == "lost":
-            return LogVerdict(
-                "depends", Text(f"depends.lost.{leader_loss(logged.line, key)}")
-            )
+            cause = leader_loss(logged.line, key)
+            return LogVerdict("depends", Text(f"depends.lost.{cause}"))
         count = self.times[logged.who, key]
         if key in _TRANSIENT and count >= _OFTEN:
             how = Text(f"depends.{key}")
@@ -218,10 +215,9 @@ class LogJudge:
                 return LogVerdict(advice.partition(".")[0], Text(advice))
         return LogVerdict("depends", Text("read.look"))
 
-    def _of_peer(
-        self, i: int, logged: NodeLine, known: Recognized, sid: int
-    ) -> LogVerdict:
+    def _judge_peer(self, i: int, known: Recognized, sid: int) -> LogVerdict:
         """Judge an unreachable or lost peer by whether it is heard from later."""
+        logged, _ = self.lines[i]
         times = self.heard.get((logged.who, sid), [])
         position = bisect_right(times, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}

@@ -14,15 +14,8 @@ from labctl.diagnosis.doctor.model import (
     Server,
     is_loopback,
 )
-from node.image.dialects import (
-    BITNAMI,
-    CONFLUENT,
-    DIALECTS,
-    EXTRA,
-    OFFICIAL,
-    YES,
-    Dialect,
-)
+from node.image import dialects
+from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, YES, Dialect
 
 _NEEDS_QUORUM = re.compile(r"zkServer\.sh status|\b(?:srvr|stat|mntr)\b|ls\s+/")
 _HOLDS_DATA = re.compile(r"data|(?:lib|mnt|bitnami)/zookeeper/?$|^/(?:zookeeper)?$")
@@ -47,9 +40,9 @@ def _check_variables(server: Server) -> Iterator[Finding]:
     dialect = server.dialect
     if dialect is None:
         return
-    meanings = {
-        name: key for image in DIALECTS for name, key in _variable_keys(image).items()
-    }
+    meanings: dict[str, str] = {}
+    for image in dialects.DIALECTS:
+        meanings |= _variable_keys(image)
     meanings |= dict.fromkeys(("ZOO_ID", "ZK_ID", "ZOOKEEPER_ID"), "myid")
     names = {key: name for name, key in _variable_keys(dialect).items()}
     scripts = " ".join((server.script, *(probe.text for probe in server.probes)))
@@ -113,7 +106,7 @@ def _check_mounted_config(server: Server) -> Iterator[Finding]:
                 params = {"target": volume.target, "folder": dialect.conf_dir}
                 yield consider("c-config-astray", volume.where, **params)
         return
-    replaced = {dialect.servers, EXTRA, *dialect.keys} - {"ZOO_DATA_DIR"}
+    replaced = {dialect.servers, dialects.EXTRA, *dialect.keys} - {"ZOO_DATA_DIR"}
     if unused := sorted(replaced & server.variables.keys()):
         yield consider("c-idle", server.variable(unused[0]).where, names=tuple(unused))
     expected = server.variable("ZOO_DATA_DIR").text or dialect.data_dir

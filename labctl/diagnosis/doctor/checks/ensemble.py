@@ -30,11 +30,9 @@ def examine(ensemble: Sequence[Server]) -> list[Finding]:
     def collect(server: Server, found: Iterable[Finding]) -> None:
         for finding in found:
             # Variables repeat one list for each server: report its mistakes once.
-            location = finding.where if server.config.file else ""
+            where = finding.where if server.config.file else ""
             annotated = finding._replace(notation=server.notation)
-            findings.setdefault(
-                (finding.key, location, repr(finding.params)), annotated
-            )
+            findings.setdefault((finding.key, where, repr(finding.params)), annotated)
 
     for server in ensemble:
         collect(server, _check_server(server))
@@ -176,9 +174,8 @@ def _compare_configs(first: Config, second: Config) -> Iterator[Finding]:
             yield fix("list-lacks", without.where, sid=sid, other=with_entry.where)
     both = sorted(first.members.keys() & second.members.keys())
     pairs = [(first.members[sid].line, *second.members[sid]) for sid in both]
-    crossed = [
-        a.sid for a, b, _ in pairs if a.host != b.host and a.host in second.hosts
-    ]
+    hosts = second.hosts
+    crossed = [a.sid for a, b, _ in pairs if a.host != b.host and a.host in hosts]
     if len(crossed) > 1:
         ids = ", ".join(f"server.{sid}" for sid in crossed)
         where = second.members[crossed[0]].where

@@ -56,11 +56,9 @@ def _first_by_default(server: Server) -> bool:
 
 
 def _check_entries(server: Server) -> Iterator[Finding]:
-    for setting in {s.key: s for s in server.config.settings}.values():
-        if setting.key.startswith("server.") and Member.of(setting) is None:
-            yield fix(
-                "server-line", setting.where, key=setting.key, value=setting.value
-            )
+    for item in {s.key: s for s in server.config.settings}.values():
+        if item.key.startswith("server.") and Member.of(item) is None:
+            yield fix("server-line", item.where, key=item.key, value=item.value)
     port_owners: dict[tuple[str, int], str] = {}
     for sid, (line, where) in server.config.members.items():
         key = f"server.{sid}"

@@ -7,15 +7,8 @@ from pathlib import PurePosixPath, PureWindowsPath
 from labctl.diagnosis.doctor.finding import Finding, consider, fix
 from labctl.diagnosis.doctor.model import Server
 from labctl.i18n.text import Text
-from node.config_keys import (
-    HIDDEN,
-    JVM_ONLY,
-    JVM_PREFIX,
-    JVM_PROPERTIES,
-    find_key,
-    is_secret,
-    nearest_key,
-)
+from node import config_keys
+from node.config_keys import HIDDEN, JVM_ONLY, JVM_PREFIX, find_key, is_secret
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 from node.java_rules import FLAGS, INTEGERS, is_integer
 
@@ -59,11 +52,11 @@ def _check_keys(server: Server) -> Iterator[Finding]:
             yield consider("key-twice", where, key=key, first=seen[key])
         seen[key] = where.rpartition(":")[2]
         known = None if key.startswith(JVM_PREFIX) else find_key(key)
-        if known is None and (near := nearest_key(key)):
+        if known is None and (near := config_keys.nearest_key(key)):
             yield fix("typo", where, key=key, near=near)
         elif known is None:
             yield consider("unknown", where, key=shown)
-        elif known.fate == JVM_ONLY or known.name in JVM_PROPERTIES:
+        elif known.fate == JVM_ONLY or known.name in config_keys.JVM_PROPERTIES:
             yield consider("jvm-only", where, key=key)
         if value != server.config.value(key):
             continue  # a later line wins

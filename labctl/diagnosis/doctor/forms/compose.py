@@ -6,13 +6,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from labctl.diagnosis.archives.in_memory import AnyPath
+from labctl.diagnosis.doctor.forms import environment
 from labctl.diagnosis.doctor.forms.container import SLOT, configure, is_zookeeper
-from labctl.diagnosis.doctor.forms.environment import (
-    Variables,
-    dotenv,
-    interpolated,
-    variables_of,
-)
+from labctl.diagnosis.doctor.forms.environment import Variables
 from labctl.diagnosis.doctor.forms.zoo_cfg import FILE_NAMES
 from labctl.diagnosis.doctor.located import ABSENT, Located, documents, first_file
 from labctl.diagnosis.doctor.model import Lifetime, Port, Server, Volume
@@ -31,16 +27,17 @@ class Project:
         self.folder = path.parent
         self.used = {v.path for v in variables.values()}  # included files
         self.parsed: dict[str, Located] = {}
-        self.variables = dotenv(self._file(".env")) | variables
+        self.variables = environment.dotenv(self._file(".env")) | variables
         override = f"{path.name.removesuffix(path.suffix)}.override{path.suffix}"
         self.raw = _merged(document, self._yaml(override))
-        self.document = interpolated(self.raw, self.variables)
+        self.document = environment.interpolated(self.raw, self.variables)
 
     def servers(self) -> list[Server]:
         """Return its ZooKeeper servers."""
         services = (self.raw.get("services") or self.raw).entries
         extended = {name: self._extended(spec) for name, spec in services.items()}
-        services = interpolated(self.raw.with_value(extended), self.variables).entries
+        document = self.raw.with_value(extended)
+        services = environment.interpolated(document, self.variables).entries
         containers = [
             self._container(name, spec)
             for name, spec in services.items()
@@ -48,9 +45,7 @@ class Project:
             or self.raw.get("services")
             or spec.get("environment").value
         ]
-        servers = [
-            other for other in containers if is_zookeeper(other) and other.copies
-        ]
+        servers = [c for c in containers if is_zookeeper(c) and c.copies]
         callers = [
             (other.name, name, value)
             for other in containers
@@ -112,7 +107,7 @@ class Project:
         for entry in _as_list(service.get("env_file")):
             path = (entry.get("path") or entry).text
             if file := self._file(path):
-                server.variables |= dotenv(file, self.variables)
+                server.variables |= environment.dotenv(file, self.variables)
             else:
                 server.mark_unread(path)
         server.variables |= service.get("environment").entries
@@ -180,19 +175,19 @@ class Project:
         return Volume(f"{kind}: {name}", target, use.where, read=lambda _: content)
 
 
-def _merged(base: Located, override: Located, key: str = "") -> Located:
+def _merged(base: Located, top: Located, key: str = "") -> Located:
     """Merge one file or service into another, as compose does."""
     if key == "environment":
-        return (override or base).with_value(
-            variables_of(base) | variables_of(override)
+        return (top or base).with_value(
+            environment.variables_of(base) | environment.variables_of(top)
         )
     if key in _APPENDED and base.items:
-        return base.with_value(base.items + override.items)
-    if not base.entries or not override.entries:
-        return override or base
-    names = base.entries | override.entries
-    both = {name: _merged(base.get(name), override.get(name), name) for name in names}
-    return override.with_value(both)
+        return base.with_value(base.items + top.items)
+    if not base.entries or not top.entries:
+        return top or base
+    names = base.entries | top.entries
+    both = {name: _merged(base.get(name), top.get(name), name) for name in names}
+    return top.with_value(both)
 
 
 def _as_list(value: Located) -> list[Located]:

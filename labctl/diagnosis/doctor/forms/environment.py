@@ -56,9 +56,8 @@ def variables_of(environment: Located) -> Variables:
     for item in environment.items:
         name, equals, value = item.text.partition("=")
         if name:  # without a value it is passed on from outside
-            variables[name.strip()] = item.with_value(
-                value if equals else f"${{{name}}}"
-            )
+            value = value if equals else f"${{{name}}}"
+            variables[name.strip()] = item.with_value(value)
         elif name := item.get("name").text:
             value = f"$({name})" if item.get("valueFrom") else item.get("value").text
             variables[name] = item.with_value(value)

@@ -7,12 +7,7 @@ and defaults are not here, so only what the values set is checked.
 from collections.abc import Iterator
 from dataclasses import replace
 
-from labctl.diagnosis.doctor.forms.container import (
-    configure,
-    is_zookeeper,
-    pod_members,
-    set_config,
-)
+from labctl.diagnosis.doctor.forms import container
 from labctl.diagnosis.doctor.forms.environment import variables_of
 from labctl.diagnosis.doctor.forms.zoo_cfg import parse
 from labctl.diagnosis.doctor.located import ABSENT, Located
@@ -67,7 +62,7 @@ def servers(values: Located, name: str = "", origin: str = "chart") -> Iterator[
         server.variables |= variables_of(values.get(key))
     has_size = _first(values, *_COPIES).text.isdecimal() or values.get("persistence")
     named = "zookeeper" in name.lower() and has_size
-    if named or is_zookeeper(server) or _first(values, *_KEYS, "minServerId"):
+    if named or container.is_zookeeper(server) or _first(values, *_KEYS, "minServerId"):
         server.mark_unread(Text(f"doctor.unread.{origin}"))
         yield _chart(server, values)
         return
@@ -97,7 +92,7 @@ def _chart(server: Server, values: Located) -> Server:
                 settings.append(Setting(key, value.text, value.where))
                 names[key] = prefix + name
     if server.variables:
-        for setting in configure(server).config.settings:
+        for setting in container.configure(server).config.settings:
             settings.append(setting)
             names.pop(setting.key, None)  # repair it where it is set: in the variable
     config = Config(server.where, settings)
@@ -108,9 +103,9 @@ def _chart(server: Server, values: Located) -> Server:
     if other := values.get("existingConfigmap").text:
         server.mark_unread(f"ConfigMap {other}")
     if not config.members:
-        members = pod_members(server.name, server.copies, server.where, first)
+        members = container.pod_members(server.name, server.copies, server.where, first)
         config = replace(config, settings=[*config.settings, *members])
-    set_config(server, config)
+    container.set_config(server, config)
     server.id_source = IdSource.COUNTED if copies else IdSource.UNKNOWN
     server.id_text = copies.with_value(str(first)) if copies else ABSENT
     server.runs_all = bool(copies)

@@ -3,12 +3,8 @@
 import re
 from collections.abc import Iterator, Sequence
 
-from labctl.diagnosis.doctor.forms.container import (
-    ORDINAL,
-    configure,
-    is_zookeeper,
-    set_config,
-)
+from labctl.diagnosis.doctor.forms import container as containers
+from labctl.diagnosis.doctor.forms.container import ORDINAL
 from labctl.diagnosis.doctor.forms.environment import variables_of
 from labctl.diagnosis.doctor.forms.zoo_cfg import parse
 from labctl.diagnosis.doctor.located import ABSENT, Located
@@ -48,7 +44,7 @@ def _unmounted(config_map: Located, name: str) -> Server:
     params = {"file": name, "source": source}
     server.notation = Notation(place=Text("doctor.place.inline", params))
     config = parse(files.get(name), lambda path: files.get(path.rpartition("/")[2]))
-    set_config(server, config)
+    containers.set_config(server, config)
     return server
 
 
@@ -79,10 +75,10 @@ class _Workload:
             server.script = _command(container)
             server.own_entrypoint = bool(container.get("command").text)
             self._environment(server, container)
-            if is_zookeeper(server):
+            if containers.is_zookeeper(server):
                 self._describe_pod(server, container)
                 preparation = map(_command, self.pod.get("initContainers").items)
-                yield configure(server, "\n".join(preparation))
+                yield containers.configure(server, "\n".join(preparation))
                 return
 
     def _of_kind(self, kind: str) -> list[Located]:
@@ -102,16 +98,14 @@ class _Workload:
         return self._named("ConfigMap", reference.get("name").text).get("data")
 
     def _environment(self, server: Server, container: Located) -> None:
-        for origin in container.get("envFrom").items:
-            data = self._data(origin.get("configMapRef"))
+        for ref in container.get("envFrom").items:
+            data = self._data(ref.get("configMapRef"))
             for name, value in data.entries.items():
-                server.variables[origin.get("prefix").text + name] = value
-            if secret := origin.get("secretRef", "name").text:
+                server.variables[ref.get("prefix").text + name] = value
+            if secret := ref.get("secretRef", "name").text:
                 server.mark_unread(f"Secret {secret}")
             elif not data:
-                server.mark_unread(
-                    f"ConfigMap {origin.get('configMapRef', 'name').text}"
-                )
+                server.mark_unread(f"ConfigMap {ref.get('configMapRef', 'name').text}")
         env = container.get("env")
         sources = {item.get("name").text: item.get("valueFrom") for item in env.items}
         for name, written in variables_of(env).items():
