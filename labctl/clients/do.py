@@ -45,6 +45,7 @@ from labctl.errors import (
     LabError,
 )
 from labctl.events.states import LEADING
+from labctl.faults.client_faults import trace_clients
 from labctl.i18n.text import Text
 from labctl.system import clock
 from node.zxid import show
@@ -80,6 +81,8 @@ def do_as(lab: OpenLab, options: DoOptions, name: str) -> int:
         parse_command(line)
     sids = nodes_to_try(lab, options.node)
     spec = ClientSpec(lab.topology.lab, name, sids, options.timeout_ms)
+    if clock.virtual():  # so that `why` knows each write and watch
+        trace_clients(lab)
     answers = []
     for line in options.lines:
         lab.record_command("do", ["--client", name, line], ())

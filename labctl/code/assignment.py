@@ -118,10 +118,11 @@ def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:
         if not simulated(folder) or not _shows_code(read_script(folder)):
             ctx.console.print(Text("code.lab-taken", {"name": name}))
             return
-        commands.insert(0, ["down"])
+        commands.insert(0, ["down", "--yes"])
     caller = ctx.caller._replace(lab=name, mute=True, restoring=True)
     with redirected("", StringIO(), StringIO()):
         for args in commands:
             ctx.run_nested(args, caller)
     if (folder / "lab.json").exists():
-        ctx.console.print(Text("code.lab-open", {"name": name}))
+        key = "code.lab-open" if failure.uses_rules else "recipes.lab-open"
+        ctx.console.print(Text(key, {"name": name}))
