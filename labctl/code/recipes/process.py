@@ -22,6 +22,7 @@ from labctl.code.recipes.actions import (
     Reply,
 )
 from labctl.i18n.text import Text
+from labctl.usercode.budget import TICK
 from labctl.usercode.program import Program, Suspend
 from labctl.usercode.source import CodeError
 from node.wire.client import Err, EventType
@@ -80,10 +81,10 @@ class Process:
     ) -> Reply:
         """Return an action's reply, or leave the student's code if it has none yet."""
         if self.program is None:
-            raise CodeError(Text("recipes.top-level"))
+            self.fail(Text("recipes.top-level"))
         earlier, reply = next(self._history, (None, None))
         if earlier is None or reply is None:
-            action = Action(kind, command, value, self._stack(self.program))
+            action = Action(kind, command, value, _student_lines())
             self.program.interrupt(NextAction(action))
         if (earlier.kind, earlier.command, earlier.value) != (kind, command, value):
             self.fail(Text("recipes.unrepeatable"))
@@ -120,9 +121,10 @@ class Process:
 
     def fail(self, message: Text, hint: Text | None = None) -> NoReturn:
         """Stop the program with an error at the student's current line."""
+        error = CodeError(message, next(iter(_student_lines()), 0), hint)
         if self.program is None:
-            raise CodeError(message, hint=hint)
-        self.program.interrupt(CodeError(message, self.program.current_line(), hint))
+            raise error
+        self.program.interrupt(error)
 
     def _register(self, watch: Callback, command: Command, err: int) -> None:
         if not err or (err == Err.NO_NODE and command.kind == "exists"):
@@ -157,11 +159,13 @@ class Process:
             for callback in self._watchers.pop(key, ()):
                 self._due.append((callback, event))
 
-    def _stack(self, program: Program) -> tuple[int, ...]:
-        lines = []
-        frame = currentframe()
-        while frame is not None:
-            if frame.f_globals is program.names:
-                lines.append(frame.f_lineno)
-            frame = frame.f_back
-        return tuple(lines)
+
+def _student_lines() -> tuple[int, ...]:
+    """Return the lines of the student's code that have called us, innermost first."""
+    lines = []
+    frame = currentframe()
+    while frame is not None:
+        if TICK in frame.f_builtins:
+            lines.append(frame.f_lineno)
+        frame = frame.f_back
+    return tuple(lines)

@@ -1,0 +1,196 @@
+"""`labctl code` on the recipes: lessons, errors and records."""
+
+import base64
+import json
+import zlib
+from pathlib import Path
+
+import pytest
+
+import labctl.commands  # noqa: F401  (declares the commands)
+from labctl.code import show
+from labctl.code.check import TRACKS, check
+from labctl.code.recipes import search
+from labctl.code.recipes.specs import SPECS
+from labctl.code.report import Status
+from labctl.code.track import no_progress
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import LANGUAGES, text
+from labctl.usercode.source import Source
+from tests.unit.code.recipes import FOLDER, WRONG, check_text, source_of
+
+STARTER_HARMS = {
+    "counter": "same-count",
+    "lock": "stuck",
+    "election": "two-leaders",
+    "watcher": "uncaught",
+    "fencing": "refused",
+}
+LOCK = "def run_locked(zk, name, work):\n    "
+COUNTER = "def increment(zk, name):\n    "
+ELECTION = "def elect(zk, name, announce):\n    "
+WATCHER = "def watch_config(zk, apply):\n    "
+
+
+def test_every_wrong_recipe_has_an_expected_failure():
+    assert {path.stem for path in FOLDER.glob("wrong/*.txt")} == WRONG.keys()
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+@pytest.mark.parametrize("name", SPECS)
+def test_starter_file_fails_with_a_lesson(name, lang):
+    source = Source(TRACKS[name].starter(lang), f"{name}.py")
+    report = check(source)
+    assert f"def {SPECS[name].signature}:" in source.text
+    assert report.failure.kind == STARTER_HARMS[name]
+    shown = "\n".join(text(line, lang) for line in show.lines(report, source))
+    assert f"{name}.py:{report.failure.call.line}" in shown
+
+
+def test_second_check_replaces_the_open_run(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("orphan.py").write_text(source_of("lock-orphan").text)
+    with Sandbox() as box:
+        box.run("code new counter")
+        assert box.run("code check counter.py").code == 1
+        assert "A waits forever" in box.run("code check orphan.py").out
+        tree = box.run("tree").out
+        assert "counter" not in tree
+        assert tree.count("ephemeral") == 2
+        assert "n-0000000000" in box.run("why clients").out
+        assert box.run("undo").code == 0
+
+
+def test_check_keeps_a_lab_that_it_did_not_open(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    with Sandbox() as box:
+        for line in ("up", 'do "create /mine 1"', "code new counter"):
+            box.run(line, mute=True)
+        assert "is in use" in box.run("code check counter.py").out
+        assert box.run('do "get /mine"').code == 0
+
+
+def test_named_client_keeps_its_session_until_it_expires():
+    with Sandbox() as box:
+        box.run("up", mute=True)
+        assert box.run('do --client A "create -e /a"').code == 0
+        assert box.run('do --client A "exists /a"').code == 0
+        assert "with it /a" in box.run("expire client:A").out
+        assert "NO_NODE" in box.run('do --client A "exists /a"').out
+        assert "there is no client:B" in box.run("expire client:B").err
+        assert "invalid client name" in box.run('do --client ../x "ls /"').err
+
+
+@pytest.mark.parametrize(
+    ("code", "line", "message"),
+    [
+        (LOCK + "while True: pass", 2, "still running"),
+        (LOCK + "zk.create('/a', 'text')", 2, "must be a byte string"),
+        (LOCK + "zk.get_children('/lock')[0]", 2, "raised IndexError"),
+        (LOCK + "zk.Lock('/lock')", 2, "zk.Lock is not available"),
+        ("from threading import Thread\n" + LOCK + "work()", 1, "Thread is not"),
+        ("def run_locked(zk):\n    return 1", 1, "raised TypeError"),
+        (COUNTER + "return b'1'", 1, "as an int, not b'1'"),
+        (ELECTION + "announce(name.encode())", 2, "not b'A'"),
+        (WATCHER + "apply(zk.get('/config'))", 2, "as bytes"),
+        ("import os\n" + LOCK + "zk.exists(os.urandom(9).hex())", 3, "different call"),
+    ],
+)
+def test_broken_recipe_is_reported_with_its_line(code, line, message):
+    report = check_text(code)
+    assert report.status is Status.ERROR
+    assert report.failure.line == line
+    assert message in text(report.failure.summary, "en")
+
+
+@pytest.mark.parametrize(
+    ("code", "kind"),
+    [
+        (LOCK + "return", "no-work"),
+        (LOCK + "work()", "two-holders"),
+        (LOCK + "while not zk.exists('/never'): pass", "stuck"),
+        (LOCK + "while True: zk.set('/lock', b'')", "endless"),
+        (
+            LOCK + "while True:\n        try: zk.get('/never')\n        except: pass",
+            "stuck",
+        ),
+        (COUNTER + "return 0", "low-count"),
+        (COUNTER + "return ' ABC'.index(name)", "high-count"),
+        (ELECTION + "announce(None)", "no-leader"),
+        (ELECTION + "announce('C')", "dead-leader"),
+        (WATCHER + "apply(b'v3')", "invented-config"),
+        (
+            WATCHER + "apply(zk.get('/config')[0]); apply(b'v1'); zk.sync('/')",
+            "older-config",
+        ),
+    ],
+)
+def test_shortcut_fails(code, kind):
+    report = check_text(code)
+    assert report.failure.kind == kind
+    assert len(report.failure.steps) <= 10
+    for lang in LANGUAGES:
+        assert text(report.failure.summary, lang)
+        assert text(report.failure.hint, lang)
+
+
+def test_same_file_gives_the_same_report_with_what_it_printed():
+    code = "import uuid\n" + LOCK + "print(zk.create(f'/{uuid.uuid4()}')); work()"
+    first = check_text(code)
+    assert first == check_text(code)
+    (printed,) = first.failure.call.printed
+    assert printed in text(first.failure.call.text, "en")
+
+
+def test_pass_says_when_a_round_was_not_finished(monkeypatch):
+    monkeypatch.setattr(search, "STATES_MAX", 20)
+    report = check(source_of("counter-list"))
+    assert "too many orders to finish" in text(report.tried, "en")
+
+
+@pytest.fixture(scope="module")
+def passed():
+    return check(source_of("counter-list"))
+
+
+def replayed(answers, track="counter"):
+    return TRACKS[track].replay(json.loads(json.dumps(answers)), no_progress)
+
+
+def test_record_repeats_a_pass(passed):
+    assert passed.status is Status.PASSED
+    assert replayed(passed.answers) == passed
+
+
+def test_record_repeats_a_failure_and_its_stages():
+    report = replayed(check(source_of("counter-blind-retry")).answers)
+    assert (report.failure.kind, report.stages) == ("high-count", ("interleavings",))
+
+
+@pytest.mark.parametrize(
+    "edit",
+    [
+        lambda rows, _order: [rows, []],
+        lambda rows, order: [rows, order[:-1]],
+        lambda rows, order: [rows, [*order, 0]],
+        lambda rows, _order: [rows, [len(rows)]],
+        lambda _rows, _order: [[["request", ["get", 1], None, []]], [0]],
+        lambda _rows, _order: [[["return", None, "1", []]], [0]],
+        lambda _rows, _order: None,
+    ],
+    ids=["empty", "short", "long", "index", "request", "result", "null"],
+)
+def test_edited_record_is_refused(passed, edit):
+    rows, order = json.loads(
+        zlib.decompress(base64.b64decode(passed.answers["actions"]))
+    )
+    packed = zlib.compress(json.dumps(edit(rows, order)).encode())
+    with pytest.raises(ValueError, match="recorded actions"):
+        replayed({**passed.answers, "actions": base64.b64encode(packed).decode()})
+
+
+def test_record_of_nothing_or_of_another_recipe_is_refused(passed):
+    with pytest.raises(ValueError, match="malformed"):
+        replayed({})
+    with pytest.raises(ValueError, match="not a record of the recipe lock"):
+        replayed(passed.answers, "lock")
