@@ -7,7 +7,7 @@ from pathlib import Path
 
 from labctl.code import show
 from labctl.code.check import TRACKS, check
-from labctl.code.recipes.track import SETUP_COMMAND
+from labctl.code.recipes.constants import SETUP_COMMAND
 from labctl.code.report import Failure, Report, Status
 from labctl.console.streams import redirected
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError

@@ -4,8 +4,8 @@ import shlex
 from collections.abc import Iterator, Sequence
 
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
+from labctl.code.recipes.constants import SETUP_COMMAND
 from labctl.code.recipes.specs import Spec
-from labctl.code.recipes.track import SETUP_COMMAND
 from labctl.code.recipes.world import (
     ACT,
     DISCONNECT,

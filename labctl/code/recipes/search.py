@@ -10,8 +10,8 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import NamedTuple
 
+from labctl.code.recipes.constants import STAGES
 from labctl.code.recipes.state import Harm, State
-from labctl.code.recipes.track import STAGES
 from labctl.code.recipes.world import (
     ACT,
     CONNECTION_FAULTS,

@@ -3,12 +3,11 @@
 from functools import partial
 from pathlib import Path
 
+from labctl.code.recipes.constants import STAGES
 from labctl.code.report import Answers, Report
 from labctl.code.track import Progress, Track
 from labctl.usercode.source import Source
 
-STAGES = ("interleavings", "connections", "sessions")
-SETUP_COMMAND = ("do", "--client", "admin")  # follows `up` in every counterexample
 _FUNCTIONS = {
     "counter": "increment",
     "lock": "run_locked",
