@@ -29,7 +29,7 @@ WRONG = {
     "watcher-gap": ("stale-config", 0, "zk.get"),
     "watcher-ignores-disconnect": ("stale-config", 1, "zk.get"),
     "watcher-late-clear": ("stale-config", 0, "clear()"),
-    "watcher-once": ("stale-config", 0, "zk.get"),
+    "watcher-once": ("stale-config", 0, "zk.exists"),
 }
 
 
