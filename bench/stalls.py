@@ -20,7 +20,7 @@ from node.tree.znodes import Tree, Znode
 from node.wire.client import CreateRequest, Op
 from node.wire.jute import pack
 from tests.e2e.ensemble import Ensemble, Server
-from tests.load.crowd import Caller, call_many
+from tests.load.crowd import LoadClient, open_sessions
 from tests.unit.clients.standalone import OPEN_ACL, request
 
 SETTINGS = {"tickTime": 2000, "initLimit": 30, "syncLimit": 5}
@@ -118,7 +118,7 @@ def of_sessions(top: Path, count: int) -> list[Stall]:
 
 async def write(server: Server, count: int) -> None:
     """Create so many znodes."""
-    (caller,) = await call_many(server, 1)
+    (caller,) = await open_sessions(server, 1)
     for number in range(count):
         caller.say(_create(number, f"/written-{number}", 0))
     await caller.hear_all(count)
@@ -127,7 +127,7 @@ async def write(server: Server, count: int) -> None:
 
 async def expire(server: Server, count: int) -> float:
     """Open many sessions, let all end together; return when they fell silent."""
-    callers = await call_many(server, count)
+    callers = await open_sessions(server, count)
     for number, caller in enumerate(callers):
         caller.say(_create(number, f"/ephemeral-{number}", 1))
         caller.say(request(-2, Op.PING))
@@ -153,7 +153,7 @@ def _ensemble(top: Path, settings: dict[str, int]) -> Ensemble:
     return servers
 
 
-async def _ended(caller: Caller) -> None:
+async def _ended(caller: LoadClient) -> None:
     """Wait until the server hangs up."""
     await caller.reader.read()
     caller.hang_up()

@@ -37,7 +37,7 @@ from node.shell.zklog import ZkLog, log_context
 from node.wire.client import REPLY, Op
 from node.wire.notification import Notification
 from tests.unit.clients.asking import create, set_data
-from tests.unit.clients.standalone import hello, request
+from tests.unit.clients.standalone import connect_request, request
 
 COLUMNS = ("calls", "bytecodes", "allocations", "system calls", "turns")
 SIDS = (1, 2, 3)
@@ -230,7 +230,7 @@ class Cluster:
         self.client = Client(self.entry.node.client_port)
         self.replies = bytearray()
         self.client.connection_made(Socket(self.entry, self.replies.extend))
-        self.entry.receive(self.client, hello())
+        self.entry.receive(self.client, connect_request())
         self.drain()
         self.write(Op.CREATE, [create("/key")])
 

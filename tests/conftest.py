@@ -107,7 +107,7 @@ def container_names(request):
         request.node.get_closest_marker("docker")
         and "swarm" not in request.fixturenames
     ):
-        with own_engine.in_turn("quorumlab-names", shared=True):
+        with own_engine.machine_lock("quorumlab-names", shared=True):
             yield
     else:
         yield

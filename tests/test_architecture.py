@@ -43,7 +43,7 @@ def imported(path: Path, known: dict[str, Path]) -> Iterator[str]:
                 yield node.module
 
 
-def circles(root: Path) -> list[list[str]]:
+def import_cycles(root: Path) -> list[list[str]]:
     """Return every import cycle, as a strongly connected component (Tarjan)."""
     files = modules(root)
     graph = {name: sorted(set(imported(path, files))) for name, path in files.items()}
@@ -72,7 +72,7 @@ def circles(root: Path) -> list[list[str]]:
     return found
 
 
-def plant(root: Path, files: dict[str, str]) -> None:
+def write_packages(root: Path, files: dict[str, str]) -> None:
     """Write these files, and the `__init__.py` files of their packages."""
     for name, text in files.items():
         path = root / name
@@ -82,7 +82,7 @@ def plant(root: Path, files: dict[str, str]) -> None:
 
 
 def test_there_are_no_import_cycles():
-    assert circles(ROOT) == []
+    assert import_cycles(ROOT) == []
 
 
 def test_every_node_module_is_either_public_or_forbidden_to_labctl():
@@ -104,7 +104,7 @@ def test_every_node_module_is_either_public_or_forbidden_to_labctl():
 
 
 def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
-    plant(
+    write_packages(
         tmp_path,
         {
             "node/server.py": "from node.requests import Requests\n",
@@ -116,7 +116,7 @@ def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
             "node/zxid.py": "",
         },
     )
-    assert circles(tmp_path) == [["node.requests", "node.server"]]
+    assert import_cycles(tmp_path) == [["node.requests", "node.server"]]
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ import pytest
 ROOT = Path(__file__).resolve().parents[1]
 
 
-def in_git(folder: str) -> set[str]:
+def folders_in_git(folder: str) -> set[str]:
     """Return the folders right below this one that hold files of the project."""
     listed = subprocess.run(
         ["git", "ls-files", folder or "."],
@@ -19,7 +19,7 @@ def in_git(folder: str) -> set[str]:
     return {parts[0] for parts in inside if len(parts) > 1 and parts[0][0] != "."}
 
 
-def drawn(readme: str) -> set[str]:
+def folders_in_readme(readme: str) -> set[str]:
     """Return the folders that a README lists, each on a line of its own."""
     text = (ROOT / readme).read_text(encoding="utf-8")
     block = re.compile(r"^```text\n(\w+/ {3}.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -37,7 +37,7 @@ def drawn(readme: str) -> set[str]:
     ],
 )
 def test_the_layout_in_a_readme_is_the_layout_on_disk(readme: str, folder: str) -> None:
-    assert drawn(readme) == in_git(folder)
+    assert folders_in_readme(readme) == folders_in_git(folder)
 
 
 def test_labctl_has_four_files_at_its_top() -> None:

@@ -28,14 +28,14 @@ def tree(path: Path) -> ast.Module:
 
 
 @cache
-def inside(path: Path) -> list[ast.AST]:
+def all_nodes(path: Path) -> list[ast.AST]:
     """Return every node of the parsed file."""
     return list(ast.walk(tree(path)))
 
 
 def functions(path: Path) -> Iterator[Function]:
     """Yield every function and method of a file."""
-    for found in inside(path):
+    for found in all_nodes(path):
         if isinstance(found, ast.FunctionDef | ast.AsyncFunctionDef):
             yield found
 
@@ -53,19 +53,19 @@ def public(path: Path) -> Iterator[ast.Module | ast.ClassDef | Function]:
                     yield method
 
 
-def shown(path: Path) -> str:
+def relative_path(path: Path) -> str:
     """Return the path relative to the repository root."""
     return str(path.relative_to(ROOT))
 
 
-SHIPPED_FILES = [path for path in FILES if shown(path).startswith(SHIPPED)]
+SHIPPED_FILES = [path for path in FILES if relative_path(path).startswith(SHIPPED)]
 
 
-def complaints(
+def violations(
     rule: Callable[[Path], Iterator[str]], files: Iterable[Path]
 ) -> list[str]:
     """Return a rule's violations in these files, each prefixed with its file."""
-    return [f"{shown(path)}: {wrong}" for path in files for wrong in rule(path)]
+    return [f"{relative_path(path)}: {wrong}" for path in files for wrong in rule(path)]
 
 
 def test_no_line_exceeds_88_columns():
@@ -74,7 +74,7 @@ def test_no_line_exceeds_88_columns():
             if _columns(line) > COLUMNS_MAX:
                 yield f"line {at} is wide"
 
-    assert complaints(rule, FILES) == []
+    assert violations(rule, FILES) == []
 
 
 def test_no_function_exceeds_the_line_limit():
@@ -84,7 +84,7 @@ def test_no_function_exceeds_the_line_limit():
             if lines > FUNCTION_LINES_MAX:
                 yield f"{function.name}: {lines} lines"
 
-    assert complaints(rule, FILES) == []
+    assert violations(rule, FILES) == []
 
 
 def test_no_todo_markers_remain():
@@ -92,31 +92,31 @@ def test_no_todo_markers_remain():
         text = path.read_text()
         yield from (word for word in REMINDERS if word in text)
 
-    assert complaints(rule, FILES) == []
+    assert violations(rule, FILES) == []
 
 
 def test_no_relative_or_star_imports():
     def rule(path: Path) -> Iterator[str]:
-        for found in inside(path):
+        for found in all_nodes(path):
             if isinstance(found, ast.ImportFrom):
                 if found.level:
                     yield f"line {found.lineno}: relative import"
                 if any(name.name == "*" for name in found.names):
                     yield f"line {found.lineno}: import of everything"
 
-    assert complaints(rule, FILES) == []
+    assert violations(rule, FILES) == []
 
 
 def test_shipped_code_does_not_call_print():
     """labctl prints through its console, and the node through its log."""
 
     def rule(path: Path) -> Iterator[str]:
-        for found in inside(path):
+        for found in all_nodes(path):
             called = found.func if isinstance(found, ast.Call) else None
             if isinstance(called, ast.Name) and called.id == "print":
                 yield f"line {called.lineno}"
 
-    assert complaints(rule, SHIPPED_FILES) == []
+    assert violations(rule, SHIPPED_FILES) == []
 
 
 def test_public_definitions_have_docstrings():
@@ -131,23 +131,23 @@ def test_public_definitions_have_docstrings():
             if first.rstrip()[-1] not in ".:;?!…。`)":
                 yield f"{name}: {first!r} is no sentence"
 
-    assert complaints(rule, SHIPPED_FILES) == []
+    assert violations(rule, SHIPPED_FILES) == []
 
 
 def test_node_does_not_import_labctl():
     def rule(path: Path) -> Iterator[str]:
-        for found in inside(path):
+        for found in all_nodes(path):
             module = found.module if isinstance(found, ast.ImportFrom) else None
             if module and module.startswith("labctl"):
                 yield module
 
-    node = [path for path in SHIPPED_FILES if shown(path).startswith("node")]
-    assert complaints(rule, node) == []
+    node = [path for path in SHIPPED_FILES if relative_path(path).startswith("node")]
+    assert violations(rule, node) == []
 
 
 def test_style_violation_is_reported_with_its_file():
-    assert complaints(lambda _path: iter(["wrong"]), FILES[:1]) == [
-        f"{shown(FILES[0])}: wrong"
+    assert violations(lambda _path: iter(["wrong"]), FILES[:1]) == [
+        f"{relative_path(FILES[0])}: wrong"
     ]
 
 

@@ -11,7 +11,7 @@ from urllib.request import urlopen
 import pytest
 
 from tests.browser.chromium import Page
-from tests.e2e.test_process import Setting
+from tests.e2e.test_process import NodeSetup
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 
@@ -24,7 +24,7 @@ CUT = '[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 @pytest.fixture
 def server(tmp_path: Path) -> Iterator[str]:
     """Start one server; return its AdminServer's address without the host name."""
-    setting = Setting(tmp_path)
+    setting = NodeSetup(tmp_path)
     setting.text += "quorumlab.lab=x\n"
     with setting.running(QUORUMLAB_TOKEN="secret"):
         setting.wait_looking()

@@ -5,7 +5,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 
-class Said(NamedTuple):
+class LogFields(NamedTuple):
     """The fields of a log line before formatting."""
 
     level: str
@@ -16,33 +16,33 @@ class Said(NamedTuple):
 
 
 LIFE = (
-    Said("INFO", "QuorumPeer", "QuorumPeer[myid=2]/0.0.0.0:2181", "LOOKING"),
-    Said(
+    LogFields("INFO", "QuorumPeer", "QuorumPeer[myid=2]/0.0.0.0:2181", "LOOKING"),
+    LogFields(
         *("INFO", "FastLeaderElection", "QuorumPeer[myid=2]/0.0.0.0:2181"),
         "New election. My id = 2, proposed zxid=0x100000003",
     ),
-    Said(
+    LogFields(
         *("WARN", "QuorumCnxManager", "WorkerSender[myid=2]"),
         "Cannot open channel to 3 at election address zk-3/192.0.2.3:3888",
         1,
     ),
-    Said(
+    LogFields(
         *("INFO", "FastLeaderElection", "QuorumPeer[myid=2]/0.0.0.0:2181"),
         "Notification time out: 400",
         2,
     ),
-    Said("INFO", "QuorumPeer", "QuorumPeer[myid=2]/0.0.0.0:2181", "FOLLOWING", 3),
-    Said("ERROR", "QuorumPeer", "main", "Unable to load database on disk", 4),
+    LogFields("INFO", "QuorumPeer", "QuorumPeer[myid=2]/0.0.0.0:2181", "FOLLOWING", 3),
+    LogFields("ERROR", "QuorumPeer", "main", "Unable to load database on disk", 4),
 )
 KEYS = ("looking", "election", "open", "asks", "following", "data.load")
 _FULL = "org.apache.zookeeper.server.quorum."
 
 
-def _stamp(said: Said) -> str:
+def _stamp(said: LogFields) -> str:
     return f"2024-02-11 08:20:{said.second:02},101"
 
 
-INNER: dict[str, Callable[[Said], str]] = {
+INNER: dict[str, Callable[[LogFields], str]] = {
     "log4j": lambda s: (
         f"{_stamp(s)} [myid:2] - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
     ),
@@ -131,7 +131,7 @@ ENCODED: dict[str, Callable[[list[str]], bytes]] = {
 }
 
 
-def crossed() -> Iterator[tuple[str, list[str]]]:
+def layout_combinations() -> Iterator[tuple[str, list[str]]]:
     """Yield the name and lines of each combination of prefix and layout."""
     for outer in OUTER:
         for inner, write in INNER.items():

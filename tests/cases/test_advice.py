@@ -37,7 +37,7 @@ HARMLESS = (  # a warning, or about something other than data
 )
 
 
-def dangers(advice):
+def destructive_words(advice):
     own = re.sub(rf"{HARMLESS}|\{{@[^}}]*\}}", "", advice)
     guarded = re.search(r"@step\.(?:relocate|evacuate|rejoin)", advice)
     rehoused = [] if guarded else re.findall(REHOUSES, own)
@@ -50,7 +50,10 @@ def test_no_repair_advice_contains_its_own_destructive_steps():
     ]
     assert len(advice) > 300
     assert [
-        (key, dangers(one)) for key in advice for one in WRITTEN[key] if dangers(one)
+        (key, destructive_words(one))
+        for key in advice
+        for one in WRITTEN[key]
+        if destructive_words(one)
     ] == []
 
 
@@ -78,7 +81,7 @@ def test_every_data_repair_step_copies_first_and_deletes_nothing():
     ],
 )
 def test_advice_that_loses_data_is_caught(advice):
-    assert dangers(advice)
+    assert destructive_words(advice)
 
 
 def test_every_cause_with_a_pattern_has_a_repair():

@@ -114,7 +114,7 @@ def zip_link(folder: Path, _: Mapping[str, bytes]) -> Path:
     return folder / "x.zip"
 
 
-def named(name: str, pack: Pack) -> Pack:
+def with_member_name(name: str, pack: Pack) -> Pack:
     return lambda folder, _: pack(folder, {name: b"tickTime=1\n"})
 
 
@@ -137,7 +137,7 @@ def pax_bomb(folder: Path, _: Mapping[str, bytes]) -> Path:
     return folder / "x.tar.gz"
 
 
-def cut(folder: Path, _: Mapping[str, bytes]) -> Path:
+def truncated_archive(folder: Path, _: Mapping[str, bytes]) -> Path:
     noise = random.Random(1).randbytes(99_999)
     path = PACKS["tar.gz"](folder, {"zoo.cfg": noise, "a.log": noise})
     path.write_bytes(path.read_bytes()[:50_000])
@@ -145,10 +145,16 @@ def cut(folder: Path, _: Mapping[str, bytes]) -> Path:
 
 
 HOSTILE: Mapping[str, tuple[str, Pack]] = {
-    "a tar's name leads out": ("outside", named("../../etc/zoo.cfg", PACKS["tar"])),
-    "a zip's name leads out": ("outside", named("../zoo.cfg", zipped)),
-    "a zip's name is absolute": ("outside", named("/etc/zoo.cfg", zipped)),
-    "a zip's name has a drive": ("outside", named("C:\\zk\\zoo.cfg", zipped)),
+    "a tar's name leads out": (
+        "outside",
+        with_member_name("../../etc/zoo.cfg", PACKS["tar"]),
+    ),
+    "a zip's name leads out": ("outside", with_member_name("../zoo.cfg", zipped)),
+    "a zip's name is absolute": ("outside", with_member_name("/etc/zoo.cfg", zipped)),
+    "a zip's name has a drive": (
+        "outside",
+        with_member_name("C:\\zk\\zoo.cfg", zipped),
+    ),
     "a link leads out": ("outside", link("../../etc/passwd")),
     "a link is absolute": ("outside", link("/etc/passwd")),
     "a hard link leads out": ("outside", link("../x", tarfile.LNKTYPE)),
@@ -156,17 +162,17 @@ HOSTILE: Mapping[str, tuple[str, Pack]] = {
     "a header without end": ("headers", pax_bomb),
     "no tar": ("as-is", raw("x.tar", b"nothing of the kind" * 99)),
     "no zip": ("as-is", raw("x.zip", b"PK\x03\x04" + b"x" * 99)),
-    "a cut tar.gz": ("as-is", cut),
+    "a cut tar.gz": ("as-is", truncated_archive),
 }
 
 
 @pytest.mark.parametrize("name", HOSTILE)
 def test_a_hostile_archive_is_refused_with_one_line(tmp_path: Path, name: str) -> None:
     why, pack = HOSTILE[name]
-    refused(pack(tmp_path, {}), why)
+    assert_rejected(pack(tmp_path, {}), why)
 
 
-def refused(path: Path, why: str) -> None:
+def assert_rejected(path: Path, why: str) -> None:
     def doctor() -> None:
         report.check_files([path], lambda _: [])
 
@@ -187,7 +193,7 @@ def test_archive_with_too_many_members_is_rejected(
 ) -> None:
     monkeypatch.setattr(archives, "MEMBERS_MAX", 50)
     path = PACKS[pack](tmp_path, {f"logs/{n}.log": b"" for n in range(51)})
-    refused(path, "members")
+    assert_rejected(path, "members")
 
 
 def test_oversized_zip_directory_is_rejected_before_parsing(
@@ -200,7 +206,7 @@ def test_oversized_zip_directory_is_rejected_before_parsing(
         pytest.fail("the list was read")
 
     monkeypatch.setattr(zipfile, "ZipFile", never)
-    refused(path, "members")
+    assert_rejected(path, "members")
 
 
 @pytest.mark.parametrize("pack", ["tar.gz", "zip"])
@@ -208,7 +214,7 @@ def test_decompression_bomb_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pack: str
 ) -> None:
     monkeypatch.setattr(archives, "UNFOLDED_MAX", 1 << 20)
-    refused(PACKS[pack](tmp_path, {"a.log": bytes(8 << 20)}), "unfolds")
+    assert_rejected(PACKS[pack](tmp_path, {"a.log": bytes(8 << 20)}), "unfolds")
 
 
 def test_memory_held_for_archive_members_is_limited(

@@ -79,7 +79,7 @@ def ask(case: Case, lang: str) -> set[str]:
     return {found.what.key}
 
 
-def judge(case: Case, lang: str, folder: Path) -> set[str]:
+def diagnose(case: Case, lang: str, folder: Path) -> set[str]:
     match case.get("ask", "read"):
         case "read":
             return read(case, lang)
@@ -101,19 +101,19 @@ def test_each_case_is_diagnosed_with_its_cause_and_repair(
     case = CASES[name]
     if "refused" in case:
         with pytest.raises(LabError) as refused:
-            judge(case, lang, tmp_path)
+            diagnose(case, lang, tmp_path)
         assert refused.value.message.key == case["refused"]
         assert refused.value.code == case.get("code", refused.value.code)
         hint = refused.value.hint
         shown = text(refused.value.message, lang) + (text(hint, lang) if hint else "")
     else:
-        keys = judge(case, lang, tmp_path)
+        keys = diagnose(case, lang, tmp_path)
         shown = capsys.readouterr().out
-        assert {key for key in case["keys"] if not _in(key, keys)} == set(), keys
+        assert {key for key in case["keys"] if not _has_key(key, keys)} == set(), keys
         assert keys & set(case.get("never", ())) == set()
         assert not case.get("only") or keys == set(case["keys"])
     assert [words for words in case[lang] if words not in shown] == [], shown
 
 
-def _in(key: str, keys: set[str]) -> bool:
+def _has_key(key: str, keys: set[str]) -> bool:
     return key in keys or f"cause.{key}" in keys

@@ -255,13 +255,15 @@ def test_rejected_client_is_not_mistaken_for_a_health_probe(read):
     assert [one.key for one in read(log("kafka", *events))[0]] == ["not-serving"]
 
 
-def logged(cls, message, level="WARN", myid=1):
+def log_line(cls, message, level="WARN", myid=1):
     return (
         f"2024-02-11 09:00:00,100 [myid:{myid}] - {level} [main:{cls}@1] - {message}\n"
     )
 
 
-STANDALONE = logged("QuorumPeerMain", "Either no config or no quorum defined in config")
+STANDALONE = log_line(
+    "QuorumPeerMain", "Either no config or no quorum defined in config"
+)
 
 
 def test_a_healthy_start_needs_no_action(read):
@@ -269,9 +271,9 @@ def test_a_healthy_start_needs_no_action(read):
         "zookeeper 09:00:00.01 WARN  ==> You have set the environment variable"
         " ALLOW_ANONYMOUS_LOGIN=yes.\n"
         + STANDALONE
-        + logged("ZooKeeperServer", "|_|  (_)", "INFO")
-        + logged("ContextHandler", "Empty contextPath")
-        + logged("ClientCnxn", "An exception was thrown while closing send thread")
+        + log_line("ZooKeeperServer", "|_|  (_)", "INFO")
+        + log_line("ContextHandler", "Empty contextPath")
+        + log_line("ClientCnxn", "An exception was thrown while closing send thread")
         + "java.nio.channels.ClosedChannelException\n"
     )
     assert [one.key for one in findings] == ["image-anonymous"]
@@ -280,8 +282,8 @@ def test_a_healthy_start_needs_no_action(read):
 
 
 def test_duplicate_myid_is_reported_only_for_ensemble_members(read):
-    member = logged("QuorumPeer", "LOOKING", "INFO")
-    broker = "kafka_1 | " + logged("KafkaServer", "started", "INFO", myid="")
+    member = log_line("QuorumPeer", "LOOKING", "INFO")
+    broker = "kafka_1 | " + log_line("KafkaServer", "started", "INFO", myid="")
     assert read(f"zk | {member}{broker}")[0] == []
     assert read(f"zk | {member}", broker)[0] == []
     assert read(f"a | {STANDALONE}b | {STANDALONE}")[0] == []
@@ -289,10 +291,12 @@ def test_duplicate_myid_is_reported_only_for_ensemble_members(read):
 
 
 def test_unresolved_peer_that_joins_later_is_not_reported(read):
-    log = logged("QuorumPeer", "Failed to resolve address: b.zk") + logged(
+    log = log_line("QuorumPeer", "Failed to resolve address: b.zk") + log_line(
         "QuorumCnxManager", "Cannot open channel to 2 at election address b.zk:3888"
     )
-    joins = logged("LearnerHandler", "Follower sid: 2 : info : b.zk:2888:3888", "INFO")
+    joins = log_line(
+        "LearnerHandler", "Follower sid: 2 : info : b.zk:2888:3888", "INFO"
+    )
     assert read(log)[0][0].key == "name-unknown"
     assert read(log + joins)[0] == []
 
@@ -300,15 +304,15 @@ def test_unresolved_peer_that_joins_later_is_not_reported(read):
 @pytest.mark.parametrize(
     "failure",
     [
-        logged("ConnectionState", "Authentication failed", "ERROR"),
-        logged("ZooKeeperClient", "[ZooKeeperClient] Auth failed.", "ERROR"),
+        log_line("ConnectionState", "Authentication failed", "ERROR"),
+        log_line("ZooKeeperClient", "[ZooKeeperClient] Auth failed.", "ERROR"),
     ],
 )
 def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
     skipped = "SASL configuration failed. Will continue connection to Zookeeper"
     skipped += " server without SASL"
     assert "1 to act on" in read(failure)[1]
-    findings, shown = read(logged("ClientCnxn", skipped) + failure)
+    findings, shown = read(log_line("ClientCnxn", skipped) + failure)
     assert [one.key for one in findings] == ["sasl-skipped"]
     assert "0 to act on" in shown
 
@@ -325,16 +329,16 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
         (STORM, "a connection attempt failed"),
         ("Opening socket connection to server ::1/::1:2181", "(::1/::1:2181)"),
         (
-            logged(
+            log_line(
                 "ZooKeeperServer",
                 "Expiring session 0x1, timeout of 9ms exceeded",
                 "INFO",
             )
-            + logged("QuorumPeer", "LOOKING", "INFO"),
+            + log_line("QuorumPeer", "LOOKING", "INFO"),
             "LOOKING | the log does not say",
         ),
         (
-            logged("QuorumPeerConfig", "Reading configuration from: /etc/kafka/z")
+            log_line("QuorumPeerConfig", "Reading configuration from: /etc/kafka/z")
             + "java.io.IOException: No space left on device",
             "ZOOKEEPER_AUTOPURGE_PURGE_INTERVAL=24",
         ),

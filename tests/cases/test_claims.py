@@ -17,14 +17,14 @@ server.3=203.0.113.3:2888:3888
 """
 
 
-def logged(cls, message, *trace):
+def log_line(cls, message, *trace):
     head = f"2024-06-03 12:00:01,000 [myid:] - WARN  [main:{cls}@1] - {message}"
     return "\n".join((head, *trace, ""))
 
 
 def client_fails(thrown):
     message = "Session 0x0 for server zk/203.0.113.1:2181, unexpected error"
-    return logged("ClientCnxn", message, thrown)
+    return log_line("ClientCnxn", message, thrown)
 
 
 @pytest.fixture
@@ -64,7 +64,7 @@ def candidates(run, log):
     ],
 )
 def test_a_symptom_is_kept_apart_from_its_usual_causes(thrown, causes, run):
-    log = logged("QuorumPeerMain", "Unexpected exception, exiting abnormally", thrown)
+    log = log_line("QuorumPeerMain", "Unexpected exception, exiting abnormally", thrown)
     (finding,) = json.loads(run("read", log, "-o", "json").out)["findings"]
     for cause in causes:
         assert cause in finding["repair"]
@@ -98,7 +98,7 @@ def test_unreachable_network_is_not_blamed_on_a_firewall(run):
 
 def test_unresolved_pod_name_suggests_a_missing_service(run):
     for host, first in (("db-2.peers", "service"), ("db2.example.org", "name")):
-        log = logged("QuorumPeer", f"Failed to resolve address: {host}")
+        log = log_line("QuorumPeer", f"Failed to resolve address: {host}")
         assert candidates(run, log)[0] == first
 
 
@@ -106,7 +106,7 @@ def test_the_servers_own_reason_removes_the_other_candidates(run):
     reset = client_fails("java.io.IOException: Connection reset by peer")
     many = "Too many connections from /203.0.113.7 - max is 10"
     assert candidates(run, reset) == ["no-quorum", "turned-away", "proxy"]
-    assert candidates(run, logged("NIOServerCnxnFactory", many) + reset) == [
+    assert candidates(run, log_line("NIOServerCnxnFactory", many) + reset) == [
         "turned-away"
     ]
 
@@ -115,7 +115,7 @@ def test_exception_is_diagnosed_only_if_its_stack_is_in_zookeeper(run):
     thrown = "java.io.IOException: No space left on device"
     for package, code in (("org.apache.zookeeper.server", 0), ("com.example", 9)):
         frame = f"\tat {package}.Store.save(Store.java:1)"
-        reply = run("read", logged("Launcher", "Could not begin", thrown, frame))
+        reply = run("read", log_line("Launcher", "Could not begin", thrown, frame))
         assert (reply.code, "the disk is full" in reply.out) == (code, code == 0)
 
 
@@ -147,7 +147,7 @@ def test_summary_mentions_warnings_instead_of_an_all_clear(run):
 @pytest.mark.parametrize(
     ("verb", "text", "words"),
     [
-        ("doctor", "zk_1   | " + logged("QuorumPeer", "LOOKING"), "labctl read"),
+        ("doctor", "zk_1   | " + log_line("QuorumPeer", "LOOKING"), "labctl read"),
         ("doctor", "\n", "is empty"),
         ("read", ENSEMBLE.format(own="a"), "labctl doctor"),
         ("read", "services:\n  zk:\n    image: zookeeper\n", "labctl doctor"),

@@ -10,7 +10,7 @@ MEMBERS = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n"
 WHOLE = "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/srv/zk\nclientPort=2181\n"
 
 
-def logged(cls, message, *trace, level="WARN"):
+def log_line(cls, message, *trace, level="WARN"):
     head = f"2024-06-03 12:00:01,000 [myid:1] - {level} [main:{cls}@1] - {message}"
     return "\n".join((head, *trace, ""))
 
@@ -30,20 +30,28 @@ def run(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "log",
     [
-        logged("LearnerHandler", HANDLER),
-        logged("NIOServerCnxn", "Exception causing close of session 0x0: Kaputt"),
-        logged("NIOServerCnxn", "Unable to read additional data from client, oddly"),
-        logged("LearnerHandler", HANDLER, "java.io.FileNotFoundException: /d (Refusé)"),
-        logged("LearnerHandler", HANDLER, "java.io.IOException: 设备上没有空间"),
-        logged(
+        log_line("LearnerHandler", HANDLER),
+        log_line("NIOServerCnxn", "Exception causing close of session 0x0: Kaputt"),
+        log_line("NIOServerCnxn", "Unable to read additional data from client, oddly"),
+        log_line(
+            "LearnerHandler", HANDLER, "java.io.FileNotFoundException: /d (Refusé)"
+        ),
+        log_line("LearnerHandler", HANDLER, "java.io.IOException: 设备上没有空间"),
+        log_line(
             "LearnerHandler", HANDLER, "java.io.EOFException", "Caused by: a.BError"
         ),
-        logged("QuorumCnxManager", "Exception when using channel: java.io.IOError: x"),
-        logged("QuorumCnxManager", "Send worker leaving thread, the disk is gone"),
-        logged("QuorumPeer", "Error closing logs", "java.io.IOException: E/A-Fehler"),
-        logged("Learner", "Exception when following the leader", "a.OddError: closed"),
-        logged("NIOServerCnxn", "Processing ruok command from /a", level="INFO").strip()
-        + logged("Leader", "Something else"),
+        log_line(
+            "QuorumCnxManager", "Exception when using channel: java.io.IOError: x"
+        ),
+        log_line("QuorumCnxManager", "Send worker leaving thread, the disk is gone"),
+        log_line("QuorumPeer", "Error closing logs", "java.io.IOException: E/A-Fehler"),
+        log_line(
+            "Learner", "Exception when following the leader", "a.OddError: closed"
+        ),
+        log_line(
+            "NIOServerCnxn", "Processing ruok command from /a", level="INFO"
+        ).strip()
+        + log_line("Leader", "Something else"),
     ],
 )
 def test_a_familiar_line_with_unfamiliar_text_is_not_understood(log, run):
@@ -54,7 +62,7 @@ def test_a_familiar_line_with_unfamiliar_text_is_not_understood(log, run):
 
 
 def test_a_familiar_line_with_its_usual_exception_is_expected(run):
-    reply = run("read", logged("LearnerHandler", HANDLER, "java.io.EOFException"))
+    reply = run("read", log_line("LearnerHandler", HANDLER, "java.io.EOFException"))
     assert (reply.code, "expected:" in reply.out) == (0, True)
 
 
@@ -62,24 +70,26 @@ def test_a_familiar_line_with_its_usual_exception_is_expected(run):
     ("log", "said", "unsaid"),
     [
         (
-            logged("StaticHostProvider", "Unable to resolve address: zk.test:21:2181"),
+            log_line(
+                "StaticHostProvider", "Unable to resolve address: zk.test:21:2181"
+            ),
             "two ports",
             "DNS",
         ),
         (
-            logged(
+            log_line(
                 "NIOServerCnxn", "Close", "java.io.IOException: Len error 1633837924"
             ),
             "does not show the cause",
             "scanner",
         ),
         (
-            logged("FastLeaderElection", "Notification time out: 400", level="INFO"),
+            log_line("FastLeaderElection", "Notification time out: 400", level="INFO"),
             "does not show the cause",
             "suspect",
         ),
         (
-            logged("Leader", "Oh", "java.io.IOException: No space left on device"),
+            log_line("Leader", "Oh", "java.io.IOException: No space left on device"),
             "never delete",
             "copy all",
         ),

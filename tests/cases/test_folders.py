@@ -44,7 +44,7 @@ SPOILT: tuple[tuple[str, Mapping[str, bytes | None]], ...] = (
 )
 
 
-def written(folder: Path, files: Mapping[str, bytes | None]) -> Path:
+def write_files(folder: Path, files: Mapping[str, bytes | None]) -> Path:
     for name, content in files.items():
         if content is not None:
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -56,15 +56,15 @@ def written(folder: Path, files: Mapping[str, bytes | None]) -> Path:
 def test_data_dir_is_examined_without_modification(
     tmp_path: Path, key: str, change: Mapping[str, bytes | None]
 ) -> None:
-    folder = written(tmp_path, {**GOOD, **change})
-    before = looks(folder)
+    folder = write_files(tmp_path, {**GOOD, **change})
+    before = file_metadata(folder)
     found = {one.key for one in data_folder.examine(folder)}
     assert key in found
     assert ("data-good" in found) == (key in ("data-good", *_MILD))
-    assert looks(folder) == before
+    assert file_metadata(folder) == before
 
 
-def looks(folder: Path) -> dict[str, tuple[object, ...]]:
+def file_metadata(folder: Path) -> dict[str, tuple[object, ...]]:
     """Return the metadata of every file, except its access time."""
     return {
         str(path): (
@@ -81,7 +81,7 @@ _MILD = ("data-no-my-id", "data-snapshot-bad", "data-many")  # to be considered
 
 
 def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> None:
-    written(tmp_path / "srv/zk1", {**GOOD, "version-2/log.200000002": b""})
+    write_files(tmp_path / "srv/zk1", {**GOOD, "version-2/log.200000002": b""})
     cfg = b"tickTime=2000\ndataDir=/srv\nclientPort=2181\nsynclimit=5\n"
     compose = b"services: {a: {image: zookeeper:3.9}, b: {image: zookeeper:3.9}}\n"
     odd = b"name: some pipeline\n"
@@ -91,7 +91,7 @@ def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> Non
         "ci.yml": odd,
         "x.bin": b"z",
     }
-    written(tmp_path, files)
+    write_files(tmp_path, files)
     found = {one.key for one in report.check_files([tmp_path], lambda _: ["192.0.2.1"])}
     assert {"data-log-empty", "typo", "c-no-servers"} <= found
 
@@ -113,7 +113,7 @@ def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) ->
     cfg += b"initLimit=10\nsyncLimit=5\nautopurge.purgeInterval=1\n"
     lines = b"".join(b"server.%d=z%d:2888:3888;2181\n" % (n, n) for n in (1, 2, 3))
     files = {"z.cfg": cfg, "z.cfg.dynamic": lines, "myid": b"2\n"}
-    paths = [written(tmp_path, files) / name for name in files]
+    paths = [write_files(tmp_path, files) / name for name in files]
     every = report.check_files(paths, lambda _: ["192.0.2.1"])
     assert every == report.check_files(paths[:1], lambda _: ["192.0.2.1"])
     assert all(one.severity != FIX for one in every)

@@ -49,7 +49,7 @@ def examine(files, folder):
     return [one for one in findings if one.severity != FINE and one.key != "unread"]
 
 
-def graded(form, ensemble, folder):
+def finding_severities(form, ensemble, folder):
     findings = examine(form(ensemble), folder / form.__name__)
     return {(one.key, one.severity) for one in findings}
 
@@ -57,23 +57,23 @@ def graded(form, ensemble, folder):
 @pytest.mark.parametrize("ensemble", HEALTHY)
 def test_healthy_ensemble_has_no_findings_in_any_deployment_format(ensemble, tmp_path):
     for form in FORMS:
-        assert graded(form, ensemble, tmp_path) == set(), form.__name__
+        assert finding_severities(form, ensemble, tmp_path) == set(), form.__name__
 
 
 @pytest.mark.parametrize(("key", "ensemble", "able"), FAULTS)
 def test_mistake_gives_the_same_finding_in_every_deployment_format(
     key, ensemble, able, tmp_path
 ):
-    first = graded(able[0], ensemble, tmp_path)
+    first = finding_severities(able[0], ensemble, tmp_path)
     assert [one for one, _ in first] == [key]
     for form in able[1:]:
-        assert graded(form, ensemble, tmp_path) == first, form.__name__
+        assert finding_severities(form, ensemble, tmp_path) == first, form.__name__
 
 
 @pytest.mark.parametrize("form", FORMS[:-1])  # a chart numbers its pods itself
 @pytest.mark.parametrize("listed", [1, 3])
 def test_duplicate_server_id_is_an_error(form, listed, tmp_path):
-    findings = graded(form, Ensemble(listed, one_id=True), tmp_path)
+    findings = finding_severities(form, Ensemble(listed, one_id=True), tmp_path)
     assert findings & {("my-id-twice", FIX), ("c-copies", FIX)}
 
 

@@ -12,9 +12,17 @@ from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.patterns import guess_pattern
 from labctl.diagnosis.logs.report import LineFilter, named_layout, read_files, show_log
 from labctl.errors import USAGE, LabError
-from tests.cases.layouts import ENCODED, INNER, KEYS, LIFE, OUTER, crossed, wrapped
+from tests.cases.layouts import (
+    ENCODED,
+    INNER,
+    KEYS,
+    LIFE,
+    OUTER,
+    layout_combinations,
+    wrapped,
+)
 
-CROSSED = dict(crossed())
+CROSSED = dict(layout_combinations())
 STAMP = "2024-02-11 08:20:00,101"
 
 

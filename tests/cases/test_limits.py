@@ -22,19 +22,22 @@ VALUES = "zookeeper:\n  replicaCount: 3\n  tickTime: 2000\n"
 RUN = "docker run -d \\\n  -e ZOO_MY_ID=1 \\\n  -p 2181:2181 zookeeper\n"
 
 
-def saved(path, content):
+def write_input(path, content):
     path.write_text(content, encoding="utf-8")
     return path
 
 
 def read(tmp_path, content):
-    reads = read_files([str(saved(tmp_path / "zk.log", content))])
+    reads = read_files([str(write_input(tmp_path / "zk.log", content))])
     show_log(Console("en"), reads, LineFilter())
 
 
 @pytest.mark.parametrize("content", [RESOURCE, VALUES])
 def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, capsys):
-    assert doctor(Console("en"), [saved(tmp_path / "zk.yaml", content)]) == INCONCLUSIVE
+    assert (
+        doctor(Console("en"), [write_input(tmp_path / "zk.yaml", content)])
+        == INCONCLUSIVE
+    )
     shown = capsys.readouterr().out
     assert "inconclusive" in shown
     assert "none of the checks found a problem" not in shown
@@ -43,7 +46,7 @@ def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, ca
 @pytest.mark.parametrize("content", [RUN, f"NAME=zk\n{RUN}"])
 def test_docker_run_command_is_rejected_with_a_hint_to_use_compose(content, tmp_path):
     with pytest.raises(LabError) as refused:
-        doctor(Console("en"), [saved(tmp_path / "run.sh", content)])
+        doctor(Console("en"), [write_input(tmp_path / "run.sh", content)])
     assert refused.value.message.key == "doctor.is-script"
     assert "as a compose file" in text(refused.value.hint, "en")
 
@@ -53,7 +56,10 @@ def test_a_purge_interval_with_a_unit_names_the_releases_that_accept_it(
     value, accepted_later, tmp_path, capsys
 ):
     content = f"dataDir=/var/zk\nclientPort=2181\nautopurge.purgeInterval={value}\n"
-    assert doctor(Console("en"), [saved(tmp_path / "zoo.cfg", content)]) == ASKED_FALSE
+    assert (
+        doctor(Console("en"), [write_input(tmp_path / "zoo.cfg", content)])
+        == ASKED_FALSE
+    )
     assert ("3.10 and later" in capsys.readouterr().out) == accepted_later
 
 

@@ -53,12 +53,12 @@ def test_sample_file_gets_the_expected_diagnosis(name, box):
         rest = rest.partition(words)[2]
 
 
-def logged(second, myid, cls, message, thrown=""):
+def log_line(second, myid, cls, message, thrown=""):
     head = f"2024-06-03 12:00:{second:02},000 [myid:{myid}] - WARN  [main:{cls}@1]"
     return f"{head} - {message}\n{thrown}\n"
 
 
-REFUSED = logged(
+REFUSED = log_line(
     1,
     1,
     "QuorumCnxManager",
@@ -74,10 +74,10 @@ REACHED = (
     ("evidence", "gone"),
     [
         (
-            logged(5, 2, "FastLeaderElection", "Notification time out: 400"),
+            log_line(5, 2, "FastLeaderElection", "Notification time out: 400"),
             "not running",
         ),
-        (logged(5, 1, "QuorumCnxManager", REACHED), "no election connection"),
+        (log_line(5, 1, "QuorumCnxManager", REACHED), "no election connection"),
     ],
 )
 def test_contrary_evidence_removes_a_cause(evidence, gone, box, tmp_path):
@@ -91,7 +91,7 @@ def test_contrary_evidence_removes_a_cause(evidence, gone, box, tmp_path):
 def test_unknown_exception_below_a_known_line_is_inconclusive(box, tmp_path):
     log = tmp_path / "zk.log"
     fatal = "Unexpected exception, exiting abnormally"
-    log.write_text(logged(1, 1, "QuorumPeerMain", fatal, "java.lang.Error: odd"))
+    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, "java.lang.Error: odd"))
     reply = box.run(["read", str(log)])
     assert reply.code == 9
     assert f"not understood, line 1: {fatal} | java.lang.Error: odd" in reply.out
@@ -101,7 +101,7 @@ def test_a_follower_that_times_out_is_not_called_expected(box, tmp_path):
     log = tmp_path / "zk.log"
     message = "Unexpected exception causing shutdown while sock still open"
     thrown = "java.net.SocketTimeoutException: Read timed out"
-    log.write_text(logged(1, 1, "LearnerHandler", message, thrown))
+    log.write_text(log_line(1, 1, "LearnerHandler", message, thrown))
     out = box.run(["read", str(log)]).out
     assert "0 expected" in out
     assert "silent for longer than syncLimit" in out
@@ -119,7 +119,7 @@ def test_a_follower_that_times_out_is_not_called_expected(box, tmp_path):
 def test_similar_exception_is_not_given_a_known_cause(thrown, box, tmp_path):
     log = tmp_path / "zk.log"
     fatal = "Unexpected exception, exiting abnormally"
-    log.write_text(logged(1, 1, "QuorumPeerMain", fatal, thrown))
+    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, thrown))
     assert box.run(["read", str(log)]).code == 9
 
 

@@ -51,11 +51,11 @@ def test_up_reports_config_errors_like_doctor_and_starts_nothing(
     assert refused.value.message.key == "doctor.refused-to-run"
     assert refused.value.message.params["n"] == len(faults)
     said = capsys.readouterr().out
-    assert [one for one in faults if told(one, lang) not in said] == []
+    assert [one for one in faults if finding_text(one, lang) not in said] == []
     assert not list((file.parent / "home").glob("labs/x/lab.json"))
 
 
-def told(finding: Finding, lang: str) -> str:
+def finding_text(finding: Finding, lang: str) -> str:
     return f"{finding.where}  {text(finding.what, lang)}".strip()
 
 
@@ -75,4 +75,4 @@ def test_each_config_warning_is_printed_once_across_files(
     said = capsys.readouterr().out
     assert len(said.splitlines()) == len({one.key for one in found})
     first = {one.key: one for one in reversed(found)}
-    assert [one for one in first.values() if told(one, lang) not in said] == []
+    assert [one for one in first.values() if finding_text(one, lang) not in said] == []

@@ -51,7 +51,7 @@ def operations() -> tuple[Operation, ...]:
     )
 
 
-def objection(method: str, path: str, queries: Iterable[str], kind: str) -> str:
+def request_error(method: str, path: str, queries: Iterable[str], kind: str) -> str:
     """Return why a request is invalid, or "" if it is valid."""
     known = [one for one in operations() if one.path.fullmatch(path)]
     named = [one for one in known if one.method == method]

@@ -48,8 +48,8 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     images = folder / "images.tar"
     subprocess.run(["docker", "save", "-o", str(images), image, _PAUSE], check=True)
     (folder / "role.json").write_text(json.dumps(role))
-    _unplug()  # what a run left that was killed
-    _plug()
+    _delete_namespace()  # what a run left that was killed
+    _create_namespace()
     script = [str(Path(__file__).with_name("host.sh")), f"{_NETWORK}.2", str(PROGRAMS)]
     with (folder / "host.log").open("wb") as log:
         host = subprocess.Popen(
@@ -67,7 +67,7 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     finally:
         host.kill()
         host.wait()
-        _unplug()
+        _delete_namespace()
 
 
 def kubectl(folder: Path, *words: str) -> str:
@@ -81,7 +81,7 @@ def kubectl(folder: Path, *words: str) -> str:
     return done.stdout
 
 
-def _plug() -> None:
+def _create_namespace() -> None:
     """Create the host's network namespace: `_NETWORK`.1 is ours, .2 is the host's."""
     for command in (
         f"ip netns add {_NAME}",
@@ -95,6 +95,6 @@ def _plug() -> None:
         subprocess.run(command.split(), check=True, capture_output=True)
 
 
-def _unplug() -> None:
+def _delete_namespace() -> None:
     command = ["ip", "netns", "del", _NAME]
     subprocess.run(command, check=False, capture_output=True)

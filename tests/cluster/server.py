@@ -57,7 +57,7 @@ class ApiServer:
         """Handle one request, or reject it with the reason."""
         found = _PATH.fullmatch(request.path)
         kind = request.content_type
-        wrong = openapi.objection(request.method, request.path, request.query, kind)
+        wrong = openapi.request_error(request.method, request.path, request.query, kind)
         if wrong or found is None:
             self.objections.append(wrong or f"no such path: {request.path}")
             return _status(HTTPStatus.BAD_REQUEST, self.objections[-1])

@@ -87,14 +87,18 @@ def differences(due: Row, real: Row) -> Iterator[str]:
         if getattr(due, name) not in (MORE, getattr(real, name)):
             yield f"{name}: {getattr(real, name)!r}, not {getattr(due, name)!r}"
     for pattern in due.lines:
-        if pattern != MORE and not any(_fits(pattern, line) for line in real.lines):
+        if pattern != MORE and not any(
+            _matches_pattern(pattern, line) for line in real.lines
+        ):
             yield f"does not say: {pattern}"
     for line in real.lines:
-        if not line.startswith("t+") and not any(_fits(p, line) for p in due.lines):
+        if not line.startswith("t+") and not any(
+            _matches_pattern(p, line) for p in due.lines
+        ):
             yield f"also says: {line}"
 
 
-def _fits(pattern: str, line: str) -> bool:
+def _matches_pattern(pattern: str, line: str) -> bool:
     return bool(re.fullmatch(".*".join(map(re.escape, pattern.split(MORE))), line))
 
 

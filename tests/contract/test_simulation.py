@@ -59,7 +59,7 @@ def replayed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     return verbs
 
 
-def typed(*lines: str, code: int = 0) -> None:
+def run_commands(*lines: str, code: int = 0) -> None:
     """Run commands as a terminal does: nothing stays in memory between them."""
     for line in lines:
         assert run_command_line(shlex.split(line), Caller()).code == code, line
@@ -70,7 +70,7 @@ def recording(folder: Path) -> list[bytes]:
 
 
 def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) -> None:
-    typed(*STORY)
+    run_commands(*STORY)
     story = recording(folder)
     with Sandbox() as box:
         for line in STORY:
@@ -93,40 +93,40 @@ def test_simulated_lab_opens_no_socket_and_starts_no_process(
 ) -> None:
     monkeypatch.setattr(socket, "socket", None)
     monkeypatch.setattr(subprocess.Popen, "__init__", None)
-    typed(UP, "do --async 'create /a 1'", "pause 1 --for 1s", "kill 2", "status")
-    typed("down --yes")
+    run_commands(UP, "do --async 'create /a 1'", "pause 1 --for 1s", "kill 2", "status")
+    run_commands("down --yes")
     assert [path.name for path in folder.parents[1].iterdir()] == ["runs"]
 
 
 def test_undo_restores_the_exact_previous_state(folder: Path) -> None:
-    typed(UP, "do 'create /a 1'")
+    run_commands(UP, "do 'create /a 1'")
     before = recording(folder)
-    typed("kill leader")
+    run_commands("kill leader")
     after = recording(folder)
-    typed("status", "add 4", "sessions", "hold 1-3", "undo 3")
+    run_commands("status", "add 4", "sessions", "hold 1-3", "undo 3")
     assert list(filter(None, recording(folder))) == before
-    typed("kill leader")
+    run_commands("kill leader")
     assert list(filter(None, recording(folder))) == after
-    typed("undo 3", code=NO_MATCH)
+    run_commands("undo 3", code=NO_MATCH)
 
 
 def test_checkpoint_avoids_a_replay_unless_the_lab_was_copied(folder, replayed) -> None:
-    typed(UP, "kill 1", "start 1", "kill 2", "undo")
+    run_commands(UP, "kill 1", "start 1", "kill 2", "undo")
     assert replayed == []
     shutil.copytree(folder.rename(folder.with_name("original")), folder)
-    typed("tree", "tree")
+    run_commands("tree", "tree")
     assert replayed == ["up", "kill", "start"]
 
 
 @pytest.mark.usefixtures("folder")
 def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, capsys):
-    typed(UP, "do 'create /a 1'", "start 1")
+    run_commands(UP, "do 'create /a 1'", "start 1")
     monkeypatch.setattr("labctl.simulation.checkpoint.VERSION", "99")
     monkeypatch.setattr("labctl.clients.do.record_result", lambda *_: None)
-    typed("tree")
+    run_commands("tree")
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark
-    typed(f"export {remark.split()[-1]} --format jsonl", "tree")
+    run_commands(f"export {remark.split()[-1]} --format jsonl", "tree")
     old_story, again = capsys.readouterr()
     assert "ClientDid" in old_story
     assert not again
@@ -136,10 +136,10 @@ def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:
     def interrupt(_lab: OpenLab) -> None:
         raise KeyboardInterrupt
 
-    typed(UP)
+    run_commands(UP)
     before = recording(folder)
     monkeypatch.setattr(OpenLab, "conclude", interrupt)
-    typed("kill leader", code=INTERRUPTED)
+    run_commands("kill leader", code=INTERRUPTED)
     assert recording(folder) == before
 
 
@@ -164,8 +164,8 @@ def test_replay_does_not_need_the_original_input_files(tmp_path: Path) -> None:
 @pytest.mark.parametrize(("bug", "code"), [("", 1), ("ephemerals-stay", 0)])
 @pytest.mark.usefixtures("folder")
 def test_planted_bug_is_observable_with_ordinary_commands(bug: str, code: int):
-    typed(f"up --runtime sim --bug '{bug}'", "do 'create -e /e 1'")
-    typed("do 'get /e'", code=code)
+    run_commands(f"up --runtime sim --bug '{bug}'", "do 'create -e /e 1'")
+    run_commands("do 'get /e'", code=code)
 
 
 def test_rejected_commands_are_not_added_to_the_script(
@@ -175,21 +175,21 @@ def test_rejected_commands_are_not_added_to_the_script(
     settings = {"jute.maxbuffer": 4096}
     lab = {"apiVersion": "labctl/v1", "kind": "Lab", "settings": settings}
     file.write_text(json.dumps(lab))
-    typed("up --runtime process --seed 1", f"{UP} --bug none", code=USAGE)
-    typed(f"{UP} -f {file}", code=USAGE)
+    run_commands("up --runtime process --seed 1", f"{UP} --bug none", code=USAGE)
+    run_commands(f"{UP} -f {file}", code=USAGE)
     assert not folder.exists()
-    typed(UP, UP)
-    typed("up --seed 8", code=CONFLICT)
-    typed("kill 9", code=NO_MATCH)
+    run_commands(UP, UP)
+    run_commands("up --seed 8", code=CONFLICT)
+    run_commands("kill 9", code=NO_MATCH)
     assert len(read_script(folder).commands) == 1
-    typed("cut 1-2 --real", "limit 1 --cpus 0.5 --for 1s", code=USAGE)
+    run_commands("cut 1-2 --real", "limit 1 --cpus 0.5 --for 1s", code=USAGE)
 
 
 def test_a_lab_whose_script_is_damaged_can_be_taken_down(folder: Path) -> None:
-    typed(UP)
+    run_commands(UP)
     (folder / SCRIPT).write_text("{")
-    typed("kill 1", code=ENVIRONMENT)
-    typed("down --yes", "why leader --run latest")
+    run_commands("kill 1", code=ENVIRONMENT)
+    run_commands("down --yes", "why leader --run latest")
 
 
 def test_sandbox_commands_never_block_indefinitely() -> None:

@@ -16,7 +16,7 @@ BUILDING = re.compile(r"^ image +building.*? is ready\n", re.DOTALL | re.MULTILI
 RUNTIMES = ["sim", "process", pytest.param("docker", marks=pytest.mark.docker)]
 
 
-def hold(scene: str, labctl: Labctl, scratch: Path) -> None:
+def assert_contract(scene: str, labctl: Labctl, scratch: Path) -> None:
     rows = SCENES[scene]
     broken = [
         f"{due.command}: {difference}"
@@ -33,7 +33,7 @@ def test_command_contract_holds_in_a_sandbox(scene: str, tmp_path: Path) -> None
         return result.code, result.out + result.err
 
     with Sandbox(seed=7) as box:
-        hold(scene, labctl, tmp_path)
+        assert_contract(scene, labctl, tmp_path)
 
 
 @pytest.mark.stories
@@ -49,7 +49,7 @@ def test_command_contract_holds_through_the_cli(
         done = forked(words, cli.environment, stdin)
         return done.returncode, BUILDING.sub("", done.stdout) + done.stderr
 
-    hold(scene, labctl, tmp_path)
+    assert_contract(scene, labctl, tmp_path)
 
 
 @pytest.mark.stories

@@ -34,7 +34,7 @@ DECODERS = (
     Decoder(
         "quorum packets, bytewise", seeds.quorum_packets, of_peers.check_quorum_bytewise
     ),
-    Decoder("quorum records", seeds.records, of_peers.check_inner),
+    Decoder("quorum records", seeds.records, of_peers.check_payloads),
     Decoder("notifications", seeds.votes, of_peers.check_vote),
     Decoder("election greetings", seeds.greetings, of_peers.check_greeting),
     Decoder("transaction log", seeds.logs, of_disks.check_log),

@@ -38,22 +38,22 @@ def mutate(seeds: Sequence[bytes], chance: Random) -> bytes:
 Wound = Callable[[bytearray, int, Random, Sequence[bytes]], None]
 
 
-def _bit(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _flip_bit(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
     if at < len(data):
         data[at] ^= 1 << chance.randrange(8)
 
 
-def _byte(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _replace_byte(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
     if at < len(data):
         data[at] = chance.randrange(256)
 
 
-def _number(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _replace_int(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
     number = chance.choice(NUMBERS)
     data[at : at + 4] = struct.pack(">i", number)
 
 
-def _near(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _nudge_int(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
     """Change a four-byte number slightly, to produce a wrong length."""
     at -= at % 4
     if at + 4 <= len(data):
@@ -62,12 +62,12 @@ def _near(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
         struct.pack_into(">I", data, at, number)
 
 
-def _long(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _replace_long(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
     number = chance.choice((-(2**63), -1, 0, 1, 2**32 - 1, 2**63 - 1))
     data[at : at + 8] = struct.pack(">q", number)
 
 
-def _cut(data: bytearray, at: int, _chance: Random, _: Sequence[bytes]) -> None:
+def _truncate(data: bytearray, at: int, _chance: Random, _: Sequence[bytes]) -> None:
     del data[at:]
 
 
@@ -79,11 +79,13 @@ def _repeat(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> Non
     data[at:at] = data[at : at + chance.randrange(1, 33)]
 
 
-def _word(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _insert_keyword(
+    data: bytearray, at: int, chance: Random, _: Sequence[bytes]
+) -> None:
     data[at:at] = chance.choice(WORDS)
 
 
-def _noise(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _insert_noise(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
     data[at:at] = chance.randbytes(chance.randrange(1, 17))
 
 
@@ -94,6 +96,14 @@ def _splice(data: bytearray, at: int, chance: Random, seeds: Sequence[bytes]) ->
 
 
 WOUNDS: tuple[Wound, ...] = (
-    *(_bit, _byte, _number, _number, _near, _near, _long),
-    *(_cut, _drop, _repeat, _word, _noise, _splice),
+    *(
+        _flip_bit,
+        _replace_byte,
+        _replace_int,
+        _replace_int,
+        _nudge_int,
+        _nudge_int,
+        _replace_long,
+    ),
+    *(_truncate, _drop, _repeat, _insert_keyword, _insert_noise, _splice),
 )

@@ -29,7 +29,7 @@ _clients = _Clients()
 def check_client(data: bytes) -> None:
     """Any client input leads to complete reply frames or a disconnect."""
     world = _clients.fresh()
-    conn, said = _talk(world, [data])
+    conn, said = _send_in_turns(world, [data])
     if conn.command:
         assert conn.command.encode() in FOUR_LETTER_WORDS
     at = 0
@@ -44,8 +44,8 @@ def check_client(data: bytes) -> None:
 def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
     hello, rest = data[:49], data[49:400]  # what most seeds begin with
-    whole, said = _talk(Standalone(), [hello, rest])
-    drop, said_bytewise = _talk(Standalone(), [_bytes(hello), _bytes(rest)])
+    whole, said = _send_in_turns(Standalone(), [hello, rest])
+    drop, said_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
     assert said == said_bytewise
     assert (whole.closing, whole.command) == (drop.closing, drop.command)
 
@@ -54,7 +54,9 @@ def _bytes(data: bytes) -> list[bytes]:
     return [data[at : at + 1] for at in range(len(data))]
 
 
-def _talk(world: Standalone, turns: Sequence[bytes | list[bytes]]) -> tuple[Any, bytes]:
+def _send_in_turns(
+    world: Standalone, turns: Sequence[bytes | list[bytes]]
+) -> tuple[Any, bytes]:
     """Send the input in turns, whole or in pieces, and commit between turns."""
     service = world.service
     conn = service.connect("127.0.0.1:5000", 0)
@@ -108,7 +110,7 @@ def check_four_letters(data: bytes) -> None:
     """A four-letter word is recognized however the input is split."""
     heard = []
     for turn in (data, _bytes(data)):
-        conn, _ = _talk(_clients.fresh(), [turn])
+        conn, _ = _send_in_turns(_clients.fresh(), [turn])
         heard.append(conn.command)
     known = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""
     assert heard == [known, known]

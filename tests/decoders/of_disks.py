@@ -27,7 +27,7 @@ def check_log(data: bytes) -> None:
     """A log is rejected, or its transactions survive writing and reading."""
     disk = MemoryDisk()
     disk.replace("snapshot.0", _BASE)
-    disk.replace("log.1", _honest(data) if len(data) % 2 else data)
+    disk.replace("log.1", _with_valid_checksums(data) if len(data) % 2 else data)
     try:
         recovery = recover(disk, disk)
     except StorageError as error:
@@ -50,7 +50,7 @@ def check_log(data: bytes) -> None:
     assert written == [entry for _, entry in kept]
 
 
-def _honest(data: bytes) -> bytes:
+def _with_valid_checksums(data: bytes) -> bytes:
     """Return a log with valid checksums, so that mutations reach the parser."""
     log = bytearray(data)
     log[: len(HEADER)] = HEADER

@@ -43,7 +43,7 @@ def check_quorum_bytewise(data: bytes) -> None:
     assert whole == bytewise or whole[-1:] == bytewise[-1:]
 
 
-def check_inner(data: bytes) -> None:
+def check_payloads(data: bytes) -> None:
     """Packet payloads are rejected, or they survive encoding and decoding."""
     for unpack, pack in (
         (quorum.unpack_learner_info, quorum.pack_learner_info),

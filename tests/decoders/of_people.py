@@ -85,7 +85,7 @@ def _admin() -> AdminPort:
     return AdminPort(made, commands, owner)  # type: ignore[arg-type]  # of no node
 
 
-class _Wire:
+class _FakeTransport:
     """A fake transport that records what is written."""
 
     def __init__(self) -> None:
@@ -111,7 +111,7 @@ def check_http(data: bytes) -> None:
     outcomes = []
     step = 1 + adler32(data) % 50
     for size in (len(data) or 1, *[step] * (step % 4 == 0)):
-        exchange, wire = HttpConnection(_ADMIN), _Wire()
+        exchange, wire = HttpConnection(_ADMIN), _FakeTransport()
         exchange.transport = wire
         for at in range(0, len(data), size):
             if wire.closed:

@@ -39,7 +39,7 @@ class Result(NamedTuple):
     peak_bytes: int
 
 
-class Broken(AssertionError):
+class PropertyViolation(AssertionError):
     """A decoder violated its property; the message has the command to reproduce it."""
 
 
@@ -59,19 +59,19 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
         try:
             decoder.check(data)
         except Exception as error:
-            raise Broken(_replay(decoder, seed, at, data)) from error
+            raise PropertyViolation(_replay(decoder, seed, at, data)) from error
         took = clock() - before
         if took > SUSPECT_S:
             reached = steps(decoder.check, data)
             if reached > STEPS_MAX or took > FAR_S:
                 why = f"takes {reached} steps and {1000 * took:.1f} ms"
-                raise Broken(_replay(decoder, seed, at, data) + f"\n{why}")
+                raise PropertyViolation(_replay(decoder, seed, at, data) + f"\n{why}")
         slowest = max(slowest, took)
         if at % MEMORY_EVERY == 0:
             used = _memory(decoder, data)
             if used > MEMORY_PER_BYTE * len(data) + MEMORY_MORE:
                 why = f"takes {used} bytes for {len(data)}"
-                raise Broken(_replay(decoder, seed, at, data) + f"\n{why}")
+                raise PropertyViolation(_replay(decoder, seed, at, data) + f"\n{why}")
             peak = max(peak, used)
     took = time.perf_counter() - started
     return Result(inputs, took, 1000 * slowest, peak)

@@ -35,7 +35,7 @@ from node.wire.quorum import (
     pack_touches,
 )
 from tests.unit import java
-from tests.unit.clients.standalone import Standalone, hello, request
+from tests.unit.clients.standalone import Standalone, connect_request, request
 from tests.unit.memory_disk import MemoryDisk
 from tests.vectors.load import DISK, conversation
 
@@ -70,12 +70,16 @@ def client_frames() -> tuple[bytes, ...]:
         request(13, Op.WHO_AM_I),
         request(14, Op.CLOSE_SESSION),
     ]
-    talks = [b"".join([hello(), *asked[at : at + 3]]) for at in range(len(asked))]
+    talks = [
+        b"".join([connect_request(), *asked[at : at + 3]]) for at in range(len(asked))
+    ]
     recorded = [step.request for step in java.STEPS]
     talks += [
-        hello() + one + request(99, Op.PING) for one in recorded if len(one) < 600
+        connect_request() + one + request(99, Op.PING)
+        for one in recorded
+        if len(one) < 600
     ]
-    return (*talks, *java.HELLOS, b"ruok", b"mntr\n", hello(session=7))
+    return (*talks, *java.HELLOS, b"ruok", b"mntr\n", connect_request(session=7))
 
 
 @cache
@@ -124,7 +128,7 @@ def entries() -> tuple[tuple[int, bytes], ...]:
     conn = world.service.connect("127.0.0.1:5000", 0)
     if conn is None:
         raise AssertionError("the service refuses its first client")
-    world.service.feed(conn, hello(), 0)
+    world.service.feed(conn, connect_request(), 0)
     found += world.commit()
     for xid, path in enumerate(("/a", "/a/b", "/e"), 1):
         body = pack(CreateRequest(path, b"data", ACLS, xid // 3))

@@ -13,7 +13,7 @@ import pytest
 
 from tests.decoders.decoders import DECODERS, Decoder
 from tests.decoders.mutate import mutate
-from tests.decoders.run import Broken, Result, run
+from tests.decoders.run import PropertyViolation, Result, run
 from tests.sample import times
 from tests.simulator.lanes import side_by_side
 from tests.torture import figures
@@ -33,12 +33,12 @@ def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
     assert run(decoder, FEW, seed=1).inputs == FEW
 
 
-def judged(name: str) -> Result | str:
+def fuzz_decoder(name: str) -> Result | str:
     """Fuzz one decoder; return its statistics or its failure."""
     decoder = next(one for one in DECODERS if one.name == name)
     try:
         return run(decoder, int(MANY * decoder.share), DRAWN)
-    except Broken as broken:
+    except PropertyViolation as broken:
         return str(broken)
 
 
@@ -46,7 +46,7 @@ def judged(name: str) -> Result | str:
 def outcomes() -> Mapping[str, Result | str]:
     """Fuzz all decoders in parallel."""
     names = [decoder.name for decoder in DECODERS]
-    return dict(zip(names, side_by_side(judged, names), strict=True))
+    return dict(zip(names, side_by_side(fuzz_decoder, names), strict=True))
 
 
 @pytest.mark.torture
@@ -79,30 +79,36 @@ def test_mutation_is_reproducible_from_its_seed() -> None:
 # --- every judgement can be a bad one -----------------------------------------
 
 
-def blind(_data: bytes) -> None:
+def crashing_check(_data: bytes) -> None:
     raise IndexError("planted")
 
 
-def slow(data: bytes) -> None:
+def slow_check(data: bytes) -> None:
     sum(i * i for i in range(300_000 + len(data)))
 
 
-def greedy(data: bytes) -> None:
+def memory_hungry_check(data: bytes) -> None:
     bytes((8 << 20) + len(data))
 
 
 @pytest.mark.parametrize(
     ("check", "blame"),
-    [(blind, r"seed 3, input \d"), (slow, "steps"), (greedy, "bytes for")],
+    [
+        (crashing_check, r"seed 3, input \d"),
+        (slow_check, "steps"),
+        (memory_hungry_check, "bytes for"),
+    ],
 )
 def test_faulty_decoder_is_caught_with_a_replay_command(
     check: Callable[[bytes], None], blame: str
 ) -> None:
     decoder = Decoder("planted", lambda: (b"",), check)
-    if check is blind:
-        decoder = decoder._replace(check=lambda data: blind(data) if data else None)
+    if check is crashing_check:
+        decoder = decoder._replace(
+            check=lambda data: crashing_check(data) if data else None
+        )
 
-    with pytest.raises(Broken, match=blame) as caught:
+    with pytest.raises(PropertyViolation, match=blame) as caught:
         run(decoder._replace(seeds=lambda: (b"", b"")), 2_000, seed=3)
 
     assert "python -m tests.decoders.run 'planted'" in str(caught.value)

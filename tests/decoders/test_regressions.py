@@ -33,12 +33,12 @@ def log_of(*entries: bytes) -> bytes:
     return disk.read("log.1")
 
 
-def closing(*paths: str) -> bytes:
+def close_session_txn(*paths: str) -> bytes:
     record = pack(CloseSessionTxn(paths))
     return pack_entry(TxnHeader(5, 1, 1, 10, Op.CLOSE_SESSION), record)
 
 
-def creating(path: str) -> bytes:
+def create_txn(path: str) -> bytes:
     record = pack(CreateTxn(path, b"", OPEN, False, 1))
     return pack_entry(TxnHeader(5, 1, 1, 10, Op.CREATE), record)
 
@@ -58,10 +58,10 @@ LINE = seeds.lines()[0]
         ("events", LINE.replace(b'"seq":2', b'"seq":1e999')),
         ("events", LINE.replace(b'"at_ms":1.5', b'"at_ms":' + b"9" * 400)),
         ("transaction log", log_of(bytes(20))),
-        ("transaction log", log_of(closing("no-slash"))),
-        ("transaction log", log_of(closing("/"))),
-        ("transaction log", log_of(creating("/a/"))),
-        ("transaction log", log_of(creating("//"))),
+        ("transaction log", log_of(close_session_txn("no-slash"))),
+        ("transaction log", log_of(close_session_txn("/"))),
+        ("transaction log", log_of(create_txn("/a/"))),
+        ("transaction log", log_of(create_txn("//"))),
         ("snapshot file", root_twice()),
         ("epoch files", b"-5"),
         ("epoch files", b"1_0"),

@@ -44,7 +44,7 @@ def snapshot_of(zxids: list[int]) -> bytes:
     return b"".join(file_chunks(tree_of(zxids), 0))
 
 
-def written(disk: PowerDisk, zxids: list[int], size: int = 20) -> None:
+def write_log(disk: PowerDisk, zxids: list[int], size: int = 20) -> None:
     """Log transactions in one batch."""
     log = TxnLog(disk, preallocate_bytes=0)
     for zxid in zxids:
@@ -54,22 +54,22 @@ def written(disk: PowerDisk, zxids: list[int], size: int = 20) -> None:
         log.write(batch)
 
 
-class Found(NamedTuple):
+class RecoveryOutcome(NamedTuple):
     """The outcome of recovering a disk image: its zxids, or an error."""
 
     zxids: tuple[int, ...]
     refused: str = ""
 
 
-def found(image: Image) -> Found:
+def recover_image(image: Image) -> RecoveryOutcome:
     """Recover a disk image, and assert that the tree matches its last zxid."""
     disk = PowerDisk(image)
     try:
         recovery = recover(disk, disk)
     except StorageError as error:
         assert any(name in str(error) for name in image), f"no file named: {error}"
-        return Found((), str(error))
-    return Found(zxids_in(recovery))
+        return RecoveryOutcome((), str(error))
+    return RecoveryOutcome(zxids_in(recovery))
 
 
 def zxids_in(recovery: Recovery) -> tuple[int, ...]:

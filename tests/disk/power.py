@@ -93,7 +93,7 @@ class PowerDisk:
         for _ in range(8):
             kept = [self._chance.random() < 0.5 for _ in sectors(new)]
             torn = dict(self.durable)
-            torn[name] = mixed(old, new, kept)
+            torn[name] = with_sectors_kept(old, new, kept)
             self.images.append((f"{when}, torn", torn))
 
 
@@ -102,7 +102,7 @@ def sectors(data: bytes) -> range:
     return range(0, len(data), SECTOR)
 
 
-def mixed(old: bytes, new: bytes, kept: list[bool]) -> bytes:
+def with_sectors_kept(old: bytes, new: bytes, kept: list[bool]) -> bytes:
     """Return a file of which only the `kept` sectors of `new` reached the disk."""
     old = old.ljust(len(new), b"\0")
     return b"".join(

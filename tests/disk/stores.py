@@ -10,7 +10,7 @@ from node.storage.txnlog import TxnLog
 DAILY = "autopurge.purgeInterval=24"
 
 
-class AtOnce:
+class SynchronousWorker:
     """A worker that runs each job synchronously."""
 
     def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
@@ -34,8 +34,8 @@ def storage_on(disk: Disk, folder: Path, preallocate_bytes: int = 1024) -> Store
     env = StoreEnvironment(
         snap_disk=disk,
         log_disk=disk,
-        syncer=AtOnce(),
-        snapper=AtOnce(),
+        syncer=SynchronousWorker(),
+        snapper=SynchronousWorker(),
         publish=lambda _: None,
         fail=fail,
         logged=lambda *_: None,

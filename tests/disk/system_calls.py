@@ -1,7 +1,7 @@
 """Records the disk code's system calls, and replays them with power cuts.
 
 `recorded` listens to `os` and `fcntl` while `node.shell.files` works in a real folder.
-`Machine` goes through the calls again, one by one, with a cache in front of its disk.
+`CallReplayer` replays the calls one by one, with a cache in front of its disk.
 After each it tells which folders the power may leave:
 
     bytes   of a file that were not synced: none, all, the first half of them, or all
@@ -202,7 +202,7 @@ def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
             patch.delattr(os, "pwrite")
             patch.setattr(durable, "fcntl", None)
         yield recorder
-    machine = Machine(recorder)
+    machine = CallReplayer(recorder)
     for call in recorder.calls:
         machine.do(call)
     assert machine.seen() == on_disk(root), "a call was not recorded"
@@ -243,7 +243,7 @@ class _Change(NamedTuple):
     file: int  # what it names; 0: a folder
 
 
-class Machine:
+class CallReplayer:
     """Replays recorded system calls, and computes what a power cut may leave."""
 
     def __init__(self, recorder: Recorder) -> None:
@@ -290,7 +290,7 @@ class Machine:
     def left(self) -> Iterator[Image]:
         """Yield every disk image that a power cut may leave at this point."""
         ordered = self.system == "win32"
-        for changes in _beginnings(self.changes) if ordered else _subsets(self.changes):
+        for changes in _prefixes(self.changes) if ordered else _subsets(self.changes):
             names = _after(self.names, changes)
             held = {number for number in names.values() if number}
             unsure = [n for n in held if len(self.files[n].left()) > 1]
@@ -327,7 +327,7 @@ def _after(names: dict[str, int], changes: Sequence[_Change]) -> dict[str, int]:
     return left
 
 
-def _beginnings(changes: list[_Change]) -> Iterator[list[_Change]]:
+def _prefixes(changes: list[_Change]) -> Iterator[list[_Change]]:
     """Yield every prefix of the changes, as an ordered journal would keep them."""
     for end in range(len(changes) + 1):
         yield changes[:end]

@@ -8,11 +8,11 @@ from node.storage.disk import StorageError
 from simulator.bugs import disk, plant
 from tests.disk.test_real_files import judge_a_life
 from tests.mutation.mutants import planted
-from tests.mutation.report import judged
+from tests.mutation.report import load_verdicts
 
 ESCAPED = [
     key
-    for key, (verdict, by) in judged().items()
+    for key, (verdict, by) in load_verdicts().items()
     if (verdict, by) == ("test", "tests/disk/test_real_files.py")
 ]
 

@@ -17,12 +17,12 @@ from node.storage.store import Store
 from node.zxid import make_zxid
 from tests.disk.histories import (
     BASE,
-    Found,
+    RecoveryOutcome,
     entry,
-    found,
+    recover_image,
     snapshot_of,
     tree_of,
-    written,
+    write_log,
 )
 from tests.disk.power import Image, PowerDisk
 from tests.disk.stores import storage_on
@@ -32,16 +32,16 @@ E2 = [make_zxid(2, n) for n in range(1, 10)]
 E3 = [make_zxid(3, n) for n in range(1, 10)]
 
 
-def cut(
+def power_cut_outcomes(
     disk: PowerDisk, folder: Path, act: Callable[[Store], None], *, least: int = 4
-) -> list[tuple[str, Image, Found]]:
+) -> list[tuple[str, Image, RecoveryOutcome]]:
     """Run an action; return the recovery outcome of every possible power cut."""
     storage = storage_on(disk, folder)
     act(storage)
     storage.close()
     images = [*disk.images, ("at the end", dict(disk.files))]
     assert len(images) >= least, "nothing was written: this test shows nothing"
-    return [(when, image, found(image)) for when, image in images]
+    return [(when, image, recover_image(image)) for when, image in images]
 
 
 def prefixes(zxids: list[int], least: int) -> list[tuple[int, ...]]:
@@ -52,7 +52,7 @@ def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
     tmp_path: Path,
 ) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
-    written(disk, E1[:3])
+    write_log(disk, E1[:3])
     disk.images.clear()
 
     def log_three_more(storage: Store) -> None:
@@ -62,7 +62,7 @@ def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
         storage.append([(E1[6], entry(E1[6]))])
         storage.flush()
 
-    for when, _, result in cut(disk, tmp_path, log_three_more):
+    for when, _, result in power_cut_outcomes(disk, tmp_path, log_three_more):
         assert result.zxids in prefixes(E1[:7], 3), when
 
 
@@ -72,7 +72,7 @@ def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
     for count, zxid in enumerate(E1, 1):
         storage.append([(zxid, entry(zxid))])
         storage.flush()
-        assert found(disk.durable).zxids == tuple(E1[:count])
+        assert recover_image(disk.durable).zxids == tuple(E1[:count])
     storage.close()
 
 
@@ -82,13 +82,13 @@ def test_power_cut_during_truncate_keeps_the_retained_prefix(
 ) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
     for at in (0, 3, 6):
-        written(disk, E1[at : at + 3])
+        write_log(disk, E1[at : at + 3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))
     if keep >= 4:
         disk.replace(f"snapshot.{E1[3]:x}", snapshot_of(E1[:4]))
     disk.images.clear()
 
-    results = cut(
+    results = power_cut_outcomes(
         disk, tmp_path, lambda storage: storage.truncate(E1[keep - 1]) and None
     )
 
@@ -99,13 +99,15 @@ def test_power_cut_during_truncate_keeps_the_retained_prefix(
 
 def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
-    written(disk, E1[:3])
+    write_log(disk, E1[:3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))  # it came with SNAP
-    written(disk, E1[8:])
+    write_log(disk, E1[8:])
     disk.images.clear()
     image = dict(disk.files)
 
-    results = cut(disk, tmp_path, lambda storage: storage.truncate(E1[1]) and None)
+    results = power_cut_outcomes(
+        disk, tmp_path, lambda storage: storage.truncate(E1[1]) and None
+    )
 
     for when, _, result in results:
         assert result.zxids in [*prefixes(E1, 8), *prefixes(E1[:3], 2)], when
@@ -118,19 +120,19 @@ def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> Non
     assert disk.files == image
 
 
-def old_life(*, purged: bool) -> PowerDisk:
+def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
     """Return a disk with epoch 1 and an uncommitted tail of epoch 2."""
     disk = PowerDisk({f"snapshot.{E1[2]:x}": snapshot_of(E1[:3])})
     if not purged:
         disk = PowerDisk({"snapshot.0": BASE})
-        written(disk, E1[:3])
-    written(disk, E1[3:6])
-    written(disk, E2[:2])
+        write_log(disk, E1[:3])
+    write_log(disk, E1[3:6])
+    write_log(disk, E2[:2])
     disk.replace(f"snapshot.{E2[1]:x}", snapshot_of(E1[:6] + E2[:2]))
     if purged:  # autopurge kept only what the newest snapshot needs
         disk.remove(f"log.{E1[3]:x}")
         disk.remove(f"snapshot.{E1[2]:x}")
-    written(disk, E2[2:4])
+    write_log(disk, E2[2:4])
     disk.images.clear()
     return disk
 
@@ -146,9 +148,9 @@ def test_power_cut_during_adopt_leaves_the_old_or_new_history(
 ) -> None:
     """A mixture would be a state that no server ever had."""
     old = E1[:6] + E2[:4]
-    disk = old_life(purged=purged)
+    disk = disk_with_uncommitted_tail(purged=purged)
 
-    results = cut(
+    results = power_cut_outcomes(
         disk, tmp_path, lambda storage: storage.adopt(tree_of(theirs), theirs[-1])
     )
 
@@ -163,7 +165,7 @@ def test_logging_after_an_adopted_tree_is_crash_safe(
     tmp_path: Path, purged: bool
 ) -> None:
     theirs = E1[:6] + E2[:1]
-    disk = old_life(purged=purged)
+    disk = disk_with_uncommitted_tail(purged=purged)
 
     def adopt_and_log(storage: Store) -> None:
         storage.adopt(tree_of(theirs), theirs[-1])
@@ -172,28 +174,30 @@ def test_logging_after_an_adopted_tree_is_crash_safe(
             storage.append([(zxid, entry(zxid))])
         storage.flush()
 
-    for when, _, result in cut(disk, tmp_path, adopt_and_log):
+    for when, _, result in power_cut_outcomes(disk, tmp_path, adopt_and_log):
         assert result.zxids in prefixes(theirs + E3[:3], len(theirs)), when
 
 
 def test_power_cut_during_a_snapshot_loses_nothing(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
-    written(disk, E1)
+    write_log(disk, E1)
     disk.images.clear()
 
     def save(storage: Store) -> None:
         storage.save_tree(tree_of(E1), E1[-1])
 
-    results = cut(disk, tmp_path, save)
+    results = power_cut_outcomes(disk, tmp_path, save)
 
     assert {result.zxids for _, _, result in results} == {tuple(E1)}
     assert f"snapshot.{E1[-1]:x}" in disk.files
 
 
 def test_power_cut_during_the_first_start_leaves_an_empty_tree(tmp_path: Path) -> None:
-    results = cut(PowerDisk(), tmp_path, lambda storage: storage.recover() and None)
+    results = power_cut_outcomes(
+        PowerDisk(), tmp_path, lambda storage: storage.recover() and None
+    )
 
-    assert {result for _, _, result in results} == {Found(())}
+    assert {result for _, _, result in results} == {RecoveryOutcome(())}
 
 
 def test_power_cut_leaves_the_old_or_the_new_epoch(tmp_path: Path) -> None:
@@ -213,7 +217,7 @@ def test_power_cut_leaves_the_old_or_the_new_epoch(tmp_path: Path) -> None:
 # --- what no crash leaves, but a bad disk may -----------------------------------
 
 
-def decayed(data: bytes) -> list[bytes]:
+def corruptions(data: bytes) -> list[bytes]:
     """Return the file truncated at every length, and with each bit flipped."""
     images = [data[:length] for length in range(len(data))]
     for bit in range(8 * len(data)):
@@ -226,32 +230,32 @@ def decayed(data: bytes) -> list[bytes]:
 def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
     newest, older = snapshot_of(E1[:6]), snapshot_of(E1[:2])
     disk = PowerDisk({f"snapshot.{E1[1]:x}": older})
-    written(disk, E1[2:6])
-    written(disk, E1[6:])
+    write_log(disk, E1[2:6])
+    write_log(disk, E1[6:])
     name = f"snapshot.{E1[5]:x}"
     alone = {name: newest, f"log.{E1[6]:x}": disk.files[f"log.{E1[6]:x}"]}
     older_layouts = newest[:-21], newest[:-54]  # without last zxid, without digest
-    for data in decayed(newest)[::3]:
-        assert found({**disk.files, name: data}).zxids == tuple(E1)
+    for data in corruptions(newest)[::3]:
+        assert recover_image({**disk.files, name: data}).zxids == tuple(E1)
         if data in older_layouts:
             continue
-        result = found({**alone, name: data})
+        result = recover_image({**alone, name: data})
         assert name in result.refused, "half a snapshot must not pass for a whole one"
 
 
 def test_older_snapshot_followed_by_a_log_gap_is_rejected() -> None:
     disk = PowerDisk({f"snapshot.{E1[1]:x}": snapshot_of(E1[:2])})
-    written(disk, E1[5:])  # what came before was never here: a SNAP brought it
+    write_log(disk, E1[5:])  # what came before was never here: a SNAP brought it
     name = f"snapshot.{E1[4]:x}"
 
-    assert found({**disk.files, name: snapshot_of(E1[:5])}).zxids == tuple(E1)
-    result = found({**disk.files, name: b"decayed"})
+    assert recover_image({**disk.files, name: snapshot_of(E1[:5])}).zxids == tuple(E1)
+    result = recover_image({**disk.files, name: b"decayed"})
 
     assert f"log.{E1[5]:x}" in result.refused
 
 
 def test_corrupt_epoch_file_is_parsed_or_rejected_by_name() -> None:
-    for data in decayed(b"4294967295"):
+    for data in corruptions(b"4294967295"):
         disk = PowerDisk({"acceptedEpoch": data})
         try:
             epoch = read_epoch(disk, "acceptedEpoch")
@@ -265,7 +269,7 @@ def test_corrupt_epoch_file_is_parsed_or_rejected_by_name() -> None:
 def test_power_cut_during_recovery_loses_nothing() -> None:
     """Recovery writes too: it deletes an empty log left by an earlier crash."""
     disk = PowerDisk({"snapshot.0": BASE, f"log.{E1[3]:x}": bytes(10)})
-    written(disk, E1[:3])
+    write_log(disk, E1[:3])
     disk.images.clear()
 
     recover(disk, disk)
@@ -273,7 +277,7 @@ def test_power_cut_during_recovery_loses_nothing() -> None:
     assert f"log.{E1[3]:x}" not in disk.files
     assert disk.images
     for when, image in disk.images:
-        assert found(image).zxids == tuple(E1[:3]), when
+        assert recover_image(image).zxids == tuple(E1[:3]), when
 
 
 def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
@@ -282,18 +286,18 @@ def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
     """This holds even if the newer snapshots turn out to be corrupt."""
     disk = PowerDisk({"snapshot.0": BASE})
     for end in range(1, 7):
-        written(disk, E1[end - 1 : end])
+        write_log(disk, E1[end - 1 : end])
         disk.replace(f"snapshot.{E1[end - 1]:x}", snapshot_of(E1[:end]))
-    written(disk, E1[6:8])
+    write_log(disk, E1[6:8])
     disk.images.clear()
 
-    results = cut(disk, tmp_path, Store.purge, least=14)
+    results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
     for when, image, result in results:
         assert result.zxids == tuple(E1[:8]), when
         left = dict(image)
         for name in snapshot_names(list(image))[:-1]:
             del left[name]
-            assert found(left).zxids == tuple(E1[:8]), (when, name)
+            assert recover_image(left).zxids == tuple(E1[:8]), (when, name)
     names = sorted(results[-1][1])
     assert names == sorted(
         [f"snapshot.{zxid:x}" for zxid in E1[3:6]]
@@ -304,10 +308,10 @@ def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
 def test_interrupted_purge_completes_on_the_next_run(tmp_path: Path) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
     for end in range(1, 7):
-        written(disk, E1[end - 1 : end])
+        write_log(disk, E1[end - 1 : end])
         disk.replace(f"snapshot.{E1[end - 1]:x}", snapshot_of(E1[:end]))
     disk.images.clear()
-    results = cut(disk, tmp_path, Store.purge, least=14)
+    results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
     ends = set()
     for when, image, _ in results:
         again = PowerDisk(image)

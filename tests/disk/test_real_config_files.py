@@ -8,7 +8,7 @@ from node.config import load_config
 from node.quorum import read_ensemble
 from node.settings import membership
 from node.shell.config_files import ConfigFiles
-from tests.disk.system_calls import Image, Machine, recorded
+from tests.disk.system_calls import CallReplayer, Image, recorded
 
 CFG = """dataDir={data}
 clientPort=2181
@@ -49,7 +49,7 @@ def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
             recorder.promise({held, becomes})
             files.save(now, coming)
             recorder.promise({held := becomes})
-    machine, allowed, judged = Machine(recorder), {(0, 0)}, 0
+    machine, allowed, judged = CallReplayer(recorder), {(0, 0)}, 0
     for call in recorder.calls:
         machine.do(call)
         allowed = call.promise or allowed

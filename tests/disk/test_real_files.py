@@ -17,7 +17,7 @@ from node.storage.store import Store
 from node.zxid import epoch_of, make_zxid
 from tests.disk.histories import entry, tree_of, zxids_in
 from tests.disk.stores import storage_on
-from tests.disk.system_calls import Image, Machine, Recorder, recorded
+from tests.disk.system_calls import CallReplayer, Image, Recorder, recorded
 from tests.unit.memory_disk import MemoryDisk
 
 E1 = [make_zxid(1, n) for n in range(1, 20)]
@@ -26,14 +26,14 @@ DATA = "data/version-2/"
 LONG = 700  # bytes: a record that spans sectors
 
 
-class Held(NamedTuple):
+class DiskState(NamedTuple):
     """The zxids and epochs stored on a server's disk."""
 
     zxids: tuple[int, ...] = ()
     accepted: int = 0
     current: int = 0
 
-    def may_become(self, other: "Held") -> "list[Held]":
+    def may_become(self, other: "DiskState") -> "list[DiskState]":
         """Return the states allowed during the transition to `other`.
 
         A server with transactions of an epoch may also have it as its current epoch.
@@ -45,7 +45,7 @@ class Held(NamedTuple):
             for end in range(same, len(held.zxids) + 1)
         }
         return [
-            Held(zxids, accepted, current)
+            DiskState(zxids, accepted, current)
             for zxids in histories
             for accepted in {self.accepted, other.accepted}
             for current in {self.current, other.current, *map(epoch_of, zxids[-1:])}
@@ -59,12 +59,12 @@ class Server:
         self.folder = folder
         self.recorder = recorder
         self.preallocate_bytes = preallocate_bytes
-        self.held = Held()
+        self.held = DiskState()
         self.files: Files | None = None
         self.store: Store
         self.start(self.held)
 
-    def start(self, held: Held) -> None:
+    def start(self, held: DiskState) -> None:
         """Open the store as a newly started process would."""
         self.recorder.promise((self.held, held))
         if self.files is not None:
@@ -83,7 +83,7 @@ class Server:
         act()
         self.promised(held)
 
-    def promised(self, held: Held) -> None:
+    def promised(self, held: DiskState) -> None:
         self.held = held
         self.recorder.promise((held, held))
 
@@ -102,7 +102,7 @@ class Server:
         self.do(lambda: self.store.save_tree(tree_of(zxids), zxids[-1]))
 
 
-def a_life(server: Server) -> None:
+def run_every_operation(server: Server) -> None:
     """Run a server through every kind of disk operation."""
     server.do(lambda: server.store.save_epoch(ACCEPTED, 1), accepted=1)
     server.do(lambda: server.store.save_epoch(CURRENT, 1), current=1)
@@ -141,22 +141,22 @@ def a_life(server: Server) -> None:
     server.write(E2[9])
 
 
-class Judge:
+class RecoveryChecker:
     """Restarts a server from a disk image, and checks that it keeps working."""
 
     def __init__(self, folder: Path, preallocate_bytes: int) -> None:
         self.folder = folder
         self.preallocate_bytes = preallocate_bytes
-        self.found: dict[frozenset[tuple[str, bytes]], Held] = {}
+        self.found: dict[frozenset[tuple[str, bytes]], DiskState] = {}
 
-    def start(self, image: Image) -> Held:
+    def start(self, image: Image) -> DiskState:
         """Return the recovered state, or raise if recovery fails."""
         key = frozenset(image.items())
         if key not in self.found:
             self.found[key] = self._start(image)
         return self.found[key]
 
-    def _start(self, image: Image) -> Held:
+    def _start(self, image: Image) -> DiskState:
         files = {
             name.removeprefix(DATA): data
             for name, data in image.items()
@@ -164,7 +164,7 @@ class Judge:
         }
         store = self._store(files)
         recovery = store.recover()
-        held = Held(zxids_in(recovery), *store.epochs(recovery.last_zxid))
+        held = DiskState(zxids_in(recovery), *store.epochs(recovery.last_zxid))
         for epoch in (1, 2, 3):
             following = max(recovery.last_zxid, make_zxid(epoch, 0)) + 1
             store = self._store(files)
@@ -184,9 +184,9 @@ class Judge:
 def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
     """Check every possible power cut; return the number of distinct disk images."""
     with recorded(folder, system) as recorder:
-        a_life(Server(folder, recorder, preallocate_bytes))
-    machine, judge = Machine(recorder), Judge(folder, preallocate_bytes)
-    held = becomes = Held()
+        run_every_operation(Server(folder, recorder, preallocate_bytes))
+    machine, judge = CallReplayer(recorder), RecoveryChecker(folder, preallocate_bytes)
+    held = becomes = DiskState()
     for number, call in enumerate(recorder.calls):
         machine.do(call)
         if call.kind == "promise":

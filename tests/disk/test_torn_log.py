@@ -9,8 +9,8 @@ from collections.abc import Iterator
 import pytest
 
 from node.storage.txnlog import HEADER
-from tests.disk.histories import BASE, entry, found, written
-from tests.disk.power import Image, PowerDisk, mixed, sectors, subsets
+from tests.disk.histories import BASE, entry, recover_image, write_log
+from tests.disk.power import Image, PowerDisk, sectors, subsets, with_sectors_kept
 from tests.torture import figures
 
 pytestmark = pytest.mark.counted
@@ -23,49 +23,49 @@ counted: dict[str, int] = {}
 def log_of(first: int, more: list[int], size: int) -> tuple[bytes, bytes]:
     """Return a log before and after the last write; `first` shifts its sectors."""
     disk = PowerDisk()
-    written(disk, SYNCED[:1], first)
+    write_log(disk, SYNCED[:1], first)
     synced = disk.files["log.1"] + records(SYNCED[1:], 20)
     return synced, synced + records(more, size)
 
 
 def records(zxids: list[int], size: int) -> bytes:
     disk = PowerDisk()
-    written(disk, zxids, size)
+    write_log(disk, zxids, size)
     return disk.files[f"log.{zxids[0]:x}"][len(HEADER) :]
 
 
-def judge(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
+def check_images(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
     """Check the recovery of every image, and count the images."""
     allowed = [tuple(appended[:end]) for end in range(len(SYNCED), len(appended) + 1)]
     count = refused = 0
     for data in images:
         count += 1
-        result = found({"snapshot.0": BASE, "log.1": data})
+        result = recover_image({"snapshot.0": BASE, "log.1": data})
         if result.refused:
             refused += 1
             assert "log.1" in result.refused
         else:
             assert result.zxids in allowed, (kind, count, result)
         if count % 16 == 0 and not result.refused:
-            goes_on({"snapshot.0": BASE, "log.1": data}, result.zxids)
+            assert_accepts_writes({"snapshot.0": BASE, "log.1": data}, result.zxids)
     assert refused < count, "who always refuses keeps nothing"
     counted[kind] = counted.get(kind, 0) + count
     figures.count("disk", "images of a torn log judged", count)
     figures.count("disk", "of them refused, with the file named", refused)
 
 
-def goes_on(image: Image, zxids: tuple[int, ...]) -> None:
+def assert_accepts_writes(image: Image, zxids: tuple[int, ...]) -> None:
     """Assert that a write made after recovery survives another recovery."""
     disk = PowerDisk(image)
-    found(image)
-    written(disk, [zxids[-1] + 1])
-    assert found(disk.files).zxids == (*zxids, zxids[-1] + 1)
+    recover_image(image)
+    write_log(disk, [zxids[-1] + 1])
+    assert recover_image(disk.files).zxids == (*zxids, zxids[-1] + 1)
 
 
 def test_recovery_handles_a_log_truncated_at_any_length() -> None:
     for size in (20, 700, 3000):
         synced, whole = log_of(20, [4], size)
-        judge(
+        check_images(
             "lengths", (whole[:n] for n in range(len(synced), len(whole))), [1, 2, 3, 4]
         )
 
@@ -73,7 +73,9 @@ def test_recovery_handles_a_log_truncated_at_any_length() -> None:
 def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
     synced, whole = log_of(20, [4, 5], 300)
     cuts = range(len(synced), len(whole))
-    judge("lengths", (whole[:n].ljust(8192, b"\0") for n in cuts), [1, 2, 3, 4, 5])
+    check_images(
+        "lengths", (whole[:n].ljust(8192, b"\0") for n in cuts), [1, 2, 3, 4, 5]
+    )
 
 
 @pytest.mark.parametrize("size", [0, 20, 31, 500])
@@ -86,7 +88,7 @@ def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
             data[bit // 8] ^= 1 << bit % 8
             yield bytes(data)
 
-    judge("bits", flipped(), [1, 2, 3, 4])
+    check_images("bits", flipped(), [1, 2, 3, 4])
 
 
 @pytest.mark.parametrize("first", range(0, 512, 23))
@@ -98,8 +100,8 @@ def test_recovery_handles_any_subset_of_the_last_eight_sectors(
     old = synced.ljust(len(whole), b"\0")
     kept = [True] * (len(sectors(whole)) - 8)
     assert len(kept) * 512 <= len(synced) + 512, "the last write has eight sectors"
-    images = (mixed(old, whole, kept + subset) for subset in subsets(8))
-    judge("sectors", images, [*SYNCED, *more])
+    images = (with_sectors_kept(old, whole, kept + subset) for subset in subsets(8))
+    check_images("sectors", images, [*SYNCED, *more])
 
 
 def test_recovery_handles_trailing_zeros_or_garbage() -> None:
@@ -115,20 +117,20 @@ def test_recovery_handles_trailing_zeros_or_garbage() -> None:
             yield whole + stale[:size]
         yield whole + stale
 
-    judge("behind", images(), [1, 2, 3, 4])
-    result = found({"snapshot.0": BASE, "log.1": whole + stale})
+    check_images("behind", images(), [1, 2, 3, 4])
+    result = recover_image({"snapshot.0": BASE, "log.1": whole + stale})
     assert "log.1" in result.refused, "an old record behind a newer one is no history"
 
 
 def test_corruption_before_the_last_record_is_rejected() -> None:
     _synced, whole = log_of(20, [4], 40)
     later = PowerDisk({"snapshot.0": BASE, "log.1": whole})
-    written(later, [5, 6])
+    write_log(later, [5, 6])
     lost = 0
     for bit in range(8 * len(HEADER), 8 * len(whole)):
         data = bytearray(whole)
         data[bit // 8] ^= 1 << bit % 8
-        result = found({**later.files, "log.1": bytes(data)})
+        result = recover_image({**later.files, "log.1": bytes(data)})
         lost += not result.refused
     assert lost == 0, "a hole in the middle of history must be refused"
 

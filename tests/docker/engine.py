@@ -69,7 +69,7 @@ def build_from(context: BuildContext, name: str) -> subprocess.CompletedProcess[
     )
 
 
-def everything() -> set[str]:
+def resource_ids() -> set[str]:
     """Return the ids of all containers and networks there are, and all volumes."""
     found: set[str] = set()
     for kind in ("container", "network", "volume"):

@@ -37,7 +37,7 @@ def _run(*words: str) -> None:
 
 
 @contextmanager
-def in_turn(name: str, *, shared: bool = False) -> Iterator[None]:
+def machine_lock(name: str, *, shared: bool = False) -> Iterator[None]:
     """Hold a machine-wide lock, so that parallel test workers take turns."""
     import fcntl
 
@@ -52,12 +52,12 @@ def switch() -> Iterator[None]:
 
     The bridge has its own namespace, so that no engine's firewall rules affect it.
     """
-    with in_turn(_SWITCH):
+    with machine_lock(_SWITCH):
         _run("ip", "netns", "add", _SWITCH)
         try:
             _run(*f"ip -n {_SWITCH} link add switch type bridge".split())
             _run(*f"ip -n {_SWITCH} link set switch up".split())
-            _plug(0, "qltest")
+            _connect_to_bridge(0, "qltest")
             _run(*f"ip addr add {_HERE}/24 dev qltest".split())
             _run(*"ip link set qltest up".split())
             yield
@@ -66,14 +66,14 @@ def switch() -> Iterator[None]:
             _run("ip", "netns", "del", _SWITCH)
 
 
-def _plug(port: int, interface: str, *into: str) -> None:
+def _connect_to_bridge(port: int, interface: str, *into: str) -> None:
     """Connect a bridge port to a new interface with a veth pair."""
     end = f"peer name port{port} netns {_SWITCH}"
     _run("ip", *into, *f"link add {interface} type veth {end}".split())
     _run(*f"ip -n {_SWITCH} link set port{port} master switch up".split())
 
 
-class OwnEngine:
+class DisposableEngine:
     """An engine that can be stopped, started, cut off, and run out of space."""
 
     def __init__(self, folder: Path, number: int = 1) -> None:
@@ -91,7 +91,7 @@ class OwnEngine:
         self.disk.mkdir()
         _run("mount", "-t", "tmpfs", "-o", f"size={_DISK}", "none", str(self.disk))
         _run("ip", "netns", "add", self.name)
-        _plug(number, "cable", "-n", self.name)
+        _connect_to_bridge(number, "cable", "-n", self.name)
         _run(*f"ip -n {self.name} addr add {self.host}/24 dev cable".split())
         _run(*f"ip -n {self.name} link set lo up".split())
         self.cable("up")

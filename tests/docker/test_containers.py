@@ -66,7 +66,7 @@ class Trio:
         """Return leader, follower, or nothing."""
         if self.docker(sid).status != "running":
             return ""
-        answer = said(self.docker(sid), ["python3", "-c", _SRVR])
+        answer = exec_output(self.docker(sid), ["python3", "-c", _SRVR])
         return answer.partition("Mode: ")[2].split("\n")[0]
 
     def leader(self) -> int:
@@ -94,7 +94,7 @@ _SRVR = (
 )
 
 
-def said(container: Container, command: list[str]) -> str:
+def exec_output(container: Container, command: list[str]) -> str:
     """Run a command in a container and return what it printed."""
     output = container.exec_run(command).output
     assert isinstance(output, bytes)
@@ -107,9 +107,9 @@ def trio(image: str) -> Iterator[Trio]:
     with ExitStack() as stack:
         trio = Trio(image, stack)
         mine = trio.owned()
-        assert mine <= engine.everything(), "what is looked for can be found"
+        assert mine <= engine.resource_ids(), "what is looked for can be found"
         yield trio
-    assert not mine & engine.everything()
+    assert not mine & engine.resource_ids()
 
 
 def test_three_containers_fail_over_and_the_old_leader_rejoins(trio: Trio):
@@ -133,7 +133,7 @@ def test_three_containers_fail_over_and_the_old_leader_rejoins(trio: Trio):
 def test_container_runs_as_non_root_is_healthy_and_stops_cleanly(trio: Trio):
     trio.leader()
     handle = trio.docker(1)
-    assert said(handle, ["id", "-u"]).strip() == "1000"
+    assert exec_output(handle, ["id", "-u"]).strip() == "1000"
     health = lambda: trio.docker(1).attrs["State"]["Health"]["Status"]  # noqa: E731
     wait_for(lambda: health() == "healthy", "a healthy container", health)
     handle.stop()  # the engine's own patience, 10 s

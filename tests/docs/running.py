@@ -10,7 +10,7 @@ from unittest.mock import patch
 
 from labctl.execution.sandbox import Capture, Sandbox
 from tests.docs.pages import ROOT, Command, commands, language
-from tests.e2e.labs import Cli, article_files
+from tests.e2e.labs import Cli, sample_config_files
 from tests.e2e.terminal import COLUMNS
 from tests.forked import labctl
 
@@ -112,7 +112,7 @@ def _link_inputs(folder: Path) -> None:
 
 def _on_free_ports(words: list[str], base_port: int, folder: Path) -> list[str]:
     if _ARTICLE in words:
-        files = article_files(folder, base_port)
+        files = sample_config_files(folder, base_port)
         return [files if word == _ARTICLE else word for word in words]
     return [*words, "--base-port", str(base_port)]
 

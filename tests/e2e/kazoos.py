@@ -92,7 +92,7 @@ class Writer:
             return
 
 
-def written(client: KazooClient) -> set[int]:
+def written_numbers(client: KazooClient) -> set[int]:
     """Return the numbers that are in the tree."""
     client.sync("/log")
     return {int(name) for name in client.get_children("/log")}

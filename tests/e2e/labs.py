@@ -17,7 +17,7 @@ from labctl.system.ports import is_port_in_use
 from labctl.system.processes import table
 from tests.forked import ROOT, labctl
 
-__all__ = ["ROOT", "Cli", "article_files", "labs"]
+__all__ = ["ROOT", "Cli", "labs", "sample_config_files"]
 _FIRST, _LAST, _BLOCK = 24_000, 32_000, 400  # below the kernel's ephemeral ports
 _RESERVED = 99  # the last port of the client family; no lab here is that big
 
@@ -94,7 +94,7 @@ class Cli:
         """
         now = self.run("status", "-o", "json")
         if now.returncode == 0:
-            if _is_calm(json.loads(now.stdout)):
+            if _is_healthy(json.loads(now.stdout)):
                 return ""
             self.run("down", "--yes")
         return self.up(*words)
@@ -138,7 +138,7 @@ def labs(home: Path) -> Iterator[Cli]:
     raise AssertionError("no free block of ports")
 
 
-def _is_calm(status: dict[str, Any]) -> bool:
+def _is_healthy(status: dict[str, Any]) -> bool:
     serving = all(node["serving"] for node in status["nodes"])
     led = (status["leader"], status["epoch"])
     return serving and led == (2, 1) and not (status["faults"] or status["stepping"])
@@ -148,7 +148,7 @@ def _free(first: int) -> bool:
     return not any(map(is_port_in_use, range(first, first + 6)))
 
 
-def article_files(folder: Path, base_port: int, *, tick_ms: int = 2000) -> str:
+def sample_config_files(folder: Path, base_port: int, *, tick_ms: int = 2000) -> str:
     """Copy conf/zoo_sample*.cfg with other ports; return their glob pattern.
 
     With a shorter tick a client may still ask for a session of a minute.

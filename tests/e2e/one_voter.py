@@ -5,7 +5,7 @@ from pathlib import Path
 
 from tests.e2e.ensemble import Ensemble, Launcher, Server
 from tests.e2e.kazoos import connected
-from tests.e2e.reconfiguring import SETTINGS, line, superuser
+from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
 
 ALONE = {"standaloneEnabled": "false"}
 
@@ -17,48 +17,48 @@ def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
         for server in reversed(servers.servers):
             server.start()
         assert servers.wait_serving() is servers[1]
-        _writes_reach(servers, "/seen")
+        _assert_write_replicates(servers, "/seen")
 
 
-def it_grows(folder: Path, kinds: Sequence[Launcher]) -> None:
+def grow_from_one(folder: Path, kinds: Sequence[Launcher]) -> None:
     """Grow an ensemble from one server by adding the others one at a time."""
     with Ensemble(folder, kinds, settings={**SETTINGS, **ALONE}) as servers:
         first, *others = servers.servers
-        _forget(first, others)
+        _remove_other_members(first, others)
         servers.start(first.sid)
         with superuser(first.address) as client:
             client.create("/before")
             for server in others:
                 server.start()
                 servers.wait_for(server.mode, f"{server.sid} is in step")
-                client.reconfig(line(server), None, None)
-        _writes_reach(servers, "/grown")
+                client.reconfig(server_line(server), None, None)
+        _assert_write_replicates(servers, "/grown")
         first.kill()
         assert servers.leader() in others
         with connected(others[0].address) as client:
             assert client.exists("/before")
 
 
-def it_shrinks(folder: Path, kinds: Sequence[Launcher]) -> None:
+def shrink_to_one(folder: Path, kinds: Sequence[Launcher]) -> None:
     """Turn all but one server into observers, then restart the only voter."""
     with Ensemble(folder, kinds, settings={**SETTINGS, **ALONE}) as servers:
         servers.start()
         voter = servers.leader()
         others = [server for server in servers.servers if server is not voter]
         with superuser(voter.address) as client:
-            coming = [line(server, "observer") for server in others]
+            coming = [server_line(server, "observer") for server in others]
             client.reconfig(",".join(coming), None, None)
-        _writes_reach(servers, "/shrunk")
+        _assert_write_replicates(servers, "/shrunk")
         voter.kill()
         lost = "nobody is served without the only voter"
         servers.wait_for(lambda: not any(server.mode() for server in others), lost)
         voter.start()
         servers.wait_serving()
         assert {server.mode() for server in others} == {"observer"}
-        _writes_reach(servers, "/again")
+        _assert_write_replicates(servers, "/again")
 
 
-def _forget(server: Server, others: Sequence[Server]) -> None:
+def _remove_other_members(server: Server, others: Sequence[Server]) -> None:
     """Remove the other servers from a server's zoo.cfg."""
     gone = tuple(f"server.{other.sid}=" for other in others)
     lines = server.config.read_text().splitlines()
@@ -66,7 +66,7 @@ def _forget(server: Server, others: Sequence[Server]) -> None:
     server.config.write_text("\n".join(known) + "\n")
 
 
-def _writes_reach(servers: Ensemble, path: str) -> None:
+def _assert_write_replicates(servers: Ensemble, path: str) -> None:
     """Write through the last server, and read the value from every server."""
     with connected(servers.servers[-1].address) as client:
         client.create(path)

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 
 from tests.e2e.ensemble import Ensemble, Server
-from tests.e2e.kazoos import Writer, connected, written
+from tests.e2e.kazoos import Writer, connected, written_numbers
 
 
 class Operator:
@@ -65,7 +65,7 @@ def under_load(servers: Ensemble, *sids: int) -> Iterator[Operator]:
         operator.check_health()
     for server in operator.running:
         with connected(server.address) as client:
-            assert set(writer.acknowledged) <= written(client), server.sid
+            assert set(writer.acknowledged) <= written_numbers(client), server.sid
 
 
 def configure(server: Server, settings: Mapping[str, object]) -> None:

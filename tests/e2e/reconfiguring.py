@@ -10,7 +10,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Launcher, Server
-from tests.e2e.kazoos import Writer, connected, written
+from tests.e2e.kazoos import Writer, connected, written_numbers
 
 _HASH = base64.b64encode(hashlib.sha1(b"super:secret").digest()).decode()
 SETTINGS = {
@@ -19,7 +19,7 @@ SETTINGS = {
 }
 
 
-def line(server: Server, role: str = "participant") -> str:
+def server_line(server: Server, role: str = "participant") -> str:
     """Return a member's `server.N` line, including its client port."""
     _, quorum, election, _ = server.ports
     peers = f"{LOOPBACK}:{quorum}:{election}:{role}"
@@ -64,7 +64,7 @@ def grow_and_shrink(servers: Ensemble) -> None:
         servers.wait_for(lambda: any(s.mode() == "leader" for s in rest), left)
         writer.wait_for_more(servers, 10)
     with connected(",".join(server.address for server in rest)) as client:
-        assert set(writer.acknowledged) <= written(client)
+        assert set(writer.acknowledged) <= written_numbers(client)
     second.start()  # its zoo.cfg names the members of today
     servers.wait_for(second.mode, "the second leader is back")
     files = {path.name for path in second.folder.glob("zoo.cfg.dynamic.*")}
@@ -78,7 +78,7 @@ def _change_members(servers: Ensemble, writer: Writer) -> tuple[Server, Server, 
     Return the removed leader, the new leader and the other removed server.
     """
     with superuser(servers[1].address) as client:
-        coming = [line(servers[4]), line(servers[5])]
+        coming = [server_line(servers[4]), server_line(servers[5])]
         data, stat = client.reconfig(",".join(coming), None, None)
         assert stat.version == -1
         assert data.decode().splitlines()[-3:] == [*coming, f"version={stat.mzxid:x}"]

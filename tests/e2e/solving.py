@@ -35,7 +35,7 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
             said = answers.truth(question, truth)
             cli.ok("ex", "predict", said, "--question", question.id)
         for command in step.solution:
-            carried_out(cli, fill(command, truth))
+            run_solution_line(cli, fill(command, truth))
         told = cli.run("ex", "check")
         assert told.returncode == 0, told.stdout
         assert "✗" not in told.stdout, told.stdout
@@ -55,7 +55,7 @@ def simulated(name: str, variant: str) -> Variables:
     return mark(exercise, records, seed).variables
 
 
-def carried_out(cli: Cli, command: str) -> None:
+def run_solution_line(cli: Cli, command: str) -> None:
     """Run one command line of a solution."""
     program, *words = shlex.split(command)
     if program != "labctl":

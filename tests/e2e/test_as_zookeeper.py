@@ -12,7 +12,7 @@ RUN = str(ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz")
 _LOGGED = re.compile(r"^ {10}n\d  ┊ (INFO |WARN |ERROR) \S+ - ", re.MULTILINE)
 
 
-def below(story: str, sentence: str) -> list[str]:
+def log_lines_below(story: str, sentence: str) -> list[str]:
     """Return the log lines under the first narration line that contains the text."""
     lines = story.splitlines()
     at = next(n for n, line in enumerate(lines) if sentence in line) + 1
@@ -22,12 +22,14 @@ def below(story: str, sentence: str) -> list[str]:
 
 def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> None:
     story = cli.up("--as", "zookeeper")
-    assert below(story, "n1  ? LOOKING")[:2] == [
+    assert log_lines_below(story, "n1  ? LOOKING")[:2] == [
         "LOOKING",
         "New election. My id = 1, proposed zxid=0x0",
     ]
-    assert "n.leader:2" in below(story, "vote n1 → n2")[0]
-    assert below(story, "▲ leads epoch 1")[0].startswith("Have quorum of supporters")
+    assert "n.leader:2" in log_lines_below(story, "vote n1 → n2")[0]
+    assert log_lines_below(story, "▲ leads epoch 1")[0].startswith(
+        "Have quorum of supporters"
+    )
     watcher = cli.popen("watch", "--columns", "--as", "zookeeper")
     assert watcher.stdout is not None
     watcher.stdout.readline()

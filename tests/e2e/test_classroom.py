@@ -49,7 +49,7 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     assert "leads epoch 2" in cli.ok("why", "--event", number)
 
     second_step(cli)
-    graded(cli)
+    submit_and_grade(cli)
 
 
 def second_step(cli: Cli) -> None:
@@ -62,7 +62,7 @@ def second_step(cli: Cli) -> None:
     assert "kill-leader is finished" in cli.ok("ex", "check")
 
 
-def graded(cli: Cli) -> None:
+def submit_and_grade(cli: Cli) -> None:
     """Submit before and after removing the lab, and check the grade."""
     folder = cli.home / "handed-in"
     folder.mkdir()

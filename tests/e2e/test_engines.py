@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from labctl.config.config_files import IMAGE
-from tests.docker.own_engine import OwnEngine, switch
+from tests.docker.own_engine import DisposableEngine, switch
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli, labs
 from tests.waiting import wait_for
@@ -22,9 +22,9 @@ pytestmark = [
 
 
 @pytest.fixture(scope="module")
-def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OwnEngine]:
+def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[DisposableEngine]:
     with switch():
-        found = OwnEngine(tmp_path_factory.mktemp("engine"))
+        found = DisposableEngine(tmp_path_factory.mktemp("engine"))
         try:
             found.start()
             yield found
@@ -33,7 +33,7 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[OwnEngine]:
 
 
 @pytest.fixture
-def far(cli: Cli, engine: OwnEngine) -> Cli:
+def far(cli: Cli, engine: DisposableEngine) -> Cli:
     """Return a `Cli` that uses the remote engine, with the locally built image."""
     cli.runtime = "docker"
     cli.up("--brief")  # builds the image, if nobody did
@@ -44,7 +44,7 @@ def far(cli: Cli, engine: OwnEngine) -> Cli:
 
 
 def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
-    far: Cli, engine: OwnEngine
+    far: Cli, engine: DisposableEngine
 ) -> None:
     assert f"engine   on {engine.host}" in far.up("--brief")
     connection = str(far.status()["connection"])
@@ -83,7 +83,7 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
 
 
 def test_engine_crash_during_up_is_reported_and_down_recovers(
-    far: Cli, engine: OwnEngine
+    far: Cli, engine: DisposableEngine
 ) -> None:
     command = far.popen(
         "up", "--runtime", "docker", "--brief", "--base-port", str(far.base_port)

@@ -11,7 +11,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 
 from tests.e2e.kazoos import SESSION_S
-from tests.e2e.labs import Cli, article_files, labs
+from tests.e2e.labs import Cli, labs, sample_config_files
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.timeout(600)
@@ -23,7 +23,7 @@ def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
     """A shared three-node lab with short timeouts; see `trio`."""
     folder = tmp_path_factory.mktemp("faults")
     for cli in labs(folder / "home"):
-        cli.files = article_files(folder, cli.base_port, tick_ms=TICK_MS)
+        cli.files = sample_config_files(folder, cli.base_port, tick_ms=TICK_MS)
         yield cli
 
 
@@ -36,10 +36,10 @@ def client_of(cli: Cli, sid: int) -> KazooClient:
 
 
 def fault_ids(cli: Cli) -> list[str]:
-    return [fault["id"] for fault in listed(cli)]
+    return [fault["id"] for fault in list_faults(cli)]
 
 
-def listed(cli: Cli) -> list[dict[str, Any]]:
+def list_faults(cli: Cli) -> list[dict[str, Any]]:
     found: list[dict[str, Any]] = json.loads(cli.ok("fault", "ls", "-o", "json"))[
         "faults"
     ]
@@ -47,7 +47,7 @@ def listed(cli: Cli) -> list[dict[str, Any]]:
 
 
 def until_healed(cli: Cli) -> None:
-    wait_for(lambda: not fault_ids(cli), "no fault is active", lambda: listed(cli))
+    wait_for(lambda: not fault_ids(cli), "no fault is active", lambda: list_faults(cli))
 
 
 class Writer(threading.Thread):
@@ -137,7 +137,7 @@ def test_timed_pause_expires_even_if_labctl_is_killed(trio: Cli) -> None:
 def test_a_partition_outlives_the_restart_of_its_nodes(trio: Cli) -> None:
     trio.ok("partition", "1", "/", "rest")
     trio.ok("kill", "1")
-    assert [fault["nodes"] for fault in listed(trio)] == [[1, 2, 3]]
+    assert [fault["nodes"] for fault in list_faults(trio)] == [[1, 2, 3]]
     trio.ok("start", "1")
     assert trio.status()["nodes"][0]["state"] == "LOOKING"
     story = trio.ok("heal", "--all")
@@ -179,7 +179,7 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(trio: Cli) -> None
     assert "new leader: n2 → n3, epoch 1 → 2" in story
     assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in story
     writer.wait_for_more()
-    assert [fault["kind"] for fault in listed(trio)] == ["partition"]
+    assert [fault["kind"] for fault in list_faults(trio)] == ["partition"]
     assert "quorum: yes (3/3 voters) · leader n3 · epoch 2" in trio.ok("heal", "--all")
     writer.done.set()
     writer.join()

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.e2e.labs import Cli, article_files
+from tests.e2e.labs import Cli, sample_config_files
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -53,7 +53,9 @@ DEATHS = (
 
 @pytest.fixture
 def cli(cli: Cli, tmp_path: Path) -> Cli:
-    cli.ok("up", "--config", article_files(tmp_path, cli.base_port, tick_ms=TICK_MS))
+    cli.ok(
+        "up", "--config", sample_config_files(tmp_path, cli.base_port, tick_ms=TICK_MS)
+    )
     return cli
 
 
@@ -68,7 +70,7 @@ def acknowledged(cli: Cli) -> int:
     )
 
 
-def standing(cli: Cli) -> set[str]:
+def faults_and_states(cli: Cli) -> set[str]:
     """Return the kinds of the faults and the states of the nodes."""
     status = cli.status()
     kinds = {fault["kind"] for fault in status["faults"]}
@@ -76,16 +78,16 @@ def standing(cli: Cli) -> set[str]:
 
 
 def stands(cli: Cli, case: Case) -> bool:
-    return set(case.stands.split()) <= standing(cli)
+    return set(case.stands.split()) <= faults_and_states(cli)
 
 
-def whole(cli: Cli) -> bool:
+def is_healthy(cli: Cli) -> bool:
     status = cli.status()
     serving = all(node["serving"] for node in status["nodes"])
     return serving and not status["faults"]
 
 
-def busy(cli: Cli) -> None:
+def wait_for_writes(cli: Cli) -> None:
     """Wait until more of the load's writes are acknowledged."""
     before = acknowledged(cli)
     wait_for(lambda: acknowledged(cli) >= before + BUSY, "the load goes on")
@@ -94,20 +96,20 @@ def busy(cli: Cli) -> None:
 def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> None:
     behind = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
     for case in CASES:
-        busy(cli)
+        wait_for_writes(cli)
         verb = cli.popen(*case.verb.split())
         wait_for(partial(stands, cli, case), case.verb)
         said, error = verb.communicate(timeout=60)
         assert verb.returncode == 0, f"{case.verb}: {said}{error}"
         for end in case.ends:
             cli.ok(*end.split())
-        assert whole(cli), f"{case.verb} is not over"
-    busy(cli)
+        assert is_healthy(cli), f"{case.verb} is not over"
+    wait_for_writes(cli)
     for plan in (("--seed", "7"), ("--seed", "3", "--faults", "crash,disk,clock")):
         chaos = cli.ok("chaos", *plan, "--every", "2s", "--for", "6s")
         assert "chaos ends: all faults healed" in chaos
-        assert whole(cli)
-        busy(cli)
+        assert is_healthy(cli)
+        wait_for_writes(cli)
     pid = behind.split("process ")[1].split(";")[0]
     subprocess.run(["kill", pid], check=True)
     left = cli.home / "labs" / "default" / "clients"
@@ -120,4 +122,4 @@ def test_every_fault_set_by_a_killed_labctl_is_listed_and_healed(cli: Cli) -> No
         cli.killed_when_set(*words.split())
         assert [f["id"] for f in cli.status()["faults"]] == [f"f{number}"], words
         cli.ok("heal", "--all")
-        assert whole(cli), f"{words} is not over"
+        assert is_healthy(cli), f"{words} is not over"

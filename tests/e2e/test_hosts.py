@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from labctl.config.config_files import IMAGE
-from tests.docker.own_engine import OwnEngine, switch
+from tests.docker.own_engine import DisposableEngine, switch
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
@@ -21,7 +21,7 @@ pytestmark = [
 
 
 @pytest.fixture
-def hosts(tmp_path: Path) -> Iterator[list[OwnEngine]]:
+def hosts(tmp_path: Path) -> Iterator[list[DisposableEngine]]:
     """A drained swarm manager and three worker hosts."""
     with ExitStack() as ending:
         ending.enter_context(switch())
@@ -29,7 +29,7 @@ def hosts(tmp_path: Path) -> Iterator[list[OwnEngine]]:
         for number in range(1, 5):
             folder = tmp_path / f"host{number}"
             folder.mkdir()
-            engines.append(OwnEngine(folder, number))
+            engines.append(DisposableEngine(folder, number))
             ending.callback(engines[-1].end)
             engines[-1].start()
         manager, *workers = engines
@@ -43,7 +43,7 @@ def hosts(tmp_path: Path) -> Iterator[list[OwnEngine]]:
 
 
 def test_swarm_lab_survives_a_partitioned_host(
-    cli: Cli, hosts: list[OwnEngine]
+    cli: Cli, hosts: list[DisposableEngine]
 ) -> None:
     cli.runtime = "docker"
     cli.up("--brief")  # builds the image, if nobody did

@@ -40,7 +40,7 @@ def wheel(tmp_path_factory) -> Path:
     return next(folder.glob("*.whl"))
 
 
-class Elsewhere:
+class InstalledProject:
     """A project that has quorumlab installed, in an environment of its own."""
 
     def __init__(self, folder: Path, wheel: Path) -> None:
@@ -70,8 +70,8 @@ class Elsewhere:
 
 
 @pytest.fixture(params=["node.py", "node/", "a distribution"])
-def elsewhere(request, tmp_path: Path, wheel: Path) -> Elsewhere:
-    where = Elsewhere(tmp_path, wheel)
+def elsewhere(request, tmp_path: Path, wheel: Path) -> InstalledProject:
+    where = InstalledProject(tmp_path, wheel)
     if request.param == "node.py":
         (where.project / "node.py").write_text(THEIRS)
         return where
@@ -102,14 +102,16 @@ def test_wheel_is_typed_and_its_readme_links_are_absolute(wheel: Path):
     assert re.findall(r"\]\((?!https://|#).*", page) == []
 
 
-def test_installed_lab_works_beside_another_module_named_node(elsewhere: Elsewhere):
+def test_installed_lab_works_beside_another_module_named_node(
+    elsewhere: InstalledProject,
+):
     (elsewhere.project / "test_it.py").write_text(TEST)
     elsewhere.run("-m", "pytest", "-q", "-p", "no:cacheprovider", "test_it.py")
     for cli in labs(elsewhere.project / "home"):
-        use(elsewhere, cli)
+        exercise_lab(elsewhere, cli)
 
 
-def use(elsewhere: Elsewhere, cli: Cli) -> None:
+def exercise_lab(elsewhere: InstalledProject, cli: Cli) -> None:
     """Start a lab with background load, and send commands from its live page."""
     own = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
     ports = ("--runtime", "process", "--base-port", str(cli.base_port))
@@ -156,7 +158,7 @@ def do(link: str, *words: str) -> tuple[int, str]:
 def test_installed_package_includes_the_server_and_sample_configs(
     tmp_path: Path, wheel: Path
 ):
-    where = Elsewhere(tmp_path, wheel)
+    where = InstalledProject(tmp_path, wheel)
     assert "Usage: python -m node configfile" in where.run("-m", "node", "--help")
     ask = "from labctl.config.adopt import matches\n"
     ask += "print(*matches('conf/zoo_sample*.cfg'))"

@@ -19,7 +19,7 @@ from kazoo.exceptions import (
 from kazoo.protocol.states import EventType
 
 from tests.e2e.ensemble import ENDLESS_MS, Ensemble, ours
-from tests.e2e.kazoos import Writer, connected, written
+from tests.e2e.kazoos import Writer, connected, written_numbers
 from tests.vectors.client import CREATE, Client, create
 
 pytestmark = pytest.mark.e2e
@@ -82,7 +82,7 @@ def test_no_acknowledged_write_is_lost_when_one_or_all_servers_die(ensemble: Ens
         writer.wait_for_more(ensemble, 20)
     for server in ensemble.servers:
         with connected(server.address) as client:
-            assert written(client) >= set(writer.acknowledged), server.sid
+            assert written_numbers(client) >= set(writer.acknowledged), server.sid
 
 
 def test_a_killed_follower_costs_its_client_only_a_reconnect(ensemble: Ensemble):

@@ -10,7 +10,7 @@ from tests.e2e.labs import Cli
 pytestmark = [pytest.mark.docker, pytest.mark.timeout(900)]
 
 
-def ours(cli: Cli) -> dict[str, set[Any]]:
+def lab_resources(cli: Cli) -> dict[str, set[Any]]:
     """Return the Docker resources that carry this lab's label."""
     import docker  # only where an engine is
 
@@ -33,7 +33,7 @@ def no_root_and_loopback_only(cli: Cli) -> None:
 
     client = docker.from_env()
     try:
-        for name in ours(cli)["containers"]:
+        for name in lab_resources(cli)["containers"]:
             container = client.containers.get(name)
             assert container.exec_run("id -u").output == b"1000\n"
             bindings = container.attrs["NetworkSettings"]["Ports"]
@@ -50,7 +50,7 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     story = cli.ok("up", "--nodes", "3", *ports)
     assert "quorum: yes (3/3 voters) · leader n2 · epoch 1" in story
     lab = cli.environment["LABCTL_LAB"]
-    held = ours(cli)
+    held = lab_resources(cli)
     assert held["containers"] == {f"quorumlab-{lab}-{sid}" for sid in (1, 2, 3)}
     assert held["networks"] == {f"quorumlab-{lab}"}
     no_root_and_loopback_only(cli)
@@ -74,7 +74,11 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     assert "New election" in cli.ok("logs", "1", "--lines", "100")
     story = cli.ok("down", "--yes")
     assert f"network quorumlab-{lab}" in story
-    assert ours(cli) == {"containers": set(), "networks": set(), "volumes": set()}
+    assert lab_resources(cli) == {
+        "containers": set(),
+        "networks": set(),
+        "volumes": set(),
+    }
     assert "nothing to remove" in cli.ok("down", "--yes")
 
 

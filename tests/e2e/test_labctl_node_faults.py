@@ -32,14 +32,14 @@ def silent_client(cli: Cli, sid: int) -> Client:
     return client
 
 
-def waiting(cli: Cli, count: int = 0) -> list[dict[str, Any]]:
+def held_messages(cli: Cli, count: int = 0) -> list[dict[str, Any]]:
     """Deliver some messages; return the messages that are still held."""
     document = json.loads(cli.ok("step", str(count), "-o", "json"))
     found: list[dict[str, Any]] = document["waiting"]
     return found
 
 
-def beside(act: Any) -> Future[Any]:
+def in_background(act: Any) -> Future[Any]:
     """Run a call in a thread, because it blocks until messages are delivered."""
     done: Future[Any] = Future()
 
@@ -53,13 +53,13 @@ def beside(act: Any) -> Future[Any]:
     return done
 
 
-def until_waiting(cli: Cli, kind: str) -> dict[str, Any]:
+def wait_for_held_message(cli: Cli, kind: str) -> dict[str, Any]:
     """Wait for a held message of this type, and return it."""
 
     def look() -> list[dict[str, Any]]:
-        return [message for message in waiting(cli) if message["type"] == kind]
+        return [message for message in held_messages(cli) if message["type"] == kind]
 
-    return wait_for(look, f"a {kind} waits", lambda: waiting(cli))[0]
+    return wait_for(look, f"a {kind} waits", lambda: held_messages(cli))[0]
 
 
 def test_power_cut_loses_only_unacknowledged_writes(
@@ -79,7 +79,7 @@ def test_power_cut_loses_only_unacknowledged_writes(
                 acknowledged.add(client.create(f"/w{number}")[1:])
                 number += 1
 
-        writer = beside(write_on)
+        writer = in_background(write_on)
         story = trio.ok("crash", "1", "--lose-unsynced")
         enough.set()
         writer.result(60)
@@ -182,22 +182,26 @@ def test_write_can_be_stepped_from_proposal_to_commit(trio: Cli) -> None:
     with silent_client(trio, 2) as client:
         assert "hold their messages" in trio.ok("step")
         client.ask("create", CREATE, create("/by-hand", b""), wait=False)
-        proposal = until_waiting(trio, "PROPOSAL")
+        proposal = wait_for_held_message(trio, "PROPOSAL")
         assert "create /by-hand" in proposal["content"]
         assert trio.status()["stepping"] is True
 
         trio.ok("step", "1")
-        until_waiting(trio, "ACK")  # the follower's disk takes its time
-        assert {m["type"] for m in waiting(trio)} == {"PROPOSAL", "ACK"}
+        wait_for_held_message(trio, "ACK")  # the follower's disk takes its time
+        assert {m["type"] for m in held_messages(trio)} == {"PROPOSAL", "ACK"}
         assert select.select([client.link], [], [], 0)[0] == [], "no answer yet"
         trio.ok("step", "2")
         assert b"/by-hand" in client.hear_reply("create")
-        commits = [m for m in waiting(trio) if m["type"] == "COMMIT"]
+        commits = [m for m in held_messages(trio) if m["type"] == "COMMIT"]
         assert len(commits) == 2
 
         client.ask("create", CREATE, create("/behind", b""), wait=False)
-        wait_for(lambda: len(waiting(trio)) >= 4, "four wait", lambda: waiting(trio))
-        behind = next(m for m in waiting(trio) if not m["first"])
+        wait_for(
+            lambda: len(held_messages(trio)) >= 4,
+            "four wait",
+            lambda: held_messages(trio),
+        )
+        behind = next(m for m in held_messages(trio) if not m["first"])
         refused = trio.run("deliver", behind["id"])
         assert (refused.returncode, "not first in line" in refused.stderr) == (5, True)
         assert "step mode is off" in trio.ok("go")
@@ -209,7 +213,7 @@ def test_write_can_be_stepped_from_proposal_to_commit(trio: Cli) -> None:
 def test_election_can_be_stepped_vote_by_vote(trio: Cli) -> None:
     trio.ok("step")
     assert "the lab is stepping" in trio.ok("kill", "leader")
-    assert {m["type"] for m in waiting(trio)} == {"NOTIFICATION"}
+    assert {m["type"] for m in held_messages(trio)} == {"NOTIFICATION"}
     story = trio.ok("step", "30")
     told = [
         *("votes for n3", "the wait for a better vote ends", "n3  ? → ▲ LEADING"),

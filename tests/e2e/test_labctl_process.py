@@ -12,7 +12,7 @@ from kazoo.client import KazooClient
 
 from labctl.system.lock import locked
 from labctl.system.processes.local import is_alive
-from tests.e2e.labs import ROOT, Cli, article_files
+from tests.e2e.labs import ROOT, Cli, sample_config_files
 from tests.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
@@ -240,7 +240,7 @@ def test_nothing_acknowledged_is_lost_when_all_are_killed(shared: Cli) -> None:
 def test_lab_from_sample_configs_starts_and_detects_a_pause(
     cli: Cli, tmp_path: Path
 ) -> None:
-    files = article_files(tmp_path, cli.base_port, tick_ms=200)
+    files = sample_config_files(tmp_path, cli.base_port, tick_ms=200)
     story = cli.ok("up", "--config", files)
     in_order(story, "every line kept", "becomes", "leader n2 · epoch 1")
     lines = cli.ok("config", "1", "--no-comments").splitlines()
@@ -350,7 +350,7 @@ def test_closed_stdout_does_not_interrupt_up(cli: Cli) -> None:
 def test_invalid_node_config_is_reported_and_no_lab_remains(
     cli: Cli, tmp_path: Path
 ) -> None:
-    files = article_files(tmp_path, cli.base_port)
+    files = sample_config_files(tmp_path, cli.base_port)
     bad = tmp_path / "zoo_sample2.cfg"
     bad.write_text(bad.read_text().replace("tickTime=2000", "tickTime=soon"))
     done = cli.run("up", "--config", files)
@@ -368,7 +368,7 @@ def test_lab_can_be_changed_while_another_command_narrates(
     cli: Cli, tmp_path: Path
 ) -> None:
     # With ticks this long, nobody notices a pause before the lab is down again.
-    cli.files = article_files(tmp_path, cli.base_port, tick_ms=30_000)
+    cli.files = sample_config_files(tmp_path, cli.base_port, tick_ms=30_000)
     cli.up()
     story = cli.popen("pause", "1", "--for", "600s")
     wait_for(lambda: states(cli)[1] == "PAUSED", "n1 is paused")

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.docker.own_engine import in_turn
+from tests.docker.own_engine import machine_lock
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
@@ -25,7 +25,7 @@ def docker(*words: str) -> str:
     return done.stdout.strip()
 
 
-def held(lab: str) -> list[str]:
+def swarm_resources(lab: str) -> list[str]:
     """Return this lab's resources in the engine and its swarm."""
     ours = ("ls", "-q", "--filter", f"label=quorumlab.lab={lab}")
     kinds = ("service", "config", "network", "volume", "container")
@@ -35,7 +35,7 @@ def held(lab: str) -> list[str]:
 @pytest.fixture
 def swarm() -> Iterator[None]:
     """Make this engine a single-node swarm, unless it is in a swarm already."""
-    with in_turn("quorumlab-swarm"):
+    with machine_lock("quorumlab-swarm"):
         if docker("info", "-f", "{{.Swarm.LocalNodeState}}") == "active":
             yield
             return
@@ -43,7 +43,7 @@ def swarm() -> Iterator[None]:
         try:
             yield
         finally:
-            with in_turn("quorumlab-names"):  # see `container_names`
+            with machine_lock("quorumlab-names"):  # see `container_names`
                 docker("swarm", "leave", "--force")
 
 
@@ -63,10 +63,10 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
         assert story.count("new leader") == 1
         assert client.retry(client.get, "/kept")[0] == b"through three tasks"
     assert all(node["serving"] for node in cli.status()["nodes"])
-    assert len(held(lab)) >= 3 * 3 + 1
+    assert len(swarm_resources(lab)) >= 3 * 3 + 1
     cli.ok("render", "swarm", "-o", str(tmp_path))
     cli.ok("down", "--yes")
-    assert held(lab) == []
+    assert swarm_resources(lab) == []
     docker("stack", "deploy", "-c", str(tmp_path / "stack.yml"), lab)
     try:
         with connected(connection) as client:

@@ -8,10 +8,10 @@ import sys
 
 import pytest
 
-from tests.docker.engine import base_image, everything
+from tests.docker.engine import base_image, resource_ids
 from tests.e2e.labs import ROOT
-from tests.e2e.test_labctl_docker import ours
-from tests.e2e.test_leftovers import lose_the_folder, name
+from tests.e2e.test_labctl_docker import lab_resources
+from tests.e2e.test_leftovers import lab_name, lose_the_folder
 from tests.released.trees import OldCli
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -72,15 +72,15 @@ def test_lab_survives_a_change_of_host_name(cli):
     assert "new leader: n2 → n3" in output_of(cli, RENAMED, "kill", "2")
     assert "quorum: yes (3/3" in output_of(cli, RENAMED, "start", "2")
     output_of(cli, RENAMED, "down", "--yes")
-    assert ours(cli) == NOTHING
+    assert lab_resources(cli) == NOTHING
 
 
 def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
-    where = ("--lab", name(cli), "--base-port", str(cli.base_port))
+    where = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
     OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *where)
     assert "quorum: yes (3/3" in output_of(cli, RENAMED, "status")
     output_of(cli, RENAMED, "down", "--yes")
-    assert ours(cli) == NOTHING
+    assert lab_resources(cli) == NOTHING
 
 
 def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
@@ -89,26 +89,26 @@ def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
     lose_the_folder(cli)
     done = run_patched(cli, RENAMED, "down", "--yes")
     assert done.returncode == 5
-    assert f"quorumlab-{name(cli)}-1" in done.stderr
-    assert len(ours(cli)["containers"]) == 3
-    owner = cli.home / "labs" / name(cli) / "owner"
+    assert f"quorumlab-{lab_name(cli)}-1" in done.stderr
+    assert len(lab_resources(cli)["containers"]) == 3
+    owner = cli.home / "labs" / lab_name(cli) / "owner"
     assert str(owner) in done.stderr
     owner.parent.mkdir(parents=True, exist_ok=True)
     owner.write_text(platform.node().partition(".")[0] + "\n")
     output_of(cli, RENAMED, "down", "--yes")
-    assert ours(cli) == NOTHING
+    assert lab_resources(cli) == NOTHING
 
 
 def test_no_volume_remains_after_a_container_was_removed_by_hand(cli):
     cli.runtime = "docker"
     cli.up()
-    container = f"quorumlab-{name(cli)}-1"
+    container = f"quorumlab-{lab_name(cli)}-1"
     (details,) = json.loads(subprocess.check_output(["docker", "inspect", container]))
     volumes = {mount["Name"] for mount in details["Mounts"] if "Name" in mount}
     assert volumes
     subprocess.run(["docker", "rm", "-f", container], check=True)
     cli.ok("down", "--yes")
-    assert not volumes & everything()
+    assert not volumes & resource_ids()
 
 
 def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path):
@@ -117,7 +117,7 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     cli.environment["BASE_IMAGE"] = base_image()
     unbuilt = (
         "from labctl.runtimes.build_context import BuildContext\n"
-        f"BuildContext.digest = {name(cli)!r}"
+        f"BuildContext.digest = {lab_name(cli)!r}"
     )
     where = ("--runtime", "docker", "--base-port", str(cli.base_port))
     done = run_patched(cli, unbuilt, "up", *where)
@@ -136,4 +136,4 @@ def test_up_uses_processes_when_containers_do_not_start(cli):
     (reason,) = [line for line in output.splitlines() if "this machine:" in line]
     assert "No module named" in reason
     assert (cli.status()["runtime"], cli.status()["leader"]) == ("process", 2)
-    assert ours(cli) == NOTHING
+    assert lab_resources(cli) == NOTHING

@@ -19,16 +19,16 @@ def cli(cli: Cli) -> Cli:
     return cli
 
 
-def name(cli: Cli) -> str:
+def lab_name(cli: Cli) -> str:
     return cli.environment["LABCTL_LAB"]
 
 
-def others(cli: Cli, **more: str) -> list[dict[str, Any]]:
+def leftovers(cli: Cli, **more: str) -> list[dict[str, Any]]:
     """Return this lab's leftover resources from `ls -a`."""
     done = cli.run("ls", "-a", "-o", "json", **more)
     assert done.returncode == 0, done.stderr
     found: list[dict[str, Any]] = json.loads(done.stdout)["others"]
-    return [thing for thing in found if thing["lab"] == name(cli)]
+    return [thing for thing in found if thing["lab"] == lab_name(cli)]
 
 
 def pids(cli: Cli) -> list[int]:
@@ -40,15 +40,15 @@ def alive(pids: list[int]) -> list[int]:
 
 
 def lose_the_folder(cli: Cli) -> None:
-    shutil.rmtree(cli.home / "labs" / name(cli))
+    shutil.rmtree(cli.home / "labs" / lab_name(cli))
 
 
 def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
-    assert others(cli) == []
+    assert leftovers(cli) == []
     lose_the_folder(cli)
-    left = others(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
+    left = leftovers(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
     assert [int(thing["name"]) for thing in left] == sorted(running)
     assert {(thing["kind"], thing["whose"]) for thing in left} == {
         ("process", "left-over")
@@ -70,12 +70,12 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     running = pids(cli)
     assert "nothing is left over" in cli.ok("prune", "--yes")
     elsewhere = {"LABCTL_HOME": str(cli.home / "elsewhere")}
-    assert {thing["whose"] for thing in others(cli, **elsewhere)} == {"lab"}
+    assert {thing["whose"] for thing in leftovers(cli, **elsewhere)} == {"lab"}
     assert cli.run("prune", "--yes", **elsewhere).returncode == 0
     assert alive(running) == running
     lose_the_folder(cli)
     listed = cli.ok("prune", "--dry-run")
-    assert all(f"process {pid} of lab {name(cli)}" in listed for pid in running)
+    assert all(f"process {pid} of lab {lab_name(cli)}" in listed for pid in running)
     refused = cli.run("prune")
     assert (refused.returncode, "--yes" in refused.stderr) == (2, True)
     assert alive(running) == running
@@ -87,16 +87,16 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
 def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
-    (cli.home / "labs" / name(cli) / "n3" / "run.json").unlink()
-    assert [int(thing["name"]) for thing in others(cli)] == running[2:]
+    (cli.home / "labs" / lab_name(cli) / "n3" / "run.json").unlink()
+    assert [int(thing["name"]) for thing in leftovers(cli)] == running[2:]
     assert "removed 1" in cli.ok("prune", "--yes")
     assert alive(running) == running[:2]
     assert [node["up"] for node in cli.status()["nodes"]] == [True, True, False]
 
 
 def test_half_removed_folders_are_cleared(cli: Cli) -> None:
-    gone = cli.home / "labs" / f".{name(cli)}.gone"
-    half = cli.home / "labs" / name(cli)
+    gone = cli.home / "labs" / f".{lab_name(cli)}.gone"
+    half = cli.home / "labs" / lab_name(cli)
     for folder in (gone, half):
         (folder / "n1").mkdir(parents=True)
     (gone / "lab.json").write_text("{}")

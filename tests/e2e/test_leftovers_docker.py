@@ -7,10 +7,10 @@ from typing import Any
 
 import pytest
 
-from tests.docker.engine import base_image, build, everything
+from tests.docker.engine import base_image, build, resource_ids
 from tests.e2e.labs import Cli
-from tests.e2e.test_labctl_docker import ours
-from tests.e2e.test_leftovers import lose_the_folder, name, others
+from tests.e2e.test_labctl_docker import lab_resources
+from tests.e2e.test_leftovers import lab_name, leftovers, lose_the_folder
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 NOTHING: dict[str, set[str]] = {
@@ -25,14 +25,14 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
 
     cli.ok("up", "--runtime", "docker", "--base-port", str(cli.base_port))
     elsewhere = {"LABCTL_HOME": str(cli.home / "elsewhere")}
-    assert {thing["whose"] for thing in others(cli, **elsewhere)} == {"lab"}
+    assert {thing["whose"] for thing in leftovers(cli, **elsewhere)} == {"lab"}
     assert cli.run("prune", "--yes", **elsewhere).returncode == 0
     assert cli.status()["quorum"], "a lab that stands is not touched"
     lose_the_folder(cli)
     with closing(docker.from_env()) as client:  # as a restart of the engine leaves it
-        client.containers.get(f"quorumlab-{name(cli)}-1").kill()
-    left = {(thing["kind"], thing["name"]) for thing in others(cli, **elsewhere)}
-    prefix = f"quorumlab-{name(cli)}"
+        client.containers.get(f"quorumlab-{lab_name(cli)}-1").kill()
+    left = {(thing["kind"], thing["name"]) for thing in leftovers(cli, **elsewhere)}
+    prefix = f"quorumlab-{lab_name(cli)}"
     nodes = [f"{prefix}-{sid}" for sid in (1, 2, 3)]
     assert left == {
         ("network", prefix),
@@ -41,9 +41,9 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
     }
     assert "7 to remove" in cli.ok("prune", "--dry-run")
     assert (cli.run("prune").returncode, cli.run("down").returncode) == (2, 2)
-    assert len(ours(cli)["containers"]) == 3
+    assert len(lab_resources(cli)["containers"]) == 3
     assert "removed 7" in cli.ok("down", "--yes")
-    assert ours(cli) == NOTHING
+    assert lab_resources(cli) == NOTHING
 
 
 def test_one_shot_container_leaves_no_volume() -> None:
@@ -55,7 +55,7 @@ def test_one_shot_container_leaves_no_volume() -> None:
         mounts = run_once(client, image, entrypoint=["cat", "/proc/self/mountinfo"])
     volumes = set(re.findall(r"/volumes/(\w{64})/_data", mounts.decode()))
     assert len(volumes) == 2
-    assert not volumes & everything()
+    assert not volumes & resource_ids()
 
 
 def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
@@ -65,15 +65,15 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
     from labctl.runtimes.engine import SOURCE
     from labctl.runtimes.owner import marks_of
 
-    labelled: Any = marks_of(name(cli), cli.home / "labs" / name(cli))
+    labelled: Any = marks_of(lab_name(cli), cli.home / "labs" / lab_name(cli))
     with closing(docker.from_env()) as client:
-        client.networks.create(f"quorumlab-{name(cli)}", labels=labelled)
-        client.volumes.create(f"quorumlab-{name(cli)}-1-data", labels=labelled)
+        client.networks.create(f"quorumlab-{lab_name(cli)}", labels=labelled)
+        client.volumes.create(f"quorumlab-{lab_name(cli)}-1-data", labels=labelled)
         file = io.BytesIO(f"FROM {base_image()}\n".encode())
-        tag = f"quorumlab/node:{name(cli)}"
+        tag = f"quorumlab/node:{lab_name(cli)}"
         client.images.build(fileobj=file, tag=tag, labels={SOURCE: "old"}, rm=True)
         assert "removed 2" in cli.ok("prune", "--yes")
-        assert ours(cli) == NOTHING
+        assert lab_resources(cli) == NOTHING
         # Not `prune`: it would remove others' old images from this machine, too.
         old = [image for image in labels.old_images(client) if image.name == tag]
         assert len(old) == 1

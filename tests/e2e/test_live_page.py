@@ -37,7 +37,7 @@ async def ask(web: Served, path: str) -> Ends:
     return ends
 
 
-async def newest(web: Served) -> tuple[str, int]:
+async def newest_entry(web: Served) -> tuple[str, int]:
     """Return the feed's boot id and the number of its newest entry."""
     reader, writer = await ask(web, "/window")
     head = await reader.readuntil(b"\r\n\r\n")
@@ -47,7 +47,7 @@ async def newest(web: Served) -> tuple[str, int]:
     return window["boot"], window["before"] + len(window["entries"])
 
 
-async def heard(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
+async def count_entries(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
     """Read the event stream to its end; return the number of entries."""
     reader, writer = ends
     at = start
@@ -65,19 +65,21 @@ async def heard(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
 
 def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
     async def scene(web: Served) -> None:
-        boot, start = await newest(web)
+        boot, start = await newest_entry(web)
         slow = await ask(web, f"/events?after={boot}-0")
         streams = [
             await ask(web, f"/events?after={boot}-{start}") for _ in range(WATCHERS)
         ]
         end: asyncio.Future[int] = asyncio.get_running_loop().create_future()
-        watching = [asyncio.create_task(heard(ends, start, end)) for ends in streams]
+        watching = [
+            asyncio.create_task(count_entries(ends, start, end)) for ends in streams
+        ]
         killed = await asyncio.to_thread(cli.ok, "kill", "leader")
         assert "new leader" in killed
         started = await asyncio.to_thread(cli.ok, "start", "down")
         assert "3/3 voters" in started
         await asyncio.to_thread(cli.ok, "do", "create /watched 1")
-        _, now = await newest(web)
+        _, now = await newest_entry(web)
         end.set_result(now)
         await asyncio.to_thread(cli.ok, "do", "create /last 1")  # wakes who has all
         for count in await asyncio.gather(*watching):

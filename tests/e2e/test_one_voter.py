@@ -15,8 +15,8 @@ def test_single_voter_serves_its_observers(tmp_path: Path) -> None:
 
 
 def test_an_ensemble_grows_from_one_server(tmp_path: Path) -> None:
-    one_voter.it_grows(tmp_path, [ours] * 3)
+    one_voter.grow_from_one(tmp_path, [ours] * 3)
 
 
 def test_the_last_voter_is_found_again_after_its_restart(tmp_path: Path) -> None:
-    one_voter.it_shrinks(tmp_path, [ours] * 3)
+    one_voter.shrink_to_one(tmp_path, [ours] * 3)

@@ -11,7 +11,7 @@ GHOST = ("do", "--async", "--later", "--node", "leader")
 PATIENT = ("--session-timeout", "40s", "create /ghost 1")
 
 
-def live(cli: Cli) -> None:
+def run_all_transitions(cli: Cli) -> None:
     """Run a first start, TRUNC, SNAP, a paused leader, an observer and quorum loss."""
     cli.up("--observers", "1")
     cli.ok("do", "create /base 1")
@@ -32,7 +32,7 @@ def live(cli: Cli) -> None:
 
 
 def test_log_reader_recognizes_every_line_our_node_logs(cli: Cli) -> None:
-    live(cli)
+    run_all_transitions(cli)
     logs = sorted(str(path) for path in cli.home.glob("labs/default/n*/node.log"))
     assert len(logs) == 4
     reads = read_files(logs)

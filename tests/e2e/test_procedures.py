@@ -10,9 +10,9 @@ from kazoo.exceptions import BadVersionError, ConnectionLoss, NewConfigNoQuorumE
 
 from tests.certificates import PASSWORD, Authority
 from tests.e2e.ensemble import Ensemble, free_ports, ours
-from tests.e2e.kazoos import connected, written
+from tests.e2e.kazoos import connected, written_numbers
 from tests.e2e.procedures import configure, list_members, under_load
-from tests.e2e.reconfiguring import SETTINGS, line, superuser
+from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
 from tests.e2e.test_snapshot_command import ANYBODY, fetch
 from tests.interop.java import java_main
 
@@ -163,8 +163,8 @@ def test_snapshot_and_restore_after_quorum_loss(tmp_path):
         servers.wait_serving()
         for server in servers.servers:
             with connected(server.address) as client:
-                assert acknowledged <= written(client)
-                assert too_late not in written(client)
+                assert acknowledged <= written_numbers(client)
+                assert too_late not in written_numbers(client)
         for server in servers.servers:
             server.kill()
         with under_load(servers) as operator:
@@ -185,7 +185,7 @@ def test_copied_live_data_files_start_a_standalone_server(tmp_path):
         for path in [*source.glob("snapshot.*[0-9a-f]"), *source.glob("log.*")]:
             shutil.copy(path, copy[1].data)
         with connected(copy.start_alone().address) as client:
-            assert acknowledged <= written(client)
+            assert acknowledged <= written_numbers(client)
 
 
 def keytool(store, *args):
@@ -265,15 +265,15 @@ def test_grow_and_shrink_by_rolling_restart(tmp_path, new_sid):
         new = servers[new_sid]
         old = [server for server in servers.servers if server is not new]
         for server in old:
-            list_members(server, *map(line, old))
+            list_members(server, *map(server_line, old))
         with under_load(servers, *(server.sid for server in old)) as operator:
             operator.start(new)
             for server in old:
-                list_members(server, *map(line, servers.servers))
+                list_members(server, *map(server_line, servers.servers))
                 operator.restart(server)
             operator.kill_leader()  # three of four: the new server's vote is needed
             for server in old:
-                list_members(server, *map(line, old))
+                list_members(server, *map(server_line, old))
                 operator.restart(server)
             assert new.stop() == 0
             operator.kill_leader()  # two of three
@@ -301,18 +301,20 @@ def test_servers_can_be_added_by_reconfig_under_load(tmp_path, listing):
     with Ensemble(tmp_path, [ours] * 5, settings=SETTINGS) as servers:
         old, new = servers.servers[:3], servers.servers[3:]
         for server in old:
-            list_members(server, *map(line, old))
+            list_members(server, *map(server_line, old))
         with under_load(servers, 1, 2, 3) as operator:
             for server in new:
                 known = [servers.leader()] if listing == "leader only" else old
-                joiners = [line(server)]
+                joiners = [server_line(server)]
                 if listing == "observers":
-                    joiners = [line(joiner, "observer") for joiner in new]
-                list_members(server, *map(line, known), *joiners)
+                    joiners = [server_line(joiner, "observer") for joiner in new]
+                list_members(server, *map(server_line, known), *joiners)
                 operator.start(server)
                 operator.wait_for_mode(server, "follower")
             # The guide also writes `5=…` for `server.5=…`.
-            joining = f"{line(new[0])},{line(new[1]).removeprefix('server.')}"
+            joining = (
+                f"{server_line(new[0])},{server_line(new[1]).removeprefix('server.')}"
+            )
             reconfig(operator, joining)
             old[0].kill()
             old[1].kill()  # three of five are left, and two of them are new
@@ -336,9 +338,9 @@ def test_voters_can_become_observers_and_back_under_load(tmp_path):
         under_load(servers) as operator,
     ):
         for server in (servers.followers()[0], servers.leader()):
-            reconfig(operator, line(server, "observer"))
+            reconfig(operator, server_line(server, "observer"))
             operator.wait_for_mode(server, "observer")
-            reconfig(operator, line(server, "participant"))
+            reconfig(operator, server_line(server, "participant"))
             operator.wait_for_mode(server, "follower")
 
 
@@ -353,10 +355,10 @@ def test_promote_observer_by_removing_and_adding_it(tmp_path):
             superuser(servers.leader().address) as client,
             pytest.raises(NewConfigNoQuorumError),
         ):
-            client.reconfig(line(observer), None, None)
+            client.reconfig(server_line(observer), None, None)
         reconfig(operator, leaving="4")
         operator.wait_for_mode(observer, "follower")
-        assert line(observer) in reconfig(operator, line(observer))
+        assert server_line(observer) in reconfig(operator, server_line(observer))
 
 
 @pytest.mark.parametrize("ports", ["quorum", "election", "quorum election"])
@@ -369,7 +371,7 @@ def test_ports_of_all_voters_can_be_changed_by_reconfig(tmp_path, ports):
             free = free_ports()._asdict()
             moved = {name: free[name] for name in ports.split()}
             server.ports = server.ports._replace(**moved)
-        lines = [line(server) for server in servers.servers]
+        lines = [server_line(server) for server in servers.servers]
         assert reconfig(operator, ",".join(lines)) == lines
         operator.kill_leader()
 
@@ -380,7 +382,7 @@ def test_bulk_reconfig_to_hierarchical_quorums(tmp_path):
         under_load(servers) as operator,
     ):
         heavy = servers.leader()
-        lines = [line(server) for server in servers.servers]
+        lines = [server_line(server) for server in servers.servers]
         lines += ["group.1=1:2:3", f"weight.{heavy.sid}=3"]
         # As `reconfig -file` sends it: one line each, and a version.
         reconfig(operator, members="\n".join([*lines, "version=0"]))
@@ -412,10 +414,10 @@ def test_grow_from_one_server_and_shrink_back(tmp_path):
     settings = {**SETTINGS, "standaloneEnabled": "false"}
     with Ensemble(tmp_path, [ours] * 2, settings=settings) as servers:
         first, second = servers.servers
-        list_members(first, line(first))
+        list_members(first, server_line(first))
         with under_load(servers, 1) as operator:
             operator.start(second)
-            assert len(reconfig(operator, line(second))) == 2
-            assert reconfig(operator, leaving="1") == [line(second)]
+            assert len(reconfig(operator, server_line(second))) == 2
+            assert reconfig(operator, leaving="1") == [server_line(second)]
             operator.wait_for_mode(second, "leader")
             assert first.stop() == 0

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.e2e
 MODULES_MAX = 350  # imported before it listens, Python's own with them
 
 
-class Setting:
+class NodeSetup:
     """A folder with zoo.cfg and myid for one server of three."""
 
     def __init__(self, folder: Path) -> None:
@@ -74,13 +74,13 @@ class Setting:
 
 
 @pytest.fixture
-def setting(tmp_path: Path) -> Setting:
-    return Setting(tmp_path)
+def setting(tmp_path: Path) -> NodeSetup:
+    return NodeSetup(tmp_path)
 
 
 @pytest.mark.parametrize("loop", ["uvloop", "asyncio"])
 def test_lone_node_is_looking_and_exits_cleanly_on_sigterm(
-    setting: Setting, loop: str
+    setting: NodeSetup, loop: str
 ) -> None:
     with setting.running(QUORUMLAB_LOOP=loop) as process:
         setting.wait_looking()
@@ -93,7 +93,7 @@ def test_lone_node_is_looking_and_exits_cleanly_on_sigterm(
         assert process.stderr.read() == ""
 
 
-def test_log_line_numbers_point_to_the_right_source_lines(setting: Setting) -> None:
+def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) -> None:
     with setting.running():
         setting.wait_looking()
         called = "Cannot open channel to 3"
@@ -109,7 +109,7 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: Setting) -> N
         assert noticed, f"{place}@{number}: {message}: {lines}"
 
 
-def test_node_imports_few_modules_at_startup(setting: Setting) -> None:
+def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:
     """Imports dominate startup time; counting them is more stable than timing."""
     with setting.running(PYTHONPROFILEIMPORTTIME="1") as process:
         setting.wait_looking()
@@ -124,14 +124,14 @@ def test_node_imports_few_modules_at_startup(setting: Setting) -> None:
     assert len(imported) <= MODULES_MAX
 
 
-def test_a_busy_admin_port_is_a_warning(setting: Setting) -> None:
+def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:
     with socket.create_server(("127.0.0.1", setting.ports.admin)), setting.running():
         setting.wait_looking()
         assert "WARN" in setting.log()
         assert "Problem starting AdminServer" in setting.log()
 
 
-def test_busy_client_port_exits_with_a_one_line_error(setting: Setting) -> None:
+def test_busy_client_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
     """No file is changed: the port may belong to a Java server, which takes no lock."""
     unfinished = setting.folder / "data/version-2/snapshot.5.tmp"
     unfinished.parent.mkdir()
@@ -149,7 +149,7 @@ def test_busy_client_port_exits_with_a_one_line_error(setting: Setting) -> None:
 
 
 def test_second_instance_exits_without_disturbing_the_first(
-    setting: Setting,
+    setting: NodeSetup,
 ) -> None:
     with setting.running() as first:
         setting.wait_looking()
@@ -171,7 +171,7 @@ def test_second_instance_exits_without_disturbing_the_first(
 
 
 def test_busy_election_port_is_retried_then_exits_with_code_14(
-    setting: Setting,
+    setting: NodeSetup,
 ) -> None:
     begun = time.monotonic()
     with (
@@ -189,7 +189,7 @@ def test_busy_election_port_is_retried_then_exits_with_code_14(
 PROMETHEUS = "metricsProvider.className=PrometheusMetricsProvider\n"
 
 
-def test_busy_metrics_port_exits_with_a_one_line_error(setting: Setting) -> None:
+def test_busy_metrics_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
     with socket.create_server(("127.0.0.1", 0)) as taken:
         port = taken.getsockname()[1]
         setting.text += f"{PROMETHEUS}metricsProvider.httpHost=127.0.0.1\n"
@@ -202,7 +202,7 @@ def test_busy_metrics_port_exits_with_a_one_line_error(setting: Setting) -> None
     assert f"{setting.folder}/zoo.cfg:15: metrics port" in said
 
 
-def test_prometheus_port_without_h11_is_a_config_error(setting: Setting) -> None:
+def test_prometheus_port_without_h11_is_a_config_error(setting: NodeSetup) -> None:
     (setting.folder / "h11.py").write_text("raise ImportError('no h11')\n")
     setting.text += PROMETHEUS
     with setting.running(PYTHONPATH=str(setting.folder)) as process:
@@ -223,7 +223,7 @@ def test_prometheus_port_without_h11_is_a_config_error(setting: Setting) -> None
     ],
 )
 def test_invalid_config_exits_with_one_line_and_code_2(
-    setting: Setting, edit: tuple[str, str], complaint: str
+    setting: NodeSetup, edit: tuple[str, str], complaint: str
 ) -> None:
     setting.text = setting.text.replace(*edit)
     with setting.running() as process:
@@ -235,7 +235,7 @@ def test_invalid_config_exits_with_one_line_and_code_2(
     assert str(setting.folder) in said
 
 
-def test_a_missing_myid_is_named(setting: Setting) -> None:
+def test_a_missing_myid_is_named(setting: NodeSetup) -> None:
     (setting.folder / "data" / "myid").unlink()
     with setting.running() as process:
         assert process.wait(60) == 2
@@ -243,7 +243,7 @@ def test_a_missing_myid_is_named(setting: Setting) -> None:
         assert "zoo.cfg:4: myid file is missing" in process.stderr.read()
 
 
-def test_corrupt_log_exits_with_a_one_line_error(setting: Setting) -> None:
+def test_corrupt_log_exits_with_a_one_line_error(setting: NodeSetup) -> None:
     version = setting.folder / "data" / "version-2"
     version.mkdir()
     (version / "log.100000001").write_bytes(b"this is no log")
@@ -255,7 +255,7 @@ def test_corrupt_log_exits_with_a_one_line_error(setting: Setting) -> None:
     assert said.count("\n") == 1
 
 
-def test_election_port_bind_retry_zero_retries_forever(setting: Setting) -> None:
+def test_election_port_bind_retry_zero_retries_forever(setting: NodeSetup) -> None:
     setting.text += "electionPortBindRetry=0\n"
     taken = socket.create_server(("127.0.0.1", setting.ports.election))
     with setting.running() as process:
@@ -265,7 +265,7 @@ def test_election_port_bind_retry_zero_retries_forever(setting: Setting) -> None
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="/proc says it")
-def test_tcp_keepalive_is_enabled_when_configured(setting: Setting) -> None:
+def test_tcp_keepalive_is_enabled_when_configured(setting: NodeSetup) -> None:
     """The kernel shows each connection's active timer; type 2 is keepalive."""
     setting.text += "clientTcpKeepAlive=true\ntcpKeepAlive=true\n"
     ours = [setting.ports.client, setting.ports.election]

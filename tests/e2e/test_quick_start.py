@@ -16,7 +16,7 @@ from tests.e2e.terminal import COLUMNS, Terminal
 pytestmark = [pytest.mark.e2e, pytest.mark.terminal, pytest.mark.timeout(600)]
 
 
-def typed(terminal: Terminal, command: Command) -> str:
+def type_command(terminal: Terminal, command: Command) -> str:
     """Type a command, answer its prompts as the page does, and return the screen."""
     if not command.answer:
         code, shown = terminal.run(command.line)
@@ -57,7 +57,7 @@ def test_quick_start_output_matches_the_docs_in_a_real_terminal(
     with Terminal(tmp_path, environment) as terminal:
         terminal.run(f"cd {tmp_path}")
         for command in commands(page):
-            window = typed(terminal, command)
+            window = type_command(terminal, command)
             printed = output_of(command, lines_of(window, cli.home))
             assert matches(command.shown, printed), window
             for line in terminal.cut():

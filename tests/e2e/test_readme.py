@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.e2e.labs import ROOT, Cli, article_files
+from tests.e2e.labs import ROOT, Cli, sample_config_files
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
@@ -83,7 +83,11 @@ def on_our_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
         return words
     if "--config" in words:
         at = words.index("--config") + 1
-        return [*words[:at], article_files(tmp_path, cli.base_port), *words[at + 1 :]]
+        return [
+            *words[:at],
+            sample_config_files(tmp_path, cli.base_port),
+            *words[at + 1 :],
+        ]
     return [*words, "--runtime", "process", "--base-port", str(cli.base_port)]
 
 

@@ -35,7 +35,7 @@ def srvr(cli: Cli, sid: int) -> str:
         return ""
 
 
-def rules(cli: Cli, sid: int) -> int:
+def drop_rule_count(cli: Cli, sid: int) -> int:
     """Return the number of firewall DROP rules in a node's container."""
     name = f"quorumlab-{cli.environment['LABCTL_LAB']}-{sid}"
     pid = docker("inspect", "-f", "{{.State.Pid}}", name)
@@ -58,12 +58,20 @@ def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> Non
     assert "2 of 3 voters" in told
     wait_for(lambda: "not currently serving" in srvr(cli, 3), "Java notices")
     assert "until healed" in cli.ok("fault", "ls")
-    assert (rules(cli, 1), rules(cli, 2), rules(cli, 3)) == (1, 1, 2)
+    assert (
+        drop_rule_count(cli, 1),
+        drop_rule_count(cli, 2),
+        drop_rule_count(cli, 3),
+    ) == (1, 1, 2)
     cli.ok("restart", "1")
-    assert rules(cli, 1) == 1, "a new container, the same cut"
+    assert drop_rule_count(cli, 1) == 1, "a new container, the same cut"
     cli.ok("heal", "--all")
     wait_for(lambda: "Mode: " in srvr(cli, 3), "Java is back")
-    assert (rules(cli, 1), rules(cli, 2), rules(cli, 3)) == (0, 0, 0)
+    assert (
+        drop_rule_count(cli, 1),
+        drop_rule_count(cli, 2),
+        drop_rule_count(cli, 3),
+    ) == (0, 0, 0)
 
     cli.ok("limit", "3", "--cpus", "0.5", "--memory", "900m")
     name = f"quorumlab-{cli.environment['LABCTL_LAB']}-3"
@@ -77,8 +85,8 @@ def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up()
     cli.killed_when_set("cut", "2->1", "--real", "--for", "5s")
-    assert rules(cli, 2) == 1
-    wait_for(lambda: rules(cli, 2) == 0, "its time is up")
+    assert drop_rule_count(cli, 2) == 1
+    wait_for(lambda: drop_rule_count(cli, 2) == 0, "its time is up")
     assert "no fault is active" in cli.ok("fault", "ls")
     cli.killed_when_set("cut", "3", "--real", "--for", "5s")
     assert srvr(cli, 3) == "", "its only cable is pulled: clients are cut off, too"

@@ -11,7 +11,7 @@ from tests.e2e.ensemble import LOOPBACK, Ensemble, free_ports, ours
 from tests.e2e.reconfiguring import (
     SETTINGS,
     grow_and_shrink,
-    line,
+    server_line,
     superuser,
     three_of_five,
 )
@@ -43,7 +43,7 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
         old, new = moving.ports, free_ports()
         with superuser(moving.address) as client, socket.socket() as stranger:
             moving.ports = old._replace(client=new.client)
-            client.reconfig(line(moving), None, None)
+            client.reconfig(server_line(moving), None, None)
             wait_for(moving.mode, "it answers at the new port", moving.log)
             with pytest.raises(ConnectionRefusedError):
                 socket.create_connection((LOOPBACK, old.client))
@@ -53,7 +53,7 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
             stranger.bind((LOOPBACK, new.admin))
             stranger.listen()
             moving.ports = old._replace(client=new.admin)
-            client.reconfig(line(moving), None, None)
+            client.reconfig(server_line(moving), None, None)
             said = "Error reconfiguring client port"
             wait_for(lambda: said in moving.log(), said, moving.log)
             moving.ports = old._replace(client=new.client)
@@ -74,7 +74,7 @@ def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
             occupant.bind((LOOPBACK, leader.ports.election))
             occupant.listen()
             with suppress(ConnectionLoss):  # the leader hands over
-                client.reconfig(",".join(map(line, servers.servers)), None, None)
+                client.reconfig(",".join(map(server_line, servers.servers)), None, None)
             said = "Exception while listening to address"
             servers.wait_for(lambda: said in leader.log(), said)
             servers.wait_serving()

@@ -27,7 +27,7 @@ def rendered(cli: Cli, form: str, folder: Path, *words: str) -> str:
     return connection
 
 
-def serves(connection: str) -> None:
+def assert_serves(connection: str) -> None:
     """Assert that a write to one server is readable from every server."""
     with connected(connection) as client:
         client.create("/here", b"without labctl")
@@ -56,7 +56,7 @@ def test_the_compose_file_starts_the_lab(cli: Cli, tmp_path: Path) -> None:
 
     try:
         compose("up", "-d")
-        serves(connection)
+        assert_serves(connection)
     finally:
         compose("down", "-v")
 
@@ -64,7 +64,7 @@ def test_the_compose_file_starts_the_lab(cli: Cli, tmp_path: Path) -> None:
 def test_honcho_starts_the_procfile(cli: Cli, tmp_path: Path) -> None:
     connection = rendered(cli, "procfile", tmp_path / "a folder")
     with honcho(tmp_path / "a folder" / "Procfile") as process:
-        serves(connection)
+        assert_serves(connection)
         process.send_signal(signal.SIGTERM)
         assert wait_for(lambda: process.poll() is not None, "honcho ends")
 

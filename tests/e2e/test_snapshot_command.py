@@ -24,7 +24,7 @@ SENSELESS = {
 }
 
 
-class Fetched(NamedTuple):
+class AdminResponse(NamedTuple):
     """The HTTP response to an admin command."""
 
     status: int
@@ -38,7 +38,7 @@ def fetch(
     name: str = "snapshot",
     body: bytes | None = None,
     page: str = "",
-) -> Fetched:
+) -> AdminResponse:
     """Request a snapshot with these credentials, or post another command."""
     url = f"http://{LOOPBACK}:{server.ports.admin}/commands/{name}"
     request = urllib.request.Request(url, body)
@@ -48,10 +48,10 @@ def fetch(
         request.add_header("Origin", page)
     try:
         with urllib.request.urlopen(request) as answer:
-            return Fetched(answer.status, dict(answer.headers), answer.read())
+            return AdminResponse(answer.status, dict(answer.headers), answer.read())
     except HTTPError as refused:
         with refused:
-            return Fetched(refused.code, dict(refused.headers), refused.read())
+            return AdminResponse(refused.code, dict(refused.headers), refused.read())
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, free_ports, ours
 pytestmark = pytest.mark.e2e
 
 
-class Secured:
+class TlsEnsemble:
     """A three-server ensemble with TLS on every port, and its clients."""
 
     def __init__(self, folder: Path) -> None:
@@ -64,14 +64,14 @@ class Secured:
 
 
 @pytest.fixture(scope="module")
-def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
-    secured = Secured(tmp_path_factory.mktemp("tls"))
+def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TlsEnsemble]:
+    secured = TlsEnsemble(tmp_path_factory.mktemp("tls"))
     with secured.ensemble:
         secured.ensemble.start()
         yield secured
 
 
-def test_client_certificate_is_usable_as_an_acl_identity(secured: Secured) -> None:
+def test_client_certificate_is_usable_as_an_acl_identity(secured: TlsEnsemble) -> None:
     ada = secured.client(secured.authority.sign("ada"), "ada")
     bob = secured.client(secured.authority.sign("bob"), "bob")
     ada.start()
@@ -88,7 +88,7 @@ def test_client_certificate_is_usable_as_an_acl_identity(secured: Secured) -> No
             client.close()
 
 
-def test_unified_client_port_accepts_plain_and_tls(secured: Secured) -> None:
+def test_unified_client_port_accepts_plain_and_tls(secured: TlsEnsemble) -> None:
     first = secured.ensemble[1]
     assert first.mode() in ("leader", "follower")  # without TLS
     ada = secured.authority.sign("ada").pem(secured.folder / "both.pem")
@@ -96,7 +96,7 @@ def test_unified_client_port_accepts_plain_and_tls(secured: Secured) -> None:
 
 
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
-def test_four_letter_word_works_through_openssl(secured: Secured) -> None:
+def test_four_letter_word_works_through_openssl(secured: TlsEnsemble) -> None:
     ada = str(secured.authority.sign("ada").pem(secured.folder / "openssl.pem"))
     where = f"{LOOPBACK}:{secured.port}"
     command = ["openssl", "s_client", "-quiet", "-connect", where, "-cert", ada]
@@ -114,7 +114,7 @@ STRANGERS = {
 
 @pytest.mark.parametrize("why", STRANGERS)
 def test_client_without_a_valid_certificate_is_rejected(
-    secured: Secured, why: str
+    secured: TlsEnsemble, why: str
 ) -> None:
     server = secured.ensemble[1]
     identity = STRANGERS[why](secured)
@@ -125,7 +125,7 @@ def test_client_without_a_valid_certificate_is_rejected(
 
 
 def test_peer_certificate_for_the_wrong_host_is_rejected(
-    secured: Secured,
+    secured: TlsEnsemble,
 ) -> None:
     leader = secured.ensemble.leader()
     path = secured.authority.sign("elsewhere", hosts=False)
@@ -151,7 +151,7 @@ def test_missing_key_store_fails_before_any_data_is_written(
 
 @pytest.mark.parametrize("port_of", ["secure client", "quorum", "election"])
 def test_plaintext_connection_to_a_tls_port_is_closed(
-    secured: Secured, port_of: str
+    secured: TlsEnsemble, port_of: str
 ) -> None:
     leader = secured.ensemble.leader()
     server = secured.ensemble[1] if port_of == "secure client" else leader
@@ -167,7 +167,7 @@ def test_plaintext_connection_to_a_tls_port_is_closed(
     assert secured.ensemble.leader() is leader
 
 
-def _refused(secured: Secured, server: Server, port_of: str, why: str) -> None:
+def _refused(secured: TlsEnsemble, server: Server, port_of: str, why: str) -> None:
     def look() -> bool:
         events = server.events_named("TlsRefused")
         return (port_of, why) in [(e["port_of"], e["why"]) for e in events]
@@ -175,7 +175,7 @@ def _refused(secured: Secured, server: Server, port_of: str, why: str) -> None:
     secured.ensemble.wait_for(look, f"{port_of}: {why}")
 
 
-def _srvr(secured: Secured, port: int, identity: Path | None) -> bytes:
+def _srvr(secured: TlsEnsemble, port: int, identity: Path | None) -> bytes:
     context = ssl.create_default_context(cafile=str(secured.trust))
     if identity is not None:
         context.load_cert_chain(identity)

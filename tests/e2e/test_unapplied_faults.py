@@ -24,7 +24,7 @@ main()
 """
 
 
-def killed(cli: Cli, at: int, *words: str) -> None:
+def run_and_kill(cli: Cli, at: int, *words: str) -> None:
     done = subprocess.run(
         [sys.executable, "-c", _KILLED, str(at), *words],
         env=cli.environment,
@@ -49,7 +49,7 @@ def killed(cli: Cli, at: int, *words: str) -> None:
 def test_unapplied_fault_is_shown_and_can_be_healed(
     trio: Cli, words: tuple[str, ...], at: int, unapplied: list[int]
 ) -> None:
-    killed(trio, at, *words)
+    run_and_kill(trio, at, *words)
     (fault,) = trio.status()["faults"]
     assert (fault["kind"], fault["unapplied"]) == (words[0], unapplied)
     nodes = ", ".join(f"n{sid}" for sid in unapplied)
@@ -66,7 +66,7 @@ def test_applied_fault_is_not_listed_as_unapplied(trio: Cli) -> None:
 
 
 def test_unapplied_fault_is_applied_when_the_node_restarts(trio: Cli) -> None:
-    killed(trio, 1, "disk", "3", "--fsync-delay", "10ms")
+    run_and_kill(trio, 1, "disk", "3", "--fsync-delay", "10ms")
     trio.ok("restart", "3")
     (fault,) = trio.status()["faults"]
     assert (fault["kind"], fault["unapplied"]) == ("disk", [])

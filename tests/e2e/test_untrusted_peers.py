@@ -57,7 +57,7 @@ def leader(ensemble: Ensemble) -> Iterator[Server]:
     assert _losses(ensemble) == []
 
 
-def info(kind: PacketType, sid: int, epoch: int) -> bytes:
+def learner_info_packet(kind: PacketType, sid: int, epoch: int) -> bytes:
     """Return a FOLLOWERINFO or OBSERVERINFO packet."""
     data = pack_learner_info(LearnerInfo(sid))
     return pack_packets(Batch.of(kind, make_zxid(epoch, 0), data))
@@ -73,8 +73,8 @@ def test_learner_with_an_invalid_sid_is_disconnected(
     leader: Server, sid: int, kind: PacketType, epoch: int
 ) -> None:
     assert leader.sid == 3
-    with _call(leader.ports.quorum) as link:
-        link.sendall(info(kind, sid, epoch))
+    with _connect(leader.ports.quorum) as link:
+        link.sendall(learner_info_packet(kind, sid, epoch))
         assert _until_closed(link) == b""
 
 
@@ -86,16 +86,16 @@ def test_spoofed_follower_sids_do_not_displace_real_followers(
         links = []
         for follower in ensemble.followers():
             for kind in (FOLLOWERINFO, OBSERVERINFO):
-                link = stack.enter_context(_call(leader.ports.quorum))
-                link.sendall(info(kind, follower.sid, epoch))
+                link = stack.enter_context(_connect(leader.ports.quorum))
+                link.sendall(learner_info_packet(kind, follower.sid, epoch))
                 links.append(link)
         assert [_until_closed(link) for link in links] == [b""] * 4
 
 
 def test_duplicate_sid_that_sends_more_packets_is_disconnected(leader: Server) -> None:
     ack = pack_packets(Batch.of(PacketType.ACKEPOCH, make_zxid(9, 9), b"\0\0\0\7"))
-    with _call(leader.ports.quorum) as link:
-        link.sendall(info(FOLLOWERINFO, 1, 1) + ack)
+    with _connect(leader.ports.quorum) as link:
+        link.sendall(learner_info_packet(FOLLOWERINFO, 1, 1) + ack)
         assert _until_closed(link) == b""
 
 
@@ -103,7 +103,7 @@ def test_duplicate_sid_that_sends_more_packets_is_disconnected(leader: Server) -
 def test_first_packet_other_than_learner_info_is_disconnected(
     leader: Server, kind: PacketType
 ) -> None:
-    with _call(leader.ports.quorum) as link:
+    with _connect(leader.ports.quorum) as link:
         link.sendall(pack_packets(Batch.of(kind, make_zxid(9, 9), b"\0" * 32)))
         assert _until_closed(link) == b""
 
@@ -122,7 +122,7 @@ def test_first_packet_other_than_learner_info_is_disconnected(
 def test_garbage_on_the_quorum_port_is_disconnected(
     leader: Server, said: bytes
 ) -> None:
-    with _call(leader.ports.quorum) as link:
+    with _connect(leader.ports.quorum) as link:
         link.sendall(said + bytes(32))
         assert _until_closed(link) == b""
 
@@ -132,7 +132,7 @@ def test_oversized_first_packet_is_disconnected_without_buffering(
 ) -> None:
     before = memory_mb(leader)
     for _ in range(100):
-        with _call(leader.ports.quorum) as link:
+        with _connect(leader.ports.quorum) as link:
             link.sendall(struct.pack(">iqi", FOLLOWERINFO, 0, BUFFER_MAX))
             with suppress(ConnectionError):  # it need not read all of it
                 link.sendall(bytes(BUFFER_MAX - 1))
@@ -146,8 +146,10 @@ def test_partial_packet_is_freed_when_its_connection_closes(
     before = memory_mb(leader)
     half = struct.pack(">iqi", PacketType.REQUEST, 0, BUFFER_MAX) + bytes(BUFFER_MAX)
     for _ in range(100):
-        with _call(leader.ports.quorum) as link:
-            link.sendall(info(FOLLOWERINFO, ensemble.followers()[0].sid, 1) + half)
+        with _connect(leader.ports.quorum) as link:
+            link.sendall(
+                learner_info_packet(FOLLOWERINFO, ensemble.followers()[0].sid, 1) + half
+            )
             link.shutdown(socket.SHUT_WR)
             _until_closed(link)
     assert memory_mb(leader) - before < 20
@@ -158,7 +160,7 @@ def test_follower_does_not_listen_on_its_quorum_port(
 ) -> None:
     for follower in ensemble.followers():
         with pytest.raises(ConnectionRefusedError):
-            _call(follower.ports.quorum)
+            _connect(follower.ports.quorum)
     assert leader.mode() == "leader"
 
 
@@ -177,7 +179,7 @@ def test_follower_does_not_listen_on_its_quorum_port(
 def test_election_greeting_with_an_invalid_sid_is_disconnected(
     leader: Server, said: bytes
 ) -> None:
-    with _call(leader.ports.election) as link:
+    with _connect(leader.ports.election) as link:
         link.sendall(said)
         assert _until_closed(link) == b""
 
@@ -187,7 +189,7 @@ def test_election_greeting_with_an_invalid_sid_is_disconnected(
 def test_invalid_notification_length_closes_the_connection(
     ensemble: Ensemble, length: int
 ) -> None:
-    with _call(ensemble[1].ports.election) as link:
+    with _connect(ensemble[1].ports.election) as link:
         link.sendall(pack_greeting(Greeting(2, ("127.0.0.1:9",))))
         link.sendall(struct.pack(">i", length))
         _until_closed(link)
@@ -201,14 +203,14 @@ def test_spoofed_votes_do_not_disturb_a_serving_ensemble(
 ) -> None:
     vote = Notification(state, UNKNOWN, make_zxid(EPOCH_MAX, 1), round_, EPOCH_MAX)
     payload = pack_notification(vote)
-    with _call(ensemble[1].ports.election) as link:
+    with _connect(ensemble[1].ports.election) as link:
         link.sendall(pack_greeting(Greeting(2, ("127.0.0.1:9",))))
         link.sendall(struct.pack(">i", len(payload)) + payload)
         link.shutdown(socket.SHUT_WR)
         _until_closed(link)
 
 
-def _call(port: int) -> socket.socket:
+def _connect(port: int) -> socket.socket:
     link = socket.create_connection((LOOPBACK, port), PATIENCE_S)
     link.settimeout(PATIENCE_S)
     return link

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from tests.e2e.ensemble import Ensemble, ours
-from tests.e2e.reconfiguring import SETTINGS, line, superuser
+from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
@@ -25,7 +25,7 @@ def test_servers_keep_serving_when_zoo_cfg_is_unwritable(tmp_path: Path) -> None
 
         follower = servers.followers()[0]
         with superuser(servers.leader().address) as client:
-            client.reconfig(line(follower, "observer"), None, None)
+            client.reconfig(server_line(follower, "observer"), None, None)
         all_say("the members of reconfig 10000000")
         servers.wait_for(lambda: follower.mode() == "observer", "it observes")
 

@@ -24,14 +24,14 @@ _FILE = re.compile(r"^```python\n(# (\S+\.py)\n.*?)^```$", re.MULTILINE | re.DOT
 os.environ["TESTCONTAINERS_RYUK_DISABLED"] = "true"
 
 
-def shown(page: str) -> dict[str, str]:
+def files_on_page(page: str) -> dict[str, str]:
     """Return the files that a page shows, by the name in their first line."""
     return {name: text for text, name in _FILE.findall((DOCS / page).read_text())}
 
 
 def run(folder: Path, name: str) -> str:
     """Run pytest on a file from the guide, in a directory outside the project."""
-    for file, text in shown("testing.md").items():
+    for file, text in files_on_page("testing.md").items():
         (folder / file).write_text(text)
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", name],
@@ -58,7 +58,7 @@ def test_testing_guide_container_example_passes(tmp_path: Path):
 
 
 def test_both_languages_show_the_same_files():
-    assert shown("testing.md") == shown("testing.zh.md")
+    assert files_on_page("testing.md") == files_on_page("testing.zh.md")
 
 
 def test_pytest_plugin_imports_little_until_used():
@@ -143,12 +143,12 @@ def test_a_test_run_that_is_killed_leaves_no_node_behind(tmp_path: Path):
         assert killed.stdout is not None
         said = next(line for line in killed.stdout if line.startswith("pids"))
         pids = [int(word) for word in said.split()[1:]]
-        assert all(map(runs, pids))
+        assert all(map(is_alive, pids))
         killed.send_signal(signal.SIGKILL)
-    wait_for(lambda: not any(map(runs, pids)), "every node has ended")
+    wait_for(lambda: not any(map(is_alive, pids)), "every node has ended")
 
 
-def runs(pid: int) -> bool:
+def is_alive(pid: int) -> bool:
     """Return whether a process is alive."""
     try:
         os.kill(pid, 0)

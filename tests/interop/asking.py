@@ -13,8 +13,8 @@ from typing import Any, NamedTuple
 
 from tests.e2e.ensemble import ENDLESS_MS, LOOPBACK
 from tests.interop import drawn
-from tests.interop.drawn import Drawn
-from tests.vectors.raw import PASSWORD, Line, buffer
+from tests.interop.drawn import RandomRequest
+from tests.vectors.raw import PASSWORD, RecordingConnection, buffer
 
 EVENT, EVENT_HEAD = -1, 16
 REPLY = struct.Struct(">iqi")
@@ -87,7 +87,7 @@ class Client:
     def connect(self) -> None:
         """Connect, resuming the session if there is one; watches are not restored."""
         self.link = socket.create_connection((LOOPBACK, self.server.port), 10)
-        self.line = Line(self.link, "client")
+        self.line = RecordingConnection(self.link, "client")
         self.link.settimeout(10)
         hello = struct.pack(">iqiq", 0, 0, ENDLESS_MS, self.session)
         self._frame(hello + buffer(self.password) + b"\0")
@@ -105,12 +105,12 @@ class Client:
         """Close the session after all pending replies."""
         while self.asked:
             self.hear()
-        self.send(Drawn(drawn.CLOSE_SESSION, b""))
+        self.send(RandomRequest(drawn.CLOSE_SESSION, b""))
         while self.hear().err == CLOSED:  # by an earlier request, and opened again
-            self.send(Drawn(drawn.CLOSE_SESSION, b""))
+            self.send(RandomRequest(drawn.CLOSE_SESSION, b""))
         self.close()
 
-    def send(self, request: Drawn) -> None:
+    def send(self, request: RandomRequest) -> None:
         """Send a request."""
         self.xid += 1
         xid = drawn.SPECIAL_XID.get(request.op, self.xid)

@@ -32,7 +32,7 @@ CONFIG: Mapping[str, str | None] = {
 
 
 @cache
-def whole(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, bytes]:
+def intact_files(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, bytes]:
     """Return the intact files of a server that has this many transactions."""
     zxids = ZXIDS[:txns]
     epoch = b"%d" % (epoch_of(zxids[-1]) if zxids else 0)
@@ -53,7 +53,9 @@ def whole(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, bytes]:
     return files
 
 
-def written(folder: Path, config: Mapping[str, str | None], files: Files) -> Path:
+def write_server_files(
+    folder: Path, config: Mapping[str, str | None], files: Files
+) -> Path:
     """Write a server's files and its zoo.cfg; return the zoo.cfg path."""
     for name, data in files.items():
         if data is not None:
@@ -65,14 +67,14 @@ def written(folder: Path, config: Mapping[str, str | None], files: Files) -> Pat
     return path
 
 
-def bent(folder: Path, seed: int) -> tuple[Path, str]:
+def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
     """Write a damaged data directory; return its zoo.cfg and a description."""
     chance = random.Random(seed)
     log, config = "data", dict(CONFIG)
     if chance.random() < 0.2:
         log, config["dataLogDir"] = "log", "{folder}/log"
-    files = dict(whole(log=log))
-    theirs = whole(chance.randrange(len(ZXIDS)), log)
+    files = dict(intact_files(log=log))
+    theirs = intact_files(chance.randrange(len(ZXIDS)), log)
     done = []
     for _ in range(chance.choice((1, 1, 2, 3, 5))):
         name, bend = chance.choice(sorted(files)), chance.choice(BENDS)
@@ -82,7 +84,7 @@ def bent(folder: Path, seed: int) -> tuple[Path, str]:
     if chance.random() < 0.1:  # from here on the log is to be elsewhere, or no more
         config["dataLogDir"] = chance.choice(("{folder}/elsewhere", "{folder}/data"))
         done.append("another dataLogDir")
-    return written(folder, config, files), ", ".join(done)
+    return write_server_files(folder, config, files), ", ".join(done)
 
 
 def _lose(_mine: bytes, _theirs: bytes | None, _chance: random.Random) -> None:

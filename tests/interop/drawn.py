@@ -47,9 +47,9 @@ OPEN = struct.pack(">ii", 1, 31) + buffer(b"world") + buffer(b"anyone")
 DAY_MS = 86_400_000
 
 
-def created(path: bytes, data: bytes = NULL) -> "Drawn":
+def create_request(path: bytes, data: bytes = NULL) -> "RandomRequest":
     """Return a request for a plain node."""
-    return Drawn(CREATE, buffer(path) + data + OPEN + struct.pack(">i", 0))
+    return RandomRequest(CREATE, buffer(path) + data + OPEN + struct.pack(">i", 0))
 
 
 # What makes a quota on the home.
@@ -60,7 +60,7 @@ A_QUOTA = (
 )
 
 
-class Drawn(NamedTuple):
+class RandomRequest(NamedTuple):
     """A request: its operation and its body."""
 
     op: int
@@ -68,7 +68,7 @@ class Drawn(NamedTuple):
     since: int | None = None  # setWatches: a zxid, counted from the sequence's begin
 
 
-class Dice:
+class RequestGenerator:
     """Generates one sequence of random requests."""
 
     def __init__(self, seed: int) -> None:
@@ -109,9 +109,9 @@ class Dice:
         if self.clients > 1:  # 3.8.0 finds the watches of others, too
             del self._bodies[CHECK_WATCHES]
 
-    def draw_some(self, most: int) -> list[Drawn]:
+    def draw_some(self, most: int) -> list[RandomRequest]:
         """Return requests for one client to send at once."""
-        requests: list[Drawn] = []
+        requests: list[RandomRequest] = []
         if self.quota:
             most = 1  # 3.8.0 does not count what is on its way
         for _ in range(self.chance.randint(1, most)):
@@ -122,24 +122,24 @@ class Dice:
                 break  # 3.8.0 judges what comes behind it by the old list
         return requests
 
-    def learn(self, request: Drawn, reply: tuple[Any, ...]) -> None:
+    def learn(self, request: RandomRequest, reply: tuple[Any, ...]) -> None:
         """Remember the name of a sequential node."""
         if request.op in CREATES and reply and reply[0][-10:].isdigit():
             self.made.append(reply[0])
 
-    def _draw(self) -> Drawn:
+    def _draw(self) -> RandomRequest:
         pick = self.chance.choice
         if len(self.made) > 20:
-            return Drawn(DELETE, buffer(self.made.pop(0)) + self._version())
+            return RandomRequest(DELETE, buffer(self.made.pop(0)) + self._version())
         often = [CREATE, CREATE, DELETE, SET_DATA, SET_DATA, MULTI]
         alone = [op for op in self._bodies if op != CHECK]  # 3.8.0 has ZOOKEEPER-2623
         op = pick([*often, *often, *alone, SET_WATCHES, SET_WATCHES2])
         if op in (SET_WATCHES, SET_WATCHES2):
-            return Drawn(op, self._watches(op), self.chance.randrange(-5, 200))
+            return RandomRequest(op, self._watches(op), self.chance.randrange(-5, 200))
         body = self._bodies[op]()
         if self.chance.random() < 0.01:
             body = body[: self.chance.randrange(len(body) + 1)]
-        return Drawn(op, body)
+        return RandomRequest(op, body)
 
     # --- the fields ---------------------------------------------------------------
 

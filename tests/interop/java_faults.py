@@ -24,7 +24,7 @@ DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required"
 PATIENCE_S = 120
 
 
-class Bench:
+class JavaProcesses:
     """Java processes on 127.0.0.N, which are killed when the stack closes."""
 
     def __init__(self, folder, stack):
@@ -81,7 +81,7 @@ def firewall(port, *action):
     subprocess.run(["iptables", *rule], check=True)
 
 
-def until(log, words, times=1):
+def wait_for_log(log, words, times=1):
     """Wait until the log contains the text this many times, and return the log."""
     deadline = time.monotonic() + PATIENCE_S
     while (text := log.read_text()).count(words) < times:
@@ -92,35 +92,35 @@ def until(log, words, times=1):
 
 
 def peer_stopped(bench):
-    return until(bench.server(2), "Notification time out", 3)
+    return wait_for_log(bench.server(2), "Notification time out", 3)
 
 
 def election_port_dropped(bench):
     firewall(ELECTION, "DROP")
     bench.server(1)
-    return until(bench.server(2), "Notification time out", 4)
+    return wait_for_log(bench.server(2), "Notification time out", 4)
 
 
 def election_port_rejected(bench):
     firewall(ELECTION, "REJECT", "--reject-with", "icmp-host-prohibited")
     bench.server(1)
-    return until(bench.server(2), "Notification time out", 4)
+    return wait_for_log(bench.server(2), "Notification time out", 4)
 
 
 def proxy_closes(bench):
     bench.listen_and_close("127.0.0.1", ELECTION)
-    return until(bench.server(2), "Notification time out", 3)
+    return wait_for_log(bench.server(2), "Notification time out", 3)
 
 
 def peer_name_misspelt(bench):
     log = bench.server(2, f"server.1=zoo1.invalid:{QUORUM}:{ELECTION}")
-    return until(log, "Notification time out", 3)
+    return wait_for_log(log, "Notification time out", 3)
 
 
 def quorum_port_dropped(bench):
     firewall(QUORUM, "DROP")
     bench.server(2)
-    return until(bench.server(1), "PeerState set to LOOKING")
+    return wait_for_log(bench.server(1), "PeerState set to LOOKING")
 
 
 def tls_on_one_side(bench):
@@ -138,10 +138,10 @@ def tls_on_one_side(bench):
         for kind in ("key", "trust")
         for key, value in (("location", store), ("password", "secret"))
     ]
-    until(bench.server(1), "Notification time out")
+    wait_for_log(bench.server(1), "Notification time out")
     log = bench.server(2, "sslQuorum=true", *settings)
-    until(log, "javax.net.ssl.SSL")
-    return until(log, "time out", 4)
+    wait_for_log(log, "javax.net.ssl.SSL")
+    return wait_for_log(log, "time out", 4)
 
 
 def quorum_password_differs(bench):
@@ -155,21 +155,21 @@ def quorum_password_differs(bench):
     flags = [f"-Djava.security.auth.login.config={jaas}"]
     log = bench.server(1, *settings, flags=flags)
     bench.server(2, *settings, flags=flags)
-    return until(log, "Mismatched response", 2)
+    return wait_for_log(log, "Mismatched response", 2)
 
 
 def client_port_taken(bench):
     bench.listen_and_close("127.0.0.1", CLIENT)
-    return until(bench.server(1), "Exiting JVM")
+    return wait_for_log(bench.server(1), "Exiting JVM")
 
 
 def myid_not_listed(bench):
-    return until(bench.server(3), "Exiting JVM")
+    return wait_for_log(bench.server(3), "Exiting JVM")
 
 
 def client_without_quorum(bench):
-    until(bench.server(1), "Notification time out")
-    return until(bench.client(), "Opening socket connection", 3)
+    wait_for_log(bench.server(1), "Notification time out")
+    return wait_for_log(bench.client(), "Opening socket connection", 3)
 
 
 if __name__ == "__main__":
@@ -177,5 +177,5 @@ if __name__ == "__main__":
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     (target / fault).mkdir()
     with ExitStack() as running:
-        brought = globals()[fault](Bench(target / fault, running))
+        brought = globals()[fault](JavaProcesses(target / fault, running))
     (target / f"{fault}.log").write_text(brought)

@@ -19,7 +19,7 @@ _LAYOUT = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
 _SETTINGS = {**FAST, "syncLimit": 6, "preAllocSize": 64}
 
 
-def live(folder: Path) -> dict[int, str]:
+def run_all_transitions(folder: Path) -> dict[int, str]:
     """Run the whole scenario; return each server's log by its id."""
     folder.mkdir(exist_ok=True)
     launch = _launcher(folder)

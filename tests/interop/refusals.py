@@ -8,14 +8,16 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from tests.interop.bent import CONFIG, Files, whole, written
+from tests.interop.bent import CONFIG, Files, intact_files, write_server_files
 
 STARTS = (0, "300000005")  # with all of its data: the last zxid
 LOSES = (0, "300000002")  # what the damaged file held
 
 V2 = "data/version-2"
-LOGS = {name: data for name, data in whole().items() if "/log." in name}
-SNAPSHOTS = {name: data for name, data in whole().items() if "/snapshot." in name}
+LOGS = {name: data for name, data in intact_files().items() if "/log." in name}
+SNAPSHOTS = {
+    name: data for name, data in intact_files().items() if "/snapshot." in name
+}
 LAST_LOG, LAST_SNAPSHOT = max(LOGS), max(SNAPSHOTS)
 NO_SERVERS: Mapping[str, str | None] = {f"server.{sid}": None for sid in (1, 2, 3)}
 ELSEWHERE = {**NO_SERVERS, "dynamicConfigFile": "{folder}/members"}
@@ -37,24 +39,28 @@ class Row(NamedTuple):
 
     def write(self, folder: Path) -> Path:
         """Write the files that trigger this failure; return the zoo.cfg path."""
-        config, files = {**CONFIG, **self.lines}, {**whole(), **self.files}
-        return written(folder, config, files)
+        config, files = {**CONFIG, **self.lines}, {**intact_files(), **self.files}
+        return write_server_files(folder, config, files)
 
 
-def _same(cause: str, chinese: str, said: str, lines: Mapping[str, str | None]) -> Row:
+def _same_error(
+    cause: str, chinese: str, said: str, lines: Mapping[str, str | None]
+) -> Row:
     """Return a row for a zoo.cfg error that both servers word the same."""
     return Row(cause, chinese, (2, said), (2, said), lines)
 
 
 def _damaged(name: str, at: int, byte: bytes) -> Files:
     """Return the file with another byte at this place."""
-    data = whole()[name]
+    data = intact_files()[name]
     return {name: data[:at] + byte + data[at + 1 :]}
 
 
 IN_CONFIG = (
-    _same("no `dataDir`", "没有 `dataDir`", "dataDir is not set", {"dataDir": None}),
-    _same(
+    _same_error(
+        "no `dataDir`", "没有 `dataDir`", "dataDir is not set", {"dataDir": None}
+    ),
+    _same_error(
         *("a value that is not a number", "不是数字"),
         *('For input string: "fast"', {"tickTime": "fast"}),
     ),
@@ -64,44 +70,46 @@ IN_CONFIG = (
         (2, "reconfigEnabled must be true or false"),
         {"reconfigEnabled": "maybe"},
     ),
-    _same("`tickTime=0`", "`tickTime=0`", "tickTime is not set", {"tickTime": "0"}),
-    _same(
+    _same_error(
+        "`tickTime=0`", "`tickTime=0`", "tickTime is not set", {"tickTime": "0"}
+    ),
+    _same_error(
         *("several servers, no `initLimit`", "多台服务器，没有 `initLimit`"),
         *("initLimit is not set", {"initLimit": None}),
     ),
-    _same(
+    _same_error(
         *("several servers, no `syncLimit`", "多台服务器，没有 `syncLimit`"),
         *("syncLimit is not set", {"syncLimit": None}),
     ),
-    _same(
+    _same_error(
         *("the minimum session timeout exceeds the maximum", "会话超时的下限大于上限"),
         "minSessionTimeout must not be larger than maxSessionTimeout",
         {"minSessionTimeout": "9000", "maxSessionTimeout": "8000"},
     ),
-    _same(
+    _same_error(
         *("a client address without a port", "有客户端地址，没有端口"),
         "clientPortAddress is set but clientPort is not set",
         {"clientPortAddress": "127.0.0.1"},
     ),
-    _same(
+    _same_error(
         *("an old election algorithm", "旧的选举算法"),
         "Invalid electionAlg value. Only 3 is supported.",
         {"electionAlg": "1"},
     ),
-    _same(
+    _same_error(
         *("an unknown role", "不存在的角色"),
         *("Unrecognised peertype: leader", {"peerType": "leader"}),
     ),
-    _same(
+    _same_error(
         *("a server with one port", "服务器只有一个端口"),
         *("does not have the form", {"server.2": "127.0.0.1:2888"}),
     ),
-    _same(
+    _same_error(
         *("a server's two ports are the same", "服务器的两个端口相同"),
         "Client and election port must be different!",
         {"server.2": "127.0.0.1:2888:2888"},
     ),
-    _same(
+    _same_error(
         *("several addresses, not switched on", "多个地址，但没有启用"),
         "Multiple address feature is disabled",
         {"server.2": f"{TWO_PORTS}|{TWO_PORTS}"},
@@ -118,17 +126,17 @@ IN_CONFIG = (
         (2, "Server 3 is not in a group"),
         {"group.1": "1:2"},
     ),
-    _same(
+    _same_error(
         *("observers only", "只有 observer"),
         "Observers w/o participants is an invalid configuration",
         {sid: f"{CONFIG[sid]}:observer" for sid in NO_SERVERS},
     ),
-    _same(
+    _same_error(
         *("one voter and observers", "一个投票节点和若干 observer"),
         "Observers w/o quorum is an invalid configuration",
         {sid: f"{CONFIG[sid]}:observer" for sid in ("server.2", "server.3")},
     ),
-    _same(
+    _same_error(
         *("no servers, and standalone mode is off", "没有服务器，又不许单机运行"),
         *(EMPTY_LIST, {**NO_SERVERS, "standaloneEnabled": "false"}),
     ),

@@ -21,14 +21,14 @@ from tests.interop.java import classpath
 JUDGE = Path(__file__).with_name("Verdicts.java")
 
 
-class Start(NamedTuple):
+class StartupOutcome(NamedTuple):
     """The outcome of a server startup."""
 
     code: int  # 0: the server would run
     said: str  # of a server that would run: its last zxid
 
 
-def our_start(config: Path) -> Start:
+def our_start(config: Path) -> StartupOutcome:
     """Start our server as the command line does."""
     zxids = []
 
@@ -49,10 +49,10 @@ def our_start(config: Path) -> Start:
         gc.enable()
         gc.unfreeze()
     assert isinstance(code, int)
-    return Start(code, said.getvalue().strip() if code else f"{zxids[0]:x}")
+    return StartupOutcome(code, said.getvalue().strip() if code else f"{zxids[0]:x}")
 
 
-def java_starts(configs: Iterable[Path]) -> list[Start]:
+def java_starts(configs: Iterable[Path]) -> list[StartupOutcome]:
     """Run Java's startup on each zoo.cfg."""
     judged = subprocess.run(
         [
@@ -66,4 +66,4 @@ def java_starts(configs: Iterable[Path]) -> list[Start]:
         check=True,
     )
     lines = [line.partition("\t") for line in judged.stdout.splitlines()]
-    return [Start(int(code), said) for code, _, said in lines]
+    return [StartupOutcome(int(code), said) for code, _, said in lines]

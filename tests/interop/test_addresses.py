@@ -12,7 +12,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 
-def many(config: Path) -> list[str]:
+def java_multi_address(config: Path) -> list[str]:
     """Return the Java command with multiAddress enabled, which zoo.cfg cannot do."""
     command, *arguments = java(config)
     return [command, "-Dzookeeper.multiAddress.enabled=true", *arguments]
@@ -20,7 +20,9 @@ def many(config: Path) -> list[str]:
 
 def test_servers_with_two_addresses_elect_and_write(tmp_path: Path):
     settings = {"multiAddress.enabled": "true"}
-    with Ensemble(tmp_path, [ours, many, ours], settings=settings) as servers:
+    with Ensemble(
+        tmp_path, [ours, java_multi_address, ours], settings=settings
+    ) as servers:
         for server in servers.servers:
             lines = server.config.read_text()
             twice = r"=127\.0\.0\.1:(\d+:\d+)$", r"=127.0.0.1:\1|127.0.0.2:\1"

@@ -40,7 +40,7 @@ SETTINGS = {"admin.enableServer": "true"}
 BY_NAME_ALONE = {"system_properties", "monitor"}
 
 
-class Seen(NamedTuple):
+class Responses(NamedTuple):
     """One server's responses to the four-letter words and admin commands."""
 
     words: dict[str, str]
@@ -48,15 +48,17 @@ class Seen(NamedTuple):
     listed: set[str]  # the commands that it says it has
 
 
-class Both(NamedTuple):
+class ResponsePair(NamedTuple):
     """The responses of our server and of Java's in the same role."""
 
-    ours: Seen
-    java: Seen
+    ours: Responses
+    java: Responses
 
 
 @pytest.fixture(scope="module")
-def roles(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Both]]:
+def roles(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> Iterator[dict[str, ResponsePair]]:
     """Query a follower and a leader of each implementation."""
     folder = tmp_path_factory.mktemp("inside")
     with Ensemble(folder, [ours, java, ours], settings=SETTINGS) as servers:
@@ -64,27 +66,27 @@ def roles(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Both]]
         assert leader.sid == 3
         servers.start(2)
         follower, java_server = servers[1], servers[2]
-        our_leader = look(leader)
-        followers = Both(look(follower), look(java_server))
+        our_leader = query_server(leader)
+        followers = ResponsePair(query_server(follower), query_server(java_server))
         leader.kill()
         assert servers.wait_serving(1, 2) is java_server
         yield {
             "follower": followers,
-            "leader": Both(our_leader, look(java_server)),
+            "leader": ResponsePair(our_leader, query_server(java_server)),
         }
 
 
-def look(server: Server) -> Seen:
+def query_server(server: Server) -> Responses:
     """Run every command while a client has a session, an ephemeral and two watches."""
     with connected(server.address) as client:
-        hold(client)
+        create_state(client)
         words = {word: server.ask(word) for word in WORDS}
         client.get("/zookeeper")  # the counters begin again
         commands = {name: command(server, name) for name in (*COMMANDS, "monitor")}
-        return Seen(words, commands, listed(server))
+        return Responses(words, commands, listed(server))
 
 
-def hold(client: KazooClient) -> None:
+def create_state(client: KazooClient) -> None:
     client.create("/e", ephemeral=True)
     client.get("/e", watch=print)
     client.exists("/none", watch=print)
@@ -105,7 +107,11 @@ def command(server: Server, name: str) -> Any:
 def shape(value: Any) -> Any:
     """Return a JSON document's structure and types; data-dependent keys become `*`."""
     if isinstance(value, dict):
-        full = {name: inner for name, inner in value.items() if not ended(name, inner)}
+        full = {
+            name: inner
+            for name, inner in value.items()
+            if not is_empty_expiry_bucket(name, inner)
+        }
         names = {name: shape(inner) for name, inner in full.items()}
         data = all(re.fullmatch(r"-?\d+|/.*|[\d.]+", name) for name in names)
         return {"*": next(iter(names.values()))} if names and data else names
@@ -116,7 +122,7 @@ def shape(value: Any) -> Any:
     return "number" if type(value) in (int, float) else type(value).__name__
 
 
-def ended(name: str, inner: Any) -> bool:
+def is_empty_expiry_bucket(name: str, inner: Any) -> bool:
     """Return whether this is an empty session expiry bucket, which Java may keep."""
     return name.isdecimal() and inner == []
 
@@ -132,7 +138,7 @@ def text_shape(said: str) -> str:
 @pytest.mark.parametrize("role", ["follower", "leader"])
 @pytest.mark.parametrize("word", WORDS)
 def test_four_letter_word_output_has_the_same_format_as_java(
-    roles: dict[str, Both], role: str, word: str
+    roles: dict[str, ResponsePair], role: str, word: str
 ) -> None:
     mine, javas = (text_shape(seen.words[word]) for seen in roles[role])
     if word == "envi":
@@ -149,7 +155,7 @@ def test_four_letter_word_output_has_the_same_format_as_java(
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
 def test_every_metric_of_ours_has_javas_name_and_type(
-    roles: dict[str, Both], role: str
+    roles: dict[str, ResponsePair], role: str
 ) -> None:
     mine, javas = (seen.commands["monitor"] for seen in roles[role])
     assert mine.keys() <= javas.keys()
@@ -160,13 +166,13 @@ def test_every_metric_of_ours_has_javas_name_and_type(
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
 def test_every_metric_of_java_is_ours_or_has_a_reason(
-    roles: dict[str, Both], role: str
+    roles: dict[str, ResponsePair], role: str
 ) -> None:
     assert not unexplained(roles[role].java.commands["monitor"].keys() - ANSWERED)
 
 
 def test_every_java_admin_command_is_implemented_and_compared(
-    roles: dict[str, Both],
+    roles: dict[str, ResponsePair],
 ) -> None:
     mine, javas = roles["leader"].ours.listed, roles["leader"].java.listed
     assert javas - {*COMMANDS} == BY_NAME_ALONE
@@ -178,7 +184,7 @@ def test_every_java_admin_command_is_implemented_and_compared(
 @pytest.mark.parametrize("role", ["follower", "leader"])
 @pytest.mark.parametrize("name", COMMANDS)
 def test_admin_command_response_has_the_same_format_as_java(
-    roles: dict[str, Both], role: str, name: str
+    roles: dict[str, ResponsePair], role: str, name: str
 ) -> None:
     mine, javas = (seen.commands[name] for seen in roles[role])
     alone = OURS_ALONE.get(name, set())

@@ -62,7 +62,7 @@ NOT_OF_SERVERS = re.compile(
 )
 
 
-class Seen(NamedTuple):
+class Responses(NamedTuple):
     """What one server answered."""
 
     words: dict[str, str]
@@ -71,21 +71,23 @@ class Seen(NamedTuple):
     ping: int = 0
 
 
-class Both(NamedTuple):
+class ResponsePair(NamedTuple):
     """The responses of our server and of Java's in the same state."""
 
-    ours: Seen
-    java: Seen
+    ours: Responses
+    java: Responses
 
 
 @pytest.fixture(scope="module")
-def states(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Both]:
+def states(tmp_path_factory: pytest.TempPathFactory) -> dict[str, ResponsePair]:
     folder = tmp_path_factory.mktemp("answers")
     reads = {"readonlymode.enabled": "true"}
     return {
-        "alone": Both(*(alone(folder / n, one) for n, one in KINDS)),
-        "looking": Both(*(one_of_three(folder / n, one, {}) for n, one in KINDS)),
-        "reading": Both(
+        "alone": ResponsePair(*(query_standalone(folder / n, one) for n, one in KINDS)),
+        "looking": ResponsePair(
+            *(one_of_three(folder / n, one, {}) for n, one in KINDS)
+        ),
+        "reading": ResponsePair(
             one_of_three(folder / "c", ours, reads),
             one_of_three(folder / "d", java_that_reads_on, reads),
         ),
@@ -95,7 +97,7 @@ def states(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Both]:
 KINDS: tuple[tuple[str, Launcher], ...] = (("a", ours), ("b", java))
 
 
-def alone(folder: Path, launcher: Launcher) -> Seen:
+def query_standalone(folder: Path, launcher: Launcher) -> Responses:
     """Query a standalone server."""
     with Ensemble(folder / "alone", [launcher], settings=SETTINGS) as servers:
         server = servers.start_alone()
@@ -103,10 +105,10 @@ def alone(folder: Path, launcher: Launcher) -> Seen:
         client.line.link.sendall(struct.pack(">iii", 8, 77, PING))
         (ping,) = struct.unpack_from(">i", client.line.frame())
         client.close()
-        return asked(server)._replace(acls=judged(server), ping=ping)
+        return collect_responses(server)._replace(acls=acl_outcomes(server), ping=ping)
 
 
-def one_of_three(folder: Path, launcher: Launcher, more: dict[str, str]) -> Seen:
+def one_of_three(folder: Path, launcher: Launcher, more: dict[str, str]) -> Responses:
     """Query an ensemble member whose peers are down."""
     settings = SETTINGS | more
     with Ensemble(folder / "three", [launcher] * 3, settings=settings) as servers:
@@ -115,7 +117,7 @@ def one_of_three(folder: Path, launcher: Launcher, more: dict[str, str]) -> Seen
         word = "isro" if more else "ruok"
         servers.wait_for(lambda: servers[1].ask(word) == ready, "it is there")
         servers.wait_for(lambda: listens(servers[1]), "its AdminServer is there")
-        return asked(servers[1])
+        return collect_responses(servers[1])
 
 
 def listens(server: Server) -> bool:
@@ -125,8 +127,8 @@ def listens(server: Server) -> bool:
         return False
 
 
-def asked(server: Server) -> Seen:
-    return Seen(
+def collect_responses(server: Server) -> Responses:
+    return Responses(
         {word: server.ask(word) for word in WORDS},
         {name: command(server, name) for name in COMMANDS},
     )
@@ -144,7 +146,7 @@ def command(server: Server, name: str) -> tuple[str, str | None]:
     return said["command"], said["error"]
 
 
-def judged(server: Server) -> dict[tuple[str, str], str]:
+def acl_outcomes(server: Server) -> dict[tuple[str, str], str]:
     """Return the outcome of using each of these ids in an ACL."""
     found = {}
     with connected(server.address) as client:
@@ -161,7 +163,7 @@ def judged(server: Server) -> dict[tuple[str, str], str]:
 
 @pytest.mark.parametrize("state", ["alone", "looking", "reading"])
 def test_four_letter_word_whitelist_behaves_like_java(
-    states: dict[str, Both], state: str
+    states: dict[str, ResponsePair], state: str
 ) -> None:
     for word in WORDS:
         mine, javas = (text_shape(seen.words[word]) for seen in states[state])
@@ -182,7 +184,7 @@ REFUSED = {
 
 @pytest.mark.parametrize("state", ["alone", "looking", "reading"])
 def test_admin_command_names_and_errors_match_java(
-    states: dict[str, Both], state: str
+    states: dict[str, ResponsePair], state: str
 ) -> None:
     mine, javas = states[state]
     more = MORE_WHILE_LOOKING if state == "looking" else set()
@@ -191,13 +193,13 @@ def test_admin_command_names_and_errors_match_java(
     assert {mine.commands[name] for name in REFUSED} == {(n, "421") for n in REFUSED}
 
 
-def test_acl_validation_matches_java(states: dict[str, Both]) -> None:
+def test_acl_validation_matches_java(states: dict[str, ResponsePair]) -> None:
     mine, javas = states["alone"]
     assert mine.acls == javas.acls
     assert mine.acls["digest", "a:b:"] == "NoAuthError"
 
 
-def test_ping_reply_uses_xid_minus_two(states: dict[str, Both]) -> None:
+def test_ping_reply_uses_xid_minus_two(states: dict[str, ResponsePair]) -> None:
     assert [seen.ping for seen in states["alone"]] == [-2, -2]
 
 

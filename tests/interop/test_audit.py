@@ -21,7 +21,7 @@ pytestmark = [
 LINE = re.compile(r"\buser=(\S+)\t(.*)$", re.MULTILINE)
 
 
-def audited(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
+def audit_lines(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
     """Run a few requests, and return the resulting audit log lines."""
     with Ensemble(folder, [launcher], settings={"audit.enable": "true"}) as servers:
         server = servers[1]
@@ -49,15 +49,15 @@ def audited(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
                 change.commit()
             client.get("/a")
         server.stop()
-        return [told(*found) for found in LINE.findall(server.log())]
+        return [normalize_line(*found) for found in LINE.findall(server.log())]
 
 
-def told(users: str, rest: str) -> tuple[list[str], str]:
+def normalize_line(users: str, rest: str) -> tuple[list[str], str]:
     """Normalize an audit line: drop the session id, and sort the users."""
     return sorted(users.split(",")), rest
 
 
 def test_audit_log_matches_java(tmp_path: Path) -> None:
-    mine = audited(tmp_path / "ours", ours)
-    assert mine == audited(tmp_path / "java", java)
+    mine = audit_lines(tmp_path / "ours", ours)
+    assert mine == audit_lines(tmp_path / "java", java)
     assert len(mine) == 14

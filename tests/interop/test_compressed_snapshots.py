@@ -14,7 +14,7 @@ from node.storage.snapshot import load_file, newer_than, snapshot_names, zxid_in
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
-from tests.interop.test_mixed import everything
+from tests.interop.test_mixed import dump_tree
 from tests.vectors.load import COMPRESSED
 
 RECORDED = sorted(path.name for path in COMPRESSED.iterdir())
@@ -63,7 +63,7 @@ def test_our_server_starts_from_java_compressed_snapshots(
             for number in range(250):
                 noise = zlib.compress(b"%d" % number) * (number % 9)
                 client.create(f"/compressed-{number}", noise + b"x" * 40 * number)
-            before = everything(servers.leader())
+            before = dump_tree(servers.leader())
             for server in servers.servers:
                 server.kill()
                 server.launcher = ours
@@ -71,4 +71,4 @@ def test_our_server_starts_from_java_compressed_snapshots(
             assert {Path(name).suffix for name in kept} == {f".{method}"}
             assert zxid_in(kept[0]), "written after the start"
             servers.start()
-        assert everything(servers.leader()) == before
+        assert dump_tree(servers.leader()) == before

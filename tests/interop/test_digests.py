@@ -10,7 +10,7 @@ import pytest
 from tests.e2e.ensemble import Ensemble, Server, ours
 from tests.interop import asking
 from tests.interop.asking import Client
-from tests.interop.drawn import HOME, Dice, created
+from tests.interop.drawn import HOME, RequestGenerator, create_request
 from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
@@ -19,12 +19,12 @@ REQUESTS = 700
 SETTINGS = {"extendedTypesEnabled": "true"}
 
 
-def ask_much(server: Server, seed: int) -> None:
+def send_random_requests(server: Server, seed: int) -> None:
     """Send random requests, several at a time."""
-    dice, here = Dice(seed), asking.Server(server.ports.client)
+    dice, here = RequestGenerator(seed), asking.Server(server.ports.client)
     dice.quota = False
     client, sent = Client(here), 0
-    client.send(created(HOME))
+    client.send(create_request(HOME))
     here.first_zxid = client.hear().zxid
     while sent < REQUESTS:
         requests = dice.draw_some(12)
@@ -64,13 +64,13 @@ def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours, java, ours], settings=SETTINGS) as servers:
         assert servers.start(1, 3).sid == 3
         servers.start(2)
-        ask_much(servers[1], 1)
+        send_random_requests(servers[1], 1)
         assert mismatches(servers, (1, 2, 3)) == [0, 0, 0]
         under_ours = digests(servers, 1, 2, 3)
         assert under_ours > 1
         servers[3].kill()
         assert servers.wait_serving(1, 2).sid == 2
-        ask_much(servers[1], 2)
+        send_random_requests(servers[1], 2)
         assert digests(servers, 1, 2) > under_ours + 1
         # A container that is asked for as a plain node, or the other way round, is
         # foreseen wrongly by Java's leader: it says so itself, and so do we.

@@ -70,7 +70,7 @@ def go_on_changing(client: KazooClient, enough: Event) -> None:
         change(client, chance, 500)
 
 
-def seen(client: KazooClient) -> dict[str, object]:
+def client_view(client: KazooClient) -> dict[str, object]:
     """Return data, Stat, ACL and children of all that changed, as clients see it."""
     client.sync("/")
     found: dict[str, object] = {}
@@ -91,8 +91,8 @@ def seen(client: KazooClient) -> dict[str, object]:
     return found
 
 
-def held(tree: Tree) -> dict[str, object]:
-    """Return the same view as `seen`, from a tree that we recovered."""
+def recovered_view(tree: Tree) -> dict[str, object]:
+    """Return the same view as `client_view`, from a recovered tree."""
     return {
         path: (
             *(node.data, tuple(unpack(Stat, node.packed_stat()))),
@@ -113,13 +113,13 @@ def test_every_fuzzy_java_snapshot_recovers_to_the_same_tree(
             fill(client)
             for seed in range(10):
                 change(client, random.Random(seed), 500)
-            truth = seen(client)
+            truth = client_view(client)
             server.kill()
     folder = Files(server.data)
     names = snapshot_names(folder.names())
     assert len(names) > 10
     for name in names:
-        assert held(recover(folder, folder).tree) == truth, name
+        assert recovered_view(recover(folder, folder).tree) == truth, name
         folder.remove(name)
 
 
@@ -145,9 +145,9 @@ def test_snap_sync_from_a_busy_leader_gives_the_same_tree(
             servers.wait_serving(1)
             enough.set()
             busy.join()
-            truth = seen(client)
+            truth = client_view(client)
             with connected(servers[1].address) as other:
-                assert seen(other) == truth
+                assert client_view(other) == truth
             assert mismatches(servers[1].address) == 0
     if launchers[0] is ours:
         (synced,) = servers[1].events_named("SyncReceived")

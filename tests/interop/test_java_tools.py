@@ -82,14 +82,16 @@ def test_javas_snapshot_comparer_reads_ours(ensemble: Ensemble):
 
 def test_zkcli_sh_script_works_against_our_server(ensemble: Ensemble):
     server = ensemble[1]
-    said = shown([str(SCRIPTS / "zkCli.sh"), "-server", server.address, "ls", "/"])
+    said = command_output(
+        [str(SCRIPTS / "zkCli.sh"), "-server", server.address, "ls", "/"]
+    )
     assert re.search(r"^\[.*\bn3\b.*\]$", said, re.MULTILINE)
 
 
 def test_zkserver_status_reports_our_mode(ensemble: Ensemble):
     server = ensemble.leader()
     script = ["bash", str(SCRIPTS / "zkServer.sh"), "status", str(server.config)]
-    assert "Mode: leader" in shown(script)
+    assert "Mode: leader" in command_output(script)
 
 
 def test_java_purge_tool_keeps_the_files_we_need(ensemble: Ensemble, tmp_path: Path):
@@ -104,7 +106,7 @@ def test_java_purge_tool_keeps_the_files_we_need(ensemble: Ensemble, tmp_path: P
 @pytest.mark.cclient
 def test_c_client_works_against_our_server(ensemble: Ensemble):
     def ask(command: str) -> str:
-        return shown([CLI_MT, ensemble[1].address, f"cmd:{command}"])
+        return command_output([CLI_MT, ensemble[1].address, f"cmd:{command}"])
 
     assert "name = /from-c" in ask("create /from-c")
     assert "rc = 0" in ask("set /from-c hello")
@@ -126,10 +128,10 @@ def zkcli(server: Server, *words: str) -> str:
 
 def run(main: str, *arguments: str) -> str:
     """Run a Java main class and return what it printed."""
-    return shown(java_main(main, *arguments))
+    return command_output(java_main(main, *arguments))
 
 
-def shown(command: list[str]) -> str:
+def command_output(command: list[str]) -> str:
     """Run a command and return what it printed."""
     done = subprocess.run(
         command,

@@ -118,7 +118,7 @@ def children(client: KazooClient) -> object:
     return seen
 
 
-def held(recipe: Any) -> object:
+def acquire_and_release(recipe: Any) -> object:
     """Acquire and release a lock-like recipe."""
     taken = recipe.acquire(timeout=ALONE_S)
     recipe.release()
@@ -204,7 +204,7 @@ CASES: dict[str, Case] = {
     "DataWatch": watched,
     "DoubleBarrier": double_barrier,
     "Election": elected,
-    "Lock": lambda client: held(client.Lock("/w")),
+    "Lock": lambda client: acquire_and_release(client.Lock("/w")),
     "LockingQueue": locking_queue,
     "MultiNonBlockingLease": lambda client: bool(
         client.MultiNonBlockingLease(2, "/w", ALONE_DAY, "me")
@@ -214,11 +214,11 @@ CASES: dict[str, Case] = {
     ),
     "Party": lambda client: party(client, "Party"),
     "Queue": queued,
-    "ReadLock": lambda client: held(client.ReadLock("/w")),
-    "Semaphore": lambda client: held(client.Semaphore("/w")),
+    "ReadLock": lambda client: acquire_and_release(client.ReadLock("/w")),
+    "Semaphore": lambda client: acquire_and_release(client.Semaphore("/w")),
     "SetPartitioner": partitioned,
     "ShallowParty": lambda client: party(client, "ShallowParty"),
-    "WriteLock": lambda client: held(client.WriteLock("/w")),
+    "WriteLock": lambda client: acquire_and_release(client.WriteLock("/w")),
     "add_auth": lambda client: client.add_auth("digest", "bob:secret"),
     "add_auth_async": lambda client: client.add_auth_async("nobody", "x").get(),
     "add_listener": listened,

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.e2e.kazoos import connected, written
+from tests.e2e.kazoos import connected, written_numbers
 from tests.interop.workload import servers, under_load
 from tests.sample import times
 
@@ -29,11 +29,11 @@ def logged_twice(log):
     return twice
 
 
-def refill(cli, load, sid):
+def wipe_and_resync(cli, load, sid):
     """Check that the server lacks no write, then repair it as the manual says."""
     acknowledged = set(load.acknowledged)
     with connected(cli.status()["nodes"][sid - 1]["client"]) as client:
-        assert written(client) >= acknowledged
+        assert written_numbers(client) >= acknowledged
     cli.ok("stop", str(sid))
     cli.ok("wipe", str(sid), "--yes")
     cli.ok("start", str(sid))
@@ -48,5 +48,5 @@ def test_two_minutes_of_kills_lose_nothing(cli):
         for sid in (2, 4):
             (log,) = cli.home.glob(f"labs/*/n{sid}/node.log")
             if logged_twice(log.read_text()):
-                refill(cli, load, sid)
+                wipe_and_resync(cli, load, sid)
     assert story.count("SIGKILL") == times(120) // 3

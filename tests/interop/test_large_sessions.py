@@ -15,7 +15,7 @@ MANY = 30_000
 NAME = "an-ephemeral-whose-name-is-as-long-as-that-of-a-service-often-is"
 
 
-def own_many(client: KazooClient) -> None:
+def create_many_ephemerals(client: KazooClient) -> None:
     client.create("/services")
     for begin in range(0, MANY, 1000):
         together = client.transaction()
@@ -38,7 +38,7 @@ def test_mixed_ensemble_survives_closing_a_session_with_many_ephemerals(
         leader = servers.leader()
         assert leader.launcher is ours
         with connected(leader.address) as client:
-            own_many(client)
+            create_many_ephemerals(client)
         servers.wait_level()
         for server in servers.servers:
             server.kill()

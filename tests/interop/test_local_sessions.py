@@ -23,7 +23,7 @@ PLACES = (
 )
 
 
-class Story(NamedTuple):
+class SessionResults(NamedTuple):
     """One client's results; each count is a pair of local and global sessions."""
 
     opened: tuple[int, int]
@@ -41,7 +41,7 @@ def upgrading(on: str) -> dict[str, object]:
 @pytest.fixture(scope="module", params=["true", "false"])
 def stories(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory
-) -> tuple[str, dict[str, Story]]:
+) -> tuple[str, dict[str, SessionResults]]:
     """Run the same client scenario against each server."""
     folder: Path = tmp_path_factory.mktemp("local")
     settings = upgrading(request.param)
@@ -49,18 +49,18 @@ def stories(
         assert servers.start(1, 3).sid == 3
         servers.start(2)
         told = {
-            "ours under ours": story(servers, servers[1], servers[2]),
-            "java under ours": story(servers, servers[2], servers[1]),
-            "ours leads": story(servers, servers[3], servers[2]),
+            "ours under ours": run_session(servers, servers[1], servers[2]),
+            "java under ours": run_session(servers, servers[2], servers[1]),
+            "ours leads": run_session(servers, servers[3], servers[2]),
         }
         servers[3].kill()
         assert servers.wait_serving(1, 2).sid == 2
-        told["java leads"] = story(servers, servers[2], servers[1])
-        told["ours under java"] = story(servers, servers[1], servers[2])
+        told["java leads"] = run_session(servers, servers[2], servers[1])
+        told["ours under java"] = run_session(servers, servers[1], servers[2])
     return request.param, told
 
 
-def story(servers: Ensemble, server: Server, other: Server) -> Story:
+def run_session(servers: Ensemble, server: Server, other: Server) -> SessionResults:
     """Open a session at a server, write, make ephemerals, move, and close it."""
     before = sessions(server)
 
@@ -88,13 +88,13 @@ def story(servers: Ensemble, server: Server, other: Server) -> Story:
         }
         ephemeral = more()
         session = client.client_id
-        elsewhere = goes_on(other, session)
+        elsewhere = can_resume(other, session)
     with connected(other.address) as client:
         servers.wait_for(lambda: quiet(client), "the ephemerals are gone")
         left = sorted(client.get_children("/s"))
         client.delete("/s", recursive=True)
         servers.wait_for(lambda: not sessions(server)[0], "no local session is left")
-    return Story(opened, answers, written, ephemeral, elsewhere, left)
+    return SessionResults(opened, answers, written, ephemeral, elsewhere, left)
 
 
 def quiet(client: KazooClient) -> bool:
@@ -102,7 +102,7 @@ def quiet(client: KazooClient) -> bool:
     return {"e", "n0000000001"}.isdisjoint(client.get_children("/s"))
 
 
-def goes_on(server: Server, session: tuple[int, bytes]) -> bool:
+def can_resume(server: Server, session: tuple[int, bytes]) -> bool:
     """Return whether a session can resume on this server; then close it."""
     client = KazooClient(hosts=server.address, timeout=SESSION_S, client_id=session)
     try:
@@ -144,7 +144,7 @@ def sessions(server: Server) -> tuple[int, int]:
 
 @pytest.mark.parametrize("place", PLACES)
 def test_local_session_behaves_the_same_on_every_server(
-    stories: tuple[str, dict[str, Story]], place: str
+    stories: tuple[str, dict[str, SessionResults]], place: str
 ) -> None:
     upgrades, told = stories
     mine = told[place]

@@ -7,7 +7,7 @@ import pytest
 from labctl.console.console import Console
 from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
 from labctl.i18n.text import LANGUAGES
-from tests.interop.logged import live
+from tests.interop.logged import run_all_transitions
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
@@ -16,7 +16,7 @@ def test_log_of_a_live_java_ensemble_is_explained(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ):
     files = []
-    for sid, log in live(tmp_path / "life").items():
+    for sid, log in run_all_transitions(tmp_path / "life").items():
         path = tmp_path / f"{sid}.log"
         path.write_text(log)
         files.append(str(path))

@@ -8,7 +8,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from tests.e2e.ensemble import ENDLESS_MS, Ensemble, Launcher, Server, ours
-from tests.e2e.kazoos import Writer, connected, written
+from tests.e2e.kazoos import Writer, connected, written_numbers
 from tests.interop.java import java
 from tests.vectors.client import CREATE, Client, create
 
@@ -85,7 +85,7 @@ def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
             both.set_data(f"/by{server.sid}", b"changed")
             both.delete(f"/by{server.sid}/multi")
             both.commit()
-    stats = [everything(server) for server in mixed.servers]
+    stats = [dump_tree(server) for server in mixed.servers]
     assert stats[0] == stats[1] == stats[2]
     assert names == [f"/by-all/seq-{number:010d}" for number in range(3)]
     assert {"/by1", "/by2", "/by3", *names} <= set(stats[0])
@@ -99,7 +99,7 @@ def test_a_learner_far_behind_gets_a_snapshot(mixed: Ensemble):
     mixed[1].start()
     mixed.wait_serving(1)
     assert synced_by(mixed[1]) == "SNAP"
-    assert everything(mixed[1]) == everything(mixed[3])
+    assert dump_tree(mixed[1]) == dump_tree(mixed[3])
 
 
 @layouts(FROM_JAVA)
@@ -112,7 +112,7 @@ def test_slightly_lagging_learner_gets_a_diff(mixed: Ensemble):
     mixed[1].start()
     mixed.wait_serving(1)
     assert synced_by(mixed[1]) == "DIFF"
-    assert everything(mixed[1]) == everything(mixed[3])
+    assert dump_tree(mixed[1]) == dump_tree(mixed[3])
 
 
 @pytest.mark.parametrize(
@@ -149,7 +149,7 @@ def _write_and_cut_off(mixed: Ensemble) -> None:
     with connected(mixed[3].address) as client:
         assert client.exists("/never-agreed-on") is None
         client.create("/after")
-    assert everything(mixed[1]) == everything(mixed[2]) == everything(mixed[3])
+    assert dump_tree(mixed[1]) == dump_tree(mixed[2]) == dump_tree(mixed[3])
     assert not mixed[3].logged(b"/never-agreed-on")
 
 
@@ -202,7 +202,7 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
         writer.wait_for_more(mixed, 20)
     for server in mixed.servers:
         with connected(server.address) as client:
-            assert written(client) >= set(writer.acknowledged), server.sid
+            assert written_numbers(client) >= set(writer.acknowledged), server.sid
 
 
 @pytest.mark.stories
@@ -216,7 +216,7 @@ def test_a_leader_that_died_with_nothing_in_flight_returns_by_diff(mixed: Ensemb
         _create_many(client, 20)
     mixed.start(3)
     assert synced_by(mixed[3]) == "DIFF"
-    assert everything(mixed[3]) == everything(mixed[1])
+    assert dump_tree(mixed[3]) == dump_tree(mixed[1])
 
 
 @pytest.mark.stories
@@ -235,7 +235,7 @@ def test_an_observer_sees_and_forwards_writes(
             client.create("/through-an-observer", b"x")
         with connected(servers[1].address) as client:
             _create_many(client, 10)
-        assert everything(servers[4]) == everything(servers[1])
+        assert dump_tree(servers[4]) == dump_tree(servers[1])
         servers.leader().kill()
         servers.wait_for(lambda: servers[4].mode() == "observer", "4 observes")
         servers.leader()
@@ -257,13 +257,13 @@ def test_java_and_python_servers_start_from_each_others_data(
         with connected(servers.hosts) as client:
             _create_many(client, 300)
             client.create("/sealed", b"x", ephemeral=False)
-            before = everything(servers.leader())
+            before = dump_tree(servers.leader())
             for server in servers.servers:
                 server.kill()
                 server.launcher = second
             servers.start()
             client.retry(client.exists, "/")  # its session is known to both kinds
-        after = everything(servers.leader())
+        after = dump_tree(servers.leader())
         assert before == after
         assert len(list(servers[1].data.glob("snapshot.*"))) > 1
 
@@ -275,7 +275,7 @@ def _create_many(client: KazooClient, count: int) -> None:
         answer.get(timeout=60)
 
 
-def everything(server: Server) -> dict[str, object]:
+def dump_tree(server: Server) -> dict[str, object]:
     """Return path → (data, stat, children) of the whole tree, as one server has it."""
     found: dict[str, object] = {}
     with connected(server.address) as client:

@@ -12,7 +12,7 @@ import pytest
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Launcher, ours
 from tests.interop.java import java
-from tests.vectors.raw import NULL, PASSWORD, Line, buffer
+from tests.vectors.raw import NULL, PASSWORD, RecordingConnection, buffer
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.timeout(600)]
 
@@ -34,7 +34,7 @@ ONE_NULL = struct.pack(">i", 1) + NULL
 NO_ZXID = struct.pack(">q", 0)
 
 
-class Asked(NamedTuple):
+class Request(NamedTuple):
     """A request: its operation and its body."""
 
     op: int
@@ -50,65 +50,67 @@ def _multi(op: int, body: bytes) -> bytes:
     return struct.pack(">i?i", op, False, -1) + body + end
 
 
-def cases(below: bytes) -> dict[str, Asked]:
+def cases(below: bytes) -> dict[str, Request]:
     """Return the requests by name; each creates a distinct path."""
 
     def new(name: bytes) -> bytes:
         return buffer(b"/" + below + b"-" + name)
 
     return {
-        "create: path": Asked(1, _create(NULL, NULL, OPEN)),
-        "create: data": Asked(1, _create(new(b"n"), NULL, OPEN)),
-        "create: acl": Asked(1, _create(new(b"a"), NULL, NULL)),
+        "create: path": Request(1, _create(NULL, NULL, OPEN)),
+        "create: data": Request(1, _create(new(b"n"), NULL, OPEN)),
+        "create: acl": Request(1, _create(new(b"a"), NULL, NULL)),
         **{
-            f"create: {scheme.decode()} id": Asked(
+            f"create: {scheme.decode()} id": Request(
                 1, _create(new(scheme), NULL, acl(buffer(scheme), NULL))
             )
             for scheme in (b"world", b"auth", b"digest", b"ip", b"unheard-of")
         },
-        "create: auth id, proved": Asked(1, _create(new(b"p"), NULL, CREATOR)),
-        "create: scheme": Asked(1, _create(new(b"s"), NULL, acl(NULL, buffer(b"x")))),
-        "create: scheme and id": Asked(1, _create(new(b"t"), NULL, acl(NULL, NULL))),
-        "delete: path": Asked(2, NULL + ANY),
-        "exists: path": Asked(3, NULL + b"\0"),
-        "getData: path": Asked(4, NULL + b"\0"),
-        "setData: path": Asked(5, NULL + NULL + ANY),
-        "setData: data": Asked(5, ROOT + NULL + ANY),
-        "getACL: path": Asked(6, NULL),
-        "setACL: path": Asked(7, NULL + OPEN + ANY),
-        "setACL: acl": Asked(7, ROOT + NULL + ANY),
-        "setACL: scheme": Asked(7, ROOT + acl(NULL, NULL) + ANY),
-        "setACL: digest id": Asked(7, ROOT + acl(buffer(b"digest"), NULL) + ANY),
-        "getChildren: path": Asked(8, NULL + b"\0"),
-        "sync: path": Asked(9, NULL),
-        "getChildren2: path": Asked(12, NULL + b"\0"),
+        "create: auth id, proved": Request(1, _create(new(b"p"), NULL, CREATOR)),
+        "create: scheme": Request(1, _create(new(b"s"), NULL, acl(NULL, buffer(b"x")))),
+        "create: scheme and id": Request(1, _create(new(b"t"), NULL, acl(NULL, NULL))),
+        "delete: path": Request(2, NULL + ANY),
+        "exists: path": Request(3, NULL + b"\0"),
+        "getData: path": Request(4, NULL + b"\0"),
+        "setData: path": Request(5, NULL + NULL + ANY),
+        "setData: data": Request(5, ROOT + NULL + ANY),
+        "getACL: path": Request(6, NULL),
+        "setACL: path": Request(7, NULL + OPEN + ANY),
+        "setACL: acl": Request(7, ROOT + NULL + ANY),
+        "setACL: scheme": Request(7, ROOT + acl(NULL, NULL) + ANY),
+        "setACL: digest id": Request(7, ROOT + acl(buffer(b"digest"), NULL) + ANY),
+        "getChildren: path": Request(8, NULL + b"\0"),
+        "sync: path": Request(9, NULL),
+        "getChildren2: path": Request(12, NULL + b"\0"),
         # Not a null path in a multi: 3.8.0's leader then answers nobody any more.
-        "multi: create acl": Asked(14, _multi(1, _create(new(b"m"), NULL, NULL))),
-        "create2: path": Asked(15, _create(NULL, NULL, OPEN)),
-        "checkWatches: path": Asked(17, NULL + struct.pack(">i", 3)),
-        "removeWatches: path": Asked(18, NULL + struct.pack(">i", 3)),
-        "createContainer: path": Asked(19, NULL + NULL + OPEN + struct.pack(">i", 4)),
-        "multiRead: getData path": Asked(22, _multi(4, NULL + b"\0")),
-        "auth: scheme": Asked(100, NONE + NULL + buffer(b"a:b")),
-        "auth: auth": Asked(100, NONE + buffer(b"digest") + NULL),
-        "setWatches: lists": Asked(101, NO_ZXID + NULL * 3),
-        "setWatches: a path": Asked(101, NO_ZXID + NONE + ONE_NULL + NONE),
-        "getEphemerals: path": Asked(103, NULL),
-        "getAllChildrenNumber: path": Asked(104, NULL),
-        "setWatches2: lists": Asked(105, NO_ZXID + NULL * 5),
-        "addWatch: path": Asked(106, NULL + NONE),
+        "multi: create acl": Request(14, _multi(1, _create(new(b"m"), NULL, NULL))),
+        "create2: path": Request(15, _create(NULL, NULL, OPEN)),
+        "checkWatches: path": Request(17, NULL + struct.pack(">i", 3)),
+        "removeWatches: path": Request(18, NULL + struct.pack(">i", 3)),
+        "createContainer: path": Request(19, NULL + NULL + OPEN + struct.pack(">i", 4)),
+        "multiRead: getData path": Request(22, _multi(4, NULL + b"\0")),
+        "auth: scheme": Request(100, NONE + NULL + buffer(b"a:b")),
+        "auth: auth": Request(100, NONE + buffer(b"digest") + NULL),
+        "setWatches: lists": Request(101, NO_ZXID + NULL * 3),
+        "setWatches: a path": Request(101, NO_ZXID + NONE + ONE_NULL + NONE),
+        "getEphemerals: path": Request(103, NULL),
+        "getAllChildrenNumber: path": Request(104, NULL),
+        "setWatches2: lists": Request(105, NO_ZXID + NULL * 5),
+        "addWatch: path": Request(106, NULL + NONE),
     }  # fmt: skip
 
 
 MULTI = 14
 SPECIAL_XID = {100: -4, 101: -8, 105: -8}
-PROOF = Asked(100, NONE + buffer(b"digest") + buffer(b"bob:pw"))
+PROOF = Request(100, NONE + buffer(b"digest") + buffer(b"bob:pw"))
 
 
-def answered(port: int, asked: Asked, password: bytes, *, proved: bool = False) -> str:
+def error_code(
+    port: int, asked: Request, password: bytes, *, proved: bool = False
+) -> str:
     """Send one request in a new session; return its error code, or the disconnect."""
     with socket.create_connection((LOOPBACK, port), 10) as link:
-        line = Line(link, "client")
+        line = RecordingConnection(link, "client")
         hello = HELLO + password + b"\0"
         link.sendall(struct.pack(">i", len(hello)) + hello)
         try:
@@ -128,10 +130,10 @@ def answers(port: int, below: bytes) -> dict[str, str]:
     """Send every case to one server, and return the results."""
     asks = cases(below)
     said = {
-        name: answered(port, asked, buffer(PASSWORD), proved="proved" in name)
+        name: error_code(port, asked, buffer(PASSWORD), proved="proved" in name)
         for name, asked in asks.items()
     }
-    said["connect: password"] = answered(port, asks["sync: path"], NULL)
+    said["connect: password"] = error_code(port, asks["sync: path"], NULL)
     return said
 
 

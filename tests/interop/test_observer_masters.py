@@ -9,7 +9,7 @@ from kazoo.client import KazooClient
 from tests.e2e.ensemble import Ensemble, Launcher, free_ports, ours
 from tests.e2e.kazoos import SESSION_S, connected
 from tests.interop.java import java
-from tests.interop.test_mixed import everything
+from tests.interop.test_mixed import dump_tree
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
@@ -47,7 +47,7 @@ def test_observer_master_works_across_implementations(
             client.create("/mine", ephemeral=True)
             for number in range(20):
                 client.create(f"/seen-{number}", b"%d" % number)
-            assert everything(servers[3]) == everything(servers[2])
+            assert dump_tree(servers[3]) == dump_tree(servers[2])
             moved = KazooClient(servers[3].address, SESSION_S, client_id=session)
             start(moved, stack)
             assert moved.client_id == session, "the leader knows its session"

@@ -13,8 +13,8 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 WALKS = (
     one_voter.observers_are_served,
-    one_voter.it_grows,
-    one_voter.it_shrinks,
+    one_voter.grow_from_one,
+    one_voter.shrink_to_one,
 )
 
 

@@ -92,7 +92,7 @@ SHELL = (
 )
 
 
-class Seen(NamedTuple):
+class QuotaResults(NamedTuple):
     """One implementation's replies, quota usage and metrics."""
 
     answers: list[tuple[Step, str, object]]
@@ -102,35 +102,35 @@ class Seen(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Seen]:
+def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, QuotaResults]:
     """Run the steps on a standalone server of each implementation."""
     folder = tmp_path_factory.mktemp("quotas")
     return {
-        name: led(folder / name, launcher)
+        name: run_steps(folder / name, launcher)
         for name, launcher in (("ours", ours), ("java", java))
     }
 
 
-def led(folder: Path, launcher: Launcher) -> Seen:
+def run_steps(folder: Path, launcher: Launcher) -> QuotaResults:
     with Ensemble(folder, [launcher], settings=SETTINGS) as servers:
         server = servers.start_alone()
         with connected(server.address) as client:
-            answers = [(step, *taken(client, step)) for step in STEPS]
+            answers = [(step, *run_step(client, step)) for step in STEPS]
             refused = sum(err.startswith("QuotaExceeded") for _, err, _ in answers)
 
             def counted() -> bool:
-                return sum(numbers(server, REFUSALS).values()) == refused
+                return sum(metrics_matching(server, REFUSALS).values()) == refused
 
             servers.wait_for(counted, f"{refused} refusals are counted")
-            metrics = numbers(server, "_quota_")
+            metrics = metrics_matching(server, "_quota_")
         server.stop()
         servers.start_alone()
         with connected(server.address) as client:
             restarted = usage(client)
-        return Seen(answers, restarted, metrics, shell(server))
+        return QuotaResults(answers, restarted, metrics, shell(server))
 
 
-def taken(client: KazooClient, step: Step) -> tuple[str, object]:
+def run_step(client: KazooClient, step: Step) -> tuple[str, object]:
     """Run one step; return its error and the resulting quota usage."""
     try:
         if step.how == "delete":
@@ -153,7 +153,7 @@ def usage(client: KazooClient) -> list[tuple[object, ...]]:
     return found
 
 
-def numbers(server: Server, part: str) -> dict[str, int]:
+def metrics_matching(server: Server, part: str) -> dict[str, int]:
     """Return the metrics whose name has this part."""
     lines = (line.partition("\t") for line in server.ask("mntr").splitlines())
     return {name: int(value) for name, _, value in lines if part in name}
@@ -178,7 +178,7 @@ def is_answer(line: str) -> bool:
     return any(word in line for word in words) and " INFO " not in line
 
 
-def test_quota_results_and_usage_match_java(seen: dict[str, Seen]) -> None:
+def test_quota_results_and_usage_match_java(seen: dict[str, QuotaResults]) -> None:
     ours_, javas = seen["ours"], seen["java"]
     for one, other in zip(ours_.answers, javas.answers, strict=True):
         assert one == other
@@ -187,16 +187,20 @@ def test_quota_results_and_usage_match_java(seen: dict[str, Seen]) -> None:
     assert "/b/2" in refused
 
 
-def test_quota_usage_after_a_restart_matches_java(seen: dict[str, Seen]) -> None:
+def test_quota_usage_after_a_restart_matches_java(
+    seen: dict[str, QuotaResults],
+) -> None:
     assert seen["ours"].restarted == seen["java"].restarted
     assert seen["ours"].restarted == seen["ours"].answers[-1][2]
 
 
-def test_quota_metrics_match_java(seen: dict[str, Seen]) -> None:
+def test_quota_metrics_match_java(seen: dict[str, QuotaResults]) -> None:
     assert seen["ours"].metrics == seen["java"].metrics
     assert "zk_b_quota_count_usage_per_namespace" in seen["ours"].metrics
 
 
-def test_zookeepers_shell_sets_lists_and_deletes_quotas(seen: dict[str, Seen]) -> None:
+def test_zookeepers_shell_sets_lists_and_deletes_quotas(
+    seen: dict[str, QuotaResults],
+) -> None:
     assert seen["ours"].shell == seen["java"].shell
     assert "Quota has exceeded : /shell/a" in seen["ours"].shell

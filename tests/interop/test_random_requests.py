@@ -16,7 +16,7 @@ import pytest
 from tests.e2e.ensemble import Ensemble, ours
 from tests.interop import drawn
 from tests.interop.asking import Answer, Client, Server
-from tests.interop.drawn import HOME, OPEN, QUOTA, Dice, Drawn
+from tests.interop.drawn import HOME, OPEN, QUOTA, RandomRequest, RequestGenerator
 from tests.interop.java import java
 from tests.vectors.raw import NULL, buffer
 
@@ -31,7 +31,9 @@ SETTINGS = {
     "enforceQuota": "true",
     "DigestAuthenticationProvider.superDigest": "super:BDYfsKZtexvW+zRgsJ2N0pMNlLY=",
 }
-SUPER = Drawn(drawn.AUTH, struct.pack(">i", 0) + buffer(b"digest") + buffer(b"super:s"))
+SUPER = RandomRequest(
+    drawn.AUTH, struct.pack(">i", 0) + buffer(b"digest") + buffer(b"super:s")
+)
 NO_AUTH = -102
 KEPT = (b"/zookeeper", QUOTA, b"/zookeeper/config")
 ANY = struct.pack(">i", -1)  # version
@@ -41,44 +43,48 @@ class Difference(NamedTuple):
     """The first request to which the two servers replied differently."""
 
     seed: int
-    request: Drawn
+    request: RandomRequest
     ours: Answer
     java: Answer
 
 
-def asked(client: Client, request: Drawn) -> Answer:
+def send_request(client: Client, request: RandomRequest) -> Answer:
     """Send one request and return its reply."""
     client.send(request)
     return client.hear()
 
 
-def sweep(client: Client, path: bytes) -> None:
+def delete_subtree(client: Client, path: bytes) -> None:
     """Delete everything below a znode except the system znodes; the root is b""."""
-    answer = asked(client, Drawn(drawn.GET_CHILDREN, buffer(path or b"/") + b"\0"))
+    answer = send_request(
+        client, RandomRequest(drawn.GET_CHILDREN, buffer(path or b"/") + b"\0")
+    )
     for name in answer.body[0]:
         child = path + b"/" + name
-        sweep(client, child)
+        delete_subtree(client, child)
         if child not in KEPT:
-            deleted = asked(client, Drawn(drawn.DELETE, buffer(child) + ANY))
+            deleted = send_request(
+                client, RandomRequest(drawn.DELETE, buffer(child) + ANY)
+            )
             assert deleted.err == 0, child
 
 
-def begin(server: Server, *, quota: bool) -> None:
+def reset_server(server: Server, *, quota: bool) -> None:
     """Reset a server to an empty home znode, optionally with a quota."""
     keeper = Client(server)
-    assert asked(keeper, SUPER).err == 0
-    sweep(keeper, b"")
+    assert send_request(keeper, SUPER).err == 0
+    delete_subtree(keeper, b"")
     for kept in (b"/", *KEPT):
-        asked(keeper, Drawn(drawn.SET_ACL, buffer(kept) + OPEN + ANY))
-        asked(keeper, Drawn(drawn.SET_DATA, buffer(kept) + NULL + ANY))
-    server.first_zxid = asked(keeper, drawn.created(HOME)).zxid
+        send_request(keeper, RandomRequest(drawn.SET_ACL, buffer(kept) + OPEN + ANY))
+        send_request(keeper, RandomRequest(drawn.SET_DATA, buffer(kept) + NULL + ANY))
+    server.first_zxid = send_request(keeper, drawn.create_request(HOME)).zxid
     if quota:
         for path, data in drawn.A_QUOTA:
-            assert asked(keeper, drawn.created(path, data)).err == 0
+            assert send_request(keeper, drawn.create_request(path, data)).err == 0
     keeper.bye()
 
 
-class Twins:
+class ClientPair:
     """Sends the same requests to our server and to Java's."""
 
     def __init__(self, servers: list[Server]) -> None:
@@ -98,7 +104,9 @@ class Twins:
         for client in self.both:
             client.bye()
 
-    def ask(self, requests: list[Drawn]) -> Iterator[tuple[Drawn, Answer, Answer]]:
+    def ask(
+        self, requests: list[RandomRequest]
+    ) -> Iterator[tuple[RandomRequest, Answer, Answer]]:
         """Send the requests, and yield each pair of replies."""
         for request in requests:
             for client in self.both:
@@ -116,11 +124,11 @@ class Twins:
 
 def difference(ports: list[int], seed: int) -> Difference | None:
     """Send one sequence to both servers; return the first answers that differ."""
-    dice = Dice(seed)
+    dice = RequestGenerator(seed)
     servers = [Server(port) for port in ports]
     for server in servers:
-        begin(server, quota=dice.quota)
-    everybody = [Twins(servers) for _ in range(dice.clients)]
+        reset_server(server, quota=dice.quota)
+    everybody = [ClientPair(servers) for _ in range(dice.clients)]
     found = first_difference(dice, everybody)
     if found is None:
         for twins in everybody:
@@ -129,8 +137,8 @@ def difference(ports: list[int], seed: int) -> Difference | None:
 
 
 def first_difference(
-    dice: Dice, everybody: list[Twins]
-) -> tuple[Drawn, Answer, Answer] | None:
+    dice: RequestGenerator, everybody: list[ClientPair]
+) -> tuple[RandomRequest, Answer, Answer] | None:
     """Let the clients send requests in turn; return the first difference, if any."""
     sent = 0
     while sent < REQUESTS:

@@ -43,7 +43,7 @@ SETTINGS = {
 }
 
 
-class Asked(NamedTuple):
+class RawRequest(NamedTuple):
     """A kazoo request with a pre-encoded body."""
 
     type: int
@@ -59,73 +59,83 @@ class Asked(NamedTuple):
         return data[offset:]
 
 
-def created(op: int, path: str, flags: int, ttl_ms: int | None = None) -> Asked:
+def create_request(
+    op: int, path: str, flags: int, ttl_ms: int | None = None
+) -> RawRequest:
     """Return a request to create a node."""
     if ttl_ms is None:
-        return Asked(op, pack(CreateRequest(path, b"data", OPEN, flags)))
-    return Asked(op, pack(CreateTTLRequest(path, b"data", OPEN, flags, ttl_ms)))
+        return RawRequest(op, pack(CreateRequest(path, b"data", OPEN, flags)))
+    return RawRequest(op, pack(CreateTTLRequest(path, b"data", OPEN, flags, ttl_ms)))
 
 
-def multi(*asked: Asked) -> Asked:
+def multi(*asked: RawRequest) -> RawRequest:
     """Combine requests into a multi."""
     parts = [MULTI_HEADER.pack(one.type, False, -1) + one.body for one in asked]
-    return Asked(Op.MULTI, b"".join(parts) + MULTI_END)
+    return RawRequest(Op.MULTI, b"".join(parts) + MULTI_END)
 
 
-def named(op: int, path: str) -> Asked:
-    return Asked(op, ustring_bytes(path) + b"\0")
+def path_request(op: int, path: str) -> RawRequest:
+    return RawRequest(op, ustring_bytes(path) + b"\0")
 
 
 REQUESTS = {
-    "create with TTL": created(Op.CREATE, "/r/a", TTL),
-    "create2 with TTL": created(Op.CREATE2, "/r/a", TTL_SEQUENTIAL),
-    "create, no such mode": created(Op.CREATE, "/r/a", 7),
-    "create2, no such mode": created(Op.CREATE2, "/r/a", -1),
-    "createTTL": created(Op.CREATE_TTL, "/r/ttl", TTL, DAY_MS),
-    "createTTL again": created(Op.CREATE_TTL, "/r/ttl", TTL, DAY_MS),
-    "createTTL, sequential": created(Op.CREATE_TTL, "/r/ttl-", TTL_SEQUENTIAL, DAY_MS),
-    "createTTL, longest": created(Op.CREATE_TTL, "/r/long", TTL, TTL_MAX_MS),
-    "createTTL, too long": created(Op.CREATE_TTL, "/r/a", TTL, TTL_MAX_MS + 1),
-    "createTTL, no time": created(Op.CREATE_TTL, "/r/a", TTL, 0),
-    "createTTL, less than no time": created(Op.CREATE_TTL, "/r/a", TTL, -1),
-    "createTTL, plain": created(Op.CREATE_TTL, "/r/a", PLAIN, DAY_MS),
-    "createTTL, ephemeral": created(Op.CREATE_TTL, "/r/a", EPHEMERAL, DAY_MS),
-    "createTTL, container": created(Op.CREATE_TTL, "/r/a", CONTAINER, DAY_MS),
-    "createTTL, no such mode": created(Op.CREATE_TTL, "/r/a", 9, DAY_MS),
-    "createTTL, no parent": created(Op.CREATE_TTL, "/none/a", TTL, DAY_MS),
-    "createTTL, cut": Asked(Op.CREATE_TTL, created(21, "/r/a", TTL, 5).body[:-1]),
-    "a child of a TTL node": created(Op.CREATE_TTL, "/r/ttl/a", TTL, DAY_MS),
-    "exists, TTL": named(Op.EXISTS, "/r/ttl"),
-    "getData, TTL": named(Op.GET_DATA, "/r/ttl"),
-    "setData, TTL": Asked(Op.SET_DATA, pack(SetDataRequest("/r/ttl", b"x", 0))),
-    "delete, TTL with a child": Asked(Op.DELETE, pack(DeleteRequest("/r/ttl", -1))),
-    "delete, TTL": Asked(Op.DELETE, pack(DeleteRequest("/r/long", 0))),
-    "getEphemerals": Asked(Op.GET_EPHEMERALS, pack(PathRequest("/"))),
-    "createContainer": created(Op.CREATE_CONTAINER, "/r/box", CONTAINER),
-    "createContainer, plain": created(Op.CREATE_CONTAINER, "/r/odd", PLAIN),
-    "exists, container": named(Op.EXISTS, "/r/box"),
-    "deleteContainer": Asked(Op.DELETE_CONTAINER, ustring_bytes("/r/box")),
-    "exists after deleteContainer": named(Op.EXISTS, "/r/box"),
+    "create with TTL": create_request(Op.CREATE, "/r/a", TTL),
+    "create2 with TTL": create_request(Op.CREATE2, "/r/a", TTL_SEQUENTIAL),
+    "create, no such mode": create_request(Op.CREATE, "/r/a", 7),
+    "create2, no such mode": create_request(Op.CREATE2, "/r/a", -1),
+    "createTTL": create_request(Op.CREATE_TTL, "/r/ttl", TTL, DAY_MS),
+    "createTTL again": create_request(Op.CREATE_TTL, "/r/ttl", TTL, DAY_MS),
+    "createTTL, sequential": create_request(
+        Op.CREATE_TTL, "/r/ttl-", TTL_SEQUENTIAL, DAY_MS
+    ),
+    "createTTL, longest": create_request(Op.CREATE_TTL, "/r/long", TTL, TTL_MAX_MS),
+    "createTTL, too long": create_request(Op.CREATE_TTL, "/r/a", TTL, TTL_MAX_MS + 1),
+    "createTTL, no time": create_request(Op.CREATE_TTL, "/r/a", TTL, 0),
+    "createTTL, less than no time": create_request(Op.CREATE_TTL, "/r/a", TTL, -1),
+    "createTTL, plain": create_request(Op.CREATE_TTL, "/r/a", PLAIN, DAY_MS),
+    "createTTL, ephemeral": create_request(Op.CREATE_TTL, "/r/a", EPHEMERAL, DAY_MS),
+    "createTTL, container": create_request(Op.CREATE_TTL, "/r/a", CONTAINER, DAY_MS),
+    "createTTL, no such mode": create_request(Op.CREATE_TTL, "/r/a", 9, DAY_MS),
+    "createTTL, no parent": create_request(Op.CREATE_TTL, "/none/a", TTL, DAY_MS),
+    "createTTL, cut": RawRequest(
+        Op.CREATE_TTL, create_request(21, "/r/a", TTL, 5).body[:-1]
+    ),
+    "a child of a TTL node": create_request(Op.CREATE_TTL, "/r/ttl/a", TTL, DAY_MS),
+    "exists, TTL": path_request(Op.EXISTS, "/r/ttl"),
+    "getData, TTL": path_request(Op.GET_DATA, "/r/ttl"),
+    "setData, TTL": RawRequest(Op.SET_DATA, pack(SetDataRequest("/r/ttl", b"x", 0))),
+    "delete, TTL with a child": RawRequest(
+        Op.DELETE, pack(DeleteRequest("/r/ttl", -1))
+    ),
+    "delete, TTL": RawRequest(Op.DELETE, pack(DeleteRequest("/r/long", 0))),
+    "getEphemerals": RawRequest(Op.GET_EPHEMERALS, pack(PathRequest("/"))),
+    "createContainer": create_request(Op.CREATE_CONTAINER, "/r/box", CONTAINER),
+    "createContainer, plain": create_request(Op.CREATE_CONTAINER, "/r/odd", PLAIN),
+    "exists, container": path_request(Op.EXISTS, "/r/box"),
+    "deleteContainer": RawRequest(Op.DELETE_CONTAINER, ustring_bytes("/r/box")),
+    "exists after deleteContainer": path_request(Op.EXISTS, "/r/box"),
     "multi, TTL": multi(
-        created(Op.CREATE_TTL, "/r/m", TTL, DAY_MS),
-        created(Op.CREATE_TTL, "/r/m/plain", PLAIN, DAY_MS),
-        created(Op.CREATE_TTL, "/r/m/box", CONTAINER, DAY_MS),
-        created(Op.CREATE2, "/r/m/box2", CONTAINER),
+        create_request(Op.CREATE_TTL, "/r/m", TTL, DAY_MS),
+        create_request(Op.CREATE_TTL, "/r/m/plain", PLAIN, DAY_MS),
+        create_request(Op.CREATE_TTL, "/r/m/box", CONTAINER, DAY_MS),
+        create_request(Op.CREATE2, "/r/m/box2", CONTAINER),
     ),
     "multi, TTL without a time": multi(
-        created(Op.CREATE, "/r/q", PLAIN), created(Op.CREATE, "/r/q/a", TTL)
+        create_request(Op.CREATE, "/r/q", PLAIN),
+        create_request(Op.CREATE, "/r/q/a", TTL),
     ),
     "multi, TTL out of range": multi(
-        created(Op.CREATE, "/r/q", PLAIN), created(Op.CREATE_TTL, "/r/q/a", TTL, 0)
+        create_request(Op.CREATE, "/r/q", PLAIN),
+        create_request(Op.CREATE_TTL, "/r/q/a", TTL, 0),
     ),
     "multi, deleteContainer": multi(
-        Asked(Op.DELETE_CONTAINER, ustring_bytes("/r/m/box"))
+        RawRequest(Op.DELETE_CONTAINER, ustring_bytes("/r/m/box"))
     ),
-    "exists after the multis": named(Op.EXISTS, "/r/q"),
+    "exists after the multis": path_request(Op.EXISTS, "/r/q"),
 }
 
 
-class Led(NamedTuple):
+class LeaderResults(NamedTuple):
     """The replies that kazoo received under one implementation's leader."""
 
     answers: dict[str, object]
@@ -133,18 +143,23 @@ class Led(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def led(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Led]]:
+def led(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, LeaderResults]]:
     """Send the same requests under our leader, then under Java's."""
     folder = tmp_path_factory.mktemp("rare")
     with Ensemble(folder, [ours, java_that_cleans, ours], settings=SETTINGS) as servers:
         leader = servers.start(1, 3)
         assert leader.sid == 3
         servers.start(2)
-        by_ours = Led(answers(leader), cleaned(servers, leader, servers[2]))
+        by_ours = LeaderResults(
+            answers(leader), remaining_after_cleanup(servers, leader, servers[2])
+        )
         leader.kill()
         java_leader = servers.wait_serving(1, 2)
         assert java_leader is servers[2]
-        by_java = Led(answers(java_leader), cleaned(servers, java_leader, servers[1]))
+        by_java = LeaderResults(
+            answers(java_leader),
+            remaining_after_cleanup(servers, java_leader, servers[1]),
+        )
         yield {"ours": by_ours, "java": by_java}
 
 
@@ -162,7 +177,7 @@ def answers(server: Server) -> dict[str, object]:
         return {name: answer(client, asked) for name, asked in REQUESTS.items()}
 
 
-def answer(client: KazooClient, asked: Asked) -> object:
+def answer(client: KazooClient, asked: RawRequest) -> object:
     """Return the error's name, or the reply body without its variable fields."""
     result = client.handler.async_result()
     client._call(asked, result)
@@ -188,22 +203,24 @@ def multi_shape(body: bytes) -> object:
     return len(body), body[: MULTI_HEADER.size]
 
 
-def cleaned(servers: Ensemble, leader: Server, other: Server) -> list[str]:
+def remaining_after_cleanup(
+    servers: Ensemble, leader: Server, other: Server
+) -> list[str]:
     """Wait for the leader's cleanup; return what remains on the other server."""
     with connected(leader.address) as client, connected(other.address) as reader:
         client.create("/c")
         for asked in (
-            created(Op.CREATE_CONTAINER, "/c/emptied", CONTAINER),
-            created(Op.CREATE_CONTAINER, "/c/never-used", CONTAINER),
-            created(Op.CREATE_CONTAINER, "/c/full", CONTAINER),
-            created(Op.CREATE_TTL, "/c/short", TTL, 1),
+            create_request(Op.CREATE_CONTAINER, "/c/emptied", CONTAINER),
+            create_request(Op.CREATE_CONTAINER, "/c/never-used", CONTAINER),
+            create_request(Op.CREATE_CONTAINER, "/c/full", CONTAINER),
+            create_request(Op.CREATE_TTL, "/c/short", TTL, 1),
             multi(  # at once: in between its time could be over
-                created(Op.CREATE_TTL, "/c/short-with-child", TTL, 1),
-                created(Op.CREATE, "/c/short-with-child/x", PLAIN),
+                create_request(Op.CREATE_TTL, "/c/short-with-child", TTL, 1),
+                create_request(Op.CREATE, "/c/short-with-child/x", PLAIN),
             ),
-            created(Op.CREATE_TTL, "/c/long", TTL, DAY_MS),
-            created(Op.CREATE, "/c/emptied/x", PLAIN),
-            created(Op.CREATE, "/c/full/x", PLAIN),
+            create_request(Op.CREATE_TTL, "/c/long", TTL, DAY_MS),
+            create_request(Op.CREATE, "/c/emptied/x", PLAIN),
+            create_request(Op.CREATE, "/c/full/x", PLAIN),
         ):
             assert isinstance(answer(client, asked), (bytes, tuple)), asked
         client.delete("/c/emptied/x")
@@ -223,12 +240,14 @@ def cleaned(servers: Ensemble, leader: Server, other: Server) -> list[str]:
 
 
 @pytest.mark.parametrize("name", REQUESTS)
-def test_ttl_and_container_responses_match_java(led: dict[str, Led], name: str) -> None:
+def test_ttl_and_container_responses_match_java(
+    led: dict[str, LeaderResults], name: str
+) -> None:
     assert led["ours"].answers[name] == led["java"].answers[name]
 
 
 @pytest.mark.parametrize("leader", ["ours", "java"])
 def test_expired_ttl_and_container_nodes_are_removed_across_implementations(
-    led: dict[str, Led], leader: str
+    led: dict[str, LeaderResults], leader: str
 ) -> None:
     assert led[leader].left == ["full", "long", "never-used", "short-with-child"]

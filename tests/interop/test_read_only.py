@@ -26,7 +26,7 @@ def java_that_reads_on(config: Path) -> list[str]:
     return [command[0], "-Dreadonlymode.enabled=true", *command[1:]]
 
 
-class Seen(NamedTuple):
+class Responses(NamedTuple):
     """What a server without a leader answered."""
 
     words: dict[str, str]
@@ -36,15 +36,15 @@ class Seen(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Seen]:
+def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Responses]:
     folder = tmp_path_factory.mktemp("read-only")
     return {
-        "ours": led(folder / "ours", ours),
-        "java": led(folder / "java", java_that_reads_on),
+        "ours": query_without_quorum(folder / "ours", ours),
+        "java": query_without_quorum(folder / "java", java_that_reads_on),
     }
 
 
-def led(folder: Path, launcher: Launcher) -> Seen:
+def query_without_quorum(folder: Path, launcher: Launcher) -> Responses:
     """Stop server 1's peers, read from it, then restore the quorum."""
     with Ensemble(folder, [launcher, ours, ours], settings=SETTINGS) as servers:
         servers.start()
@@ -56,20 +56,20 @@ def led(folder: Path, launcher: Launcher) -> Seen:
         alone = servers[1]
         servers.wait_for(lambda: alone.ask("isro") == "ro", "it reads on")
         words = {"isro": alone.ask("isro"), "mode": alone.mode()}
-        with reading(servers.hosts) as client:
-            answers = asked(client)
-            turned_away = not welcome(alone)
+        with read_only_client(servers.hosts) as client:
+            answers = request_outcomes(client)
+            turned_away = not accepts_writer(alone)
             servers[2].start()
             servers.wait_for(lambda: alone.ask("isro") == "rw", "it has a leader")
             wait_for(lambda: client.state == KazooState.CONNECTED, "kazoo is back")
             wait_for(lambda: not is_read_only(client), "kazoo may write")
             client.retry(client.set, "/a", b"after")
             afterwards = [client.get("/a")[0], client.exists("/none")]
-        return Seen(words, answers, turned_away, afterwards)
+        return Responses(words, answers, turned_away, afterwards)
 
 
 @contextlib.contextmanager
-def reading(hosts: str):
+def read_only_client(hosts: str):
     """Yield a client that accepts a read-only server."""
     client = KazooClient(hosts=hosts, timeout=SESSION_S, read_only=True)
     client.start(timeout=60)
@@ -84,7 +84,7 @@ def is_read_only(client: KazooClient) -> bool:
     return bool(client.client_state == "CONNECTED_RO")
 
 
-def welcome(server: Server) -> bool:
+def accepts_writer(server: Server) -> bool:
     """Return whether a client without the read-only flag can connect."""
     client = KazooClient(hosts=server.address, timeout=SESSION_S, connection_retry=ONCE)
     try:
@@ -101,7 +101,7 @@ def welcome(server: Server) -> bool:
 ONCE = {"max_tries": 2, "delay": 0.1}
 
 
-def asked(client: KazooClient) -> dict[str, object]:
+def request_outcomes(client: KazooClient) -> dict[str, object]:
     """Send one request of each kind; return the replies or the error names."""
     requests = {
         "get": lambda: client.get("/a")[0],
@@ -126,26 +126,26 @@ def asked(client: KazooClient) -> dict[str, object]:
     return found
 
 
-def test_read_only_responses_match_java(seen: dict[str, Seen]) -> None:
+def test_read_only_responses_match_java(seen: dict[str, Responses]) -> None:
     assert seen["ours"].answers == seen["java"].answers
     assert seen["ours"].answers["get"] == b"before"
     refused = ("create", "ephemeral", "set", "delete", "sync")
     assert {seen["ours"].answers[name] for name in refused} == {"NotReadOnlyCallError"}
 
 
-def test_read_only_four_letter_words_match_java(seen: dict[str, Seen]) -> None:
+def test_read_only_four_letter_words_match_java(seen: dict[str, Responses]) -> None:
     assert seen["ours"].words == seen["java"].words
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])
 def test_client_without_the_read_only_flag_is_rejected(
-    seen: dict[str, Seen], name: str
+    seen: dict[str, Responses], name: str
 ) -> None:
     assert seen[name].turned_away
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])
 def test_the_client_writes_once_there_is_a_leader(
-    seen: dict[str, Seen], name: str
+    seen: dict[str, Responses], name: str
 ) -> None:
     assert seen[name].afterwards == [b"after", None]

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.interop.bent import bent
+from tests.interop.bent import damaged_data_dir
 from tests.interop.java import java
 from tests.interop.refusals import IN_CONFIG, IN_DATA, Row
-from tests.interop.starts import Start, java_starts, our_start
+from tests.interop.starts import StartupOutcome, java_starts, our_start
 
 ROWS = [*IN_CONFIG, *IN_DATA]
 SEEDS = range(40)
@@ -24,11 +24,11 @@ STRICTER = re.compile(r"log\.\w+: zxid \w+ after|not able to find valid snapshot
 BETTER = re.compile(r"null|Incorrent format of InputArchive")
 
 
-def named(row: Row) -> str:
+def case_id(row: Row) -> str:
     return re.sub(r"\W+", "-", row.cause)
 
 
-@pytest.mark.parametrize("row", ROWS, ids=named)
+@pytest.mark.parametrize("row", ROWS, ids=case_id)
 def test_our_startup_errors_match_the_documentation(row: Row, tmp_path: Path) -> None:
     start = our_start(row.write(tmp_path))
     assert start.code == row.ours[0], start.said
@@ -74,24 +74,26 @@ def test_many_damaged_data_dirs_give_the_same_outcome_as_java(tmp_path: Path) ->
     assert not differences(tmp_path, MORE_SEEDS)
 
 
-def differences(folder: Path, seeds: range) -> list[tuple[int, str, Start, Start]]:
+def differences(
+    folder: Path, seeds: range
+) -> list[tuple[int, str, StartupOutcome, StartupOutcome]]:
     """Return the unexplained cases in which only one implementation starts."""
     ours, done, configs = [], [], []
     for seed in seeds:
-        config, bends = bent(folder / f"ours-{seed}", seed)
+        config, bends = damaged_data_dir(folder / f"ours-{seed}", seed)
         ours.append(our_start(config))
         done.append(bends)
-        configs.append(bent(folder / f"java-{seed}", seed)[0])
+        configs.append(damaged_data_dir(folder / f"java-{seed}", seed)[0])
     javas = java_starts(configs)
     assert {0, 1, 3} <= {start.code for start in javas}, "folders of every kind"
     return [
         told
         for told in zip(seeds, done, ours, javas, strict=True)
-        if not _alike(*told[2:])
+        if not _outcomes_match(*told[2:])
     ]
 
 
-def _alike(ours: Start, java: Start) -> bool:
+def _outcomes_match(ours: StartupOutcome, java: StartupOutcome) -> bool:
     """Return whether two startup outcomes match, or differ in a documented way."""
     if ours.code == java.code:
         return ours.code > 0 or ours.said == java.said

@@ -13,7 +13,7 @@ import pytest
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, ours
 from tests.vectors.load import as_3_8_0_reads_it, conversation
-from tests.vectors.raw import Said
+from tests.vectors.raw import RecordedMessage
 
 pytestmark = pytest.mark.e2e
 
@@ -32,9 +32,9 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
         yield e[1]
 
 
-def steps() -> list[tuple[Said, list[bytes]]]:
+def steps() -> list[tuple[RecordedMessage, list[bytes]]]:
     """Return each recorded request with the frames that Java sent in reply."""
-    found: list[tuple[Said, list[bytes]]] = []
+    found: list[tuple[RecordedMessage, list[bytes]]] = []
     for message in conversation("client"):
         if message.by == "client":
             found.append((message, []))
@@ -59,7 +59,7 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
             continue
         same = sorted(_masked(frame, session) for frame in mine)
         if same != sorted(_masked(frame, theirs) for frame in answers):
-            differences.append(_told(asked, answers, mine))
+            differences.append(_describe_difference(asked, answers, mine))
     assert not differences, "\n".join(differences)
 
 
@@ -77,11 +77,11 @@ def test_a_connection_ends_where_java_ends_it(server: Server):
 
 def _frame(link: socket.socket) -> bytes:
     """Read one frame, including its length prefix."""
-    head = _exactly(link, 4)
-    return head + _exactly(link, struct.unpack(">i", head)[0])
+    head = _read_exactly(link, 4)
+    return head + _read_exactly(link, struct.unpack(">i", head)[0])
 
 
-def _exactly(link: socket.socket, count: int) -> bytes:
+def _read_exactly(link: socket.socket, count: int) -> bytes:
     data = b""
     while len(data) < count:
         part = link.recv(count - len(data))
@@ -104,7 +104,9 @@ def _masked(frame: bytes, session: bytes) -> bytes:
     return blank
 
 
-def _told(asked: Said, theirs: list[bytes], mine: list[bytes]) -> str:
+def _describe_difference(
+    asked: RecordedMessage, theirs: list[bytes], mine: list[bytes]
+) -> str:
     java = " ".join(frame.hex() for frame in theirs)
     us = " ".join(frame.hex() for frame in mine)
     return f"{asked.what}\n  java {java}\n  ours {us}"

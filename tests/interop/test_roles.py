@@ -7,7 +7,7 @@ import pytest
 from tests.e2e.ensemble import ENDLESS_MS, Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
-from tests.interop.test_mixed import everything, synced_by
+from tests.interop.test_mixed import dump_tree, synced_by
 from tests.vectors.client import CREATE, Client, create
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -37,7 +37,7 @@ def test_mixed_ensemble_handles_elections_late_joins_sessions_and_watches(
         assert servers.start(*range(majority - 1, size)).launcher is other
         servers.start(*(one.sid for one in servers.servers if not one.running))
         assert synced_by(leader) == "TRUNC"
-        trees = [everything(server) for server in servers.servers]
+        trees = [dump_tree(server) for server in servers.servers]
         assert all(tree == trees[0] for tree in trees)
         assert "/lone" not in trees[0]
 

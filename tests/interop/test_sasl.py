@@ -41,7 +41,7 @@ def with_jaas(launcher: Launcher, users: Path) -> Launcher:
     return launch if launcher is java else launcher
 
 
-class Seen(NamedTuple):
+class LoginResults(NamedTuple):
     """The results that kazoo and zkCli got from one server."""
 
     kazoo: dict[str, list[object]]
@@ -49,16 +49,16 @@ class Seen(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Seen]:
+def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, LoginResults]:
     folder = tmp_path_factory.mktemp("sasl")
     (folder / "users").write_text(SERVER)
     return {
-        "ours": asked(folder / "ours", ours),
-        "java": asked(folder / "java", java),
+        "ours": try_logins(folder / "ours", ours),
+        "java": try_logins(folder / "java", java),
     }
 
 
-def asked(folder: Path, launcher: Launcher) -> Seen:
+def try_logins(folder: Path, launcher: Launcher) -> LoginResults:
     users = folder.parent / "users"
     settings = {**SETTINGS, "java.security.auth.login.config": users}
     with Ensemble(folder, [with_jaas(launcher, users)], settings=settings) as servers:
@@ -75,7 +75,7 @@ def asked(folder: Path, launcher: Launcher) -> Seen:
             "right": zkcli(folder, server.address, "of ada"),
             "wrong": zkcli(folder, server.address, "a guess"),
         }
-        return Seen(kazoo, shell)
+        return LoginResults(kazoo, shell)
 
 
 def as_user(address: str, user: str, password: str) -> list[object]:
@@ -138,7 +138,7 @@ def zkcli(folder: Path, address: str, password: str) -> str:
     return "secret" if "secret" in done.stdout.splitlines() else done.stderr
 
 
-def test_kazoo_sasl_login_matches_java(seen: dict[str, Seen]) -> None:
+def test_kazoo_sasl_login_matches_java(seen: dict[str, LoginResults]) -> None:
     assert seen["ours"].kazoo == seen["java"].kazoo
     told = seen["ours"].kazoo
     assert told["ada"][:2] == ["/hers", b"secret"]
@@ -147,6 +147,6 @@ def test_kazoo_sasl_login_matches_java(seen: dict[str, Seen]) -> None:
     assert told["super"][1] == b"secret"
 
 
-def test_zkcli_sasl_login_matches_java(seen: dict[str, Seen]) -> None:
+def test_zkcli_sasl_login_matches_java(seen: dict[str, LoginResults]) -> None:
     assert seen["ours"].shell == seen["java"].shell
     assert seen["ours"].shell == {"right": "secret", "wrong": "AuthFailed"}

@@ -15,7 +15,9 @@ HOUR_MS = 3_600_000
 both = pytest.mark.parametrize("launcher", [ours, java])
 
 
-def alone(folder: Path, launcher: Launcher, settings: dict[str, object]) -> Ensemble:
+def standalone(
+    folder: Path, launcher: Launcher, settings: dict[str, object]
+) -> Ensemble:
     return Ensemble(folder, [launcher], settings=settings)
 
 
@@ -28,7 +30,9 @@ def metric(server: Server, name: str) -> int:
 def test_requests_beyond_the_limit_wait_and_are_all_done_in_order(
     tmp_path: Path, launcher: Launcher
 ) -> None:
-    with alone(tmp_path, launcher, {"request_throttle_max_requests": 1}) as servers:
+    with standalone(
+        tmp_path, launcher, {"request_throttle_max_requests": 1}
+    ) as servers:
         server = servers.start_alone()
         with connected(server.address) as client:
             client.create("/q")
@@ -47,7 +51,7 @@ def test_connections_beyond_the_token_limit_are_rejected(
         "connection_throttle_tokens": 2,
         "connection_throttle_fill_time": HOUR_MS,
     }
-    with alone(tmp_path, launcher, settings) as servers:
+    with standalone(tmp_path, launcher, settings) as servers:
         server = servers.start_alone()
         with connected(server.address) as one, connected(server.address):
             late = KazooClient(hosts=server.address, timeout=SESSION_S)

@@ -13,12 +13,12 @@ from node.wire.notification import Greeting, Notification, PeerState
 from node.wire.quorum import LearnerInfo, PacketType
 from tests.packets import one_by_one
 from tests.vectors.load import conversation
-from tests.vectors.raw import Said
+from tests.vectors.raw import RecordedMessage
 
 QUORUM = ("follower-snap", "follower-diff", "follower-trunc", "observer", "leader")
 
 
-def said(name: str, what: str, by: str = "java") -> bytes:
+def recorded_message(name: str, what: str, by: str = "java") -> bytes:
     """Return the first recorded message of this type."""
     return next(
         m.data
@@ -45,7 +45,7 @@ def test_java_greeting_decodes_to_its_sid_and_address():
     [m for m in conversation("election") if "initial" not in m.what],
     ids=lambda m: f"{m.by}: {m.what}",
 )
-def test_a_notification_survives_decoding_and_encoding(message: Said):
+def test_a_notification_survives_decoding_and_encoding(message: RecordedMessage):
     (length,) = struct.unpack_from(">i", message.data)
     body = message.data[4:]
     assert length == len(body)
@@ -55,7 +55,7 @@ def test_a_notification_survives_decoding_and_encoding(message: Said):
 
 
 def test_a_candidate_first_votes_for_itself():
-    body = said("election", "LOOKING")[4:]
+    body = recorded_message("election", "LOOKING")[4:]
     ballot = notification.unpack_notification(body)
     assert ballot._replace(config="") == Notification(
         state=PeerState.LOOKING, leader=1, zxid=0, round=1, peer_epoch=0
@@ -71,7 +71,7 @@ def test_a_candidate_first_votes_for_itself():
 
 
 def test_a_leader_answers_a_late_starter_with_its_vote_and_state():
-    body = said("election", "LEADING")[4:]
+    body = recorded_message("election", "LEADING")[4:]
     ballot = notification.unpack_notification(body)
     assert (ballot.state, ballot.leader, ballot.peer_epoch) == (PeerState.LEADING, 2, 1)
 
@@ -111,25 +111,33 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
 
 def test_the_packets_a_learner_says_are_built_from_values():
     info = quorum.pack_learner_info(LearnerInfo(sid=1))
-    assert quorum.pack_data(PacketType.FOLLOWERINFO, 0, info) == said(
+    assert quorum.pack_data(PacketType.FOLLOWERINFO, 0, info) == recorded_message(
         "leader", "FOLLOWERINFO"
     )
     epoch = struct.pack(">i", 0)
-    assert quorum.pack_data(PacketType.ACKEPOCH, 0, epoch) == said("leader", "ACKEPOCH")
-    assert quorum.pack_bare(PacketType.ACK, 6 << 32) == said("leader", "ACK")
+    assert quorum.pack_data(PacketType.ACKEPOCH, 0, epoch) == recorded_message(
+        "leader", "ACKEPOCH"
+    )
+    assert quorum.pack_bare(PacketType.ACK, 6 << 32) == recorded_message(
+        "leader", "ACK"
+    )
 
 
 def test_the_packets_a_leader_says_are_built_from_values():
     version = struct.pack(">i", 0x10000)
-    assert quorum.pack_data(PacketType.LEADERINFO, 1 << 32, version) == said(
-        "observer", "LEADERINFO"
+    assert quorum.pack_data(
+        PacketType.LEADERINFO, 1 << 32, version
+    ) == recorded_message("observer", "LEADERINFO")
+    assert quorum.pack_bare(PacketType.UPTODATE, -1) == recorded_message(
+        "observer", "UPTODATE"
     )
-    assert quorum.pack_bare(PacketType.UPTODATE, -1) == said("observer", "UPTODATE")
-    assert quorum.pack_bare(PacketType.SYNC, 0) == said("follower-diff", "SYNC")
+    assert quorum.pack_bare(PacketType.SYNC, 0) == recorded_message(
+        "follower-diff", "SYNC"
+    )
 
 
 def test_ping_carries_the_touched_sessions():
-    packet, _ = quorum.unpack_packet(said("leader", "PING"), 0)
+    packet, _ = quorum.unpack_packet(recorded_message("leader", "PING"), 0)
     assert packet is not None
     touches = quorum.unpack_touches(packet.data)
     assert list(touches.values()) == [10_000]
@@ -137,7 +145,7 @@ def test_ping_carries_the_touched_sessions():
 
 
 def test_a_forwarded_request_names_session_and_operation():
-    packet, _ = quorum.unpack_packet(said("leader", "REQUEST"), 0)
+    packet, _ = quorum.unpack_packet(recorded_message("leader", "REQUEST"), 0)
     assert packet is not None
     request = quorum.unpack_request(packet.data)
     assert (request.cxid, request.op) == (0, -10)

@@ -9,7 +9,7 @@ from node.wire import client
 from node.wire.client import Op
 from node.wire.jute import Buffer, Text, pack, read, unpack
 from tests.vectors.load import conversation
-from tests.vectors.raw import Said
+from tests.vectors.raw import RecordedMessage
 
 
 class Path(NamedTuple):
@@ -89,11 +89,11 @@ TALK = conversation("client")
 OK = bytes(4)  # the err of a reply
 
 
-def name_of(message: Said) -> str:
+def name_of(message: RecordedMessage) -> str:
     return f"{message.by}: {message.what}"
 
 
-def requests() -> list[Said]:
+def requests() -> list[RecordedMessage]:
     """Every recorded request with a record that we declare."""
     return [
         m
@@ -105,7 +105,7 @@ def requests() -> list[Said]:
     ]
 
 
-def replies() -> list[Said]:
+def replies() -> list[RecordedMessage]:
     """Every recorded reply without an error, with a record that we declare."""
     found = []
     for message in TALK:
@@ -117,7 +117,7 @@ def replies() -> list[Said]:
 
 
 @pytest.mark.parametrize("message", requests(), ids=name_of)
-def test_a_request_survives_decoding_and_encoding(message: Said):
+def test_a_request_survives_decoding_and_encoding(message: RecordedMessage):
     _, xid, kind = struct.unpack_from(">iii", message.data)
     record = unpack(REQUESTS[kind], message.data[12:])
     assert client.frame(struct.pack(">ii", xid, kind) + pack(record)) == message.data
@@ -129,7 +129,7 @@ def test_recorded_conversation_has_enough_requests_and_replies():
 
 
 @pytest.mark.parametrize("message", replies(), ids=name_of)
-def test_a_reply_survives_decoding_and_encoding(message: Said):
+def test_a_reply_survives_decoding_and_encoding(message: RecordedMessage):
     _, xid, zxid, err = client.REPLY.unpack_from(message.data)
     record = unpack(REPLIES[message.what], message.data[client.REPLY.size :])
     assert client.reply(xid, zxid, err, pack(record)) == message.data
@@ -138,7 +138,7 @@ def test_a_reply_survives_decoding_and_encoding(message: Said):
 @pytest.mark.parametrize(
     "message", [m for m in TALK if m.what == "watch event"], ids=name_of
 )
-def test_a_watch_event_survives_decoding_and_encoding(message: Said):
+def test_a_watch_event_survives_decoding_and_encoding(message: RecordedMessage):
     _, xid, zxid, err = client.REPLY.unpack_from(message.data)
     assert (xid, zxid, err) == (client.Xid.EVENT, -1, 0)
     event = unpack(client.WatcherEvent, message.data[client.REPLY.size :])
@@ -149,7 +149,7 @@ def test_a_watch_event_survives_decoding_and_encoding(message: Said):
 @pytest.mark.parametrize(
     "message", [m for m in TALK if "ConnectRe" in m.what], ids=name_of
 )
-def test_a_handshake_survives_decoding_and_encoding(message: Said):
+def test_a_handshake_survives_decoding_and_encoding(message: RecordedMessage):
     body = message.data[4:]
     if message.by == "client":
         asked = client.unpack_connect_request(body)

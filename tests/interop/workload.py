@@ -7,7 +7,7 @@ from threading import Event
 
 from kazoo.exceptions import ConnectionLoss, NodeExistsError
 
-from tests.e2e.kazoos import connected, written
+from tests.e2e.kazoos import connected, written_numbers
 from tests.waiting import wait_for
 
 
@@ -81,7 +81,7 @@ class Workload:
 
     def _tree(self, address):
         with connected(address) as client:
-            assert written(client) == set(self.acknowledged)
+            assert written_numbers(client) == set(self.acknowledged)
             paths = [
                 f"{top}/{name}"
                 for top in ("", "/log", "/lock")

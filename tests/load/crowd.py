@@ -8,7 +8,7 @@ from typing import NamedTuple
 import psutil
 
 from tests.e2e.ensemble import LOOPBACK, Server
-from tests.unit.clients.standalone import REPLY, hello
+from tests.unit.clients.standalone import REPLY, connect_request
 
 SMALL_BUFFER = 16 * 1024  # of a socket: what the kernel holds is not the node's
 
@@ -22,7 +22,7 @@ class Reply(NamedTuple):
     body: bytes
 
 
-class Caller:
+class LoadClient:
     """One client with an open session."""
 
     def __init__(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter):
@@ -49,7 +49,7 @@ class Caller:
         self.writer.transport.abort()
 
 
-async def call(server: Server, *, timeout_ms: int = 30_000) -> Caller:
+async def open_session(server: Server, *, timeout_ms: int = 30_000) -> LoadClient:
     """Open a session."""
     link = socket.socket()
     link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SMALL_BUFFER)
@@ -57,25 +57,25 @@ async def call(server: Server, *, timeout_ms: int = 30_000) -> Caller:
     loop = asyncio.get_running_loop()
     await loop.sock_connect(link, (LOOPBACK, server.ports.client))
     reader, writer = await asyncio.open_connection(sock=link, limit=SMALL_BUFFER)
-    writer.write(hello(timeout_ms=timeout_ms))
+    writer.write(connect_request(timeout_ms=timeout_ms))
     try:
         welcome = await reader.readexactly(4 + 37)
     except (asyncio.IncompleteReadError, ConnectionError):
         writer.transport.abort()
         raise
     assert any(welcome[12:20]), "no session was opened"
-    return Caller(reader, writer)
+    return LoadClient(reader, writer)
 
 
-async def call_many(
+async def open_sessions(
     server: Server, count: int, *, timeout_ms: int = 30_000
-) -> list[Caller]:
+) -> list[LoadClient]:
     """Open many sessions, a hundred at a time."""
-    callers: list[Caller] = []
+    callers: list[LoadClient] = []
     while len(callers) < count:
         more = min(100, count - len(callers))
         callers += await asyncio.gather(
-            *[call(server, timeout_ms=timeout_ms) for _ in range(more)]
+            *[open_session(server, timeout_ms=timeout_ms) for _ in range(more)]
         )
     return callers
 

@@ -14,7 +14,7 @@ import pytest
 from node.wire.client import CreateRequest, Op, PathRequest, SetDataRequest
 from node.wire.jute import pack
 from tests.e2e.ensemble import Ensemble, Server, ours
-from tests.load.crowd import Caller, call, call_many, memory_mb, peak_mb
+from tests.load.crowd import LoadClient, memory_mb, open_session, open_sessions, peak_mb
 from tests.unit.clients.standalone import OPEN_ACL, request
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
@@ -42,7 +42,7 @@ def node(folder: Path, **settings: object) -> Ensemble:
     return alone
 
 
-async def make(caller: Caller, path: str, data: bytes = b"") -> None:
+async def create_znode(caller: LoadClient, path: str, data: bytes = b"") -> None:
     caller.say(request(1, Op.CREATE, pack(CreateRequest(path, data, OPEN_ACL, 0))))
     assert (await caller.hear()).err == 0
 
@@ -56,9 +56,9 @@ def write(xid: int, path: str, data: bytes) -> bytes:
 
 
 def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
-    async def busy(caller: Caller, number: int) -> int:
+    async def busy(caller: LoadClient, number: int) -> int:
         path = f"/busy{number}"
-        await make(caller, path)
+        await create_znode(caller, path)
         answered = 0
         for turn in range(20):
             asked = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
@@ -70,10 +70,10 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
         return answered
 
     async def crowd(server: Server) -> None:
-        first = await call(server)
+        first = await open_session(server)
         before = memory_mb(server)
-        idle = await call_many(server, IDLE)
-        callers = await call_many(server, BUSY)
+        idle = await open_sessions(server, IDLE)
+        callers = await open_sessions(server, BUSY)
         counts = await asyncio.gather(*[busy(c, n) for n, c in enumerate(callers)])
         assert sum(counts) == BUSY * 100
         for caller in idle:
@@ -95,10 +95,10 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
     """30 clients each request 500 x 500 KB: 7.5 GB if all replies were buffered."""
 
     async def crowd(server: Server) -> None:
-        first = await call(server)
-        await make(first, "/big", BIG)
+        first = await open_session(server)
+        await create_znode(first, "/big", BIG)
         before = memory_mb(server)
-        deaf = await call_many(server, 30)
+        deaf = await open_sessions(server, 30)
         for caller in deaf:
             caller.say(b"".join(read(n, "/big") for n in range(500)))
         for turn in range(50):  # meanwhile others are served
@@ -115,7 +115,7 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
 
 
 def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
-    async def slow(caller: Caller) -> list[int]:
+    async def slow(caller: LoadClient) -> list[int]:
         caller.say(b"".join(read(n, "/big") for n in range(40)))
         heard = []
         for _ in range(40):
@@ -126,10 +126,10 @@ def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
         return heard
 
     async def crowd(server: Server) -> None:
-        first = await call(server)
-        await make(first, "/big", BIG)
+        first = await open_session(server)
+        await create_znode(first, "/big", BIG)
         before = memory_mb(server)
-        callers = await call_many(server, 10)
+        callers = await open_sessions(server, 10)
         heard = await asyncio.gather(*[slow(caller) for caller in callers])
         assert heard == [list(range(40))] * 10
         assert peak_mb(server) - before < 10 * 4 + 60  # of 200 MB of answers
@@ -146,8 +146,8 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
     """40 clients each write 200 x 20 KB at once: 160 MB, mostly left in the sockets."""
     clients, writes, data = 40, 200, b"x" * 20_000
 
-    async def flood(caller: Caller, number: int) -> None:
-        await make(caller, f"/n{number}")
+    async def flood(caller: LoadClient, number: int) -> None:
+        await create_znode(caller, f"/n{number}")
         caller.say(b"".join(write(n, f"/n{number}", data) for n in range(writes)))
         replies = await caller.hear_all(writes)
         assert [(r.xid, r.err) for r in replies] == [(n, 0) for n in range(writes)]
@@ -163,7 +163,7 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
             await asyncio.sleep(0.02)
 
     async def crowd(server: Server) -> None:
-        callers = await call_many(server, clients)
+        callers = await open_sessions(server, clients)
         before = memory_mb(server)
         seen: list[int] = []
         watching = asyncio.create_task(watch(server, seen))
@@ -183,15 +183,15 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
 
 def test_one_host_may_not_take_all_connections(tmp_path: Path) -> None:
     async def crowd(server: Server) -> None:
-        callers = await call_many(server, 60)
+        callers = await open_sessions(server, 60)
         with pytest.raises((asyncio.IncompleteReadError, ConnectionError)):
-            await call(server)
+            await open_session(server)
         callers[0].say(request(-2, Op.PING))
         assert (await callers[0].hear()).xid == -2
         callers.pop().hang_up()
         while True:
             try:
-                callers.append(await call(server))
+                callers.append(await open_session(server))
                 break
             except (asyncio.IncompleteReadError, ConnectionError):
                 await asyncio.sleep(0.02)  # the server has not yet seen it go

@@ -13,7 +13,13 @@ from node.wire.client import (
     SetDataRequest,
 )
 from node.wire.jute import pack
-from tests.unit.clients.standalone import OPEN_ACL, REPLY, Standalone, request, take
+from tests.unit.clients.standalone import (
+    OPEN_ACL,
+    REPLY,
+    Standalone,
+    request,
+    take_frames,
+)
 
 BIG = b"x" * 500_000
 READ_BIG = pack(PathRequest("/big")) + b"\0"
@@ -36,9 +42,9 @@ def unwritten(conn: Connection) -> int:
     return sum(map(len, conn.out))
 
 
-def go_on(here: Standalone, conn: Connection) -> list[bytes]:
+def drain_and_resume(here: Standalone, conn: Connection) -> list[bytes]:
     """Drain the output and resume the connection, as the client port does."""
-    frames = take(conn)
+    frames = take_frames(conn)
     conn.owed = 0
     if conn.more:
         here.service.feed(conn, b"", 0)
@@ -52,13 +58,13 @@ def test_large_replies_are_flushed_before_more_are_generated(
     here: Standalone, op: int, body: bytes
 ) -> None:
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, b"".join(request(n, op, body) for n in range(200)), 0)
 
     got: list[bytes] = []
     while conn.out:
         assert unwritten(conn) <= OWED_HIGH + len(BIG) + 200
-        got += go_on(here, conn)
+        got += drain_and_resume(here, conn)
 
     assert [REPLY.unpack_from(frame)[1] for frame in got] == list(range(200))
 
@@ -67,23 +73,23 @@ def test_partial_frame_after_large_replies_is_completed_later(
     here: Standalone,
 ) -> None:
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     last = request(9, Op.GET_DATA, READ_BIG)
     asked = b"".join(request(n, Op.GET_DATA, READ_BIG) for n in range(3)) + last[:9]
     here.service.feed(conn, asked, 0)
     while conn.out:
-        go_on(here, conn)
+        drain_and_resume(here, conn)
 
     assert not conn.more
     here.service.feed(conn, last[9:], 0)
-    assert [REPLY.unpack_from(frame)[1] for frame in take(conn)] == [9]
+    assert [REPLY.unpack_from(frame)[1] for frame in take_frames(conn)] == [9]
 
 
 def test_connection_is_closed_when_queued_replies_exceed_the_limit(
     here: Standalone,
 ) -> None:
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     inflate = request(1, Op.SET_DATA, pack(SetDataRequest("/many", BIG, -1)))
     here.service.feed(here.connect(), inflate, 0)
     create = pack(CreateRequest("/n", b"", OPEN_ACL, 0))
@@ -98,13 +104,13 @@ def test_connection_is_closed_when_queued_replies_exceed_the_limit(
 
 def test_oversized_multi_read_is_rejected(here: Standalone) -> None:
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     one = b"\0\0\0\4\0\xff\xff\xff\xff" + READ_BIG[:-1] + b"\0"
     count = MULTI_READ_MAX // len(BIG)
 
     here.ask(conn, Op.MULTI_READ, one * (count - 1) + MULTI_END)
     assert unwritten(conn) > len(BIG) * (count - 2)
-    go_on(here, conn)
+    drain_and_resume(here, conn)
     here.ask(conn, Op.MULTI_READ, one * (count + 2) + MULTI_END)
 
-    assert REPLY.unpack_from(take(conn)[0])[3] == Err.MARSHALLING
+    assert REPLY.unpack_from(take_frames(conn)[0])[3] == Err.MARSHALLING

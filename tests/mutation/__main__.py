@@ -16,7 +16,7 @@ import sys
 import pytest
 
 from tests.mutation import report
-from tests.mutation.lanes import Lanes, Outcome
+from tests.mutation.lanes import MutantRunner, Outcome
 from tests.mutation.mutants import ROOT, Mutant, of_package, plant, sample
 
 SIMULATOR = (
@@ -64,14 +64,14 @@ def main() -> int:
     outcomes += _run(packages, waiting, asked.lanes)
     for package in packages:
         here = [o for o in outcomes if _package(o.mutant) == package]
-        report.keep(package, asked.seed, here)
+        report.save_run(package, asked.seed, here)
     return 0 if report.write() else 1
 
 
 def _run(packages: list[str], mutants: list[Mutant], lanes: int) -> list[Outcome]:
     """Run mutants against their packages' tests; a partial run is discarded."""
     os.nice(10)
-    runner = Lanes(mutants, _tests, _plant, lanes, _say)
+    runner = MutantRunner(mutants, _tests, _plant, lanes, _print)
     paths = sorted({path for package in packages for path in TESTS[package]})
     ended = pytest.main(
         ["-q", "-s", "-p", "no:cacheprovider", "--timeout=0", "--hypothesis-seed=0",
@@ -84,7 +84,7 @@ def _run(packages: list[str], mutants: list[Mutant], lanes: int) -> list[Outcome
 
 
 def _equivalent(mutant: Mutant) -> bool:
-    return report.judged().get(mutant.key, ("",))[0] == "equivalent"
+    return report.load_verdicts().get(mutant.key, ("",))[0] == "equivalent"
 
 
 class _Setup:
@@ -119,7 +119,7 @@ def _plant(mutant: Mutant) -> None:
     plant(mutant.file, source, mutant.edit)
 
 
-def _say(outcome: Outcome) -> None:
+def _print(outcome: Outcome) -> None:
     mutant, by = outcome.mutant, outcome.by.rpartition("::")[2]
     sys.stdout.write(f"{outcome.fate:9} {mutant.line:4} {mutant.key}  {by[:60]}\n")
     sys.stdout.flush()

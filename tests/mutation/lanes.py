@@ -19,7 +19,7 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from tests.mutation.mutants import Mutant, Stillborn
+from tests.mutation.mutants import InvalidMutant, Mutant
 
 ENDLESS_CPU_S = 3.0  # no test may take ten times what it takes by itself, and this
 WAITS_S = 100  # of real time: a test that does nothing at all
@@ -35,7 +35,7 @@ class Outcome(NamedTuple):
     by: str = ""  # the test
 
 
-class Lanes:
+class MutantRunner:
     """A pytest plugin that replaces the test loop with a loop over mutants."""
 
     def __init__(
@@ -69,7 +69,7 @@ class Lanes:
                 mutant = waiting.pop()
                 paths = tuple(self.tests(mutant))
                 items = [item for item in order if item.nodeid.startswith(paths)]
-                items.sort(key=partial(_elsewhere, mutant))
+                items.sort(key=partial(_tests_other_module, mutant))
                 if not items:
                     raise session.Interrupted(f"no tests for {mutant.file}")
                 pid, said = self._fork(partial(self._judge, mutant, items))
@@ -108,7 +108,7 @@ class Lanes:
     def _judge(self, mutant: Mutant, items: list[pytest.Item]) -> tuple[int, str]:
         try:
             self.plant(mutant)
-        except Stillborn as error:
+        except InvalidMutant as error:
             return STILLBORN, str(error)
         for item, following in zip(items, [*items[1:], None], strict=True):
             limit_s = ENDLESS_CPU_S + 10 * self._cost_s[item.nodeid]
@@ -153,7 +153,7 @@ class Lanes:
         self.report(outcome)
 
 
-def _elsewhere(mutant: Mutant, item: pytest.Item) -> bool:
+def _tests_other_module(mutant: Mutant, item: pytest.Item) -> bool:
     """Return whether a test file is named after a module other than the mutant's."""
     name = mutant.file.rpartition("/")[2].removesuffix(".py")
     return not item.path.stem.startswith(f"test_{name}")

@@ -22,7 +22,7 @@ ONLY = {
 }
 
 
-class Stillborn(Exception):
+class InvalidMutant(Exception):
     """The mutated file does not compile or load."""
 
 
@@ -98,7 +98,7 @@ def plant(file: str, source: str, number: int) -> None:
         else:
             _put_constants(module, changed)
     except (SyntaxError, TypeError, ValueError, ArithmeticError) as error:
-        raise Stillborn(str(error)) from error
+        raise InvalidMutant(str(error)) from error
 
 
 @contextmanager
@@ -134,7 +134,7 @@ def _put_constants(module: ModuleType, changed: dict[str, Any]) -> None:
     for name, value in vars(module).copy().items():
         if not name.isupper() or name not in changed or changed[name] == value:
             continue
-        for holder in _beside(module):
+        for holder in _related_modules(module):
             if vars(holder).get(name) is value:
                 setattr(holder, name, changed[name])
 
@@ -144,7 +144,7 @@ def _put_constants(module: ModuleType, changed: dict[str, Any]) -> None:
 def _put_defaults(old: Any, changed: Any) -> None:
     """Replace the mutated constants in NamedTuple and function defaults."""
     for name in list(old):
-        value, other = (_bare(names.get(name)) for names in (old, changed))
+        value, other = (_unwrap(names.get(name)) for names in (old, changed))
         if isinstance(value, FunctionType) and isinstance(other, FunctionType):
             value.__defaults__ = other.__defaults__
             value.__kwdefaults__ = other.__kwdefaults__
@@ -152,11 +152,11 @@ def _put_defaults(old: Any, changed: Any) -> None:
             _put_defaults(vars(value), vars(other))
 
 
-def _bare(value: Any) -> Any:
+def _unwrap(value: Any) -> Any:
     return getattr(value, "__func__", value)  # a class keeps __new__ wrapped
 
 
-def _beside(module: ModuleType) -> Iterator[ModuleType]:
+def _related_modules(module: ModuleType) -> Iterator[ModuleType]:
     """Yield the loaded modules of the same package, and the simulator's."""
     packages = {module.__name__.partition(".")[0], "simulator"}
     for name, other in list(sys.modules.items()):

@@ -85,7 +85,7 @@ class Run(NamedTuple):
         return sum(verdict == "equivalent" for verdict in said)
 
 
-def keep(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
+def save_run(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
     """Save a sample's results to its file."""
     outcomes = list(outcomes)
     fates = Counter(outcome.fate for outcome in outcomes)
@@ -97,7 +97,7 @@ def keep(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
     path.write_text(text + "\n", encoding="utf-8")
 
 
-def kept() -> list[Run]:
+def saved_runs() -> list[Run]:
     """Return every saved run, sorted by package and seed."""
     files = (HERE / "results").glob("*.json")
     runs = [Run(**json.loads(path.read_text(encoding="utf-8"))) for path in files]
@@ -106,7 +106,7 @@ def kept() -> list[Run]:
 
 
 @cache
-def judged() -> dict[str, tuple[str, str]]:
+def load_verdicts() -> dict[str, tuple[str, str]]:
     """Return the verdicts from verdicts.yml: key -> (verdict, reason)."""
     text = (HERE / "verdicts.yml").read_text(encoding="utf-8")
     return {
@@ -118,7 +118,7 @@ def judged() -> dict[str, tuple[str, str]]:
 
 def write() -> bool:
     """Write the report; return whether every required package meets the threshold."""
-    runs, verdicts = kept(), judged()
+    runs, verdicts = saved_runs(), load_verdicts()
     lines = [INTRODUCTION.format(bar=BAR_PERCENT), *_table(runs, verdicts)]
     for run in runs:
         lines += _survivors(run, verdicts)

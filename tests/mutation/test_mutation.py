@@ -149,8 +149,8 @@ def test_report_combines_results_with_recorded_verdicts(
     monkeypatch.setattr(report, "PAGE", tmp_path / "mutation.md")
     said = {"equivalent": {mutants[1].key: "it makes no difference"}}
     (tmp_path / "verdicts.yml").write_text(json.dumps(said))
-    monkeypatch.setattr(report, "judged", report.judged.__wrapped__)
-    report.keep("election", 7, outcomes)
+    monkeypatch.setattr(report, "judged", report.load_verdicts.__wrapped__)
+    report.save_run("election", 7, outcomes)
     assert not report.write(), "one of two is less than the bar"
     page = (tmp_path / "mutation.md").read_text()
     assert "| `election` | 7 |" in page
@@ -162,5 +162,7 @@ def test_report_combines_results_with_recorded_verdicts(
 
 def test_every_recorded_verdict_refers_to_an_existing_mutant():
     keys = {mutant.key for package in COUNTS for mutant in of_package(package)}
-    assert {verdict for verdict, _ in report.judged().values()} <= set(report.MEANING)
-    assert not report.judged().keys() - keys, "the code has changed: judge again"
+    assert {verdict for verdict, _ in report.load_verdicts().values()} <= set(
+        report.MEANING
+    )
+    assert not report.load_verdicts().keys() - keys, "the code has changed: judge again"

@@ -73,14 +73,14 @@ def _live(cli: OldCli, entry: Path) -> set[str]:
         path.write_text(path.read_text() + "extendedTypesEnabled=true\nsnapCount=20\n")
     cli.ok("restart", "all")
     with connected(hosts) as client:
-        znodes.make_lasting(client)
+        znodes.create_persistent_znodes(client)
     cli.ok("kill", "leader")
     cli.ok("start", "down")
     names = fields(cli.ok, LIVE, "json")
     cli.ok("go")  # the last of them stepped
     cli.ok("delay", "3->1", "20ms")
     with connected(hosts) as client:
-        znodes.make_passing(client)
+        znodes.create_ephemeral_znodes(client)
         (entry / "znodes.json").write_text(znodes.shown(client), encoding="utf-8")
         cli.ok("kill", "all")  # before the session ends: its ephemerals stay
         client.stop()

@@ -20,7 +20,7 @@ from tests.released.trees import RELEASED
 
 
 @cache
-def offered(entry: str) -> frozenset[str]:
+def released_names(entry: str) -> frozenset[str]:
     """Return every public name of the release."""
     text = (HERE / entry / "surface.txt").read_text(encoding="utf-8")
     return frozenset(text.splitlines())
@@ -35,14 +35,16 @@ def expected(names: frozenset[str]) -> set[str]:
 
 @pytest.mark.parametrize("entry", RELEASED)
 def test_every_released_name_is_still_available(entry: str) -> None:
-    names = expected(offered(entry))
+    names = expected(released_names(entry))
     assert len(names) > 200
     assert sorted(names - surface()) == []
 
 
 @pytest.mark.parametrize("entry", RELEASED)
 def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> None:
-    named = [name.split(" ", 2) for name in offered(entry) if name.startswith("word")]
+    named = [
+        name.split(" ", 2) for name in released_names(entry) if name.startswith("word")
+    ]
     nodes = [
         SelectableNode(1, voter=True, up=True, state="FOLLOWING"),
         SelectableNode(2, voter=True, up=True, state="LEADING"),
@@ -65,7 +67,7 @@ def test_every_released_json_field_is_printed_for_a_stopped_lab(
     entry: str, tmp_path: Path
 ) -> None:
     cli = Cli(unpacked(entry, tmp_path / "home"), 0)
-    names = {name for name in offered(entry) if name.startswith("json-down ")}
+    names = {name for name in released_names(entry) if name.startswith("json-down ")}
     assert len(names) > 100
     assert sorted(names - fields(cli.ok, DOWN, "json-down")) == []
 
@@ -83,6 +85,6 @@ def printed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[set[str]]:
 def test_every_released_json_field_is_printed_for_a_running_lab(
     entry: str, printed: set[str]
 ) -> None:
-    names = {name for name in offered(entry) if name.startswith("json ")}
+    names = {name for name in released_names(entry) if name.startswith("json ")}
     assert len(names) > 100
     assert sorted(names - printed) == []

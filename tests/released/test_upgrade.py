@@ -9,7 +9,7 @@ import pytest
 from tests.e2e.ensemble import Ensemble, ours
 from tests.released.trees import RELEASED, program, tree
 from tests.torture import figures
-from tests.torture.verdict import Archive, forget, judge
+from tests.torture.verdict import Archive, check_history, delete_server_files
 from tests.torture.workload import Workload, endpoints
 
 pytestmark = pytest.mark.timeout(900)
@@ -20,7 +20,7 @@ SIZES = (
 BETWEEN = 100  # writes that are acknowledged between two servers
 
 
-def of(commit: str) -> Callable[[Path], list[str]]:
+def launcher_of(commit: str) -> Callable[[Path], list[str]]:
     """Return a launcher for that commit's node."""
     return lambda config: program(commit, "node", str(config))
 
@@ -32,7 +32,7 @@ def test_rolling_upgrade_loses_no_acknowledged_write(
 ) -> None:
     settings = {"preAllocSize": 1024}
     with (
-        Ensemble(tmp_path, [of(commit)] * size, settings=settings) as ensemble,
+        Ensemble(tmp_path, [launcher_of(commit)] * size, settings=settings) as ensemble,
         Archive(ensemble, tmp_path) as archive,
     ):
         leader = ensemble.start()
@@ -47,10 +47,10 @@ def test_rolling_upgrade_loses_no_acknowledged_write(
                 ensemble.wait_serving()
             work.wait_for_more(BETWEEN)
         took = time.monotonic() - began
-        judge("upgrades", work.history, ensemble, archive)
+        check_history("upgrades", work.history, ensemble, archive)
         for server in ensemble.servers:
             assert str(tree(commit)) not in server.process.args
     writes = len(work.history.acknowledged)
     seen = f"{writes} writes, {took:.0f} s, 0 lost"
     figures.note("upgrades", f"{size} servers from {commit}", seen)
-    forget(tmp_path)
+    delete_server_files(tmp_path)

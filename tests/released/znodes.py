@@ -27,7 +27,7 @@ class _CreateTtl(Create2):  # type: ignore[misc]
         return super().serialize() + long_struct.pack(_DAY_MS)
 
 
-def make_lasting(client: KazooClient) -> None:
+def create_persistent_znodes(client: KazooClient) -> None:
     """Create, change and delete persistent znodes."""
     client.add_auth(*LOGIN)
     client.create("/plain", b"1")
@@ -55,7 +55,7 @@ def make_lasting(client: KazooClient) -> None:
     client.create("/limited/one", b"12345")
 
 
-def make_passing(client: KazooClient) -> None:
+def create_ephemeral_znodes(client: KazooClient) -> None:
     """Create ephemeral znodes, in one transaction with persistent ones."""
     client.add_auth(*LOGIN)
     change = client.transaction()

@@ -11,7 +11,7 @@ from node.election.machine import Heard, Tell
 from node.quorum import Majority
 from node.wire.quorum import Batch, PacketType, pack_touches
 from tests.packets import one_by_one
-from tests.scenarios.words import Line, describe, show, spoken
+from tests.scenarios.words import Line, describe, format_vote, show
 from tests.simulator.parts import Server
 
 _UNSAID = ("NotificationReceived", "ServingClients")
@@ -119,7 +119,7 @@ class Stage:
                 if type(event).__name__ not in _UNSAID:
                     self.say(f"n{sid} {describe(event)}")
             case Tell(to, notification):
-                self.say(spoken(sid, effect))
+                self.say(format_vote(sid, effect))
                 self.send(sid, to, "vote", notification)
             case do.Send(links, runs):
                 peers = [*filter(None, (self.peer_on(sid, link) for link in links))]

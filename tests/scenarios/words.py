@@ -48,7 +48,7 @@ def vote(state: str, leader: str, last: str, round_: str, epoch: str) -> Notific
     return Notification(known, int(leader), zxid(last), int(round_), int(epoch))
 
 
-def spoken(sid: int, tell: Tell) -> str:
+def format_vote(sid: int, tell: Tell) -> str:
     """Format an outgoing vote."""
     said = tell.notification
     return (

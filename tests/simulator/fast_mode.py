@@ -491,7 +491,7 @@ def _count_before_hold(
 
 def _split(sent: list[Batch], rng: Random) -> Iterator[Batch]:
     """Split packets into batches of random size, as a byte stream would."""
-    for kind, pairs, authinfos in as_read(sent):
+    for kind, pairs, authinfos in merge_batches(sent):
         start = 0
         while start < len(pairs):
             end = start + rng.randint(1, len(pairs) - start)
@@ -499,7 +499,7 @@ def _split(sent: list[Batch], rng: Random) -> Iterator[Batch]:
             start = end
 
 
-def as_read(runs: list[Batch]) -> Iterator[Batch]:
+def merge_batches(runs: list[Batch]) -> Iterator[Batch]:
     """Merge adjacent packets of a batchable type, as the stream reader does."""
     for kind, group in groupby(runs, itemgetter(0)):
         if kind not in BROADCAST_TYPES:

@@ -38,7 +38,7 @@ QUICK = (
 )
 
 
-def shows(result: Result) -> bool:
+def found_violation(result: Result) -> bool:
     """Return whether a guarantee was violated, and not by the planted code crashing."""
     assert not result.broken.startswith(OWN_ERRORS), result.broken
     return bool(result.broken)
@@ -48,7 +48,7 @@ def find(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
     """Return the first seed that finds a bug; None if none of them does."""
     with planted(name):
         for seed in range(schedules):
-            if shows(run_schedule(seed)):
+            if found_violation(run_schedule(seed)):
                 return seed
     return None
 

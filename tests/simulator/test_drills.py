@@ -5,7 +5,7 @@ import pytest
 from simulator.bugs.plant import planted
 from simulator.drills.play import DRILLS
 from tests.simulator.fast_mode import run_schedule
-from tests.simulator.test_bugs import shows
+from tests.simulator.test_bugs import found_violation
 
 pytestmark = [pytest.mark.sim, pytest.mark.stories]
 
@@ -42,4 +42,6 @@ def test_correct_servers_pass_every_drill(name: str) -> None:
 def test_drill_finds_its_target_bug(bug: str) -> None:
     with planted(bug):
         drill = MADE_FOR[bug]
-        assert any(shows(run_schedule(seed, drill=drill)) for seed in range(SEEDS))
+        assert any(
+            found_violation(run_schedule(seed, drill=drill)) for seed in range(SEEDS)
+        )

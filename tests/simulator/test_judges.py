@@ -43,50 +43,54 @@ def entry(
     return pack_entry(TxnHeader(session, cxid, BASE + counter, 7, kind), body)
 
 
-def begins(counter: int = 1, session: int = S) -> bytes:
+def create_session_txn(counter: int = 1, session: int = S) -> bytes:
     return entry(counter, Op.CREATE_SESSION, CreateSessionTxn(1200), session)
 
 
-def endpoints(counter: int, *paths: str, session: int = S) -> bytes:
+def close_session_txn(counter: int, *paths: str, session: int = S) -> bytes:
     return entry(counter, Op.CLOSE_SESSION, CloseSessionTxn(paths), session)
 
 
-def made(counter: int, path: str, cversion: int, *, ephemeral: bool = False) -> bytes:
+def create_txn(
+    counter: int, path: str, cversion: int, *, ephemeral: bool = False
+) -> bytes:
     txn = CreateTxn(path, b"x", OPEN_ACL, ephemeral, cversion)
     return entry(counter, Op.CREATE, txn)
 
 
-def boxed(counter: int, path: str, cversion: int) -> bytes:
+def create_container_txn(counter: int, path: str, cversion: int) -> bytes:
     txn = CreateContainerTxn(path, b"x", OPEN_ACL, cversion)
     return entry(counter, Op.CREATE_CONTAINER, txn)
 
 
-def expiring(counter: int, path: str, cversion: int, ttl_ms: int) -> bytes:
+def create_ttl_txn(counter: int, path: str, cversion: int, ttl_ms: int) -> bytes:
     txn = CreateTTLTxn(path, b"x", OPEN_ACL, cversion, ttl_ms)
     return entry(counter, Op.CREATE_TTL, txn)
 
 
-def deleted(counter: int, path: str) -> bytes:
+def delete_txn(counter: int, path: str) -> bytes:
     return entry(counter, Op.DELETE, DeleteTxn(path))
 
 
-def cleans(counter: int, path: str, time_ms: int = 7, session: int = 0) -> bytes:
+def delete_container_txn(
+    counter: int, path: str, time_ms: int = 7, session: int = 0
+) -> bytes:
     header = TxnHeader(session, 0, BASE + counter, time_ms, Op.DELETE_CONTAINER)
     return pack_entry(header, pack(DeleteTxn(path)))
 
 
-def changed(counter: int, path: str, version: int, cxid: int = 0) -> bytes:
+def set_data_txn(counter: int, path: str, version: int, cxid: int = 0) -> bytes:
     return entry(counter, Op.SET_DATA, SetDataTxn(path, b"y", version), cxid=cxid)
 
 
-def take(*entries: bytes) -> Model:
+def apply_to_model(*entries: bytes) -> Model:
     model = Model()
     for one in entries:
         model.apply(one)
     return model
 
 
-def past_of(*entries: bytes) -> AgreedHistory:
+def history_of(*entries: bytes) -> AgreedHistory:
     agreed_history = AgreedHistory()
     for number, one in enumerate(entries, 1):
         agreed_history.extend((BASE + number, one))
@@ -104,15 +108,15 @@ def test_the_model_and_the_node_come_to_the_same_tree() -> None:
         )
     )
     entries = (
-        begins(),
-        made(2, "/a", 1),
-        made(3, "/b", 2, ephemeral=True),
-        made(4, "/a/q-0000000000", 1, ephemeral=True),
+        create_session_txn(),
+        create_txn(2, "/a", 1),
+        create_txn(3, "/b", 2, ephemeral=True),
+        create_txn(4, "/a/q-0000000000", 1, ephemeral=True),
         entry(5, Op.MULTI, multi),
         entry(6, Op.ERROR, ErrorTxn(Err.NO_NODE)),
     )
     tree, model = Tree(), Model()
-    for one in (*entries, endpoints(7, "/a/q-0000000000")):
+    for one in (*entries, close_session_txn(7, "/a/q-0000000000")):
         apply(tree, one)
         model.apply(one)
         assert fingerprint(tree) == model.fingerprint, difference(tree, model)
@@ -123,15 +127,15 @@ def test_the_model_and_the_node_come_to_the_same_tree() -> None:
 
 def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
     entries = (
-        begins(),
-        boxed(2, "/box", 1),
-        made(3, "/box/x", 1),
-        expiring(4, "/ttl", 2, 10),
-        made(5, "/ttl/x", 1),
-        deleted(6, "/box/x"),
-        cleans(7, "/box"),
-        deleted(8, "/ttl/x"),
-        cleans(9, "/ttl", 18),
+        create_session_txn(),
+        create_container_txn(2, "/box", 1),
+        create_txn(3, "/box/x", 1),
+        create_ttl_txn(4, "/ttl", 2, 10),
+        create_txn(5, "/ttl/x", 1),
+        delete_txn(6, "/box/x"),
+        delete_container_txn(7, "/box"),
+        delete_txn(8, "/ttl/x"),
+        delete_container_txn(9, "/ttl", 18),
     )
     tree, model = Tree(), Model()
     for one in entries:
@@ -146,41 +150,89 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
 @pytest.mark.parametrize(
     ("entries", "why"),
     [
-        ([made(2, "/a", 1), changed(3, "/a", 2)], "brings /a to 2, 1 is due"),
-        ([changed(2, "/a", 1)], "is not there"),
-        ([made(2, "/a", 1), made(3, "/a", 2)], "which is there"),
-        ([made(2, "/a", 1), made(3, "/a/b", 1), entry(4, Op.DELETE, DeleteTxn("/a"))],
-         "which has children"),
-        ([made(2, "/a", 1, ephemeral=True), made(3, "/a/b", 1)], "below an ephemeral"),
-        ([made(2, "/q-0000000001", 1), made(3, "/r-0000000001", 2)], "Sequence"),
-        ([made(2, "/q-0000000004", 1), made(3, "/q-0000000003", 2)], "Sequence"),
-        ([made(2, "/e", 1, ephemeral=True), endpoints(3)], "Ephemerals"),
-        ([made(2, "/a", 1), endpoints(3, "/a")], "Ephemerals"),
-        ([begins(2)], "again"),
-        ([endpoints(2), changed(3, "/zookeeper", 1)], "Session death"),
+        (
+            [create_txn(2, "/a", 1), set_data_txn(3, "/a", 2)],
+            "brings /a to 2, 1 is due",
+        ),
+        ([set_data_txn(2, "/a", 1)], "is not there"),
+        ([create_txn(2, "/a", 1), create_txn(3, "/a", 2)], "which is there"),
+        (
+            [
+                create_txn(2, "/a", 1),
+                create_txn(3, "/a/b", 1),
+                entry(4, Op.DELETE, DeleteTxn("/a")),
+            ],
+            "which has children",
+        ),
+        (
+            [create_txn(2, "/a", 1, ephemeral=True), create_txn(3, "/a/b", 1)],
+            "below an ephemeral",
+        ),
+        (
+            [create_txn(2, "/q-0000000001", 1), create_txn(3, "/r-0000000001", 2)],
+            "Sequence",
+        ),
+        (
+            [create_txn(2, "/q-0000000004", 1), create_txn(3, "/q-0000000003", 2)],
+            "Sequence",
+        ),
+        ([create_txn(2, "/e", 1, ephemeral=True), close_session_txn(3)], "Ephemerals"),
+        ([create_txn(2, "/a", 1), close_session_txn(3, "/a")], "Ephemerals"),
+        ([create_session_txn(2)], "again"),
+        ([close_session_txn(2), set_data_txn(3, "/zookeeper", 1)], "Session death"),
         ([entry(2, Op.DELETE, DeleteTxn("/zookeeper"), OTHER)], "never began"),
-        ([boxed(2, "/box", 1), cleans(3, "/box")], "Cleaner.*0 children"),
-        ([boxed(2, "/b", 1), made(3, "/b/x", 1), cleans(4, "/b")], "Cleaner.*1 child"),
-        ([expiring(2, "/t", 1, 10), cleans(3, "/t", 17)], "Cleaner.* 10 ms old"),
-        ([expiring(2, "/t", 1, 10), cleans(3, "/t", 99, S)], "Cleaner: .* is of"),
-        ([made(2, "/a", 1), cleans(3, "/a", 99)], "Cleaner"),
-        ([made(2, "/e", 1, ephemeral=True), cleans(3, "/e", 99)], "Cleaner"),
-        ([cleans(2, "/none")], "which is not there"),
-        ([entry(2, Op.MULTI, MultiTxn((
-            SubTxn(Op.ERROR, pack(ErrorTxn(Err.OK))),
-            SubTxn(Op.ERROR, pack(ErrorTxn(Err.NO_NODE))),
-        )))], "Multi"),
+        (
+            [create_container_txn(2, "/box", 1), delete_container_txn(3, "/box")],
+            "Cleaner.*0 children",
+        ),
+        (
+            [
+                create_container_txn(2, "/b", 1),
+                create_txn(3, "/b/x", 1),
+                delete_container_txn(4, "/b"),
+            ],
+            "Cleaner.*1 child",
+        ),
+        (
+            [create_ttl_txn(2, "/t", 1, 10), delete_container_txn(3, "/t", 17)],
+            "Cleaner.* 10 ms old",
+        ),
+        (
+            [create_ttl_txn(2, "/t", 1, 10), delete_container_txn(3, "/t", 99, S)],
+            "Cleaner: .* is of",
+        ),
+        ([create_txn(2, "/a", 1), delete_container_txn(3, "/a", 99)], "Cleaner"),
+        (
+            [create_txn(2, "/e", 1, ephemeral=True), delete_container_txn(3, "/e", 99)],
+            "Cleaner",
+        ),
+        ([delete_container_txn(2, "/none")], "which is not there"),
+        (
+            [
+                entry(
+                    2,
+                    Op.MULTI,
+                    MultiTxn(
+                        (
+                            SubTxn(Op.ERROR, pack(ErrorTxn(Err.OK))),
+                            SubTxn(Op.ERROR, pack(ErrorTxn(Err.NO_NODE))),
+                        )
+                    ),
+                )
+            ],
+            "Multi",
+        ),
     ],
-)  # fmt: skip
+)
 def test_model_rejects_invalid_transactions(entries: list[bytes], why: str) -> None:
     with pytest.raises(Violation, match=why):
-        take(begins(), *entries)
+        apply_to_model(create_session_txn(), *entries)
 
 
 # --- what one session sees ----------------------------------------------------------
 
 
-def asked(
+def pending_request(
     op: int, path: str = "/a", *, watch: bool = False, **more: object
 ) -> PendingRequest:
     known: dict[str, object] = {
@@ -192,23 +244,23 @@ def asked(
     return PendingRequest(5, op, path, watch, **known)  # type: ignore[arg-type]
 
 
-def answered(counter: int, body: bytes = b"", err: int = 0, xid: int = 5) -> bytes:
+def reply_frame(counter: int, body: bytes = b"", err: int = 0, xid: int = 5) -> bytes:
     return reply(xid, BASE + counter, err, body)[4:]
 
 
 def test_sync_older_than_an_observed_write_is_a_violation() -> None:
-    reply_checker = ReplyChecker(past_of(begins()))
+    reply_checker = ReplyChecker(history_of(create_session_txn()))
     reply_checker.epoch = 1
-    sent = asked(Op.SYNC, seen={1: BASE + 3})
-    reply_checker.answer(S, sent, answered(3, ustring_bytes("/a")))
-    late = ReplyChecker(past_of(begins()))
+    sent = pending_request(Op.SYNC, seen={1: BASE + 3})
+    reply_checker.answer(S, sent, reply_frame(3, ustring_bytes("/a")))
+    late = ReplyChecker(history_of(create_session_txn()))
     late.epoch = 1
     with pytest.raises(Violation, match="Sync"):
-        late.answer(S, sent, answered(2, ustring_bytes("/a")))
+        late.answer(S, sent, reply_frame(2, ustring_bytes("/a")))
     deposed = ReplyChecker(
-        past_of(begins())
+        history_of(create_session_txn())
     )  # its leader cannot know what came after it
-    deposed.answer(S, asked(Op.SYNC, seen={7: 7 << 32 | 3}), answered(2))
+    deposed.answer(S, pending_request(Op.SYNC, seen={7: 7 << 32 | 3}), reply_frame(2))
 
 
 def stat(version: int) -> bytes:
@@ -216,23 +268,25 @@ def stat(version: int) -> bytes:
 
 
 def test_write_stored_with_different_data_is_a_violation() -> None:
-    agreed_history = past_of(begins(), made(2, "/a", 1), changed(3, "/a", 1, cxid=5))
+    agreed_history = history_of(
+        create_session_txn(), create_txn(2, "/a", 1), set_data_txn(3, "/a", 1, cxid=5)
+    )
     ReplyChecker(agreed_history).answer(
-        S, asked(Op.SET_DATA, data=b"y"), answered(3, stat(1))
+        S, pending_request(Op.SET_DATA, data=b"y"), reply_frame(3, stat(1))
     )
     with pytest.raises(Violation, match="not as acked"):
         ReplyChecker(agreed_history).answer(
-            S, asked(Op.SET_DATA, data=b"z"), answered(3, stat(1))
+            S, pending_request(Op.SET_DATA, data=b"z"), reply_frame(3, stat(1))
         )
 
 
 def test_unjustified_error_reply_is_a_violation() -> None:
     error = entry(3, Op.ERROR, ErrorTxn(Err.NODE_EXISTS), cxid=5)
-    agreed_history = past_of(begins(), made(2, "/a", 1), error)
-    body = answered(3, err=Err.NODE_EXISTS)
-    ReplyChecker(agreed_history).answer(S, asked(Op.CREATE), body)
+    agreed_history = history_of(create_session_txn(), create_txn(2, "/a", 1), error)
+    body = reply_frame(3, err=Err.NODE_EXISTS)
+    ReplyChecker(agreed_history).answer(S, pending_request(Op.CREATE), body)
     with pytest.raises(Violation, match="Refusal"):
-        ReplyChecker(agreed_history).answer(S, asked(Op.CREATE, "/b"), body)
+        ReplyChecker(agreed_history).answer(S, pending_request(Op.CREATE, "/b"), body)
 
 
 def test_partly_failed_multi_is_a_violation() -> None:
@@ -240,16 +294,16 @@ def test_partly_failed_multi_is_a_violation() -> None:
     multi = entry(3, Op.MULTI, MultiTxn((done, done._replace(
         record=pack(SetDataTxn("/a", b"y", 2)))),
     ), cxid=5)  # fmt: skip
-    agreed_history = past_of(begins(), made(2, "/a", 1), multi)
+    agreed_history = history_of(create_session_txn(), create_txn(2, "/a", 1), multi)
     one = Op.SET_DATA.to_bytes(4, "big") + b"\0" + bytes(4) + stat(1)
     error = b"\xff\xff\xff\xff\0" + bytes(4) + (-101).to_bytes(4, "big", signed=True)
     end = b"\xff\xff\xff\xff\1" + b"\xff" * 4
     ReplyChecker(agreed_history).answer(
-        S, asked(Op.MULTI), answered(3, one + one + end)
+        S, pending_request(Op.MULTI), reply_frame(3, one + one + end)
     )
     with pytest.raises(Violation, match="Multi"):
         ReplyChecker(agreed_history).answer(
-            S, asked(Op.MULTI), answered(3, one + error + end)
+            S, pending_request(Op.MULTI), reply_frame(3, one + error + end)
         )
 
 
@@ -258,8 +312,11 @@ def test_partly_failed_multi_is_a_violation() -> None:
 
 def watch_checker() -> ReplyChecker:
     """Return a checker with a watch on /a since zxid 2; /a changes at 3 and 4."""
-    agreed_history = past_of(
-        begins(), made(2, "/a", 1), changed(3, "/a", 1), changed(4, "/a", 2)
+    agreed_history = history_of(
+        create_session_txn(),
+        create_txn(2, "/a", 1),
+        set_data_txn(3, "/a", 1),
+        set_data_txn(4, "/a", 2),
     )
     reply_checker = ReplyChecker(agreed_history)
     reply_checker.watch_checker.register("data", "/a", BASE + 2, existed=True)
@@ -282,33 +339,35 @@ def test_a_watch_fires_once_in_order_and_for_the_first_change() -> None:
     with pytest.raises(Violation, match="event 1"):
         watch_checker().event(event(3, EventType.NODE_CREATED))
     with pytest.raises(Violation, match="was shown before the event"):
-        watch_checker().observe_zxid(answered(3))
+        watch_checker().observe_zxid(reply_frame(3))
 
 
 def test_watch_lost_on_reconnect_is_a_violation() -> None:
     reply_checker = watch_checker()
     reply_checker.disconnected()
     with pytest.raises(Violation, match="changed unheard"):
-        reply_checker.on_watches_set(answered(4))
+        reply_checker.on_watches_set(reply_frame(4))
     heard = watch_checker()
     heard.disconnected()
     heard.event(event_frame(EventType.NODE_DATA_CHANGED, "/a", -1)[4:])
-    heard.on_watches_set(answered(4))
+    heard.on_watches_set(reply_frame(4))
 
 
 def test_missed_child_watch_event_is_a_violation() -> None:
-    reply_checker = ReplyChecker(past_of(begins(), made(2, "/a", 1)))
+    reply_checker = ReplyChecker(
+        history_of(create_session_txn(), create_txn(2, "/a", 1))
+    )
     reply_checker.watch_checker.register("child", "/", BASE + 1, existed=True)
     with pytest.raises(Violation, match="was shown before the event of /,"):
-        reply_checker.observe_zxid(answered(2))
+        reply_checker.observe_zxid(reply_frame(2))
 
 
 # --- sessions -----------------------------------------------------------------------
 
 
 def sessions(*entries: bytes) -> SessionChecker:
-    watched = SessionChecker(take(begins(), *entries))
-    watched.proposed(3, begins(), 1000)
+    watched = SessionChecker(apply_to_model(create_session_txn(), *entries))
+    watched.proposed(3, create_session_txn(), 1000)
     return watched
 
 
@@ -340,9 +399,9 @@ def test_resuming_a_dead_session_or_refusing_a_live_one_is_a_violation() -> None
     alive.resumed(alive.resume_requested(S), S, 1)
     with pytest.raises(Violation, match="nothing ended it"):
         alive.refused(alive.resume_requested(S), 1)
-    alive.proposed(3, endpoints(2), 1500)
+    alive.proposed(3, close_session_txn(2), 1500)
     alive.refused(alive.resume_requested(S), 1)  # its end is on its way
-    dead = sessions(endpoints(2))
+    dead = sessions(close_session_txn(2))
     dead.refused(dead.resume_requested(S), 1)
     dead.resumed(dead.resume_requested(S), S, 0)  # by a leader deposed before it ended
     with pytest.raises(Violation, match="Session death"):

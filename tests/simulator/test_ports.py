@@ -11,7 +11,7 @@ from tests.simulator.fast_mode import FastWorld, Listener
 pytestmark = pytest.mark.sim
 
 
-def seconds(world: FastWorld, wanted: int) -> None:
+def run_seconds(world: FastWorld, wanted: int) -> None:
     world.run(wanted * 1000)
 
 
@@ -20,7 +20,7 @@ def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
     world = FastWorld(7, Scenario(3, 0, 60), Listener(heard.append, lambda *_: None))
     world.hosts[3].port_taken = True
     world.boot_all()
-    seconds(world, 20)
+    run_seconds(world, 20)
     connection_number = [
         r for r in heard if type(r.event).__name__ == "PortUnavailable"
     ]
@@ -39,7 +39,7 @@ def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
     assert looked == ["no-quorum-port"] * len(connection_number)
     assert {r.node for r in heard if type(r.event).__name__ == "NodeStopped"} == set()
     world.hosts[3].port_taken = False
-    seconds(world, 20)
+    run_seconds(world, 20)
     assert world.leader() is world.hosts[3]
     assert world.converged()
     assert world.hosts[3].server.peer.history.accepted_epoch == 1
@@ -50,10 +50,10 @@ def test_others_elect_a_leader_before_the_server_with_a_busy_port_starts() -> No
     world.hosts[3].port_taken = True
     world.boot(world.hosts[1])
     world.boot(world.hosts[2])
-    seconds(world, 5)
+    run_seconds(world, 5)
     assert world.leader() is world.hosts[2]
     world.boot(world.hosts[3])
-    seconds(world, 5)
+    run_seconds(world, 5)
     assert world.converged()
     assert world.leader() is world.hosts[2]
 
@@ -70,6 +70,6 @@ def test_single_voter_retries_its_busy_port_at_a_limited_rate() -> None:
     assert 2 < len(connection_number) <= 1 + 5 * TICK_MS // 200
     assert world.hosts[1].server.peer.history.accepted_epoch == 0
     world.hosts[1].port_taken = False
-    seconds(world, 20)
+    run_seconds(world, 20)
     assert world.leader() is world.hosts[1]
     assert world.converged()

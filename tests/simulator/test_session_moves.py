@@ -16,8 +16,8 @@ from node.wire.jute import INT
 from simulator.network import Channel, Closed, Frames
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastHost, FastWorld
-from tests.unit.clients.asking import create, reading, set_data
-from tests.unit.clients.standalone import hello, request
+from tests.unit.clients.asking import create, read_request, set_data
+from tests.unit.clients.standalone import connect_request, request
 
 pytestmark = pytest.mark.sim
 STALL_MS = 300
@@ -45,7 +45,7 @@ class RawClient:
         self.xid = 0
         back = Channel(host.world.network, (host.sid, -1), self._received)
         self.conn = host.accept("10.0.0.1:1", back)
-        self._send(hello(session=session, password=password_of(session)))
+        self._send(connect_request(session=session, password=password_of(session)))
         host.world.run(SOON_MS)
 
     def _send(self, data: bytes) -> None:
@@ -115,7 +115,7 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
     new.ask(Op.CREATE, create("/note"))
     world.run(SOON_MS)
     back = RawClient(hosts[old_role], old.session)
-    back.ask(Op.EXISTS, reading("/note"))
+    back.ask(Op.EXISTS, read_request("/note"))
     world.run(3 * STALL_MS)
     assert back.errors == [Err.OK]
 
@@ -171,7 +171,7 @@ def test_resumed_local_session_waits_for_all_its_writes(role):
         old.ask(Op.CREATE, create(f"/n{number}"))
         world.run(10)
     new = RawClient(hosts[role], old.session)
-    new.ask(Op.EXISTS, reading("/n3"))
+    new.ask(Op.EXISTS, read_request("/n3"))
     world.run(3 * STALL_MS)
     assert new.errors == [Err.OK]
 

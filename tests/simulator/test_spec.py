@@ -16,7 +16,7 @@ def record(node: int, event: object) -> Record:
     return Record("id", "lab", node, "boot", 1, 0.0, (), "", event)
 
 
-def reply_checker(*told: tuple[int, object]) -> None:
+def check_events(*told: tuple[int, object]) -> None:
     spec = Spec((1, 2, 3))
     for node, event in told:
         spec.feed(record(node, event))
@@ -29,13 +29,13 @@ FRESH = events.Recovered(0, 0, 0, 0, 0, torn=False)
 def test_forgetting_the_accepted_epoch_on_restart_is_illegal() -> None:
     accepted = events.EpochAccepted(5, 2, already=False)
     with pytest.raises(Violation, match="forgot acceptedEpoch 5"):
-        reply_checker((1, FRESH), (1, accepted), (1, FRESH))
+        check_events((1, FRESH), (1, accepted), (1, FRESH))
 
 
 def test_losing_the_log_on_restart_is_illegal() -> None:
     logged = events.TxnsLogged(0x100000001, 0x100000004, 4)
     with pytest.raises(Violation, match="lost its log"):
-        reply_checker((1, FRESH), (1, logged), (1, FRESH))
+        check_events((1, FRESH), (1, logged), (1, FRESH))
 
 
 def test_two_leaders_of_one_epoch_are_illegal() -> None:
@@ -48,14 +48,14 @@ def test_two_leaders_of_one_epoch_are_illegal() -> None:
         ]
 
     with pytest.raises(Violation, match="Leadership"):
-        reply_checker(*led(1), *led(2))
+        check_events(*led(1), *led(2))
 
 
 def test_a_commit_that_skips_a_transaction_is_illegal() -> None:
     first = events.TxnsCommitted(0x100000001, 0x100000001, 1)
     third = events.TxnsCommitted(0x100000003, 0x100000003, 1)
     with pytest.raises(Violation, match="skipped"):
-        reply_checker((1, FRESH), (1, first), (1, third))
+        check_events((1, FRESH), (1, first), (1, third))
 
 
 @pytest.mark.e2e

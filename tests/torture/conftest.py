@@ -9,7 +9,7 @@ import pytest
 from tests import sample
 from tests.torture import figures
 
-_FOUND = pytest.StashKey[figures.Taken]()
+_FOUND = pytest.StashKey[figures.RunStatistics]()
 _SHORT = pytest.StashKey[list[str]]()
 _FRESH = random.SystemRandom().randrange(10**6)
 
@@ -49,7 +49,7 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
         return  # a lane: the sheet is whole only where all of them end
     session.config.stash[_FOUND] = found = figures.take()
     if session.config.getoption("--whole") and not sample.SEED:
-        session.config.stash[_SHORT] = short = figures.short(found.figures)
+        session.config.stash[_SHORT] = short = figures.below_minimum(found.figures)
         session.exitstatus = session.exitstatus or int(bool(short))
 
 

@@ -69,17 +69,17 @@ def reach(lots: Iterable[Mapping[str, int]]) -> None:
         file.write(json.dumps({"schedules": reached}) + "\n")
 
 
-class Taken(NamedTuple):
+class RunStatistics(NamedTuple):
     """The figures and protocol coverage of a whole run."""
 
     figures: list[Figure]
     reached: Counter[str]  # pair -> in how many schedules
 
 
-NOTHING = Taken([], Counter())
+NOTHING = RunStatistics([], Counter())
 
 
-def take() -> Taken:
+def take() -> RunStatistics:
     """Return all figures, with counts summed, and clear the file."""
     path = sheet()
     lines = path.read_text().splitlines() if path.exists() else []
@@ -94,7 +94,7 @@ def take() -> Taken:
         least = BAR["simulator", PAIRS]
         done = len(ALWAYS & reached.keys())
         found.append(Figure("simulator", PAIRS, "", "", done, least))
-    return Taken(summed(found), reached)
+    return RunStatistics(summed(found), reached)
 
 
 def unreached(reached: Counter[str]) -> list[str]:
@@ -125,7 +125,7 @@ def _written(figure: Figure, before: int) -> Figure:
     return figure._replace(seen=f"{total:,}", asked=asked, total=total)
 
 
-def short(figures: Iterable[Figure]) -> list[str]:
+def below_minimum(figures: Iterable[Figure]) -> list[str]:
     """Return the counts that are missing or below their minimum."""
     done = {figure[:2]: figure for figure in figures if figure.least >= 0}
     return [

@@ -15,8 +15,14 @@ from labctl.clients.history import History
 from tests.e2e.ensemble import Ensemble, Launcher, Server, ours
 from tests.sample import times
 from tests.torture import figures
-from tests.torture.verdict import WRITES_MIN, forget, judge_against, logged, settle
-from tests.torture.workload import Workload, endpoints, survey
+from tests.torture.verdict import (
+    WRITES_MIN,
+    check_against_logs,
+    delete_server_files,
+    merged_history,
+    settle,
+)
+from tests.torture.workload import Workload, endpoints, read_all_znodes
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
 
@@ -27,14 +33,14 @@ SMALL_DISK_KB = 768
 SETTINGS: dict[str, object] = {"preAllocSize": 64, "snapCount": 100_000}
 
 
-def failing(when: int) -> Launcher:
+def with_failing_fsync(when: int) -> Launcher:
     """Run a node whose `when`-th fdatasync fails."""
     rules = ["-e", "trace=fdatasync", "-e", f"inject=fdatasync:error=EIO:when={when}"]
     quiet = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
     return lambda config: [*quiet, *rules, *ours(config)]
 
 
-def limited(config: Path) -> list[str]:
+def with_file_size_limit(config: Path) -> list[str]:
     """Run a node with a limit on its file size."""
     return ["prlimit", f"--fsize={SMALL_DISK_KB * 1024 // 2}", *ours(config)]
 
@@ -48,9 +54,9 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_acknowledged(time.monotonic())
             for when in range(1, FAILURES + 1):
-                victim.launcher = failing(when)
+                victim.launcher = with_failing_fsync(when)
                 victim.start()
-                exits.append(_await_end(victim, ensemble))
+                exits.append(_wait_for_exit(victim, ensemble))
                 work.wait_acknowledged(time.monotonic())
                 victim.launcher = ours
                 victim.start()
@@ -58,20 +64,20 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
                 work.wait_for_more(WRITES_MIN // FAILURES + 1)
                 if when < FAILURES:
                     victim.kill()
-        judge_now("failing fsync", work.history, ensemble, tmp_path)
+        check_current_logs("failing fsync", work.history, ensemble, tmp_path)
         said = victim.log().count("disk: ")
     tens = exits.count(EXIT_DISK)
     figures.note("failing fsync", "nodes that ended with code 10", tens, FAILURES)
     assert exits == [EXIT_DISK] * FAILURES
     assert said == FAILURES, "each end must be explained in one line"
     figures.count("failing fsync", "ends by EIO survived", len(exits))
-    forget(tmp_path)
+    delete_server_files(tmp_path)
 
 
 @pytest.mark.skipif(shutil.which("strace") is None, reason="strace is not installed")
 def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed: int):
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble:
-        ensemble[1].launcher = ensemble[3].launcher = failing(600)
+        ensemble[1].launcher = ensemble[3].launcher = with_failing_fsync(600)
         victim = ensemble.start(1, 3)  # whichever wins keeps its failing disk
         ensemble.start(2)
         follower = ensemble[1 if victim.sid == 3 else 3]
@@ -80,16 +86,18 @@ def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed
         ensemble.start(follower.sid)
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_for_more(100)
-            code = _await_end(victim, ensemble)
+            code = _wait_for_exit(victim, ensemble)
             ended = time.monotonic()
             work.wait_acknowledged(ended)
             victim.launcher = ours
             victim.start()
             ensemble.wait_serving()
             work.wait_for_more(50)
-        judge_now("failing fsync of a leader", work.history, ensemble, tmp_path)
+        check_current_logs(
+            "failing fsync of a leader", work.history, ensemble, tmp_path
+        )
     assert code == EXIT_DISK
-    forget(tmp_path)
+    delete_server_files(tmp_path)
 
 
 @contextmanager
@@ -116,7 +124,7 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
 @contextmanager
 def small_files(server: Server) -> Iterator[Callable[[], None]]:
     """Limit the size of a server's files; yield a function that lifts the limit."""
-    server.launcher = limited
+    server.launcher = with_file_size_limit
 
     def lift() -> None:
         server.launcher = ours
@@ -141,23 +149,23 @@ def test_full_disk_exits_with_one_error_line_and_loses_nothing(
         victim = ensemble[VICTIM]
         ensemble.start()
         with Workload(endpoints(ensemble), seed) as work:
-            code = _await_end(victim, ensemble)
+            code = _wait_for_exit(victim, ensemble)
             work.wait_acknowledged(time.monotonic())
             make_room()
             victim.start()
             ensemble.wait_serving()
             work.wait_for_more(50)
         stage = f"full disk ({how})"
-        judge_now(stage, work.history, ensemble, tmp_path)
+        check_current_logs(stage, work.history, ensemble, tmp_path)
         lines = [line for line in victim.log().splitlines() if "disk: " in line]
         _stop(ensemble)
     figures.note(stage, "exit code", code, EXIT_DISK)
     assert code == EXIT_DISK
     assert len(lines) == 1, "one line must say why"
-    forget(tmp_path)
+    delete_server_files(tmp_path)
 
 
-def _await_end(victim: Server, ensemble: Ensemble) -> int:
+def _wait_for_exit(victim: Server, ensemble: Ensemble) -> int:
     """Wait until a node exits by itself, and return its exit code."""
     ensemble.wait_for(lambda: not victim.running, f"{victim.sid} ends")
     assert victim.process is not None
@@ -170,9 +178,11 @@ def _stop(ensemble: Ensemble) -> None:
         server.kill()
 
 
-def judge_now(stage: str, history: History, ensemble: Ensemble, keep: Path) -> None:
+def check_current_logs(
+    stage: str, history: History, ensemble: Ensemble, keep: Path
+) -> None:
     """Check the history against the current logs, which no SNAP has replaced."""
     settle(ensemble)
-    survey(history, endpoints(ensemble))
-    final = logged([server.data for server in ensemble.servers])
-    judge_against(stage, history, final, keep)
+    read_all_znodes(history, endpoints(ensemble))
+    final = merged_history([server.data for server in ensemble.servers])
+    check_against_logs(stage, history, final, keep)

@@ -16,8 +16,8 @@ from tests.docker import conftest
 from tests.docker import test_containers as containers
 from tests.sample import times
 from tests.torture import figures
-from tests.torture.verdict import WRITES_MIN, judge_against, logged
-from tests.torture.workload import Workload, survey
+from tests.torture.verdict import WRITES_MIN, check_against_logs, merged_history
+from tests.torture.workload import Workload, read_all_znodes
 from tests.waiting import wait_for
 
 pytestmark = [
@@ -32,7 +32,7 @@ KILLS = times(6)  # half of them the leader
 PAUSE_S = 7.0  # beyond syncLimit (5 s) and the sessions' 4 s
 
 
-def home(container: Container) -> tuple[str, str]:
+def network_address(container: Container) -> tuple[str, str]:
     """Return the name of a container's network and its address there."""
     container.reload()
     networks = container.attrs["NetworkSettings"]["Networks"]
@@ -44,7 +44,7 @@ def home(container: Container) -> tuple[str, str]:
 def disconnected(trio: containers.Trio, sid: int) -> Iterator[None]:
     """Disconnect a container from its network, and reconnect it on exit."""
     container = trio.docker(sid)
-    name, _ = home(container)
+    name, _ = network_address(container)
     assert container.client is not None
     network = container.client.networks.get(name)
     network.disconnect(container)
@@ -55,12 +55,12 @@ def disconnected(trio: containers.Trio, sid: int) -> Iterator[None]:
 
 
 @contextmanager
-def deaf(trio: containers.Trio, sid: int) -> Iterator[None]:
+def dropping_peer_packets(trio: containers.Trio, sid: int) -> Iterator[None]:
     """Drop all packets that a container receives from the other two."""
     pid = str(trio.docker(sid).attrs["State"]["Pid"])
     inside = ["nsenter", "-t", pid, "-n", "iptables"]
     for other in set(SIDS) - {sid}:
-        _, address = home(trio.docker(other))
+        _, address = network_address(trio.docker(other))
         subprocess.run(
             [*inside, "-A", "INPUT", "-s", address, "-j", "DROP"], check=True
         )
@@ -87,7 +87,7 @@ class Fault(NamedTuple):
 # vain for initLimit before they do without it.
 FAULTS = [
     Fault("off the network", disconnected),
-    Fault("deaf by iptables DROP", deaf),
+    Fault("deaf by iptables DROP", dropping_peer_packets),
 ]
 
 
@@ -98,12 +98,14 @@ def test_a_real_partition_of_the_leader_loses_nothing(
     seed: int,
     fault: Fault,
 ):
-    if fault.strike is deaf and (os.getuid() or not shutil.which("iptables")):
+    if fault.strike is dropping_peer_packets and (
+        os.getuid() or not shutil.which("iptables")
+    ):
         pytest.skip("iptables in a container's network needs root and iptables")
     lead = trio.leader()
     trio.wait_serving()
     rest = [sid for sid in SIDS if sid != lead]
-    endpoints = [(home(trio.docker(sid))[1], 2181) for sid in (*rest, lead)]
+    endpoints = [(network_address(trio.docker(sid))[1], 2181) for sid in (*rest, lead)]
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
         with fault.strike(trio, lead):
@@ -113,10 +115,12 @@ def test_a_real_partition_of_the_leader_loses_nothing(
             wait_for(lambda: not trio.mode(lead), f"{lead} serves nobody")
         wait_for(lambda: trio.mode(lead) == "follower", f"{lead} follows")
         work.wait_for_more(WRITES_MIN)
-    survey(work.history, [(home(trio.docker(sid))[1], 2181) for sid in SIDS])
+    read_all_znodes(
+        work.history, [(network_address(trio.docker(sid))[1], 2181) for sid in SIDS]
+    )
     logs = _logs_of(trio, tmp_path / "end")
     stage = f"containers: leader {fault.name}"
-    judge_against(stage, work.history, logged(logs), tmp_path)
+    check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     assert write.returned is not None
     took = write.returned - cut_at
     figures.note(stage, "majority serves after", f"{took:.2f} s")
@@ -129,7 +133,7 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     faults = KILLS if how == "kill" else 1
     trio.leader()
     trio.wait_serving()
-    endpoints = [(home(trio.docker(sid))[1], 2181) for sid in SIDS]
+    endpoints = [(network_address(trio.docker(sid))[1], 2181) for sid in SIDS]
     back, logs = [], []
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
@@ -153,10 +157,10 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
                 trio.docker(victim).unpause()
             trio.wait_serving()
             work.wait_for_more(WRITES_MIN // faults + 1)
-    survey(work.history, endpoints)
+    read_all_znodes(work.history, endpoints)
     logs += _logs_of(trio, tmp_path / "end")
     stage = f"containers: {how}"
-    judge_against(stage, work.history, logged(logs), tmp_path)
+    check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     figures.note(
         stage, "times; served again after, worst", f"{faults}; {max(back):.2f} s"
     )

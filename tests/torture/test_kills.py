@@ -10,7 +10,7 @@ import pytest
 from tests.e2e.ensemble import Ensemble, Server, ours
 from tests.sample import times
 from tests.torture import figures
-from tests.torture.verdict import Archive, forget, judge
+from tests.torture.verdict import Archive, check_history, delete_server_files
 from tests.torture.workload import Workload, endpoints
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
@@ -38,7 +38,7 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
                 victim.start()
                 ensemble.wait_serving()
                 work.wait_for_more(CALM_WRITES)
-        judge(STAGE, work.history, ensemble, archive)
+        check_history(STAGE, work.history, ensemble, archive)
     after_leader = [s for was_leader, s in back if was_leader]
     middle, worst = median(after_leader), max(after_leader)
     figures.note(STAGE, "of them leaders", len(after_leader), f">= {KILLS // 2}")
@@ -49,7 +49,7 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
     assert len(after_leader) >= KILLS // 2, "void"
     assert len(work.history.acknowledged) >= KILLS * CALM_WRITES, "void: hardly a write"
     figures.count(STAGE, "kills survived", len(back))
-    forget(tmp_path)
+    delete_server_files(tmp_path)
 
 
 def _kill(victim: Server, work: Workload) -> float:

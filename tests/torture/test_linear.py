@@ -118,7 +118,7 @@ def concurrent(seed: int, size: int) -> Iterator[Operation]:
         yield one._replace(call=one.call._replace(err=err, stat=seen, value=value))
 
 
-class Counted:
+class CountingStep:
     """A model step function that counts its calls."""
 
     def __init__(self) -> None:
@@ -132,7 +132,7 @@ class Counted:
 def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
     for seed in range(5):
         acts = list(concurrent(seed, 1000))
-        counted = Counted()
+        counted = CountingStep()
         assert is_linearizable(acts, None, counted), f"seed {seed}"
         assert counted.steps <= STEPS_MAX, f"seed {seed}"
 

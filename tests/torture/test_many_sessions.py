@@ -11,7 +11,7 @@ from node.wire.client import CreateRequest, Op
 from node.wire.jute import pack
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
-from tests.load.crowd import Caller, call_many
+from tests.load.crowd import LoadClient, open_sessions
 from tests.sample import times
 from tests.torture import figures
 from tests.unit.clients.standalone import OPEN_ACL, request
@@ -42,20 +42,20 @@ def many_files() -> Iterator[None]:
 def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as servers:
         servers.start()
-        living = asyncio.run(crowd(servers))
+        living = asyncio.run(open_many_sessions(servers))
         ended = _expired(servers)
         assert len(ended) == len(set(ended)) == SESSIONS - living
         figures.note(STAGE, "sessions that fell silent, and ended", len(ended))
         figures.note(STAGE, "sessions that lived, and stayed", living)
 
 
-async def crowd(servers: Ensemble) -> int:
+async def open_many_sessions(servers: Ensemble) -> int:
     """Open all sessions and keep every second one alive; return how many are alive."""
-    callers: list[Caller] = []
+    callers: list[LoadClient] = []
     while len(callers) < SESSIONS:
         server = servers[len(callers) // AT_ONCE % 3 + 1]
         await ping(callers)  # opening them all may take longer than a time-out
-        callers += await call_many(server, AT_ONCE, timeout_ms=TIMEOUT_MS)
+        callers += await open_sessions(server, AT_ONCE, timeout_ms=TIMEOUT_MS)
     for number, caller in enumerate(callers):
         create = CreateRequest(f"/s{number}", b"", OPEN_ACL, 1)
         caller.say(request(1, Op.CREATE, pack(create)))
@@ -81,7 +81,7 @@ async def crowd(servers: Ensemble) -> int:
     return len(living)
 
 
-async def ping(callers: Sequence[Caller]) -> None:
+async def ping(callers: Sequence[LoadClient]) -> None:
     """Ping on every session, and wait for the replies."""
     for caller in callers:
         caller.say(PING)

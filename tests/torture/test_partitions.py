@@ -17,7 +17,12 @@ from tests.e2e.ensemble import Ensemble, Server, ours
 from tests.sample import some
 from tests.torture import blocked, figures
 from tests.torture.blocked import both_ways
-from tests.torture.verdict import WRITES_MIN, Archive, forget, judge
+from tests.torture.verdict import (
+    WRITES_MIN,
+    Archive,
+    check_history,
+    delete_server_files,
+)
 from tests.torture.workload import Workload, endpoints
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
@@ -45,7 +50,7 @@ class Fault(NamedTuple):
     flaps: int = 0
 
 
-def alone(sid: int, others: Iterable[int]) -> Pairs:
+def isolate(sid: int, others: Iterable[int]) -> Pairs:
     """Cut one server off from all the others."""
     return both_ways([sid], others)
 
@@ -62,7 +67,7 @@ def ring(members: list[int]) -> Pairs:
 
 
 FAULTS = [
-    Fault("leader alone", alone, lambda lead, _: [lead]),
+    Fault("leader alone", isolate, lambda lead, _: [lead]),
     Fault(
         "leader in a minority of two",
         lambda lead, rest: both_ways([lead, rest[0]], rest[1:]),
@@ -83,10 +88,10 @@ FAULTS = [
         lambda lead, rest: [(other, lead) for other in rest],
         lambda lead, _: [lead],
     ),
-    Fault("flapping leader", alone, lambda _lead, _rest: [], flaps=5),
+    Fault("flapping leader", isolate, lambda _lead, _rest: [], flaps=5),
     Fault(
         "follower alone",
-        lambda lead, rest: alone(rest[0], [lead, *rest[1:]]),
+        lambda lead, rest: isolate(rest[0], [lead, *rest[1:]]),
         lambda _, rest: [rest[0]],
     ),
     Fault(
@@ -101,13 +106,13 @@ FAULTS = [
     ),
     Fault(
         "two groups and the leader between them alone",
-        lambda lead, rest: alone(lead, rest) + both_ways(rest[:1], rest[1:]),
+        lambda lead, rest: isolate(lead, rest) + both_ways(rest[:1], rest[1:]),
         lambda lead, rest: [lead, rest[0]],
     ),
 ]
 
 
-class Scene(NamedTuple):
+class LoadedEnsemble(NamedTuple):
     """An ensemble under load, with one client pinned to each server."""
 
     ensemble: Ensemble
@@ -115,7 +120,7 @@ class Scene(NamedTuple):
     pinned: dict[int, int]  # client by server
 
 
-class Endured(NamedTuple):
+class PartitionResult(NamedTuple):
     """The measurements taken during one partition."""
 
     back_s: float  # until the majority acknowledged a new write
@@ -126,7 +131,7 @@ class Endured(NamedTuple):
 def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
     tmp_path: Path, seed: int
 ):
-    endured: dict[str, Endured] = {}
+    endured: dict[str, PartitionResult] = {}
     with (
         Ensemble(tmp_path, [ours] * NODES, settings=SETTINGS) as ensemble,
         Archive(ensemble, tmp_path) as archive,
@@ -141,10 +146,12 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
             work.wait_acknowledged(time.monotonic())
             faults = some(FAULTS)
             for fault in faults:
-                endured[fault.name] = _endure(fault, Scene(ensemble, work, pinned))
+                endured[fault.name] = _run_partition(
+                    fault, LoadedEnsemble(ensemble, work, pinned)
+                )
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // len(faults) + 1)
-        judge("partitions", work.history, ensemble, archive)
+        check_history("partitions", work.history, ensemble, archive)
     slowest = max(endured, key=lambda name: endured[name].back_s)
     shown = f"{endured[slowest].back_s:.2f} s ({slowest})"
     asked = sum(one.asked for one in endured.values())
@@ -155,10 +162,10 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
     assert asked > 0, "void: nobody asked a minority for anything"
     assert acknowledged == 0
     figures.count("partitions", "partitions survived", len(endured))
-    forget(tmp_path)
+    delete_server_files(tmp_path)
 
 
-def _endure(fault: Fault, scene: Scene) -> Endured:
+def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
     """Apply a partition, check both sides, and heal it."""
     ensemble, work, pinned = scene
     lead = ensemble.leader().sid
@@ -185,7 +192,9 @@ def _endure(fault: Fault, scene: Scene) -> Endured:
     acknowledged = [
         call for call in asked if call.returned and call.returned < healed_at
     ]
-    return Endured((write.returned or 0) - cut_at, len(asked), len(acknowledged))
+    return PartitionResult(
+        (write.returned or 0) - cut_at, len(asked), len(acknowledged)
+    )
 
 
 def _is_silent(server: Server) -> bool:

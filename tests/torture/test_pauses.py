@@ -9,7 +9,12 @@ import pytest
 from tests.e2e.ensemble import Ensemble, Server, ours
 from tests.sample import times
 from tests.torture import figures
-from tests.torture.verdict import WRITES_MIN, Archive, forget, judge
+from tests.torture.verdict import (
+    WRITES_MIN,
+    Archive,
+    check_history,
+    delete_server_files,
+)
 from tests.torture.workload import Workload, endpoints
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
@@ -43,14 +48,14 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
                 back.append(_pause(server, work, awake))
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // PAUSES + 1)
-        judge("pauses", work.history, ensemble, archive)
+        check_history("pauses", work.history, ensemble, archive)
         expired = sum("Expiring session" in server.log() for server in ensemble.servers)
     worst = f"{max(back):.2f} s"
     figures.note("pauses", "majority serves again, worst", worst)
     assert len(back) == PAUSES, "void"
     assert expired, "void: no session has expired"
     figures.count("pauses", "SIGSTOPs survived", len(back))
-    forget(tmp_path)
+    delete_server_files(tmp_path)
 
 
 def _pause(server: Server, work: Workload, awake: list[int]) -> float:

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.docker.engine import everything
+from tests.docker.engine import resource_ids
 from tests.e2e.labs import Cli
 from tests.sample import times
 from tests.torture import figures
@@ -36,22 +36,22 @@ def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
         began = time.monotonic()
         cli.up("--brief")
         took.append(time.monotonic() - began)
-        held = owned(cli)
+        held = lab_resource_ids(cli)
         assert len(held) == 7, "three containers, three volumes, a network"
-        assert held <= everything(), "what is looked for can be found"
+        assert held <= resource_ids(), "what is looked for can be found"
         cli.ok("kill", "leader" if number % 2 else "follower:1")
         cli.ok("start", "down")
-        held |= owned(cli)
+        held |= lab_resource_ids(cli)
         cli.ok("down", "--yes")
-        assert not held & everything()
-        assert owned(cli) == set()
+        assert not held & resource_ids()
+        assert lab_resource_ids(cli) == set()
         assert processes(cli) == ""
     figures.note(
         "containers: rounds", "times; up, quickest", f"{ROUNDS}; {min(took):.2f} s"
     )
 
 
-def owned(cli: Cli) -> set[str]:
+def lab_resource_ids(cli: Cli) -> set[str]:
     """Return the ids of this lab's containers and networks, and its volumes."""
     label = f"label=quorumlab.lab={cli.environment['LABCTL_LAB']}"
     found: Any = set()

@@ -9,7 +9,7 @@ import pytest
 from labctl.clients.txn_logs import Contradiction
 from node.wire.client import Op
 from node.wire.txn import HEADER
-from tests.torture.verdict import logged
+from tests.torture.verdict import merged_history
 
 
 def log(folder: Path, *zxids: tuple[int, int], session: int = 7) -> Path:
@@ -25,7 +25,7 @@ def log(folder: Path, *zxids: tuple[int, int], session: int = 7) -> Path:
 
 
 def read(*folders: Path) -> list[tuple[int, int]]:
-    return [(t.zxid >> 32, t.zxid & 0xFFFFFFFF) for t in logged([*folders])]
+    return [(t.zxid >> 32, t.zxid & 0xFFFFFFFF) for t in merged_history([*folders])]
 
 
 def test_log_starting_after_a_snapshot_is_completed_from_another(tmp_path: Path):

@@ -13,7 +13,7 @@ from labctl.clients.zxid_order import Txn
 from labctl.runtimes.files import log_files
 from tests.e2e.ensemble import Ensemble
 from tests.torture import figures
-from tests.torture.workload import endpoints, survey
+from tests.torture.workload import endpoints, read_all_znodes
 
 WRITES_MIN = 300  # fewer prove nothing
 
@@ -68,16 +68,20 @@ class Archive:
                     (kept / f"{log.name}.{log.stat().st_ino}").hardlink_to(log)
 
 
-def judge(stage: str, history: History, ensemble: Ensemble, archive: Archive) -> None:
+def check_history(
+    stage: str, history: History, ensemble: Ensemble, archive: Archive
+) -> None:
     """Run both checkers, once all servers are healed and in sync."""
     settle(ensemble)
-    survey(history, endpoints(ensemble))
+    read_all_znodes(history, endpoints(ensemble))
     archive.look()
     keep = archive.folders[0].parent
-    judge_against(stage, history, logged(archive.folders), keep)
+    check_against_logs(stage, history, merged_history(archive.folders), keep)
 
 
-def judge_against(stage: str, history: History, final: list[Txn], keep: Path) -> None:
+def check_against_logs(
+    stage: str, history: History, final: list[Txn], keep: Path
+) -> None:
     """Fail unless the history is long enough and passes both checkers.
 
     The results go into the run's figures; a failing history is saved.
@@ -89,7 +93,7 @@ def judge_against(stage: str, history: History, final: list[Txn], keep: Path) ->
     counts = [kept[write.session, write.cxid] for write in history.acknowledged]
     answers = f"{len(history.acknowledged)}, {len(history.unknown)}"
     figures.note(stage, "writes acknowledged, never answered", answers)
-    figures.note(stage, "reads and events judged", _looks(history))
+    figures.note(stage, "reads and events judged", _observation_count(history))
     back = sum(problem.startswith("rule 5") for problem in told)
     shown = f"{counts.count(0)}, {sum(count > 1 for count in counts)}, {back}"
     figures.note(stage, "acknowledged but lost, twice, zxids back", shown, "0, 0, 0")
@@ -104,16 +108,16 @@ def judge_against(stage: str, history: History, final: list[Txn], keep: Path) ->
         raise AssertionError(f"see {saved}\n{shown}")
 
 
-def _looks(history: History) -> int:
+def _observation_count(history: History) -> int:
     reads = sum(call.kind in READS for call in history.calls)
     return reads + len(history.events)
 
 
-def logged(folders: list[Path]) -> list[Txn]:
+def merged_history(folders: list[Path]) -> list[Txn]:
     """Return the merged history of the logs in these directories."""
     return final_history([entries_in(log_files(folder)) for folder in folders])
 
 
-def forget(folder: Path) -> None:
+def delete_server_files(folder: Path) -> None:
     """Delete the servers' files after a passing test, because logs are large."""
     shutil.rmtree(folder, ignore_errors=True)

@@ -138,7 +138,7 @@ class Workload:
             for n, client in enumerate(clients)
         ]
         works += [
-            asyncio.create_task(_insist(client))
+            asyncio.create_task(_write_without_waiting(client))
             for client in clients
             if len(client.addresses) == 1
         ]
@@ -153,7 +153,7 @@ class Workload:
             await client.close()
 
 
-def survey(history: History, endpoints: Sequence[Address]) -> None:
+def read_all_znodes(history: History, endpoints: Sequence[Address]) -> None:
     """Read every written znode from each server, and add the reads to the history.
 
     Each read follows a sync, so the zxid checker does not accept stale results.
@@ -246,7 +246,7 @@ class _Worker:
         self.versions[key] = seen.version if (seen := (await read).stat) else 0
 
 
-async def _insist(client: Client) -> None:
+async def _write_without_waiting(client: Client) -> None:
     """Send writes continuously, without waiting for replies."""
     path, count = f"/p{client.number}", 0
     with contextlib.suppress(ConnectionLost):

@@ -9,7 +9,7 @@ from collections.abc import Coroutine
 from typing import Any
 
 
-class _Leap(selectors.SelectSelector):
+class _VirtualSelector(selectors.SelectSelector):
     """A selector that advances the virtual clock instead of waiting."""
 
     now_s = 0.0
@@ -24,11 +24,11 @@ class _Leap(selectors.SelectSelector):
         return ready
 
 
-class LeapingLoop(asyncio.SelectorEventLoop):
+class VirtualTimeLoop(asyncio.SelectorEventLoop):
     """An event loop that runs on the virtual clock."""
 
     def __init__(self) -> None:
-        self._leap = _Leap()
+        self._leap = _VirtualSelector()
         super().__init__(self._leap)
 
     def time(self) -> float:
@@ -42,5 +42,5 @@ def now_ms() -> int:
 
 def run(work: Coroutine[Any, Any, None]) -> None:
     """Run a coroutine in a new virtual-time loop."""
-    with asyncio.Runner(loop_factory=LeapingLoop) as runner:
+    with asyncio.Runner(loop_factory=VirtualTimeLoop) as runner:
         runner.run(work)

@@ -13,7 +13,7 @@ from labctl.errors import LabError
 ANSWER = b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue"
 
 
-class Starting:
+class StartingNode:
     """A fake node whose AdminServer starts listening after the first liveness check."""
 
     def __init__(self, tmp_path: Path, *, unheard: int = 0) -> None:
@@ -43,7 +43,7 @@ class Starting:
 
 
 def test_a_fault_waits_until_its_node_listens(tmp_path: Path) -> None:
-    node = Starting(tmp_path)
+    node = StartingNode(tmp_path)
     assert node.client.send(1, "node-faults", []) is True
     assert node.asked == 1
 
@@ -51,13 +51,13 @@ def test_a_fault_waits_until_its_node_listens(tmp_path: Path) -> None:
 def test_request_is_retried_when_a_proxy_closes_without_responding(
     tmp_path: Path,
 ) -> None:
-    node = Starting(tmp_path, unheard=2)
+    node = StartingNode(tmp_path, unheard=2)
     assert node.client.clear(1, "node-faults", "f1") is True
     assert node.asked == 3
 
 
 def test_listing_faults_does_not_wait_for_the_node(tmp_path: Path) -> None:
-    node = Starting(tmp_path)
+    node = StartingNode(tmp_path)
     with pytest.raises(LabError):
         node.client.listed(1, "step")
     assert node.asked == 0
@@ -65,7 +65,7 @@ def test_listing_faults_does_not_wait_for_the_node(tmp_path: Path) -> None:
 
 
 def test_a_node_that_is_gone_is_not_waited_for(tmp_path: Path) -> None:
-    node = Starting(tmp_path)
+    node = StartingNode(tmp_path)
     node.client.lives = lambda _sid: False
     with pytest.raises(LabError):
         node.client.send(1, "node-faults", [])

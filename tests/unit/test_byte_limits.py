@@ -30,17 +30,22 @@ from node.wire.client import (
 )
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import PacketType
-from tests.unit.broadcast.following import Following, z
+from tests.unit.broadcast.following import LearnerHarness, z
 from tests.unit.clients.asking import create as create_request
-from tests.unit.clients.asking import reading, set_data
+from tests.unit.clients.asking import read_request, set_data
 from tests.unit.clients.preparing import READ_ONLY, Leader, err_of
-from tests.unit.clients.standalone import Standalone, heads, hello, request
-from tests.unit.storage.stores import Bench, create, wide
+from tests.unit.clients.standalone import (
+    Standalone,
+    connect_request,
+    request,
+    take_headers,
+)
+from tests.unit.storage.stores import StoreHarness, create, wide_tree
 
 MIB = 1 << 20
 
 
-def private(number: int, length: int = 27) -> tuple[ACL, ...]:
+def private_acl(number: int, length: int = 27) -> tuple[ACL, ...]:
     return (ACL(31, Id("digest", f"job-{number}:{'x' * length}")),)
 
 
@@ -50,15 +55,15 @@ def image_chunks(tree: Tree):
 
 @pytest.mark.parametrize("chunks_of", [stream_chunks, image_chunks])
 def test_large_znodes_are_sent_in_small_chunks(chunks_of) -> None:
-    sizes = [len(chunk) for chunk in chunks_of(wide(20, MIB // 2))]
+    sizes = [len(chunk) for chunk in chunks_of(wide_tree(20, MIB // 2))]
     assert sum(sizes) > 10 * MIB
     assert max(sizes) < 2 * MIB
 
 
 def test_a_large_acl_table_is_sent_in_small_chunks() -> None:
-    tree = wide(10, 1)
+    tree = wide_tree(10, 1)
     for number in range(10):
-        acl = acl_bytes(private(number, MIB // 2))
+        acl = acl_bytes(private_acl(number, MIB // 2))
         tree.nodes[f"/w{number}"].acl = tree.acls.number(acl)
     reader = StreamReader()
     for chunk in stream_chunks(tree):
@@ -81,7 +86,7 @@ def test_a_learner_that_lacks_too_many_bytes_gets_a_snap() -> None:
 @pytest.mark.parametrize("kind", [PacketType.PROPOSAL, PacketType.INFORM])
 def test_learner_gives_up_an_oversized_diff_and_asks_for_a_snap(kind, monkeypatch):
     monkeypatch.setattr(learner, "SYNC_BYTES_MAX", 3 * MIB)
-    following = Following(observer=kind == PacketType.INFORM).syncing()
+    following = LearnerHarness(observer=kind == PacketType.INFORM).syncing()
     following.hear(PacketType.DIFF, z(1, 4))
     for counter in (1, 2, 3):
         following.hear(kind, z(1, counter), bytes(MIB))
@@ -97,7 +102,7 @@ def test_watches_and_sessions_release_their_memory() -> None:
         for _ in range(sessions):
             conn = server.connect()
             for number in range(watches):
-                server.ask(conn, Op.EXISTS, reading(f"/{number:0100}", watch=True))
+                server.ask(conn, Op.EXISTS, read_request(f"/{number:0100}", watch=True))
             server.ask(conn, Op.CLOSE_SESSION)
             server.service.disconnect(conn)
             server.tracker.remove(conn.session)
@@ -119,7 +124,7 @@ def test_watches_and_sessions_release_their_memory() -> None:
 
 def test_recovery_keeps_no_more_than_the_window(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr(limits, "WINDOW_BYTES", 3 * len(create(1)))
-    bench = Bench(tmp_path)
+    bench = StoreHarness(tmp_path)
     bench.store.recover()
     bench.append(*range(1, 10))
     bench.store.flush()
@@ -128,7 +133,7 @@ def test_recovery_keeps_no_more_than_the_window(tmp_path: Path, monkeypatch) -> 
 
 def churn(leader: Leader, count: int) -> None:
     for number in range(count):
-        leader.create("/job", acl=private(number))
+        leader.create("/job", acl=private_acl(number))
         leader.ask(Op.DELETE, DeleteRequest("/job", -1))
 
 
@@ -157,16 +162,18 @@ def test_pending_change_keeps_an_acl_evicted_from_the_cache() -> None:
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/new", b"", -1))) == Err.OK
 
 
-MULTI_READ = MULTI_HEADER.pack(Op.GET_DATA, False, -1) + reading("/big") + MULTI_END
+MULTI_READ = (
+    MULTI_HEADER.pack(Op.GET_DATA, False, -1) + read_request("/big") + MULTI_END
+)
 
 
 @pytest.mark.parametrize(
     ("written", "op", "read"),
     [
-        ("/other", Op.GET_DATA, reading("/big")),
-        ("/other", Op.GET_DATA, reading("/big", watch=True)),
+        ("/other", Op.GET_DATA, read_request("/big")),
+        ("/other", Op.GET_DATA, read_request("/big", watch=True)),
         ("/other", Op.MULTI_READ, MULTI_READ),
-        ("/small", Op.GET_DATA, reading("/small")),
+        ("/small", Op.GET_DATA, read_request("/small")),
     ],
 )
 def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) -> None:
@@ -175,7 +182,7 @@ def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) ->
     large = bytes(MIB // 2)
     for path, data in (("/big", large), ("/small", b""), ("/other", b"")):
         server.ask(conn, Op.CREATE, create_request(path, data))
-    heads(conn)
+    take_headers(conn)
     write = set_data(written, large if written == "/small" else b"")
     reads = [request(xid, op, read) for xid in range(2, 202)]
     chunk = b"".join([request(1, Op.SET_DATA, write), *reads])
@@ -184,7 +191,7 @@ def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) ->
         server.service.feed(conn, chunk, 0)
         server.commit()
         assert sum(map(len, conn.out)) < 2 * MIB
-        answered += [(xid, err) for xid, _, err in heads(conn)]
+        answered += [(xid, err) for xid, _, err in take_headers(conn)]
         conn.owed, chunk = 0, b""  # as the port does once it has written
         if not conn.more:
             break
@@ -198,7 +205,7 @@ def test_a_client_is_not_read_while_too_many_bytes_await_their_commit() -> None:
     transport.get_extra_info.return_value = None
     client = Client(port)
     client.connection_made(transport)
-    client.data_received(hello())
+    client.data_received(connect_request())
     server.commit()
     write = request(1, Op.SET_DATA, set_data("/", bytes(1_000_000)))
     sent = 0

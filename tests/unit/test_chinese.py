@@ -19,7 +19,7 @@ ALIKE = {
 }
 
 
-def found(name: str, text: str) -> list[str]:
+def discouraged_terms(name: str, text: str) -> list[str]:
     """Return each use of a discouraged term, with its replacement."""
     return [
         f"{name}:{number}: {word} → {BETTER[word]}"
@@ -34,11 +34,15 @@ def test_no_discouraged_chinese_term_is_used() -> None:
     files = [path for top in tops for path in (top, *top.rglob("*")) if path.is_file()]
     texts = {path: path.read_text("utf-8") for path in files if path.suffix in SUFFIXES}
     assert len(texts) > 100, "void: hardly a file is read"
-    assert not [one for path, text in texts.items() for one in found(str(path), text)]
+    assert not [
+        one
+        for path, text in texts.items()
+        for one in discouraged_terms(str(path), text)
+    ]
 
 
 def test_discouraged_term_is_reported_with_file_and_line() -> None:
-    assert found("page.yaml", "en: end\nzh: 结束实验室\n") == [
+    assert discouraged_terms("page.yaml", "en: end\nzh: 结束实验室\n") == [
         "page.yaml:2: 实验室 → 实验"
     ]
 

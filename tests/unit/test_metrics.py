@@ -7,7 +7,7 @@ from node import service_events
 from node.admin.metrics import Metrics, exposition, mntr_values
 
 
-def lived() -> Metrics:
+def metrics_after_failover() -> Metrics:
     """A server that looked, followed, lost its leader, looked again and led."""
     metrics = Metrics()
     decided = on.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "vote", 30)
@@ -32,7 +32,7 @@ def lived() -> Metrics:
 
 
 def test_events_are_counted_under_zookeeper_metric_names() -> None:
-    values = mntr_values(lived())
+    values = mntr_values(metrics_after_failover())
     assert values["looking_count"] == 2
     assert (values["cnt_election_time"], values["avg_election_time"]) == (2, 40)
     assert (values["min_unavailable_time"], values["max_unavailable_time"]) == (60, 90)
@@ -44,7 +44,7 @@ def test_events_are_counted_under_zookeeper_metric_names() -> None:
 
 def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     monitor = {"version": "3.8.0", "znode_count": 5, "avg_latency": 0.25}
-    metrics = lived()
+    metrics = metrics_after_failover()
     metrics.fsync_took(2.5)
     text = exposition(monitor, {}, [metrics])
     families = {one.name: one for one in text_string_to_metric_families(text)}

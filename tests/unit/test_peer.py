@@ -25,7 +25,7 @@ def peer(after_ms: int) -> tuple[Peer, list[Effect]]:
     return one, one.handle(Boot(), 0)
 
 
-def elected(one: Peer) -> list[Effect]:
+def join_leader(one: Peer) -> list[Effect]:
     """Deliver two notifications that show server 3 as the established leader."""
     effects: list[Effect] = []
     for sid, state in ((2, PeerState.FOLLOWING), (3, PeerState.LEADING)):
@@ -35,7 +35,7 @@ def elected(one: Peer) -> list[Effect]:
     return effects
 
 
-def said(effects: list[Effect]) -> list[object]:
+def published_events(effects: list[Effect]) -> list[object]:
     return [effect.event for effect in effects if isinstance(effect, Note)]
 
 
@@ -58,7 +58,7 @@ def test_read_only_mode_starts_after_a_delay_without_a_leader() -> None:
     effects = one.handle(TimerFired("read-only"), 2000)
 
     assert do.ServeReadOnly() in effects
-    assert said(effects) == [ReadOnlyStarted(7, 2000)]
+    assert published_events(effects) == [ReadOnlyStarted(7, 2000)]
     assert one.phase == "read-only"
     assert one.handle(TimerFired("read-only"), 2001) == []
 
@@ -67,26 +67,26 @@ def test_read_only_mode_stops_when_a_leader_is_elected() -> None:
     one, _ = peer(2000)
     one.handle(TimerFired("read-only"), 2000)
 
-    effects = elected(one)
+    effects = join_leader(one)
 
     assert StopTimer("read-only") in effects
     assert do.StopServing("read-only") in effects
-    assert ReadOnlyStopped() in said(effects)
+    assert ReadOnlyStopped() in published_events(effects)
     assert not one.read_only
 
 
 def test_fast_election_skips_read_only_mode() -> None:
     one, _ = peer(2000)
-    effects = elected(one)
+    effects = join_leader(one)
     assert StopTimer("read-only") in effects
-    assert ReadOnlyStopped() not in said(effects)
+    assert ReadOnlyStopped() not in published_events(effects)
     assert one.handle(TimerFired("read-only"), 2000) == []
 
 
 def test_read_only_mode_is_off_without_the_setting() -> None:
     one, begun = peer(0)
     assert SetTimer("read-only", 0) not in begun
-    assert StopTimer("read-only") not in elected(one)
+    assert StopTimer("read-only") not in join_leader(one)
 
 
 @pytest.mark.parametrize("dynamic", [True, False])

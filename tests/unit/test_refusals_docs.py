@@ -23,7 +23,7 @@ SAME = ("the same", "相同")
 SILENT = ("no message", "没有说明")
 
 
-def told(start: tuple[int, str], language: int) -> str:
+def outcome_cell(start: tuple[int, str], language: int) -> str:
     """Format an exit code and message as a table cell."""
     code, said = start
     if code == 0:
@@ -37,7 +37,7 @@ def table(title: str, rows: tuple[Row, ...], language: int) -> str:
     lines = [f"| {title} | Java | {HERE[language]} |", "| --- | --- | --- |"]
     for row in rows:
         cause = (row.cause, row.chinese)[language]
-        java, ours = told(row.java, language), told(row.ours, language)
+        java, ours = outcome_cell(row.java, language), outcome_cell(row.ours, language)
         lines.append(
             f"| {cause} | {java} | {SAME[language] if ours == java else ours} |"
         )

@@ -21,7 +21,7 @@ S = 0x77  # a session
 UP = do.UPSTREAM
 
 
-class Around:
+class RelayHarness:
     """A relay, with a record of its sent packets and local callbacks."""
 
     def __init__(self) -> None:
@@ -50,11 +50,13 @@ class Around:
 
 
 @pytest.fixture
-def around() -> Around:
-    return Around()
+def around() -> RelayHarness:
+    return RelayHarness()
 
 
-def test_sync_replies_are_routed_to_their_senders_in_order(around: Around) -> None:
+def test_sync_replies_are_routed_to_their_senders_in_order(
+    around: RelayHarness,
+) -> None:
     around.forward(OTHER, Op.SYNC)
     assert around.relay.may_forward(UP, S, Op.SYNC)
     around.forward(ONE, Op.SYNC)
@@ -65,7 +67,7 @@ def test_sync_replies_are_routed_to_their_senders_in_order(around: Around) -> No
     assert around.heard == ["synced"]
 
 
-def test_revalidation_result_is_routed_to_the_requester(around: Around) -> None:
+def test_revalidation_result_is_routed_to_the_requester(around: RelayHarness) -> None:
     around.move(ONE)
     around.sent.clear()
     around.relay.revalidated(do.Revalidated(S + 1, alive=True))
@@ -86,7 +88,7 @@ def test_own_pending_revalidation_is_not_routed_to_an_observer(around):
 
 
 def test_request_from_the_old_server_of_a_moved_session_is_dropped(
-    around: Around,
+    around: RelayHarness,
 ) -> None:
     around.forward(ONE, Op.CREATE)
     around.move(OTHER)
@@ -99,7 +101,7 @@ def test_request_from_the_old_server_of_a_moved_session_is_dropped(
     assert around.sent == [(UP, PacketType.REQUEST)] * 2
 
 
-def test_sync_of_a_moved_session_is_still_answered(around: Around) -> None:
+def test_sync_of_a_moved_session_is_still_answered(around: RelayHarness) -> None:
     """Otherwise each later answer would go to the sync before it."""
     around.move(OTHER)
     around.sent.clear()
@@ -108,14 +110,16 @@ def test_sync_of_a_moved_session_is_still_answered(around: Around) -> None:
     assert around.sent == [(UP, PacketType.REQUEST), (ONE, PacketType.SYNC)]
 
 
-def test_observer_session_touches_are_reported_once(around: Around) -> None:
+def test_observer_session_touches_are_reported_once(around: RelayHarness) -> None:
     data = pack_touches({S: 4000})
     around.relay.forward(do.Relay(ONE, Batch.of(PacketType.PING, -1, data)))
     assert around.relay.take_touched() == {S: 4000}
     assert around.relay.take_touched() == {}
 
 
-def test_pending_requests_are_dropped_when_the_leader_is_lost(around: Around) -> None:
+def test_pending_requests_are_dropped_when_the_leader_is_lost(
+    around: RelayHarness,
+) -> None:
     around.forward(OTHER, Op.SYNC)
     around.move(ONE)
     around.relay.forget()

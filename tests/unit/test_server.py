@@ -60,7 +60,7 @@ class Disk:
         return lambda *_: None
 
 
-class World:
+class StubEnvironment:
     """A stub environment that records the server's calls."""
 
     def __init__(self) -> None:
@@ -87,11 +87,11 @@ class World:
 
 
 @pytest.fixture
-def world() -> World:
-    return World()
+def world() -> StubEnvironment:
+    return StubEnvironment()
 
 
-def server_of(world: World, folder: Path, servers: str, sid: int) -> Server:
+def server_of(world: StubEnvironment, folder: Path, servers: str, sid: int) -> Server:
     (folder / "myid").write_text(f"{sid}\n")
     path = folder / "zoo.cfg"
     path.write_text(
@@ -102,7 +102,7 @@ def server_of(world: World, folder: Path, servers: str, sid: int) -> Server:
 
 
 @pytest.fixture
-def alone(world: World, tmp_path: Path) -> Server:
+def alone(world: StubEnvironment, tmp_path: Path) -> Server:
     server = server_of(world, tmp_path, "", 0)
     server.boot()
     server.listening()
@@ -110,7 +110,7 @@ def alone(world: World, tmp_path: Path) -> Server:
 
 
 def test_observer_log_is_synced_although_no_ack_waits_for_it(
-    world: World, tmp_path: Path
+    world: StubEnvironment, tmp_path: Path
 ) -> None:
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines + "server.3=h:31:32:observer\n", 3)
@@ -122,7 +122,7 @@ def test_observer_log_is_synced_although_no_ack_waits_for_it(
 
 
 def test_zxid_counter_overflow_ends_the_leader_role_without_proposing(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
     role: Any = alone.peer.role
     role.agreement.last_zxid = make_zxid(1, COUNTER_MAX - 1)
@@ -134,7 +134,7 @@ def test_zxid_counter_overflow_ends_the_leader_role_without_proposing(
     assert alone.peer.role is not role
 
 
-def ask(server: Server, *sessions: int) -> None:
+def request_sessions(server: Server, *sessions: int) -> None:
     """Queue session creations, and let the server process them."""
     for session in sessions:
         asked = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
@@ -143,12 +143,12 @@ def ask(server: Server, *sessions: int) -> None:
 
 
 def test_requests_are_batched_while_two_batches_are_in_flight(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
-    ask(alone, 1)
-    ask(alone, 2, 3)
-    ask(alone, 4)
-    ask(alone, 5, 6)
+    request_sessions(alone, 1)
+    request_sessions(alone, 2, 3)
+    request_sessions(alone, 4)
+    request_sessions(alone, 5, 6)
     assert (len(world.store.appended), len(world.store.promises)) == (3, 2)
     world.store.synced()
     alone.settle()  # its own ack makes a majority: both are applied
@@ -156,7 +156,9 @@ def test_requests_are_batched_while_two_batches_are_in_flight(
     assert set(alone.service.tree.sessions) == {1, 2, 3}
 
 
-def test_proposal_batch_is_limited_in_bytes(world: World, alone: Server) -> None:
+def test_proposal_batch_is_limited_in_bytes(
+    world: StubEnvironment, alone: Server
+) -> None:
     write = Request(1, 1, Op.SET_DATA, bytes(1 << 20), (), None)
     alone.service.requests.extend([write] * 40)
     for appended in (16, 32, 32):
@@ -168,12 +170,12 @@ def test_proposal_batch_is_limited_in_bytes(world: World, alone: Server) -> None
 
 
 def test_revalidation_first_proposes_the_queued_requests(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
     """Seed 36: a write of the old connection was done after the new one was open."""
-    ask(alone, 1)
-    ask(alone, 2)
-    ask(alone, 3)
+    request_sessions(alone, 1)
+    request_sessions(alone, 2)
+    request_sessions(alone, 3)
     alone.service.revalidations.append((1, 4000))
     assert len(world.store.appended) == 2
     alone.settle()
@@ -181,7 +183,7 @@ def test_revalidation_first_proposes_the_queued_requests(
 
 
 def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
-    world: World, alone: Server, monkeypatch: pytest.MonkeyPatch
+    world: StubEnvironment, alone: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Seed 1403: a TRUNC cut it from the log, and an older snapshot brought it back."""
     done: list[str] = []
@@ -200,17 +202,19 @@ def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
     assert done == ["delivered", "dropped", "delivered"]
 
 
-def tick_until(world: World, server: Server, until_ms: int) -> None:
+def tick_until(world: StubEnvironment, server: Server, until_ms: int) -> None:
     while world.ms < until_ms:
         world.ms += 1000
         server.half_tick()
 
 
-def expired(world: World) -> list[int]:
+def expired(world: StubEnvironment) -> list[int]:
     return [it.session for it in world.events if isinstance(it, SessionExpired)]
 
 
-def test_server_stall_is_not_counted_against_sessions(world: World, alone: Server):
+def test_server_stall_is_not_counted_against_sessions(
+    world: StubEnvironment, alone: Server
+):
     alone.half_tick()
     alone.requests.tracker.add(1, 4000, 0)
     alone.service.state.local.add(2, 4000, 0)
@@ -223,7 +227,7 @@ def test_server_stall_is_not_counted_against_sessions(world: World, alone: Serve
     assert sorted(expired(world)) == [1, 2, 3]
 
 
-def test_time_stepped_by_a_lab_expires_sessions(world: World, alone: Server):
+def test_time_stepped_by_a_lab_expires_sessions(world: StubEnvironment, alone: Server):
     alone.half_tick()
     alone.requests.tracker.add(1, 4000, 0)
     world.ms = 60_000
@@ -231,13 +235,15 @@ def test_time_stepped_by_a_lab_expires_sessions(world: World, alone: Server):
     assert expired(world) == [1]
 
 
-def test_standalone_server_ignores_local_sessions(world: World, tmp_path: Path):
+def test_standalone_server_ignores_local_sessions(
+    world: StubEnvironment, tmp_path: Path
+):
     server = server_of(world, tmp_path, "localSessionsEnabled=true\n", 0)
     assert not server.service.settings.local_sessions
 
 
 def test_simultaneous_expirations_are_processed_in_batches(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
     count = 2 * EXPIRY_BATCH_MAX + 44
     for session in range(1, count + 1):
@@ -258,7 +264,7 @@ def test_simultaneous_expirations_are_processed_in_batches(
 
 
 def test_expiry_batch_shrinks_for_sessions_with_many_ephemerals(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
     for session in range(1, 5):
         alone.requests.tracker.add(session, 4000, 0)
@@ -271,7 +277,7 @@ def test_expiry_batch_shrinks_for_sessions_with_many_ephemerals(
 
 
 def test_next_expiry_batch_waits_for_the_previous_one(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
     for session in range(1, 3 * EXPIRY_BATCH_MAX):
         alone.requests.tracker.add(session, 4000, 0)
@@ -290,7 +296,7 @@ def test_next_expiry_batch_waits_for_the_previous_one(
 
 
 def test_empty_containers_are_deleted_only_while_leading(
-    world: World, alone: Server
+    world: StubEnvironment, alone: Server
 ) -> None:
     tree = alone.service.tree
     for path in ("/box", "/full", "/busy"):
@@ -327,7 +333,7 @@ def test_empty_containers_are_deleted_only_while_leading(
 
 
 def test_purge_runs_even_when_the_server_is_not_leading(
-    world: World, tmp_path: Path
+    world: StubEnvironment, tmp_path: Path
 ) -> None:
     asked: list[int] = []
     world.store.purge = lambda: asked.append(world.ms)
@@ -339,7 +345,7 @@ def test_purge_runs_even_when_the_server_is_not_leading(
     assert asked == [0, 1000]
 
 
-class Ahead(Disk):
+class WriteAheadDisk(Disk):
     """A stub disk on which the test decides when a received tree is written."""
 
     def __init__(self) -> None:
@@ -364,8 +370,8 @@ class Ahead(Disk):
 def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    world = World()
-    world.store = Ahead()
+    world = StubEnvironment()
+    world.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines, 1)
     heard: list[Any] = []
@@ -387,8 +393,8 @@ def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
 def test_packets_deferred_during_a_snapshot_are_limited_in_bytes(
     tmp_path: Path, monkeypatch
 ):
-    world = World()
-    world.store = Ahead()
+    world = StubEnvironment()
+    world.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines, 1)
     monkeypatch.setattr(server, "handle", lambda *_: None)
@@ -403,8 +409,8 @@ def test_packets_deferred_during_a_snapshot_are_limited_in_bytes(
 def test_closing_links_cancels_the_incoming_snapshot(
     tmp_path: Path,
 ) -> None:
-    world = World()
-    world.store = Ahead()
+    world = StubEnvironment()
+    world.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines, 1)
     server.tree_received(do.UPSTREAM, 7, Tree())
@@ -433,7 +439,7 @@ def test_events_describe_only_public_writes_and_only_in_a_lab(world, tmp_path, l
     server = server_of(world, tmp_path, lab, 0)
     server.boot()
     server.listening()
-    ask(server, 1)
+    request_sessions(server, 1)
     ids = (Id("ip", "10.0.0.1"),)
     for op, record, _ in WRITES:
         server.service.requests.append(Request(1, 1, op, pack(record), ids, None))

@@ -5,7 +5,7 @@ import struct
 from typing import Self
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server
-from tests.vectors.raw import PASSWORD, Line, Said, buffer
+from tests.vectors.raw import PASSWORD, RecordedMessage, RecordingConnection, buffer
 
 CREATE, DELETE, EXISTS, GET, SET, GET_ACL, SET_ACL = 1, 2, 3, 4, 5, 6, 7
 CHILDREN, SYNC, PING, CHILDREN2, CHECK, MULTI, CREATE2 = 8, 9, 11, 12, 13, 14, 15
@@ -45,7 +45,7 @@ def header(kind: int, done: bool = False) -> bytes:
 END = header(-1, done=True)
 
 
-class Client(Line):
+class Client(RecordingConnection):
     """A session over a raw socket."""
 
     def __init__(self, server: Server, timeout_ms: int = 10_000):
@@ -104,14 +104,14 @@ class Client(Line):
         self.ask("create", CREATE, create(path, data))
 
 
-def play_client(servers: Ensemble) -> list[Said]:
+def play_client(servers: Ensemble) -> list[RecordedMessage]:
     """Send one request of each kind to a follower."""
     servers[1].ask("ruok")
     client = Client(servers[1])
     _nodes(client)
     _watches(client)
     _transactions(client)
-    _rarities(client)
+    _rare_requests(client)
     client.ask("closeSession", CLOSE, b"")
     client.link.close()
     return client.said + _refused(servers[1])
@@ -189,7 +189,7 @@ def _transactions(client: Client) -> None:
     client.ask("multiRead", MULTI_READ, read)
 
 
-def _rarities(client: Client) -> None:
+def _rare_requests(client: Client) -> None:
     ask = client.ask
     ask("auth", AUTH, number(0) + text("digest") + buffer(b"ada:lovelace"))
     ask("whoAmI", WHO_AM_I, b"")
@@ -198,10 +198,10 @@ def _rarities(client: Client) -> None:
     ask("body that does not parse", SET, number(1 << 30))
 
 
-def _refused(server: Server) -> list[Said]:
+def _refused(server: Server) -> list[RecordedMessage]:
     """Record the replies to an unknown session and to an unknown opcode."""
     link = socket.create_connection((LOOPBACK, server.ports.client))
-    line = Line(link, "client")
+    line = RecordingConnection(link, "client")
     body = struct.pack(">iqiq", 0, 0, 10_000, 0x123456789) + buffer(PASSWORD)
     line.send("ConnectRequest of an unknown session, old form", buffer(body))
     line.frame()

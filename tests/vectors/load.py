@@ -6,7 +6,7 @@ from pathlib import Path
 
 from node.wire.client import MULTI_HEADER, Op
 from node.wire.jute import INT
-from tests.vectors.raw import Said
+from tests.vectors.raw import RecordedMessage
 
 HERE = Path(__file__).parent
 DISK = HERE / "disk"
@@ -14,10 +14,12 @@ COMPRESSED = HERE / "compressed"
 
 
 @cache
-def conversation(name: str) -> tuple[Said, ...]:
+def conversation(name: str) -> tuple[RecordedMessage, ...]:
     """Return the messages of one recorded conversation, in order."""
     messages = json.loads((HERE / f"{name}.json").read_text())
-    return tuple(Said(m["by"], m["what"], bytes.fromhex(m["hex"])) for m in messages)
+    return tuple(
+        RecordedMessage(m["by"], m["what"], bytes.fromhex(m["hex"])) for m in messages
+    )
 
 
 def as_3_8_0_reads_it(request: bytes) -> bytes:

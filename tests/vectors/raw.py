@@ -18,7 +18,7 @@ def buffer(data: bytes) -> bytes:
     return struct.pack(">i", len(data)) + data
 
 
-class Said(NamedTuple):
+class RecordedMessage(NamedTuple):
     """One message of a conversation."""
 
     by: str  # who sent it: java, or the part that the recorder played
@@ -30,27 +30,27 @@ class Said(NamedTuple):
         return {"by": self.by, "what": self.what, "hex": self.data.hex()}
 
 
-class Line:
+class RecordingConnection:
     """A connection that records the messages of both sides."""
 
     def __init__(self, link: socket.socket, me: str):
         """Record `link`, labelling our messages with `me`."""
         self.link = link
         self.me = me
-        self.said: list[Said] = []
+        self.said: list[RecordedMessage] = []
         self._heard = b""
         link.settimeout(60)
         link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def send(self, what: str, data: bytes) -> None:
         """Send a message and record it."""
-        self.said.append(Said(self.me, what, data))
+        self.said.append(RecordedMessage(self.me, what, data))
         self.link.sendall(data)
 
     def note(self, what: str) -> bytes:
         """Record the bytes received since the last message, and return them."""
         data, self._heard = self._heard, b""
-        self.said.append(Said("java", what, data))
+        self.said.append(RecordedMessage("java", what, data))
         return data
 
     def drop(self) -> None:
@@ -106,7 +106,7 @@ def packet(name: str, zxid: int, data: bytes | None = None) -> bytes:
     return struct.pack(">iq", _PACKETS.index(name), zxid) + body + NULL
 
 
-def hear_packet(line: Line) -> Packet:
+def read_packet(line: RecordingConnection) -> Packet:
     """Read one quorum packet, and record it under its type name."""
     kind, zxid, data = line.int32(), line.int64(), line.blob()
     for _ in range(max(line.int32(), 0)):
@@ -115,14 +115,14 @@ def hear_packet(line: Line) -> Packet:
     return Packet(_PACKETS[kind], zxid, data)
 
 
-def hear_until(line: Line, *names: str) -> Packet:
+def read_packets_until(line: RecordingConnection, *names: str) -> Packet:
     """Read and record packets until one has one of these types."""
-    while (heard := hear_packet(line)).name not in names:
+    while (heard := read_packet(line)).name not in names:
         pass
     return heard
 
 
-def hear_snapshot(line: Line) -> None:
+def read_snapshot(line: RecordingConnection) -> None:
     """Read the tree that follows a SNAP packet, up to its signature."""
     for _ in range(line.int32()):
         line.int64(), line.int32()
@@ -162,7 +162,7 @@ def notification(ballot: Ballot, config: bytes) -> bytes:
     return buffer(body)
 
 
-def hear_notification(line: Line, what: str) -> Ballot:
+def read_notification(line: RecordingConnection, what: str) -> Ballot:
     """Read one notification and record it."""
     body = line.frame()
     line.note(what)

@@ -13,7 +13,7 @@ from pathlib import Path
 from tests.e2e.ensemble import FAST, Ensemble
 from tests.interop.java import java
 from tests.vectors import client, peers
-from tests.vectors.raw import Said
+from tests.vectors.raw import RecordedMessage
 
 HERE = Path(__file__).parent
 
@@ -25,31 +25,35 @@ def main() -> None:
     """Record every conversation and file, each from a fresh ensemble."""
     with tempfile.TemporaryDirectory() as folder:
         with Ensemble(Path(folder) / "a", [java] * 3, settings=SETTINGS) as servers:
-            _keep("election", peers.play_election_peer(servers))
+            _save_conversation("election", peers.play_election_peer(servers))
         with Ensemble(
             Path(folder) / "b", [java] * 4, observers=[4], settings=SETTINGS
         ) as servers:
             servers.start(1, 2)
-            _keep("client", client.play_client(servers))
-            _keep("follower-snap", peers.play_follower(servers, last=0, epoch=0))
+            _save_conversation("client", client.play_client(servers))
+            _save_conversation(
+                "follower-snap", peers.play_follower(servers, last=0, epoch=0)
+            )
             known = servers.leader().zxid()
-            _keep(
+            _save_conversation(
                 "follower-diff", peers.play_follower(servers, last=known - 3, epoch=1)
             )
             ahead = servers.leader().zxid() + 3
-            _keep("follower-trunc", peers.play_follower(servers, last=ahead, epoch=1))
-            _keep("observer", peers.play_observer(servers))
-            _keep_files(servers)
+            _save_conversation(
+                "follower-trunc", peers.play_follower(servers, last=ahead, epoch=1)
+            )
+            _save_conversation("observer", peers.play_observer(servers))
+            _save_data_dir(servers)
         with Ensemble(Path(folder) / "c", [java] * 3, settings=SETTINGS) as servers:
-            _keep("leader", peers.play_leader(servers))
+            _save_conversation("leader", peers.play_leader(servers))
 
 
-def _keep(name: str, said: list[Said]) -> None:
+def _save_conversation(name: str, said: list[RecordedMessage]) -> None:
     lines = ",\n  ".join(json.dumps(message.as_json()) for message in said)
     (HERE / f"{name}.json").write_text(f"[\n  {lines}\n]\n")
 
 
-def _keep_files(servers: Ensemble) -> None:
+def _save_data_dir(servers: Ensemble) -> None:
     """Save the data directory of a restarted leader, which has every kind of file."""
     session = client.Client(servers[1])
     for mode in (0, 1, 2):

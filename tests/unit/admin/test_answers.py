@@ -15,7 +15,7 @@ from node.admin.words import FourLetterWords
 from node.config import read_config
 from node.events import SlowSync
 from node.wire.client import Op, Xid
-from tests.unit.clients.asking import reading
+from tests.unit.clients.asking import read_request
 from tests.unit.clients.standalone import Standalone
 
 Look = Callable[..., View]
@@ -94,7 +94,7 @@ def test_alias_response_uses_the_primary_command_name(
 def test_ping_does_not_overwrite_the_last_cxid_in_cons() -> None:
     here = Standalone()
     conn = here.connect()
-    here.ask(conn, Op.EXISTS, reading("/"), xid=5)
+    here.ask(conn, Op.EXISTS, read_request("/"), xid=5)
     here.ask(conn, Op.PING, xid=Xid.PING)
     line = cons_line(conn, 0, 0)
     assert "lop=PING" in line

@@ -27,7 +27,7 @@ def membership() -> Membership:
     return Membership(1, Ensemble(Majority((1, 2, 3))))
 
 
-class Following:
+class LearnerHarness:
     """Server 1 as a learner of server 3, whose packets the test supplies."""
 
     def __init__(self, history: History | None = None, *, observer: bool = False):
@@ -40,13 +40,13 @@ class Following:
     ) -> list[do.Effect]:
         return self.learner.handle(on.Received(UP, Batch.of(kind, zxid, data)))
 
-    def syncing(self, epoch: int = 1) -> "Following":
+    def syncing(self, epoch: int = 1) -> "LearnerHarness":
         """Accept an epoch."""
         self.learner.handle(on.LinkUp(UP))
         self.hear(PacketType.LEADERINFO, z(epoch, 0))
         return self
 
-    def serving(self, epoch: int = 1) -> "Following":
+    def serving(self, epoch: int = 1) -> "LearnerHarness":
         """Synchronize with an empty DIFF, and start serving."""
         self.syncing(epoch)
         self.hear(PacketType.DIFF, self.history.last_zxid)

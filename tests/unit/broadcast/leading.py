@@ -41,7 +41,7 @@ def packets(effects: list[do.Effect]) -> list[Batch]:
     return [run for send in of(do.Send, effects) for run in send.runs]
 
 
-class Leading:
+class LeaderHarness:
     """Server 1 leads; a learner's link has the number of its sid."""
 
     def __init__(
@@ -81,7 +81,7 @@ class Leading:
         last = make_zxid(self.leader.epoch, 0) if zxid < 0 else zxid
         return self.hear(link or sid, PacketType.ACK, last)
 
-    def serve(self, *sids: int) -> "Leading":
+    def serve(self, *sids: int) -> "LeaderHarness":
         """Synchronize these learners, up to the broadcast phase."""
         for step in (self.meet, self.ack_epoch, self.ack):
             for sid in sids:

@@ -16,9 +16,9 @@ from node.wire.quorum import (
     pack_request,
 )
 from tests.packets import one_by_one
-from tests.simulator.fast_mode import as_read
-from tests.unit.broadcast.following import UP, Following, z
-from tests.unit.broadcast.leading import ENTRY, Leading, sent
+from tests.simulator.fast_mode import merge_batches
+from tests.unit.broadcast.following import UP, LearnerHarness, z
+from tests.unit.broadcast.leading import ENTRY, LeaderHarness, sent
 from tests.unit.effects import of
 
 SYNC_OP, SET_OP = 9, 5
@@ -33,7 +33,7 @@ def bare(kind: PacketType, *zxids: int) -> Batch:
 
 
 def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     append, sync, acks = it.learner.handle(on.Received(UP, proposals(1, 2, 3)))
     assert append == do.Append([(z(1, n), ENTRY) for n in (1, 2, 3)])
     assert sync == do.Sync()
@@ -42,14 +42,14 @@ def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
 
 def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
     """Otherwise our next vote would claim transactions that are on no disk."""
-    it = Following().serving()
+    it = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
         it.learner.handle(on.Received(UP, proposals(1, 2, 4)))
     assert (it.history.last_zxid, it.tail()) == (0, [])
 
 
 def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     it.learner.handle(on.Received(UP, proposals(1, 2)))
     commits = bare(PacketType.COMMIT, z(1, 1), z(1, 2), z(1, 3))
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
@@ -58,7 +58,7 @@ def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
 
 
 def test_a_sync_is_answered_between_the_commits_around_it() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     first, second = it.propose(2)
     it.leader.handle(on.SyncAsked())
     (third,) = it.propose()
@@ -70,7 +70,7 @@ def test_a_sync_is_answered_between_the_commits_around_it() -> None:
 
 
 def test_forwarded_writes_are_batched_and_a_sync_is_queued_separately() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     it.propose()
     asked = [ForwardedRequest(7, n, op, b"") for n, op in enumerate((5, SYNC_OP, 5))]
     run = Batch(PacketType.REQUEST, [(-1, pack_request(*one[:4])) for one in asked])
@@ -80,7 +80,7 @@ def test_forwarded_writes_are_batched_and_a_sync_is_queued_separately() -> None:
 
 
 def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     (zxid,) = it.propose()
     it.meet(3)
     it.ack_epoch(3)
@@ -93,7 +93,7 @@ def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
 
 
 def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     zxids = it.propose(3)
     it.leader.handle(on.OwnAck(zxids[-1]))
     effects = it.leader.handle(on.Received(2, bare(PacketType.ACK, *zxids)))
@@ -101,7 +101,7 @@ def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
 
 
 def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     it.meet(3)
     it.ack_epoch(3)
     acks = bare(PacketType.ACK, z(1, 0), z(1, 9))
@@ -129,8 +129,8 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
 
 def outcome(pieces: list[list[Batch]]) -> tuple[object, ...]:
     """Return what a follower logs, acknowledges and applies, in order."""
-    it = Following().serving()
-    arrived = chain.from_iterable(map(as_read, pieces))
+    it = LearnerHarness().serving()
+    arrived = chain.from_iterable(map(merge_batches, pieces))
     effects = [e for run in arrived for e in it.learner.handle(on.Received(UP, run))]
     logged = [txn for append in of(do.Append, effects) for txn in append.proposals]
     applied = [txn for deliver in of(do.Deliver, effects) for txn in deliver.proposals]

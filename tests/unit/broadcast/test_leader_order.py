@@ -14,21 +14,21 @@ from node.wire.quorum import (
     pack_touches,
 )
 from node.zxid import make_zxid
-from tests.unit.broadcast.leading import ENTRY, Leading, sent, stepped_down
+from tests.unit.broadcast.leading import ENTRY, LeaderHarness, sent, stepped_down
 from tests.unit.effects import of
 
 # --- proposals, acks, syncs ----------------------------------------------------------
 
 
 def test_ack_of_an_unproposed_zxid_is_rejected() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     (zxid,) = it.propose()
     with pytest.raises(ProtocolViolation, match="never proposed"):
         it.ack(2, zxid + 1)
 
 
 def test_proposals_commit_in_order_once_a_majority_acks() -> None:
-    it = Leading(observers=1).serve(2, 3, 4)
+    it = LeaderHarness(observers=1).serve(2, 3, 4)
     first, second = it.propose(2)
     assert it.leader.tail[0][0] == first
     assert it.leader.handle(on.OwnAck(second)) == []
@@ -42,7 +42,7 @@ def test_proposals_commit_in_order_once_a_majority_acks() -> None:
 
 
 def test_leader_own_ack_never_moves_backwards() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     first, second = it.propose(2)
     it.leader.handle(on.OwnAck(second))
     it.leader.handle(on.OwnAck(first))
@@ -51,37 +51,37 @@ def test_leader_own_ack_never_moves_backwards() -> None:
 
 
 def test_an_observers_ack_commits_nothing() -> None:
-    it = Leading(observers=1).serve(2, 4)
+    it = LeaderHarness(observers=1).serve(2, 4)
     (zxid,) = it.propose()
     it.leader.handle(on.OwnAck(zxid))
     assert it.ack(4, zxid) == []
 
 
-def sync_asked(it: Leading, link: int) -> list[do.Effect]:
+def send_sync(it: LeaderHarness, link: int) -> list[do.Effect]:
     asked = pack_request(7, 1, 9, b"")
     return it.hear(link, PacketType.REQUEST, -1, asked)
 
 
 def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     first, second = it.propose(2)
     assert it.leader.handle(on.SyncAsked()) == []
-    assert sync_asked(it, 2) == []
+    assert send_sync(it, 2) == []
     it.leader.handle(on.OwnAck(second))
     assert of(do.SyncDone, it.ack(2, first)) == []
     effects = it.ack(2, second)
     assert of(do.SyncDone, effects) == [do.SyncDone()]
     assert sent(effects) == [("COMMIT", second), ("SYNC", 0)]
-    assert sent(sync_asked(it, 2)) == [("SYNC", 0)], "nothing is in flight"
+    assert sent(send_sync(it, 2)) == [("SYNC", 0)], "nothing is in flight"
     assert it.leader.handle(on.SyncAsked()) == [do.SyncDone()]
 
 
 def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     (first,) = it.propose()
     it.leader.handle(on.SyncAsked())
     (second,) = it.propose()
-    sync_asked(it, 2)
+    send_sync(it, 2)
     it.leader.handle(on.OwnAck(second))
     effects = it.ack(2, first)
     assert of(do.SyncDone, effects) == [do.SyncDone()]
@@ -90,15 +90,15 @@ def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
 
 
 def test_sync_from_link_1_is_not_treated_as_a_local_sync() -> None:
-    it = Leading()
+    it = LeaderHarness()
     it.meet(2, link=1)
     it.ack_epoch(2, link=1)
     it.ack(2, link=1)
-    assert of(do.SyncDone, sync_asked(it, 1)) == []
+    assert of(do.SyncDone, send_sync(it, 1)) == []
 
 
 def test_a_forwarded_request_is_prepared_with_its_clients_auth() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     request = ForwardedRequest(7, 1, 5, b"body")
     pairs, ids = [(-1, pack_request(*request[:4]))] * 2, (Id("ip", "::1"),)
     run = Batch(PacketType.REQUEST, pairs, [ids])  # the second has proved nothing
@@ -107,7 +107,7 @@ def test_a_forwarded_request_is_prepared_with_its_clients_auth() -> None:
 
 
 def test_sessions_are_touched_and_revalidated() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     touches = pack_touches({7: 4000, 8: 5000})
     assert it.hear(2, PacketType.PING, 0, touches) == [do.Touch(2, {7: 4000, 8: 5000})]
     assert it.hear(2, PacketType.REVALIDATE, -1, touches) == [
@@ -116,7 +116,7 @@ def test_sessions_are_touched_and_revalidated() -> None:
 
 
 def test_unexpected_packet_from_a_learner_is_rejected() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     with pytest.raises(ProtocolViolation, match="from a learner"):
         it.hear(2, PacketType.PROPOSAL, 0)
     it.leader.handle(on.LinkUp(3))
@@ -125,7 +125,7 @@ def test_unexpected_packet_from_a_learner_is_rejected() -> None:
 
 
 def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     it.leader.agreement.last_zxid = make_zxid(1, 0xFFFFFFFD)
     it.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFE), ENTRY)]))
     effects = it.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFF), ENTRY)]))
@@ -134,6 +134,6 @@ def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:
 
 
 def test_proposing_a_zxid_out_of_order_fails_an_assertion() -> None:
-    it = Leading().serve(2)
+    it = LeaderHarness().serve(2)
     with pytest.raises(AssertionError):
         it.leader.handle(on.Propose([(make_zxid(1, 2), ENTRY)]))

@@ -16,7 +16,7 @@ from node.events import (
 from node.quorum import Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType, pack_revalidation
-from tests.unit.broadcast.following import UP, Following, z
+from tests.unit.broadcast.following import UP, LearnerHarness, z
 from tests.unit.broadcast.leading import ENTRY, TICK, packets, sent
 from tests.unit.effects import events, of, timers
 
@@ -24,7 +24,7 @@ from tests.unit.effects import events, of, timers
 
 
 def test_learner_connects_to_the_leader_and_starts_the_half_tick_timer() -> None:
-    it = Following()
+    it = LearnerHarness()
     assert of(do.Dial, it.opening) == [do.Dial(3)]
     assert timers(it.opening) == {"tick": 1000}
     phase = PhaseChanged("FOLLOWING", "discovery", 0)
@@ -33,7 +33,7 @@ def test_learner_connects_to_the_leader_and_starts_the_half_tick_timer() -> None
 
 
 def test_learner_tries_to_connect_five_times_with_backoff() -> None:
-    it = Following()
+    it = LearnerHarness()
     failed = on.DialFailed("host", 2888, "refused")
     pauses = []
     for tries in range(1, 5):
@@ -50,7 +50,7 @@ def test_learner_tries_to_connect_five_times_with_backoff() -> None:
 
 
 def test_reconnect_timer_is_ignored_once_connected() -> None:
-    it = Following()
+    it = LearnerHarness()
     it.learner.handle(on.DialFailed("host", 2888, "refused"))
     it.learner.handle(on.LinkUp(UP))
     assert it.learner.handle(TimerFired("redial")) == []
@@ -62,7 +62,7 @@ def test_reconnect_timer_is_ignored_once_connected() -> None:
 def test_learner_sends_its_accepted_epoch_on_connecting(
     kind: str, *, observer: bool
 ) -> None:
-    it = Following(History(accepted_epoch=4), observer=observer)
+    it = LearnerHarness(History(accepted_epoch=4), observer=observer)
     effects = it.learner.handle(on.LinkUp(UP))
     assert sent(effects, UP) == [(kind, z(4, 0))]
     assert it.learner.state == ("OBSERVING" if observer else "FOLLOWING")
@@ -72,7 +72,7 @@ def test_learner_sends_its_accepted_epoch_on_connecting(
 
 
 def test_accepted_epoch_is_saved_before_ackepoch_is_sent() -> None:
-    it = Following(History(z(4, 9), 4, 3))
+    it = LearnerHarness(History(z(4, 9), 4, 3))
     effects = it.hear(PacketType.LEADERINFO, z(6, 0))
     assert effects[0] == do.SaveEpoch("acceptedEpoch", 6)
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, False)]
@@ -82,7 +82,7 @@ def test_accepted_epoch_is_saved_before_ackepoch_is_sent() -> None:
 
 
 def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
-    it = Following(History(z(4, 9), 6, 3))
+    it = LearnerHarness(History(z(4, 9), 6, 3))
     effects = it.hear(PacketType.LEADERINFO, z(6, 0))
     assert of(do.SaveEpoch, effects) == []
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, True)]
@@ -91,26 +91,26 @@ def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
 
 def test_leader_with_an_older_epoch_is_rejected() -> None:
     with pytest.raises(ProtocolViolation, match="less than accepted epoch, 6"):
-        Following(History(z(4, 9), 6, 3)).hear(PacketType.LEADERINFO, z(5, 0))
+        LearnerHarness(History(z(4, 9), 6, 3)).hear(PacketType.LEADERINFO, z(5, 0))
 
 
 @pytest.mark.parametrize("kind", ["NEWLEADER", "PROPOSAL", "DIFF", "PING"])
 def test_other_packets_are_rejected_before_leaderinfo(kind: str) -> None:
     with pytest.raises(ProtocolViolation, match="in discovery"):
-        Following().hear(PacketType[kind])
+        LearnerHarness().hear(PacketType[kind])
 
 
 def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
-    it = Following(History(z(4, 9), 4, 4))
+    it = LearnerHarness(History(z(4, 9), 4, 4))
     it.syncing(6)
     it.learner.handle(on.CannotTruncate(z(4, 2)))
-    again = Following(it.history)
+    again = LearnerHarness(it.history)
     effects = again.hear(PacketType.LEADERINFO, z(7, 0))
     assert sent(effects) == [("ACKEPOCH", 0)]
 
 
 def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
-    it = Following()
+    it = LearnerHarness()
     it.learner.handle(on.LinkUp(UP))
     assert it.learner.handle(on.LinkDown(UP, "protocol: no")) == []
     assert it.learner.handle(on.LinkDown(UP, "closed")) == []
@@ -123,7 +123,7 @@ def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
 
 
 def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     effects = it.propose(z(1, 1))
     assert effects[:2] == [do.Append([(z(1, 1), ENTRY)]), do.Sync()]
     assert sent(effects[2:]) == [("ACK", z(1, 1))]
@@ -141,7 +141,7 @@ def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
     ],
 )  # fmt: skip
 def test_gap_in_proposals_is_rejected(zxid: int, *, fits: bool) -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     if fits:
         it.propose(zxid, zxid + 1)
     else:
@@ -150,31 +150,31 @@ def test_gap_in_proposals_is_rejected(zxid: int, *, fits: bool) -> None:
 
 
 def test_a_repeated_proposal_is_refused() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     it.propose(z(1, 1))
     with pytest.raises(ProtocolViolation, match="Got zxid 0x100000001 after"):
         it.propose(z(1, 1))
 
 
 def test_proposal_shorter_than_a_header_is_rejected() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     it.propose(z(1, 1), entry=bytes(32))
     with pytest.raises(ProtocolViolation, match="31 bytes"):
         it.propose(z(1, 2), entry=bytes(31))
 
 
 def test_commits_follow_the_order_of_proposals() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     it.propose(z(1, 1), z(1, 2))
     with pytest.raises(ProtocolViolation, match="next pending txn 0x100000001"):
         it.hear(PacketType.COMMIT, z(1, 2))
-    fresh = Following().serving()
+    fresh = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
         fresh.hear(PacketType.COMMIT, z(1, 1))
 
 
 def test_pings_syncs_and_revalidations_are_answered() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     assert it.hear(PacketType.PING, z(1, 3)) == [do.Pong(z(1, 3))]
     assert it.hear(PacketType.SYNC) == [do.SyncDone()]
     for alive in (True, False):
@@ -186,11 +186,11 @@ def test_pings_syncs_and_revalidations_are_answered() -> None:
 @pytest.mark.parametrize("kind", ["INFORM", "ACK", "DIFF", "NEWLEADER", "UPTODATE"])
 def test_follower_rejects_unexpected_packets_during_broadcast(kind: str) -> None:
     with pytest.raises(ProtocolViolation, match="in broadcast"):
-        Following().serving().hear(PacketType[kind], z(1, 1), ENTRY)
+        LearnerHarness().serving().hear(PacketType[kind], z(1, 1), ENTRY)
 
 
 def test_observer_applies_inform_packets_without_acking() -> None:
-    it = Following(observer=True).serving()
+    it = LearnerHarness(observer=True).serving()
     first = [(z(1, 1), ENTRY)]
     logged = [do.Append(first), do.Deliver(first), do.Sync()]
     assert it.hear(PacketType.INFORM, z(1, 1), ENTRY) == logged
@@ -202,7 +202,7 @@ def test_observer_applies_inform_packets_without_acking() -> None:
 
 
 def test_a_java_leader_may_send_newleader_between_a_proposal_and_its_commit():
-    it = Following().syncing()
+    it = LearnerHarness().syncing()
     it.hear(PacketType.DIFF, 0)
     assert it.hear(PacketType.PROPOSAL, z(1, 1), ENTRY) == []
     effects = it.hear(PacketType.NEWLEADER, z(1, 0))
@@ -213,7 +213,7 @@ def test_a_java_leader_may_send_newleader_between_a_proposal_and_its_commit():
 
 
 def test_inform_before_newleader_is_applied_at_newleader() -> None:
-    it = Following(observer=True).syncing()
+    it = LearnerHarness(observer=True).syncing()
     it.hear(PacketType.DIFF, z(1, 2))
     assert it.hear(PacketType.INFORM, z(1, 1), ENTRY) == []
     effects = it.hear(PacketType.NEWLEADER, z(1, 0))
@@ -227,13 +227,13 @@ def test_inform_before_newleader_is_applied_at_newleader() -> None:
 
 
 def test_timeout_is_init_limit_while_syncing_and_sync_limit_afterwards() -> None:
-    assert Following().silence() == 20
-    assert Following().syncing().silence() == 20
-    assert Following().serving().silence() == 10
+    assert LearnerHarness().silence() == 20
+    assert LearnerHarness().syncing().silence() == 20
+    assert LearnerHarness().serving().silence() == 10
 
 
 def test_ping_from_the_leader_resets_the_timeout() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     for _ in range(9):
         it.learner.handle(TICK)
     it.hear(PacketType.PING)
@@ -242,7 +242,7 @@ def test_ping_from_the_leader_resets_the_timeout() -> None:
 
 @pytest.mark.parametrize("sign", [on.TreeMoved(UP), on.TreeReceived(z(1, 5))])
 def test_snapshot_progress_resets_the_timeout(sign: on.Event) -> None:
-    it = Following().syncing()
+    it = LearnerHarness().syncing()
     for _ in range(19):
         it.learner.handle(TICK)
     it.learner.handle(sign)
@@ -250,7 +250,7 @@ def test_snapshot_progress_resets_the_timeout(sign: on.Event) -> None:
 
 
 def test_closed_connection_loses_the_leader_immediately() -> None:
-    it = Following().serving()
+    it = LearnerHarness().serving()
     it.learner.handle(TICK)
     it.learner.handle(TICK)
     effects = it.learner.handle(on.LinkDown(UP, "closed"))

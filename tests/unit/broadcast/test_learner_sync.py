@@ -14,7 +14,7 @@ from node.events import (
 )
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
-from tests.unit.broadcast.following import Following, z
+from tests.unit.broadcast.following import LearnerHarness, z
 from tests.unit.broadcast.leading import ENTRY, sent
 from tests.unit.effects import events, of
 
@@ -22,7 +22,7 @@ from tests.unit.effects import events, of
 
 
 def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None:
-    it = Following(History(z(1, 2), 1, 1)).syncing(2)
+    it = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
     opened = it.hear(PacketType.DIFF, z(1, 4))
     assert events(SyncReceived, opened) == [SyncReceived("DIFF", z(1, 4), z(1, 2))]
     assert it.propose(z(1, 3)) == []
@@ -48,7 +48,7 @@ def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None
 
 
 def test_gap_or_repeat_in_a_diff_is_rejected() -> None:
-    it = Following(History(z(1, 2), 1, 1)).syncing(2)
+    it = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
     it.hear(PacketType.DIFF, z(1, 5))
     it.propose(z(1, 3))
     with pytest.raises(ProtocolViolation, match="Got zxid 0x100000005 after"):
@@ -58,7 +58,7 @@ def test_gap_or_repeat_in_a_diff_is_rejected() -> None:
 
 
 def test_learner_starts_serving_on_uptodate() -> None:
-    it = Following().syncing()
+    it = LearnerHarness().syncing()
     it.hear(PacketType.DIFF)
     it.hear(PacketType.NEWLEADER, z(1, 0))
     effects = it.hear(PacketType.UPTODATE, -1)
@@ -70,17 +70,17 @@ def test_learner_starts_serving_on_uptodate() -> None:
 
 def test_uptodate_before_newleader_is_refused() -> None:
     with pytest.raises(ProtocolViolation, match="while syncing"):
-        Following().syncing().hear(PacketType.UPTODATE, -1)
+        LearnerHarness().syncing().hear(PacketType.UPTODATE, -1)
 
 
 @pytest.mark.parametrize("zxid", [z(2, 0), z(0, 0)])
 def test_a_newleader_of_another_epoch_is_refused(zxid: int) -> None:
     with pytest.raises(ProtocolViolation, match="NEWLEADER"):
-        Following().syncing().hear(PacketType.NEWLEADER, zxid)
+        LearnerHarness().syncing().hear(PacketType.NEWLEADER, zxid)
 
 
 def test_a_second_newleader_is_refused() -> None:
-    it = Following().syncing()
+    it = LearnerHarness().syncing()
     it.hear(PacketType.NEWLEADER, z(1, 0))
     with pytest.raises(ProtocolViolation, match="NEWLEADER"):
         it.hear(PacketType.NEWLEADER, z(1, 0))
@@ -88,11 +88,11 @@ def test_a_second_newleader_is_refused() -> None:
 
 @pytest.mark.parametrize("kind", ["PING", "SYNC", "REVALIDATE"])
 def test_packets_for_serving_learners_are_ignored_while_syncing(kind: str) -> None:
-    assert Following().syncing().hear(PacketType[kind], 0, b"") == []
+    assert LearnerHarness().syncing().hear(PacketType[kind], 0, b"") == []
 
 
 def test_snapshot_is_adopted_only_at_newleader() -> None:
-    it = Following(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
+    it = LearnerHarness(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
     it.hear(PacketType.SNAP, z(1, 8))
     assert it.learner.handle(on.TreeReceived(z(1, 8))) == []
     assert it.history.last_zxid == z(1, 2)
@@ -106,7 +106,7 @@ def test_snapshot_is_adopted_only_at_newleader() -> None:
 
 def test_proposals_already_in_the_snapshot_are_skipped() -> None:
     """Java's leader resends all pending proposals after a SNAP."""
-    it = Following().syncing()
+    it = LearnerHarness().syncing()
     it.hear(PacketType.SNAP, z(1, 8))
     it.learner.handle(on.TreeReceived(z(1, 8)))
     it.propose(z(1, 6), z(1, 7))
@@ -122,7 +122,7 @@ def test_proposals_already_in_the_snapshot_are_skipped() -> None:
 
 def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
-    it = Following(History(z(1, 3), 1, 1, recent)).syncing(2)
+    it = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
     effects = it.hear(PacketType.TRUNC, z(1, 1))
     assert events(SyncReceived, effects) == [SyncReceived("TRUNC", z(1, 1), z(1, 3))]
     assert of(do.Truncate, effects) == [do.Truncate(z(1, 1))]
@@ -132,7 +132,7 @@ def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
 
 def test_failed_truncation_keeps_the_history_and_requests_a_snapshot() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
-    it = Following(History(z(1, 3), 1, 1, recent)).syncing(2)
+    it = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
     it.hear(PacketType.TRUNC, z(1, 1))
     effects = it.learner.handle(on.CannotTruncate(z(1, 1)))
     assert events(LeaderLost, effects) == [LeaderLost(3, "cannot-truncate", 0)]

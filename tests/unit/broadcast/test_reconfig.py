@@ -14,12 +14,12 @@ from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
 from node.zxid import make_zxid
 from tests.unit.broadcast.following import UP
-from tests.unit.broadcast.leading import LIMITS, Leading, packets, sent
+from tests.unit.broadcast.leading import LIMITS, LeaderHarness, packets, sent
 from tests.unit.effects import events, of
 from tests.unit.test_membership import ensemble, reconfig
 
 
-class Changing(Leading):
+class ReconfigLeader(LeaderHarness):
     """Server 1 leads voters 1 to 3; 4 may want to join."""
 
     def __init__(self, version: int = 1) -> None:
@@ -36,7 +36,7 @@ class Changing(Leading):
 
 
 def test_static_config_takes_its_version_from_newleader() -> None:
-    it = Changing(version=0)
+    it = ReconfigLeader(version=0)
     it.meet(2)
     effects = it.ack_epoch(2)
     assert [e.version for e in events(ConfigProposed, effects)] == [make_zxid(1, 0)]
@@ -46,7 +46,7 @@ def test_static_config_takes_its_version_from_newleader() -> None:
 
 
 def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
-    it = Changing()
+    it = ReconfigLeader()
     it.serve(2, 3, 4, 5)
     effects = it.change(3, 4, 5)
     assert isinstance(effects[0], do.Configure)
@@ -62,7 +62,7 @@ def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
 
 
 def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None:
-    it = Changing()
+    it = ReconfigLeader()
     it.serve(2, 3, 4)
     it.change(1, 2, 3, 4)
     zxid = make_zxid(1, 1)
@@ -76,7 +76,7 @@ def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None
 
 
 def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
-    it = Changing()
+    it = ReconfigLeader()
     it.serve(2)
     it.change(1, 2, 3, 4)
     it.meet(3)
@@ -87,7 +87,7 @@ def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
 
 
 def test_non_member_can_connect_but_has_no_vote() -> None:
-    it = Changing()
+    it = ReconfigLeader()
     it.meet(4)
     assert it.leader.epoch == 0  # two of three have not reported
     it.serve(2)
@@ -98,7 +98,7 @@ def test_non_member_can_connect_but_has_no_vote() -> None:
         it.hear(5, PacketType.FOLLOWERINFO, 0, info)
 
 
-class Learning:
+class ReconfigLearner:
     """Server 1 follows 3, of voters 1 to 3."""
 
     def __init__(self, observer: bool = False) -> None:
@@ -121,12 +121,12 @@ class Learning:
         return self.hear(PacketType.UPTODATE, -1)
 
 
-def named(leader: int) -> bytes:
+def designated_leader(leader: int) -> bytes:
     return leader.to_bytes(8, "big", signed=True)
 
 
 def test_follower_saves_a_reconfig_before_acking_it() -> None:
-    it = Learning()
+    it = ReconfigLearner()
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)
@@ -134,45 +134,45 @@ def test_follower_saves_a_reconfig_before_acking_it() -> None:
     kinds = [type(effect) for effect in effects]
     assert kinds.index(do.Configure) < kinds.index(do.Append) < kinds.index(do.Send)
     assert it.membership.in_flight
-    committed = it.hear(PacketType.COMMITANDACTIVATE, zxid, named(3))
+    committed = it.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(3))
     assert it.membership.committed.version == zxid
     assert not of(do.Abandon, committed)
     assert of(do.Deliver, committed)
 
 
 def test_follower_switches_to_the_designated_leader() -> None:
-    it = Learning()
+    it = ReconfigLearner()
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, version=zxid)
     it.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
-    effects = it.hear(PacketType.COMMITANDACTIVATE, zxid, named(2))
+    effects = it.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(2))
     assert effects[-1] == do.Abandon("handed over", 2)
 
 
 def test_promoted_observer_reconnects() -> None:
-    it = Learning(observer=True)
+    it = ReconfigLearner(observer=True)
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
     entry = reconfig(ensemble(1, 2, 3, version=zxid), zxid)
-    effects = it.hear(PacketType.INFORMANDACTIVATE, zxid, named(3) + entry)
+    effects = it.hear(PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry)
     assert effects[-1] == do.Abandon("role changed")
     assert of(do.Append, effects)
 
 
 def test_removed_observer_reconnects_as_a_follower() -> None:
-    it = Learning(observer=True)
+    it = ReconfigLearner(observer=True)
     it.serve(it.membership.committed)
     zxid = make_zxid(1, 1)
     entry = reconfig(ensemble(2, 3, version=zxid), zxid)
-    effects = it.hear(PacketType.INFORMANDACTIVATE, zxid, named(3) + entry)
+    effects = it.hear(PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry)
     assert effects[-1] == do.Abandon("role changed")
     assert not it.membership.observes
 
 
 def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
     """Java's leader sends its last seen configuration, even if it is uncommitted."""
-    it = Learning()
+    it = ReconfigLearner()
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)
     it.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
@@ -185,7 +185,7 @@ def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
 def test_reconfig_commit_without_a_designated_leader_is_rejected(
     data: bytes | None,
 ) -> None:
-    it = Learning()
+    it = ReconfigLearner()
     it.serve(it.membership.committed)
     with pytest.raises(ProtocolViolation, match="designates nobody"):
         it.hear(PacketType.COMMITANDACTIVATE, make_zxid(1, 1), data)

@@ -10,7 +10,7 @@ from node.wire.client import (
 from node.wire.jute import pack, unpack, ustring_bytes
 from tests.unit.clients.standalone import (
     OPEN_ACL,
-    take,
+    take_frames,
 )
 
 HEAD_BYTES = 20  # length, xid, zxid, err
@@ -20,7 +20,7 @@ def create(path: str, data: bytes = b"", flags: int = 0) -> bytes:
     return pack(CreateRequest(path, data, OPEN_ACL, flags))
 
 
-def reading(path: str, *, watch: bool = False) -> bytes:
+def read_request(path: str, *, watch: bool = False) -> bytes:
     return ustring_bytes(path) + (b"\1" if watch else b"\0")
 
 
@@ -32,15 +32,15 @@ def events(conn: Connection) -> list[tuple[int, str]]:
     """Drain a connection's output; return the type and path of each watch event."""
     found = [
         unpack(WatcherEvent, reply[HEAD_BYTES:])
-        for reply in take(conn)
+        for reply in take_frames(conn)
         if reply[4:8] == b"\xff\xff\xff\xff"
     ]
     assert all(event.state == 3 for event in found)
     return [(event.type, event.path) for event in found]
 
 
-def greeted(conn: Connection) -> tuple[int, int]:
+def read_connect_response(conn: Connection) -> tuple[int, int]:
     """Read the connect response; return its session id and timeout."""
-    (answer,) = take(conn)
+    (answer,) = take_frames(conn)
     response = unpack_connect_response(answer[4:])
     return response.session, response.timeout_ms

@@ -97,5 +97,5 @@ def multi(*operations: tuple[int, tuple[object, ...]]) -> bytes:
     return b"".join(parts) + MULTI_END
 
 
-def members(entry: bytes) -> list[int]:
+def operation_types(entry: bytes) -> list[int]:
     return [sub.type for sub in read(MultiTxn, entry, HEADER_BYTES)[0].operations]

@@ -35,7 +35,7 @@ class Standalone:
         """Open a session as a client does."""
         conn = self.service.connect("127.0.0.1:5000", 0)
         assert conn is not None
-        self.service.feed(conn, hello(**fields), 0)
+        self.service.feed(conn, connect_request(**fields), 0)
         self.commit()
         return conn
 
@@ -65,7 +65,7 @@ class Standalone:
         self.commit()
 
 
-def hello(**fields: Any) -> bytes:
+def connect_request(**fields: Any) -> bytes:
     """Return a framed ConnectRequest."""
     request = ConnectRequest(0, 0, 10000, 0, bytes(16), read_only=False)
     return frame(pack_connect_request(request._replace(**fields)))
@@ -76,7 +76,7 @@ def request(xid: int, op: int, body: bytes = b"") -> bytes:
     return frame(INT.pack(xid) + INT.pack(op) + body)
 
 
-def take(conn: Connection) -> list[bytes]:
+def take_frames(conn: Connection) -> list[bytes]:
     """Drain a connection's output, and return its frames."""
     data, frames = b"".join(conn.out), []
     conn.out.clear()
@@ -87,6 +87,6 @@ def take(conn: Connection) -> list[bytes]:
     return frames
 
 
-def heads(conn: Connection) -> list[tuple[int, int, int]]:
+def take_headers(conn: Connection) -> list[tuple[int, int, int]]:
     """Drain a connection's output; return the xid, zxid and error of each frame."""
-    return [REPLY.unpack_from(reply)[1:] for reply in take(conn)]
+    return [REPLY.unpack_from(reply)[1:] for reply in take_frames(conn)]

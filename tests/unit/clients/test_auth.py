@@ -23,7 +23,7 @@ def client() -> Connection:
     return Connection("10.0.0.7:4711", 0)
 
 
-def proved(
+def ids_after_auth(
     scheme: str, auth: bytes | None, settings: AuthSettings = PLAIN
 ) -> tuple[Id, ...]:
     conn = client()
@@ -32,14 +32,17 @@ def proved(
 
 
 def test_client_ids_include_its_ip_and_digest_identity() -> None:
-    assert proved("digest", b"me:pw") == (IP, digest_id("me:pw"))
-    assert proved("ip", None) == (IP,)
+    assert ids_after_auth("digest", b"me:pw") == (IP, digest_id("me:pw"))
+    assert ids_after_auth("ip", None) == (IP,)
 
 
 def test_only_the_super_password_makes_a_super_user() -> None:
-    assert Id("super", "") in proved("digest", b"root:secret", SUPER)
-    assert proved("digest", b"root:other", SUPER) == (IP, digest_id("root:other"))
-    assert proved("digest", b"root:secret") == (IP, digest_id("root:secret"))
+    assert Id("super", "") in ids_after_auth("digest", b"root:secret", SUPER)
+    assert ids_after_auth("digest", b"root:other", SUPER) == (
+        IP,
+        digest_id("root:other"),
+    )
+    assert ids_after_auth("digest", b"root:secret") == (IP, digest_id("root:secret"))
 
 
 def test_auth_ids_are_limited_to_what_fits_in_a_forwarded_request() -> None:
@@ -56,7 +59,10 @@ def test_auth_ids_are_limited_to_what_fits_in_a_forwarded_request() -> None:
 
 def test_digest_algorithm_is_configurable() -> None:
     hashed = Id("digest", "x:EnTihmhrVP52XsQHNWZbS/eJzuKlsiEkxeBJGojhUnE=")  # Java's
-    assert proved("digest", b"x:y", AuthSettings(digest="sha256")) == (IP, hashed)
+    assert ids_after_auth("digest", b"x:y", AuthSettings(digest="sha256")) == (
+        IP,
+        hashed,
+    )
 
 
 def test_repeated_auth_adds_no_duplicate_ids() -> None:

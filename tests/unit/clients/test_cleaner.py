@@ -21,13 +21,13 @@ from node.wire.client import (
 from node.wire.jute import pack, ustring_bytes
 from node.wire.txn import header_of
 from tests.unit.clients.preparing import OPEN, Leader, err_of
-from tests.unit.clients.standalone import Standalone, heads, take
+from tests.unit.clients.standalone import Standalone, take_frames, take_headers
 
 EVERY_MS = 1000
 LIMITS = CleanerLimits(EVERY_MS, 600_000, 0, ttl_nodes=True)
 
 
-def planted(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree:
+def tree_with_owners(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree:
     """Return a tree with the nodes /0, /1, … of these owners."""
     tree = Tree()
     for number, owner in enumerate(owners):
@@ -38,7 +38,7 @@ def planted(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree:
     return tree
 
 
-def look(tree: Tree, wall_ms: int, limits: CleanerLimits = LIMITS) -> list[str]:
+def first_scan(tree: Tree, wall_ms: int, limits: CleanerLimits = LIMITS) -> list[str]:
     """Return the paths that a cleaner finds in its first scan."""
     cleaner = Cleaner(tree, limits, 0)
     assert cleaner.due(limits.interval_ms - 1, wall_ms) == [], "too early"
@@ -48,37 +48,37 @@ def look(tree: Tree, wall_ms: int, limits: CleanerLimits = LIMITS) -> list[str]:
 
 
 def test_emptied_container_is_due_for_deletion() -> None:
-    tree = planted(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER, 0, 77)
+    tree = tree_with_owners(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER, 0, 77)
     tree.insert("/1/child", Znode(b"", 1, 0, 2))
     tree.nodes["/2"].cversion = 0
-    assert look(tree, 10**12) == ["/0"]
+    assert first_scan(tree, 10**12) == ["/0"]
 
 
 @pytest.mark.parametrize(("age_ms", "over"), [(500, False), (501, True)])
 def test_unused_container_expires_after_the_configured_time(
     age_ms: int, over: bool
 ) -> None:
-    tree = planted(CONTAINER_OWNER, mtime_ms=100, used=False)
+    tree = tree_with_owners(CONTAINER_OWNER, mtime_ms=100, used=False)
     limits = LIMITS._replace(never_used_ms=500)
-    assert look(tree, 100 + age_ms, limits) == (["/0"] if over else [])
-    assert look(tree, 10**12) == [], "without a limit it stays for ever"
+    assert first_scan(tree, 100 + age_ms, limits) == (["/0"] if over else [])
+    assert first_scan(tree, 10**12) == [], "without a limit it stays for ever"
 
 
 @pytest.mark.parametrize(("age_ms", "over"), [(30, False), (31, True)])
 def test_ttl_node_expires_when_unmodified_for_its_ttl(age_ms: int, over: bool) -> None:
-    tree = planted(TTL_MARK + 30, mtime_ms=100, used=False)
-    assert look(tree, 100 + age_ms) == (["/0"] if over else [])
+    tree = tree_with_owners(TTL_MARK + 30, mtime_ms=100, used=False)
+    assert first_scan(tree, 100 + age_ms) == (["/0"] if over else [])
 
 
 def test_a_ttl_node_with_children_or_without_extended_types_stays() -> None:
-    tree = planted(TTL_MARK + 1, TTL_MARK + 1)
+    tree = tree_with_owners(TTL_MARK + 1, TTL_MARK + 1)
     tree.insert("/0/child", Znode(b"", 1, 0, 2))
-    assert look(tree, 10**12) == ["/1"]
-    assert look(tree, 10**12, LIMITS._replace(ttl_nodes=False)) == []
+    assert first_scan(tree, 10**12) == ["/1"]
+    assert first_scan(tree, 10**12, LIMITS._replace(ttl_nodes=False)) == []
 
 
 def test_cleaner_scans_once_per_interval() -> None:
-    tree = planted(TTL_MARK + 1)
+    tree = tree_with_owners(TTL_MARK + 1)
     cleaner = Cleaner(tree, LIMITS, 0)
     assert cleaner.due(EVERY_MS, 1) == []
     assert cleaner.due(2 * EVERY_MS - 1, 10**12) == []
@@ -86,7 +86,7 @@ def test_cleaner_scans_once_per_interval() -> None:
 
 
 def test_deletions_per_minute_are_limited() -> None:
-    tree = planted(*[CONTAINER_OWNER] * 100)
+    tree = tree_with_owners(*[CONTAINER_OWNER] * 100)
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=30), 0)
     found = [cleaner.due(EVERY_MS + at_ms, 0) for at_ms in range(0, 60_001, 500)]
     assert found[:5] == [["/0"], [], [], [], ["/1"]]
@@ -97,7 +97,7 @@ def test_deletions_per_minute_are_limited() -> None:
 
 
 def test_unused_deletion_quota_does_not_accumulate() -> None:
-    tree = planted()
+    tree = tree_with_owners()
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
     for now_ms in range(0, 60_000, 500):
         assert cleaner.due(now_ms, 0) == []
@@ -109,7 +109,7 @@ def test_unused_deletion_quota_does_not_accumulate() -> None:
 
 
 def test_deletion_quota_does_not_accumulate_during_a_long_scan() -> None:
-    tree = planted(*[CONTAINER_OWNER] * (5 * LOOKS_AT_ONCE), used=False)
+    tree = tree_with_owners(*[CONTAINER_OWNER] * (5 * LOOKS_AT_ONCE), used=False)
     for number in range(4 * LOOKS_AT_ONCE, 5 * LOOKS_AT_ONCE):
         tree.nodes[f"/{number}"].cversion = 1
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
@@ -118,7 +118,7 @@ def test_deletion_quota_does_not_accumulate_during_a_long_scan() -> None:
 
 
 def test_nodes_changed_during_a_scan_are_checked_again() -> None:
-    tree = planted(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER)
+    tree = tree_with_owners(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER)
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
     assert cleaner.due(EVERY_MS, 0) == ["/0"]
     tree.remove("/1")
@@ -127,7 +127,7 @@ def test_nodes_changed_during_a_scan_are_checked_again() -> None:
 
 
 def test_scan_is_split_into_bounded_steps() -> None:
-    tree = planted(*[CONTAINER_OWNER] * (LOOKS_AT_ONCE + 1), used=False)
+    tree = tree_with_owners(*[CONTAINER_OWNER] * (LOOKS_AT_ONCE + 1), used=False)
     last = f"/{LOOKS_AT_ONCE}"
     tree.nodes[last].cversion = 1
     cleaner = Cleaner(tree, LIMITS, 0)
@@ -193,12 +193,12 @@ def test_preparer_tracks_paths_with_pending_changes() -> None:
 def test_client_cannot_send_delete_container() -> None:
     server = Standalone()
     conn = server.connect()
-    take(conn)
+    take_frames(conn)
     boxed = CreateRequest("/box", b"", OPEN, 4)
     server.ask(conn, Op.CREATE_CONTAINER, pack(boxed))
-    take(conn)
+    take_frames(conn)
     server.ask(conn, Op.DELETE_CONTAINER, ustring_bytes("/box"), xid=9)
-    assert heads(conn) == [(9, 3, Err.BAD_ARGUMENTS)]
+    assert take_headers(conn) == [(9, 3, Err.BAD_ARGUMENTS)]
     assert not conn.closing
     assert "/box" in server.tree.nodes
 

@@ -5,7 +5,7 @@ from node.storage.txnlog import TxnLog
 from node.wire.client import Op, unpack_connect_response
 from node.wire.jute import INT
 from node.wire.txn import header_of
-from tests.unit.clients.standalone import Standalone, hello, take
+from tests.unit.clients.standalone import Standalone, connect_request, take_frames
 from tests.unit.java import HELLOS, LOG, STEPS
 from tests.unit.memory_disk import MemoryDisk
 from tests.vectors.load import as_3_8_0_reads_it
@@ -48,16 +48,16 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
         assert conn is not None
         session = unpack_connect_response(expected[4:]).session
         here.service._greeter._next_session = session
-        here.service.feed(conn, hello(timeout_ms=30000), 0)
+        here.service.feed(conn, connect_request(timeout_ms=30000), 0)
         commit()
-        assert take(conn) == [expected]
+        assert take_frames(conn) == [expected]
         conns.append(conn)
     hung_up: set[Connection] = set()
     for number, step in enumerate(STEPS):
         here.service.feed(conns[step.client], as_3_8_0_reads_it(step.request), 0)
         commit()
         for conn, expected_frames in zip(conns, step.replies, strict=True):
-            frames: list[bytes | None] = list(take(conn))
+            frames: list[bytes | None] = list(take_frames(conn))
             if conn.closing and conn not in hung_up:
                 hung_up.add(conn)
                 frames.append(None)

@@ -19,14 +19,14 @@ from node.wire.client import (
 )
 from node.wire.jute import INT, pack
 from node.wire.txn import MultiTxn, SubTxn, TxnHeader, pack_entry
-from tests.unit.clients.asking import greeted, reading
+from tests.unit.clients.asking import read_connect_response, read_request
 from tests.unit.clients.standalone import (
     SETTINGS,
     Standalone,
-    heads,
-    hello,
+    connect_request,
     request,
-    take,
+    take_frames,
+    take_headers,
 )
 
 
@@ -37,7 +37,7 @@ def test_session_timeout_is_clamped(wanted: int, given: int) -> None:
     here = Standalone()
     conn = here.connect(timeout_ms=wanted)
 
-    assert greeted(conn)[1] == given
+    assert read_connect_response(conn)[1] == given
     assert here.service.touched() == {conn.session: given}
     assert here.tree.sessions == {conn.session: given}
 
@@ -48,19 +48,19 @@ def test_connect_response_has_the_read_only_flag_only_if_the_request_did(
 ) -> None:
     conn = Standalone().connect(read_only=flag)
 
-    assert len(take(conn)[0]) == 4 + size
+    assert len(take_frames(conn)[0]) == 4 + size
 
 
 def test_connect_request_is_parsed_only_when_complete() -> None:
-    here, greeting = Standalone(), hello(read_only=False)
+    here, greeting = Standalone(), connect_request(read_only=False)
     conn = here.service.connect("127.0.0.1:5000", 0)
     assert conn is not None
     here.service.feed(conn, greeting[:-1], 0)
     here.commit()
-    assert take(conn) == []
+    assert take_frames(conn) == []
     here.service.feed(conn, greeting[-1:], 0)
     here.commit()
-    assert len(take(conn)[0]) == 4 + 37, "the last byte was its flag"
+    assert len(take_frames(conn)[0]) == 4 + 37, "the last byte was its flag"
 
 
 def test_session_ids_are_sequential_and_contain_the_server_id() -> None:
@@ -79,7 +79,7 @@ def test_client_with_a_newer_zxid_is_disconnected_without_a_response() -> None:
     conn = here.connect(last_zxid_seen=5)
 
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
     assert here.service.notes == [SessionRefused(0, "127.0.0.1:5000", "saw-newer-zxid")]
 
 
@@ -87,7 +87,7 @@ def test_wrong_password_gets_an_empty_response_and_is_disconnected() -> None:
     here = Standalone()
     conn = here.connect(session=77, password=b"x" * 16)
 
-    (answer,) = take(conn)
+    (answer,) = take_frames(conn)
     assert unpack_connect_response(answer[4:])[1:4] == (0, 0, bytes(16))
     assert conn.closing
     assert here.service.notes == [SessionRefused(77, "127.0.0.1:5000", "bad-password")]
@@ -102,21 +102,21 @@ def test_wrong_password_does_not_affect_the_session_owner() -> None:
     assert stranger.closing
     assert not owner.closing
     assert here.service.revalidations == []
-    take(owner)
-    here.service.feed(owner, request(3, Op.GET_DATA, reading("/")), 0)
-    assert heads(owner) == [(3, 1, 0)]
+    take_frames(owner)
+    here.service.feed(owner, request(3, Op.GET_DATA, read_request("/")), 0)
+    assert take_headers(owner) == [(3, 1, 0)]
 
 
 def test_session_resumes_after_the_leader_revalidates_it() -> None:
     here = Standalone()
     conn = here.connect(session=77, password=password_of(77), timeout_ms=5000)
     assert here.service.revalidations == [(77, 5000)]
-    assert take(conn) == []
+    assert take_frames(conn) == []
     assert conn.paused
 
     here.service.revalidated(77, True)
 
-    assert greeted(conn) == (77, 5000)
+    assert read_connect_response(conn) == (77, 5000)
     assert not conn.paused
     assert here.service.notes == [SessionOpened(77, 5000, True, "127.0.0.1:5000")]
 
@@ -124,13 +124,13 @@ def test_session_resumes_after_the_leader_revalidates_it() -> None:
 def test_multi_that_a_java_leader_refuses_as_moved_closes_the_connection() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(1, Op.MULTI, MULTI_END), 0)
     refused = MultiTxn((SubTxn(Op.ERROR, INT.pack(Err.SESSION_MOVED)),))
     header = TxnHeader(conn.session, 1, 2, 0, Op.MULTI)
     here.service.deliver([pack_entry(header, pack(refused))], 0)
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
 
 
 def test_stale_revalidation_does_not_open_a_newer_connection():
@@ -139,9 +139,9 @@ def test_stale_revalidation_does_not_open_a_newer_connection():
     later = here.connect(session=77, password=password_of(77))
 
     here.service.revalidated(77, True)
-    assert take(later) == []
+    assert take_frames(later) == []
     here.service.revalidated(77, True)
-    assert greeted(later)[0] == 77
+    assert read_connect_response(later)[0] == 77
 
 
 def test_pending_revalidations_are_dropped_when_the_service_restarts():
@@ -152,7 +152,7 @@ def test_pending_revalidations_are_dropped_when_the_service_restarts():
     later = here.connect(session=77, password=password_of(77))
 
     here.service.revalidated(77, True)
-    assert greeted(later)[0] == 77
+    assert read_connect_response(later)[0] == 77
 
 
 def test_expired_session_gets_timeout_zero_and_is_disconnected() -> None:
@@ -161,7 +161,7 @@ def test_expired_session_gets_timeout_zero_and_is_disconnected() -> None:
 
     here.service.revalidated(77, False)
 
-    assert greeted(conn) == (0, 0)
+    assert read_connect_response(conn) == (0, 0)
     assert conn.closing
     assert here.service.notes == [SessionRefused(77, "127.0.0.1:5000", "expired")]
 
@@ -174,7 +174,7 @@ def test_resuming_a_session_closes_its_old_connection() -> None:
     assert old.closing
     here.service.revalidated(old.session, True)
     here.service.disconnect(old)
-    assert greeted(new)[0] == old.session
+    assert read_connect_response(new)[0] == old.session
     assert not any(isinstance(note, ClientLost) for note in here.service.notes)
 
 
@@ -182,15 +182,19 @@ def test_requests_sent_during_the_handshake_wait_for_it_to_finish() -> None:
     here = Standalone()
     conn = here.service.connect("127.0.0.1:1", 0)
     assert conn is not None
-    early = hello() + request(1, Op.EXISTS, reading("/")) + request(2, Op.PING)[:9]
+    early = (
+        connect_request()
+        + request(1, Op.EXISTS, read_request("/"))
+        + request(2, Op.PING)[:9]
+    )
     here.service.feed(conn, early[:60], 0)
     here.service.feed(conn, early[60:], 0)
-    assert take(conn) == []
+    assert take_frames(conn) == []
 
     here.commit()
-    assert len(take(conn)) == 2
+    assert len(take_frames(conn)) == 2
     here.service.feed(conn, request(2, Op.PING)[9:], 0)
-    assert heads(conn) == [(Xid.PING, 1, 0)]  # whatever the client called it
+    assert take_headers(conn) == [(Xid.PING, 1, 0)]  # whatever the client called it
 
 
 def test_connections_per_host_are_limited() -> None:
@@ -236,7 +240,7 @@ def test_leader_rejects_clients_when_leader_serves_is_off(leading: bool) -> None
     here.service.start(leading=leading)
     conn = here.service.connect("10.0.0.1:1", 0)
     assert conn is not None
-    here.service.feed(conn, hello(), 0)
+    here.service.feed(conn, connect_request(), 0)
 
     assert conn.closing is leading
     assert here.service.serving
@@ -283,7 +287,7 @@ def test_non_serving_server_accepts_only_four_letter_words() -> None:
     assert conn is not None
     assert guest is not None
 
-    here.service.feed(conn, hello(), 0)
+    here.service.feed(conn, connect_request(), 0)
     here.service.feed(guest, b"ruok", 0)
 
     assert conn.closing

@@ -17,7 +17,7 @@ from node.wire.client import (
     SetWatches,
 )
 from node.wire.jute import pack, ustring_bytes
-from tests.unit.clients.asking import create, reading, set_data
+from tests.unit.clients.asking import create, read_request, set_data
 from tests.unit.clients.preparing import multi
 from tests.unit.clients.standalone import SETTINGS, Standalone, request
 from tests.unit.effort import effort
@@ -26,7 +26,7 @@ MOST = 12  # times the work: what grows by doubling is not quite regular
 Work = Callable[[], object]
 
 
-class Crowded(Standalone):
+class PopulatedServer(Standalone):
     """A server whose client has created this many znodes under /p."""
 
     def __init__(self, count: int, flags: int = 0) -> None:
@@ -41,7 +41,7 @@ class Crowded(Standalone):
 
     def watch(self, client: Connection) -> None:
         for path in self.paths:
-            self.ask(client, Op.GET_DATA, reading(path, watch=True))
+            self.ask(client, Op.GET_DATA, read_request(path, watch=True))
 
     def together(self, op: int, bodies: list[bytes]) -> Work:
         """Return the cost of requests that arrive together, as one batch."""
@@ -56,78 +56,78 @@ class Crowded(Standalone):
 
 
 def end_of_a_session(count: int) -> Work:
-    server = Crowded(count, flags=1)
+    server = PopulatedServer(count, flags=1)
     server.watch(server.connect())
     return lambda: server.ask(server.client, Op.CLOSE_SESSION)
 
 
 def digest_behind_the_end_of_a_session(count: int) -> Work:
-    server = Crowded(count, flags=1)
+    server = PopulatedServer(count, flags=1)
     server.service.feed(server.client, request(1, Op.CLOSE_SESSION), 0)
     entries, changing = server.prepare(), server.preparer.changing()
     return lambda: digest_after(server.tree, changing, entries)
 
 
 def children_made(count: int) -> Work:
-    server = Crowded(0)
+    server = PopulatedServer(0)
     return server.together(Op.CREATE, [create(f"/p/{n}") for n in range(count)])
 
 
 def children_deleted(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     gone = [pack(DeleteRequest(path, -1)) for path in server.paths]
     return server.together(Op.DELETE, gone)
 
 
 def children_listed(count: int) -> Work:
-    server = Crowded(count)
-    return lambda: server.ask(server.client, Op.GET_CHILDREN2, reading("/p"))
+    server = PopulatedServer(count)
+    return lambda: server.ask(server.client, Op.GET_CHILDREN2, read_request("/p"))
 
 
 def ephemerals_listed(count: int) -> Work:
-    server = Crowded(count, flags=1)
+    server = PopulatedServer(count, flags=1)
     return lambda: server.ask(server.client, Op.GET_EPHEMERALS, ustring_bytes(""))
 
 
 def a_multi(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     body = multi(*((Op.DELETE, DeleteRequest(path, -1)) for path in server.paths))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 
 def a_multi_that_is_refused(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     gone = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
     body = multi(*((Op.DELETE, one) for one in gone))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 
 def watches_left(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     return lambda: server.watch(server.client)
 
 
 def watches_left_again(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     body = pack(SetWatches(1 << 40, tuple(server.paths), (), ()))
     return lambda: server.ask(server.client, Op.SET_WATCHES, body)
 
 
 def watches_forgotten(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     server.watch(server.client)
     return lambda: server.service.disconnect(server.client)
 
 
 def watchers_told(count: int) -> Work:
-    server = Crowded(1)
+    server = PopulatedServer(1)
     for _ in range(count):
         server.ask(server.connect(), Op.ADD_WATCH, pack(AddWatchRequest("/p", 1)))
     return lambda: server.ask(server.client, Op.SET_DATA, set_data("/p/0000"))
 
 
 def lists(count: int) -> Work:
-    server = Crowded(0)
+    server = PopulatedServer(0)
     bodies = [
         pack(CreateRequest(f"/p/{n}", b"", (ACL(31, Id("ip", f"10.0.0.{n}")),), 0))
         for n in range(count)
@@ -136,19 +136,19 @@ def lists(count: int) -> Work:
 
 
 def sessions(count: int) -> Work:
-    server = Crowded(0)
+    server = PopulatedServer(0)
     return lambda: [server.connect() for _ in range(count)]
 
 
 def sessions_that_expire(count: int) -> Work:
-    server = Crowded(0)
+    server = PopulatedServer(0)
     for _ in range(count):
         server.connect()
     return lambda: [*iter(lambda: server.tracker.expired(1 << 40, 16), [])]
 
 
 def a_snapshot(count: int) -> Work:
-    server = Crowded(count)
+    server = PopulatedServer(count)
     return lambda: load_file(b"".join(file_chunks(server.tree, 1)))
 
 

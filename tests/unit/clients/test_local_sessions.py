@@ -8,37 +8,44 @@ from node.clients.session import SessionTracker, make_session_id, password_of, s
 from node.clients.state import ClientSettings
 from node.service_events import SessionKept, SessionUpgraded
 from node.wire.client import CreateRequest, Err, Op, SetDataRequest
-from tests.unit.clients.asking import create, greeted, reading, set_data
+from tests.unit.clients.asking import (
+    create,
+    read_connect_response,
+    read_request,
+    set_data,
+)
 from tests.unit.clients.preparing import OPEN as OPEN_ACL
 from tests.unit.clients.preparing import multi
 from tests.unit.clients.standalone import (
     SETTINGS,
     Standalone,
-    heads,
     request,
-    take,
+    take_frames,
+    take_headers,
 )
 
 LOCAL = SETTINGS._replace(local_sessions=True)
 UPGRADING = LOCAL._replace(upgrade_sessions=True)
 
 
-def local(settings: ClientSettings = LOCAL) -> tuple[Standalone, Connection]:
+def open_local_session(
+    settings: ClientSettings = LOCAL,
+) -> tuple[Standalone, Connection]:
     """Return a server and a client of it whose session is local."""
     here = Standalone(settings)
     known = here.service.state.local
     here.tracker.may_be_local = lambda session, _: session in known
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     return here, conn
 
 
 def errs(conn: Connection) -> list[tuple[int, int]]:
-    return [(xid, err) for xid, _, err in heads(conn)]
+    return [(xid, err) for xid, _, err in take_headers(conn)]
 
 
 def test_local_session_opens_without_a_transaction() -> None:
-    here, conn = local()
+    here, conn = open_local_session()
 
     assert conn.state == OPEN
     assert here.zxid == 0
@@ -48,15 +55,15 @@ def test_local_session_opens_without_a_transaction() -> None:
 
 
 def test_local_session_can_read_and_write() -> None:
-    here, conn = local()
+    here, conn = open_local_session()
     here.ask(conn, Op.CREATE, create("/a"), xid=1)
     here.ask(conn, Op.SET_DATA, set_data("/a", b"x"), xid=2)
-    here.ask(conn, Op.GET_DATA, reading("/a"), xid=3)
+    here.ask(conn, Op.GET_DATA, read_request("/a"), xid=3)
     assert errs(conn) == [(1, 0), (2, 0), (3, 0)]
 
 
 def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
-    here, conn = local()
+    here, conn = open_local_session()
     here.ask(conn, Op.CREATE, create("/e", flags=1), xid=1)
     member = (Op.CREATE, CreateRequest("/e", b"", OPEN_ACL, 3))
     here.ask(conn, Op.MULTI, multi(member), xid=2)
@@ -66,20 +73,20 @@ def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
 
 
 def test_ephemeral_rejection_is_ordered_after_earlier_writes() -> None:
-    here, conn = local()
+    here, conn = open_local_session()
     frames = [(1, Op.CREATE, create("/a")), (2, Op.CREATE, create("/e", flags=1))]
     for frame in frames:
         here.service.feed(conn, asked(*frame), 0)
-    assert take(conn) == []
+    assert take_frames(conn) == []
     here.commit()
     assert errs(conn) == [(1, 0), (2, Err.EPHEMERAL_ON_LOCAL_SESSION)]
 
 
 def test_first_ephemeral_upgrades_the_session_to_global() -> None:
-    here, conn = local(UPGRADING)
+    here, conn = open_local_session(UPGRADING)
     here.service.feed(conn, asked(1, Op.CREATE, create("/e", flags=1)), 0)
     here.service.feed(conn, asked(2, Op.CREATE, create("/f", flags=1)), 0)
-    here.service.feed(conn, asked(3, Op.EXISTS, reading("/f")), 0)
+    here.service.feed(conn, asked(3, Op.EXISTS, read_request("/f")), 0)
     entries = here.commit()
 
     assert len(entries) == 3, "one upgrade, two creations"
@@ -96,17 +103,17 @@ def test_first_ephemeral_upgrades_the_session_to_global() -> None:
 
 
 def test_local_session_resumes_although_the_leader_does_not_know_it() -> None:
-    here, conn = local()
+    here, conn = open_local_session()
     own = {"session": conn.session, "password": password_of(conn.session)}
     here.service.disconnect(conn)
     again = here.connect(**own)
     here.service.revalidated(conn.session, False)
-    assert greeted(again)[0] == conn.session
+    assert read_connect_response(again)[0] == conn.session
     assert here.tracker.touch(conn.session, 10_000, 0) is False
 
 
 def test_local_session_closes_after_its_writes_without_a_transaction() -> None:
-    here, conn = local()
+    here, conn = open_local_session()
     here.service.feed(conn, asked(1, Op.CREATE, create("/a")), 0)
     here.service.feed(conn, asked(2, Op.CLOSE_SESSION, b""), 0)
     assert not conn.closing

@@ -12,7 +12,12 @@ from node.sasl.digest_md5 import DigestClient
 from node.tree.acl import AclRules
 from node.wire.client import AuthPacket, Err, Id, Op
 from node.wire.jute import buffer_bytes, pack, read_buffer, ustring_bytes
-from tests.unit.clients.standalone import SETTINGS, Standalone, heads, take
+from tests.unit.clients.standalone import (
+    SETTINGS,
+    Standalone,
+    take_frames,
+    take_headers,
+)
 
 USERS = {"ada": "secret"}
 ROOT = ustring_bytes("/") + b"\0"
@@ -28,21 +33,21 @@ class Login(Standalone):
             SETTINGS._replace(auth=AuthSettings(**settings), acl_rules=rules)
         )
         self.conn = self.connect()
-        take(self.conn)
+        take_frames(self.conn)
         self.notes = self.service.notes
         self.notes.clear()
 
     def errors(self, op: int, body: bytes) -> list[int]:
         """Send a request, and return the error code of each reply."""
         self.ask(self.conn, op, body)
-        return [head[2] for head in heads(self.conn)]
+        return [head[2] for head in take_headers(self.conn)]
 
     def log_in(self, user: str, password: str) -> tuple[list[int], bytes | None]:
         """Log in by SASL; return the errors and the last token."""
         caller, token, errors = DigestClient(user, password, "c", SASL_URI), b"", []
         for _ in range(2):
             self.ask(self.conn, Op.SASL, buffer_bytes(token))
-            answer = take(self.conn)[0]
+            answer = take_frames(self.conn)[0]
             errors.append(int.from_bytes(answer[16:20], signed=True))
             said = read_buffer(answer, 20)[0]
             if said is None:
@@ -95,7 +100,7 @@ def test_failed_login_continues_anonymously_if_configured() -> None:
 def test_sasl_returns_a_null_token_when_no_users_are_configured() -> None:
     login = Login()
     login.ask(login.conn, Op.SASL, buffer_bytes(b""))
-    assert take(login.conn)[0][-8:] == b"\0\0\0\0" + buffer_bytes(None)
+    assert take_frames(login.conn)[0][-8:] == b"\0\0\0\0" + buffer_bytes(None)
     assert login.errors(Op.EXISTS, ROOT) == [0]
 
 

@@ -11,13 +11,13 @@ from node.wire.client import (
 )
 from node.wire.jute import INT
 from node.wire.limits import BUFFER_MAX
-from tests.unit.clients.asking import create, reading, set_data
+from tests.unit.clients.asking import create, read_request, set_data
 from tests.unit.clients.standalone import (
     Standalone,
-    heads,
-    hello,
+    connect_request,
     request,
-    take,
+    take_frames,
+    take_headers,
 )
 
 
@@ -25,10 +25,10 @@ from tests.unit.clients.standalone import (
 def test_unknown_opcode_gets_unimplemented_and_closes_the_connection(op: int) -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(3, op) + request(4, Op.PING), 0)
 
-    assert heads(conn) == [(3, -1, Err.UNIMPLEMENTED)]
+    assert take_headers(conn) == [(3, -1, Err.UNIMPLEMENTED)]
     assert conn.closing
 
 
@@ -36,20 +36,20 @@ def test_unknown_opcode_gets_unimplemented_and_closes_the_connection(op: int) ->
 def test_malformed_body_gets_a_marshalling_error_and_stays_connected(op: int) -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(3, op, b"\0\0\0\5ab"), 0)
 
-    assert heads(conn) == [(3, 1, Err.MARSHALLING)]
+    assert take_headers(conn) == [(3, 1, Err.MARSHALLING)]
     assert not conn.closing
 
 
 def test_malformed_sync_gets_a_marshalling_error() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.ask(conn, Op.SYNC, b"\0")
 
-    assert heads(conn) == [(1, 1, Err.MARSHALLING)]
+    assert take_headers(conn) == [(1, 1, Err.MARSHALLING)]
 
 
 @pytest.mark.parametrize("length", [-1, 0, 7, BUFFER_MAX + 1, 0x7FFFFFFF])
@@ -75,26 +75,26 @@ def test_bad_first_bytes_close_the_connection(first: bytes) -> None:
 def test_a_large_frame_may_come_in_many_pieces() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     frames = request(1, Op.CREATE, create("/big", b"x" * 900_000))
     for at in range(0, len(frames), 65_536):
         here.service.feed(conn, frames[at : at + 65_536], 0)
     here.commit()
 
-    assert heads(conn) == [(1, 2, 0)]
+    assert take_headers(conn) == [(1, 2, 0)]
     assert len(here.tree.nodes["/big"].data or b"") == 900_000
 
 
 SCRIPT = b"".join(
     [
-        hello(),
+        connect_request(),
         request(1, Op.CREATE, create("/a", b"1")),
-        request(2, Op.GET_DATA, reading("/a", watch=True)),
-        request(3, Op.GET_DATA, reading("/a")),
+        request(2, Op.GET_DATA, read_request("/a", watch=True)),
+        request(3, Op.GET_DATA, read_request("/a")),
         request(4, Op.SET_DATA, set_data("/a", b"22")),
-        request(5, Op.EXISTS, reading("/a")),
+        request(5, Op.EXISTS, read_request("/a")),
         request(-2, Op.PING),
-        request(6, Op.GET_CHILDREN2, reading("/")),
+        request(6, Op.GET_CHILDREN2, read_request("/")),
         request(7, Op.CLOSE_SESSION),
     ]
 )
@@ -125,18 +125,18 @@ def test_random_bytes_do_not_affect_other_clients(chunks: list[bytes]) -> None:
     for chunk in chunks:
         here.service.feed(conn, chunk, 0)
         here.commit()
-    take(other)
-    here.ask(other, Op.EXISTS, reading("/"))
+    take_frames(other)
+    here.ask(other, Op.EXISTS, read_request("/"))
 
-    assert heads(other)[0][2] == 0
+    assert take_headers(other)[0][2] == 0
 
 
 @given(st.integers(-12, 110), st.binary(max_size=60))
 def test_arbitrary_request_is_answered_or_disconnected(op: int, body: bytes) -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(1, op, body), 0)
     here.commit()
 
-    assert conn.closing or len(take(conn)) >= 1
+    assert conn.closing or len(take_frames(conn)) >= 1

@@ -16,8 +16,15 @@ from node.wire.client import (
 )
 from node.wire.jute import pack, ustring_bytes
 from node.wire.limits import record_max
-from tests.unit.clients.preparing import OPEN, Leader, err_of, members, multi, path_of
-from tests.unit.clients.standalone import Standalone, heads, request, take
+from tests.unit.clients.preparing import (
+    OPEN,
+    Leader,
+    err_of,
+    multi,
+    operation_types,
+    path_of,
+)
+from tests.unit.clients.standalone import Standalone, request, take_frames, take_headers
 
 
 def test_the_operations_of_a_multi_build_on_each_other() -> None:
@@ -34,7 +41,7 @@ def test_the_operations_of_a_multi_build_on_each_other() -> None:
         ),
     )
 
-    assert members(entry) == [1, 1, 5, 13, 2, 2]
+    assert operation_types(entry) == [1, 1, 5, 13, 2, 2]
     leader.commit()
     assert "/m" not in leader.tree.nodes
 
@@ -53,7 +60,7 @@ def test_failed_multi_is_rolled_back() -> None:
         ),
     )
 
-    assert members(entry)[-2:] == [Op.ERROR, Op.ERROR]
+    assert operation_types(entry)[-2:] == [Op.ERROR, Op.ERROR]
     assert err_of(leader.create("/a/b/c")) == Err.NO_NODE
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/a", b"", 0))) == 0
     assert path_of(leader.create("/a/s", 2)) == "/a/s0000000000"
@@ -105,15 +112,15 @@ def test_version_check_requires_read_permission() -> None:
     leader.create("/open")
     for path, outcome in (("/hidden", Op.ERROR), ("/open", Op.CHECK)):
         entry = leader.ask(Op.MULTI, multi((Op.CHECK, CheckVersionRequest(path, 0))))
-        assert members(entry) == [outcome]
+        assert operation_types(entry) == [outcome]
 
 
 def test_a_check_outside_a_multi_is_unimplemented_and_never_logged() -> None:
     server = Standalone()
     conn = server.connect()
-    take(conn)
+    take_frames(conn)
     server.ask(conn, Op.CHECK, pack(CheckVersionRequest("/", -1)))
-    assert heads(conn) == [(1, -1, Err.UNIMPLEMENTED)]
+    assert take_headers(conn) == [(1, -1, Err.UNIMPLEMENTED)]
     assert conn.closing
     assert server.zxid == 1, "only the session"
 
@@ -121,16 +128,16 @@ def test_a_check_outside_a_multi_is_unimplemented_and_never_logged() -> None:
 def test_create2_in_a_multi_returns_the_stat_and_is_logged_as_a_create() -> None:
     server = Standalone()
     conn = server.connect()
-    take(conn)
+    take_frames(conn)
     body = multi(
         (Op.CREATE2, CreateRequest("/a", b"abc", OPEN, 0)),
         (Op.CREATE, CreateRequest("/a/b", b"", OPEN, 0)),
     )
     server.service.feed(conn, request(1, Op.MULTI, body), 0)
     (entry,) = server.commit()
-    assert members(entry) == [Op.CREATE, Op.CREATE]
+    assert operation_types(entry) == [Op.CREATE, Op.CREATE]
     childless = STAT.pack(2, 2, 1000, 1000, 0, 0, 0, 0, 3, 0, 2)
-    assert take(conn)[0][20:] == (
+    assert take_frames(conn)[0][20:] == (
         multi_result(Op.CREATE2, ustring_bytes("/a") + childless)
         + multi_result(Op.CREATE, ustring_bytes("/a/b"))
         + MULTI_END

@@ -7,8 +7,13 @@ from node.clients.session import password_of
 from node.clients.state import NOT_READ_ONLY
 from node.events import SessionClosed, SessionExpired, SessionRefused
 from node.wire.client import Err, Op, unpack_connect_response
-from tests.unit.clients.asking import create, greeted, reading, set_data
-from tests.unit.clients.standalone import Standalone, heads, take
+from tests.unit.clients.asking import (
+    create,
+    read_connect_response,
+    read_request,
+    set_data,
+)
+from tests.unit.clients.standalone import Standalone, take_frames, take_headers
 
 
 def leaderless() -> Standalone:
@@ -22,10 +27,10 @@ def leaderless() -> Standalone:
     return here
 
 
-def reader() -> tuple[Standalone, Connection]:
+def read_only_session() -> tuple[Standalone, Connection]:
     here = leaderless()
     conn = here.connect(read_only=True)
-    take(conn)
+    take_frames(conn)
     return here, conn
 
 
@@ -33,7 +38,7 @@ def test_read_only_session_opens_without_a_transaction() -> None:
     here = leaderless()
     conn = here.connect(read_only=True)
 
-    answer = unpack_connect_response(take(conn)[0][4:])
+    answer = unpack_connect_response(take_frames(conn)[0][4:])
     assert (answer.session, answer.read_only) == (conn.session, True)
     assert conn.state == OPEN
     assert here.service.requests == []
@@ -46,7 +51,7 @@ def test_client_without_the_read_only_flag_is_rejected(flag: bool | None) -> Non
     conn = here.connect(read_only=flag)
 
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
     assert here.service.notes == [SessionRefused(0, conn.address, "not-read-only")]
 
 
@@ -56,32 +61,32 @@ def test_global_session_cannot_resume_on_a_read_only_server() -> None:
     conn = here.connect(session=session, password=password_of(session), read_only=True)
 
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
 
 
 def test_unknown_session_expires_and_read_only_session_resumes() -> None:
-    here, conn = reader()
+    here, conn = read_only_session()
     gone = here.connect(session=77, password=password_of(77), read_only=True)
-    assert greeted(gone) == (0, 0)
+    assert read_connect_response(gone) == (0, 0)
 
     own = {"session": conn.session, "password": password_of(conn.session)}
     again = here.connect(read_only=True, **own)
-    assert greeted(again)[0] == conn.session
+    assert read_connect_response(again)[0] == conn.session
     assert conn.closing
 
 
 def test_reads_are_answered_and_everything_else_is_refused() -> None:
-    here, conn = reader()
-    here.ask(conn, Op.EXISTS, reading("/a"), xid=1)
-    here.ask(conn, Op.GET_DATA, reading("/a", watch=True), xid=2)
+    here, conn = read_only_session()
+    here.ask(conn, Op.EXISTS, read_request("/a"), xid=1)
+    here.ask(conn, Op.GET_DATA, read_request("/a", watch=True), xid=2)
     here.ask(conn, Op.SET_DATA, set_data("/a"), xid=3)
     here.ask(conn, Op.PING, xid=-2)
-    errs = [(xid, err) for xid, _, err in heads(conn)]
+    errs = [(xid, err) for xid, _, err in take_headers(conn)]
     assert errs == [(1, 0), (2, 0), (3, Err.NOT_READ_ONLY), (-2, 0)]
 
     for op in sorted(NOT_READ_ONLY):
         here.ask(conn, op, b"whatever it says", xid=9)
-        ((xid, zxid, err),) = heads(conn)
+        ((xid, zxid, err),) = take_headers(conn)
         assert (xid, zxid, err) == (9, here.tree.processed_zxid, Err.NOT_READ_ONLY), op
     assert here.service.requests == []
     assert here.service.outstanding == 0
@@ -89,18 +94,18 @@ def test_reads_are_answered_and_everything_else_is_refused() -> None:
 
 
 def test_read_only_session_closes_locally() -> None:
-    here, conn = reader()
+    here, conn = read_only_session()
     here.service.notes.clear()
     here.ask(conn, Op.CLOSE_SESSION, xid=5)
 
-    assert [(xid, err) for xid, _, err in heads(conn)] == [(5, 0)]
+    assert [(xid, err) for xid, _, err in take_headers(conn)] == [(5, 0)]
     assert conn.closing
     assert here.service.notes == [SessionClosed(conn.session, 0)]
     assert conn.session not in here.service.state.local
 
 
 def test_a_silent_session_expires() -> None:
-    here, conn = reader()
+    here, conn = read_only_session()
     here.service.tick(9_000)
     assert not conn.closing
     here.ask(conn, Op.PING, xid=-2)
@@ -117,14 +122,14 @@ def test_a_silent_session_expires() -> None:
 
 
 def test_read_only_sessions_end_when_a_leader_is_available() -> None:
-    here, conn = reader()
+    here, conn = read_only_session()
     here.service.stop()
     assert conn.closing
     here.service.start()
     assert not here.service.read_only
     assert len(here.service.state.local) == 0
     greeted_again = here.connect(read_only=True)
-    answer = unpack_connect_response(take(greeted_again)[0][4:])
+    answer = unpack_connect_response(take_frames(greeted_again)[0][4:])
     assert answer.read_only is False
     here.ask(greeted_again, Op.SET_DATA, set_data("/a"))
-    assert [err for _, _, err in heads(greeted_again)] == [0]
+    assert [err for _, _, err in take_headers(greeted_again)] == [0]

@@ -19,7 +19,7 @@ THREE = "\n".join(f"server.{n}=h{n}:2888:3888:participant;2181" for n in (1, 2, 
 FOUR = "server.4=h4:2888:3888;2181"
 
 
-class Judging:
+class ReconfigPreparer:
     """A leader of three voters that prepares reconfig requests."""
 
     def __init__(self, *, dynamic: bool = True, in_step: bool = True) -> None:
@@ -63,19 +63,36 @@ def voters(entry: bytes) -> set[int]:
 
 
 def test_servers_join_and_leave() -> None:
-    assert voters(Judging().ask(joining=FOUR)) == {1, 2, 3, 4}
-    assert voters(Judging().ask(leaving="3")) == {1, 2}
-    assert voters(Judging().ask(joining=FOUR, leaving="1, 2")) == {3, 4}
-    assert voters(Judging().ask(joining=FOUR.replace(";", ":observer;"))) == {1, 2, 3}
-    assert voters(Judging().ask(whole=f"{THREE.splitlines()[0]},{FOUR}")) == {1, 4}
+    assert voters(ReconfigPreparer().ask(joining=FOUR)) == {1, 2, 3, 4}
+    assert voters(ReconfigPreparer().ask(leaving="3")) == {1, 2}
+    assert voters(ReconfigPreparer().ask(joining=FOUR, leaving="1, 2")) == {3, 4}
+    assert voters(ReconfigPreparer().ask(joining=FOUR.replace(";", ":observer;"))) == {
+        1,
+        2,
+        3,
+    }
+    assert voters(ReconfigPreparer().ask(whole=f"{THREE.splitlines()[0]},{FOUR}")) == {
+        1,
+        4,
+    }
 
 
 def test_joining_server_may_omit_the_prefix() -> None:
-    assert voters(Judging().ask(joining=FOUR.removeprefix("server."))) == {1, 2, 3, 4}
+    assert voters(ReconfigPreparer().ask(joining=FOUR.removeprefix("server."))) == {
+        1,
+        2,
+        3,
+        4,
+    }
 
 
 def test_version_line_of_a_member_file_is_ignored() -> None:
-    assert voters(Judging().ask(whole=f"{THREE}\n{FOUR}\nversion=0")) == {1, 2, 3, 4}
+    assert voters(ReconfigPreparer().ask(whole=f"{THREE}\n{FOUR}\nversion=0")) == {
+        1,
+        2,
+        3,
+        4,
+    }
 
 
 @pytest.mark.parametrize(
@@ -95,20 +112,22 @@ def test_version_line_of_a_member_file_is_ignored() -> None:
     ],
 )
 def test_invalid_reconfig_returns_bad_arguments(asked: dict[str, Any]) -> None:
-    assert err_of(Judging().ask(**asked)) == Err.BAD_ARGUMENTS
+    assert err_of(ReconfigPreparer().ask(**asked)) == Err.BAD_ARGUMENTS
 
 
 def test_reconfig_errors_are_checked_in_priority_order() -> None:
     nonsense = "nonsense"
-    off = Judging(dynamic=False)
+    off = ReconfigPreparer(dynamic=False)
     assert err_of(off.ask(joining=nonsense)) == Err.RECONFIG_DISABLED
-    busy = Judging()
+    busy = ReconfigPreparer()
     busy.membership.propose(read_ensemble(f"{THREE}\n{FOUR}\nversion=8"))
     assert err_of(busy.ask(joining=nonsense, version=4)) == Err.RECONFIG_IN_PROGRESS
-    assert err_of(Judging().ask(joining=nonsense, version=4)) == Err.BAD_VERSION
-    assert err_of(Judging().ask(joining=nonsense, ids=())) == Err.BAD_ARGUMENTS
-    late = Judging(in_step=False)
+    assert (
+        err_of(ReconfigPreparer().ask(joining=nonsense, version=4)) == Err.BAD_VERSION
+    )
+    assert err_of(ReconfigPreparer().ask(joining=nonsense, ids=())) == Err.BAD_ARGUMENTS
+    late = ReconfigPreparer(in_step=False)
     assert err_of(late.ask(joining=FOUR, ids=())) == Err.NEW_CONFIG_NO_QUORUM
     assert late.asked[0].voters == {1, 2, 3, 4}
-    assert err_of(Judging().ask(joining=FOUR, ids=())) == Err.NO_AUTH
-    assert err_of(Judging().ask(joining=FOUR, version=5)) == Err.OK
+    assert err_of(ReconfigPreparer().ask(joining=FOUR, ids=())) == Err.NO_AUTH
+    assert err_of(ReconfigPreparer().ask(joining=FOUR, version=5)) == Err.OK

@@ -18,14 +18,14 @@ from tests.unit.clients.asking import (
     HEAD_BYTES,
     create,
     events,
-    reading,
+    read_request,
     set_data,
 )
 from tests.unit.clients.standalone import (
     Standalone,
-    heads,
     request,
-    take,
+    take_frames,
+    take_headers,
 )
 
 # --- order --------------------------------------------------------------------
@@ -35,19 +35,19 @@ def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/a"))
-    take(conn)
+    take_frames(conn)
     here.service.feed(
         conn,
         request(1, Op.SET_DATA, set_data("/a", b"new"))
-        + request(2, Op.GET_DATA, reading("/a"))
+        + request(2, Op.GET_DATA, read_request("/a"))
         + request(-2, Op.PING),
         0,
     )
-    assert take(conn) == []
+    assert take_frames(conn) == []
 
     here.commit()
 
-    replies = take(conn)
+    replies = take_frames(conn)
     assert [INT.unpack_from(reply, 4)[0] for reply in replies] == [1, 2, -2]
     assert replies[1][HEAD_BYTES + 4 :].startswith(b"new")
 
@@ -55,78 +55,80 @@ def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
 def test_sessions_do_not_wait_for_each_other() -> None:
     here = Standalone()
     slow, quick = here.connect(), here.connect()
-    take(quick)
+    take_frames(quick)
     here.service.feed(slow, request(1, Op.CREATE, create("/a")), 0)
 
-    here.service.feed(quick, request(1, Op.EXISTS, reading("/a")), 0)
+    here.service.feed(quick, request(1, Op.EXISTS, read_request("/a")), 0)
 
-    assert heads(quick) == [(1, 2, Err.NO_NODE)]
+    assert take_headers(quick) == [(1, 2, Err.NO_NODE)]
 
 
 def test_write_reply_has_its_own_zxid_and_read_reply_the_latest() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.ask(conn, Op.CREATE, create("/a"), 5)
     here.ask(conn, Op.CREATE, create("/a"), 6)
-    here.ask(conn, Op.EXISTS, reading("/a"), 7)
+    here.ask(conn, Op.EXISTS, read_request("/a"), 7)
 
-    assert heads(conn) == [(5, 2, 0), (6, 3, Err.NODE_EXISTS), (7, 3, 0)]
+    assert take_headers(conn) == [(5, 2, 0), (6, 3, Err.NODE_EXISTS), (7, 3, 0)]
 
 
 def test_syncs_are_completed_in_the_order_they_were_asked() -> None:
     here = Standalone()
     ann, bob = here.connect(), here.connect()
-    take(ann), take(bob)
+    take_frames(ann), take_frames(bob)
     sync = request(1, Op.SYNC, ustring_bytes("/a"))
-    here.service.feed(ann, sync + request(2, Op.EXISTS, reading("/")), 0)
+    here.service.feed(ann, sync + request(2, Op.EXISTS, read_request("/")), 0)
     here.service.feed(bob, sync, 0)
     assert [waiting.op for waiting in here.service.requests] == [Op.SYNC, Op.SYNC]
     assert here.service.outstanding == 2
 
     here.service.sync_done()
-    assert [xid for xid, _, _ in heads(ann)] == [1, 2]
-    assert take(bob) == []
+    assert [xid for xid, _, _ in take_headers(ann)] == [1, 2]
+    assert take_frames(bob) == []
     here.service.sync_done()
-    assert take(bob) == [frame(INT.pack(1) + struct.pack(">qi", 2, 0) + b"\0\0\0\2/a")]
+    assert take_frames(bob) == [
+        frame(INT.pack(1) + struct.pack(">qi", 2, 0) + b"\0\0\0\2/a")
+    ]
     here.service.sync_done()  # one too many does no harm
 
 
 def test_a_sync_behind_a_write_waits_for_both() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(
         conn,
         request(1, Op.CREATE, create("/a")) + request(2, Op.SYNC, ustring_bytes("/a")),
         0,
     )
     here.service.sync_done()
-    assert take(conn) == []
+    assert take_frames(conn) == []
     here.service.requests.pop()
     here.commit()
 
-    assert [xid for xid, _, _ in heads(conn)] == [1, 2]
+    assert [xid for xid, _, _ in take_headers(conn)] == [1, 2]
 
 
 def test_sync_of_a_disconnected_client_keeps_its_queue_position() -> None:
     here = Standalone()
     ann, bob = here.connect(), here.connect()
-    take(bob)
+    take_frames(bob)
     for conn in (ann, bob):
         here.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)
     here.service.disconnect(ann)
 
     here.service.sync_done()
-    assert take(bob) == []
+    assert take_frames(bob) == []
     here.service.sync_done()
-    assert len(take(bob)) == 1
+    assert len(take_frames(bob)) == 1
 
 
 def test_reply_requires_a_matching_session_and_cxid() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
 
     here.service.deliver(
@@ -136,10 +138,10 @@ def test_reply_requires_a_matching_session_and_cxid() -> None:
         [pack_entry(TxnHeader(conn.session, 2, 51, 0, Op.ERROR), INT.pack(-101))], 0
     )
 
-    assert take(conn) == []
+    assert take_frames(conn) == []
     here.zxid = 51
     here.commit()
-    assert heads(conn) == [(1, 52, 0)]
+    assert take_headers(conn) == [(1, 52, 0)]
 
 
 def test_a_client_with_too_many_requests_in_flight_is_paused_until_half_are_done() -> (
@@ -158,7 +160,7 @@ def test_a_client_with_too_many_requests_in_flight_is_paused_until_half_are_done
     for entry in entries[: PENDING_MAX // 2]:
         here.service.deliver([entry], 0)
     assert conn.paused
-    here.service.feed(conn, request(2, Op.EXISTS, reading("/")), 0)
+    here.service.feed(conn, request(2, Op.EXISTS, read_request("/")), 0)
     here.service.dirty.clear()
     for entry in entries[PENDING_MAX // 2 :]:
         here.service.deliver([entry], 0)
@@ -173,12 +175,12 @@ def test_close_session_is_answered_before_disconnecting() -> None:
     here = Standalone()
     conn, other = here.connect(), here.connect()
     here.ask(conn, Op.CREATE, create("/e", flags=1))
-    here.ask(other, Op.EXISTS, reading("/e", watch=True))
-    take(conn), take(other)
+    here.ask(other, Op.EXISTS, read_request("/e", watch=True))
+    take_frames(conn), take_frames(other)
 
     here.ask(conn, Op.CLOSE_SESSION, xid=9)
 
-    assert heads(conn) == [(9, 4, 0)]
+    assert take_headers(conn) == [(9, 4, 0)]
     assert conn.closing
     assert events(other) == [(EventType.NODE_DELETED, "/e")]
     assert here.service.notes[-1] == SessionClosed(conn.session, 1)
@@ -190,25 +192,25 @@ def test_close_session_is_answered_before_disconnecting() -> None:
 def test_expired_session_is_disconnected_without_a_reply() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     entry = pack_entry(TxnHeader(conn.session, 0, 9, 0, Op.CLOSE_SESSION), bytes(4))
 
     here.service.deliver([entry], 0)
 
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
 
 
 def test_moved_session_is_disconnected_without_a_reply() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.tracker.set_owner(conn.session, object())
 
     here.ask(conn, Op.CREATE, create("/a"))
 
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
 
 
 def test_disconnect_is_reported_once_and_keeps_the_session() -> None:
@@ -235,7 +237,7 @@ def test_stop_closes_all_connections_and_drops_pending_requests() -> None:
     assert here.service.requests == []
     assert here.service.outstanding == 0
     here.service.sync_done()
-    here.service.feed(conn, request(3, Op.EXISTS, reading("/")), 0)
+    here.service.feed(conn, request(3, Op.EXISTS, read_request("/")), 0)
     here.service.disconnect(conn)
     assert here.service.outstanding == 0
 
@@ -247,7 +249,7 @@ def test_packet_counts_and_latency_are_tracked() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/a"), 7)
-    here.service.feed(conn, request(8, Op.GET_DATA, reading("/a")) * 3, 5)
+    here.service.feed(conn, request(8, Op.GET_DATA, read_request("/a")) * 3, 5)
 
     assert (conn.recved, conn.sent) == (5, 5)
     assert (here.service.recved, here.service.sent) == (5, 5)
@@ -264,14 +266,14 @@ def test_packet_counts_and_latency_are_tracked() -> None:
 def test_each_answer_of_the_leader_completes_one_sync() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     for xid in (1, 2):
         here.service.feed(conn, request(xid, Op.SYNC, ustring_bytes("/")), 0)
     here.service.requests.clear()
     here.service.sync_done()
-    assert [xid for xid, _, _ in heads(conn)] == [1]
+    assert [xid for xid, _, _ in take_headers(conn)] == [1]
     here.service.sync_done()
-    assert [xid for xid, _, _ in heads(conn)] == [2]
+    assert [xid for xid, _, _ in take_headers(conn)] == [2]
 
 
 def test_connection_records_the_last_zxid_sent() -> None:

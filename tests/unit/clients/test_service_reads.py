@@ -21,13 +21,13 @@ from node.wire.client import (
     WhoAmIResponse,
 )
 from node.wire.jute import pack, unpack, ustring_bytes
-from tests.unit.clients.asking import HEAD_BYTES, create, events, reading, set_data
+from tests.unit.clients.asking import HEAD_BYTES, create, events, read_request, set_data
 from tests.unit.clients.standalone import (
     SETTINGS,
     Standalone,
-    heads,
     request,
-    take,
+    take_frames,
+    take_headers,
 )
 
 # --- watches ------------------------------------------------------------------
@@ -36,21 +36,21 @@ from tests.unit.clients.standalone import (
 def test_an_event_comes_before_the_reply_to_the_write_that_caused_it() -> None:
     here = Standalone()
     conn = here.connect()
-    here.ask(conn, Op.EXISTS, reading("/a", watch=True))
-    take(conn)
+    here.ask(conn, Op.EXISTS, read_request("/a", watch=True))
+    take_frames(conn)
 
     here.ask(conn, Op.CREATE, create("/a"), 4)
 
-    assert heads(conn) == [(-1, 2, 0), (4, 2, 0)]
+    assert take_headers(conn) == [(-1, 2, 0), (4, 2, 0)]
 
 
 def test_only_exists_sets_a_watch_on_a_missing_node() -> None:
     here = Standalone()
     conn = here.connect()
     for op in (Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2):
-        here.ask(conn, op, reading("/a", watch=True))
+        here.ask(conn, op, read_request("/a", watch=True))
     assert here.service.watches.count() == 0
-    here.ask(conn, Op.EXISTS, reading("/a", watch=True))
+    here.ask(conn, Op.EXISTS, read_request("/a", watch=True))
     assert here.service.watches.count() == 1
 
 
@@ -60,8 +60,8 @@ def test_watch_events_require_read_permission() -> None:
     here.ask(bob, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
     secret = (ACL(31, Id("auth", "")),)
     for conn in (bob, ann):
-        here.ask(conn, Op.EXISTS, reading("/s", watch=True))
-        take(conn)
+        here.ask(conn, Op.EXISTS, read_request("/s", watch=True))
+        take_frames(conn)
 
     here.ask(bob, Op.CREATE, pack(CreateRequest("/s", b"", secret, 0)))
 
@@ -72,7 +72,7 @@ def test_watch_events_require_read_permission() -> None:
 def test_watches_are_removed_on_disconnect() -> None:
     here = Standalone()
     conn = here.connect()
-    here.ask(conn, Op.EXISTS, reading("/a", watch=True))
+    here.ask(conn, Op.EXISTS, read_request("/a", watch=True))
     here.service.disconnect(conn)
 
     assert here.service.watches.count() == 0
@@ -86,7 +86,7 @@ def test_set_watches_fires_the_events_missed_while_disconnected() -> None:
     since = here.zxid
     here.ask(conn, Op.SET_DATA, set_data("/changed"))
     here.ask(conn, Op.CREATE, create("/kids/one"))
-    take(conn)
+    take_frames(conn)
     wanted = SetWatches2(
         since,
         ("/same", "/changed", "/gone"),
@@ -113,7 +113,7 @@ def test_set_watches_does_not_fire_for_changes_already_seen() -> None:
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/kids"))
     here.ask(conn, Op.CREATE, create("/kids/one"))
-    take(conn)
+    take_frames(conn)
     wanted = SetWatches2(here.zxid, ("/kids/one",), (), ("/kids",), (), ())
     here.ask(conn, Op.SET_WATCHES2, pack(wanted), -8)
     assert events(conn) == []
@@ -124,16 +124,16 @@ def test_set_watches_does_not_fire_for_changes_already_seen() -> None:
 def test_a_read_without_its_watch_flag_is_malformed(op: int) -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.ask(conn, op, ustring_bytes("/zookeeper"))
-    assert heads(conn) == [(1, here.zxid, Err.MARSHALLING)]
+    assert take_headers(conn) == [(1, here.zxid, Err.MARSHALLING)]
 
 
 def test_a_recursive_watch_follows_a_whole_subtree() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.ADD_WATCH, pack(AddWatchRequest("/a", 1)))
-    take(conn)
+    take_frames(conn)
     for op, body in (
         (Op.CREATE, create("/a")),
         (Op.CREATE, create("/a/b")),
@@ -153,10 +153,10 @@ def test_who_am_i_lists_the_authenticated_ids() -> None:
     conn = here.connect()
     here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
     here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
-    take(conn)
+    take_frames(conn)
     here.ask(conn, Op.WHO_AM_I)
 
-    (reply,) = take(conn)
+    (reply,) = take_frames(conn)
     assert unpack(WhoAmIResponse, reply[HEAD_BYTES:]).info == (
         ClientInfo("ip", "127.0.0.1"),
         ClientInfo("digest", "bob"),
@@ -166,22 +166,22 @@ def test_who_am_i_lists_the_authenticated_ids() -> None:
 def test_authentication_is_answered_at_once_with_zxid_zero() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
     here.service.feed(
         conn, request(-4, Op.AUTH, pack(AuthPacket(0, "ip", b"ignored"))), 0
     )
 
-    assert heads(conn) == [(-4, 0, 0)]
+    assert take_headers(conn) == [(-4, 0, 0)]
 
 
 def test_unknown_auth_scheme_fails_and_disconnects() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.ask(conn, Op.AUTH, pack(AuthPacket(0, "world", b"anyone")), -4)
 
-    assert heads(conn) == [(-4, 0, Err.AUTH_FAILED)]
+    assert take_headers(conn) == [(-4, 0, Err.AUTH_FAILED)]
     assert conn.closing
 
 
@@ -189,10 +189,10 @@ def test_super_user_bypasses_acls() -> None:
     here = Standalone(SETTINGS._replace(auth=AuthSettings(digest_id("root:pw").id)))
     conn = here.connect()
     here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"root:pw")), -4)
-    take(conn)
+    take_frames(conn)
     here.ask(conn, Op.SET_DATA, set_data("/zookeeper/config"))
 
-    assert heads(conn) == [(1, 2, 0)]
+    assert take_headers(conn) == [(1, 2, 0)]
 
 
 def test_reads_without_read_permission_get_no_auth() -> None:
@@ -200,13 +200,13 @@ def test_reads_without_read_permission_get_no_auth() -> None:
     conn = here.connect()
     hidden = (ACL(16, Id("world", "anyone")),)
     here.ask(conn, Op.CREATE, pack(CreateRequest("/h", b"", hidden, 0)))
-    take(conn)
+    take_frames(conn)
     for op in (Op.EXISTS, Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2):
-        here.ask(conn, op, reading("/h"))
+        here.ask(conn, op, read_request("/h"))
     here.ask(conn, Op.GET_ALL_CHILDREN_NUMBER, ustring_bytes("/h"))
-    assert {err for _, _, err in heads(conn)} == {Err.NO_AUTH}
+    assert {err for _, _, err in take_headers(conn)} == {Err.NO_AUTH}
     here.ask(conn, Op.GET_ACL, ustring_bytes("/h"))
-    assert heads(conn) == [(1, 2, 0)]
+    assert take_headers(conn) == [(1, 2, 0)]
 
 
 def test_descendant_count_of_the_empty_path_includes_the_root_alias() -> None:
@@ -214,9 +214,9 @@ def test_descendant_count_of_the_empty_path_includes_the_root_alias() -> None:
     conn = here.connect()
     counts = []
     for path in ("/", ""):
-        take(conn)
+        take_frames(conn)
         here.ask(conn, Op.GET_ALL_CHILDREN_NUMBER, ustring_bytes(path))
-        counts.append(int.from_bytes(take(conn)[-1][-4:], "big"))
+        counts.append(int.from_bytes(take_frames(conn)[-1][-4:], "big"))
     assert counts[1] == counts[0] + 1
 
 
@@ -224,15 +224,15 @@ def test_each_read_of_a_multi_read_may_fail_alone() -> None:
     here = Standalone()
     conn = here.connect()
     here.ask(conn, Op.CREATE, create("/a", b"x"))
-    take(conn)
+    take_frames(conn)
     head = MULTI_HEADER
     body = b"".join(
-        head.pack(op, False, -1) + reading(path)
+        head.pack(op, False, -1) + read_request(path)
         for op, path in ((4, "/none"), (8, "/a"), (4, "/a"))
     )
     here.ask(conn, Op.MULTI_READ, body + MULTI_END)
 
-    (reply,) = take(conn)
+    (reply,) = take_frames(conn)
     stat = here.tree.nodes["/a"].packed_stat()
     assert reply[HEAD_BYTES:] == (
         bytes.fromhex("ffffffff 00 ffffff9b ffffff9b")
@@ -250,8 +250,8 @@ def test_get_acl_shows_hashes_only_with_admin(perms: int, visible: bool) -> None
     bob = digest_id("bob:secret")
     acl = (ACL(perms, Id("world", "anyone")), ACL(31, bob))
     here.ask(conn, Op.CREATE, pack(CreateRequest("/a", b"", acl, 0)))
-    take(conn)
+    take_frames(conn)
     here.ask(conn, Op.GET_ACL, ustring_bytes("/a"))
-    (reply,) = take(conn)
+    (reply,) = take_frames(conn)
     assert (bob.id.encode() in reply) is visible
     assert (ustring_bytes("bob:x") in reply) is not visible

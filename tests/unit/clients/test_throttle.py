@@ -6,8 +6,14 @@ from node.clients.throttle import ThrottleLimits, TokenBucket
 from node.events import SessionRefused
 from node.service_events import RequestsThrottled
 from node.wire.client import Op
-from tests.unit.clients.asking import create, reading
-from tests.unit.clients.standalone import SETTINGS, Standalone, heads, request, take
+from tests.unit.clients.asking import create, read_request
+from tests.unit.clients.standalone import (
+    SETTINGS,
+    Standalone,
+    request,
+    take_frames,
+    take_headers,
+)
 
 
 def test_token_bucket_allows_a_burst_and_then_refills() -> None:
@@ -45,24 +51,24 @@ def test_connection_over_the_rate_limit_is_rejected() -> None:
     assert not here.connect().closing
     conn = here.connect()
     assert conn.closing
-    assert take(conn) == []
+    assert take_frames(conn) == []
     refused = SessionRefused(0, conn.address, "throttled")
     assert refused in here.service.notes
 
 
-def busy(most: int) -> Standalone:
+def throttled_server(most: int) -> Standalone:
     return Standalone(SETTINGS._replace(requests_max=most))
 
 
 def test_throttled_requests_are_queued_in_order() -> None:
-    here = busy(2)
+    here = throttled_server(2)
     conn, other = here.connect(), here.connect()
-    take(conn)
-    take(other)
+    take_frames(conn)
+    take_frames(other)
     for xid in range(1, 4):
         here.service.feed(conn, request(xid, Op.CREATE, create(f"/a{xid}")), 0)
         here.service.feed(other, request(xid, Op.CREATE, create(f"/b{xid}")), 0)
-    here.service.feed(conn, request(4, Op.EXISTS, reading("/a3")), 0)
+    here.service.feed(conn, request(4, Op.EXISTS, read_request("/a3")), 0)
 
     order = []
     while entries := here.commit():
@@ -70,7 +76,9 @@ def test_throttled_requests_are_queued_in_order() -> None:
         order += [entry.partition(b"/")[2][:2] for entry in entries]
 
     assert order == [b"a1", b"b1", b"a2", b"b2", b"a3", b"b3"]
-    assert [(xid, err) for xid, _, err in heads(conn)] == [(n, 0) for n in (1, 2, 3, 4)]
+    assert [(xid, err) for xid, _, err in take_headers(conn)] == [
+        (n, 0) for n in (1, 2, 3, 4)
+    ]
     assert here.service.outstanding == 0
     here.service.notes.clear()
     here.service.tick(100)
@@ -80,22 +88,22 @@ def test_throttled_requests_are_queued_in_order() -> None:
 
 
 def test_throttled_sync_keeps_its_order() -> None:
-    here = busy(1)
+    here = throttled_server(1)
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
-    here.service.feed(conn, request(2, Op.SYNC, reading("/a")), 0)
+    here.service.feed(conn, request(2, Op.SYNC, read_request("/a")), 0)
     assert [one.op for one in here.service.requests] == [Op.CREATE]
     here.commit()
     assert [one.op for one in here.service.requests] == [Op.SYNC]
     here.commit()
-    assert [xid for xid, _, _ in heads(conn)] == [1, 2]
+    assert [xid for xid, _, _ in take_headers(conn)] == [1, 2]
 
 
 def test_throttled_requests_of_a_disconnected_client_are_dropped() -> None:
-    here = busy(1)
+    here = throttled_server(1)
     gone, stays = here.connect(), here.connect()
-    take(stays)
+    take_frames(stays)
     here.service.feed(gone, request(1, Op.CREATE, create("/sent")), 0)
     here.service.feed(gone, request(2, Op.CREATE, create("/waits")), 0)
     here.service.feed(stays, request(1, Op.CREATE, create("/other")), 0)
@@ -109,7 +117,7 @@ def test_throttled_requests_of_a_disconnected_client_are_dropped() -> None:
 
 
 def test_stop_drops_throttled_requests() -> None:
-    here = busy(1)
+    here = throttled_server(1)
     conn = here.connect()
     for xid in (1, 2, 3):
         here.service.feed(conn, request(xid, Op.CREATE, create("/a")), 0)

@@ -20,15 +20,27 @@ from node.wire.client import (
 )
 from node.wire.jute import pack, read, read_ustring
 from node.wire.txn import HEADER_BYTES, CreateTTLTxn
-from tests.unit.clients.asking import HEAD_BYTES, reading
-from tests.unit.clients.preparing import OPEN, Leader, err_of, members, multi, path_of
-from tests.unit.clients.standalone import SETTINGS, Standalone, heads, take
+from tests.unit.clients.asking import HEAD_BYTES, read_request
+from tests.unit.clients.preparing import (
+    OPEN,
+    Leader,
+    err_of,
+    multi,
+    operation_types,
+    path_of,
+)
+from tests.unit.clients.standalone import (
+    SETTINGS,
+    Standalone,
+    take_frames,
+    take_headers,
+)
 
 PLAIN, EPHEMERAL, SEQUENTIAL, CONTAINER, TTL, TTL_SEQUENTIAL = 0, 1, 2, 4, 5, 6
 OWNER_AT = 44  # of ephemeralOwner in a Stat
 
 
-def asked(path: str, ttl_ms: int, flags: int = TTL) -> CreateTTLRequest:
+def ttl_request(path: str, ttl_ms: int, flags: int = TTL) -> CreateTTLRequest:
     return CreateTTLRequest(path, b"data", OPEN, flags, ttl_ms)
 
 
@@ -39,7 +51,7 @@ def test_ttl_create_is_unimplemented_without_extended_types(
 ) -> None:
     leader = Leader()
     wanted = CreateRequest("/t", b"", OPEN, flags)
-    record = asked("/t", 9, flags) if op == Op.CREATE_TTL else wanted
+    record = ttl_request("/t", 9, flags) if op == Op.CREATE_TTL else wanted
     assert err_of(leader.ask(op, record)) == Err.UNIMPLEMENTED
     assert err_of(leader.create("/t")) == 0, "nothing is on its way"
 
@@ -47,7 +59,7 @@ def test_ttl_create_is_unimplemented_without_extended_types(
 @pytest.mark.parametrize("ttl_ms", [1, 5000, TTL_MAX_MS])
 def test_ttl_is_encoded_in_the_ephemeral_owner(ttl_ms: int) -> None:
     leader = Leader(ttl_nodes=True)
-    entry = leader.ask(Op.CREATE_TTL, asked("/t", ttl_ms))
+    entry = leader.ask(Op.CREATE_TTL, ttl_request("/t", ttl_ms))
     txn = read(CreateTTLTxn, entry, HEADER_BYTES)[0]
     assert (txn.path, txn.data, txn.parent_cversion) == ("/t", b"data", 1)
     assert txn.ttl_ms == ttl_ms
@@ -78,7 +90,7 @@ def test_invalid_ttl_or_create_mode_returns_bad_arguments(
     ttl_ms: int, flags: int
 ) -> None:
     leader = Leader(ttl_nodes=True)
-    entry = leader.ask(Op.CREATE_TTL, asked("/t", ttl_ms, flags))
+    entry = leader.ask(Op.CREATE_TTL, ttl_request("/t", ttl_ms, flags))
     assert err_of(entry) == Err.BAD_ARGUMENTS
     leader.commit()
     assert "/t" not in leader.tree.nodes
@@ -94,30 +106,30 @@ def test_a_sequential_ttl_node_gets_its_number() -> None:
     leader = Leader(ttl_nodes=True)
     leader.create("/p")
     leader.create("/p/first")
-    entry = leader.ask(Op.CREATE_TTL, asked("/p/t", 9, TTL_SEQUENTIAL))
+    entry = leader.ask(Op.CREATE_TTL, ttl_request("/p/t", 9, TTL_SEQUENTIAL))
     assert path_of(entry) == "/p/t0000000001"
 
 
 def test_truncated_ttl_request_is_a_marshalling_error() -> None:
     leader = Leader(ttl_nodes=True)
-    cut = pack(asked("/t", 9))[:-1]
+    cut = pack(ttl_request("/t", 9))[:-1]
     assert err_of(leader.ask(Op.CREATE_TTL, cut)) == Err.MARSHALLING
 
 
 def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:
     server = Standalone(SETTINGS._replace(cleaner=CleanerLimits(ttl_nodes=True)))
     conn = server.connect()
-    take(conn)
-    server.ask(conn, Op.CREATE_TTL, pack(asked("/t", 9)))
-    (reply,) = take(conn)
+    take_frames(conn)
+    server.ask(conn, Op.CREATE_TTL, pack(ttl_request("/t", 9)))
+    (reply,) = take_frames(conn)
     path, at = read_ustring(reply, HEAD_BYTES)
     assert (path, len(reply) - at) == ("/t", 68), "as create2: path and Stat"
-    server.ask(conn, Op.EXISTS, reading("/t"))
-    (shown,) = take(conn)
+    server.ask(conn, Op.EXISTS, read_request("/t"))
+    (shown,) = take_frames(conn)
     assert shown[HEAD_BYTES:] == reply[at:]
     assert shown[HEAD_BYTES + OWNER_AT :][:8] == bytes(8)
     server.ask(conn, Op.GET_EPHEMERALS, pack(PathRequest("/")))
-    assert take(conn)[0][HEAD_BYTES:] == bytes(4), "none"
+    assert take_frames(conn)[0][HEAD_BYTES:] == bytes(4), "none"
     server.ask(conn, Op.CLOSE_SESSION)
     assert "/t" in server.tree.nodes
 
@@ -125,9 +137,9 @@ def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:
 def test_unimplemented_ttl_create_keeps_the_connection_open() -> None:
     server = Standalone()
     conn = server.connect()
-    take(conn)
-    server.ask(conn, Op.CREATE_TTL, pack(asked("/t", 9)), xid=7)
-    assert heads(conn) == [(7, 2, Err.UNIMPLEMENTED)]
+    take_frames(conn)
+    server.ask(conn, Op.CREATE_TTL, pack(ttl_request("/t", 9)), xid=7)
+    assert take_headers(conn) == [(7, 2, Err.UNIMPLEMENTED)]
     assert not conn.closing
 
 
@@ -136,12 +148,12 @@ def test_create_flags_select_the_node_type_in_a_multi() -> None:
     entry = leader.ask(
         Op.MULTI,
         multi(
-            (Op.CREATE_TTL, asked("/t", 9)),
-            (Op.CREATE_TTL, asked("/plain", 9, PLAIN)),
-            (Op.CREATE_TTL, asked("/box", 9, CONTAINER)),
+            (Op.CREATE_TTL, ttl_request("/t", 9)),
+            (Op.CREATE_TTL, ttl_request("/plain", 9, PLAIN)),
+            (Op.CREATE_TTL, ttl_request("/box", 9, CONTAINER)),
         ),
     )
-    assert members(entry) == [Op.CREATE_TTL, Op.CREATE, Op.CREATE_CONTAINER]
+    assert operation_types(entry) == [Op.CREATE_TTL, Op.CREATE, Op.CREATE_CONTAINER]
     leader.commit()
     owners = [leader.tree.nodes[path].owner for path in ("/t", "/plain", "/box")]
     assert owners == [-(1 << 56) + 9, 0, -(1 << 63)]
@@ -161,7 +173,7 @@ def test_rejected_ttl_create_fails_the_whole_multi() -> None:
         Op.MULTI,
         multi(
             (Op.CREATE, CreateRequest("/a", b"", OPEN, PLAIN)),
-            (Op.CREATE_TTL, asked("/t", 9)),
+            (Op.CREATE_TTL, ttl_request("/t", 9)),
         ),
     )
     leader.commit()
@@ -172,7 +184,7 @@ def test_rejected_ttl_create_fails_the_whole_multi() -> None:
 
 def test_ttl_node_can_be_set_and_deleted() -> None:
     leader = Leader(ttl_nodes=True)
-    leader.ask(Op.CREATE_TTL, asked("/t", 9))
+    leader.ask(Op.CREATE_TTL, ttl_request("/t", 9))
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/t", b"x", 0))) == 0
     leader.commit()
     assert leader.tree.nodes["/t"].owner == -(1 << 56) + 9

@@ -5,9 +5,9 @@ import pytest
 from node.tree.acl import digest_id
 from node.wire.client import AuthPacket, CreateRequest, Err, Op
 from node.wire.jute import INT, pack, ustring_bytes
-from tests.unit.clients.asking import create, reading
+from tests.unit.clients.asking import create, read_request
 from tests.unit.clients.preparing import OPEN, Leader, err_of, multi
-from tests.unit.clients.standalone import Standalone, heads, request, take
+from tests.unit.clients.standalone import Standalone, request, take_frames, take_headers
 
 
 @pytest.mark.parametrize("body", [b"", INT.pack(3_600_000)])
@@ -16,10 +16,10 @@ def test_create_session_request_after_the_handshake_is_unimplemented(
 ) -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     before = dict(here.tree.sessions)
     here.ask(conn, Op.CREATE_SESSION, body, xid=4)
-    assert heads(conn) == [(4, -1, Err.UNIMPLEMENTED)]
+    assert take_headers(conn) == [(4, -1, Err.UNIMPLEMENTED)]
     assert conn.closing
     assert here.tree.sessions == before, "its time-out is what it was"
 
@@ -34,32 +34,32 @@ def test_delete_container_in_a_multi_is_rejected() -> None:
 def test_rejected_delete_container_uses_a_zxid_and_keeps_reply_order() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(
         conn,
         request(1, Op.CREATE_CONTAINER, create("/box", flags=4))
         + request(2, Op.DELETE_CONTAINER, ustring_bytes("/box"))
-        + request(3, Op.EXISTS, reading("/box")),
+        + request(3, Op.EXISTS, read_request("/box")),
         0,
     )
     here.commit()
-    assert heads(conn) == [(1, 2, 0), (2, 3, Err.BAD_ARGUMENTS), (3, 3, 0)]
+    assert take_headers(conn) == [(1, 2, 0), (2, 3, Err.BAD_ARGUMENTS), (3, 3, 0)]
 
 
 def test_requests_after_close_session_are_ignored() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(
         conn,
         request(1, Op.CLOSE_SESSION, b"whatever stands here")
         + request(2, Op.CREATE, create("/late"))
-        + request(3, Op.EXISTS, reading("/"))
+        + request(3, Op.EXISTS, read_request("/"))
         + request(4, Op.CLOSE_SESSION),
         0,
     )
     here.commit()
-    assert heads(conn) == [(1, 2, 0)]
+    assert take_headers(conn) == [(1, 2, 0)]
     assert conn.closing
     assert "/late" not in here.tree.nodes
     assert here.tree.sessions == {}
@@ -69,17 +69,17 @@ def test_requests_after_close_session_are_ignored() -> None:
 def test_auth_is_answered_ahead_of_a_pending_write() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     auth = pack(AuthPacket(7, "digest", b"bob:secret"))
     here.service.feed(
         conn,
         request(1, Op.CREATE, create("/first")) + request(-4, Op.AUTH, auth),
         0,
     )
-    assert heads(conn) == [(-4, 0, 0)], "the write is on its way"
+    assert take_headers(conn) == [(-4, 0, 0)], "the write is on its way"
     assert digest_id("bob:secret") in conn.ids
     here.commit()
-    assert heads(conn) == [(1, 2, 0)]
+    assert take_headers(conn) == [(1, 2, 0)]
 
 
 @pytest.mark.parametrize(
@@ -91,21 +91,21 @@ def test_invalid_auth_gets_auth_failed_and_is_disconnected(
 ) -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     said = ustring_bytes(scheme) if scheme is not None else INT.pack(-1)
     proof = INT.pack(-1) if auth is None else INT.pack(len(auth)) + auth
     body = INT.pack(0) + said + proof
     here.service.feed(
-        conn, request(-4, Op.AUTH, body) + request(5, Op.EXISTS, reading("/")), 0
+        conn, request(-4, Op.AUTH, body) + request(5, Op.EXISTS, read_request("/")), 0
     )
-    assert heads(conn) == [(-4, 0, Err.AUTH_FAILED)]
+    assert take_headers(conn) == [(-4, 0, Err.AUTH_FAILED)]
     assert conn.closing
 
 
 def test_malformed_auth_is_disconnected_without_a_reply() -> None:
     here = Standalone()
     conn = here.connect()
-    take(conn)
+    take_frames(conn)
     here.service.feed(conn, request(-4, Op.AUTH, b"\0\0"), 0)
-    assert heads(conn) == []
+    assert take_headers(conn) == []
     assert conn.closing

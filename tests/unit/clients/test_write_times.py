@@ -6,7 +6,7 @@ from node.wire.client import Op
 from node.wire.txn import TxnHeader, pack_entry
 
 
-def made(*times_ms: int) -> list[bytes]:
+def txns_at(*times_ms: int) -> list[bytes]:
     """Return transactions that a leader made at these times."""
     return [
         pack_entry(TxnHeader(7, 1, zxid, time_ms, Op.ERROR), b"\0\0\0\0")
@@ -14,7 +14,7 @@ def made(*times_ms: int) -> list[bytes]:
     ]
 
 
-def seen(times: WriteTimes) -> dict[str, tuple[int, float]]:
+def latency_summaries(times: WriteTimes) -> dict[str, tuple[int, float]]:
     """Return the count and maximum of each latency summary."""
     found = times.summaries.items()
     return {name: (one.count, one.maximum) for name, one in found if one.count}
@@ -24,13 +24,13 @@ def test_follower_records_proposal_and_commit_latencies() -> None:
     answered = Summary()
     times = WriteTimes(lambda: 1_040, answered)
     answered.add(3)
-    times.applied(made(1_040), 0, leads=False)
+    times.applied(txns_at(1_040), 0, leads=False)
 
-    times.proposed(made(1_030, 1_030))
+    times.proposed(txns_at(1_030, 1_030))
     answered.add(9)
-    times.applied(made(1_000, 1_000, 1_000), 4, leads=False)
+    times.applied(txns_at(1_000, 1_000, 1_000), 4, leads=False)
 
-    assert seen(times) == {
+    assert latency_summaries(times) == {
         "proposal_latency": (2, 10),
         "commit_propagation_latency": (4, 36),
         "propagation_latency": (4, 40),
@@ -41,13 +41,13 @@ def test_follower_records_proposal_and_commit_latencies() -> None:
 
 def test_leader_records_quorum_ack_latency() -> None:
     times = WriteTimes(lambda: 1_040, Summary())
-    times.applied(made(1_000), 4, leads=True)
-    assert seen(times)["quorum_ack_latency"] == (1, 36)
-    assert "commit_propagation_latency" not in seen(times)
+    times.applied(txns_at(1_000), 4, leads=True)
+    assert latency_summaries(times)["quorum_ack_latency"] == (1, 36)
+    assert "commit_propagation_latency" not in latency_summaries(times)
 
 
 def test_latency_is_not_recorded_when_the_leader_clock_is_ahead() -> None:
     times = WriteTimes(lambda: 1_000, Summary())
-    times.proposed(made(1_001))
-    times.applied(made(1_001), 0, leads=False)
-    assert set(seen(times)) == {"server_write_committed_time_ms"}
+    times.proposed(txns_at(1_001))
+    times.applied(txns_at(1_001), 0, leads=False)
+    assert set(latency_summaries(times)) == {"server_write_committed_time_ms"}

@@ -39,19 +39,19 @@ def started(
     return it
 
 
-def said(
+def vote_for(
     leader: int, state: PeerState = LOOKING, round_: int = 1, version: int = 2
 ) -> Notification:
     """Return a vote for this leader."""
     return Notification(state, leader, LAST, round_, 1, version)
 
 
-def heard(sender: int, notification: Notification, now_ms: int = 1000) -> Heard:
+def received_from(sender: int, notification: Notification, now_ms: int = 1000) -> Heard:
     """Return a received-notification event, with an id of sender and time."""
     return Heard(sender, notification, f"n{sender}@{now_ms}", now_ms)
 
 
-def told(effects: list[Effect]) -> list[int]:
+def recipients(effects: list[Effect]) -> list[int]:
     """Return the servers to which a notification is sent."""
     return [tell.to for tell in of(Tell, effects)]
 

@@ -15,12 +15,12 @@ class Fault(NamedTuple):
     for_ms: int = 0
 
 
-def kept() -> ActiveFaults[Fault]:
+def active_faults() -> ActiveFaults[Fault]:
     return ActiveFaults("faults", 3, lambda _name, _why: None)
 
 
 def test_fault_id_matches_all_its_links_but_not_longer_ids() -> None:
-    faults = kept()
+    faults = active_faults()
     faults.add([Fault("f1>2"), Fault("f1>3"), Fault("f10")])
     assert faults.take("f1>2") == [Fault("f1>2")]
     assert faults.take("f1") == [Fault("f1>3")]
@@ -29,7 +29,7 @@ def test_fault_id_matches_all_its_links_but_not_longer_ids() -> None:
 
 
 def test_batch_over_the_fault_limit_is_rejected_entirely() -> None:
-    faults = kept()
+    faults = active_faults()
     faults.add([Fault("f1"), Fault("f2")])
     with pytest.raises(CommandRefused, match="more than 3 faults"):
         faults.add([Fault("f3"), Fault("f4")])

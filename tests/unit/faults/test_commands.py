@@ -14,7 +14,7 @@ from node.faults.link_faults import LinkFaults
 from node.members import parse_server
 from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection
-from tests.unit.faults.wire import Wire
+from tests.unit.faults.wire import FakeTransport
 
 CUT = b'[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
@@ -52,7 +52,7 @@ class Owner:
         pass
 
 
-def ask(
+def send_request(
     method: str,
     body: bytes = b"",
     *more: str,
@@ -61,7 +61,7 @@ def ask(
     name: str = "localhost:8080",
 ) -> tuple[int, bytes, LinkFaults]:
     """Send one request in small pieces; return the status, body and faults."""
-    owner, wire = Owner(lab), Wire(host)
+    owner, wire = Owner(lab), FakeTransport(host)
     port = AdminPort(cast(Config, Settings()), cast(Any, Commands()), owner)
     lines = [
         f"{method} /commands/quorumlab/link-faults HTTP/1.1",
@@ -86,7 +86,7 @@ def ask(
 
 
 def test_a_link_fault_is_set_and_listed():
-    status, body, faults = ask("POST", CUT)
+    status, body, faults = send_request("POST", CUT)
     assert status == 200
     assert [fault["id"] for fault in json.loads(body)] == ["x"]
     assert faults.cut(2)
@@ -95,38 +95,38 @@ def test_a_link_fault_is_set_and_listed():
 
 @pytest.mark.parametrize("method", ["GET", "DELETE"])
 def test_fault_list_is_initially_empty(method: str):
-    status, body, _ = ask(method)
+    status, body, _ = send_request(method)
     assert (status, json.loads(body)) == (200, [])
 
 
 def test_invalid_fault_command_gets_a_one_line_400():
-    status, body, faults = ask("POST", b'{"to": 9, "action": "cut"}')
+    status, body, faults = send_request("POST", b'{"to": 9, "action": "cut"}')
     assert (status, body) == (400, b"there is no other server 9\n")
     assert faults.listed() == []
 
 
 @pytest.mark.parametrize("host", ["10.1.2.3", "fe80::1%eth0", "?"])
 def test_fault_command_from_a_remote_address_is_forbidden(host: str):
-    status, _, faults = ask("POST", CUT, host=host)
+    status, _, faults = send_request("POST", CUT, host=host)
     assert status == 403
     assert faults.listed() == []
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "127.8.8.8", "::1"])
 def test_fault_commands_are_accepted_from_local_addresses(host: str):
-    assert ask("GET", host=host)[0] == 200
+    assert send_request("GET", host=host)[0] == 200
 
 
 def test_fault_command_with_an_origin_header_is_forbidden():
-    status, _, faults = ask("POST", CUT, "Origin: http://evil.example")
+    status, _, faults = send_request("POST", CUT, "Origin: http://evil.example")
     assert status == 403
     assert faults.listed() == []
 
 
 def test_head_response_has_no_body_even_on_errors():
-    assert ask("HEAD", name="evil.example")[:2] == (421, b"")
-    assert ask("HEAD", host="10.1.2.3")[:2] == (403, b"")
-    assert ask("HEAD")[:2] == (200, b"")
+    assert send_request("HEAD", name="evil.example")[:2] == (421, b"")
+    assert send_request("HEAD", host="10.1.2.3")[:2] == (403, b"")
+    assert send_request("HEAD")[:2] == (200, b"")
 
 
 @pytest.mark.parametrize(
@@ -145,24 +145,26 @@ def test_head_response_has_no_body_even_on_errors():
     ],
 )
 def test_host_header_is_validated(name: str, status: int):
-    assert ask("GET", name=name)[0] == status
+    assert send_request("GET", name=name)[0] == status
 
 
 def test_fault_commands_are_disabled_outside_a_lab():
-    status, _, faults = ask("POST", CUT, lab="")
+    status, _, faults = send_request("POST", CUT, lab="")
     assert status == 405
     assert faults.listed() == []
-    assert b"Unknown command" in ask("GET", lab="")[1]
+    assert b"Unknown command" in send_request("GET", lab="")[1]
 
 
 def test_oversized_fault_command_is_rejected():
-    status, _, faults = ask("POST", b" " * (70 * 1024))
+    status, _, faults = send_request("POST", b" " * (70 * 1024))
     assert status == 413
     assert faults.listed() == []
 
 
 def test_lab_token_authorizes_a_remote_fault_command() -> None:
-    status, _, faults = ask("POST", CUT, "X-Quorumlab-Token: secret", host="172.17.0.1")
+    status, _, faults = send_request(
+        "POST", CUT, "X-Quorumlab-Token: secret", host="172.17.0.1"
+    )
     assert status == 200
     assert faults.cut(2)
 
@@ -170,12 +172,12 @@ def test_lab_token_authorizes_a_remote_fault_command() -> None:
 @pytest.mark.parametrize("shown", ["", "Secret", "secret ü"])
 def test_wrong_lab_token_is_rejected(shown: str) -> None:
     header = f"X-Quorumlab-Token: {shown}"
-    assert ask("POST", CUT, header, host="172.17.0.1")[0] in (400, 403)
+    assert send_request("POST", CUT, header, host="172.17.0.1")[0] in (400, 403)
 
 
 def test_origin_header_is_forbidden_even_with_the_lab_token() -> None:
     origin, secret = "Origin: http://evil.example", "X-Quorumlab-Token: secret"
-    assert ask("POST", CUT, origin, secret)[0] == 403
+    assert send_request("POST", CUT, origin, secret)[0] == 403
 
 
 def test_faults_are_restored_after_a_restart() -> None:

@@ -10,7 +10,7 @@ from node.faults.commands import CommandRefused
 from node.faults.link_faults import LinkFaults, one_notification, packets_in
 from node.wire.quorum import PacketType, pack_bare, pack_data
 from tests.unit import leaping
-from tests.unit.faults.wire import Wire
+from tests.unit.faults.wire import FakeTransport
 
 COMMIT = pack_bare(PacketType.COMMIT, 7)
 PROPOSAL = pack_data(PacketType.PROPOSAL, 8, b"x" * 40)
@@ -24,16 +24,16 @@ def in_a_loop(test: Callable[[], Coroutine[Any, Any, None]]) -> Callable[[], Non
     return run
 
 
-def lab() -> tuple[LinkFaults, Wire, Any]:
+def lab() -> tuple[LinkFaults, FakeTransport, Any]:
     """Return the link faults, a fake transport to server 2, and its wrapper."""
-    faults, wire = LinkFaults("lab", {2, 3}), Wire()
+    faults, wire = LinkFaults("lab", {2, 3}), FakeTransport()
     line = faults.wrap(wire, packets_in)
     assert faults.meet(line, 2)
     return faults, wire, line
 
 
 def test_connections_are_not_wrapped_outside_a_lab() -> None:
-    faults, wire = LinkFaults("", {2}), Wire()
+    faults, wire = LinkFaults("", {2}), FakeTransport()
     wrapped: object = faults.wrap(wire, packets_in)
     assert wrapped is wire
     assert faults.meet(wire, 2)
@@ -66,7 +66,7 @@ async def test_close_is_deferred_until_the_cut_is_healed() -> None:
 @in_a_loop
 async def test_link_fault_does_not_affect_other_peers() -> None:
     faults, _, _ = lab()
-    other = Wire()
+    other = FakeTransport()
     line = faults.wrap(other, packets_in)
     faults.meet(line, 3)
     faults.handle(b'[{"to": 2, "action": "cut"}]')
@@ -88,7 +88,7 @@ async def test_hold_from_commit_also_holds_every_later_packet() -> None:
 @in_a_loop
 async def test_hold_on_a_packet_type_lets_votes_through() -> None:
     faults, _, _ = lab()
-    wire = Wire()
+    wire = FakeTransport()
     votes = faults.wrap(wire, one_notification)
     faults.meet(votes, 2)
     faults.handle(b'{"to": 2, "action": "hold", "from_type": "COMMIT"}')
@@ -136,7 +136,7 @@ async def test_outgoing_connection_waits_while_the_link_is_cut() -> None:
 async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> None:
     faults, _, _ = lab()
     faults.handle(b'{"to": 3, "action": "cut", "id": "g"}')
-    wire = Wire()
+    wire = FakeTransport()
     line = faults.wrap(wire, packets_in)
     assert not faults.meet(line, 3)
     assert not wire.reading
@@ -206,6 +206,6 @@ async def test_an_ignored_peer_is_not_read_but_still_written_to() -> None:
     faults.handle(b'{"to": 2, "action": "ignore"}')
     line.write(COMMIT)
     assert (wire.reading, wire.sent) == (False, COMMIT)
-    assert not faults.meet(faults.wrap(Wire(), packets_in), 2)
+    assert not faults.meet(faults.wrap(FakeTransport(), packets_in), 2)
     faults.clear()
     assert wire.reading

@@ -22,7 +22,7 @@ def no_faults() -> NodeFaults:
     return NodeFaults(lambda _note: None)
 
 
-def ask(faults: NodeFaults, **order: Any) -> list[dict[str, Any]]:
+def set_fault(faults: NodeFaults, **order: Any) -> list[dict[str, Any]]:
     return faults.handle(json.dumps([{"id": "f1", **order}]).encode())
 
 
@@ -43,7 +43,7 @@ def logged(
     return log, disk
 
 
-def unsynced(log: TxnLog, disk: FaultyFiles, zxids: range) -> None:
+def write_unsynced(log: TxnLog, disk: FaultyFiles, zxids: range) -> None:
     """Write a batch whose sync never completes."""
 
     class PowerGoneError(Exception):
@@ -69,7 +69,7 @@ def read(folder: Path) -> tuple[list[int], bool]:
 def test_power_cut_loses_only_unsynced_transactions(tmp_path: Path) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
     size = disk.size("log.1")
-    unsynced(log, disk, range(4, 6))
+    write_unsynced(log, disk, range(4, 6))
     lost = disk.lose_power(torn=False)
     assert (lost.txns, lost.torn) == (2, False)
     assert disk.size("log.1") == size
@@ -87,7 +87,7 @@ def test_power_cut_removes_a_file_that_was_never_synced(tmp_path: Path) -> None:
 def test_a_torn_tail_is_seen_and_dropped(tmp_path: Path, more: range) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
     if more:
-        unsynced(log, disk, more)
+        write_unsynced(log, disk, more)
     assert disk.lose_power(torn=True).torn
     assert read(tmp_path) == ([1, 2, 3], True)
 
@@ -95,7 +95,7 @@ def test_a_torn_tail_is_seen_and_dropped(tmp_path: Path, more: range) -> None:
 def test_full_disk_fault_raises_enospc_until_cleared(tmp_path: Path) -> None:
     faults = no_faults()
     log, _ = logged(tmp_path, faults, range(1, 2))
-    ask(faults, action="full")
+    set_fault(faults, action="full")
     log.append([(2, entry(2))])
     batch = log.take()
     assert batch is not None
@@ -110,8 +110,8 @@ def test_full_disk_fault_raises_enospc_until_cleared(tmp_path: Path) -> None:
 def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
     happened: list[Any] = []
     faults = NodeFaults(lambda note: happened.append(note.event))
-    ask(faults, action="clock", ms=-5000)
-    listed = ask(faults, id="f2", action="clock", ms=2000)
+    set_fault(faults, action="clock", ms=-5000)
+    listed = set_fault(faults, id="f2", action="clock", ms=2000)
     assert faults.clock_ms == -3000
     assert [(fault["id"], fault["kind"], fault["left_ms"]) for fault in listed] == [
         ("f1", "clock", None),
@@ -130,7 +130,7 @@ def test_node_fault_expires_after_its_duration() -> None:
     async def live() -> None:
         happened: list[Any] = []
         faults = NodeFaults(lambda note: happened.append(note.event))
-        listed = ask(faults, action="fsync-delay", ms=800, for_ms=40)
+        listed = set_fault(faults, action="fsync-delay", ms=800, for_ms=40)
         assert listed[0]["left_ms"] == 40
         await asyncio.sleep(0.039)
         assert faults.fsync_delay_ms == 800

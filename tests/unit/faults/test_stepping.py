@@ -12,14 +12,14 @@ from node.faults.link_faults import LinkFaults, packets_in
 from node.faults.stepping import SteppedTransport, Stepping
 from node.shell.timers import Timers
 from node.wire.quorum import PacketType, pack_bare
-from tests.unit.faults.wire import Wire
+from tests.unit.faults.wire import FakeTransport
 
 PROPOSAL = pack_bare(PacketType.PROPOSAL, 1)
 COMMIT = pack_bare(PacketType.COMMIT, 1)
 
 
 @contextmanager
-def stepping() -> Iterator[tuple[Stepping, SteppedTransport, Wire]]:
+def stepping() -> Iterator[tuple[Stepping, SteppedTransport, FakeTransport]]:
     """A node in step mode, with a connection to server 2."""
     import asyncio
 
@@ -32,7 +32,7 @@ def stepping() -> Iterator[tuple[Stepping, SteppedTransport, Wire]]:
                 Timers(lambda _name: None),
                 lambda _note: None,
             )
-            wire = Wire()
+            wire = FakeTransport()
             line = node.wrap(wire, packets_in)
             assert node.meet(line, 2)
             node.turn(on=True)
@@ -41,7 +41,7 @@ def stepping() -> Iterator[tuple[Stepping, SteppedTransport, Wire]]:
             asyncio.events._set_running_loop(None)
 
 
-def ask(node: Stepping, **order: Any) -> dict[str, Any]:
+def send_command(node: Stepping, **order: Any) -> dict[str, Any]:
     return node.handle(json.dumps(order).encode())
 
 
@@ -55,7 +55,7 @@ def test_held_messages_are_listed_and_delivered_one_at_a_time() -> None:
             (2, "COMMIT", False),
         ]
         assert bytes.fromhex(waiting[0]["data"]) == PROPOSAL
-        ask(node, deliver=1, to=2)
+        send_command(node, deliver=1, to=2)
         assert wire.sent == PROPOSAL
         assert [m["number"] for m in node.listed()["waiting"]] == [2]
 
@@ -64,16 +64,16 @@ def test_out_of_order_delivery_must_be_requested_explicitly() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
         with pytest.raises(CommandRefused, match="#1"):
-            ask(node, deliver=2, to=2)
+            send_command(node, deliver=2, to=2)
         assert wire.sent == b""
-        ask(node, deliver=2, to=2, out_of_order=True)
+        send_command(node, deliver=2, to=2, out_of_order=True)
         assert wire.sent == COMMIT
 
 
 def test_leaving_step_mode_releases_held_messages_in_order() -> None:
     with stepping() as (node, line, wire):
         line.write(PROPOSAL + COMMIT)
-        ask(node, on=False)
+        send_command(node, on=False)
         assert wire.sent == PROPOSAL + COMMIT
         line.write(PROPOSAL)
         assert wire.sent == PROPOSAL + COMMIT + PROPOSAL
@@ -91,7 +91,7 @@ def test_close_waits_for_the_last_held_message() -> None:
         line.write(COMMIT)
         line.close()
         assert (wire.closed, wire.reading, line.is_closing()) == (False, False, True)
-        ask(node, deliver=1, to=2)
+        send_command(node, deliver=1, to=2)
         assert (wire.sent, wire.closed) == (COMMIT, True)
 
 
@@ -127,8 +127,8 @@ def test_clock_can_be_advanced_only_in_step_mode() -> None:
         timers.set("tick", 500)
         moved: list[int] = []
         node.moved = lambda: moved.append(timers.now_ms())
-        assert ask(node, advance_ms=200)["timers"] == {"tick": 300}
+        assert send_command(node, advance_ms=200)["timers"] == {"tick": 300}
         assert len(moved) == 1
-        ask(node, on=False)
+        send_command(node, on=False)
         with pytest.raises(CommandRefused):
-            ask(node, advance_ms=1)
+            send_command(node, advance_ms=1)

@@ -10,7 +10,7 @@ from node.faults.commands import CommandRefused
 from node.faults.tap import MOST, SHOWN_BYTES, Tap
 
 
-class Setting:
+class TapHarness:
     """A tap with a fake clock, and the events that it published."""
 
     def __init__(self) -> None:
@@ -28,7 +28,7 @@ class Setting:
 
 
 def test_tap_is_open_only_for_the_requested_duration() -> None:
-    here = Setting()
+    here = TapHarness()
     assert not here.tap.open
     here.ask(for_ms=1000)
     assert here.tap.open
@@ -42,7 +42,7 @@ def test_tap_is_open_only_for_the_requested_duration() -> None:
 
 
 def test_tap_reports_message_type_size_and_first_bytes() -> None:
-    here = Setting()
+    here = TapHarness()
     here.tap.sent(3, [("COMMIT", b"\x00\x01"), ("PING", b"\x02"), ("", b"a tree")])
     here.tap.sent(2, [("PROPOSAL", bytes(1000))])
     first, second = here.told
@@ -51,7 +51,7 @@ def test_tap_reports_message_type_size_and_first_bytes() -> None:
 
 
 def test_tap_is_rate_limited_and_counts_skipped_messages() -> None:
-    here = Setting()
+    here = TapHarness()
     here.tap.sent(2, [("COMMIT", b"x")] * (MOST * 10))
     assert len(here.told) == MOST
     here.now_s += 1
@@ -64,7 +64,7 @@ def test_tap_is_rate_limited_and_counts_skipped_messages() -> None:
 def test_tap_command_without_a_valid_duration_is_rejected(
     order: dict[str, object],
 ) -> None:
-    here = Setting()
+    here = TapHarness()
     with pytest.raises(CommandRefused):
         here.ask(**order)
     assert not here.tap.open

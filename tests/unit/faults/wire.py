@@ -1,7 +1,7 @@
 """A stand-in for an asyncio transport."""
 
 
-class Wire:
+class FakeTransport:
     """A fake transport that records what is written."""
 
     def __init__(self, host: str = "") -> None:

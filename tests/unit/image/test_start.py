@@ -84,7 +84,7 @@ def test_zoo_cfg_falls_back_to_the_data_dir_if_conf_is_unwritable(
 # --- what a reconfig left -------------------------------------------------------------
 
 
-def reconfigured(config: Path, *lines: str, version: int = 0x100000005) -> None:
+def save_membership(config: Path, *lines: str, version: int = 0x100000005) -> None:
     """Save a new membership, as the server does after a reconfig."""
     members = read_ensemble("\n".join([*lines, f"version={version:x}"]))
     ConfigFiles(load_config(str(config))).save(members, members)
@@ -100,7 +100,7 @@ def test_restart_keeps_reconfigured_members_and_applies_other_variables(
     said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     config = image.prepare(said, "")
     assert config.parent == folder / "data", "it outlives the container"
-    reconfigured(config, *THREE.split())
+    save_membership(config, *THREE.split())
     capsys.readouterr()
 
     for _ in range(2):
@@ -120,7 +120,7 @@ def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> Non
     said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
     said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     config = image.prepare(said, "")
-    reconfigured(config, *TWO.split(), version=0x100000000)  # at the first election
+    save_membership(config, *TWO.split(), version=0x100000000)  # at the first election
     again = image.prepare({**said, "ZOO_SERVERS": THREE}, "")
     assert load_config(str(again)).voters == {1, 2, 3}
 
@@ -131,7 +131,7 @@ def test_removed_member_restarts_as_an_observer(
     """Two removed servers must not elect a leader from their old member list."""
     said = variables(folder, ZOO_MY_ID="3", ZOO_SERVERS=THREE)
     said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
-    reconfigured(image.prepare(said, ""), *TWO.split())
+    save_membership(image.prepare(said, ""), *TWO.split())
     for _ in range(2):
         again = load_config(str(image.prepare(said, "")))
         assert again.voters == {1, 2}

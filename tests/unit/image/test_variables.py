@@ -13,7 +13,7 @@ TRIO = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
 THREE = "zoo1:2888:3888,zoo2:2888:3888;zoo3:2888:3888:observer"
 
 
-def of_trio(**variables: str) -> GeneratedConfig:
+def read_with_three_servers(**variables: str) -> GeneratedConfig:
     return read({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "1", **variables})
 
 
@@ -31,13 +31,13 @@ def test_defaults_match_the_official_image() -> None:
     "setting", OFFICIAL.settings, ids=lambda setting: setting.variable
 )
 def test_each_official_variable_sets_its_key(setting: Setting) -> None:
-    sheet = of_trio(**{setting.variable: "7"})
+    sheet = read_with_three_servers(**{setting.variable: "7"})
     assert f"{setting.key}=7" in sheet.lines
     assert sheet.warnings == ()
 
 
 def test_zoo_cfg_extra_overrides_other_settings() -> None:
-    lines = of_trio(ZOO_CFG_EXTRA="snapCount=1000 tickTime=500").lines
+    lines = read_with_three_servers(ZOO_CFG_EXTRA="snapCount=1000 tickTime=500").lines
     assert lines.index("tickTime=500") > lines.index("tickTime=2000")
     assert "snapCount=1000" in lines
     assert lines[-3:] == tuple(TRIO.split())
@@ -108,12 +108,14 @@ def test_missing_id_is_taken_from_myid_or_the_host_name() -> None:
 
 
 def test_wildcard_peer_address_produces_a_warning() -> None:
-    sheet = of_trio(ZOO_SERVERS=TRIO.replace("zoo1", "0.0.0.0"))
+    sheet = read_with_three_servers(ZOO_SERVERS=TRIO.replace("zoo1", "0.0.0.0"))
     assert [text[:19] for text in sheet.warnings] == ["server.1 is 0.0.0.0"]
 
 
 def test_ignored_or_misspelled_variables_produce_warnings() -> None:
-    sheet = of_trio(ZOO_HEAP_SIZE="9", ZOO_SERVER="x", ZOO_LOG_DIR="/logs", HOME="/")
+    sheet = read_with_three_servers(
+        ZOO_HEAP_SIZE="9", ZOO_SERVER="x", ZOO_LOG_DIR="/logs", HOME="/"
+    )
     assert sheet.warnings == (
         "ZOO_HEAP_SIZE has no effect here: there is no JVM",
         "ZOO_SERVER is not a variable of the official image; did you mean ZOO_SERVERS?",
@@ -122,7 +124,9 @@ def test_ignored_or_misspelled_variables_produce_warnings() -> None:
 
 
 def test_zookeeper_properties_in_jvmflags_become_settings() -> None:
-    sheet = of_trio(JVMFLAGS="-Xmx1g -Dzookeeper.snapCount=12 -Djute.maxbuffer=9")
+    sheet = read_with_three_servers(
+        JVMFLAGS="-Xmx1g -Dzookeeper.snapCount=12 -Djute.maxbuffer=9"
+    )
     assert sheet.lines[:2] == ("snapCount=12", "jute.maxbuffer=9")
     assert [text.split()[1] for text in sheet.warnings] == ["-Xmx1g"]
 
@@ -130,12 +134,12 @@ def test_zookeeper_properties_in_jvmflags_become_settings() -> None:
 # --- Bitnami's ----------------------------------------------------------------------
 
 
-def bitnamis(**variables: str) -> GeneratedConfig:
+def read_bitnami(**variables: str) -> GeneratedConfig:
     return read({"ZOO_SERVER_ID": "2", "ZOO_SERVERS": THREE, **variables})
 
 
 def test_bitnamis_variables_have_their_own_names_and_defaults() -> None:
-    sheet = bitnamis(ALLOW_ANONYMOUS_LOGIN="yes", ZOO_PORT_NUMBER="2191")
+    sheet = read_bitnami(ALLOW_ANONYMOUS_LOGIN="yes", ZOO_PORT_NUMBER="2191")
     assert {
         *("dataDir=/bitnami/zookeeper/data", "initLimit=10", "syncLimit=5"),
         *("clientPort=2191", "4lw.commands.whitelist=srvr, mntr"),
@@ -148,18 +152,18 @@ def test_bitnamis_variables_have_their_own_names_and_defaults() -> None:
 @pytest.mark.parametrize("setting", BITNAMI.settings, ids=lambda one: one.variable)
 def test_each_variable_of_bitnamis_sets_its_key(setting: Setting) -> None:
     variables = {setting.switch: "yes", setting.variable: "yes"}
-    sheet = bitnamis(**variables)
+    sheet = read_bitnami(**variables)
     assert f"{setting.key}={'true' if setting.yes_no else 'yes'}" in sheet.lines
     assert sheet.warnings == ()
 
 
 def test_bitnamis_servers_may_carry_their_ids() -> None:
-    sheet = bitnamis(ZOO_SERVERS="a:2888:3888::4 b:2888:3888::2")
+    sheet = read_bitnami(ZOO_SERVERS="a:2888:3888::4 b:2888:3888::2")
     assert sheet.lines[-2:] == ("server.4=a:2888:3888", "server.2=b:2888:3888")
 
 
 def test_bitnami_tls_disables_the_plain_client_port() -> None:
-    lines = bitnamis(
+    lines = read_bitnami(
         ZOO_TLS_CLIENT_ENABLE="true",
         ZOO_TLS_CLIENT_KEYSTORE_FILE="/k.jks",
         ZOO_TLS_QUORUM_ENABLE="yes",
@@ -172,7 +176,7 @@ def test_bitnami_tls_disables_the_plain_client_port() -> None:
 
 
 def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
-    lines = bitnamis(
+    lines = read_bitnami(
         ZOO_CFG_commitLogCount="9", ZOO_ENABLE_PROMETHEUS_METRICS="yes"
     ).lines
     assert "commitLogCount=9" in lines
@@ -182,14 +186,14 @@ def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
 
 def test_zoo_my_id_selects_the_official_image_defaults() -> None:
     """Who copied one name of Bitnami's keeps the official image's rules."""
-    sheet = of_trio(ALLOW_ANONYMOUS_LOGIN="yes")
+    sheet = read_with_three_servers(ALLOW_ANONYMOUS_LOGIN="yes")
     assert "dataDir=/data" in sheet.lines
 
 
 def test_invalid_setting_in_zoo_cfg_extra_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "myid").write_text("1\n")
     refused = "quorumListenOnAllIPs=perhaps"
-    sheet = of_trio(ZOO_CFG_EXTRA=refused, ZOO_DATA_DIR=str(tmp_path))
+    sheet = read_with_three_servers(ZOO_CFG_EXTRA=refused, ZOO_DATA_DIR=str(tmp_path))
     with pytest.raises(ConfigError, match="Invalid option perhaps"):
         read_config("zoo.cfg", "\n".join(sheet.lines))
 

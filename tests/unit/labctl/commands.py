@@ -23,20 +23,20 @@ _TAKEN = frozenset(
 )
 
 
-def offered(text: str) -> Iterator[str]:
+def suggested_commands(text: str) -> Iterator[str]:
     """Yield the commands in a text, without the prose that follows each."""
     for found in re.finditer(r"(?<![\w/.~-])labctl +(?=\S)", text):
         rest = _END.split(text[found.end() :], maxsplit=1)[0]
         if rest and not _NO_COMMAND.match(rest):
-            yield f"labctl {_typed(rest)}"
+            yield f"labctl {_command_part(rest)}"
 
 
-def _typed(rest: str) -> str:
+def _command_part(rest: str) -> str:
     """Return the command part of a sentence: `logs 2` from `logs 2 shows why`."""
     taken: list[str] = []
     for found in _WORD.finditer(rest):
         word = found[0].rstrip(",;:.)")
-        if taken and re.fullmatch("[a-z]+", word) and not _is_taken(word, taken):
+        if taken and re.fullmatch("[a-z]+", word) and not _is_argument(word, taken):
             break
         taken.append(word)
         if word != found[0]:
@@ -44,7 +44,7 @@ def _typed(rest: str) -> str:
     return " ".join(taken)
 
 
-def _is_taken(word: str, before: list[str]) -> bool:
+def _is_argument(word: str, before: list[str]) -> bool:
     """Return whether a word is an argument or an option value of the command."""
     invocation = Invocation(before)
     with suppress(LabError):

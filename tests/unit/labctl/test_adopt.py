@@ -37,7 +37,7 @@ server.2=127.0.0.1:26889:26989;0.0.0.0:26182
 """
 
 
-def modern(tmp_path: Path) -> str:
+def write_configs_with_client_ports(tmp_path: Path) -> str:
     """Write files whose client ports stand in the server lines; return their glob."""
     for sid in (1, 2):
         data = tmp_path / f"d{sid}"
@@ -48,7 +48,9 @@ def modern(tmp_path: Path) -> str:
 
 
 def test_client_port_is_read_from_the_server_line(tmp_path: Path) -> None:
-    lab = adopt(LabSpec(config=modern(tmp_path)), "x", tmp_path / "lab")
+    lab = adopt(
+        LabSpec(config=write_configs_with_client_ports(tmp_path)), "x", tmp_path / "lab"
+    )
     assert lab.connection == "127.0.0.1:26181,127.0.0.1:26182"
     assert [node.admin for node in lab.nodes] == [0, 0]
     check_ports(lab)  # 8080 is nobody's
@@ -71,7 +73,7 @@ def test_flags_that_conflict_with_config_files_are_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, asked: LabSpec, refused: str
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path / "home"))
-    spec = asked._replace(config=modern(tmp_path))
+    spec = asked._replace(config=write_configs_with_client_ports(tmp_path))
     with pytest.raises(LabError) as error:
         up("x", spec, Console("en"), together=False, sure=True)
     assert error.value.code == USAGE

@@ -93,7 +93,7 @@ class Client:
         Client.closed = True
 
 
-def held(
+def reported_stages(
     monkeypatch: pytest.MonkeyPatch, folder: Path, live: Any, after_s: float
 ) -> list[str]:
     """Return the session and stages that an unanswered async write reports."""
@@ -129,7 +129,7 @@ def test_async_session_is_held_for_the_requested_time(
         lived.append((seconds, helper.stage, wanted()))
         return True
 
-    said = held(monkeypatch, tmp_path, live, after_s)
+    said = reported_stages(monkeypatch, tmp_path, live, after_s)
     assert said == ["0x77", SENT]
     before = OPEN if math.isinf(after_s) else SEND_REQUESTED
     assert lived == [
@@ -151,7 +151,7 @@ def test_nothing_is_sent_once_the_session_has_expired(
     async def live(*_: object) -> bool:
         return answers.pop(0)
 
-    said = held(monkeypatch, tmp_path, live, math.inf)
+    said = reported_stages(monkeypatch, tmp_path, live, math.inf)
     assert said == ["0x77"]
     assert running(tmp_path) == []
 

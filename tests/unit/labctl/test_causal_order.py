@@ -25,7 +25,7 @@ PROPOSED, LOGGED, COMMITTED = (
 )
 
 
-def told(*happened: tuple[float, int, object]) -> list[Record]:
+def records_at(*happened: tuple[float, int, object]) -> list[Record]:
     """Return records built from (milliseconds, node, event) tuples."""
     stream = Stream()
     for at_ms, node, event in happened:
@@ -38,7 +38,7 @@ def kinds(records: list[Record]) -> list[tuple[int, type]]:
 
 
 def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
-    records = told(
+    records = records_at(
         (1.0, 1, LOGGED(E1 + 1, E1 + 1, 1)),
         (1.1, 1, COMMITTED(E1 + 1, E1 + 1, 1)),
         (20.0, 2, PROPOSED(E1 + 1, E1 + 3, 3)),
@@ -54,7 +54,7 @@ def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
 
 def test_much_later_events_are_not_reordered() -> None:
     """A deposed leader may report its old commits later, as a learner."""
-    records = told(
+    records = records_at(
         (1.0, 1, COMMITTED(E1 + 1, E1 + 1, 1)),
         (LATE_MS + 2, 2, PROPOSED(E1 + 1, E1 + 1, 1)),
         (LATE_MS + 3, 2, COMMITTED(E1 + 1, E1 + 1, 1)),
@@ -64,7 +64,7 @@ def test_much_later_events_are_not_reordered() -> None:
 
 def test_causal_cycle_loses_no_records() -> None:
     ping, pong = "0.1", "3.1"
-    one, other = told((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
+    one, other = records_at((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
     one, other = one._replace(id=pong, cause=(ping,)), other._replace(id=ping)
     other = other._replace(cause=(pong,))
     assert sorted(causal_order([one, other])) == sorted([one, other])
@@ -87,7 +87,7 @@ writes = st.lists(
 def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
     drawn: list[Drawn],
 ) -> None:
-    records = told(
+    records = records_at(
         *(
             (at_ms, node, kind(low, low + more, more + 1))
             for at_ms, node, kind, low, more in sorted(drawn, key=lambda one: one[0])
@@ -102,7 +102,7 @@ def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
 
 
 def test_buffered_records_are_released_in_causal_order() -> None:
-    records = told(
+    records = records_at(
         (1.0, 1, LOGGED(E1 + 1, E1 + 1, 1)), (15.0, 2, PROPOSED(E1 + 1, E1 + 1, 1))
     )
     hold = ReorderBuffer(40.0)
@@ -139,7 +139,7 @@ def check_pictures(run: Recording) -> None:
 def test_causal_cycle_does_not_move_a_stop_after_the_restart() -> None:
     """Under load, two batched events can each depend on the other."""
     stopped = events.NodeStopped("SIGTERM", 0)
-    records = told(
+    records = records_at(
         (0.0, 1, LOGGED(E1 + 1, E1 + 1, 1)),
         (1.0, 2, PROPOSED(E1 + 1, E1 + 1, 1)),
         (2.0, 1, stopped),

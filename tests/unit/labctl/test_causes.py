@@ -27,7 +27,7 @@ def cleared(name: str, why: str) -> fault_events.LinkFaultCleared:
     return fault_events.LinkFaultCleared(f"{name}>1", 1, "cut", why)
 
 
-def told(*happened: tuple[int, object]) -> list[Record]:
+def records_of(*happened: tuple[int, object]) -> list[Record]:
     stream = Stream()
     for second, (node, event) in enumerate(happened):
         stream.at(second, node, event)
@@ -35,7 +35,7 @@ def told(*happened: tuple[int, object]) -> list[Record]:
 
 
 def test_healed_fault_is_not_blamed_when_a_kill_explains_the_lost_leader() -> None:
-    records = told(
+    records = records_of(
         (LAB, NodeEnded(2, "killed")),
         (LAB, cut("f1")),
         (LAB, FaultHealed("f1", "asked")),
@@ -45,19 +45,19 @@ def test_healed_fault_is_not_blamed_when_a_kill_explains_the_lost_leader() -> No
 
 
 def test_expired_fault_is_not_blamed_when_a_pause_explains_the_lost_leader() -> None:
-    records = told(
+    records = records_of(
         (LAB, NodePaused(2)), (LAB, cut("f1")), (2, cleared("f1", "time-up")), (1, LOST)
     )
     assert inferred_cause(records, 3) == 0
 
 
 def test_healed_fault_is_blamed_when_there_is_no_other_cause() -> None:
-    records = told((LAB, cut("f1")), (LAB, FaultHealed("f1", "asked")), (1, LOST))
+    records = records_of((LAB, cut("f1")), (LAB, FaultHealed("f1", "asked")), (1, LOST))
     assert inferred_cause(records, 2) == 0
 
 
 def test_leader_loss_after_a_resume_is_traced_to_the_pause() -> None:
-    records = told(
+    records = records_of(
         (LAB, VerbGiven("pause", ("1",), (1,))),
         (LAB, NodePaused(1)),
         (LAB, NodeResumed(1)),
@@ -68,23 +68,23 @@ def test_leader_loss_after_a_resume_is_traced_to_the_pause() -> None:
 
 
 def test_delayed_vote_is_attributed_to_the_clearing_of_the_link_fault() -> None:
-    records = told((2, SENT), (2, cleared("f1", "asked")), (1, HEARD))
+    records = records_of((2, SENT), (2, cleared("f1", "asked")), (1, HEARD))
     assert unblocking_event(records, 0, 2) == 1
 
 
 def test_clearing_an_unrelated_link_fault_does_not_explain_a_delivery() -> None:
     other = fault_events.LinkFaultCleared("f1>3", 3, "cut", "asked")
-    records = told((2, SENT), (2, other), (1, HEARD))
+    records = records_of((2, SENT), (2, other), (1, HEARD))
     assert unblocking_event(records, 0, 2) is None
 
 
 def test_delivery_to_a_paused_node_is_attributed_to_its_resume() -> None:
-    records = told((2, SENT), (LAB, NodeResumed(1)), (1, HEARD))
+    records = records_of((2, SENT), (LAB, NodeResumed(1)), (1, HEARD))
     assert unblocking_event(records, 0, 2) == 1
 
 
 def test_peer_connection_is_attributed_to_an_election_on_either_end() -> None:
-    records = told(
+    records = records_of(
         (1, votes_for_itself(1, 1)),
         (3, votes_for_itself(3, 1)),
         (1, events.PeerConnected(2)),
@@ -93,7 +93,7 @@ def test_peer_connection_is_attributed_to_an_election_on_either_end() -> None:
 
 
 def test_cleared_link_fault_is_attributed_to_its_expiry_or_to_heal() -> None:
-    records = told(
+    records = records_of(
         (LAB, cut("f1")),
         (LAB, VerbGiven("heal", ("f2",), ())),
         (2, cleared("f1", "time-up")),

@@ -12,7 +12,7 @@ from node import events
 from tests.unit.labctl.streams import Stream, first_quorum, started, votes_for_itself
 
 
-def after(stream: Stream, world: ClusterState | None = None) -> ClusterState:
+def state_after(stream: Stream, world: ClusterState | None = None) -> ClusterState:
     world = world or initial_state((1, 2, 3), ())
     for record in stream.records:
         world = advance(world, record)
@@ -22,9 +22,9 @@ def after(stream: Stream, world: ClusterState | None = None) -> ClusterState:
 def test_lone_voter_is_settled_once_it_is_looking() -> None:
     stream = Stream()
     stream.at(0.0, 1, started(1))
-    assert not has_started_voting(after(stream), 1)
+    assert not has_started_voting(state_after(stream), 1)
     stream.at(0.1, 1, votes_for_itself(1, 1))
-    world = after(stream)
+    world = state_after(stream)
     assert has_started_voting(world, 1)
     assert settled(world)
 
@@ -34,42 +34,42 @@ def test_majority_is_settled_when_every_live_node_serves() -> None:
     everything = stream.records
     for length in range(len(everything)):
         stream.records = everything[:length]
-        world = after(stream)
+        world = state_after(stream)
         voters = [peer for peer in world.alive() if peer.state]
         if settled(world) and len(voters) >= 2:
             assert set(serving(world)) == {peer.sid for peer in world.alive()}
     stream.records = everything
-    assert settled(after(stream))
+    assert settled(state_after(stream))
 
 
 def test_cluster_is_not_settled_right_after_the_leader_dies() -> None:
-    world = with_node_down(after(first_quorum()), 2)
+    world = with_node_down(state_after(first_quorum()), 2)
     assert not settled(world)
 
 
 def test_cluster_settles_once_the_leader_notices_a_dead_follower() -> None:
-    world = with_node_down(after(first_quorum()), 1)
+    world = with_node_down(state_after(first_quorum()), 1)
     assert not settled(world)
     stream = Stream()
     stream.at(2.0, 2, events.LearnerLost(1, False, "closed", 2, 2, 3))
-    assert settled(after(stream, world))
+    assert settled(state_after(stream, world))
 
 
 def test_a_paused_node_counts_as_gone_until_it_is_resumed() -> None:
-    world = with_pause(after(first_quorum()), 3, paused=True)
+    world = with_pause(state_after(first_quorum()), 3, paused=True)
     assert [peer.sid for peer in world.alive()] == [1, 2]
     assert not settled(world)
     assert settled(with_pause(world, 3, paused=False))
 
 
 def test_without_a_majority_it_settles_when_nobody_serves() -> None:
-    world = with_node_down(with_node_down(after(first_quorum()), 1), 3)
+    world = with_node_down(with_node_down(state_after(first_quorum()), 1), 3)
     assert not settled(world)
     stream = Stream()
     stream.at(2.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(2.1, 2, events.LeadershipLost("no-quorum", (2,), 2))
     stream.at(2.1, 2, events.StateChanged("LEADING", "LOOKING", "no-quorum"))
-    assert settled(after(stream, world))
+    assert settled(state_after(stream, world))
 
 
 def test_cluster_with_no_live_node_is_settled() -> None:
@@ -79,7 +79,7 @@ def test_cluster_with_no_live_node_is_settled() -> None:
 def test_restart_resets_the_node_state() -> None:
     stream = Stream()
     stream.at(3.0, 2, started(2))
-    peer = after(stream, after(first_quorum())).peers[2]
+    peer = state_after(stream, state_after(first_quorum())).peers[2]
     assert (peer.up, peer.state, peer.serving, peer.learners) == (
         True,
         "",
@@ -92,7 +92,7 @@ def test_newer_epoch_wins_when_two_nodes_claim_to_lead() -> None:
     stream = first_quorum()
     stream.at(2.0, 3, events.StateChanged("FOLLOWING", "LEADING", "elected"))
     stream.at(2.1, 3, events.ServingClients("LEADING", 2))
-    world = after(stream)
+    world = state_after(stream)
     leader = world.leader()
     assert leader is not None
     assert leader.sid == 3
@@ -102,4 +102,4 @@ def test_newer_epoch_wins_when_two_nodes_claim_to_lead() -> None:
 def test_clean_stop_marks_the_node_down() -> None:
     stream = first_quorum()
     stream.at(2.0, 3, events.NodeStopped("SIGTERM", 0))
-    assert not after(stream).peers[3].up
+    assert not state_after(stream).peers[3].up

@@ -41,7 +41,7 @@ def home(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def asked(shell: str, line: str, home: Path) -> dict[str, str]:
+def completion_environment(shell: str, line: str, home: Path) -> dict[str, str]:
     """Return the environment that a shell sets to request completions."""
     typed = line.split()
     at = len(typed) if line.endswith(" ") else len(typed) - 1
@@ -62,14 +62,14 @@ def asked(shell: str, line: str, home: Path) -> dict[str, str]:
     }
 
 
-def ask(shell: str, line: str, home: Path) -> str:
+def request_completions(shell: str, line: str, home: Path) -> str:
     """Request completions for the end of the line, as the shell does."""
-    done = labctl((), asked(shell, line, home))
+    done = labctl((), completion_environment(shell, line, home))
     assert (done.returncode, done.stderr) == (0, ""), line
     return done.stdout
 
 
-def words(shell: str, answer: str) -> list[str]:
+def parse_completions(shell: str, answer: str) -> list[str]:
     """Return what the shell would offer."""
     if shell == "bash":
         return answer.split()
@@ -105,7 +105,7 @@ def words(shell: str, answer: str) -> list[str]:
 def test_completion_offers_the_expected_candidates(
     line: str, offered: set[str], home: Path
 ) -> None:
-    found = words("bash", ask("bash", line, home))
+    found = parse_completions("bash", request_completions("bash", line, home))
     assert offered
     if "1," in line:  # and the roles
         assert offered <= set(found)
@@ -121,7 +121,7 @@ def test_completion_offers_the_expected_candidates(
 def test_completion_is_the_same_in_every_shell(
     shell: str, line: str, home: Path
 ) -> None:
-    found = words(shell, ask(shell, line, home))
+    found = parse_completions(shell, request_completions(shell, line, home))
     expected = {
         "labctl st": {"status", "start", "stop", "step"},
         "labctl heal --lab wide ": {"f7", "all"},
@@ -143,7 +143,7 @@ def test_completion_is_the_same_in_every_shell(
     ],
 )
 def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> None:
-    answer = ask(shell, line, home)
+    answer = request_completions(shell, line, home)
     assert "rror" not in answer
     assert "Traceback" not in answer
 
@@ -154,7 +154,7 @@ def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
     for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
         subprocess.run(
             [sys.executable, "-c", _LISTS_MODULES, str(listed)],
-            env=asked("bash", line, home),
+            env=completion_environment("bash", line, home),
             cwd=ROOT,
             stdout=subprocess.DEVNULL,
             check=True,

@@ -88,7 +88,7 @@ def test_an_error_is_one_line_and_one_hint(capsys: pytest.CaptureFixture[str]) -
     )
 
 
-class _Left(io.StringIO):
+class _FailingStream(io.StringIO):
     """A stream whose writes fail with a given errno."""
 
     def __init__(self, number: int) -> None:
@@ -101,7 +101,7 @@ class _Left(io.StringIO):
 
 @pytest.mark.parametrize("number", [errno.EPIPE, errno.EIO])
 def test_broken_pipe_is_recorded_and_ignored(number: int) -> None:
-    pipe = Pipe(_Left(number))
+    pipe = Pipe(_FailingStream(number))
     assert not pipe.broken
     assert pipe.write("nobody hears this\n") > 0
     assert pipe.broken
@@ -111,7 +111,7 @@ def test_broken_pipe_is_recorded_and_ignored(number: int) -> None:
 
 def test_full_disk_is_not_treated_as_a_broken_pipe() -> None:
     with pytest.raises(OSError, match="No space"):
-        Pipe(_Left(errno.ENOSPC)).write("lost\n")
+        Pipe(_FailingStream(errno.ENOSPC)).write("lost\n")
 
 
 def test_quiet_console_prints_only_json(capsys: pytest.CaptureFixture[str]) -> None:

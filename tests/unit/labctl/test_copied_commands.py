@@ -20,7 +20,7 @@ from labctl.execution.parser import Invocation, tokenize
 from labctl.i18n.quoting import join_command, requote
 from labctl.i18n.text import CATALOG, Text, text
 from labctl.narration.narrator.narrate import narrate
-from tests.unit.labctl.commands import offered
+from tests.unit.labctl.commands import suggested_commands
 from tests.unit.labctl.streams import Stream
 
 ROOT = Path(__file__).parents[3]
@@ -49,7 +49,7 @@ OF_NO_LAB = (
 _AS_SHOWN = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
 
 
-def shown(sentence: str) -> str:
+def with_sample_values(sentence: str) -> str:
     """Return a catalog text with sample values for its placeholders."""
     sentence = re.sub(r"--lab \{lab\}", "--lab class", sentence)
     sentence = sentence.replace("{verb}--help", "kill --help")
@@ -66,7 +66,10 @@ def shown(sentence: str) -> str:
 def of_phrases() -> Iterator[tuple[str, str]]:
     for key, both in CATALOG.items():
         for sentence in both:
-            yield from ((key, command) for command in offered(shown(sentence)))
+            yield from (
+                (key, command)
+                for command in suggested_commands(with_sample_values(sentence))
+            )
 
 
 def of_help() -> Iterator[tuple[str, str]]:
@@ -78,7 +81,7 @@ def of_pages() -> Iterator[tuple[str, str]]:
         page = path.read_text(encoding="utf-8")
         whole = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
         found = [line or span for line, span in whole.findall(page)]
-        found += offered(whole.sub("", page))
+        found += suggested_commands(whole.sub("", page))
         yield from ((path.name, command) for command in found)
 
 
@@ -96,11 +99,13 @@ def of_exercises() -> Iterator[tuple[str, str]]:
             if said.startswith("labctl "):
                 yield path.name, said
             else:
-                yield from ((path.name, command) for command in offered(said))
+                yield from (
+                    (path.name, command) for command in suggested_commands(said)
+                )
 
 
 @cache
-def everything() -> frozenset[tuple[str, str]]:
+def all_suggestions() -> frozenset[tuple[str, str]]:
     """Return every suggested command, with the place that suggests it."""
     sources = (of_phrases(), of_help(), of_pages(), of_exercises())
     found = [set(source) for source in sources]
@@ -113,7 +118,7 @@ def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) ->
     bare, quoted = SPECIAL[shell]
     wrong = [
         (place, command)
-        for place, command in everything()
+        for place, command in all_suggestions()
         if re.search(bare, re.sub(r'"[^"]*"', "", command))
         or any(re.search(quoted, inner) for inner in re.findall(r'"([^"]*)"', command))
     ]
@@ -126,7 +131,7 @@ def words_of(command: str) -> list[str]:
 
 def test_suggested_commands_use_only_known_commands_and_options() -> None:
     wrong = []
-    for place, command in everything():
+    for place, command in all_suggestions():
         try:
             tokenize(Invocation(words_of(command)[1:]))
         except LabError as error:
@@ -140,7 +145,7 @@ def test_suggested_commands_use_only_known_commands_and_options() -> None:
 
 @pytest.mark.skipif(which("bash") is None, reason="there is no bash")
 def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
-    commands = sorted({command for _, command in everything()})
+    commands = sorted({command for _, command in all_suggestions()})
     script = [
         "set -o history -o histexpand",  # as at a prompt
         "labctl() { printf '%s\\t' labctl \"$@\"; echo; }",
@@ -162,7 +167,12 @@ def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
 def test_next_step_suggestions_contain_no_placeholders() -> None:
     lines = [both for both in CATALOG.values() if both[0].startswith("next ")]
     assert len(lines) > 15
-    commands = [one for both in lines for said in both for one in offered(shown(said))]
+    commands = [
+        one
+        for both in lines
+        for said in both
+        for one in suggested_commands(with_sample_values(said))
+    ]
     assert not [one for one in commands if re.search(r"\b[A-Z]{2,}\b|…", one)]
 
 

@@ -80,14 +80,16 @@ def call(cxid: int, kind: str, at: float, zxid: int, **how: object) -> Call:
     return asked._replace(**how)  # type: ignore[arg-type]  # by name
 
 
-def seen(created: int, changed: int, version: int) -> ZnodeStat:
+def znode_stat(created: int, changed: int, version: int) -> ZnodeStat:
     return ZnodeStat(created, changed, version, 0, 0, 0, created)
 
 
 def history() -> History:
-    made = call(1, "create", 1, 101, data="0", value="/load", stat=seen(101, 101, 0))
-    changed = call(2, "set", 2, 102, data="1", stat=seen(101, 102, 1))
-    late = call(1, "get", 3, 101, value="0", stat=seen(101, 101, 0))
+    made = call(
+        1, "create", 1, 101, data="0", value="/load", stat=znode_stat(101, 101, 0)
+    )
+    changed = call(2, "set", 2, 102, data="1", stat=znode_stat(101, 102, 1))
+    late = call(1, "get", 3, 101, value="0", stat=znode_stat(101, 101, 0))
     return History([made, changed, late._replace(client=1, session=8, order=1)])
 
 
@@ -136,7 +138,7 @@ def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
 
 def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
     told = history()
-    wrong = call(3, "set", 4, 103, data="2", stat=seen(101, 103, 5))
+    wrong = call(3, "set", 4, 103, data="2", stat=znode_stat(101, 103, 5))
     told.calls.append(wrong)
     found = check_file(saved(tmp_path, told), [log(101, 102, 103)])
     assert (len(found.by_order), found.code) == (1, BROKEN)

@@ -41,7 +41,7 @@ def ensemble(folder: Path, change: Change, *, of: int = 1) -> list[Path]:
     return paths
 
 
-def found(paths: list[Path]) -> list[Finding]:
+def findings_for(paths: list[Path]) -> list[Finding]:
     findings = report.check_files(
         paths, lambda host: [] if host == "nowhere" else ["127.0.0.1"]
     )
@@ -121,14 +121,14 @@ SABOTAGE: list[tuple[str, str, Change]] = [
 
 
 def test_valid_ensemble_has_no_findings(tmp_path: Path):
-    assert found(ensemble(tmp_path, lambda lines: lines)) == []
+    assert findings_for(ensemble(tmp_path, lambda lines: lines)) == []
 
 
 @pytest.mark.parametrize(("key", "severity", "change"), SABOTAGE)
 def test_each_config_mistake_is_reported_with_its_severity(
     tmp_path: Path, key: str, severity: str, change: Change
 ):
-    findings = found(ensemble(tmp_path, change))
+    findings = findings_for(ensemble(tmp_path, change))
     mine = [finding for finding in findings if finding.key == key]
     assert mine, f"only {[finding.key for finding in findings]}"
     assert {finding.severity for finding in mine} == {severity}
@@ -139,7 +139,9 @@ def test_each_config_mistake_is_reported_with_its_severity(
 
 def test_finding_gives_the_file_and_line_number(tmp_path: Path):
     paths = ensemble(tmp_path, add("forceSync=no"))
-    where = [finding.where for finding in found(paths) if finding.key == "no-fsync"]
+    where = [
+        finding.where for finding in findings_for(paths) if finding.key == "no-fsync"
+    ]
     assert where == [f"{paths[0]}:{len(GOOD) + 3}"]
 
 
@@ -160,7 +162,7 @@ def test_a_wrong_myid_is_found(tmp_path: Path, said: str | None, key: str):
         place.unlink()
     else:
         place.write_text(said)
-    assert key in [finding.key for finding in found(paths)]
+    assert key in [finding.key for finding in findings_for(paths)]
 
 
 def test_servers_on_one_host_must_not_share_ports_or_directories(tmp_path: Path):
@@ -169,7 +171,7 @@ def test_servers_on_one_host_must_not_share_ports_or_directories(tmp_path: Path)
         lines = path.read_text().replace("zk2:2888:3888", "zk1:2889:3889")
         lines = lines.replace("zk3:2888:3888", "zk1:2890:3890")
         path.write_text(lines.replace("data2", "data1"))
-    keys = {f.key for f in found(paths) if f.severity == FIX}
+    keys = {f.key for f in findings_for(paths) if f.severity == FIX}
     wanted = {"client-port-twice", "admin-port-twice", "data-dir-twice", "my-id-twice"}
     assert keys == wanted
 
@@ -177,7 +179,7 @@ def test_servers_on_one_host_must_not_share_ports_or_directories(tmp_path: Path)
 def test_paths_from_another_machine_are_not_errors(tmp_path: Path):
     path = tmp_path / "zoo.cfg"
     path.write_text("\n".join([*GOOD, r"dataDir=D:\\zk\\data", "dataLogDir=E:/log"]))
-    assert [f.key for f in found([path])] == ["unread", "unread"]
+    assert [f.key for f in findings_for([path])] == ["unread", "unread"]
 
 
 def test_doctor_exits_with_1_when_something_must_be_fixed(
@@ -232,6 +234,6 @@ def test_machine_check_reports_python_and_disk_sync(
 @pytest.mark.parametrize("value", ["hunter2 ", "\nhunter2"])
 def test_no_finding_shows_a_password(tmp_path: Path, value: str) -> None:
     line = f"ssl.keyStore.password={value}"
-    findings = repr(found(ensemble(tmp_path, lambda lines: [*lines, line])))
+    findings = repr(findings_for(ensemble(tmp_path, lambda lines: [*lines, line])))
     assert "***" in findings
     assert "hunter2" not in findings

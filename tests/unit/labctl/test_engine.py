@@ -22,7 +22,7 @@ IN_USE = (
 )
 
 
-def answer(
+def api_error(
     status: int, said: str, kind: type[APIError] = APIError
 ) -> Callable[[], Any]:
     response = requests.Response()
@@ -39,7 +39,7 @@ def text(phrase: Text | None, lang: str) -> str:
     return put(phrase, lang)
 
 
-def refused(act: Callable[[], Any]) -> LabError:
+def lab_error_of(act: Callable[[], Any]) -> LabError:
     with pytest.raises(LabError) as caught:
         call(act)
     return caught.value
@@ -47,7 +47,7 @@ def refused(act: Callable[[], Any]) -> LabError:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_container_name_conflict_is_reported_with_a_hint(lang: str) -> None:
-    error = refused(answer(409, IN_USE))
+    error = lab_error_of(api_error(409, IN_USE))
     assert error.code == CONFLICT
     said, hint = text(error.message, lang), text(error.hint, lang)
     assert "/quorumlab-x-1" in said
@@ -58,7 +58,7 @@ def test_container_name_conflict_is_reported_with_a_hint(lang: str) -> None:
 
 
 def test_other_docker_errors_keep_the_original_message() -> None:
-    error = refused(answer(500, "driver failed:\n no address left"))
+    error = lab_error_of(api_error(500, "driver failed:\n no address left"))
     assert error.code == ENVIRONMENT
     assert "driver failed: no address left" in text(error.message, "en")
     assert "labctl doctor" in text(error.hint, "en")
@@ -68,15 +68,15 @@ def test_lost_docker_connection_is_reported_as_engine_unavailable() -> None:
     def lost() -> NoReturn:
         raise requests.ConnectionError(ConnectionResetError(104, "reset by peer"))
 
-    error = refused(lost)
+    error = lab_error_of(lost)
     assert (error.message.key, error.code) == ("docker.no-engine", ENVIRONMENT)
 
 
 def test_find_returns_none_for_404_and_raises_on_other_errors() -> None:
-    assert find(answer(404, "no such container", NotFound)) is None
+    assert find(api_error(404, "no such container", NotFound)) is None
     assert find(lambda: 7) == 7
     with pytest.raises(LabError):
-        find(answer(409, "container is marked for removal"))
+        find(api_error(409, "container is marked for removal"))
 
 
 @pytest.mark.parametrize(
@@ -118,7 +118,7 @@ def test_container_that_holds_the_node_name_is_reported_as_a_conflict(
     ],
 )
 def test_missing_engine_capability_has_a_specific_error(said: str, key: str) -> None:
-    error = refused(answer(500, said))
+    error = lab_error_of(api_error(500, said))
     assert (error.message.key, error.code) == (f"docker.{key}", ENVIRONMENT)
     for lang in LANGUAGES:
         assert said in text(error.message, lang)

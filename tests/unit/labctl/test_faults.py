@@ -137,7 +137,7 @@ def test_rows_of_one_fault_are_merged() -> None:
     assert (ten.id, ten.left_ms) == ("f10", None)
 
 
-def reigning(*, minority: str) -> ClusterState:
+def partitioned_cluster(*, minority: str) -> ClusterState:
     """Return a cluster in which n2 leads n1, and n3 is isolated in the given state."""
     world = initial_state((1, 2, 3), ())
     peers = {
@@ -154,13 +154,13 @@ ALONE = frozenset({(1, 3), (3, 1), (2, 3), (3, 2)})
 
 
 def test_partition_settles_once_the_minority_is_looking() -> None:
-    assert settled(reigning(minority="LOOKING"), ALONE)
-    assert not settled(reigning(minority="FOLLOWING"), ALONE)
-    assert not settled(reigning(minority="LOOKING"))
+    assert settled(partitioned_cluster(minority="LOOKING"), ALONE)
+    assert not settled(partitioned_cluster(minority="FOLLOWING"), ALONE)
+    assert not settled(partitioned_cluster(minority="LOOKING"))
 
 
 def test_a_one_way_cut_makes_no_islands() -> None:
-    world = reigning(minority="LOOKING")
+    world = partitioned_cluster(minority="LOOKING")
     assert islands(world, ALONE) == ((1, 2), (3,))
     assert islands(world, frozenset({(3, 2)})) is None
     assert islands(world, frozenset({(3, 2), (2, 3)})) is None

@@ -13,7 +13,7 @@ def cut(to: int) -> dict[str, object]:
     return {"to": to, "action": "cut"}
 
 
-def late(to: int, delay_ms: int) -> dict[str, object]:
+def delay_rule(to: int, delay_ms: int) -> dict[str, object]:
     return {"to": to, "action": "delay", "delay_ms": delay_ms, "jitter_ms": 5}
 
 
@@ -31,7 +31,9 @@ def test_firewall_script_drops_traffic_to_each_peer_with_an_address() -> None:
 
 
 def test_each_delayed_link_gets_its_own_netem_band() -> None:
-    lines = script([late(1, 300), late(2, 80)], ADDRESSES.__getitem__).splitlines()
+    lines = script(
+        [delay_rule(1, 300), delay_rule(2, 80)], ADDRESSES.__getitem__
+    ).splitlines()
     assert "tc qdisc add dev eth0 root handle 1: prio bands 5" in lines
     waits = [line.partition("parent ")[2] for line in lines if "netem" in line]
     assert waits == ["1:4 netem delay 300ms 5ms", "1:5 netem delay 80ms 5ms"]

@@ -59,7 +59,7 @@ def lines(stream: Stream, world: ClusterState) -> tuple[list[Line], ClusterState
     return told, world
 
 
-def shown(
+def narrate_as_text(
     stream: Stream, world: ClusterState, lang: str, *, level: str = STORY
 ) -> list[str]:
     told, _ = lines(stream, world)
@@ -190,7 +190,7 @@ def test_every_catalog_text_is_used() -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_first_quorum_narration_matches_the_golden_file(lang: str) -> None:
-    story = shown(first_quorum(), initial_state((1, 2, 3), ()), lang)
+    story = narrate_as_text(first_quorum(), initial_state((1, 2, 3), ()), lang)
     _approve(f"narration-first-quorum.{lang}.txt", story)
 
 
@@ -198,7 +198,10 @@ def test_first_quorum_narration_matches_the_golden_file(lang: str) -> None:
 def test_leader_crash_narration_matches_the_golden_file(lang: str) -> None:
     world = led_by(2)
     world = with_peer(world, NodeState(2, voter=True))
-    _approve(f"narration-leader-killed.{lang}.txt", shown(leader_killed(), world, lang))
+    _approve(
+        f"narration-leader-killed.{lang}.txt",
+        narrate_as_text(leader_killed(), world, lang),
+    )
 
 
 def _approve(name: str, story: list[str]) -> None:
@@ -216,7 +219,9 @@ def test_a_changed_vote_names_the_rule_that_fired() -> None:
     ):
         change = events.VoteChanged(3, 1, 2, because, 2, old_zxid, 7, old_epoch, 2)
         stream.at(0.0, 1, change)
-    reasons = [line.partition(" | ")[2] for line in shown(stream, led_by(2), ENGLISH)]
+    reasons = [
+        line.partition(" | ")[2] for line in narrate_as_text(stream, led_by(2), ENGLISH)
+    ]
     assert reasons == [
         "n2's vote is better: newer epoch 2, not 1",
         "n2's vote is better: same epoch 2, newer zxid 0x7, not 0x5",
@@ -238,21 +243,21 @@ def test_election_result_is_compared_with_received_votes(vote_round, votes, devi
     stream = Stream()
     stream.at(0.0, 2, votes_for_itself(2, 2), vote_from(1, 2, vote_round))
     stream.at(0.2, 2, decided(2, 2, 2)._replace(votes=votes))
-    line = shown(stream, led_by(3), ENGLISH)[-1]
+    line = narrate_as_text(stream, led_by(3), ENGLISH)[-1]
     assert line.partition("; changed rule: ")[2] == deviation
 
 
 def test_a_lost_follower_explains_why_there_is_no_election() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 2, 2, 3))
-    (line,) = shown(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
     assert "2 of 3 remain, need 2: still a majority, it stays leader" in line
 
 
 def test_replaced_follower_connection_is_narrated_as_a_reconnect() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "replaced", 3, 2, 3))
-    (line,) = shown(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
     assert line.endswith("it reconnected; it is already back")
 
 
@@ -260,7 +265,7 @@ def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(0.0, 2, events.LeadershipLost("no-quorum", (2,), 2))
-    lost, over = shown(stream, led_by(2), ENGLISH)
+    lost, over = narrate_as_text(stream, led_by(2), ENGLISH)
     assert "no majority, may not lead" in lost
     assert "only 1 of 3 with it: n2; need 2" in over
 
@@ -283,7 +288,7 @@ def test_each_sync_mode_is_narrated_with_its_reason(
 ) -> None:
     stream = Stream()
     stream.at(0.0, 2, events.SyncPlanned(1, mode, because, 5, 1, 9, 3, 0))
-    (line,) = shown(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
     assert mode in line
     assert reason in line
 
@@ -298,14 +303,16 @@ def test_a_higher_id_does_not_overthrow_a_leader() -> None:
     stream.at(
         0.0, 3, events.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "join", 9)
     )
-    (line,) = shown(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
     assert line.endswith("n2 already leads; a higher id does not overthrow it")
 
 
 def test_peer_messages_are_narrated_only_at_protocol_level() -> None:
     stream = first_quorum()
-    story = shown(stream, initial_state((1, 2, 3), ()), ENGLISH)
-    protocol = shown(stream, initial_state((1, 2, 3), ()), ENGLISH, level="protocol")
+    story = narrate_as_text(stream, initial_state((1, 2, 3), ()), ENGLISH)
+    protocol = narrate_as_text(
+        stream, initial_state((1, 2, 3), ()), ENGLISH, level="protocol"
+    )
     assert not any("round 1: I am" in line for line in story)
     assert any("→ n1 round 1: I am LOOKING, votes n2" in line for line in protocol)
 
@@ -313,7 +320,7 @@ def test_peer_messages_are_narrated_only_at_protocol_level() -> None:
 def test_event_from_an_unknown_node_is_not_narrated() -> None:
     stream = Stream()
     stream.at(0.0, 9, events.NewLeaderReceived(1))
-    assert shown(stream, led_by(2), ENGLISH, level="protocol") == []
+    assert narrate_as_text(stream, led_by(2), ENGLISH, level="protocol") == []
 
 
 def test_cluster_state_tracks_the_final_leader() -> None:
@@ -326,5 +333,5 @@ def test_cluster_state_tracks_the_final_leader() -> None:
 def test_a_zxid_is_shown_as_zookeeper_prints_it() -> None:
     stream = Stream()
     stream.at(0.0, 1, events.ElectionStarted(2, 1, EPOCH_1, 1))
-    (line,) = shown(stream, led_by(2), CHINESE)
+    (line,) = narrate_as_text(stream, led_by(2), CHINESE)
     assert "0x100000000" in line

@@ -42,20 +42,20 @@ def test_wiping_a_majority_requires_the_out_of_model_flag(
     assert "the disks of a majority keep" in text(beyond, "en")
 
 
-def said(kind: str, data: bytes, lang: str = "en") -> str:
+def describe_message(kind: str, data: bytes, lang: str = "en") -> str:
     return text(content(Message(1, 2, 17, kind, data, 0.0, first=True)), lang)
 
 
 def test_a_waiting_vote_and_a_waiting_proposal_are_decoded() -> None:
     vote = pack_notification(Notification(0, 3, 0x100000002, 2, 1))
     framed = struct.pack(">i", len(vote)) + vote
-    assert said("NOTIFICATION", framed) == (
+    assert describe_message("NOTIFICATION", framed) == (
         "votes for n3 (epoch 1, zxid 0x100000002), round 2; is LOOKING"
     )
     path = b"\0\0\0\2/a"
     entry = HEADER.pack(1, 1, 0x100000003, 0, Op.CREATE) + path
     proposal = pack_data(PacketType.PROPOSAL, 0x100000003, entry)
-    assert "0x100000003: create /a" in said("PROPOSAL", proposal)
+    assert "0x100000003: create /a" in describe_message("PROPOSAL", proposal)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -63,6 +63,6 @@ def test_a_waiting_vote_and_a_waiting_proposal_are_decoded() -> None:
 def test_every_packet_type_is_described_even_when_malformed(
     kind: PacketType, lang: str
 ) -> None:
-    assert said(kind.name, pack_bare(kind, 0x200000001), lang)
-    assert said(kind.name, b"\0\0\0\1", lang)
-    assert said(kind.name, pack_data(kind, 1, b"x"), lang)
+    assert describe_message(kind.name, pack_bare(kind, 0x200000001), lang)
+    assert describe_message(kind.name, b"\0\0\0\1", lang)
+    assert describe_message(kind.name, pack_data(kind, 1, b"x"), lang)

@@ -30,7 +30,7 @@ from labctl.system.ephemeral_ports import EphemeralRange
 PAGES = ("docs/guides/testing.md", "docs/guides/testing.zh.md")
 
 
-def documented(capsys: pytest.CaptureFixture[str]) -> Any:
+def printed_json(capsys: pytest.CaptureFixture[str]) -> Any:
     return json.loads(capsys.readouterr().out)
 
 
@@ -42,7 +42,7 @@ def test_doctor_json_keeps_the_old_mend_fields(
     console = Console("en")
     console.quiet = True
     report.doctor(console, [config])
-    said = documented(capsys)
+    said = printed_json(capsys)
     assert said["must_mend"] == said["must_fix"] > 0
     assert any(one["mend"] for one in said["findings"])
     assert all(one["mend"] == one["repair"] for one in said["findings"])
@@ -61,7 +61,7 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
     console = Console("en")
     console.quiet = True
     assert report.doctor(console, []) == 0
-    rows = documented(capsys)["findings"]
+    rows = printed_json(capsys)["findings"]
     assert [row["key"] for row in rows[:4]] == ["ports-ephemeral", *["left-over"] * 3]
     assert rows[4:] == [
         rows[0] | {"key": "ports-lent", "alias_of": "ports-ephemeral"},
@@ -84,7 +84,7 @@ def test_check_json_keeps_the_old_witness_field(
     console.quiet = True
     found = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
     check.report(SimpleNamespace(console=console), Path("h.jsonl"), found)  # type: ignore[arg-type]
-    said = documented(capsys)
+    said = printed_json(capsys)
     assert said["witness"] == said["zxid_order"] == ["rule 1: broken"]
 
 
@@ -99,7 +99,7 @@ def test_history_with_the_old_door_field_is_read(tmp_path: Path) -> None:
     assert call.endpoint == 2181
 
 
-def given_to(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
+def write_delay(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
     """Return the write delay that `do --async` derives from these options."""
     asked: list[float] = []
     monkeypatch.setattr("labctl.execution.context.Context.open_lab", lambda *_: None)
@@ -113,11 +113,11 @@ def given_to(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
 def test_async_write_delay_accepts_after_or_later_but_not_both(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    assert given_to(monkeypatch, "--after", "3s") == 3
-    assert given_to(monkeypatch, "--later") == math.inf
-    assert given_to(monkeypatch) == 0
+    assert write_delay(monkeypatch, "--after", "3s") == 3
+    assert write_delay(monkeypatch, "--later") == math.inf
+    assert write_delay(monkeypatch) == 0
     with pytest.raises(LabError) as caught:
-        given_to(monkeypatch, "--later", "--after", "3s")
+        write_delay(monkeypatch, "--later", "--after", "3s")
     assert (caught.value.code, caught.value.message.key) == (USAGE, "data.async.when")
 
 

@@ -15,7 +15,7 @@ from labctl.i18n.text import Text
 from tests.forked import ROOT
 
 
-def told(encoding: str, write: str) -> str:
+def printed_through(encoding: str, write: str) -> str:
     """Return the text as it comes out of a stream with this encoding."""
     behind = io.BytesIO()
     stream = io.TextIOWrapper(behind, encoding=encoding)
@@ -28,13 +28,13 @@ def told(encoding: str, write: str) -> str:
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252", "cp437", "gbk"])
 def test_unencodable_characters_are_escaped_as_in_json(encoding: str) -> None:
     said = "né 中文 🦆"
-    shown = told(encoding, json.dumps(said, ensure_ascii=False))
+    shown = printed_through(encoding, json.dumps(said, ensure_ascii=False))
     assert json.loads(shown) == said
 
 
 def test_unencodable_symbols_fall_back_to_ascii() -> None:
-    assert told("cp1252", "● n1 → n2 · é") == "F n1 -> n2 · é"
-    assert told("ascii", "● n1 → n2") == "F n1 -> n2"
+    assert printed_through("cp1252", "● n1 → n2 · é") == "F n1 -> n2 · é"
+    assert printed_through("ascii", "● n1 → n2") == "F n1 -> n2"
 
 
 def test_console_falls_back_to_english_if_it_cannot_encode_chinese(

@@ -16,7 +16,7 @@ def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
     assert count_text(world, BY_HEADS, (1, 2, 3)) is BY_HEADS
 
     lines = "group.1=1:2:3 group.2=4 group.3=5"
-    grouped = advance(world, heard(lines))
+    grouped = advance(world, groups_record(lines))
     assert grouped.need == 2
     assert grouped.agree((4, 5))
     assert not grouped.agree((1, 2, 3))
@@ -24,10 +24,10 @@ def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
     assert text(said, "en") == (
         "n1, n2, n3: more than half of group 1; 1 of 3 groups, need 2"
     )
-    assert advance(grouped, heard("")).need == 3
+    assert advance(grouped, groups_record("")).need == 3
 
 
-def heard(lines: str) -> Record:
+def groups_record(lines: str) -> Record:
     stream = Stream()
     stream.at(0.0, 1, QuorumGrouped(lines))
     return stream.records[0]

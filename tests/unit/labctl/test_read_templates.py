@@ -138,7 +138,7 @@ def test_quota_warning_is_classified_as_a_quota_message() -> None:
     assert known.key == "quota"
 
 
-def _lacks(
+def _missing_params(
     rules: Iterable[tuple[str, re.Pattern[str]]],
 ) -> list[tuple[str, set[str]]]:
     """Return the patterns that lack a parameter which their explanation needs."""
@@ -152,8 +152,10 @@ def _lacks(
 
 
 def test_every_log_pattern_captures_the_parameters_of_its_explanation() -> None:
-    assert _lacks(_RULES) == []
-    assert [lacks for rules in CLASSES.values() for lacks in _lacks(rules)] == []
-    assert _lacks([("cl.fails", re.compile(".*errno=104.*"))]) == [
+    assert _missing_params(_RULES) == []
+    assert [
+        lacks for rules in CLASSES.values() for lacks in _missing_params(rules)
+    ] == []
+    assert _missing_params([("cl.fails", re.compile(".*errno=104.*"))]) == [
         ("cl.fails", {"server"})
     ]

@@ -52,7 +52,7 @@ def causes(played: Timeline, record: events.Record) -> list[type]:
     return [type(played.recording.records[number - 1].event) for number in numbers]
 
 
-def said(phrase: Text | None) -> str:
+def in_english(phrase: Text | None) -> str:
     assert phrase is not None
     return text(phrase, ENGLISH)
 
@@ -115,23 +115,23 @@ def test_fault_appears_in_cluster_state_only_while_active() -> None:
 
 def test_why_leader_shows_the_votes_tally_and_deciding_rule() -> None:
     reason = explain_node(timeline("first-quorum"), 2)
-    assert said(reason.state) == "n2 is ▲ LEADING in epoch 1, and serves"
+    assert in_english(reason.state) == "n2 is ▲ LEADING in epoch 1, and serves"
     assert [(cast.voter, cast.vote.leader) for cast in reason.votes] == [(1, 2), (2, 2)]
-    assert said(reason.tally) == "2 of 3: n1, n2; need 2: a majority"
+    assert in_english(reason.tally) == "2 of 3: n1, n2; need 2: a majority"
     (rule,) = reason.rules
-    assert said(rule).startswith("over n1: n2's vote is better: same epoch 0")
-    assert said(rule).endswith("higher id")
+    assert in_english(rule).startswith("over n1: n2's vote is better: same epoch 0")
+    assert in_english(rule).endswith("higher id")
 
 
 def test_why_explains_that_a_late_starter_follows_despite_its_higher_id() -> None:
     reason = explain_node(timeline("first-quorum"), 3)
     (rule,) = reason.rules
-    assert "a latecomer joins, whatever its id" in said(rule)
+    assert "a latecomer joins, whatever its id" in in_english(rule)
 
 
 def test_why_lab_explains_the_current_leader() -> None:
     reason = explain_lab(timeline("leader-killed"))
-    assert said(reason.state).startswith("quorum: yes · n3 leads epoch 2")
+    assert in_english(reason.state).startswith("quorum: yes · n3 leads epoch 2")
     assert [step.line.node for step in reason.chain][-1] == 3
 
 
@@ -145,8 +145,10 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
     ]
     records = played.recording.records[: played.end] + tuple(ended)
     reason = explain_lab(Timeline(played.recording._replace(records=records)))
-    assert "1 of 3 voters live, need 2: no leader, no service" in said(reason.state)
-    assert "1 more must run, for example: labctl start 1" in said(reason.repair)
+    assert "1 of 3 voters live, need 2: no leader, no service" in in_english(
+        reason.state
+    )
+    assert "1 more must run, for example: labctl start 1" in in_english(reason.repair)
 
 
 @pytest.mark.parametrize(
@@ -306,7 +308,7 @@ def test_misspelled_term_gets_a_suggestion() -> None:
     with pytest.raises(LabError) as error:
         find_term("trunk")
     assert error.value.hint is not None
-    assert "TRUNC" in said(error.value.hint)
+    assert "TRUNC" in in_english(error.value.hint)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -317,4 +319,4 @@ def test_most_glossary_terms_have_a_live_example(lang: str) -> None:
     assert len(examples) > 45
     assert all(text(example, lang) for example in examples)
     example = live_example("zxid", scene)
-    assert said(example) == "n1's last zxid is 0x200000003 = epoch 2, counter 3"
+    assert in_english(example) == "n1's last zxid is 0x200000003 = epoch 2, counter 3"

@@ -40,7 +40,7 @@ ANSWER: dict[str, Any] = {
 }
 
 
-class _Admin(BaseHTTPRequestHandler):
+class _AdminHandler(BaseHTTPRequestHandler):
     body: ClassVar[bytes] = b""
 
     def do_GET(self) -> None:
@@ -52,7 +52,7 @@ class _Admin(BaseHTTPRequestHandler):
         pass
 
 
-class _Words(socketserver.StreamRequestHandler):
+class _SrvrHandler(socketserver.StreamRequestHandler):
     reply: ClassVar[bytes] = b""
 
     def handle(self) -> None:
@@ -76,15 +76,15 @@ def servers() -> Iterator[Any]:
         server.server_close()
 
 
-def admin(body: bytes) -> type[_Admin]:
-    return type("Admin", (_Admin,), {"body": body})
+def admin(body: bytes) -> type[_AdminHandler]:
+    return type("Admin", (_AdminHandler,), {"body": body})
 
 
-def words(reply: bytes) -> type[_Words]:
-    return type("Words", (_Words,), {"reply": reply})
+def srvr_handler(reply: bytes) -> type[_SrvrHandler]:
+    return type("Words", (_SrvrHandler,), {"reply": reply})
 
 
-class _OneRun:
+class _FakeRuntime:
     """A fake runtime that reports the same process for every node."""
 
     def __init__(self, run: NodeRun) -> None:
@@ -94,7 +94,7 @@ class _OneRun:
         return self._run
 
 
-def at(port: int) -> Node:
+def node_at(port: int) -> Node:
     """Return a node whose client and admin ports are both this port."""
     return Node(1, VOTER, port, 0, 0, port, "")
 
@@ -104,7 +104,7 @@ def one_node(
 ) -> NodeView:
     lab = plan(LabSpec(nodes=1), "x", "process", tmp_path)
     node = lab.nodes[0]._replace(admin=admin_port, client=client)
-    only_runs: Any = _OneRun(run)
+    only_runs: Any = _FakeRuntime(run)
     (view,) = look(lab._replace(nodes=(node,)), only_runs)
     return view
 
@@ -142,7 +142,7 @@ def test_response_while_our_process_is_down_is_marked_foreign(
 
 @pytest.mark.parametrize("body", [b"", b"[]", b"null", b"{}", b"\xff", b'{"lab": 1}'])
 def test_malformed_admin_response_is_ignored(servers: Any, body: bytes) -> None:
-    assert probe.ask(at(servers(ThreadingHTTPServer, admin(body)))) is None
+    assert probe.ask(node_at(servers(ThreadingHTTPServer, admin(body)))) is None
 
 
 def test_node_without_admin_server_is_probed_with_four_letter_words(
@@ -151,7 +151,7 @@ def test_node_without_admin_server_is_probed_with_four_letter_words(
     reply = (
         b"Zookeeper version: 3.8.0\nZxid: 0x300000005\nMode: leader\nNode count: 5\n"
     )
-    port = servers(socketserver.ThreadingTCPServer, words(reply))
+    port = servers(socketserver.ThreadingTCPServer, srvr_handler(reply))
     view = one_node(tmp_path, NodeRun(UP, "b1", 7), admin_port=0, client=port)
     assert view.answer is not None
     assert (view.answer.state, view.answer.epoch) == ("LEADING", 3)
@@ -168,9 +168,9 @@ def test_newer_epoch_wins_when_two_nodes_report_leader_mode(
     for node, name in zip(lab.nodes, said, strict=True):
         mode = "follower" if name == "follower" else "leader"
         reply = f"Zxid: 0x{epochs[name]:x}00000000\nMode: {mode}\n".encode()
-        port = servers(socketserver.ThreadingTCPServer, words(reply))
+        port = servers(socketserver.ThreadingTCPServer, srvr_handler(reply))
         nodes.append(node._replace(admin=0, client=port))
-    runs: Any = _OneRun(NodeRun(UP, "b1", 7))
+    runs: Any = _FakeRuntime(NodeRun(UP, "b1", 7))
     views = look(lab._replace(nodes=tuple(nodes)), runs)
     followed = [view.answer.leader for view in views if view.answer]
     assert followed == [1, 1, 3]
@@ -179,11 +179,15 @@ def test_newer_epoch_wins_when_two_nodes_report_leader_mode(
 
 def test_not_serving_response_is_read_as_looking(servers: Any) -> None:
     reply = b"This ZooKeeper instance is not currently serving requests\n"
-    answer = probe.ask_words(at(servers(socketserver.ThreadingTCPServer, words(reply))))
+    answer = probe.ask_words(
+        node_at(servers(socketserver.ThreadingTCPServer, srvr_handler(reply)))
+    )
     assert answer is not None
     assert (answer.state, answer.serving) == ("LOOKING", False)
-    noise = servers(socketserver.ThreadingTCPServer, words(b"HTTP/1.1 400 Bad\r\n"))
-    assert probe.ask_words(at(noise)) is None
+    noise = servers(
+        socketserver.ThreadingTCPServer, srvr_handler(b"HTTP/1.1 400 Bad\r\n")
+    )
+    assert probe.ask_words(node_at(noise)) is None
 
 
 def views_of(tmp_path: Path, states: str) -> list[NodeView]:
@@ -276,6 +280,6 @@ def test_leader_zxid_is_its_last_transaction_not_the_epoch_start(
     servers: Any, processed: int, shown: int
 ) -> None:
     body = json.dumps({**ANSWER, "processed_zxid": processed}).encode()
-    answer = probe.ask(at(servers(ThreadingHTTPServer, admin(body))))
+    answer = probe.ask(node_at(servers(ThreadingHTTPServer, admin(body))))
     assert answer is not None
     assert answer.zxid == shown

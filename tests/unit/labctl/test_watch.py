@@ -15,7 +15,7 @@ from node.events import encode
 from tests.unit.labctl.streams import Stream, first_quorum
 
 
-class Written:
+class FakeTail:
     """A fake tail that returns prerecorded lines."""
 
     def __init__(self, lines: list[str]) -> None:
@@ -29,7 +29,7 @@ class Written:
         pass
 
 
-class Recorded:
+class RecordedRuntime:
     """A fake three-node runtime with prerecorded events."""
 
     name = "recorded"
@@ -41,8 +41,8 @@ class Recorded:
         self.lines[1] += noise
         self.condition = UP
 
-    def events(self, sid: int) -> Written:
-        return Written(self.lines[sid])
+    def events(self, sid: int) -> FakeTail:
+        return FakeTail(self.lines[sid])
 
     def run(self, _sid: int) -> NodeRun:
         return NodeRun(self.condition, "b")
@@ -51,7 +51,7 @@ class Recorded:
         return f"n{sid} cannot bind"
 
 
-def watching(runtime: Recorded, show: Callable[[Line], None]) -> EventMonitor:
+def monitor_of(runtime: RecordedRuntime, show: Callable[[Line], None]) -> EventMonitor:
     world = initial_state((1, 2, 3), ())
     recorded: Any = runtime  # it does what a watch asks of a runtime
     tails: Tails = {sid: recorded.events(sid) for sid in world.peers}
@@ -61,7 +61,7 @@ def watching(runtime: Recorded, show: Callable[[Line], None]) -> EventMonitor:
 
 def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
     told: list[Line] = []
-    watch = watching(Recorded(first_quorum()), told.append)
+    watch = monitor_of(RecordedRuntime(first_quorum()), told.append)
     assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
     times = [line.at_ms for line in told]
     assert times == sorted(times)
@@ -77,20 +77,20 @@ def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     quiet: list[Line] = []
     noisy: list[Line] = []
     for told, extra in ((quiet, ()), (noisy, noise)):
-        watch = watching(Recorded(first_quorum(), noise=extra), told.append)
+        watch = monitor_of(RecordedRuntime(first_quorum(), noise=extra), told.append)
         assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
     assert noisy == quiet
 
 
 def test_watch_times_out() -> None:
-    watch = watching(Recorded(Stream()), lambda _line: None)
+    watch = monitor_of(RecordedRuntime(Stream()), lambda _line: None)
     assert not watch.until(lambda _world: False, 0.05)
 
 
 def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
     told: list[Line] = []
-    runtime = Recorded(Stream())
-    watch = watching(runtime, told.append)
+    runtime = RecordedRuntime(Stream())
+    watch = monitor_of(runtime, told.append)
     watch.expect_running(2)
     runtime.condition = DOWN
     assert watch.until(lambda _world: 2 not in watch.expected, 60.0)
@@ -102,8 +102,8 @@ def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
 
 def test_expected_exit_is_not_reported() -> None:
     told: list[Line] = []
-    runtime = Recorded(Stream())
-    watch = watching(runtime, told.append)
+    runtime = RecordedRuntime(Stream())
+    watch = monitor_of(runtime, told.append)
     watch.expect_running(2)
     watch.expect_exit(2)
     runtime.condition = DOWN
@@ -114,7 +114,7 @@ def test_expected_exit_is_not_reported() -> None:
 def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
     """Tailing starts before the nodes are probed, so some events are seen twice."""
     told: list[Line] = []
-    watch = watching(Recorded(first_quorum()), told.append)
+    watch = monitor_of(RecordedRuntime(first_quorum()), told.append)
     views = [
         NodeView(
             SimpleNamespace(sid=sid), NodeRun(UP, boot), SimpleNamespace(seq=10**6)

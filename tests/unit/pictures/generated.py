@@ -10,18 +10,18 @@ from simulator.schedule import play
 from simulator.world import Scenario
 
 
-class Enough(Exception):
+class EnoughEvents(Exception):
     """Raised to stop the simulation once it has produced enough events."""
 
 
-def drawn_run(seed: int, events: int) -> Recording:
+def seeded_run(seed: int, events: int) -> Recording:
     """Return the first events of the schedule of this seed."""
     chance = Random(seed)
     with scheduled(seed, Scenario.drawn(chance), Console("en")) as world:
 
         def count() -> None:
             if world.checker.spec.fed >= events:
-                raise Enough  # ends the schedule
+                raise EnoughEvents  # ends the schedule
             world.later(1, count)
 
         count()

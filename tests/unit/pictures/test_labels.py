@@ -7,7 +7,7 @@ import pytest
 
 from labctl.pictures.spacetime import layout, whole
 from labctl.pictures.svg import svg, words
-from tests.unit.pictures.generated import drawn_run
+from tests.unit.pictures.generated import seeded_run
 
 SEEDS, TOGETHER = 200, 20
 EVENTS = 160
@@ -21,7 +21,7 @@ STYLES = Path(__file__).parents[3] / "labctl" / "frontend"
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = named = 0
     for seed in range(first, first + TOGETHER):
-        run = drawn_run(seed, EVENTS)
+        run = seeded_run(seed, EVENTS)
         drawn = layout(run, whole(run))
         found = words(drawn, "zh" if seed % 2 else "en")
         labels = [
@@ -43,5 +43,5 @@ def test_no_text_is_below_12_pixels() -> None:
         css = sheet.read_text(encoding="utf-8")
         sizes = re.findall(r"font(?:-size)?: *([\d.]+)(px|rem)", css)
         assert all(float(n) >= (12 if unit == "px" else 0.8) for n, unit in sizes)
-    run = drawn_run(1, EVENTS)
+    run = seeded_run(1, EVENTS)
     assert "font-size=" not in svg(layout(run, whole(run)), "t", "en")

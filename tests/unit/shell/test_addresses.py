@@ -14,7 +14,7 @@ from tests.e2e.ensemble import free_ports
 SOCKETS = Sockets(None, lambda *_: None)
 
 
-class Counting(asyncio.Protocol):
+class CallbackProtocol(asyncio.Protocol):
     """A protocol that reports each connection to a callback."""
 
     def __init__(self, made: Callable[[Any], None]) -> None:
@@ -31,11 +31,15 @@ def test_connect_falls_back_to_the_second_address() -> None:
     async def meet() -> tuple[str, int]:
         came = asyncio.Event()
         here = await listen(
-            SOCKETS, lambda: Counting(lambda _: came.set()), [("127.0.0.1", port)]
+            SOCKETS,
+            lambda: CallbackProtocol(lambda _: came.set()),
+            [("127.0.0.1", port)],
         )
         places = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", port)]
         calls: list[Any] = []
-        _, place = await connect(SOCKETS, lambda: Counting(calls.append), places)
+        _, place = await connect(
+            SOCKETS, lambda: CallbackProtocol(calls.append), places
+        )
         await came.wait()
         calls[0].close()
         here.close()

@@ -44,7 +44,7 @@ def test_events_are_dropped_when_their_file_cannot_be_reopened(tmp_path: Path) -
     assert log.seq == 2
 
 
-class Full(io.StringIO):
+class FullFile(io.StringIO):
     """A file that nothing can be written to any more."""
 
     def write(self, _text: str) -> int:
@@ -52,7 +52,7 @@ class Full(io.StringIO):
 
 
 def test_logging_to_a_full_disk_does_not_raise() -> None:
-    full = Full()
+    full = FullFile()
     log = ZkLog(LogContext(V3_5, 1, "", {}), full)
     log.say(Line("main", "QuorumPeerConfig", "a line"))
     assert full.getvalue() == ""

@@ -28,7 +28,7 @@ def run(request, monkeypatch):
         yield runner.run
 
 
-class End(asyncio.Protocol):
+class RecordingProtocol(asyncio.Protocol):
     """Records the first thing that happens: data, or why the connection ended."""
 
     def __init__(self):
@@ -52,7 +52,7 @@ class End(asyncio.Protocol):
 
 async def connect(accepting, calling, *, hang_up=False):
     """Send a greeting; return what the accepting and the calling side saw."""
-    server, caller = End(), End()
+    server, caller = RecordingProtocol(), RecordingProtocol()
     accepting.refused = lambda _address, why: server.record(why)
     port = free_ports().election
     listener = await accepting.listen(lambda: server, LOOPBACK, port)

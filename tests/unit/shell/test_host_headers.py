@@ -27,7 +27,7 @@ READ = (
 )
 
 
-class Wire:
+class FakeTransport:
     """A fake transport that records the response."""
 
     def __init__(self) -> None:
@@ -49,9 +49,9 @@ class Wire:
         return False
 
 
-def ask(site: Site, target: str, name: str, method: str = "GET") -> int:
+def request_status(site: Site, target: str, name: str, method: str = "GET") -> int:
     """Send a request with this Host header; return the status code."""
-    wire = Wire()
+    wire = FakeTransport()
 
     async def send() -> None:
         exchange = HttpConnection(site)
@@ -87,13 +87,13 @@ def admin(config: Config) -> AdminPort:
 @pytest.mark.parametrize("name", STRANGE)
 def test_metrics_accept_any_host_header(config: Config, name: str) -> None:
     port = MetricsPort(config, lambda: "znode_count 5.0\n", lambda _note: None)
-    assert ask(port, "/metrics", name) == 200
+    assert request_status(port, "/metrics", name) == 200
 
 
 @pytest.mark.parametrize("name", STRANGE)
 def test_status_commands_accept_any_host_header(admin: AdminPort, name: str) -> None:
     for command in ("", "mntr", "nosuch", *READ):
-        assert ask(admin, f"/commands/{command}", name) == 200
+        assert request_status(admin, f"/commands/{command}", name) == 200
 
 
 def test_other_commands_require_localhost_or_an_ip_as_host_header(
@@ -103,8 +103,10 @@ def test_other_commands_require_localhost_or_an_ip_as_host_header(
         posted = command in ("restore", "shed_connections")
         method = "POST" if posted else "GET"
         for target in (f"/commands/{command}", f"/commands//{command}/?a=b"):
-            assert ask(admin, target, "zookeeper:8080", method) == 421, command
+            assert request_status(admin, target, "zookeeper:8080", method) == 421, (
+                command
+            )
             if not posted:
                 for name in ("localhost:8080", "10.0.0.7", "[::1]:8080"):
-                    assert ask(admin, target, name) == 200, command
-    assert ask(admin, "/commands/ruok", "zookeeper:8080", "POST") == 421
+                    assert request_status(admin, target, name) == 200, command
+    assert request_status(admin, "/commands/ruok", "zookeeper:8080", "POST") == 421

@@ -14,7 +14,7 @@ from node.wire.quorum import Batch, PacketType
 PACKET = Batch.of(PacketType.PROPOSAL, 1, bytes(105))  # 125 bytes on the wire
 
 
-class Deaf:
+class StalledTransport:
     """A transport whose other end reads nothing."""
 
     def __init__(self) -> None:
@@ -52,11 +52,11 @@ class Server:
         self.lost.append((number, why))
 
 
-def connected(owner: Any) -> tuple[QuorumPort, Link, Deaf]:
+def connected(owner: Any) -> tuple[QuorumPort, Link, StalledTransport]:
     """Return a port and its link 7."""
     port = QuorumPort.__new__(QuorumPort)
     port.links, port.owner, port.faults = {}, owner, LinkFaults("", ())
-    link, deaf = Link(port, 7), Deaf()
+    link, deaf = Link(port, 7), StalledTransport()
     link.connection_made(deaf)
     return port, link, deaf
 
@@ -82,7 +82,7 @@ def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
     def tree() -> Iterator[bytes]:
         yield bytes(100)
 
-    async def send_on() -> tuple[Server, Deaf]:
+    async def send_on() -> tuple[Server, StalledTransport]:
         owner = Server()
         port, link, deaf = connected(owner)
         if gets_a_tree:

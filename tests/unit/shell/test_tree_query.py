@@ -17,26 +17,26 @@ def glance() -> Glance:
     return Glance(lambda: tree)
 
 
-def asked(**asked_for: object) -> dict[str, object]:
+def query(**asked_for: object) -> dict[str, object]:
     said = glance().handle(json.dumps(asked_for).encode())
     assert json.loads(json.dumps(said)) == said
     return said
 
 
 def test_znode_is_returned_with_its_stat_and_children():
-    said = asked(path="/a")
+    said = query(path="/a")
     assert said["zxid"] == 6
     znode = said["znodes"]["/a"]  # type: ignore[index]  # JSON
     assert (znode["data"], znode["names"], znode["mzxid"]) == ("one", ["b"], 5)
 
 
 def test_deep_query_returns_all_descendants():
-    assert set(asked(path="/a", deep=True)["znodes"]) == {"/a", "/a/b"}  # type: ignore[call-overload]
-    assert "/zookeeper/config" in asked(path="/", deep=True)["znodes"]  # type: ignore[operator]
+    assert set(query(path="/a", deep=True)["znodes"]) == {"/a", "/a/b"}  # type: ignore[call-overload]
+    assert "/zookeeper/config" in query(path="/", deep=True)["znodes"]  # type: ignore[operator]
 
 
 def test_missing_path_returns_no_znodes():
-    assert asked(path="/nobody")["znodes"] == {}
+    assert query(path="/nobody")["znodes"] == {}
 
 
 @pytest.mark.parametrize(

@@ -53,7 +53,7 @@ class Worker:
         self.closed = True
 
 
-class Bench:
+class StoreHarness:
     """A store with fake disks, workers and clock, and a record of its callbacks."""
 
     def __init__(self, folder: Path, *lines: str) -> None:
@@ -98,7 +98,7 @@ def create(zxid: int) -> bytes:
     return pack_entry(TxnHeader(5, 1, zxid, 10, Op.CREATE), record)
 
 
-def wide(nodes: int, size: int) -> Tree:
+def wide_tree(nodes: int, size: int) -> Tree:
     """Return a tree with this many znodes of this size."""
     tree = Tree()
     for number in range(nodes):

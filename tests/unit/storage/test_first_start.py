@@ -4,11 +4,11 @@ from pathlib import Path
 
 from node.storage.snapshot import file_chunks
 from node.tree.znodes import Tree
-from tests.unit.storage.stores import Bench
+from tests.unit.storage.stores import StoreHarness
 
 
 def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
-    it = Bench(tmp_path)
+    it = StoreHarness(tmp_path)
     assert it.store.recover().snapshot_zxid == -1
     assert it.disk.names() == ["snapshot.0"]
     assert it.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))
@@ -17,11 +17,11 @@ def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
 
 def test_log_without_a_snapshot_is_accepted_with_trust_empty(tmp_path: Path) -> None:
     """The log may still be truncated, so the snapshot written for it is empty."""
-    it = Bench(tmp_path)
+    it = StoreHarness(tmp_path)
     it.store.recover()
     it.append(1, 2)
     it.store.flush()
-    again = Bench(tmp_path, "snapshot.trust.empty=true")
+    again = StoreHarness(tmp_path, "snapshot.trust.empty=true")
     again.logs.files = it.logs.files
     assert again.store.recover().last_zxid == 2
     assert again.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))

@@ -19,7 +19,12 @@ from node.wire.txn import (
     TxnHeader,
     pack_entry,
 )
-from tests.unit.storage.test_snapshot import READ, create, grown, same
+from tests.unit.storage.test_snapshot import (
+    READ,
+    assert_same_tree,
+    create,
+    populated_tree,
+)
 
 
 def change(tree: Tree, chance: Random) -> None:
@@ -52,7 +57,7 @@ def read(file: bytes, chance: Random) -> Tree:
 
 @pytest.mark.parametrize("seed", range(3))
 def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
-    tree, chance = grown(3000), Random(seed)
+    tree, chance = populated_tree(3000), Random(seed)
     for _ in range(500):
         change(tree, chance)
     then = load_file(b"".join(file_chunks(tree, 0)))
@@ -68,8 +73,8 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
             change(tree, chance)
     image.close()
     assert len(file) == size
-    same(load_file(file), then)
-    same(read(file, chance), then)
+    assert_same_tree(load_file(file), then)
+    assert_same_tree(read(file, chance), then)
     kept = len(image.originals)
     change(tree, chance)
     assert len(image.originals) == kept, "nothing is put aside any more"
@@ -87,6 +92,6 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     ids=["another kind", "no end", "hardly begun", "a bent byte", "more behind it"],
 )
 def test_damaged_image_is_rejected(spoil: Callable[[bytes], bytes]) -> None:
-    file = spoil(b"".join(file_chunks(grown(20), 0)))
+    file = spoil(b"".join(file_chunks(populated_tree(20), 0)))
     with pytest.raises((StorageError, MalformedRecord)):
         read(file, Random(1))

@@ -19,7 +19,7 @@ from node.wire.txn import (
     with_digest,
 )
 from tests.unit.clients.preparing import OPEN
-from tests.unit.tree.past import Past, all_of
+from tests.unit.tree.past import TreeHistory, full_state
 
 SESSION = 1
 PARENTS = [f"/parent{n}" for n in range(5)]
@@ -27,10 +27,10 @@ PATHS = tuple(f"{parent}/{n}{'x' * 100}" for parent in PARENTS for n in range(10
 
 
 @pytest.fixture
-def crowded(monkeypatch: pytest.MonkeyPatch) -> Past:
+def crowded(monkeypatch: pytest.MonkeyPatch) -> TreeHistory:
     """A leader whose session has more ephemerals than jute.maxbuffer has room for."""
     monkeypatch.setattr(limits, "buffer_max", 1024)
-    past = Past()
+    past = TreeHistory()
     past.ask(Op.CREATE_SESSION, INT.pack(4000), SESSION)
     for path in (*PARENTS, *PATHS):
         ephemeral = path in PATHS
@@ -43,7 +43,9 @@ def named_in(entry: bytes) -> tuple[str, ...]:
     return read(CloseSessionTxn, entry, HEADER_BYTES)[0].paths
 
 
-def test_close_session_transaction_stays_within_the_size_limit(crowded: Past) -> None:
+def test_close_session_transaction_stays_within_the_size_limit(
+    crowded: TreeHistory,
+) -> None:
     entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     assert len(entry) < 1024 + 50
     assert {path.rpartition("/")[0] for path in named_in(entry)} == set(PARENTS)
@@ -51,7 +53,9 @@ def test_close_session_transaction_stays_within_the_size_limit(crowded: Past) ->
     assert unpack_packets(pack_packets(run))[0] == [run]
 
 
-def test_close_session_deletes_listed_and_unlisted_ephemerals(crowded: Past) -> None:
+def test_close_session_deletes_listed_and_unlisted_ephemerals(
+    crowded: TreeHistory,
+) -> None:
     before = crowded.zxid
     crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     changing = crowded.preparer.changing()
@@ -62,11 +66,11 @@ def test_close_session_deletes_listed_and_unlisted_ephemerals(crowded: Past) -> 
 
     behind = {path: len(crowded.moments) - 1 for path in PATHS}
     disk = crowded.disk(before, lambda part: behind.get(part, crowded.behind(before)))
-    assert all_of(recover(disk, disk).tree) == all_of(crowded.tree)
+    assert full_state(recover(disk, disk).tree) == full_state(crowded.tree)
 
 
 def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
-    crowded: Past,
+    crowded: TreeHistory,
 ) -> None:
     """Java writes such a log, and cannot read it again."""
     before = crowded.zxid
@@ -78,7 +82,7 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     disk = crowded.disk(before, lambda _part: crowded.behind(before))
 
     recovered = recover(disk, disk)
-    assert all_of(recovered.tree) == all_of(crowded.tree)
+    assert full_state(recovered.tree) == full_state(crowded.tree)
     reader = LogReader(disk, disk, share=100)
     found = reader.read(crowded.zxid, crowded.zxid)
     for _, sent in (recovered.recent[-1], *found):

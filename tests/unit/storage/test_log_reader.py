@@ -6,7 +6,7 @@ from node.storage.log_reader import LogReader
 from node.storage.snapshot import file_chunks
 from node.storage.txnlog import TxnLog
 from tests.unit.memory_disk import MemoryDisk
-from tests.unit.storage.stores import create, wide
+from tests.unit.storage.stores import create, wide_tree
 
 FIRST = 5
 
@@ -22,7 +22,7 @@ def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogR
     batch = log.take()
     assert batch is not None
     log.write(batch)
-    disk.write("snapshot.0", 0, b"".join(file_chunks(wide(1, tree_bytes), 0)))
+    disk.write("snapshot.0", 0, b"".join(file_chunks(wide_tree(1, tree_bytes), 0)))
     return LogReader(disk, disk, share)
 
 

@@ -12,7 +12,7 @@ from node.storage.snapshot import file_chunks, looks_complete
 from node.storage.txnlog import TxnLog
 from node.tree.znodes import Tree
 from tests.unit.memory_disk import MemoryDisk
-from tests.unit.storage.stores import Bench, create, wide
+from tests.unit.storage.stores import StoreHarness, create, wide_tree
 
 NAMES = [
     *(f"snapshot.{zxid:x}" for zxid in (0, 10, 20, 30, 40)),
@@ -100,7 +100,7 @@ def test_concurrently_deleted_snapshot_is_not_complete() -> None:
     assert not looks_complete(Vanishing(), "snapshot.5")
 
 
-def filled(bench: Bench) -> None:
+def add_snapshots_and_logs(bench: StoreHarness) -> None:
     """Give a store five snapshots, with log files between them."""
     for zxid in range(1, 6):
         bench.disk.replace(f"snapshot.{zxid:x}", WHOLE)
@@ -118,15 +118,15 @@ LOGS_KEPT = ["log.3", "log.4", "log.5"]
 def test_purge_runs_at_startup_and_after_every_interval(
     tmp_path: Path,
 ) -> None:
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
     bench.store.purge()
     assert bench.snapper.work_all() == 5, "one look, and four files"
     assert bench.disk.names() == KEPT
     assert bench.logs.names() == LOGS_KEPT
     assert bench.said == [OldFilesRemoved(2, 2, 3)]
 
-    filled(bench)
+    add_snapshots_and_logs(bench)
     bench.now_ms = 24 * HOUR_MS - 1
     bench.store.purge()
     assert bench.snapper.work_all() == 0, "not yet"
@@ -141,16 +141,16 @@ def test_purge_runs_at_startup_and_after_every_interval(
     "line", ["", "autopurge.purgeInterval=0", "autopurge.purgeInterval=-1"]
 )
 def test_without_an_interval_nothing_is_ever_purged(tmp_path: Path, line: str) -> None:
-    bench = Bench(tmp_path, line)
-    filled(bench)
+    bench = StoreHarness(tmp_path, line)
+    add_snapshots_and_logs(bench)
     bench.now_ms = 1000 * HOUR_MS
     bench.store.purge()
     assert bench.snapper.jobs == []
 
 
 def test_more_snapshots_are_kept_if_zoo_cfg_says_so(tmp_path: Path) -> None:
-    bench = Bench(tmp_path, DAILY, "autopurge.snapRetainCount=4")
-    filled(bench)
+    bench = StoreHarness(tmp_path, DAILY, "autopurge.snapRetainCount=4")
+    add_snapshots_and_logs(bench)
     bench.store.purge()
     bench.snapper.work_all()
     assert bench.disk.names() == ["snapshot.2", *KEPT]
@@ -158,9 +158,9 @@ def test_more_snapshots_are_kept_if_zoo_cfg_says_so(tmp_path: Path) -> None:
 
 
 def test_purge_waits_while_a_snapshot_is_written(tmp_path: Path) -> None:
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
-    bench.store.save_tree(wide(3, 10), 9)
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
+    bench.store.save_tree(wide_tree(3, 10), 9)
     bench.snapper.work()
     bench.store.purge()
     bench.snapper.work_all()
@@ -174,9 +174,9 @@ def test_purge_waits_while_a_snapshot_is_written(tmp_path: Path) -> None:
 def test_purge_waits_until_a_received_snapshot_is_adopted(
     tmp_path: Path,
 ) -> None:
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
-    tree, written = wide(3, 10), []
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
+    tree, written = wide_tree(3, 10), []
     bench.store.write_ahead(tree, 9, lambda: None, lambda: written.append(9))
     bench.store.purge()
     bench.snapper.work_all()
@@ -193,11 +193,11 @@ def test_purge_waits_until_a_received_snapshot_is_adopted(
 def test_snapshot_interrupts_a_purge_which_resumes_later(
     tmp_path: Path,
 ) -> None:
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
     bench.store.purge()
     bench.snapper.work()
-    bench.store.save_tree(wide(3, 10), 9)
+    bench.store.save_tree(wide_tree(3, 10), 9)
     assert bench.disk.names()[0] == "snapshot.2", "the file at hand was removed"
     bench.snapper.work_all()
     assert bench.said == [SnapshotTaken(9, 0, bench.disk.size("snapshot.9"))]
@@ -209,9 +209,9 @@ def test_snapshot_interrupts_a_purge_which_resumes_later(
 
 
 def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
-    bench = Bench(tmp_path, DAILY)
+    bench = StoreHarness(tmp_path, DAILY)
     bench.disk.replace("snapshot.0", WHOLE)
-    filled(bench)
+    add_snapshots_and_logs(bench)
     bench.store.purge()
     bench.snapper.work()
     recovery = bench.store.truncate(4)
@@ -230,8 +230,8 @@ def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
 
 
 def test_failed_purge_is_fatal(tmp_path: Path) -> None:
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
     bench.store.purge()
 
     def fail(_: str) -> None:
@@ -273,16 +273,16 @@ def test_the_interval_is_in_hours_or_has_a_unit(tmp_path: Path, interval, ms) ->
 
 
 def test_recovery_purges_before_anything_is_written(tmp_path: Path) -> None:
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
     assert bench.store.recover().last_zxid == 5
     assert (bench.disk.names(), bench.logs.names()) == (KEPT, LOGS_KEPT)
     assert bench.said == [OldFilesRemoved(2, 2, 3)]
 
 
 def test_the_purge_at_start_keeps_the_snapshot_that_recovery_used(tmp_path: Path):
-    bench = Bench(tmp_path, DAILY)
-    filled(bench)
+    bench = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(bench)
     for name in KEPT:
         bench.disk.write(name, 40, b"damaged")
     assert bench.store.recover().snapshot_zxid == 2

@@ -39,7 +39,7 @@ def create(
     return pack_entry(TxnHeader(5, 1, zxid, 10, Op.CREATE), record)
 
 
-def grown(count: int) -> Tree:
+def populated_tree(count: int) -> Tree:
     tree = Tree()
     tree.set_config("version=0")
     tree.sessions = {5: 4000, -6: 30000}
@@ -51,7 +51,7 @@ def grown(count: int) -> Tree:
     return tree
 
 
-def same(one: Tree, other: Tree) -> None:
+def assert_same_tree(one: Tree, other: Tree) -> None:
     def all_of(tree: Tree) -> object:
         nodes = {
             path: (
@@ -77,19 +77,19 @@ def test_java_snapshot_equals_the_replay_of_its_log() -> None:
     for _, entry in TxnLog(disk).read(0):
         apply(tree, entry)
 
-    same(load_file(SNAPSHOT), tree)
+    assert_same_tree(load_file(SNAPSHOT), tree)
 
 
 def test_snapshot_round_trips() -> None:
-    tree = grown(1000)
+    tree = populated_tree(1000)
     chunks = list(file_chunks(tree, tree.processed_zxid))
 
     assert len(chunks) > 3  # so that others may work in between
-    same(load_file(b"".join(chunks)), tree)
+    assert_same_tree(load_file(b"".join(chunks)), tree)
 
 
 def test_snapshot_ends_with_a_checksum_of_its_contents() -> None:
-    data = b"".join(file_chunks(grown(1), 3))
+    data = b"".join(file_chunks(populated_tree(1), 3))
 
     assert data.startswith(b"ZKSN\0\0\0\2" + b"\xff" * 8)
     assert data.endswith(bytes.fromhex("00000001 2f"))
@@ -100,20 +100,20 @@ def test_snapshot_ends_with_a_checksum_of_its_contents() -> None:
 def test_trailing_sections_are_optional_but_checksummed(
     extra: tuple[int, ...],
 ) -> None:
-    tree = grown(3)
+    tree = populated_tree(3)
     tree.digest.enabled = False
     data = b"".join(file_chunks(tree, 5))
     for size in extra:
         data += bytes(size)
         data += struct.pack(">q", adler32(data)) + END
 
-    same(load_file(data), tree)
+    assert_same_tree(load_file(data), tree)
     with pytest.raises(StorageError, match="CRC corruption"):
         load_file(data[:-6] + b"\1" + data[-5:])
 
 
 def test_snapshot_digest_is_verified_after_replay() -> None:
-    tree = grown(300)
+    tree = populated_tree(300)
     chunks = file_chunks(tree, tree.processed_zxid)
     data = next(chunks) + next(chunks)  # the header, and the first nodes
     later = create(400, "/n1/later")
@@ -132,7 +132,7 @@ def test_snapshot_digest_is_verified_after_replay() -> None:
 
 
 def test_a_snapshot_with_any_byte_missing_or_wrong_is_refused() -> None:
-    data = b"".join(file_chunks(grown(1), 3))
+    data = b"".join(file_chunks(populated_tree(1), 3))
     seals = [at + len(END) for at in range(len(data)) if data[at:].startswith(END)]
     for size in set(range(len(data))) - set(seals[-3:]):
         with pytest.raises(StorageError):
@@ -144,7 +144,7 @@ def test_a_snapshot_with_any_byte_missing_or_wrong_is_refused() -> None:
 
 @given(st.integers(1, 40))
 def test_a_stream_may_come_in_pieces_of_any_size(size: int) -> None:
-    tree = grown(20)
+    tree = populated_tree(20)
     stream = b"".join(stream_chunks(tree)) + b"NEWLEADER"
     reader = StreamReader()
     for at in range(0, len(stream), size):
@@ -154,11 +154,11 @@ def test_a_stream_may_come_in_pieces_of_any_size(size: int) -> None:
             break
     else:
         pytest.fail("the stream never ended")
-    same(reader.tree, tree)
+    assert_same_tree(reader.tree, tree)
 
 
 def test_a_stream_without_the_signature_is_malformed() -> None:
-    stream = b"".join(stream_chunks(grown(1)))
+    stream = b"".join(stream_chunks(populated_tree(1)))
     with pytest.raises(MalformedRecord, match="missing signature"):
         StreamReader().feed(stream.replace(b"BenWas", b"BobWas"))
 
@@ -180,7 +180,7 @@ def test_negative_count_in_a_stream_is_malformed(count: bytes) -> None:
 
 
 def test_znode_without_a_parent_is_malformed() -> None:
-    tree = grown(1)
+    tree = populated_tree(1)
     del tree.nodes["/deep/er"]
     stream = b"".join(stream_chunks(tree)).replace(b"\0\0\0\5/deep", b"\0\0\0\5/d/ep")
     with pytest.raises(MalformedRecord, match="no parent"):
@@ -189,7 +189,7 @@ def test_znode_without_a_parent_is_malformed() -> None:
 
 def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
     """Transactions are applied between chunks; replaying the log repairs the result."""
-    tree = grown(600)
+    tree = populated_tree(600)
     zxid = begin = tree.processed_zxid
     later: list[bytes] = []
     pieces = []
@@ -219,12 +219,12 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
         apply(loaded, entry)
 
     assert len(pieces) > 3
-    same(loaded, tree)
+    assert_same_tree(loaded, tree)
 
 
 def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
     """Java's replay keeps the ACL id of a znode that already exists."""
-    tree = grown(600)
+    tree = populated_tree(600)
     pieces = stream_chunks(tree)
     data = next(pieces)
     mine = (ACL(31, Id("digest", "ada:1")),)
@@ -236,11 +236,11 @@ def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
     assert reader.tree.nodes["/deep"].children == {"/deep/er": None, "/deep/ours": None}
     for entry in later:
         apply(reader.tree, entry)
-    same(reader.tree, tree)
+    assert_same_tree(reader.tree, tree)
 
 
 def test_znode_with_an_unknown_acl_id_is_kept() -> None:
-    tree = grown(1)
+    tree = populated_tree(1)
     tree.nodes["/deep"].acl = 77
     for _ in range(2):
         tree = load_file(b"".join(file_chunks(tree, 3)))
@@ -249,11 +249,11 @@ def test_znode_with_an_unknown_acl_id_is_kept() -> None:
 
 
 def test_unused_acls_are_dropped_on_load() -> None:
-    tree = grown(1)
+    tree = populated_tree(1)
     for number in range(100):
         tree.acls.number(acl_bytes((ACL(1, Id("ip", f"10.0.0.{number}")),)))
     loaded = load_file(b"".join(file_chunks(tree, 3)))
-    same(loaded, tree)
+    assert_same_tree(loaded, tree)
     assert len(loaded.acls.raw) == 2
     first_new = loaded.acls.number(acl_bytes((ACL(1, Id("ip", "10.0.0.7")),)))
     assert first_new == tree.acls.last_id + 1

@@ -5,14 +5,14 @@ from pathlib import Path
 import pytest
 
 from node.tree.znodes import Tree
-from tests.unit.storage.stores import Bench
+from tests.unit.storage.stores import StoreHarness
 
 
 @pytest.mark.parametrize(("draw", "due_after"), [(0, 5), (3, 8)])
 def test_a_snapshot_is_due_after_half_to_all_of_snapcount(
     tmp_path: Path, draw: int, due_after: int
 ) -> None:
-    it = Bench(tmp_path, "snapCount=10")
+    it = StoreHarness(tmp_path, "snapCount=10")
     it.draw = draw
     it.store.recover()
     it.store.save_tree(Tree(), 0)  # there already; the count begins again
@@ -30,7 +30,7 @@ def test_a_snapshot_is_due_after_half_to_all_of_snapcount(
 def test_snapshot_is_due_when_the_log_reaches_the_size_limit(
     tmp_path: Path, limit_kb: int, *, due: bool
 ) -> None:
-    it = Bench(tmp_path, f"snapSizeLimitInKb={limit_kb}")
+    it = StoreHarness(tmp_path, f"snapSizeLimitInKb={limit_kb}")
     it.store.recover()
     it.append(*range(1, 31))  # about 3 kB
     it.store.flush()
@@ -45,7 +45,7 @@ def test_snapshot_is_due_when_the_log_reaches_the_size_limit(
 def test_default_snapcount_grows_with_the_tree_size(
     tmp_path: Path, setting: str, most: int
 ) -> None:
-    it = Bench(tmp_path, setting)
+    it = StoreHarness(tmp_path, setting)
     it.store.recover()
     (tree := Tree()).nodes |= dict.fromkeys(map(str, range(149_995)), Tree().nodes[""])
     it.store.save_tree(tree, 0)
@@ -53,7 +53,7 @@ def test_default_snapcount_grows_with_the_tree_size(
 
 
 def test_a_snapcount_of_less_than_two_is_two(tmp_path: Path) -> None:
-    it = Bench(tmp_path, "snapCount=1")
+    it = StoreHarness(tmp_path, "snapCount=1")
     assert not it.store.snapshot_due()
     it.append(1)
     assert it.store.snapshot_due()
@@ -61,4 +61,4 @@ def test_a_snapcount_of_less_than_two_is_two(tmp_path: Path) -> None:
 
 
 def test_default_snapcount_is_100000(tmp_path: Path) -> None:
-    assert Bench(tmp_path).drawn == [50_000]
+    assert StoreHarness(tmp_path).drawn == [50_000]

@@ -12,11 +12,11 @@ from node.wire.txn import HEADER
 from tests.unit.memory_disk import MemoryDisk
 
 
-class Ended(Exception):
+class FatalDiskError(Exception):
     """Raised where the process would have exited."""
 
 
-class AtOnce:
+class SynchronousWorker:
     """A worker that runs each job synchronously."""
 
     def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
@@ -35,18 +35,18 @@ class AtOnce:
 
 
 def fail(_error: OSError) -> None:
-    raise Ended
+    raise FatalDiskError
 
 
-def broken(*_: object) -> None:
+def raise_disk_full(*_: object) -> None:
     raise OSError(28, "No space left on device")
 
 
-def opened(folder: Path) -> Store:
+def open_store_with_log(folder: Path) -> Store:
     """Return a store that has logged 1 and 2 on top of its first snapshot."""
     config = folder / "zoo.cfg"
     config.write_text(f"dataDir={folder}\nclientPort=0\n")
-    disk, worker = MemoryDisk(), AtOnce()
+    disk, worker = MemoryDisk(), SynchronousWorker()
     env = StoreEnvironment(
         *(disk, disk, worker, worker, lambda _: None, fail),
         *(lambda *_: None, lambda: None, lambda: 0, lambda _: 0),
@@ -60,38 +60,38 @@ def opened(folder: Path) -> Store:
 
 
 def test_failed_truncation_is_fatal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
-    store = opened(tmp_path)
-    monkeypatch.setattr(store.log_disk, "truncate", broken)
-    with pytest.raises(Ended):
+    store = open_store_with_log(tmp_path)
+    monkeypatch.setattr(store.log_disk, "truncate", raise_disk_full)
+    with pytest.raises(FatalDiskError):
         store.truncate(1)
 
 
 def test_failed_tree_adoption_is_fatal(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
-    store = opened(tmp_path)
-    monkeypatch.setattr(store.log_disk, "truncate", broken)
-    with pytest.raises(Ended):
+    store = open_store_with_log(tmp_path)
+    monkeypatch.setattr(store.log_disk, "truncate", raise_disk_full)
+    with pytest.raises(FatalDiskError):
         store.adopt(Tree(), 1)
 
 
 def test_failed_snapshot_write_is_fatal(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
-    store = opened(tmp_path)
-    monkeypatch.setattr(store.snap_disk, "write", broken)
-    with pytest.raises(Ended):
+    store = open_store_with_log(tmp_path)
+    monkeypatch.setattr(store.snap_disk, "write", raise_disk_full)
+    with pytest.raises(FatalDiskError):
         store.save_tree(Tree(), 2)
 
 
 def test_failed_sync_during_recovery_is_fatal(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
-    store = opened(tmp_path)
-    monkeypatch.setattr(store.log_disk, "sync", broken)
-    with pytest.raises(Ended):
+    store = open_store_with_log(tmp_path)
+    monkeypatch.setattr(store.log_disk, "sync", raise_disk_full)
+    with pytest.raises(FatalDiskError):
         store.recover()
 
 
-class Slow(AtOnce):
+class DeferredWorker(SynchronousWorker):
     """A worker whose jobs wait until the test runs them."""
 
     def __init__(self) -> None:
@@ -103,14 +103,14 @@ class Slow(AtOnce):
     def finish(self) -> None:
         while self.jobs:
             job, done = self.jobs.pop(0)
-            AtOnce().start(job, done)
+            SynchronousWorker().start(job, done)
 
 
 def test_cancelled_snapshot_never_gets_its_final_name(
     tmp_path: Path,
 ):
-    store = opened(tmp_path)
-    slow = Slow()
+    store = open_store_with_log(tmp_path)
+    slow = DeferredWorker()
     store.env = store.env._replace(snapper=slow)
     store.save_tree(Tree(), 2)
     assert slow.jobs

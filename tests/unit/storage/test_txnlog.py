@@ -15,7 +15,7 @@ def entry(zxid: int, size: int = 10) -> bytes:
     return pack_entry(TxnHeader(1, 1, zxid, 1, -1), b"x" * size)
 
 
-def written(*zxids: int, disk: MemoryDisk | None = None) -> MemoryDisk:
+def write_log(*zxids: int, disk: MemoryDisk | None = None) -> MemoryDisk:
     disk = disk or MemoryDisk()
     log = TxnLog(disk, preallocate_bytes=1024)
     for zxid in zxids:
@@ -70,7 +70,7 @@ def test_nothing_is_on_the_disk_before_write() -> None:
 
 
 def test_one_sync_serves_a_whole_batch() -> None:
-    disk = written(1)
+    disk = write_log(1)
     before = disk.syncs
     log = TxnLog(disk, preallocate_bytes=0)
     log.roll()
@@ -118,18 +118,18 @@ def test_rolling_begins_a_new_file_named_after_its_first_record() -> None:
 
 
 def test_a_restart_begins_a_new_file() -> None:
-    disk = written(1, 2)
-    written(3, disk=disk)
+    disk = write_log(1, 2)
+    write_log(3, disk=disk)
 
     assert log_names(disk.names()) == ["log.1", "log.3"]
     assert zxids_in(disk) == [1, 2, 3]
 
 
 def test_sync_error_is_propagated() -> None:
-    disk = written(1)
+    disk = write_log(1)
     disk.fail_sync = True
     with pytest.raises(OSError, match="planned"):
-        written(2, disk=disk)
+        write_log(2, disk=disk)
 
 
 def test_reading_begins_in_the_file_that_may_hold_the_next_zxid() -> None:
@@ -142,18 +142,18 @@ def test_reading_begins_in_the_file_that_may_hold_the_next_zxid() -> None:
 
 
 def test_reading_stops_at_the_zxid_that_is_known_to_be_durable() -> None:
-    disk = written(1, 2, 3)
+    disk = write_log(1, 2, 3)
 
     assert [zxid for zxid, _ in TxnLog(disk).read(0, up_to_zxid=2)] == [1, 2]
     assert zxids_in(disk, after=2) == [3]
 
 
 def test_empty_zxid_range_yields_nothing() -> None:
-    disk = written(3, 4, disk=written(1, 2))
+    disk = write_log(3, 4, disk=write_log(1, 2))
     assert list(TxnLog(disk).read(2, up_to_zxid=2)) == []
 
 
-FOUR = written(1, 2, 3, 4).read("log.1").rstrip(b"\0")
+FOUR = write_log(1, 2, 3, 4).read("log.1").rstrip(b"\0")
 ENDS = [
     len(HEADER) + n * (len(FOUR) - len(HEADER)) // 4 for n in range(5)
 ]  # where each record ends; they are of one size
@@ -196,7 +196,7 @@ def test_flipped_bit_never_yields_a_wrong_record(bit: int) -> None:
 def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[: ENDS[2] + 20])
-    written(3, 4, disk=disk)
+    write_log(3, 4, disk=disk)
 
     assert zxids_in(disk) == [1, 2, 3, 4]
 
@@ -204,14 +204,14 @@ def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
 def test_a_first_record_that_was_torn_is_written_over() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[:30])
-    written(1, 2, disk=disk)
+    write_log(1, 2, disk=disk)
 
     assert zxids_in(disk) == [1, 2]
 
 
 def test_truncation_cuts_after_the_record_and_deletes_later_files() -> None:
-    disk = written(1, 2, 3)
-    written(4, 5, disk=disk)
+    disk = write_log(1, 2, 3)
+    write_log(4, 5, disk=disk)
     log = TxnLog(disk)
 
     log.truncate(2)
@@ -224,7 +224,7 @@ def test_truncation_cuts_after_the_record_and_deletes_later_files() -> None:
 
 
 def test_truncation_to_a_zxid_between_records_keeps_what_is_before() -> None:
-    disk = written(0x100000001, 0x100000002, 0x200000001)
+    disk = write_log(0x100000001, 0x100000002, 0x200000001)
 
     TxnLog(disk).truncate(0x1FFFFFFFF)
 
@@ -232,7 +232,7 @@ def test_truncation_to_a_zxid_between_records_keeps_what_is_before() -> None:
 
 
 def test_after_truncation_the_next_append_begins_a_new_file() -> None:
-    disk = written(1, 2, 3)
+    disk = write_log(1, 2, 3)
     log = TxnLog(disk, preallocate_bytes=0)
     log.truncate(2)
     log.append([(0x100000001, entry(0x100000001))])
@@ -245,11 +245,11 @@ def test_after_truncation_the_next_append_begins_a_new_file() -> None:
 
 
 def test_empty_log_file_is_tolerated_only_at_the_end() -> None:
-    disk = written(1)
+    disk = write_log(1)
     disk.write("log.2", 0, bytes(5000))
     assert check_files(disk) == "log.2"
 
-    written(3, disk=disk)
+    write_log(3, disk=disk)
     with pytest.raises(StorageError, match=r"log\.2"):
         check_files(disk)
 
@@ -258,13 +258,13 @@ def test_empty_log_file_is_tolerated_only_at_the_end() -> None:
 @pytest.mark.parametrize("zeros", [0, 5000])
 def test_torn_header_is_tolerated_in_the_last_file(kept: int, zeros: int) -> None:
     """Seed 733908391: a header is durable before any record, so nothing is lost."""
-    disk = written(1)
+    disk = write_log(1)
     disk.write("log.2", 0, HEADER[:kept] + bytes(zeros))
     assert check_files(disk) == "log.2"
 
 
 def test_a_torn_header_with_records_behind_it_is_refused() -> None:
-    disk = written(1)
+    disk = write_log(1)
     disk.write("log.2", 0, HEADER[:2].ljust(len(HEADER), b"\0") + b"records")
 
     with pytest.raises(StorageError, match=r"log\.2: not a transaction log"):
@@ -272,7 +272,7 @@ def test_a_torn_header_with_records_behind_it_is_refused() -> None:
 
 
 def test_file_that_is_not_a_log_is_rejected() -> None:
-    disk = written(1)
+    disk = write_log(1)
     disk.write("log.2", 0, b"#!/bin/sh")
 
     with pytest.raises(StorageError, match=r"log\.2: not a transaction log"):

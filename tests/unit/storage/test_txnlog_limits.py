@@ -17,7 +17,7 @@ from node.storage.txnlog import (
 from node.wire.limits import entry_max
 from node.zxid import follows
 from tests.unit.memory_disk import MemoryDisk
-from tests.unit.storage.test_txnlog import ENDS, FOUR, entry, written, zxids_in
+from tests.unit.storage.test_txnlog import ENDS, FOUR, entry, write_log, zxids_in
 
 # --- names and zxids ------------------------------------------------------------------
 
@@ -36,7 +36,7 @@ def test_the_next_zxid_is_one_more_or_the_first_of_a_newer_epoch() -> None:
 
 def test_gap_in_zxids_is_rejected() -> None:
     with pytest.raises(StorageError, match=r"log\.1: zxid 0x4 after 0x2"):
-        zxids_in(written(1, 2, 4))
+        zxids_in(write_log(1, 2, 4))
 
 
 def test_log_file_name_encodes_its_first_zxid() -> None:
@@ -55,9 +55,9 @@ def test_reading_from_before_the_first_file_begins_with_it() -> None:
 
 def test_the_end_of_the_log_is_behind_its_last_whole_record() -> None:
     assert end_of_log(MemoryDisk()) is None
-    disk = written(1, 2)
+    disk = write_log(1, 2)
     assert end_of_log(disk) == ("log.1", ENDS[2])
-    written(3, disk=disk)
+    write_log(3, disk=disk)
     assert end_of_log(disk) == ("log.3", ENDS[1])
     disk.write("log.9", 0, HEADER)
     assert end_of_log(disk) == ("log.9", len(HEADER))
@@ -78,7 +78,7 @@ def test_helpers_count_whole_records_and_build_torn_ones() -> None:
 
 @pytest.mark.parametrize("tear", [torn_record(), half_a_record(FOUR[len(HEADER) :])])
 def test_half_a_record_at_the_end_is_a_torn_tail(tear: bytes) -> None:
-    disk = written(1, 2)
+    disk = write_log(1, 2)
     disk.write("log.1", ENDS[2], tear)
     log = TxnLog(disk)
     assert [zxid for zxid, _ in log.read(0)] == [1, 2]
@@ -93,7 +93,7 @@ def test_half_a_record_at_the_end_is_a_torn_tail(tear: bytes) -> None:
 
 @pytest.mark.parametrize("length", [1, 31, entry_max() + 1, -1])
 def test_invalid_record_length_is_rejected(length: int) -> None:
-    disk = written(1)
+    disk = write_log(1)
     field = (7).to_bytes(8, "big") + length.to_bytes(4, "big", signed=True)
     disk.write("log.1", ENDS[1], field)
     message = rf"log\.1: unreasonable length {length} at offset {ENDS[1]}"
@@ -115,13 +115,13 @@ def test_the_smallest_and_the_largest_record_are_read(size: int) -> None:
 
 
 def test_checksum_error_gives_the_offset() -> None:
-    disk = written(1, 2)
+    disk = write_log(1, 2)
     disk.files["log.1"][ENDS[1] + 20] ^= 1
     with pytest.raises(StorageError, match=f"CRC check failed at offset {ENDS[1]}"):
         zxids_in(disk)
 
 
-def reserved(disk: MemoryDisk, *sizes: int) -> list[int]:
+def sizes_after_writes(disk: MemoryDisk, *sizes: int) -> list[int]:
     """Write records of these sizes; return the size of the file after each."""
     log = TxnLog(disk, preallocate_bytes=10_000)
     found = []
@@ -141,29 +141,29 @@ MARGIN = 4096
 def test_preallocation_grows_before_the_margin_is_used_up() -> None:
     """The file is extended when less than 4096 preallocated bytes remain."""
     left = 10_000 - 5000 - MARGIN
-    assert reserved(MemoryDisk(), 5000, left - 1) == [10_000, 10_000]
-    assert reserved(MemoryDisk(), 5000, left) == [10_000, 20_000]
-    assert reserved(MemoryDisk(), 5000, 900, 100, 40_000) == [
+    assert sizes_after_writes(MemoryDisk(), 5000, left - 1) == [10_000, 10_000]
+    assert sizes_after_writes(MemoryDisk(), 5000, left) == [10_000, 20_000]
+    assert sizes_after_writes(MemoryDisk(), 5000, 900, 100, 40_000) == [
         *(10_000, 10_000, 20_000, 60_000),
     ]
-    assert reserved(MemoryDisk(), 10_000 - MARGIN) == [20_000]
-    assert reserved(MemoryDisk(), 10_000 - MARGIN - 1) == [10_000]
+    assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN) == [20_000]
+    assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN - 1) == [10_000]
 
 
 def test_nothing_is_left_of_a_torn_file_that_is_written_over() -> None:
     """A long first record was torn; a short one comes in its place."""
-    disk = written(1)
+    disk = write_log(1)
     long = MemoryDisk()
-    reserved(long, 3000)
+    sizes_after_writes(long, 3000)
     disk.files["log.1"] = long.files["log.1"][:2900]
-    written(1, disk=disk)
+    write_log(1, disk=disk)
     log = TxnLog(disk)
     assert [zxid for zxid, _ in log.read(0)] == [1]
     assert not log.torn
 
 
 def test_truncation_discards_unwritten_appends() -> None:
-    disk = written(1, 2, 3)
+    disk = write_log(1, 2, 3)
     log = TxnLog(disk, preallocate_bytes=0)
     log.append([(4, entry(4))])
     log.truncate(2)
@@ -173,9 +173,9 @@ def test_truncation_discards_unwritten_appends() -> None:
 def test_truncation_deletes_the_newest_files_first(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    disk = written(1)
+    disk = write_log(1)
     for zxid in (2, 3, 4):
-        written(zxid, disk=disk)
+        write_log(zxid, disk=disk)
     removed: list[str] = []
     remove = disk.remove
 
@@ -190,14 +190,14 @@ def test_truncation_deletes_the_newest_files_first(
 
 
 def test_truncation_to_nothing_deletes_every_file() -> None:
-    disk = written(1, 2)
+    disk = write_log(1, 2)
     TxnLog(disk).truncate(0)
     assert disk.names() == []
 
 
 def test_reading_stops_in_the_file_that_holds_the_last_durable_zxid() -> None:
-    disk = written(1, 2)
-    written(3, disk=disk)
+    disk = write_log(1, 2)
+    write_log(3, disk=disk)
     disk.write("log.3", len(HEADER), b"written in part, as we look")
     assert [zxid for zxid, _ in TxnLog(disk).read(0, up_to_zxid=2)] == [1, 2]
 

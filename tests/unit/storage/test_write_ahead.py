@@ -6,22 +6,22 @@ from node.config import load_config
 from node.storage.snapshot import NODES_PER_CHUNK, load_file
 from node.storage.store import Store
 from node.tree.znodes import Tree, Znode
-from tests.unit.storage.test_store_failures import Slow, opened
+from tests.unit.storage.test_store_failures import DeferredWorker, open_store_with_log
 
 
-def large() -> Tree:
+def large_tree() -> Tree:
     tree = Tree()
     for number in range(NODES_PER_CHUNK * 3):
         tree.insert(f"/n{number}", Znode(b"x", -1, 0, 9))
     return tree
 
 
-class Written:
+class WriteAheadRecorder:
     """Records the progress and completion callbacks of `write_ahead`."""
 
     def __init__(self, store: Store, tree: Tree, zxid: int) -> None:
         self.pieces = self.ends = 0
-        self.slow = Slow()
+        self.slow = DeferredWorker()
         store.env = store.env._replace(snapper=self.slow)
         store.write_ahead(tree, zxid, self.moved, self.done)
 
@@ -35,8 +35,8 @@ class Written:
 def test_received_tree_stays_in_a_temp_file_until_adopted(
     tmp_path: Path,
 ) -> None:
-    store, tree = opened(tmp_path), large()
-    written = Written(store, tree, 9)
+    store, tree = open_store_with_log(tmp_path), large_tree()
+    written = WriteAheadRecorder(store, tree, 9)
     written.slow.finish()
     assert written.ends == 1
     assert written.pieces >= 5, "removed, three chunks or more, synced"
@@ -53,8 +53,8 @@ def test_received_tree_stays_in_a_temp_file_until_adopted(
 def test_cancelled_write_ahead_is_rewritten_on_adopt(
     tmp_path: Path,
 ) -> None:
-    store, tree = opened(tmp_path), large()
-    written = Written(store, tree, 9)
+    store, tree = open_store_with_log(tmp_path), large_tree()
+    written = WriteAheadRecorder(store, tree, 9)
     store.drop_snapshot()
     written.slow.finish()
     assert written.ends == 0
@@ -68,8 +68,8 @@ def test_cancelled_write_ahead_is_rewritten_on_adopt(
 def test_snapshot_can_start_from_the_write_ahead_callback(
     tmp_path: Path,
 ) -> None:
-    store, tree = opened(tmp_path), large()
-    slow = Slow()
+    store, tree = open_store_with_log(tmp_path), large_tree()
+    slow = DeferredWorker()
     store.env = store.env._replace(snapper=slow)
 
     def done() -> None:
@@ -84,8 +84,8 @@ def test_snapshot_can_start_from_the_write_ahead_callback(
 def test_leftover_temp_snapshot_is_removed_on_recovery(
     tmp_path: Path,
 ) -> None:
-    store = opened(tmp_path)
-    Written(store, large(), 9).slow.finish()
+    store = open_store_with_log(tmp_path)
+    WriteAheadRecorder(store, large_tree(), 9).slow.finish()
     assert "snapshot.9.tmp" in store.snap_disk.names()
     again = Store(load_config(str(tmp_path / "zoo.cfg")), store.env)  # it was killed
     again.recover()

@@ -39,7 +39,7 @@ class Moment(NamedTuple):
     lists: dict[int, bytes]
 
 
-class Numbers:
+class JavaAclIds:
     """ACL ids as Java assigns them; an unused ACL loses its id."""
 
     def __init__(self) -> None:
@@ -78,14 +78,14 @@ class Numbers:
             self.lists.pop(number, None)
 
 
-class Past(Leader):
+class TreeHistory(Leader):
     """A leader that records its state after every step, even within a transaction."""
 
     def __init__(self) -> None:
         super().__init__(ttl_nodes=True)
         self.log: list[tuple[int, bytes]] = []
         self._steps = Tree()
-        self._numbers = Numbers()
+        self._numbers = JavaAclIds()
         self.moments: list[Moment] = []
         self._remember(0)
 
@@ -163,7 +163,7 @@ def _steps(entry: bytes) -> Iterator[bytes]:
     yield entry
 
 
-def all_of(tree: Tree) -> dict[str, object]:
+def full_state(tree: Tree) -> dict[str, object]:
     """Return everything that two servers must agree on."""
     nodes = {
         path: (

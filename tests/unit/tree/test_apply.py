@@ -49,7 +49,7 @@ def stat_of(tree: Tree, path: str) -> Stat:
     return unpack(Stat, tree.nodes[path].packed_stat())
 
 
-def picture(tree: Tree) -> dict[str, object]:
+def visible_state(tree: Tree) -> dict[str, object]:
     """Return all that clients could see of a tree."""
     nodes = {
         path: (node.data, stat_of(tree, path), sorted(node.names()))
@@ -197,11 +197,11 @@ def test_legacy_create_without_cversion_increments_it() -> None:
 
 def test_error_transaction_advances_only_the_zxid() -> None:
     tree = Tree()
-    before = picture(tree)
+    before = visible_state(tree)
     applied = apply(tree, entry(8, Op.ERROR, ErrorTxn(Err.NO_NODE)))
 
     assert (applied.err, applied.triggers) == (Err.NO_NODE, ())
-    assert picture(tree) == before
+    assert visible_state(tree) == before
     assert tree.processed_zxid == 8
 
 
@@ -263,12 +263,12 @@ def test_replaying_applied_transactions_gives_the_same_tree(start: int) -> None:
     tree = Tree()
     for txn in HISTORY:
         apply(tree, txn)
-    done = picture(tree)
+    done = visible_state(tree)
 
     for txn in HISTORY[start:]:
         apply(tree, txn)
 
-    assert picture(tree) == done
+    assert visible_state(tree) == done
 
 
 def test_deleting_a_system_znode_is_malformed() -> None:

@@ -25,7 +25,7 @@ from tests.unit.memory_disk import MemoryDisk
 PATHS = [f"/{a}{b}" for a in "abc" for b in ("", "/x", "/y", "/x/deep")]
 
 
-def summed(tree: Tree) -> int:
+def computed_digest(tree: Tree) -> int:
     """Compute the digest from scratch, over every znode."""
     nodes = tree.nodes.items()
     return sum(node.checksum(path) for path, node in nodes if path != "/")
@@ -46,7 +46,7 @@ def test_tree_digest_is_checked_against_a_java_log() -> None:
     # foresees a container, and finds a mismatch itself.
     assert [mismatch.zxid for mismatch in tree.digest.mismatches] == [0x26]
     assert carried == 47
-    assert tree.digest.value() == summed(tree)
+    assert tree.digest.value() == computed_digest(tree)
 
 
 def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
@@ -84,7 +84,9 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
         leader.waiting[-1] = with_digest(leader.waiting[-1], foreseen)
         if chance.randrange(3):
             leader.commit()
-            assert leader.tree.digest.value() == foreseen == summed(leader.tree)
+            assert (
+                leader.tree.digest.value() == foreseen == computed_digest(leader.tree)
+            )
     assert leader.tree.digest.mismatches == []
     assert len(leader.tree.nodes) > len(PATHS)
 
@@ -98,7 +100,7 @@ def test_digest_mismatch_is_recorded_each_time_and_flagged_first_once() -> None:
     first, *others = leader.tree.digest.mismatches
     assert first[:2] == (1, 7)
     assert [mismatch.first for mismatch in others] == [False, False]
-    assert others[-1] == Mismatch(3, 7, summed(leader.tree), first=False)
+    assert others[-1] == Mismatch(3, 7, computed_digest(leader.tree), first=False)
 
 
 def test_digest_after_a_fuzzy_load_is_enforced_only_once_it_has_matched() -> None:

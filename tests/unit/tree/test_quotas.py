@@ -13,7 +13,7 @@ A_LIMITS = "/zookeeper/quota/a/zookeeper_limits"
 A_STATS = "/zookeeper/quota/a/zookeeper_stats"
 
 
-def limited(limits: bytes, *, enforce_quota: bool = True) -> Leader:
+def leader_with_quota(limits: bytes, *, enforce_quota: bool = True) -> Leader:
     """Return a leader with /a, /a/x of two bytes, and a quota on /a."""
     leader = Leader(enforce_quota=enforce_quota)
     for path, data in (
@@ -25,7 +25,7 @@ def limited(limits: bytes, *, enforce_quota: bool = True) -> Leader:
     return leader
 
 
-def now(leader: Leader, op: int, record: tuple[object, ...]) -> int:
+def commit_write(leader: Leader, op: int, record: tuple[object, ...]) -> int:
     """Send a write and commit it; return its error code."""
     err = err_of(leader.ask(op, record))
     leader.commit()
@@ -37,24 +37,24 @@ def stats(leader: Leader) -> bytes | None:
 
 
 def test_new_quota_counts_existing_znodes() -> None:
-    assert stats(limited(b"count=9,bytes=-1")) == b"count=2,bytes=2"
+    assert stats(leader_with_quota(b"count=9,bytes=-1")) == b"count=2,bytes=2"
 
 
 def test_quota_usage_tracks_every_change_in_the_subtree() -> None:
-    leader = limited(b"count=-1,bytes=-1")
+    leader = leader_with_quota(b"count=-1,bytes=-1")
     leader.create("/a/y", data=b"345")
     leader.create("/b", data=b"not below")
     leader.commit()
     assert stats(leader) == b"count=3,bytes=5"
-    now(leader, Op.SET_DATA, SetDataRequest("/a/x", b"6", -1))
+    commit_write(leader, Op.SET_DATA, SetDataRequest("/a/x", b"6", -1))
     assert stats(leader) == b"count=3,bytes=4"
-    now(leader, Op.SET_DATA, SetDataRequest("/a/x", None, -1))
-    now(leader, Op.DELETE, DeleteRequest("/a/y", -1))
+    commit_write(leader, Op.SET_DATA, SetDataRequest("/a/x", None, -1))
+    commit_write(leader, Op.DELETE, DeleteRequest("/a/y", -1))
     assert stats(leader) == b"count=2,bytes=0"
 
 
 def test_stat_of_the_quota_stats_znode_is_refreshed() -> None:
-    leader = limited(b"")
+    leader = leader_with_quota(b"")
     node = leader.tree.nodes[A_STATS]
     before = node.packed_stat()
     leader.create("/a/long", data=b"x" * 1000)
@@ -63,16 +63,16 @@ def test_stat_of_the_quota_stats_znode_is_refreshed() -> None:
 
 
 def test_hard_limit_rejects_and_soft_limit_only_reports() -> None:
-    hard = limited(b"count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3")
+    hard = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3")
     assert err_of(hard.create("/a/y", data=b"345")) == Err.QUOTA_EXCEEDED
     assert err_of(hard.create("/a/y", data=b"34")) == 0
     hard.commit()
     assert err_of(hard.create("/a/z")) == Err.QUOTA_EXCEEDED
     larger = SetDataRequest("/a/y", b"345", -1)
-    assert now(hard, Op.SET_DATA, larger) == Err.QUOTA_EXCEEDED
+    assert commit_write(hard, Op.SET_DATA, larger) == Err.QUOTA_EXCEEDED
     assert [excess.hard for excess in hard.preparer.excesses] == [True] * 3
 
-    soft = limited(b"count=2,bytes=4")
+    soft = leader_with_quota(b"count=2,bytes=4")
     assert err_of(soft.create("/a/y", data=b"345")) == 0
     assert soft.preparer.excesses == [
         Excess("/a", "count", 3, 2, hard=False),
@@ -81,7 +81,9 @@ def test_hard_limit_rejects_and_soft_limit_only_reports() -> None:
 
 
 def test_unenforced_quota_only_tracks_usage() -> None:
-    leader = limited(b"count=1,bytes=1=;countHardLimit=1", enforce_quota=False)
+    leader = leader_with_quota(
+        b"count=1,bytes=1=;countHardLimit=1", enforce_quota=False
+    )
     assert err_of(leader.create("/a/y")) == 0
     assert leader.preparer.excesses == []
     leader.commit()
@@ -89,14 +91,14 @@ def test_unenforced_quota_only_tracks_usage() -> None:
 
 
 def test_quota_check_includes_uncommitted_data() -> None:
-    leader = limited(b"count=-1,bytes=-1=;byteHardLimit=4")
+    leader = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=4")
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/a/x", b"1234", -1))) == 0
     same = SetDataRequest("/a/x", b"4321", -1)
     assert err_of(leader.ask(Op.SET_DATA, same)) == 0
 
 
 def test_only_the_nearest_quota_applies() -> None:
-    leader = limited(b"count=-1,bytes=-1=;countHardLimit=2")
+    leader = leader_with_quota(b"count=-1,bytes=-1=;countHardLimit=2")
     leader.create("/zookeeper/quota/a/x")
     leader.create("/zookeeper/quota/a/x/zookeeper_limits", data=b"count=5,bytes=5")
     leader.create("/zookeeper/quota/a/x/zookeeper_stats")
@@ -115,15 +117,15 @@ def test_only_the_nearest_quota_applies() -> None:
 
 
 def test_deleting_the_limits_znode_removes_the_quota() -> None:
-    leader = limited(b"count=-1,bytes=-1=;countHardLimit=2")
-    assert now(leader, Op.DELETE, DeleteRequest(A_LIMITS, -1)) == 0
+    leader = leader_with_quota(b"count=-1,bytes=-1=;countHardLimit=2")
+    assert commit_write(leader, Op.DELETE, DeleteRequest(A_LIMITS, -1)) == 0
     assert err_of(leader.create("/a/y")) == 0
     leader.commit()
     assert stats(leader) == b"count=2,bytes=2"
 
 
 def test_multi_over_quota_is_rejected_entirely() -> None:
-    leader = limited(b"count=-1,bytes=-1=;byteHardLimit=2")
+    leader = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=2")
     larger = (Op.SET_DATA, SetDataRequest("/a/x", b"345", -1))
     smaller = (Op.SET_DATA, SetDataRequest("/a/x", b"3", -1))
     leader.ask(Op.MULTI, multi(smaller, larger))
@@ -132,7 +134,7 @@ def test_multi_over_quota_is_rejected_entirely() -> None:
 
 
 def test_quota_usage_is_recomputed_on_load() -> None:
-    leader = limited(b"count=-1,bytes=-1")
+    leader = leader_with_quota(b"count=-1,bytes=-1")
     leader.tree.nodes[A_STATS].data = b"count=77,bytes=77"
     tree = load_file(b"".join(file_chunks(leader.tree, 0)))
     assert tree.nodes[A_STATS].data == b"count=2,bytes=2"
@@ -153,7 +155,7 @@ def test_limits_znode_without_a_target_path_creates_no_quota(path: str) -> None:
     leader.commit()
     assert leader.tree.quotas == {}
     assert err_of(leader.create("/a")) == 0
-    assert now(leader, Op.DELETE, DeleteRequest(path, -1)) == 0
+    assert commit_write(leader, Op.DELETE, DeleteRequest(path, -1)) == 0
 
 
 @pytest.mark.parametrize(

@@ -22,7 +22,7 @@ from node.wire.client import (
 )
 from node.wire.jute import INT, ustring_bytes
 from tests.unit.clients.preparing import OPEN, multi
-from tests.unit.tree.past import Past, all_of
+from tests.unit.tree.past import TreeHistory, full_state
 
 NAMES = ["/a", "/a/b", "/a/b/c", "/a/d", "/e", "/e/f", "/e/f/g", "/h"]
 WORLD = Id("world", "anyone")
@@ -30,16 +30,16 @@ LISTS = [(ACL(31, WORLD), ACL(1, digest_id(f"u{n}:p"))) for n in range(6)] + [OP
 LIMITS, STATS = (f"/zookeeper/quota/a/zookeeper_{what}" for what in ("limits", "stats"))
 
 
-class Life:
+class RandomHistory:
     """Generates a seeded random history with every kind of tree operation."""
 
     def __init__(self, seed: int) -> None:
         self.chance = random.Random(seed)
-        self.past = Past()
+        self.past = TreeHistory()
         self.sessions = [1]
         self.past.ask(Op.CREATE_SESSION, INT.pack(4000), 1)
 
-    def live(self, steps: int) -> Past:
+    def live(self, steps: int) -> TreeHistory:
         for _ in range(steps):
             self._do_something()
             self.past.commit()
@@ -117,7 +117,9 @@ class Life:
             past.create(STATS, data=b"count=0,bytes=0")
 
 
-def any_moments(past: Past, chance: random.Random) -> tuple[int, Callable[[str], int]]:
+def random_moments(
+    past: TreeHistory, chance: random.Random
+) -> tuple[int, Callable[[str], int]]:
     """Return a snapshot's zxid, and a random later moment for each of its parts."""
     begin, end = sorted(chance.choices(range(len(past.moments)), k=2))
     moments: dict[str, int] = {}
@@ -130,22 +132,22 @@ def any_moments(past: Past, chance: random.Random) -> tuple[int, Callable[[str],
 
 @pytest.mark.parametrize("seed", range(100))
 def test_log_replay_repairs_any_fuzzy_snapshot(seed: int) -> None:
-    past, chance = Life(seed).live(60), random.Random(seed)
+    past, chance = RandomHistory(seed).live(60), random.Random(seed)
     for _ in range(5):
-        zxid, moment_of = any_moments(past, chance)
+        zxid, moment_of = random_moments(past, chance)
         disk = past.disk(zxid, moment_of)
         recovered = recover(disk, disk)
-        assert all_of(recovered.tree) == all_of(past.tree)
+        assert full_state(recovered.tree) == full_state(past.tree)
         assert recovered.tree.digest.value() == past.tree.digest.value()
 
 
 @pytest.mark.parametrize("seed", range(20))
 def test_log_replay_repairs_any_fuzzy_snapshot_stream(seed: int) -> None:
-    past, chance = Life(seed).live(60), random.Random(seed)
-    zxid, moment_of = any_moments(past, chance)
+    past, chance = RandomHistory(seed).live(60), random.Random(seed)
+    zxid, moment_of = random_moments(past, chance)
     reader = StreamReader()
     assert reader.feed(past.stream(moment_of)) == b""
     for sent, entry in past.log:
         if sent > zxid:
             apply(reader.tree, entry)
-    assert all_of(reader.tree) == all_of(past.tree)
+    assert full_state(reader.tree) == full_state(past.tree)

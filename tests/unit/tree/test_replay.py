@@ -26,7 +26,7 @@ from node.wire.client import (
 from node.wire.jute import INT, pack, ustring_bytes
 from node.wire.txn import HEADER_BYTES, CreateTxn, TxnHeader, pack_entry
 from tests.unit.clients.preparing import OPEN, multi
-from tests.unit.tree.past import Past, all_of
+from tests.unit.tree.past import TreeHistory, full_state
 
 ADAS, BOBS = ((ACL(31, digest_id(who)),) for who in ("ada:1", "bob:2"))
 Step = tuple[Any, ...]  # what is asked, and perhaps by which session
@@ -36,7 +36,7 @@ def make(path: str, acl: tuple[ACL, ...] = OPEN, data: bytes = b"") -> Step:
     return Op.CREATE, CreateRequest(path, data, acl, 0)
 
 
-def own(session: int, path: str) -> Step:
+def create_ephemeral(session: int, path: str) -> Step:
     return Op.CREATE, CreateRequest(path, b"", OPEN, 1), session
 
 
@@ -44,7 +44,7 @@ def write(path: str, data: bytes) -> Step:
     return Op.SET_DATA, SetDataRequest(path, data, -1)
 
 
-def protect(path: str, acl: tuple[ACL, ...]) -> Step:
+def set_acl(path: str, acl: tuple[ACL, ...]) -> Step:
     return Op.SET_ACL, SetACLRequest(path, acl, -1)
 
 
@@ -102,15 +102,15 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
         *(1, {"/a": 3}),
     ),
     "setData: newer already": (
-        [make("/a"), write("/a", b"1"), write("/a", b"22"), protect("/a", BOBS)],
+        [make("/a"), write("/a", b"1"), write("/a", b"22"), set_acl("/a", BOBS)],
         *(1, {"/a": 3}),
     ),
     "setACL: its list is not in the table": (
-        [make("/a"), protect("/a", ADAS), protect("/a", BOBS)],
+        [make("/a"), set_acl("/a", ADAS), set_acl("/a", BOBS)],
         *(1, {"/a": 3}),
     ),
     "setACL: gone already": (
-        [make("/a"), protect("/a", ADAS), drop("/a")],
+        [make("/a"), set_acl("/a", ADAS), drop("/a")],
         *(1, {"/a": 3}),
     ),
     "multi: all of it is there": (
@@ -141,19 +141,26 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
     "time to live: a container by now": ([TTL, drop("/a"), CONTAINER], 1, {"/a": 3}),
     "time to live: none before": ([make("/a"), drop("/a"), TTL], 1, {"/a": 3}),
     "ephemeral: another session's by now": (
-        [open_(1), own(1, "/e"), close(1), open_(2), own(2, "/e"), write("/e", b"2")],
+        [
+            open_(1),
+            create_ephemeral(1, "/e"),
+            close(1),
+            open_(2),
+            create_ephemeral(2, "/e"),
+            write("/e", b"2"),
+        ],
         *(2, {"/e": 6}),
     ),
     "ephemeral: a plain node with children by now": (
-        [open_(1), own(1, "/e"), close(1), make("/e"), make("/e/f")],
+        [open_(1), create_ephemeral(1, "/e"), close(1), make("/e"), make("/e/f")],
         *(2, {"/e": 5, "/e/f": 5}),
     ),
     "closeSession: its ephemerals have gone, the parent does not know": (
-        [open_(1), make("/a"), own(1, "/a/e"), close(1)],
+        [open_(1), make("/a"), create_ephemeral(1, "/a/e"), close(1)],
         *(3, {"/a/e": 4}),
     ),
     "closeSession: the sessions were written behind it": (
-        [open_(1), own(1, "/e"), close(1), open_(2)],
+        [open_(1), create_ephemeral(1, "/e"), close(1), open_(2)],
         *(1, {"sessions": 4, "": 2, "/e": 2}),
     ),
     "cversion and pzxid: a child came and went": (
@@ -172,8 +179,8 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
 }
 
 
-def past_of(steps: list[Step]) -> Past:
-    past = Past()
+def history_of(steps: list[Step]) -> TreeHistory:
+    past = TreeHistory()
     for step in steps:
         past.ask(*step)
         past.commit()
@@ -184,7 +191,7 @@ def always(moment: int) -> Callable[[str], int]:
     return lambda _part: moment
 
 
-def replayed(past: Past, zxid: int, seen: dict[str, int]) -> Tree:
+def replayed(past: TreeHistory, zxid: int, seen: dict[str, int]) -> Tree:
     disk = past.disk(zxid, lambda part: past.behind(seen.get(part, zxid)))
     return recover(disk, disk).tree
 
@@ -192,33 +199,33 @@ def replayed(past: Past, zxid: int, seen: dict[str, int]) -> Tree:
 @pytest.mark.parametrize("case", CASES)
 def test_replay_over_a_snapshot_that_is_ahead_restores_the_tree(case: str) -> None:
     steps, zxid, seen = CASES[case]
-    past = past_of(steps)
-    assert all_of(replayed(past, zxid, seen)) == all_of(past.tree)
+    past = history_of(steps)
+    assert full_state(replayed(past, zxid, seen)) == full_state(past.tree)
 
 
 def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
     both = multi(make("/a/b", ADAS), make("/a/c", BOBS), drop("/a/b"))
-    past = past_of([make("/a"), (Op.MULTI, both)])
+    past = history_of([make("/a"), (Op.MULTI, both)])
     within = range(past.behind(1), past.behind(2))
     assert len(within) > 3
     for moment in within:
         disk = past.disk(1, always(moment))
-        assert all_of(recover(disk, disk).tree) == all_of(past.tree)
+        assert full_state(recover(disk, disk).tree) == full_state(past.tree)
 
 
 def test_legacy_close_session_replays_over_a_fuzzy_snapshot() -> None:
     """A re-created ephemeral must not keep the previous owner's data."""
-    steps = [open_(1), own(1, "/e"), write("/e", b"1"), close(1)]
-    past = past_of([*steps, open_(2), own(2, "/e")])
+    steps = [open_(1), create_ephemeral(1, "/e"), write("/e", b"1"), close(1)]
+    past = history_of([*steps, open_(2), create_ephemeral(2, "/e")])
     past.log[3] = 4, past.log[3][1][:HEADER_BYTES]
-    assert all_of(replayed(past, 2, {"": 6, "/e": 6})) == all_of(past.tree)
+    assert full_state(replayed(past, 2, {"": 6, "/e": 6})) == full_state(past.tree)
 
 
 def test_legacy_create_replay_does_not_count_children_twice() -> None:
     """A child that the parent has counted is not counted again."""
-    past = past_of([make("/a"), make("/a/b"), make("/a/c"), make("/a/d")])
+    past = history_of([make("/a"), make("/a/b"), make("/a/c"), make("/a/d")])
     past.log = [(zxid, entry[:-4]) for zxid, entry in past.log]
-    assert all_of(replayed(past, 1, {"/a": 3})) == all_of(past.tree)
+    assert full_state(replayed(past, 1, {"/a": 3})) == full_state(past.tree)
 
 
 def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:

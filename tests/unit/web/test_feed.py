@@ -12,7 +12,7 @@ from tests.unit.pictures.generated import big_run
 from tests.unit.pictures.test_pictures import RUNS
 
 
-def fed(events: int) -> Feed:
+def feed_with_events(events: int) -> Feed:
     run = big_run(3, events)
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
@@ -35,7 +35,7 @@ def test_live_feed_has_the_same_entries_as_the_export() -> None:
 
 def test_feed_memory_is_bounded_and_old_entries_load_on_demand() -> None:
     events = (IN_MEMORY + 3) * CHUNK
-    feed = fed(events)
+    feed = feed_with_events(events)
     assert len(feed.chunks) == IN_MEMORY
     assert feed.since(0) is None
     assert feed.since(events) == []
@@ -50,7 +50,7 @@ def test_feed_memory_is_bounded_and_old_entries_load_on_demand() -> None:
 
 def test_window_starts_with_a_full_scene() -> None:
     run = big_run(3, 3 * CHUNK)
-    feed = fed(3 * CHUNK)
+    feed = feed_with_events(3 * CHUNK)
     entries = Entries(initial_state(run.voters, run.observers))
     for record in run.records[:CHUNK]:
         entries.add(record)
@@ -76,7 +76,7 @@ def test_new_record_wakes_a_waiting_subscriber() -> None:
 
 
 def test_added_node_is_drawn_and_forces_pages_to_reload() -> None:
-    feed = fed(10)
+    feed = feed_with_events(10)
     before = feed.boot
     coming = (
         big_run(3, 10).records[-1]._replace(id="0.x.99", node=0, event=NodeAdded(9))

@@ -14,7 +14,7 @@ async def respond(_request: HttpRequest) -> Stream:
     return Stream(parts())
 
 
-async def heard() -> bytes:
+async def read_response() -> bytes:
     """Return all that the server sends until it closes."""
     server = HttpServer(respond)
     await server.listen("127.0.0.1", 0)
@@ -30,4 +30,6 @@ async def heard() -> bytes:
 
 def test_event_stream_ends_with_the_final_chunk_marker() -> None:
     """Without the final chunk, Chromium drops the data that it has buffered."""
-    assert asyncio.run(heard()).endswith(b"event: over\ndata: {}\n\n\r\n0\r\n\r\n")
+    assert asyncio.run(read_response()).endswith(
+        b"event: over\ndata: {}\n\n\r\n0\r\n\r\n"
+    )

@@ -69,7 +69,7 @@ OTHERWISE: dict[tuple[Release, str], tuple[str, ...]] = {
 }
 
 
-def speaker(release: Release, *, state: str = "LOOKING") -> LogContext:
+def log_context(release: Release, *, state: str = "LOOKING") -> LogContext:
     me = LogContext(release, 1, "127.0.0.1:2181")
     me.state = state
     return me
@@ -91,7 +91,9 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
 ) -> None:
     event, keys = row
     keys = OTHERWISE.get((release, type(event).__name__), keys)
-    lines = [read_back(release, said) for said in lines_for(speaker(release), event)]
+    lines = [
+        read_back(release, said) for said in lines_for(log_context(release), event)
+    ]
     known = [recognise(line) for line in lines]
     assert [found.key if found else None for found in known] == list(keys)
 
@@ -100,9 +102,9 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
 @pytest.mark.parametrize("mode", ["DIFF", "SNAP", "TRUNC"])
 def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) -> None:
     planned = events.SyncPlanned(2, mode, "behind", *TAIL, E1 + 1, 4)
-    leader = lines_for(speaker(release, state="LEADING"), planned)
+    leader = lines_for(log_context(release, state="LEADING"), planned)
     learner = lines_for(
-        speaker(release, state="FOLLOWING"), events.SyncReceived(mode, E1 + 5, E1)
+        log_context(release, state="FOLLOWING"), events.SyncReceived(mode, E1 + 5, E1)
     )
     plan = recognise(read_back(release, leader[0]))
     got = recognise(read_back(release, learner[-1]))
@@ -115,7 +117,7 @@ def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) 
 
 def test_vote_fields_round_trip_through_the_log() -> None:
     for release in RELEASES:
-        (said,) = lines_for(speaker(release), VOTE)
+        (said,) = lines_for(log_context(release), VOTE)
         known = recognise(read_back(release, said))
         assert known is not None
         assert known.params == {
@@ -255,16 +257,16 @@ def test_observer_vote_is_logged_as_unsigned_hex() -> None:
         4, "LOOKING", 1, lowest, lowest, lowest, 2, 0, "LOOKING"
     )
     for release in RELEASES:
-        (said,) = lines_for(speaker(release), vote)
+        (said,) = lines_for(log_context(release), vote)
         assert "0x8000000000000000" in said.message
         assert "0x-" not in said.message
         assert recognise(read_back(release, said)) is not None
 
 
 def test_unknown_values_get_a_placeholder_and_some_events_log_nothing() -> None:
-    (said,) = lines_for(speaker(V3_8), events.SlowSync(1500))
+    (said,) = lines_for(log_context(V3_8), events.SlowSync(1500))
     assert f"File size is {UNKNOWN} bytes" in said.message
-    assert lines_for(speaker(V3_8), events.NodeStopped("SIGTERM", 0)) == []
+    assert lines_for(log_context(V3_8), events.NodeStopped("SIGTERM", 0)) == []
 
 
 @pytest.mark.parametrize(
@@ -287,12 +289,12 @@ def test_unknown_values_get_a_placeholder_and_some_events_log_nothing() -> None:
     ids=str,
 )
 def test_failure_is_logged_with_its_reason(event: object, reason: str) -> None:
-    assert reason in lines_for(speaker(V3_5), event)[0].trace
+    assert reason in lines_for(log_context(V3_5), event)[0].trace
 
 
 @pytest.mark.parametrize("enabled", [False, True])
 def test_learner_says_reconfig_is_disabled_only_if_it_is(*, enabled: bool) -> None:
-    me = speaker(V3_5)
+    me = log_context(V3_5)
     lines_for(
         me, events.NodeStarted("participant", (1, 2), (), 1, 0, 200, 5, 5, 7, enabled)
     )
