@@ -8,6 +8,7 @@ answers.  Stale reads are allowed; they are counted and one is shown.
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple
 
@@ -18,6 +19,8 @@ from labctl.clients.history import load as read_history
 from labctl.clients.txn_logs import Contradiction, Entries, entries_in, final_history
 from labctl.clients.zxid_order import Txn
 from labctl.cluster.lab import OpenLab
+from labctl.config.topology import Topology
+from labctl.console.console import Console
 from labctl.errors import (
     BROKEN,
     CONFLICT,
@@ -28,6 +31,7 @@ from labctl.errors import (
     LabError,
 )
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from node.wire.txn import header_of
 from node.zxid import show
 
@@ -167,65 +171,86 @@ def _newest_by_time(writes: list[Call]) -> tuple[list[float], list[Call]]:
     return [write.returned or 0.0 for write in ordered], latest
 
 
-def check_history(lab: OpenLab, file: Path | None) -> int:
-    """Check a history, print the result, and return the exit code."""
+def check_history(lab: OpenLab, file: Path | None) -> "HistoryReport":
+    """Check a history; by default, the lab's newest."""
     path = file or newest_history(lab)
     logs = [entries_in(lab.runtime.txn_logs(sid)) for sid in lab.topology.sids]
-    return report(lab, path, check_file(path, logs))
+    return HistoryReport(path, check_file(path, logs), lab.topology)
 
 
-def report(lab: OpenLab, path: Path, result: CheckResult) -> int:
-    """Print the result of a check as text or JSON."""
-    console = lab.console
-    history = result.history
-    params: dict[str, object] = {
-        "file": path,
-        "writes": len(history.acknowledged),
-        "unknown": len(history.unknown),
-        "reads": sum(call.kind == "get" for call in history.calls),
-        "clients": len({call.client for call in history.calls}),
-        "stale": len(result.stale),
-        "synced": len(result.stale_synced),
-    }
-    if console.quiet:
-        document = {key: value for key, value in params.items() if key != "file"}
-        document |= {"v": 1, "file": str(path), "zxid_order": result.by_zxid}
-        document |= {"witness": result.by_zxid}  # the older name of zxid_order
-        document |= {"linear": result.by_order, "code": result.code}
-        console.document(document)
-        return result.code
-    console.print(Text("data.check.head", params))
-    if result.by_zxid is not None:
-        _print_result(lab, "zxid_order", result.by_zxid)
-    _print_result(lab, "linear", result.by_order)
-    console.print(
-        Text("data.check.stale" if result.stale else "data.check.fresh", params)
-    )
-    nodes = {node.client: node.sid for node in lab.topology.nodes}
-    if result.stale:
-        worst = max(result.stale, key=lambda stale: stale.late_ms)
-        example = {
-            "node": nodes.get(worst.read.endpoint, 0),
-            "path": worst.read.path,
-            "value": worst.read.value,
-            "zxid": show(worst.read.zxid),
-            "new": worst.missed.data,
-            "new_zxid": show(worst.missed.zxid),
-            "ms": f"{worst.late_ms:.0f}",
+@dataclass
+class HistoryReport(Result):
+    """The verdict on one history file."""
+
+    path: Path
+    result: CheckResult
+    topology: Topology
+
+    @property
+    def counts(self) -> Json:
+        """How many requests of each kind the history has."""
+        result = self.result
+        history = result.history
+        return {
+            "writes": len(history.acknowledged),
+            "unknown": len(history.unknown),
+            "reads": sum(call.kind == "get" for call in history.calls),
+            "clients": len({call.client for call in history.calls}),
+            "stale": len(result.stale),
+            "synced": len(result.stale_synced),
         }
-        console.print(Text("data.check.example", example))
-    if result.stale_synced:
-        console.print(Text("data.check.stale-synced", params))
-    for doubt in result.doubts:
-        console.print(Text("data.check.doubt", {"why": doubt}))
-    key = {DONE: "good", BROKEN: "bad"}.get(result.code, "open")
-    console.print(Text(f"data.check.{key}"))
-    return result.code
+
+    @property
+    def code(self) -> int:
+        """8 if a guarantee is broken, 9 if that cannot be decided."""
+        return self.result.code
+
+    def show(self, console: Console) -> None:
+        """Print what each checker found."""
+        result = self.result
+        params = {"file": self.path, **self.counts}
+        console.print(Text("data.check.head", params))
+        if result.by_zxid is not None:
+            _print_result(console, "zxid_order", result.by_zxid)
+        _print_result(console, "linear", result.by_order)
+        console.print(
+            Text("data.check.stale" if result.stale else "data.check.fresh", params)
+        )
+        nodes = {node.client: node.sid for node in self.topology.nodes}
+        if result.stale:
+            worst = max(result.stale, key=lambda stale: stale.late_ms)
+            example = {
+                "node": nodes.get(worst.read.endpoint, 0),
+                "path": worst.read.path,
+                "value": worst.read.value,
+                "zxid": show(worst.read.zxid),
+                "new": worst.missed.data,
+                "new_zxid": show(worst.missed.zxid),
+                "ms": f"{worst.late_ms:.0f}",
+            }
+            console.print(Text("data.check.example", example))
+        if result.stale_synced:
+            console.print(Text("data.check.stale-synced", params))
+        for doubt in result.doubts:
+            console.print(Text("data.check.doubt", {"why": doubt}))
+        key = {DONE: "good", BROKEN: "bad"}.get(result.code, "open")
+        console.print(Text(f"data.check.{key}"))
+
+    def document(self, console: Console) -> Json:
+        """Return the counts and each checker's findings."""
+        return {
+            **self.counts,
+            "file": str(self.path),
+            "zxid_order": self.result.by_zxid,
+            "witness": self.result.by_zxid,  # the older name of zxid_order
+            "linear": self.result.by_order,
+            "code": self.code,
+        }
 
 
-def _print_result(lab: OpenLab, checker: str, problems: list[str]) -> None:
+def _print_result(console: Console, checker: str, problems: list[str]) -> None:
     params = {"count": len(problems)}
     key = f"data.check.{checker}"
-    lab.console.print(Text(f"{key}.bad" if problems else f"{key}.good", params))
+    console.print(Text(f"{key}.bad" if problems else f"{key}.good", params))
     for problem in problems[:_PROBLEMS_SHOWN]:
-        lab.console.print(Text("data.check.problem", {"text": problem}))
+        console.print(Text("data.check.problem", {"text": problem}))

@@ -2,8 +2,9 @@
 
 import math
 from collections.abc import Sequence
+from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from labctl.clients.background import (
     OPEN,
@@ -35,6 +36,8 @@ from labctl.clients.named_client import ClientSpec, request
 from labctl.clients.node_reads import read
 from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.cluster.lab import OpenLab
+from labctl.cluster.status import NodeView
+from labctl.console.console import Console
 from labctl.errors import (
     ASKED_FALSE,
     DONE,
@@ -47,6 +50,7 @@ from labctl.errors import (
 from labctl.events.states import LEADING
 from labctl.faults.client_faults import trace_clients
 from labctl.i18n.text import Text
+from labctl.results import Json, Reply, Result
 from labctl.system import clock
 from node.zxid import show
 
@@ -62,20 +66,41 @@ class DoOptions(NamedTuple):
     timeout_ms: int
 
 
-def do(lab: OpenLab, options: DoOptions) -> int:
-    """Run each command in one session; exit 1 if a server refused any."""
+@dataclass
+class SessionReplies(Result):
+    """The replies of one session; each was narrated when it arrived."""
+
+    results: list[CommandResult]
+
+    @property
+    def code(self) -> int:
+        """1 if a server refused a request."""
+        return DONE if all(result.ok for result in self.results) else ASKED_FALSE
+
+    @property
+    def value(self) -> list[Reply]:
+        """The replies that `Lab.do` returns."""
+        return [_reply(result) for result in self.results]
+
+    def document(self, console: Console) -> Json:
+        """Return the replies."""
+        return {"answers": [*map(vars, self.value)]}
+
+
+def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
+    """Carry out each line in one session."""
     commands = [parse_command(line) for line in options.lines]
     sids = nodes_to_try(lab, options.node)
     for line, command in zip(options.lines, commands, strict=True):
         if command.flags or command.version >= 0:  # its answer does not say so
             lab.record_command("do", [line], sids if options.node else ())
     results = clock.run(_run_commands(lab, commands, sids, options.timeout_ms))
-    if lab.console.quiet:
-        lab.console.document({"v": 1, "answers": [document(a) for a in results]})
-    return DONE if all(result.ok for result in results) else ASKED_FALSE
+    return SessionReplies(
+        [_reply(result) for result in results], all(a.ok for a in results)
+    )
 
 
-def do_as(lab: OpenLab, options: DoOptions, name: str) -> int:
+def do_as(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
     """Carry out each line in the lasting session of a named client."""
     for line in options.lines:
         parse_command(line)
@@ -89,9 +114,7 @@ def do_as(lab: OpenLab, options: DoOptions, name: str) -> int:
         answers.append(request(lab, spec, line))
         lab.console.print(result_text(answers[-1]))
         lab.console.print(zxid_text(answers[-1]))
-    if lab.console.quiet:
-        lab.console.document({"v": 1, "answers": [document(a) for a in answers]})
-    return DONE if all(answer.ok for answer in answers) else ASKED_FALSE
+    return SessionReplies(answers)
 
 
 async def _run_commands(
@@ -200,8 +223,8 @@ def _session_of(
     return str(entry["session"])
 
 
-def call(lab: OpenLab, args: Sequence[str]) -> int:
-    """Run a read on every node, and show where and why the results differ."""
+def call(lab: OpenLab, args: Sequence[str]) -> "NodeReplies":
+    """Send the same read to every node."""
     line, *more = as_lines(args)
     if more:
         raise LabError.of(
@@ -211,13 +234,7 @@ def call(lab: OpenLab, args: Sequence[str]) -> int:
     if command.writes:
         raise LabError.of("data.call.reads", USAGE)
     replies = _read_all_nodes(lab, command)
-    same = len({_comparison_key(result) for result in replies.values() if result}) <= 1
-    if lab.console.quiet:
-        nodes = {str(sid): reply and document(reply) for sid, reply in replies.items()}
-        lab.console.document({"v": 1, "nodes": nodes, "same": same})
-    else:
-        _show_table(lab, replies, same=same)
-    return DONE if all(replies.values()) else PARTLY
+    return NodeReplies(replies, {view.node.sid: view for view in lab.look()})
 
 
 def _read_all_nodes(lab: OpenLab, command: Command) -> Replies:
@@ -231,29 +248,57 @@ def _read_all_nodes(lab: OpenLab, command: Command) -> Replies:
     return replies
 
 
-def _show_table(lab: OpenLab, replies: Replies, *, same: bool) -> None:
-    console = lab.console
-    views = {view.node.sid: view for view in lab.look()}
-    table = console.table("node", "state", "zxid", "answer")
-    newest = max((a.call.zxid for a in replies.values() if a), default=0)
-    most_common = _most_common(replies)
-    for sid, result in replies.items():
-        shown = console.text(result_text(result) if result else Text("data.call.none"))
-        differs = result is not None and _comparison_key(result) != most_common
-        mark = console.fit(" ≠" if differs else "")
-        zxid = show(result.call.zxid) if result else "-"
-        table.add_row(f"n{sid}", console.fit(views[sid].state), zxid, shown + mark)
-    console.show(table)
-    if same:
-        console.print(Text("data.call.same"))
-        return
-    leaders = tuple(s for s, v in views.items() if v.serving and v.state == LEADING)
-    if len(leaders) > 1 and has_planted_bug():
-        console.print(Text("data.call.split", {"leaders": leaders}))
-        return
-    behind = tuple(s for s, a in replies.items() if a and a.call.zxid < newest)
-    key = "data.call.differ" if behind else "data.call.diverged"
-    console.print(Text(key, {"nodes": behind, "zxid": show(newest)}))
+@dataclass
+class NodeReplies(Result):
+    """Each node's reply to the same read."""
+
+    replies: Replies
+    views: dict[int, NodeView]
+
+    @property
+    def same(self) -> bool:
+        """Whether all nodes that replied agree."""
+        return len({*map(_comparison_key, filter(None, self.replies.values()))}) <= 1
+
+    @property
+    def code(self) -> int:
+        """7 if a node did not reply."""
+        return DONE if all(self.replies.values()) else PARTLY
+
+    def show(self, console: Console) -> None:
+        """Print the replies, and where and why they differ."""
+        replies = self.replies
+        table = console.table("node", "state", "zxid", "answer")
+        newest = max((a.call.zxid for a in replies.values() if a), default=0)
+        most_common = _most_common(replies)
+        for sid, result in replies.items():
+            shown = console.text(
+                result_text(result) if result else Text("data.call.none")
+            )
+            differs = result is not None and _comparison_key(result) != most_common
+            mark = console.fit(" ≠" if differs else "")
+            zxid = show(result.call.zxid) if result else "-"
+            table.add_row(
+                f"n{sid}", console.fit(self.views[sid].state), zxid, shown + mark
+            )
+        console.show(table)
+        if self.same:
+            console.print(Text("data.call.same"))
+            return
+        leaders = tuple(
+            s for s, v in self.views.items() if v.serving and v.state == LEADING
+        )
+        if len(leaders) > 1 and has_planted_bug():
+            console.print(Text("data.call.split", {"leaders": leaders}))
+            return
+        behind = tuple(s for s, a in replies.items() if a and a.call.zxid < newest)
+        key = "data.call.differ" if behind else "data.call.diverged"
+        console.print(Text(key, {"nodes": behind, "zxid": show(newest)}))
+
+    def document(self, console: Console) -> Json:
+        """Return the replies by node."""
+        nodes = {str(sid): r and vars(_reply(r)) for sid, r in self.replies.items()}
+        return {"nodes": nodes, "same": self.same}
 
 
 def _comparison_key(result: CommandResult) -> tuple[object, ...]:
@@ -268,19 +313,18 @@ def _most_common(replies: Replies) -> tuple[object, ...]:
     return max(keys, key=keys.count, default=())
 
 
-def document(result: CommandResult) -> dict[str, Any]:
-    """Return a command's result as JSON data."""
+def _reply(result: CommandResult) -> Reply:
     call = result.call
     stat = call.stat
-    return {
-        "node": result.node,
-        "op": result.command.kind,
-        "path": result.command.path,
-        "result": result.result,
-        "zxid": show(call.zxid),
-        "value": call.value,
-        "children": sorted(call.names) if result.command.kind == "children" else None,
-        "version": stat.version if stat else None,
-        "ephemeral_owner": f"0x{stat.owner:x}" if stat and stat.owner else None,
-        "took_ms": round(result.took_ms, 1),
-    }
+    return Reply(
+        node=result.node,
+        op=result.command.kind,
+        path=result.command.path,
+        result=result.result,
+        zxid=show(call.zxid),
+        value=call.value,
+        children=sorted(call.names) if result.command.kind == "children" else None,
+        version=stat.version if stat else None,
+        ephemeral_owner=f"0x{stat.owner:x}" if stat and stat.owner else None,
+        took_ms=round(result.took_ms, 1),
+    )

@@ -25,6 +25,7 @@ from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from labctl.system import clock
 from node.system.signals import on_stop_signal
 from node.wire.client import Err
@@ -47,7 +48,8 @@ class LoadPlan(NamedTuple):
     seconds: float  # infinite: until told to end
 
 
-class LoadSummary(NamedTuple):
+@dataclass
+class LoadSummary(Result):
     """The quality of service, as the clients saw it."""
 
     seconds: float
@@ -57,6 +59,23 @@ class LoadSummary(NamedTuple):
     unknown: int  # writes that were never answered
     gap_s: float  # the longest time without an acknowledged write
     by_node: dict[int, int]  # answers
+
+    def show(self, console: Console) -> None:
+        """Print the summary."""
+        params = {
+            **vars(self),
+            "seconds": f"{self.seconds:.1f}",
+            "rate": f"{self.writes / max(self.seconds, 0.001):.1f}",
+            "gap": f"{self.gap_s:.2f}",
+            "by_node": " · ".join(f"n{sid} {n}" for sid, n in self.by_node.items()),
+        }
+        unknown = ["unknown"] if self.unknown else []
+        for name in ("done", *unknown, "gap", "nodes", "next"):
+            console.print(Text(f"data.load.{name}", params))
+
+    def document(self, console: Console) -> Json:
+        """Return the summary."""
+        return vars(self)
 
 
 class Journal:
@@ -234,27 +253,6 @@ class _LoadRunner:
         self.lab.console.pipe.flush()
 
 
-async def in_foreground(lab: OpenLab, plan: LoadPlan) -> None:
-    """Run the load until its time is up or Ctrl-C, then print a summary."""
-    totals = await load(lab, plan)
-    if lab.console.quiet:
-        lab.console.document({"v": 1, **totals._asdict()})
-        return
-    by_node = " · ".join(f"n{sid} {count}" for sid, count in totals.by_node.items())
-    params: dict[str, object] = {
-        **totals._asdict(),
-        "seconds": f"{totals.seconds:.1f}",
-        "rate": f"{totals.writes / max(totals.seconds, 0.001):.1f}",
-        "gap": f"{totals.gap_s:.2f}",
-        "by_node": by_node,
-    }
-    keys = ["data.load.done", "data.load.gap", "data.load.nodes", "data.load.next"]
-    if totals.unknown:
-        keys.insert(1, "data.load.unknown")
-    for key in keys:
-        lab.console.print(Text(key, params))
-
-
 def in_background(lab: OpenLab, plan: LoadPlan) -> None:
     """Start the load as a background process, and print how to stop it."""
     limit = _FOREVER_S if math.isinf(plan.seconds) else plan.seconds
@@ -270,7 +268,7 @@ def in_background(lab: OpenLab, plan: LoadPlan) -> None:
                 console = Console(lab.console.page_lang)
             console.lab = lab.suffix
             with console.pipe:
-                await in_foreground(open_lab(lab.topology.lab, console), plan)
+                console.render(await load(open_lab(lab.topology.lab, console), plan))
 
     child = start(work, ["labctl", *args, "--lang", lab.console.page_lang], log)
     deadline = clock.monotonic() + _START_S

@@ -6,6 +6,7 @@ the lock until all the others are waiting, to keep the count fair.
 """
 
 import asyncio
+from dataclasses import dataclass
 from typing import NamedTuple
 
 from labctl.clients.client import Client
@@ -13,9 +14,11 @@ from labctl.clients.endpoints import addresses, select_nodes, with_timeout
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Event, History
 from labctl.cluster.lab import OpenLab
+from labctl.console.console import Console
 from labctl.errors import BROKEN, DONE
 from labctl.events.lab_events import RecipeDone
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from labctl.system import clock
 from node.wire.client import Err
 
@@ -120,9 +123,8 @@ class _Round:
             self.woken[-1] = self.notified - sum(self.woken[:-1])
 
 
-def lock(lab: OpenLab, count: int, *, good: bool) -> int:
-    """Run one round of the lock recipe, and show how many clients each release woke."""
-    console = lab.console
+def lock(lab: OpenLab, count: int, *, good: bool) -> "LockCost":
+    """Run one round of a lock recipe, and measure its cost."""
     name = "good" if good else "bad"
 
     async def run() -> Cost:
@@ -135,21 +137,53 @@ def lock(lab: OpenLab, count: int, *, good: bool) -> int:
         "lock", name, count, cost.woken[0], total, cost.requests, cost.most_inside
     )
     lab.recorder.record(event)
-    safe = cost.most_inside == 1
-    if console.quiet:
-        console.document({"v": 1, "recipe": "lock", "how": name, **cost._asdict()})
-        return DONE if safe else BROKEN
-    console.print(Text(f"data.lock.{name}", {"clients": count}))
-    for number, woken in enumerate(cost.woken[:_BARS_MAX], 1):
-        width = max(1, round(woken / max(count - 1, 1) * _BAR_CELLS)) if woken else 0
-        bar = ("#" if console.ascii else "█") * width
-        params: dict[str, object] = {"n": f"{number:>3}", "bar": bar, "woken": woken}
-        console.print(Text("data.lock.release", params))
-    if len(cost.woken) > _BARS_MAX:
-        params = {"more": len(cost.woken) - _BARS_MAX}
-        console.print(Text("data.lock.more", params))
-    params = {"total": total, "most": max(cost.woken), "clients": count}
-    params |= {"requests": cost.requests}
-    console.print(Text(f"data.lock.{name}.sum", params))
-    console.print(Text("data.lock.safe" if safe else "data.lock.unsafe"))
-    return DONE if safe else BROKEN
+    return LockCost(name, count, cost)
+
+
+@dataclass
+class LockCost(Result):
+    """What one round of a lock recipe has cost."""
+
+    name: str  # good or bad
+    count: int  # of clients
+    cost: Cost
+
+    @property
+    def code(self) -> int:
+        """8 if two clients held the lock at once."""
+        return DONE if self.cost.most_inside == 1 else BROKEN
+
+    def show(self, console: Console) -> None:
+        """Print how many clients each release woke."""
+        cost = self.cost
+        console.print(Text(f"data.lock.{self.name}", {"clients": self.count}))
+        for number, woken in enumerate(cost.woken[:_BARS_MAX], 1):
+            width = (
+                max(1, round(woken / max(self.count - 1, 1) * _BAR_CELLS))
+                if woken
+                else 0
+            )
+            bar = ("#" if console.ascii else "█") * width
+            params: dict[str, object] = {
+                "n": f"{number:>3}",
+                "bar": bar,
+                "woken": woken,
+            }
+            console.print(Text("data.lock.release", params))
+        if len(cost.woken) > _BARS_MAX:
+            params = {"more": len(cost.woken) - _BARS_MAX}
+            console.print(Text("data.lock.more", params))
+        params = {
+            "total": sum(cost.woken),
+            "most": max(cost.woken),
+            "clients": self.count,
+        }
+        params |= {"requests": cost.requests}
+        console.print(Text(f"data.lock.{self.name}.sum", params))
+        console.print(
+            Text("data.lock.safe" if cost.most_inside == 1 else "data.lock.unsafe")
+        )
+
+    def document(self, console: Console) -> Json:
+        """Return the cost."""
+        return {"recipe": "lock", "how": self.name, **self.cost._asdict()}

@@ -1,9 +1,12 @@
 """`labctl sessions` and `labctl watches`, from every node's AdminServer."""
 
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
+from labctl.console.console import Console
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from node.zxid import show
 
 
@@ -68,30 +71,62 @@ def _merge_session(
     )
 
 
-def show_sessions(lab: OpenLab) -> None:
-    """Print a table with one row per session."""
-    console = lab.console
-    open_sessions = sessions(lab)
-    if console.quiet:
-        rows = [session._asdict() for session in open_sessions]
-        console.document({"v": 1, "sessions": rows})
-        return
-    if not open_sessions:
-        console.print(Text("data.sessions.none"))
-        return
-    table = console.table("session", "timeout", "node", "ephemerals", overflow="fold")
-    not_connected = console.text(Text("data.sessions.nowhere"))
-    for info in open_sessions:
-        node = f"n{info.node}" if info.node else not_connected
-        ephemerals = " ".join(info.ephemerals) or "-"
-        table.add_row(info.session, f"{info.timeout_ms} ms", node, ephemerals)
-    console.show(table)
-    console.print(Text("data.sessions.why"))
+@dataclass
+class SessionList(Result):
+    """The open sessions."""
+
+    sessions: list[SessionInfo]
+
+    def show(self, console: Console) -> None:
+        """Print one row for each session."""
+        if not self.sessions:
+            console.print(Text("data.sessions.none"))
+            return
+        table = console.table(
+            "session", "timeout", "node", "ephemerals", overflow="fold"
+        )
+        not_connected = console.text(Text("data.sessions.nowhere"))
+        for info in self.sessions:
+            node = f"n{info.node}" if info.node else not_connected
+            ephemerals = " ".join(info.ephemerals) or "-"
+            table.add_row(info.session, f"{info.timeout_ms} ms", node, ephemerals)
+        console.show(table)
+        console.print(Text("data.sessions.why"))
+
+    def document(self, console: Console) -> Json:
+        """Return the sessions."""
+        return {"sessions": [session._asdict() for session in self.sessions]}
 
 
-def show_watches(lab: OpenLab) -> None:
-    """Print a table with one row per watched path and node."""
-    console = lab.console
+@dataclass
+class WatchList(Result):
+    """The watches that each node holds."""
+
+    watches: dict[int, dict[str, list[str]]]  # session ids, by node and path
+
+    def show(self, console: Console) -> None:
+        """Print one row for each watched path and node."""
+        if not any(self.watches.values()):
+            console.print(Text("data.watches.none"))
+            return
+        table = console.table("path", "node", "watchers", overflow="fold")
+        rows = sorted(
+            (path, sid, watchers)
+            for sid, paths in self.watches.items()
+            for path, watchers in paths.items()
+        )
+        for path, sid, watchers in rows:
+            table.add_row(path, f"n{sid}", " ".join(watchers))
+        console.show(table)
+        console.print(Text("data.watches.why"))
+
+    def document(self, console: Console) -> Json:
+        """Return the watches by node."""
+        return {"nodes": {str(sid): paths for sid, paths in self.watches.items()}}
+
+
+def list_watches(lab: OpenLab) -> WatchList:
+    """Query every node for its watches."""
     watches = {
         sid: {
             path: [show(int(session)) for session in watchers]
@@ -99,20 +134,4 @@ def show_watches(lab: OpenLab) -> None:
         }
         for sid, document in _query_all(lab, "wchp").items()
     }
-    if console.quiet:
-        nodes = {str(sid): paths for sid, paths in watches.items()}
-        console.document({"v": 1, "nodes": nodes})
-        return
-    if not any(watches.values()):
-        console.print(Text("data.watches.none"))
-        return
-    table = console.table("path", "node", "watchers", overflow="fold")
-    rows = sorted(
-        (path, sid, watchers)
-        for sid, paths in watches.items()
-        for path, watchers in paths.items()
-    )
-    for path, sid, watchers in rows:
-        table.add_row(path, f"n{sid}", " ".join(watchers))
-    console.show(table)
-    console.print(Text("data.watches.why"))
+    return WatchList(watches)

@@ -1,14 +1,17 @@
 """`labctl tree`: a node's znodes, or where two nodes' trees differ."""
 
 from collections.abc import Mapping
-from typing import Any, NamedTuple
+from dataclasses import dataclass
+from typing import NamedTuple
 
 from labctl.clients.client import Client
 from labctl.clients.endpoints import client_session, select_nodes, with_timeout
 from labctl.clients.node_reads import inspect_znodes
 from labctl.cluster.lab import OpenLab
+from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from labctl.system import clock
 from node.wire.client import Err
 from node.zxid import show
@@ -70,18 +73,33 @@ async def _walk(client: Client, sid: int, root: str) -> Tree:
     return Tree(sid, zxid, znodes)
 
 
-def show_tree(lab: OpenLab, root: str, node: str | None) -> None:
-    """Print one node's tree."""
+def list_tree(lab: OpenLab, root: str, node: str | None) -> "TreeListing":
+    """Read first node's tree."""
     tree = fetch(lab, select_nodes(lab, node)[0], root)
     if not tree.znodes:
         raise LabError.of("data.tree.none", NO_MATCH, path=root, node=tree.node)
-    if lab.console.quiet:
-        lab.console.document(document(tree))
-        return
-    params = {"node": tree.node, "zxid": show(tree.zxid), "count": len(tree.znodes)}
-    lab.console.print(Text("data.tree.head", params))
-    for path in sorted(tree.znodes, key=_path_sort_key):
-        lab.console.raw(_format_znode(path, root, tree.znodes[path]))
+    return TreeListing(tree, root)
+
+
+@dataclass
+class TreeListing(Result):
+    """One node's znodes below a path."""
+
+    tree: Tree
+    root: str
+
+    def show(self, console: Console) -> None:
+        """Print first line for each znode."""
+        tree = self.tree
+        params = {"node": tree.node, "zxid": show(tree.zxid), "count": len(tree.znodes)}
+        console.print(Text("data.tree.head", params))
+        for path in sorted(tree.znodes, key=_path_sort_key):
+            console.raw(_format_znode(path, self.root, tree.znodes[path]))
+
+    def document(self, console: Console) -> Json:
+        """Return the znodes by path."""
+        znodes = {path: znode._asdict() for path, znode in self.tree.znodes.items()}
+        return {"node": self.tree.node, "zxid": show(self.tree.zxid), "znodes": znodes}
 
 
 def _path_sort_key(path: str) -> list[str]:
@@ -109,55 +127,58 @@ def differences(
     return {path: pair for path, pair in pairs.items() if pair[0] != pair[1]}
 
 
-def diff_trees(lab: OpenLab, pair: tuple[str, str], root: str) -> int:
-    """Print where two nodes' trees differ; exit 1 if they do."""
-    first, second = (fetch(lab, select_nodes(lab, target)[0], root) for target in pair)
-    differing = differences(first, second)
-    console = lab.console
-    if console.quiet:
-        console.document(
-            {
-                "v": 1,
-                "nodes": [first.node, second.node],
-                "zxids": [show(first.zxid), show(second.zxid)],
-                "differ": {
-                    path: [z and z._asdict() for z in both]
-                    for path, both in differing.items()
-                },
-            }
-        )
-        return ASKED_FALSE if differing else DONE
-    params: dict[str, object] = {
-        "one": first.node,
-        "other": second.node,
-        "one_zxid": show(first.zxid),
-        "other_zxid": show(second.zxid),
-        "count": len(differing),
-        "behind": first.node if first.zxid < second.zxid else second.node,
-    }
-    if not differing:
-        console.print(Text("data.diff.same", params | {"count": len(first.znodes)}))
-        return DONE
-    console.print(Text("data.diff.head", params))
-    for path, (left, right) in differing.items():
-        key = "both" if left and right else "left" if left else "right"
-        shown: dict[str, object] = {"path": path, "left": _format_value(left)}
-        shown |= {"right": _format_value(right), **params}
-        console.print(Text(f"data.diff.{key}", shown))
-    same_zxid = first.zxid == second.zxid
-    console.print(Text("data.diff.level" if same_zxid else "data.diff.why", params))
-    return ASKED_FALSE
+def diff_trees(lab: OpenLab, pair: tuple[str, str], root: str) -> "TreeDiff":
+    """Read the trees of two nodes."""
+    return TreeDiff(*(fetch(lab, select_nodes(lab, node)[0], root) for node in pair))
 
 
-def _format_value(znode: Znode | None) -> str:
+@dataclass
+class TreeDiff(Result):
+    """The trees of two nodes."""
+
+    one: Tree
+    other: Tree
+
+    @property
+    def code(self) -> int:
+        """1 if they differ."""
+        return ASKED_FALSE if differences(self.one, self.other) else DONE
+
+    def show(self, console: Console) -> None:
+        """Print where they differ."""
+        one, other = self.one, self.other
+        differing = differences(one, other)
+        params: dict[str, object] = {
+            "one": one.node,
+            "other": other.node,
+            "one_zxid": show(one.zxid),
+            "other_zxid": show(other.zxid),
+            "count": len(differing),
+            "behind": one.node if one.zxid < other.zxid else other.node,
+        }
+        if not differing:
+            console.print(Text("data.diff.same", params | {"count": len(one.znodes)}))
+            return
+        console.print(Text("data.diff.head", params))
+        for path, (left, right) in differing.items():
+            key = "both" if left and right else "left" if left else "right"
+            shown: dict[str, object] = {"path": path, "left": _brief(left)}
+            shown |= {"right": _brief(right), **params}
+            console.print(Text(f"data.diff.{key}", shown))
+        level = one.zxid == other.zxid
+        console.print(Text("data.diff.level" if level else "data.diff.why", params))
+
+    def document(self, console: Console) -> Json:
+        """Return both sides of each difference."""
+        return {
+            "nodes": [self.one.node, self.other.node],
+            "zxids": [show(self.one.zxid), show(self.other.zxid)],
+            "differ": {
+                path: [znode and znode._asdict() for znode in both]
+                for path, both in differences(self.one, self.other).items()
+            },
+        }
+
+
+def _brief(znode: Znode | None) -> str:
     return f"{znode.data!r} v{znode.version}" if znode else "-"
-
-
-def document(tree: Tree) -> dict[str, Any]:
-    """Return the tree as JSON data."""
-    return {
-        "v": 1,
-        "node": tree.node,
-        "zxid": show(tree.zxid),
-        "znodes": {path: znode._asdict() for path, znode in tree.znodes.items()},
-    }

@@ -1,7 +1,7 @@
 """A lab's current state: each node's answer, and the overall verdict."""
 
 from collections.abc import Iterable, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from labctl.cluster import probe
 from labctl.cluster.admin import TIMEOUT_S, way_to
@@ -11,6 +11,7 @@ from labctl.events.lab_events import QuorumRuleChanged
 from labctl.events.quorum import Quorum, rule_text
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
+from labctl.results import NodeStatus, Status
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.groups import Groups, parse_groups
@@ -190,38 +191,37 @@ def candidates(views: Iterable[NodeView]) -> list[SelectableNode]:
     ]
 
 
-def document(topology: Topology, views: Sequence[NodeView]) -> dict[str, Any]:
-    """Return the lab's state for programs; keys are added, never changed."""
+def status_of(topology: Topology, views: Sequence[NodeView]) -> Status:
+    """Return the lab's status, without its faults."""
     status = verdict(views)
-    return {
-        "v": 1,
-        "lab": topology.lab,
-        "runtime": topology.runtime,
-        "quorum": status.quorum,
-        "leader": status.leader or None,
-        "epoch": status.epoch or None,
-        "connection": topology.connection,
-        "stepping": any(view.answer and view.answer.stepping for view in views),
-        "nodes": [_node_document(view) for view in views],
-    }
+    return Status(
+        lab=topology.lab,
+        runtime=topology.runtime,
+        quorum=status.quorum,
+        leader=status.leader or None,
+        epoch=status.epoch or None,
+        connection=topology.connection,
+        stepping=any(view.answer and view.answer.stepping for view in views),
+        nodes={view.node.sid: _node_status(view) for view in views},
+    )
 
 
-def _node_document(view: NodeView) -> dict[str, Any]:
+def _node_status(view: NodeView) -> NodeStatus:
     answer = view.answer
-    return {
-        "id": view.node.sid,
-        "role": view.node.role,
-        "impl": view.node.impl,
-        "state": view.state,
-        "phase": answer.phase if answer else None,
-        "epoch": answer.epoch if answer else None,
-        "client": f"{view.node.host}:{view.node.client}",
-        "admin": f"{view.node.host}:{view.node.admin}" if view.node.admin else None,
-        "zxid": show(answer.zxid) if answer else None,
-        "up": view.up,
-        "serving": view.serving,
-        "sessions": answer.sessions if answer else None,
-        "pid": view.run.pid or None,
-        "boot": view.run.boot or None,
-        "stranger": view.stranger,
-    }
+    return NodeStatus(
+        id=view.node.sid,
+        role=view.node.role,
+        impl=view.node.impl,
+        state=view.state,
+        phase=answer.phase if answer else None,
+        epoch=answer.epoch if answer else None,
+        client=f"{view.node.host}:{view.node.client}",
+        admin=f"{view.node.host}:{view.node.admin}" if view.node.admin else None,
+        zxid=show(answer.zxid) if answer else None,
+        up=view.up,
+        serving=view.serving,
+        sessions=answer.sessions if answer else None,
+        pid=view.run.pid or None,
+        boot=view.run.boot or None,
+        stranger=view.stranger,
+    )

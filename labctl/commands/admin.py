@@ -10,6 +10,7 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import TOPICS, command, subcommands
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
+from labctl.results import Result
 
 admin = partial(command, topic="admin")
 
@@ -21,7 +22,7 @@ _RENDER_FORMATS = ("compose", "kubernetes", "procfile", "swarm", "systemd")
     needs_machine=lambda values: not values["files"],
 )
 def doctor(
-    ctx: Context,
+    _ctx: Context,
     files: Annotated[
         list[Path] | None,
         Argument(
@@ -29,11 +30,11 @@ def doctor(
             globs=True,
         ),
     ] = None,
-) -> int:
+) -> Result:
     """Lint a ZooKeeper configuration, or check this machine."""
     from labctl.diagnosis.doctor import report
 
-    return report.doctor(ctx.console, files or [])
+    return report.doctor(files or [])
 
 
 @admin("labctl sim --nodes 5 --seed 7")

@@ -8,10 +8,11 @@ from typing import Annotated
 
 from labctl.commands import completers
 from labctl.commands.common import PAGE_TEXT
-from labctl.errors import DONE, USAGE, LabError
+from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
+from labctl.results import Result
 from labctl.system.durations import parse_duration_ms
 
 client = partial(command, topic="data", access=Access.CHANGE)
@@ -63,7 +64,7 @@ def do(
         str,
         Option(help="Use a named client, whose session stays open.", metavar="NAME"),
     ] = "",
-) -> int:
+) -> Result | None:
     """Send one or more requests in one session."""
     from labctl.clients import do
     from labctl.clients.grammar import as_lines
@@ -84,7 +85,7 @@ def do(
     hold_ms = parse_duration_ms(hold) if hold else requests.timeout_ms
     after_s = math.inf if later else parse_duration_ms(after) / 1000
     do.do_async(lab, requests, hold_ms / 1000, after_s)
-    return DONE
+    return None
 
 
 @client("labctl sh --node 2", json=False)
@@ -109,7 +110,7 @@ def call(
     request: Annotated[
         list[str], Argument(help='"get /a" · "ls /" …', metavar="COMMAND")
     ],
-) -> int:
+) -> Result:
     """Send the same read to every node."""
     from labctl.clients import do
 
@@ -125,32 +126,31 @@ def tree(
         tuple[str, str] | None,
         Option(help="Show where two nodes' trees differ.", metavar="A B"),
     ] = None,
-) -> int:
+) -> Result:
     """Show a node's tree, or how the trees of two nodes differ."""
-    from labctl.clients.tree import diff_trees, show_tree
+    from labctl.clients.tree import diff_trees, list_tree
 
     lab = ctx.open_lab()
     if diff is not None:
         ctx.warn_unused("--diff", "node")
         return diff_trees(lab, diff, path)
-    show_tree(lab, path, node)
-    return DONE
+    return list_tree(lab, path, node)
 
 
 @client("labctl sessions", access=Access.QUERY)
-def sessions(ctx: Context) -> None:
+def sessions(ctx: Context) -> Result:
     """Show the sessions."""
-    from labctl.clients.sessions import show_sessions
+    from labctl.clients.sessions import SessionList, sessions
 
-    show_sessions(ctx.open_lab())
+    return SessionList(sessions(ctx.open_lab()))
 
 
 @client("labctl watches", access=Access.QUERY)
-def watches(ctx: Context) -> None:
+def watches(ctx: Context) -> Result:
     """Show the watches."""
-    from labctl.clients.sessions import show_watches
+    from labctl.clients.sessions import list_watches
 
-    show_watches(ctx.open_lab())
+    return list_watches(ctx.open_lab())
 
 
 @client("labctl load --clients 4 --for 10s", reveals_outcome=False, rerun="events")
@@ -174,9 +174,9 @@ def load(
     stop: Annotated[
         bool, Option("--stop", help="End the load in the background.")
     ] = False,
-) -> None:
+) -> Result | None:
     """Read and write with many clients, and record their history."""
-    from labctl.clients.load import LoadPlan, in_background, in_foreground, stop_loads
+    from labctl.clients.load import LoadPlan, in_background, load, stop_loads
     from labctl.system import clock
 
     lab = ctx.open_lab()
@@ -184,15 +184,15 @@ def load(
         unused = ("clients", "rate", "mix", "seed", "duration", "background")
         ctx.warn_unused("--stop", *unused)
         stop_loads(lab)
-        return
+        return None
     limit_s = math.inf if background else 10.0
     if duration:
         limit_s = parse_duration_ms(duration) / 1000
     plan = LoadPlan(clients, rate, read_percentage(mix), seed, limit_s)
     if background:
         in_background(lab, plan)
-    else:
-        clock.run(in_foreground(lab, plan))
+        return None
+    return clock.run(load(lab, plan))
 
 
 def read_percentage(mix: str) -> int:
@@ -210,7 +210,7 @@ def check(
     file: Annotated[
         Path | None, Argument(help="A history file [the lab's newest].")
     ] = None,
-) -> int:
+) -> Result:
     """Check a history."""
     from labctl.clients.check import check_history
 
@@ -236,7 +236,7 @@ def compare(
         int | None,
         Option(help="The first client port [a free one].", min=1024, max=65000),
     ] = None,
-) -> int:
+) -> Result:
     """Run a script on Python, Java and mixed ensembles, and compare the responses."""
     from labctl.lifecycle.compare import compare
     from labctl.shipped import at_hand
@@ -256,7 +256,7 @@ def recipe(
         ),
     ] = True,
     clients: Annotated[int, Option(min=2, max=50, help="How many clients.")] = 20,
-) -> int:
+) -> Result:
     """Run a recipe and measure its cost."""
     from labctl.clients.recipe import lock
 

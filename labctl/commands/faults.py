@@ -16,6 +16,7 @@ from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option, one_of
+from labctl.results import Result
 from labctl.system.durations import parse_duration_ms
 
 if TYPE_CHECKING:
@@ -434,7 +435,7 @@ def chaos(
         Option(help="Protect these nodes.", metavar="NODES", complete=completers.nodes),
     ] = "",
     dry_run: Annotated[bool, Option("--dry-run", help="Only show the plan.")] = False,
-) -> None:
+) -> Result:
     """Inject random faults by a seeded plan, and heal all of them at the end."""
     from labctl.cluster.status import candidates
     from labctl.config.selectors import select
@@ -449,27 +450,29 @@ def chaos(
         spared = select([spare], candidates(lab.look())) if spare else ()
         spec = chaos.ChaosSpec(seed, kinds, every_ms, for_ms, spared)
         steps = chaos.plan(spec, lab.topology.sids)
-        if ctx.console.quiet:
-            ctx.console.document(chaos.document(spec, steps))
         chaos.print_plan(lab, spec, steps)
         if not dry_run:
             chaos.run(lab, steps, for_ms)
+    return chaos.ChaosPlan(spec, steps)
 
 
 @fault_command("labctl net", access=Access.STATUS)
-def net(ctx: Context) -> None:
+def net(ctx: Context) -> Result:
     """Show the matrix of links, and the active faults."""
-    from labctl.faults.matrix import net_report
+    from labctl.faults.active import fault_rows
+    from labctl.faults.matrix import LinkMatrix
 
-    net_report(ctx.open_lab())
+    lab = ctx.open_lab()
+    return LinkMatrix(ctx.lab, lab.look(), fault_rows(lab))
 
 
 @fault_command("labctl fault ls", access=Access.STATUS)
 def fault(
     ctx: Context,
     _ls: Annotated[Literal["ls"], Argument(help="ls", metavar="ls")] = "ls",
-) -> None:
+) -> Result:
     """List the active faults."""
-    from labctl.faults.matrix import fault_report
+    from labctl.faults.active import faults
+    from labctl.faults.matrix import FaultList
 
-    fault_report(ctx.open_lab())
+    return FaultList(ctx.lab, faults(ctx.open_lab()))

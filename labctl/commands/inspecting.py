@@ -21,6 +21,7 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
+from labctl.results import Result
 
 if TYPE_CHECKING:
     from labctl.narration.timeline import Timeline
@@ -40,19 +41,19 @@ def status(
         bool,
         Option("--watch -w", help="Keep it on the screen, with the latest events."),
     ] = False,
-) -> None:
+) -> Result | None:
     """Show whether there is a quorum, and the state of each node."""
     from labctl.reports.status import status_report
 
     if not watch:
-        status_report(ctx.open_lab(), targets or ())
-        return
+        return status_report(ctx.open_lab(), targets or ())
     from labctl.reports.dashboard import watch_status
 
     if ctx.console.quiet:
         ctx.refuse_options("json.endless", "watch")
     full_screen = ctx.console.out.is_terminal and not ctx.caller.sandbox
     watch_status(ctx.open_lab(), targets or (), full_screen=full_screen)
+    return None
 
 
 @inspecting("labctl why leader", common=3)
@@ -63,10 +64,10 @@ def why(
         int, Option(help="Explain event eN of the story.", min=0, metavar="N")
     ] = 0,
     run: RecordingOption = "",
-) -> None:
+) -> Result:
     """Explain the state of nodes or of the lab, or an event."""
     from labctl.narration.client_timeline import healed_fault
-    from labctl.reports.why import document, is_question, reasons, show_reason
+    from labctl.reports.why import Explanation, is_question, reasons
 
     of_client = False
     if targets and not event and re.fullmatch(_CLIENT, targets[0]):
@@ -78,27 +79,19 @@ def why(
         question = " ".join(targets)
         targets = answer.servers_in(question)
         if not targets or not (run or ctx.has_lab):
-            answer.explain(question, ctx)
-            return
+            return answer.explain(question, ctx)
     timeline = _timeline(ctx, run)
     if event > len(timeline):
         raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
-    console = ctx.console
     explanations = reasons(timeline, targets or [], event)
-    for reason in explanations:
-        show_reason(reason, console)
+    remarks = []
     if of_client and (fault := healed_fault(timeline.recording, event)):
-        console.print(Text("client.healed-since", {"fault": fault}))
-    if console.out.is_terminal and console.pipe.lines_written >= console.out.height:
-        for reason in explanations:  # the conclusion has scrolled off the screen
-            console.print(reason.state)
+        remarks.append(Text("client.healed-since", {"fault": fault}))
     if not run and not event and ctx.has_lab:
         lab = ctx.open_lab()  # a full disk cannot record its own failure
         if warning := lab.full_disk(lab.look()):
-            console.print(warning)
-    if console.quiet:
-        answers = [document(one, console.lang, console.lab) for one in explanations]
-        console.document({"v": 1, "run": timeline.recording.name, "answers": answers})
+            remarks.append(warning)
+    return Explanation(timeline.recording.name, explanations, remarks)
 
 
 @inspecting(
@@ -196,12 +189,12 @@ def watch(
 
 
 @inspecting("labctl votes")
-def votes(ctx: Context, run: RecordingOption = "") -> None:
+def votes(ctx: Context, run: RecordingOption = "") -> Result:
     """Show the last election as a matrix."""
-    from labctl.narration.votes import show_votes
+    from labctl.narration.votes import VoteMatrix
 
     timeline = _timeline(ctx, run)
-    show_votes(timeline.at(timeline.end), ctx.console)
+    return VoteMatrix(timeline.at(timeline.end))
 
 
 @inspecting("labctl log")
@@ -212,11 +205,11 @@ def log(
         int, Option("--lines -n", help="How many of the newest transactions.", min=1)
     ] = 20,
     run: RecordingOption = "",
-) -> None:
+) -> Result:
     """Show each transaction: which disks hold it, and what became of it."""
     from labctl.clients.txn_logs import entries_in
     from labctl.config.selectors import select
-    from labctl.narration.transactions import log_rows, show_log_comparison
+    from labctl.narration.transactions import LogComparison, log_rows
     from labctl.reports.why import people
 
     timeline = _timeline(ctx, run)
@@ -228,9 +221,7 @@ def log(
         runtime = ctx.open_lab().runtime
         entries = {sid: entries_in(runtime.txn_logs(sid)) for sid in state.peers}
         java_nodes = runtime.topology.java
-    show_log_comparison(log_rows(state, entries, lines), sids, ctx.console)
-    if java_nodes:
-        ctx.console.print(Text("java.log", {"nodes": java_nodes}))
+    return LogComparison(log_rows(state, entries, lines), sids, java_nodes)
 
 
 @inspecting("labctl logs -f leader", access=Access.STATUS, unattended=False)
@@ -273,17 +264,17 @@ def read(
             metavar="LAYOUT",
         ),
     ] = "",
-) -> None:
+) -> Result:
     """Annotate ZooKeeper logs, and suggest likely causes."""
     from labctl.diagnosis.logs.report import (
         LineFilter,
+        LogReport,
         named_layout,
         read_files,
-        show_log,
     )
 
     parsed = read_files(files, named_layout(layout), ctx.console)
-    show_log(ctx.console, parsed, LineFilter(unknown, transitions))
+    return LogReport(parsed, LineFilter(unknown, transitions))
 
 
 @inspecting("labctl explain TRUNC")
@@ -297,21 +288,18 @@ def explain(
             free_text=True,
         ),
     ] = None,
-) -> None:
+) -> Result:
     """Explain a term, an error, a log line, a key or a port."""
-    from labctl.glossary.explain import show_terms
+    from labctl.glossary.explain import TermList
     from labctl.reports import answer
 
     question = " ".join(term or ())
     asks_why = re.search(r"(?i)^why\b|为什么|为何", question)
     if asks_why and ctx.has_lab and (servers := answer.servers_in(question)):
-        why(ctx, servers)
-    elif term == ["-"]:
-        answer.explain(sys.stdin.read(_QUESTION_MAX), ctx)
-    elif term:
-        answer.explain(question, ctx)
-    else:
-        show_terms(ctx.console)
+        return why(ctx, servers)
+    if term == ["-"]:
+        question = sys.stdin.read(_QUESTION_MAX)
+    return answer.explain(question, ctx) if term else TermList()
 
 
 @inspecting("labctl config 2", access=Access.NONE)

@@ -11,6 +11,7 @@ from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
+from labctl.results import Result
 from labctl.system.home import default_runtime, has_attempts
 
 if TYPE_CHECKING:
@@ -99,7 +100,7 @@ def up(
     rules: Rules = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
-    from labctl.cluster.status import document
+    from labctl.cluster.status import status_of
     from labctl.config.topology import PATIENT, SIM, LabSpec
     from labctl.execution.simulated import run_in_virtual_time
     from labctl.lifecycle.up import again, up
@@ -126,9 +127,7 @@ def up(
     def bring_up() -> int:
         sure = ctx.options.yes
         lab, views = up(ctx.lab, spec, console, together=bool(together), sure=sure)
-        if console.quiet:
-            console.document(document(lab.topology, views))
-        return DONE
+        return ctx.render(status_of(lab.topology, views))
 
     if rules is not None and (bug or not is_new or spec.runtime != SIM):
         raise LabError.of("rules.new-lab", USAGE)
@@ -325,11 +324,11 @@ def ls(
     everything: Annotated[
         bool, Option("--all -a", help="Also list what belongs to no lab.")
     ] = False,
-) -> None:
+) -> Result:
     """List the labs on this machine."""
-    from labctl.reports.labs import list_report
+    from labctl.reports.labs import list_labs
 
-    list_report(ctx.console, everything=everything)
+    return list_labs(ctx.console, everything=everything)
 
 
 @lifecycle("labctl prune --dry-run", access=Access.NONE)

@@ -7,11 +7,12 @@ from typing import Annotated
 
 from labctl.commands import completers
 from labctl.commands.common import OutOfModel, RecordingArgument
-from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, USAGE, LabError
+from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
+from labctl.results import Result
 from labctl.system.home import has_attempts
 
 timeline = partial(command, topic="time")
@@ -29,12 +30,12 @@ def step(
             max=10_000,
         ),
     ] = None,
-) -> None:
+) -> Result:
     """Hold all peer messages; from then on deliver the oldest ones."""
     from labctl.faults import stepping
 
     with ctx.changing() as lab:
-        stepping.step(lab, count)
+        return stepping.step(lab, count)
 
 
 @timeline(
@@ -46,12 +47,12 @@ def deliver(
     ctx: Context,
     message: Annotated[str, Argument(help="n1>n2#17", metavar="ID", names_nodes=True)],
     out_of_model: OutOfModel = False,
-) -> None:
+) -> Result:
     """Deliver one waiting message."""
     from labctl.faults import stepping
 
     with ctx.changing() as lab:
-        stepping.deliver(lab, message, out_of_model=out_of_model)
+        return stepping.deliver(lab, message, out_of_model=out_of_model)
 
 
 @timeline("labctl go", access=Access.CHANGE, page_args=())
@@ -93,11 +94,12 @@ def undo(
 
 
 @timeline("labctl runs")
-def runs(ctx: Context) -> None:
+def runs(ctx: Context) -> Result:
     """List the recordings."""
-    from labctl.reports.runs import show_runs
+    from labctl.cluster.runs import summaries
+    from labctl.reports.runs import RunList
 
-    show_runs(ctx.console)
+    return RunList(*summaries(ctx.console))
 
 
 @timeline("labctl replay latest --speed 0.2")
@@ -142,11 +144,12 @@ def diff(
     b: Annotated[
         str, Argument(help="The other.", metavar="RUN", complete=completers.recordings)
     ],
-) -> int:
+) -> Result:
     """Show where two recordings first differ; exit 1 if they do."""
     from labctl.cluster.runs import find
-    from labctl.reports.runs import show_diff
+    from labctl.narration.diff import compare
+    from labctl.reports.runs import RunDiff
 
     first = find(a, ctx.lab, ctx.console)
     second = find(b, ctx.lab, ctx.console)
-    return DONE if show_diff(first, second, ctx.console) else ASKED_FALSE
+    return RunDiff(first, second, *compare(first, second))

@@ -28,6 +28,8 @@ from node.wording.line import RELEASES, Release, logger
 if TYPE_CHECKING:
     from rich.table import Table
 
+    from labctl.results import Result
+
 _COLUMN_CELLS_MIN = 20
 _STACKED_INDENT = 10  # the width of the time column
 _WHAT_CELLS = 26  # what happened; the reason follows
@@ -221,6 +223,15 @@ class Console:
                 if piece:
                     self._print(RichText(lead + piece, style="dim"))
                 lead = hang
+
+    def render(self, result: "Result") -> int:
+        """Print a command's result as text or as JSON; return its exit code."""
+        if self.quiet:
+            self.document({"v": 1, **result.document(self)})
+        else:
+            result.show(self)
+        result.check()
+        return result.code
 
     def document(self, document: Mapping[str, Any]) -> None:
         """Print one JSON document; an iterator in it becomes a list, item by item."""

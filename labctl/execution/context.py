@@ -7,7 +7,7 @@ from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
-from labctl.errors import USAGE, LabError
+from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.language import requested_language
 from labctl.execution.parser import Invocation
 from labctl.i18n.text import LANGUAGES, Text
@@ -16,6 +16,7 @@ from labctl.system.home import lab_folder
 if TYPE_CHECKING:  # help and completion need none of these
     from labctl.cluster.lab import OpenLab
     from labctl.console.console import Console
+    from labctl.results import Result
     from labctl.simulation.resident import ResidentLabs
     from node.wording.line import Release
 
@@ -30,11 +31,12 @@ class Caller(NamedTuple):
     restoring: bool = False  # an exercise rebuilds its lab: not the student's work
 
 
-class Result(NamedTuple):
-    """How a command ended."""
+class Outcome(NamedTuple):
+    """How a command line ended."""
 
     code: int
     error: LabError | None = None
+    result: "Result | None" = None
 
 
 class Context:
@@ -44,7 +46,7 @@ class Context:
         self,
         invocation: Invocation,
         caller: Caller,
-        run_nested: Callable[[Sequence[str], Caller], Result],
+        run_nested: Callable[[Sequence[str], Caller], Outcome],
     ) -> None:
         """`run_nested` runs another command line from within this one."""
         assert invocation.command is not None
@@ -54,6 +56,7 @@ class Context:
         self.caller = caller
         self.run_nested = run_nested
         self.lab = lab_name(self.options.lab, caller)
+        self.result: Result | None = None  # once the handler has returned one
         self.on_line: Callable[[str], None] | None = None  # gets each line of `sh`
 
     @property
@@ -102,6 +105,13 @@ class Context:
         from labctl.cluster.lab import changing
 
         return changing(self.lab, self.command.name, self.console)
+
+    def render(self, result: "Result | int | None") -> int:
+        """Show what a handler has returned, and return the exit code."""
+        if result is None or isinstance(result, int):
+            return result or DONE
+        self.result = result
+        return self.console.render(result)
 
     def given_flags(self, *names: str) -> str:
         """List which of these options were given, as in "--port, --host"."""

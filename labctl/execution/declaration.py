@@ -10,8 +10,10 @@ from functools import cached_property
 from typing import Any, Literal, TypeVar
 
 from labctl.execution.params import Option, Param, one_of, params_of
+from labctl.results import Result
 
-Handler = Callable[..., int | None]  # takes a Context, returns the exit code
+# Takes a Context. One that only narrates returns its exit code, or None for 0.
+Handler = Callable[..., Result | int | None]
 H = TypeVar("H", bound=Handler)
 
 # The sections of the help, in order.

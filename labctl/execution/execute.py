@@ -8,7 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from labctl.errors import BUG, DONE, ENVIRONMENT, INTERRUPTED, USAGE, LabError
-from labctl.execution.context import Caller, Context, Result, lab_name
+from labctl.execution.context import Caller, Context, Outcome, lab_name
 from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
 from labctl.execution.parser import Invocation, parse
@@ -19,7 +19,7 @@ from labctl.system.home import home
 CHANGE_HOOKS: list[Callable[[Context, Callable[[], int]], int]] = []
 
 
-def execute(invocation: Invocation, caller: Caller) -> Result:
+def execute(invocation: Invocation, caller: Caller) -> Outcome:
     """Record and run a parsed command; LabError if it fails."""
     ctx = Context(invocation, caller, run_command_line)
     run = partial(_run_on_runtime, ctx)
@@ -31,7 +31,7 @@ def execute(invocation: Invocation, caller: Caller) -> Result:
         if ctx.console.quiet and not ctx.console.has_document:
             ctx.console.document(_default_document(ctx))
         _warn_of_format_as_file(ctx)
-    return Result(code)
+    return Outcome(code, result=ctx.result)
 
 
 def _default_document(ctx: Context) -> dict[str, object]:
@@ -43,7 +43,9 @@ def _default_document(ctx: Context) -> dict[str, object]:
         from labctl.cluster import status
 
         lab = ctx.open_lab()
-        document["status"] = status.document(lab.topology, lab.look())
+        document["status"] = status.status_of(lab.topology, lab.look()).document(
+            console
+        )
     return document
 
 
@@ -76,26 +78,28 @@ def _call_handler(ctx: Context) -> int:
     values = dict(ctx.invocation.values)
     if ctx.command.json:  # the console takes care of these
         del values["format"], values["json"]
-    return ctx.command.handler(ctx, **values) or DONE
+    return ctx.render(ctx.command.handler(ctx, **values))
 
 
-def run_command_line(args: Sequence[str], caller: Caller) -> Result:
+def run_command_line(args: Sequence[str], caller: Caller) -> Outcome:
     """Parse and execute a command line. Errors are printed, never raised."""
     try:
         if "--version" in args[:1]:
             sys.stdout.write(f"labctl {_version()}\n")
-            return Result(DONE)
+            return Outcome(DONE)
         invocation = parse(args)
         if not invocation.wants_help:
             return execute(invocation, caller)
         from labctl.execution.help import show_help
 
         show_help(invocation.command, usable_language(invocation.shared.lang))
-        return Result(DONE if invocation.shared.help else USAGE)
+        return Outcome(DONE if invocation.shared.help else USAGE)
     except KeyboardInterrupt:
-        return Result(INTERRUPTED)
+        return Outcome(INTERRUPTED)
     except SystemExit as stop:
-        return Result(stop.code if isinstance(stop.code, int) else int(bool(stop.code)))
+        return Outcome(
+            stop.code if isinstance(stop.code, int) else int(bool(stop.code))
+        )
     except Exception as error:  # noqa: BLE001  (the last resort: no traceback)
         return _fail(as_lab_error(error), args, caller)
 
@@ -124,14 +128,14 @@ def _version() -> str:
     return VERSION
 
 
-def _fail(error: LabError, args: Sequence[str], caller: Caller) -> Result:
+def _fail(error: LabError, args: Sequence[str], caller: Caller) -> Outcome:
     from labctl.console.console import Console
     from labctl.i18n.quoting import lab_option
 
     console = Console(usable_language(_option_value("--lang", args)))
     console.lab = lab_option(lab_name(_option_value("--lab", args), caller))
     console.fail(error)
-    return Result(error.code, error)
+    return Outcome(error.code, error)
 
 
 def _option_value(flag: str, args: Sequence[str]) -> str:

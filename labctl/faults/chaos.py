@@ -2,11 +2,13 @@
 
 import random
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
 from operator import itemgetter
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
+from labctl.console.console import Console
 from labctl.errors import USAGE, LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import NodeEnded
@@ -18,6 +20,7 @@ from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
 from labctl.faults.outcome import RIPPLE_S, SETTLE_LIMIT_S, settle
 from labctl.faults.pausing import pause_nodes
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.system import clock
 from labctl.system.durations import duration_error
@@ -99,17 +102,23 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
     return tuple(steps)
 
 
-def document(spec: ChaosSpec, steps: Sequence[ChaosStep]) -> dict[str, Any]:
-    """Return the plan as a JSON document."""
-    return {
-        "v": 1,
-        "seed": spec.seed,
-        "faults": list(spec.kinds),
-        "every_ms": spec.every_ms,
-        "for_ms": spec.for_ms,
-        "spare": list(spec.spare),
-        "steps": [step._asdict() for step in steps],
-    }
+@dataclass
+class ChaosPlan(Result):
+    """The plan of a run; it was printed before it was carried out."""
+
+    spec: ChaosSpec
+    steps: Sequence[ChaosStep]
+
+    def document(self, console: Console) -> Json:
+        """Return the plan."""
+        return {
+            "seed": self.spec.seed,
+            "faults": self.spec.kinds,
+            "every_ms": self.spec.every_ms,
+            "for_ms": self.spec.for_ms,
+            "spare": self.spec.spare,
+            "steps": [step._asdict() for step in self.steps],
+        }
 
 
 def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> None:

@@ -139,7 +139,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
         return
     chosen = names if target in ("", "all") else [target]
     if not target:
-        print_faults(lab, active)
+        print_faults(lab.console, active)
         if not lab.console.asks(Text("heal.sure")):
             raise LabError.of("heal.which", USAGE, hint="heal.hint")
     _heal(lab, Text("heal.done", {"faults": tuple(chosen)}), names=chosen)

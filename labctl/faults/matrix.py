@@ -1,54 +1,77 @@
 """Print the matrix of links between nodes, and the list of active faults."""
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from itertools import permutations
 from typing import Any
 
 from rich.table import Table
 
-from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import NodeView
 from labctl.config.fault_ledger import CLIENT_FAULTS
+from labctl.console.console import Console
 from labctl.console.glyphs import GLYPHS
-from labctl.faults.active import Fault, FaultRow, fault_rows, merge_rows
+from labctl.faults.active import Fault, FaultRow, merge_rows
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 
 MARKS: Mapping[str, str] = {"cut": "⊘", "hold": "❚", "delay": "~", "lose": "?"}
 OPEN = "─"
 
 
-def net_report(lab: OpenLab) -> None:
-    """Print the matrix of links and the faults, as text or JSON."""
-    views = lab.look()
-    parts = fault_rows(lab)
-    in_force = [row for row in parts if row.in_force]
-    if lab.console.quiet:
-        lab.console.document(net_document(lab, views, parts))
-        return
-    lab.console.print(Text("net.head"))
-    lab.console.show(_matrix(lab, views, in_force))
-    lab.console.print(Text("net.legend"))
-    if not any(row.command == CLIENT_FAULTS for row in parts):
-        lab.console.print(Text("net.clients"))
-    print_faults(lab, merge_rows(parts))
+@dataclass
+class LinkMatrix(Result):
+    """The state of each link, and the active faults."""
+
+    lab: str
+    views: list[NodeView]
+    rows: Sequence[FaultRow]
+
+    def show(self, console: Console) -> None:
+        """Print the matrix and the faults."""
+        console.print(Text("net.head"))
+        in_force = [row for row in self.rows if row.in_force]
+        console.show(_matrix(console, self.views, in_force))
+        console.print(Text("net.legend"))
+        if not any(row.command == CLIENT_FAULTS for row in self.rows):
+            console.print(Text("net.clients"))
+        print_faults(console, merge_rows(self.rows))
+
+    def document(self, console: Console) -> Json:
+        """Return one object for each direction of each link."""
+        nodes = [{"id": view.node.sid, "state": view.state} for view in self.views]
+        links = []
+        for a, b in permutations((view.node.sid for view in self.views), 2):
+            between = [row for row in self.rows if row.in_force and row.link == (a, b)]
+            state = _strongest_action(between) or "open"
+            names = [row.fault for row in between]
+            links.append({"from": a, "to": b, "state": state, "faults": names})
+        faults = [document(fault) for fault in merge_rows(self.rows)]
+        return {"lab": self.lab, "nodes": nodes, "links": links, "faults": faults}
 
 
-def fault_report(lab: OpenLab) -> None:
-    """Print the active faults, as text or JSON."""
-    active = merge_rows(fault_rows(lab))
-    if lab.console.quiet:
-        shown = [document(fault) for fault in active]
-        lab.console.document({"v": 1, "lab": lab.topology.lab, "faults": shown})
-        return
-    print_faults(lab, active)
+@dataclass
+class FaultList(Result):
+    """The active faults."""
+
+    lab: str
+    faults: Sequence[Fault]
+
+    def show(self, console: Console) -> None:
+        """Print one line for each fault."""
+        print_faults(console, self.faults)
+
+    def document(self, console: Console) -> Json:
+        """Return the faults."""
+        return {"lab": self.lab, "faults": [document(fault) for fault in self.faults]}
 
 
-def print_faults(lab: OpenLab, active: Sequence[Fault]) -> None:
+def print_faults(console: Console, active: Sequence[Fault]) -> None:
     """Print one line per fault, with the time it has left."""
     for fault in active:
-        lab.console.print(fault_line(fault))
+        console.print(fault_line(fault))
     if not active:
-        lab.console.print(Text("fault.none"))
+        console.print(Text("fault.none"))
 
 
 def fault_line(fault: Fault) -> Text:
@@ -78,33 +101,17 @@ def document(fault: Fault) -> dict[str, Any]:
     return {**fault._asdict(), **{name: list(row) for name, row in lists.items()}}
 
 
-def net_document(
-    lab: OpenLab, views: Sequence[NodeView], parts: Sequence[FaultRow]
-) -> dict[str, Any]:
-    """Return the link matrix as JSON, with one object per direction."""
-    links = []
-    for a, b in permutations(lab.topology.sids, 2):
-        link_rows = [row for row in parts if row.in_force and row.link == (a, b)]
-        state = _strongest_action(link_rows) or "open"
-        names = [row.fault for row in link_rows]
-        links.append({"from": a, "to": b, "state": state, "faults": names})
-    nodes = [{"id": view.node.sid, "state": view.state} for view in views]
-    faults = [document(fault) for fault in merge_rows(parts)]
-    head = {"v": 1, "lab": lab.topology.lab}
-    return {**head, "nodes": nodes, "links": links, "faults": faults}
-
-
 def _matrix(
-    lab: OpenLab, views: Sequence[NodeView], parts: Sequence[FaultRow]
+    console: Console, views: Sequence[NodeView], parts: Sequence[FaultRow]
 ) -> Table:
-    fit = lab.console.fit
+    fit = console.fit
     table = Table(box=None, pad_edge=False, padding=(0, 1))
-    table.add_column(lab.console.text(Text("net.from")), no_wrap=True)
+    table.add_column(console.text(Text("net.from")), no_wrap=True)
     for view in views:
         table.add_column(fit(f"→n{view.node.sid}"), no_wrap=True)
     for view in views:
         sid = view.node.sid
-        cells = [_cell(parts, sid, other) for other in lab.topology.sids]
+        cells = [_cell(parts, sid, other.node.sid) for other in views]
         name = f"n{sid} {GLYPHS.get(view.state, '?')}"
         table.add_row(fit(name), *(fit(cell) for cell in cells))
     return table

@@ -7,16 +7,19 @@ makes nodes that start later hold theirs, too.
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.config.fault_ledger import STEPPING
+from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.peer_message import Message, content
+from labctl.results import Json, Result
 from labctl.runtimes.base import UP
 from labctl.system import clock
 from node.events import Record
@@ -65,7 +68,7 @@ def held_messages(lab: OpenLab) -> HeldMessages:
     return HeldMessages(tuple(on), tuple(waiting), tuple(timers))
 
 
-def step(lab: OpenLab, count: int | None) -> None:
+def step(lab: OpenLab, count: int | None) -> "PendingMessages":
     """Enter step mode, or deliver the oldest messages; then list the rest."""
     entered = _enter_step_mode(lab)
     if entered:
@@ -81,10 +84,10 @@ def step(lab: OpenLab, count: int | None) -> None:
                 _deliver(lab, monitor, ready[0])
             elif not _advance_to_next_timer(lab, monitor, held):
                 break
-    show(lab)
+    return PendingMessages(lab.topology.lab, held_messages(lab))
 
 
-def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> None:
+def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "PendingMessages":
     """Deliver one message by its id; before older messages only with --out-of-model."""
     match = re.fullmatch(r"n?(\d+)>n?(\d+)#(\d+)", name.replace(" ", ""))
     if match is None:
@@ -105,7 +108,7 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> None:
         if not message.first:
             lab.console.print(Text("deliver.beyond"))
         _deliver(lab, monitor, message)
-    show(lab)
+    return PendingMessages(lab.topology.lab, held_messages(lab))
 
 
 def go(lab: OpenLab) -> None:
@@ -125,49 +128,51 @@ def go(lab: OpenLab) -> None:
     lab.conclude()
 
 
-def show(lab: OpenLab) -> None:
-    """List the pending messages, oldest first, or else the next timer."""
-    held = held_messages(lab)
-    if lab.console.quiet:
-        lab.console.document(document(lab, held))
-        return
-    if not held.waiting:
-        params = _timer_params(held) if held.timers else {}
-        lab.console.print(Text("step.idle" if params else "step.dead", params))
-    else:
-        count = len(held.waiting)
-        key = "step.waiting" if count > 1 else "step.waiting.one"
-        lab.console.print(Text(key, {"count": count}))
-    for message in held.waiting[:SHOWN]:
-        key = "step.line" if message.first else "step.line.behind"
-        lab.console.print(Text(key, _message_params(message)))
-    if len(held.waiting) > SHOWN:
-        lab.console.print(Text("step.more", {"count": len(held.waiting) - SHOWN}))
-    ready = [message.id for message in held.waiting[:SHOWN] if message.first]
-    key = "step.next.deliver" if ready else "step.next"
-    lab.console.print(Text(key, {"id": tuple(ready[-1:]), "lab": lab.suffix}))
+@dataclass
+class PendingMessages(Result):
+    """The messages and timers that wait in step mode."""
 
+    lab: str
+    held: HeldMessages
 
-def document(lab: OpenLab, held: HeldMessages) -> dict[str, Any]:
-    """Return the pending messages and timers as a JSON document."""
-    return {
-        "v": 1,
-        "lab": lab.topology.lab,
-        "stepping": list(held.on),
-        "waiting": [
-            {
-                "id": message.id,
-                "from": message.sender,
-                "to": message.to,
-                "type": message.kind,
-                "content": lab.console.text(content(message)),
-                "first": message.first,
-                "at_ms": round(message.at_ms, 3),
-            }
-            for message in held.waiting
-        ],
-        "timers": [timer._asdict() for timer in held.timers],
-    }
+    def show(self, console: Console) -> None:
+        """List the messages, oldest first, or else the next timer."""
+        held = self.held
+        if not held.waiting:
+            params = _timer_params(held) if held.timers else {}
+            console.print(Text("step.idle" if params else "step.dead", params))
+        else:
+            count = len(held.waiting)
+            key = "step.waiting" if count > 1 else "step.waiting.one"
+            console.print(Text(key, {"count": count}))
+        for message in held.waiting[:SHOWN]:
+            key = "step.line" if message.first else "step.line.behind"
+            console.print(Text(key, _message_params(message)))
+        if len(held.waiting) > SHOWN:
+            console.print(Text("step.more", {"count": len(held.waiting) - SHOWN}))
+        ready = [message.id for message in held.waiting[:SHOWN] if message.first]
+        key = "step.next.deliver" if ready else "step.next"
+        console.print(Text(key, {"id": tuple(ready[-1:]), "lab": console.lab}))
+
+    def document(self, console: Console) -> Json:
+        """Return the messages and the timers."""
+        return {
+            "lab": self.lab,
+            "stepping": list(self.held.on),
+            "waiting": [
+                {
+                    "id": message.id,
+                    "from": message.sender,
+                    "to": message.to,
+                    "type": message.kind,
+                    "content": console.text(content(message)),
+                    "first": message.first,
+                    "at_ms": round(message.at_ms, 3),
+                }
+                for message in self.held.waiting
+            ],
+            "timers": [timer._asdict() for timer in self.held.timers],
+        }
 
 
 def wait_until_quiet(monitor: EventMonitor) -> None:

@@ -2,7 +2,8 @@
 
 import difflib
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
@@ -13,6 +14,7 @@ from labctl.events.recording import Recording
 from labctl.glossary.questions import best_term, matches
 from labctl.glossary.terms import EXPERIMENTS, TERMS, THEMES
 from labctl.i18n.text import LANGUAGES, Text, text, text_or_literal
+from labctl.results import Json, Result
 from node import events
 from node.zxid import counter_of, epoch_of, show
 
@@ -72,33 +74,61 @@ def _names() -> dict[str, str]:
     return names
 
 
-def show_terms(console: Console) -> None:
-    """Print all terms by theme."""
-    if console.quiet:
-        console.document({"v": 1, "themes": {t: list(x) for t, x in THEMES.items()}})
-        return
-    for theme, terms in THEMES.items():
-        console.print(Text(f"theme.{theme}"))
-        console.print(Text("as-is", {"text": "   " + " · ".join(terms)}))
-    console.print(Text("explain.next"))
+@dataclass
+class TermList(Result):
+    """All terms of the glossary."""
+
+    def show(self, console: Console) -> None:
+        """Print the terms by theme."""
+        for theme, terms in THEMES.items():
+            console.print(Text(f"theme.{theme}"))
+            console.print(Text("as-is", {"text": "   " + " · ".join(terms)}))
+        console.print(Text("explain.next"))
+
+    def document(self, console: Console) -> Json:
+        """Return the terms by theme."""
+        return {"themes": THEMES}
 
 
-def show_term(name: str, source: ExampleSource | None, console: Console) -> None:
-    """Print one term, with an example if there is a lab."""
-    term = TERMS[name]
-    example = live_example(name, source) if source is not None else None
-    if console.quiet:
-        console.document(term_document(name, example))
-        return
-    console.print(Text(f"heading.{name}"))
-    console.print(Text(f"term.{name}"))
-    if example is not None:
-        console.print(Text("explain.live", {"example": example}))
-    if commands := _experiment(name, console.lab, lab_is_up=source is not None):
-        console.print(Text("explain.try", {"commands": " · ".join(commands)}))
-    console.print(Text("explain.ours", {"path": term.source_file}))
-    console.print(Text("explain.theirs", {"where": term.reference}))
-    console.print(Text("explain.related", {"terms": term.related.replace(" ", " · ")}))
+@dataclass
+class TermEntry(Result):
+    """One term of the glossary."""
+
+    name: str
+    example: Text | None = None  # from the user's lab
+    lab_is_up: bool = False
+    also: Sequence[Text] = ()  # other terms that the question may mean
+
+    def show(self, console: Console) -> None:
+        """Print the definition, an experiment and where to read on."""
+        term = TERMS[self.name]
+        console.print(Text(f"heading.{self.name}"))
+        console.print(Text(f"term.{self.name}"))
+        if self.example is not None:
+            console.print(Text("explain.live", {"example": self.example}))
+        if commands := _experiment(self.name, console.lab, lab_is_up=self.lab_is_up):
+            console.print(Text("explain.try", {"commands": " · ".join(commands)}))
+        console.print(Text("explain.ours", {"path": term.source_file}))
+        console.print(Text("explain.theirs", {"where": term.reference}))
+        console.print(
+            Text("explain.related", {"terms": term.related.replace(" ", " · ")})
+        )
+        for other in self.also:
+            console.print(other)
+
+    def document(self, console: Console) -> Json:
+        """Return the entry in both languages."""
+        term = TERMS[self.name]
+        example = self.example
+        return {
+            "term": self.name,
+            "text": {lang: text(Text(f"term.{self.name}"), lang) for lang in LANGUAGES},
+            "example": example and {lang: text(example, lang) for lang in LANGUAGES},
+            "source": term.source_file,
+            "elsewhere": term.reference,
+            "related": term.related.split(),
+            "experiment": _experiment(self.name, "", lab_is_up=False),
+        }
 
 
 def _experiment(name: str, lab: str, *, lab_is_up: bool) -> list[str]:
@@ -106,21 +136,6 @@ def _experiment(name: str, lab: str, *, lab_is_up: bool) -> list[str]:
     if commands and not lab_is_up and not commands[0].startswith(("ex ", "play")):
         commands = ("up", *commands)
     return [f"labctl {command}{lab}" for command in commands]
-
-
-def term_document(name: str, example: Text | None) -> dict[str, Any]:
-    """Return an entry as JSON."""
-    term = TERMS[name]
-    return {
-        "v": 1,
-        "term": name,
-        "text": {lang: text(Text(f"term.{name}"), lang) for lang in LANGUAGES},
-        "example": example and {lang: text(example, lang) for lang in LANGUAGES},
-        "source": term.source_file,
-        "elsewhere": term.reference,
-        "related": term.related.split(),
-        "experiment": _experiment(name, "", lab_is_up=False),
-    }
 
 
 def live_example(name: str, source: ExampleSource) -> Text | None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
 from secrets import token_hex
 from typing import NamedTuple
@@ -17,6 +18,7 @@ from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, innermost
 from labctl.i18n.text import Text
 from labctl.lifecycle.up import end_all, up
+from labctl.results import Json, Result
 from labctl.runtimes.java.choice import parse
 from labctl.runtimes.java.distribution import is_image, locate
 from labctl.system import clock
@@ -41,8 +43,8 @@ class Difference(NamedTuple):
 
 def compare(
     path: Path, impl: str, base_port: int | None, console: Console, *, strict: bool
-) -> int:
-    """Run the script three times and report; exit 1 if anything differs."""
+) -> "Comparison":
+    """Run the script on each of the three ensembles."""
     script = read_script(path)
     choice = parse(impl)
     if choice.nodes or choice.impl != JAVA:
@@ -57,7 +59,7 @@ def compare(
         console.print(Text(f"compare.{ensemble}"))
         with _temporary_lab(spec._replace(impl=(word,))) as lab:
             outcomes[ensemble] = clock.run(_run_script(lab, script, strict=strict))
-    return report(outcomes, console)
+    return Comparison(outcomes)
 
 
 def read_script(path: Path) -> Script:
@@ -92,22 +94,37 @@ def differences(outcomes: Mapping[str, Outcome]) -> Iterator[Difference]:
             yield Difference(*key, seen)
 
 
-def report(outcomes: Mapping[str, Outcome], console: Console) -> int:
-    """Print the differences and how much was compared; return the exit code."""
-    unequal = list(differences(outcomes))
-    keys = {key for outcome in outcomes.values() for key in outcome}
-    counts = {kind: sum(key[0] == kind for key in keys) for kind in KINDS}
-    if console.quiet:
-        rows = [difference._asdict() for difference in unequal]
-        console.document({"v": 1, "compared": counts, "differences": rows})
-    else:
+@dataclass
+class Comparison(Result):
+    """What each ensemble answered."""
+
+    outcomes: Mapping[str, Outcome]
+
+    @property
+    def counts(self) -> dict[str, int]:
+        """How many places of each kind were compared."""
+        keys = {key for outcome in self.outcomes.values() for key in outcome}
+        return {kind: sum(key[0] == kind for key in keys) for kind in KINDS}
+
+    @property
+    def code(self) -> int:
+        """1 if anything differs."""
+        return ASKED_FALSE if any(differences(self.outcomes)) else DONE
+
+    def show(self, console: Console) -> None:
+        """Print the differences and how much was compared."""
+        unequal = list(differences(self.outcomes))
         for kind, place, seen in unequal:
             console.print(Text(f"compare.{kind}", {"place": place}))
             for ensemble, text in seen.items():
                 console.raw(f"   {ensemble:<7} {text or '-'}")
         verdict = "compare.differ" if unequal else "compare.same"
-        console.print(Text(verdict, {**counts, "count": len(unequal)}))
-    return ASKED_FALSE if unequal else DONE
+        console.print(Text(verdict, {**self.counts, "count": len(unequal)}))
+
+    def document(self, console: Console) -> Json:
+        """Return the differences."""
+        rows = [difference._asdict() for difference in differences(self.outcomes)]
+        return {"compared": self.counts, "differences": rows}
 
 
 @contextmanager

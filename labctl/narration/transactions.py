@@ -5,12 +5,14 @@ the transactions were.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
 from labctl.events.cluster_state import ClusterState
 from labctl.events.log_comparison import Spans, fate, spans_contain, union_spans
 from labctl.i18n.text import Text
+from labctl.results import Json, Result
 from node.wire.client import Op
 from node.wire.jute import read_ustring
 from node.wire.txn import HEADER_BYTES, header_of
@@ -100,29 +102,39 @@ def describe_txn(entry: bytes | None) -> tuple[str, str]:
     return name, ""
 
 
-def show_log_comparison(
-    rows: Sequence[LogRow], sids: Sequence[int], console: Console
-) -> None:
-    """Print one row for each zxid, one column for each node."""
-    if console.quiet:
-        console.document({"v": 1, "log": [_document(row, sids) for row in rows]})
-        return
-    if not rows:
-        console.print(Text("log.none"))
-        return
-    known = any(row.what for row in rows)  # a kept run has no disks
-    columns = ("zxid", "txn", "path") if known else ("zxid",)
-    table = console.table(*columns, no_wrap=True)
-    for sid in sids:
-        table.add_column(f"n{sid}", no_wrap=True)
-    for row in rows:
-        cells = [console.text(Text(f"fate.{row.fates[s] or 'none'}")) for s in sids]
-        what = (row.what or "?", row.path) if known else ()
-        table.add_row(show(row.zxid), *what, *cells)
-    console.show(table)
-    seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
-    for name in sorted(seen):
-        console.print(Text(f"fate.{name}.why"))
+@dataclass
+class LogComparison(Result):
+    """The newest transactions, and what became of each on these nodes."""
+
+    rows: Sequence[LogRow]
+    sids: Sequence[int]
+    java_nodes: tuple[int, ...] = ()
+
+    def show(self, console: Console) -> None:
+        """Print one row for each zxid, one column for each node."""
+        rows, sids = self.rows, self.sids
+        if not rows:
+            console.print(Text("log.none"))
+            return
+        known = any(row.what for row in rows)  # a kept run has no disks
+        columns = ("zxid", "txn", "path") if known else ("zxid",)
+        table = console.table(*columns, no_wrap=True)
+        for sid in sids:
+            table.add_column(f"n{sid}", no_wrap=True)
+        for row in rows:
+            cells = [console.text(Text(f"fate.{row.fates[s] or 'none'}")) for s in sids]
+            what = (row.what or "?", row.path) if known else ()
+            table.add_row(show(row.zxid), *what, *cells)
+        console.show(table)
+        seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
+        for name in sorted(seen):
+            console.print(Text(f"fate.{name}.why"))
+        if self.java_nodes:
+            console.print(Text("java.log", {"nodes": self.java_nodes}))
+
+    def document(self, console: Console) -> Json:
+        """Return the transactions."""
+        return {"log": [_document(row, self.sids) for row in self.rows]}
 
 
 def _document(row: LogRow, sids: Sequence[int]) -> dict[str, Any]:

@@ -1,5 +1,6 @@
 """`labctl votes`: the last election as a matrix, one row for each changed vote."""
 
+from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
@@ -9,6 +10,7 @@ from labctl.events.participants import last_election
 from labctl.i18n.text import CATALOG, Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
+from labctl.results import Json, Result
 from node.zxid import show
 
 
@@ -37,40 +39,52 @@ def matrix(cluster: ClusterState) -> list[VoteRow]:
     return rows
 
 
-def show_votes(cluster: ClusterState, console: Console) -> None:
-    """Print the matrix and what each voter decided."""
-    rows = matrix(cluster)
-    if console.quiet:
-        console.document({"v": 1, "votes": [_document(row) for row in rows]})
-        return
-    if not rows:
-        console.print(Text("votes.none"))
-        return
-    voters = [sid for sid in cluster.voters if any(sid in row.votes for row in rows)]
-    table = console.table("time", "round", no_wrap=True)
-    for sid in voters:
-        table.add_column(f"n{sid}", no_wrap=True)
-    table.add_column(console.text(Text("column.why")))
-    for row in rows:
-        time = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
-        cells = [_cell(row, sid) for sid in voters]
-        table.add_row(time, str(row.round), *cells, console.text(_change_reason(row)))
-    console.show(table)
-    for sid in voters:
-        if (decided := cluster.peers[sid].ballots.decided) is not None:
-            params = {**decided._asdict(), "sid": sid, "took": decided.took_ms}
-            params["have"] = len(decided.votes)
-            includes_leader = decided.leader in decided.votes
-            key = "votes.decided" if includes_leader else "votes.decided-others"
-            simple_count = Text(key, params)
-            problem = deviation(cluster, sid, decided)
-            console.print(
-                with_deviation(cluster, simple_count, problem)
-                if problem
-                else simple_count
+@dataclass
+class VoteMatrix(Result):
+    """The last election of a cluster."""
+
+    cluster: ClusterState
+
+    def show(self, console: Console) -> None:
+        """Print the matrix and what each voter decided."""
+        cluster = self.cluster
+        rows = matrix(cluster)
+        if not rows:
+            console.print(Text("votes.none"))
+            return
+        voters = [
+            sid for sid in cluster.voters if any(sid in row.votes for row in rows)
+        ]
+        table = console.table("time", "round", no_wrap=True)
+        for sid in voters:
+            table.add_column(f"n{sid}", no_wrap=True)
+        table.add_column(console.text(Text("column.why")))
+        for row in rows:
+            time = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
+            cells = [_cell(row, sid) for sid in voters]
+            table.add_row(
+                time, str(row.round), *cells, console.text(_change_reason(row))
             )
-            if cluster.groups:
-                console.print(count_text(cluster, simple_count, decided.votes))
+        console.show(table)
+        for sid in voters:
+            if (decided := cluster.peers[sid].ballots.decided) is not None:
+                params = {**decided._asdict(), "sid": sid, "took": decided.took_ms}
+                params["have"] = len(decided.votes)
+                includes_leader = decided.leader in decided.votes
+                key = "votes.decided" if includes_leader else "votes.decided-others"
+                simple_count = Text(key, params)
+                problem = deviation(cluster, sid, decided)
+                console.print(
+                    with_deviation(cluster, simple_count, problem)
+                    if problem
+                    else simple_count
+                )
+                if cluster.groups:
+                    console.print(count_text(cluster, simple_count, decided.votes))
+
+    def document(self, console: Console) -> Json:
+        """Return each changed vote."""
+        return {"votes": [_document(row) for row in matrix(self.cluster)]}
 
 
 def _cell(row: VoteRow, sid: int) -> str:

@@ -2,6 +2,7 @@
 
 import os
 import re
+from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
 from labctl.cluster.runs import find
@@ -9,18 +10,19 @@ from labctl.console.console import Console
 from labctl.execution.context import Context
 from labctl.glossary.explain import (
     ExampleSource,
+    TermEntry,
     find_term,
     is_name,
     is_term,
-    show_term,
+    live_example,
     suggestion,
-    term_document,
     term_in,
 )
 from labctl.glossary.passages import Passage, nearest
 from labctl.glossary.questions import CERTAIN, covers, matches
 from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.timeline import Timeline
+from labctl.results import Json, Result
 
 if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer
@@ -32,29 +34,69 @@ _ENGLISH_QUESTION = re.compile(r"(?i)(?:wh[a-z]+|how|can|does|do|is|are|should) 
 _OF_DATA = ("stale-read", "durability", "ephemeral", "session", "client")
 
 
-def explain(question: str, ctx: Context) -> None:
-    """Answer from the glossary; what is known of logs is loaded only if needed."""
+@dataclass
+class NearestPassages(Result):
+    """Passages of the manual that may not answer the question."""
+
+    passages: list[Passage]
+    term: str | None  # the question's likely topic
+
+    def show(self, console: Console) -> None:
+        """Print the passages."""
+        console.print(Text("explain.nearest"))
+        for passage in self.passages:
+            console.print(Text("explain.passage", passage._asdict()))
+
+    def document(self, console: Console) -> Json:
+        """Return the topic's entry, and the passages."""
+        entry = TermEntry(self.term).document(console) if self.term else {"term": None}
+        return {**entry, "nearest": [passage._asdict() for passage in self.passages]}
+
+
+@dataclass
+class LogAnswer(Result):
+    """The meaning of an error, a log line, a key or a port."""
+
+    answer: "Answer"
+
+    def show(self, console: Console) -> None:
+        """Print the answer and the reason why it is this one."""
+        console.print(self.answer.title)
+        console.print(self.answer.what)
+        if self.answer.keep is not None:
+            console.print(Text("ask.keep", {"text": self.answer.keep}))
+        if self.answer.repair is not None:
+            console.print(Text("ask.repair", {"text": self.answer.repair}))
+        console.print(Text("ask.because", {"why": self.answer.because}))
+
+    def document(self, console: Console) -> Json:
+        """Return each part in both languages."""
+        fields: Json = {"key": self.answer.what.key}
+        for name in ("title", "what", "because", "keep", "repair"):
+            part = getattr(self.answer, name)
+            fields[name] = part and {lang: text(part, lang) for lang in LANGUAGES}
+        return fields
+
+
+def explain(question: str, ctx: Context) -> Result:
+    """Answer from the glossary; the knowledge of logs is loaded only if needed."""
     _adopt_language(question, ctx)
     if is_term(question):
-        show_term(find_term(question), _scene(ctx), ctx.console)
-        return
+        return _entry(find_term(question), ctx)
     from labctl.diagnosis.logs import lookup
 
     if answer := lookup.answer(question):
-        show_answer(answer, ctx.console)
-        return
+        return LogAnswer(answer)
     term = term_in(question)
     if term is None or not covers(term, question):
         passages = [] if is_name(question) else nearest(question, ctx.console.lang)
         if passages:
-            _show_nearest(passages, term, ctx.console)
-            return
-    term = term or find_term(question, lookup.names())
-    show_term(term, _scene(ctx), ctx.console)
+            return NearestPassages(passages, term)
+    entry = _entry(term or find_term(question, lookup.names()), ctx)
     best, *others = matches(question)[:3]
     if best.score < CERTAIN:
-        for other in others:
-            ctx.console.print(Text("explain.also", suggestion(other.term)))
+        entry.also = [Text("explain.also", suggestion(other.term)) for other in others]
+    return entry
 
 
 def _adopt_language(question: str, ctx: Context) -> None:
@@ -67,18 +109,6 @@ def _adopt_language(question: str, ctx: Context) -> None:
         ctx.console.page_lang = ENGLISH
 
 
-def _show_nearest(passages: list[Passage], term: str | None, console: Console) -> None:
-    """Print passages that may not answer the question; `term` is its likely topic."""
-    if console.quiet:
-        entry = term_document(term, None) if term else {"v": 1, "term": None}
-        rows = [passage._asdict() for passage in passages]
-        console.document({**entry, "nearest": rows})
-        return
-    console.print(Text("explain.nearest"))
-    for passage in passages:
-        console.print(Text("explain.passage", passage._asdict()))
-
-
 def servers_in(question: str) -> list[str]:
     """Return the servers whose state is asked about, as in "why did n3 win"."""
     about_data = any(match.term in _OF_DATA for match in matches(question)[:1])
@@ -87,35 +117,10 @@ def servers_in(question: str) -> list[str]:
     return _SERVER.findall(question)
 
 
-def _scene(ctx: Context) -> ExampleSource | None:
+def _entry(term: str, ctx: Context) -> TermEntry:
+    """Return a term's entry, with an example if there is a lab."""
     if not ctx.has_lab:
-        return None
+        return TermEntry(term)
     timeline = Timeline(find("", ctx.lab, ctx.console))
-    return ExampleSource(timeline.recording, timeline.at(timeline.end))
-
-
-def show_answer(answer: "Answer", console: Console) -> None:
-    """Print an answer and the reason why it is this one."""
-    if console.quiet:
-        console.document(_document(answer))
-        return
-    console.print(answer.title)
-    console.print(answer.what)
-    if answer.keep is not None:
-        console.print(Text("ask.keep", {"text": answer.keep}))
-    if answer.repair is not None:
-        console.print(Text("ask.repair", {"text": answer.repair}))
-    console.print(Text("ask.because", {"why": answer.because}))
-
-
-def _document(answer: "Answer") -> dict[str, object]:
-    parts = ("title", "what", "because", "keep", "repair")
-    phrases = {part: getattr(answer, part) for part in parts}
-    return {
-        "v": 1,
-        "key": answer.what.key,
-        **{
-            part: {lang: text(phrase, lang) for lang in LANGUAGES} if phrase else None
-            for part, phrase in phrases.items()
-        },
-    }
+    source = ExampleSource(timeline.recording, timeline.at(timeline.end))
+    return TermEntry(term, live_example(term, source), lab_is_up=True)

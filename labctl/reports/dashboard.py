@@ -31,7 +31,7 @@ def watch_status(lab: OpenLab, targets: Sequence[str], *, full_screen: bool) -> 
             with console.out:  # one write for each frame
                 if full_screen:
                     console.out.clear()
-                status_report(lab, targets)
+                status_report(lab, targets).show(console)
                 console.print(Text("status.latest"))
                 free_rows = console.out.height - len(lab.topology.sids) - 10
                 for _, line in lines[-max(1, free_rows) :]:

@@ -1,80 +1,92 @@
 """What `labctl ls` prints: the labs, and anything that belongs to none of them."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from rich.table import Table
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.resources import LEFT_OVER, Inventory, find, of_home, ownership
-from labctl.cluster.status import document
+from labctl.cluster.status import status_of
 from labctl.config.topology import load
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lifecycle.prune import description
+from labctl.results import Json, Result, Status
 from labctl.runtimes.base import Resource
 from labctl.system.home import lab_folder, lab_names
 
 
-def list_report(console: Console, *, everything: bool) -> None:
-    """One row per lab, then one per stray item; or one JSON document."""
-    labs, unread = _labs(console)
-    inventory = find() if everything else Inventory(())
-    others = [thing for thing in inventory.things if not of_home(thing)]
-    if console.quiet:
-        listed = {"others": [_row(thing) for thing in others]} if everything else {}
-        console.document({"v": 1, "labs": labs, "unread": unread, **listed})
-        return
-    if labs:
-        console.show(_table(labs, console))
-    elif not unread:
-        console.print(Text("ls.none"))
-    for unasked in inventory.unasked:
-        console.print(unasked)
-    for thing in others:
-        bare = "" if thing.folder else ".bare"  # an image belongs to no single lab
-        params = {"what": description(thing), "folder": thing.folder}
-        console.print(Text(f"ls.{ownership(thing)}{bare}", params))
-    if any(ownership(thing) == LEFT_OVER for thing in others):
-        console.print(Text("ls.prune"))
-    elif not labs and not unread:
-        console.print(Text("ls.next"))
+@dataclass
+class LabList(Result):
+    """The labs on this machine and, if asked for, what belongs to none of them."""
+
+    labs: list[Status]
+    unread: dict[str, Text]  # why a lab could not be read, by its name
+    inventory: Inventory | None
+
+    @property
+    def others(self) -> list[Resource]:
+        """The resources that belong to no lab of this state folder."""
+        resources = self.inventory.things if self.inventory else ()
+        return [resource for resource in resources if not of_home(resource)]
+
+    def show(self, console: Console) -> None:
+        """Print one row for each lab, then one for each stray resource."""
+        for name, why in self.unread.items():
+            console.print(Text("ls.unseen", {"lab": name, "why": why}))
+        if self.labs:
+            console.show(_table(self.labs, console))
+        elif not self.unread:
+            console.print(Text("ls.none"))
+        if self.inventory:
+            for warning in self.inventory.unasked:
+                console.print(warning)
+        for resource in self.others:
+            bare = "" if resource.folder else ".bare"  # an image belongs to no one lab
+            params = {"what": description(resource), "folder": resource.folder}
+            console.print(Text(f"ls.{ownership(resource)}{bare}", params))
+        if LEFT_OVER in map(ownership, self.others):
+            console.print(Text("ls.prune"))
+        elif not self.labs and not self.unread:
+            console.print(Text("ls.next"))
+
+    def document(self, console: Console) -> Json:
+        """Return the status of each lab."""
+        unread = [
+            {"lab": n, "why": console.text(why)} for n, why in self.unread.items()
+        ]
+        others = {"others": [*map(_row, self.others)]} if self.inventory else {}
+        labs = [lab.document(console) for lab in self.labs]
+        return {"labs": labs, "unread": unread, **others}
 
 
-def _labs(console: Console) -> tuple[list[dict[str, Any]], list[dict[str, str]]]:
-    """Return the labs, and those that could not be read, with the reason."""
-    documents = []
-    unread = []
+def list_labs(console: Console, *, everything: bool) -> LabList:
+    """Query every lab; with `everything`, look for stray resources too."""
+    labs = []
+    unread = {}
     for name in lab_names():
         folder = lab_folder(name)
         try:
-            if (topology := load(folder)) is None:
-                continue
-            lab = OpenLab.at(topology, folder, console)
-            documents.append(document(topology, lab.look()))
+            if topology := load(folder):
+                views = OpenLab.at(topology, folder, console).look()
+                labs.append(status_of(topology, views))
         except LabError as error:  # its file is damaged, or its engine does not answer
-            console.print(Text("ls.unseen", {"lab": name, "why": error.message}))
-            unread.append({"lab": name, "why": console.text(error.message)})
-    return documents, unread
+            unread[name] = error.message
+    return LabList(labs, unread, find() if everything else None)
 
 
-def _table(labs: Sequence[dict[str, Any]], console: Console) -> Table:
+def _table(labs: Sequence[Status], console: Console) -> Table:
     table = console.table("lab", "runtime", "up", "quorum", "clients", no_wrap=True)
     table.columns[-1].no_wrap = False  # on a narrow screen, this one is cut
     for lab in labs:
-        nodes = lab["nodes"]
-        running = sum(1 for node in nodes if node["up"])
-        quorum = Text("quorum.no")
-        if lab["quorum"]:
-            quorum = Text("quorum.yes", {"leader": lab["leader"]})
-        table.add_row(
-            lab["lab"],
-            lab["runtime"],
-            f"{running}/{len(nodes)}",
-            console.text(quorum),
-            lab["connection"],
+        up = f"{sum(node.up for node in lab.nodes.values())}/{len(lab.nodes)}"
+        quorum = Text(
+            "quorum.yes" if lab.quorum else "quorum.no", {"leader": lab.leader}
         )
+        table.add_row(lab.lab, lab.runtime, up, console.text(quorum), lab.connection)
     return table
 
 

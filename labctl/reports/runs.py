@@ -1,74 +1,101 @@
 """Show the list of recordings, and where two of them differ."""
 
 import time
+from dataclasses import dataclass
 
-from labctl.cluster.runs import summaries
+from labctl.cluster.runs import RecordingSummary
 from labctl.console.console import Console
+from labctl.errors import ASKED_FALSE, DONE
 from labctl.events.recording import Recording
 from labctl.i18n.text import Text, text
-from labctl.narration.diff import Milestone, compare
+from labctl.narration.diff import Divergence, Milestone
+from labctl.results import Json, Result
 
 
-def show_runs(console: Console) -> None:
-    """Print every recording, the labs that are up at the end."""
-    rows, unread = summaries(console)
-    if console.quiet:
-        skipped = [{"run": n, "why": console.text(why)} for n, why in unread.items()]
-        listed = [row._asdict() for row in rows]
-        console.document({"v": 1, "runs": listed, "unread": skipped})
-        return
-    for name, why in unread.items():
-        console.print(Text("runs.unread", {"name": name, "why": why}))
-    if not rows:
-        if not unread:
-            console.print(Text("runs.none"))
-        return
-    table = console.table(
-        "run", "began", "took", "nodes", "events", "state", no_wrap=True
-    )
-    for row in rows:
-        began = time.strftime("%Y-%m-%d %H:%M", time.localtime(row.began_ms / 1000))
-        state = Text("runs.present" if row.present else "runs.kept")
-        took = f"{row.took_ms / 1000:.1f} s"
-        shown = (began, took, str(row.nodes), str(row.events), console.text(state))
-        table.add_row(row.id, *shown)
-    console.show(table)
+@dataclass
+class RunList(Result):
+    """The saved recordings, followed by those of the labs that are up."""
 
+    rows: list[RecordingSummary]
+    unread: dict[str, Text]  # why a recording could not be read, by its name
 
-def show_diff(a: Recording, b: Recording, console: Console) -> bool:
-    """Print the first difference; return whether the stories are the same."""
-    parting, alike = compare(a, b)
-    if console.quiet:
-        console.document(
-            {
-                "v": 1,
-                "same": parting is None,
-                "alike": alike,
-                "node": parting.node if parting else None,
-                "a": _document(parting.a, console) if parting else None,
-                "b": _document(parting.b, console) if parting else None,
-            }
+    def show(self, console: Console) -> None:
+        """Print one row for each recording."""
+        for name, why in self.unread.items():
+            console.print(Text("runs.unread", {"name": name, "why": why}))
+        if not self.rows:
+            if not self.unread:
+                console.print(Text("runs.none"))
+            return
+        table = console.table(
+            "run", "began", "took", "nodes", "events", "state", no_wrap=True
         )
-        return parting is None
-    if parting is None:
-        console.print(Text("diff.same", {"steps": alike}))
-        return True
-    console.print(Text("diff.alike", {"steps": alike}))
-    for side, run, beat in (("A", a, parting.a), ("B", b, parting.b)):
-        console.print(Text("diff.side", {"side": side, "id": run.name}))
-        console.origin_ms = run.records[0].at_ms
-        if beat is None:
-            console.print(Text("diff.ends"))
-        else:
-            console.narrate(beat.line, tag=f"e{beat.number}")
-    return False
+        for row in self.rows:
+            began = time.strftime("%Y-%m-%d %H:%M", time.localtime(row.began_ms / 1000))
+            state = Text("runs.present" if row.present else "runs.kept")
+            took = f"{row.took_ms / 1000:.1f} s"
+            shown = (began, took, str(row.nodes), str(row.events), console.text(state))
+            table.add_row(row.id, *shown)
+        console.show(table)
+
+    def document(self, console: Console) -> Json:
+        """Return the summaries."""
+        unread = [
+            {"run": n, "why": console.text(why)} for n, why in self.unread.items()
+        ]
+        return {"runs": [row._asdict() for row in self.rows], "unread": unread}
 
 
-def _document(beat: Milestone | None, console: Console) -> dict[str, object] | None:
-    if beat is None:
+@dataclass
+class RunDiff(Result):
+    """The first difference between two recordings."""
+
+    a: Recording
+    b: Recording
+    parting: Divergence | None  # None: they are the same
+    alike: int  # how many milestones they share
+
+    @property
+    def code(self) -> int:
+        """1 if they differ."""
+        return ASKED_FALSE if self.parting else DONE
+
+    def show(self, console: Console) -> None:
+        """Print each side's first differing event."""
+        if self.parting is None:
+            console.print(Text("diff.same", {"steps": self.alike}))
+            return
+        console.print(Text("diff.alike", {"steps": self.alike}))
+        for side, run, milestone in (
+            ("A", self.a, self.parting.a),
+            ("B", self.b, self.parting.b),
+        ):
+            console.print(Text("diff.side", {"side": side, "id": run.name}))
+            console.origin_ms = run.records[0].at_ms
+            if milestone is None:
+                console.print(Text("diff.ends"))
+            else:
+                console.narrate(milestone.line, tag=f"e{milestone.number}")
+
+    def document(self, console: Console) -> Json:
+        """Return each side's first differing event."""
+        parting = self.parting
+        return {
+            "same": parting is None,
+            "alike": self.alike,
+            "node": parting.node if parting else None,
+            "a": _document(parting.a, console) if parting else None,
+            "b": _document(parting.b, console) if parting else None,
+        }
+
+
+def _document(
+    milestone: Milestone | None, console: Console
+) -> dict[str, object] | None:
+    if milestone is None:
         return None
     return {
-        "event": beat.number,
-        "essence": list(beat.key),
-        "what": text(beat.line.what, console.lang),
+        "event": milestone.number,
+        "essence": list(milestone.key),
+        "what": text(milestone.line.what, console.lang),
     }

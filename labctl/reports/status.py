@@ -1,6 +1,7 @@
 """What `status` and `logs` print."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass, replace
 
 from rich.table import Table
 from rich.text import Text as RichText
@@ -11,12 +12,11 @@ from labctl.cluster.status import (
     NodeView,
     candidates,
     connect_phrase,
-    document,
+    status_of,
     verdict_phrase,
 )
 from labctl.config.selectors import select
-from labctl.config.topology import SIM
-from labctl.console.console import coloured
+from labctl.console.console import Console, coloured
 from labctl.console.glyphs import shape
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.faults.active import Fault, faults
@@ -24,42 +24,65 @@ from labctl.faults.matrix import document as fault_document
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import dated_verdicts, guarantee_text
+from labctl.results import Json, Result, Status
 from labctl.system import clock
 
 _POLL_S = 0.05
 
 
-def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> None:
-    """Print the verdict and a row for each target (default: all), or JSON."""
+@dataclass
+class StatusReport(Result):
+    """The quorum, the selected nodes and the active faults."""
+
+    lab: OpenLab
+    views: list[NodeView]
+    sids: Sequence[int]  # the selected nodes
+    active: list[Fault]
+    broken: list[tuple[float, GuaranteeBroken]]  # each with its time in seconds
+
+    @property
+    def value(self) -> Status:
+        """The status that `Lab.status` returns."""
+        status = status_of(self.lab.topology, self.views)
+        nodes = {sid: node for sid, node in status.nodes.items() if sid in self.sids}
+        return replace(status, nodes=nodes, faults=[fault.id for fault in self.active])
+
+    def show(self, console: Console) -> None:
+        """Print the quorum status and a row for each node."""
+        console.print(verdict_phrase(self.views, self.lab.changed_rule()))
+        for after_s, event in self.broken:
+            dated = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
+            console.print(Text("guarantee.earlier", dated))
+        shown = [view for view in self.views if view.node.sid in self.sids]
+        console.show(_table(self.lab, shown, self.active))
+        if full := self.lab.full_disk(self.views):
+            console.print(full)
+        on = tuple(v.node.sid for v in self.views if v.answer and v.answer.stepping)
+        if on:
+            console.print(Text("step.status", {"nodes": on}))
+        console.print(connect_phrase(self.lab.topology))
+        for helper in running(self.lab.folder):
+            params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
+            console.print(Text("data.clients" if helper.pid else "sim.clients", params))
+        if self.active:
+            print_faults(console, self.active)
+
+    def document(self, console: Console) -> Json:
+        """Return the status, with each fault in full."""
+        fields = self.value.document(console)
+        fields["faults"] = [fault_document(fault) for fault in self.active]
+        if self.broken:
+            fields["verdicts"] = [
+                _verdict_document(self.lab, e) for _, e in self.broken
+            ]
+        return fields
+
+
+def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
+    """Query the lab; by default, every node is selected."""
     views = lab.look()
     sids = select(targets, candidates(views)) if targets else lab.topology.sids
-    active = faults(lab)
-    broken = dated_verdicts(lab.folder) if lab.topology.runtime == SIM else []
-    if lab.console.quiet:
-        answer = document(lab.topology, views)
-        answer["nodes"] = [node for node in answer["nodes"] if node["id"] in sids]
-        answer["faults"] = [fault_document(fault) for fault in active]
-        if broken:
-            answer["verdicts"] = [_verdict_document(lab, event) for _, event in broken]
-        lab.console.document(answer)
-        return
-    lab.console.print(verdict_phrase(views, lab.changed_rule()))
-    for after_s, event in broken:
-        dated = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
-        lab.console.print(Text("guarantee.earlier", dated))
-    shown = [view for view in views if view.node.sid in sids]
-    lab.console.show(_table(lab, shown, active))
-    if full := lab.full_disk(views):
-        lab.console.print(full)
-    on = tuple(v.node.sid for v in views if v.answer and v.answer.stepping)
-    if on:
-        lab.console.print(Text("step.status", {"nodes": on}))
-    lab.console.print(connect_phrase(lab.topology))
-    for helper in running(lab.folder):
-        params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
-        lab.console.print(Text("data.clients" if helper.pid else "sim.clients", params))
-    if active:
-        print_faults(lab, active)
+    return StatusReport(lab, views, sids, faults(lab), dated_verdicts(lab.folder))
 
 
 def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]:

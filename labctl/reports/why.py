@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Sequence
+from dataclasses import dataclass
 from typing import Any
 
 from rich.table import Table
@@ -21,6 +22,7 @@ from labctl.narration.why import (
     explain_lab,
     explain_node,
 )
+from labctl.results import Json, Result
 from node.zxid import show
 
 _SELECTOR = re.compile(
@@ -65,7 +67,33 @@ def people(world: ClusterState) -> list[SelectableNode]:
     ]
 
 
-def show_reason(reason: Reason, console: Console) -> None:
+@dataclass
+class Explanation(Result):
+    """The answer of `why`: one reason for each node, or for the lab or an event."""
+
+    run: str  # the recording's name
+    reasons: list[Reason]
+    remarks: list[Text]
+
+    def show(self, console: Console) -> None:
+        """Print each reason; repeat the conclusions if they have scrolled away."""
+        for reason in self.reasons:
+            _show_reason(reason, console)
+        for remark in self.remarks:
+            console.print(remark)
+        if console.out.is_terminal and console.pipe.lines_written >= console.out.height:
+            for reason in self.reasons:
+                console.print(reason.state)
+
+    def document(self, console: Console) -> Json:
+        """Return each reason with its chain of events."""
+        answers = [
+            document(reason, console.lang, console.lab) for reason in self.reasons
+        ]
+        return {"run": self.run, "answers": answers}
+
+
+def _show_reason(reason: Reason, console: Console) -> None:
     """Print one answer for a person."""
     console.print(reason.state)
     if reason.votes:

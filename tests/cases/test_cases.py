@@ -18,11 +18,11 @@ from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.lookup import answer
 from labctl.diagnosis.logs.merge import attribute_lines, merged
-from labctl.diagnosis.logs.report import LineFilter, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport
 from labctl.errors import LabError
-from labctl.glossary.explain import find_term, is_term, show_term, term_in
+from labctl.glossary.explain import TermEntry, find_term, is_term, term_in
 from labctl.i18n.text import LANGUAGES, text
-from labctl.reports.answer import show_answer
+from labctl.reports.answer import LogAnswer
 
 HERE = Path(__file__).parent
 Case = Mapping[str, Any]
@@ -39,7 +39,7 @@ def read(case: Case, lang: str) -> set[str]:
     reads = explain_log(merged([attribute_lines(read_lines(lines))]))
     unsure = pytest.raises(LabError, match="not sure")
     with unsure if case.get("unsure") else nullcontext():
-        show_log(Console(lang), reads, LineFilter())
+        Console(lang).render(LogReport(reads, LineFilter()))
     verdicts = {one.verdict.how.key for one in reads if one.verdict}
     return verdicts | {finding.key for finding in find(reads)}
 
@@ -59,7 +59,7 @@ def examine(case: Case, lang: str, folder: Path) -> set[str]:
     monkey = pytest.MonkeyPatch()
     with monkey.context() as patch:
         patch.setattr(doctor, "check_files", lambda *_: found)
-        doctor.doctor(Console(lang), [path])
+        Console(lang).render(doctor.doctor([path]))
     return {finding.key for finding in found} - {"unread"}
 
 
@@ -67,15 +67,15 @@ def ask(case: Case, lang: str) -> set[str]:
     """Run `explain` on a question; return the key of the answer."""
     question = case["text"]
     if is_term(question):
-        show_term(find_term(question), None, Console(lang))
+        Console(lang).render(TermEntry(find_term(question)))
         return {find_term(question)}
     found = answer(question)
     if found is None:
         named = term_in(question)
         assert named is not None
-        show_term(named, None, Console(lang))
+        Console(lang).render(TermEntry(named))
         return {named}
-    show_answer(found, Console(lang))
+    Console(lang).render(LogAnswer(found))
     return {found.what.key}
 
 

@@ -9,7 +9,7 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.diagnosis.logs.findings import find
-from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import LabError
 from labctl.i18n.text import text
 
@@ -36,7 +36,7 @@ def read(tmp_path, capsys):
         reads = read_files([*map(str, paths)])
         for lang in ("zh", "en"):
             with pytest.raises(LabError, match="not sure") if unsure else nullcontext():
-                show_log(Console(lang), reads, LineFilter())
+                Console(lang).render(LogReport(reads, LineFilter()))
         return find(reads), capsys.readouterr().out
 
     return run

@@ -124,7 +124,7 @@ def test_verdict_lists_the_files_that_were_not_read(
 ):
     monkeypatch.setattr(report.addresses, "addresses_of", lambda _: ["192.0.2.1"])
     files = {n: one for n, one in form(Ensemble()).items() if not n.startswith(absent)}
-    code = report.doctor(Console("en"), [write(files, tmp_path)])
+    code = Console("en").render(report.doctor([write(files, tmp_path)]))
     *_, unread, verdict = capsys.readouterr().out.splitlines()
     assert name in unread.partition("not read: ")[2]
     if (form.__name__, absent) in NO_SETTINGS_LEFT:
@@ -282,7 +282,7 @@ def test_data_dir_without_a_volume_is_reported(image, volumes, lost, tmp_path):
 
 def test_operator_resource_is_reported_as_not_fully_checked(tmp_path, capsys):
     resource = {"kind": "Kafka", "spec": {"zookeeper": {"replicas": 3}}}
-    report.doctor(Console("en"), [write({"zk.yaml": resource}, tmp_path)])
+    Console("en").render(report.doctor([write({"zk.yaml": resource}, tmp_path)]))
     assert "not read: what the operator generates" in capsys.readouterr().out
 
 

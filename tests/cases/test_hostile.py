@@ -17,7 +17,7 @@ from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.lookup import answer
 from labctl.diagnosis.logs.merge import attribute_lines
-from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import LabError
 from labctl.i18n.text import text
 from labctl.system.yaml_lines import YamlError
@@ -80,7 +80,7 @@ def test_escapes_never_reach_the_terminal(
     reads = explain_log(attribute_lines(read_lines(lines)))
     for lang in ("en", "zh"):
         try:
-            show_log(Console(lang), reads, LineFilter())
+            Console(lang).render(LogReport(reads, LineFilter()))
         except LabError as refused:
             for phrase in (refused.message, refused.hint):
                 assert phrase is None or not control_characters(text(phrase, lang))

@@ -10,7 +10,7 @@ from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import layout_of, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.patterns import guess_pattern
-from labctl.diagnosis.logs.report import LineFilter, named_layout, read_files, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport, named_layout, read_files
 from labctl.errors import USAGE, LabError
 from tests.cases.layouts import (
     ENCODED,
@@ -118,8 +118,8 @@ def test_detected_layout_is_reported_in_one_line(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     lines = CROSSED["compose/kafka"]
-    show_log(
-        Console("en"), explain_log(attribute_lines(read_lines(lines))), LineFilter()
+    Console("en").render(
+        LogReport(explain_log(attribute_lines(read_lines(lines))), LineFilter())
     )
     first = capsys.readouterr().out.splitlines()[0]
     assert first == " layout   compose › kafka 6, of 6 lines"

@@ -8,7 +8,7 @@ import pytest
 import labctl.diagnosis
 from labctl.console.console import Console
 from labctl.diagnosis.doctor.report import doctor
-from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import ASKED_FALSE, INCONCLUSIVE, LabError
 from labctl.i18n.text import text
 
@@ -29,13 +29,13 @@ def write_input(path, content):
 
 def read(tmp_path, content):
     reads = read_files([str(write_input(tmp_path / "zk.log", content))])
-    show_log(Console("en"), reads, LineFilter())
+    Console("en").render(LogReport(reads, LineFilter()))
 
 
 @pytest.mark.parametrize("content", [RESOURCE, VALUES])
 def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, capsys):
     assert (
-        doctor(Console("en"), [write_input(tmp_path / "zk.yaml", content)])
+        Console("en").render(doctor([write_input(tmp_path / "zk.yaml", content)]))
         == INCONCLUSIVE
     )
     shown = capsys.readouterr().out
@@ -46,7 +46,7 @@ def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, ca
 @pytest.mark.parametrize("content", [RUN, f"NAME=zk\n{RUN}"])
 def test_docker_run_command_is_rejected_with_a_hint_to_use_compose(content, tmp_path):
     with pytest.raises(LabError) as refused:
-        doctor(Console("en"), [write_input(tmp_path / "run.sh", content)])
+        Console("en").render(doctor([write_input(tmp_path / "run.sh", content)]))
     assert refused.value.message.key == "doctor.is-script"
     assert "as a compose file" in text(refused.value.hint, "en")
 
@@ -57,7 +57,7 @@ def test_a_purge_interval_with_a_unit_names_the_releases_that_accept_it(
 ):
     content = f"dataDir=/var/zk\nclientPort=2181\nautopurge.purgeInterval={value}\n"
     assert (
-        doctor(Console("en"), [write_input(tmp_path / "zoo.cfg", content)])
+        Console("en").render(doctor([write_input(tmp_path / "zoo.cfg", content)]))
         == ASKED_FALSE
     )
     assert ("3.10 and later" in capsys.readouterr().out) == accepted_later

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from labctl.console.console import Console
-from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.i18n.text import LANGUAGES
 from tests.interop.logged import run_all_transitions
 
@@ -40,7 +40,7 @@ def test_log_of_a_live_java_ensemble_is_explained(
         *("trunc", "snap"),
     }
     for lang in LANGUAGES:
-        show_log(Console(lang), reads, LineFilter())
+        Console(lang).render(LogReport(reads, LineFilter()))
         words = capsys.readouterr().out
         assert "{" not in words
         assert words.count("LEADING") >= 4

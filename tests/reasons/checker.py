@@ -9,7 +9,7 @@ from collections import Counter
 
 from labctl.i18n.text import text
 from labctl.narration.timeline import Timeline, start_state
-from labctl.narration.votes import show_votes
+from labctl.narration.votes import VoteMatrix
 from labctl.narration.why import explain_event, explain_lab, explain_node
 from labctl.pictures.entries import Entries
 from labctl.reports.why import document
@@ -99,7 +99,7 @@ class Checker:
                 present = Context(self.facts, reason.sid, None)
                 self._report("why", words, faults_in(words, present))
         console = _VotesScreen()
-        show_votes(timeline.at(self.number), console)
+        VoteMatrix(timeline.at(self.number)).show(console)
         for *_, words in console.rows:
             self._expect("votes", words, true=_is_vote_change(words, self.facts))
         for words in console.sentences:

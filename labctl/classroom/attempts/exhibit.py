@@ -27,7 +27,7 @@ from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.marking import replay_states
 from labctl.cluster import runs
 from labctl.console.console import Console
-from labctl.diagnosis.logs.report import LineFilter, read_files, show_log
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import (
     BugHidden,
@@ -73,7 +73,7 @@ def reveal(console: Console, *, sure: bool = False) -> None:
         shown = tuple(map(str, files))
         console.print(Text("ex.reveal.read", {"files": shown}))
         reads = read_files(shown)
-        show_log(console, reads, LineFilter(transitions=len(files) > 1))
+        console.render(LogReport(reads, LineFilter(transitions=len(files) > 1)))
     for event in events:
         attempt.note(active, event)
         if isinstance(event, RunJudged):

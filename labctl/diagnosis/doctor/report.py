@@ -1,6 +1,7 @@
 """`labctl doctor`: run the checks, print the findings, and set the exit code."""
 
 from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
@@ -22,6 +23,7 @@ from labctl.diagnosis.doctor.inputs import Inputs
 from labctl.diagnosis.doctor.model import Config, ensembles
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
+from labctl.results import Json, Result
 
 _GENERAL = ("no-purge", "words-few", "log-dir")  # they fit almost any file
 _OLDER_KEYS = {  # by today's key and, for what is left over, its kind
@@ -31,37 +33,72 @@ _OLDER_KEYS = {  # by today's key and, for what is left over, its kind
 }
 
 
-def doctor(console: Console, files: Sequence[Path]) -> int:
-    """Examine the files, or else this machine; exit 1 if something must be fixed."""
-    resolver = addresses.addresses_of
-    findings = check_files(files, resolver) if files else machine.examine()
-    unread = tuple(console.text(i.what) for i in findings if i.key == UNREAD)
+@dataclass
+class Diagnosis(Result):
+    """The findings about some files, or about this machine."""
+
+    findings: list[Finding]  # the most severe first
+    unread: list[Text]  # what could not be examined
+    of_files: bool
+    lacks_settings: bool
+
+    @property
+    def must_fix(self) -> int:
+        """How many findings keep a server from working."""
+        return sum(finding.severity == FIX for finding in self.findings)
+
+    @property
+    def code(self) -> int:
+        """1 if something must be fixed, 9 if no settings were found."""
+        if self.must_fix:
+            return ASKED_FALSE
+        return INCONCLUSIVE if self.lacks_settings else DONE
+
+    def show(self, console: Console) -> None:
+        """Print the findings and the verdict."""
+        specific = [item for item in self.findings if item.key not in _GENERAL]
+        _show_all(console, specific)
+        _show_general(console, [item for item in self.findings if item.key in _GENERAL])
+        if self.of_files:
+            console.print(Text("doctor.sum.scope"))
+        if names := tuple(map(console.text, self.unread)):
+            console.print(Text("doctor.sum.unread", {"names": names}))
+        if self.code != DONE:
+            verdict = "bad" if self.must_fix else "unsure"
+        elif self.of_files:
+            warns = any(finding.severity != FINE for finding in specific)
+            verdict = "doubts" if warns else "partly"
+        else:
+            verdict = "good"
+        total = {"fix": self.must_fix, "rest": len(self.findings) - self.must_fix}
+        console.print(Text(f"doctor.sum.{verdict}", total))
+
+    def document(self, console: Console) -> Json:
+        """Return the findings."""
+        rows = [_row(finding, console.lang) for finding in self.findings]
+        return {
+            "must_fix": self.must_fix,
+            "must_mend": self.must_fix,  # its older name
+            "findings": [*rows, *_aliases(self.findings, console.lang)],
+            "not_read": [*map(console.text, self.unread)],
+            "scope": console.text(Text("doctor.sum.scope")) if self.of_files else None,
+        }
+
+
+def doctor(files: Sequence[Path]) -> Diagnosis:
+    """Examine the files, or else this machine."""
+    findings = (
+        check_files(files, addresses.addresses_of) if files else machine.examine()
+    )
+    unread = [item.what for item in findings if item.key == UNREAD]
+    lacks_settings = any(name.params["name"] == NO_SETTINGS for name in unread)
     findings = [item for item in findings if item.key != UNREAD]
-    if files and not findings and console.text(NO_SETTINGS) not in unread:
+    if files and not findings and not lacks_settings:
         findings = [Finding(FINE, "files-good")]
-    findings.sort(key=lambda f: ([*GLYPHS].index(f.severity), f.key in _GENERAL))
-    scope = Text("doctor.sum.scope") if files else None
-    to_fix = sum(finding.severity == FIX for finding in findings)
-    unsure = not to_fix and console.text(NO_SETTINGS) in unread
-    if console.quiet:
-        rows = [_row(finding, console.lang) for finding in findings]
-        rows += _aliases(findings, console.lang)
-        counts = {"must_fix": to_fix, "must_mend": to_fix}  # and its older name
-        limits = {"not_read": unread, "scope": scope and console.text(scope)}
-        console.document({"v": 1, **counts, "findings": rows, **limits})
-    else:
-        _show_all(console, [item for item in findings if item.key not in _GENERAL])
-        _show_general(console, [item for item in findings if item.key in _GENERAL])
-        if scope:
-            console.print(scope)
-        if unread:
-            console.print(Text("doctor.sum.unread", {"names": unread}))
-        total = {"fix": to_fix, "rest": len(findings) - to_fix}
-        warns = any(f.severity != FINE and f.key not in _GENERAL for f in findings)
-        clear = "doubts" if warns else "partly"
-        verdict = "bad" if to_fix else clear if files else "good"
-        console.print(Text(f"doctor.sum.{'unsure' if unsure else verdict}", total))
-    return ASKED_FALSE if to_fix else INCONCLUSIVE if unsure else DONE
+    findings.sort(
+        key=lambda item: ([*GLYPHS].index(item.severity), item.key in _GENERAL)
+    )
+    return Diagnosis(findings, unread, bool(files), lacks_settings)
 
 
 def _show_general(console: Console, findings: Sequence[Finding]) -> None:

@@ -26,6 +26,7 @@ from labctl.diagnosis.logs.verdicts import KINDS, LogVerdict
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
+from labctl.results import Json, Result
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, Dialect
 
 _MARKS = {"expected": " ", "act": "!", "depends": "?"}
@@ -105,50 +106,65 @@ def named_layout(names_text: str) -> Layout | None:
         raise LabError.of("read.layout-unknown", USAGE, **params) from None
 
 
-def show_log(console: Console, entries: list[LogEntry], shown: LineFilter) -> None:
-    """Print the lines and the summary, as text or JSON."""
-    chosen = [entry for entry in entries if _is_shown(entry, shown)]
-    findings = find(entries)
-    images = _images(entries)
-    totals = summary(entries)
-    unclear = _not_understood(entries, findings)
-    mistake = None if findings else _not_a_log(entries)
-    if console.quiet:
-        console.document(
-            {
-                "v": 1,
-                "layout": dict(_layouts(entries)),
-                "lines": (_entry_json(console, entry) for entry in chosen),
-                "findings": [_finding_json(console, item, images) for item in findings],
-                "summary": totals,
-                "not_understood": [entry.line.number for entry in unclear],
-            }
-        )
-    elif not mistake:
-        console.print(_layout(entries))
-        lines = _narrated(console, chosen)
+class LogReport(Result):
+    """The annotated lines of some logs, and the likely causes."""
+
+    def __init__(self, entries: list[LogEntry], shown: LineFilter) -> None:
+        self.entries = entries
+        self.chosen = [item for item in entries if _is_shown(item, shown)]
+        self.findings = find(entries)
+        self.images = _images(entries)
+        self.totals = summary(entries)
+        self.unclear = _not_understood(entries, self.findings)
+        self.mistake = None if self.findings else _not_a_log(entries)
+
+    def check(self) -> None:
+        """Raise LabError if the logs do not suffice for a verdict."""
+        if self.mistake:
+            raise LabError.of(self.mistake, INCONCLUSIVE)
+        _refuse_unreadable(self.entries, self.findings)
+        if self.unclear and not any(
+            item.act and not item.unsure for item in self.findings
+        ):
+            raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unclear))
+
+    def show(self, console: Console) -> None:
+        """Print the lines, the summary and the findings."""
+        if self.mistake:
+            return
+        console.print(_layout(self.entries))
+        lines = _narrated(console, self.chosen)
         while batch := list(islice(lines, _BATCH_LINES)):
             console.raw("\n".join(batch))
-        console.print(Text("read.summary", totals))
-        if any(totals["verdicts"].values()):
-            console.print(Text("read.verdicts", totals["verdicts"]))
-        for finding in findings:
-            _show_finding(console, finding, images, first=finding is findings[0])
-        for entry in unclear[:_QUOTED_MAX]:
-            causes = [line for line in entry.line.more if "Caused by" in line]
-            quoted = " | ".join(
-                (entry.line.message, *(causes[-1:] or entry.line.more[:1]))
+        console.print(Text("read.summary", self.totals))
+        if any(self.totals["verdicts"].values()):
+            console.print(Text("read.verdicts", self.totals["verdicts"]))
+        for finding in self.findings:
+            _show_finding(
+                console, finding, self.images, first=finding is self.findings[0]
             )
-            params = {"line": entry.line.number, "text": quoted[:300]}
+        for item in self.unclear[:_QUOTED_MAX]:
+            causes = [line for line in item.line.more if "Caused by" in line]
+            quoted = " | ".join(
+                (item.line.message, *(causes[-1:] or item.line.more[:1]))
+            )
+            params = {"line": item.line.number, "text": quoted[:300]}
             console.print(Text("read.not-understood", params))
-        if not (findings or unclear or totals["verdicts"]["act"]):
+        if not (self.findings or self.unclear or self.totals["verdicts"]["act"]):
             console.print(Text("read.no-cause"))
         console.print(Text("read.scope"))
-    if mistake:
-        raise LabError.of(mistake, INCONCLUSIVE)
-    _refuse_unreadable(entries, findings)
-    if unclear and not any(item.act and not item.unsure for item in findings):
-        raise LabError.of("read.unsure", INCONCLUSIVE, count=len(unclear))
+
+    def document(self, console: Console) -> Json:
+        """Return the lines, the summary and the findings."""
+        return {
+            "layout": dict(_layouts(self.entries)),
+            "lines": (_entry_json(console, item) for item in self.chosen),
+            "findings": [
+                _finding_json(console, item, self.images) for item in self.findings
+            ],
+            "summary": self.totals,
+            "not_understood": [item.line.number for item in self.unclear],
+        }
 
 
 def _not_a_log(entries: list[LogEntry]) -> str | None:

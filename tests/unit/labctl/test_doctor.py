@@ -186,12 +186,12 @@ def test_doctor_exits_with_1_when_something_must_be_fixed(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ):
     paths = ensemble(tmp_path, add("forceSync=no"))
-    assert report.doctor(Console("en"), paths) == 1
+    assert Console("en").render(report.doctor(paths)) == 1
     shown = capsys.readouterr().out
     assert "✕ fix it" in shown
     assert "why     writes are acknowledged before" in shown
     with pytest.raises(LabError):
-        report.doctor(Console("en"), [tmp_path / "none.cfg"])
+        Console("en").render(report.doctor([tmp_path / "none.cfg"]))
 
 
 def test_every_finding_has_cause_and_repair():

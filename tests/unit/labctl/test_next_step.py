@@ -1,8 +1,5 @@
 """After each step, labctl offers the commands that can come next."""
 
-from types import SimpleNamespace
-from typing import Any
-
 import pytest
 
 from labctl.console.console import Console
@@ -11,16 +8,16 @@ from labctl.narration.peer_message import Message
 
 
 def test_next_step_hint_suggests_delivering_a_held_message(
-    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+    capsys: pytest.CaptureFixture[str],
 ) -> None:
-    lab: Any = SimpleNamespace(console=Console("en"), suffix=" --lab class")
+    console = Console("en")
+    console.lab = " --lab class"
     for waiting, middle in (
         ((Message(2, 3, 1, "PING", b"", 0.0, first=True),), 'deliver "n2>n3#1"'),
         ((), ""),
     ):
         held = stepping.HeldMessages((1, 2, 3), waiting, ())
-        monkeypatch.setattr(stepping, "held_messages", lambda _lab, held=held: held)
-        stepping.show(lab)
+        console.render(stepping.PendingMessages("class", held))
         told = capsys.readouterr().out.splitlines()[-1]
         offer = f"labctl {middle} --lab class · " if middle else ""
         assert told.endswith(f"labctl step --lab class · {offer}labctl go --lab class")

@@ -41,7 +41,7 @@ def test_doctor_json_keeps_the_old_mend_fields(
     config.write_text("dataDir=/var/lib/zookeeper\nclientPort=2181\ntickTime=0\n")
     console = Console("en")
     console.quiet = True
-    report.doctor(console, [config])
+    console.render(report.doctor([config]))
     said = printed_json(capsys)
     assert said["must_mend"] == said["must_fix"] > 0
     assert any(one["mend"] for one in said["findings"])
@@ -60,7 +60,7 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
     monkeypatch.setattr(machine, "examine", lambda: findings)
     console = Console("en")
     console.quiet = True
-    assert report.doctor(console, []) == 0
+    assert console.render(report.doctor([])) == 0
     rows = printed_json(capsys)["findings"]
     assert [row["key"] for row in rows[:4]] == ["ports-ephemeral", *["left-over"] * 3]
     assert rows[4:] == [
@@ -83,7 +83,7 @@ def test_check_json_keeps_the_old_witness_field(
     console = Console("en")
     console.quiet = True
     found = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
-    check.report(SimpleNamespace(console=console), Path("h.jsonl"), found)  # type: ignore[arg-type]
+    console.render(check.HistoryReport(Path("h.jsonl"), found, topology=None))
     said = printed_json(capsys)
     assert said["witness"] == said["zxid_order"] == ["rule 1: broken"]
 

@@ -13,7 +13,7 @@ from labctl.console.console import Console
 from labctl.diagnosis.logs.explain import LogEntry, explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merged
-from labctl.diagnosis.logs.report import LineFilter, read_files, show_log, summary
+from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files, summary
 from labctl.diagnosis.logs.templates import recognise
 from labctl.errors import INCONCLUSIVE, NO_MATCH, LabError
 from labctl.i18n.text import CATALOG, LANGUAGES
@@ -148,7 +148,7 @@ READ: dict[str, tuple[str, ...]] = {
 def test_log_explanation_matches_the_golden_file(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    show_log(Console(lang), read_files(READ[name]), LineFilter())
+    Console(lang).render(LogReport(read_files(READ[name]), LineFilter()))
     approve(EXPLAINED / f"{name}.{lang}.txt", capsys.readouterr().out)
 
 
@@ -232,7 +232,9 @@ def test_terminal_escape_sequences_in_a_log_are_neutralized() -> None:
 def test_file_that_is_not_a_log_is_rejected(tmp_path: Path, content: bytes) -> None:
     (tmp_path / "odd").write_bytes(content)
     with pytest.raises(LabError) as told:
-        show_log(Console("en"), read_files([str(tmp_path / "odd")]), LineFilter())
+        Console("en").render(
+            LogReport(read_files([str(tmp_path / "odd")]), LineFilter())
+        )
     assert (told.value.message.key, told.value.code) == ("read.stranger", INCONCLUSIVE)
 
 

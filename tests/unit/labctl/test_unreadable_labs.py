@@ -5,13 +5,13 @@ from pathlib import Path
 
 import pytest
 
-from labctl.cluster.runs import write
+from labctl.cluster.runs import summaries, write
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import LabSpec, plan, save
 from labctl.console.console import Console
 from labctl.events.lab_events import LabOpened
-from labctl.reports.labs import list_report
-from labctl.reports.runs import show_runs
+from labctl.reports.labs import list_labs
+from labctl.reports.runs import RunList
 from node.events import SCHEMA_VERSION, Record
 
 
@@ -37,13 +37,13 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_ls_reports_an_unreadable_lab_and_lists_the_others(
     home: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    list_report(Console("en"), everything=False)
+    Console("en").render(list_labs(Console("en"), everything=False))
     said = capsys.readouterr().out
     assert "whole" in said
     assert f"lab broken: {home}/labs/broken/lab.json cannot be read" in said
     console = Console("en")
     console.quiet = True
-    list_report(console, everything=False)
+    console.render(list_labs(console, everything=False))
     document = json.loads(capsys.readouterr().out)
     assert [lab["lab"] for lab in document["labs"]] == ["whole"]
     assert [lab["lab"] for lab in document["unread"]] == ["broken"]
@@ -53,14 +53,14 @@ def test_ls_reports_an_unreadable_lab_and_lists_the_others(
 def test_runs_reports_unreadable_recordings_and_lists_the_others(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    show_runs(Console("en"))
+    Console("en").render(RunList(*summaries(Console("en"))))
     said = capsys.readouterr().out
     assert "20260101-000000-whole" in said
     assert "not read 20260102-000000-broken: cannot read" in said
     assert f"format {SCHEMA_VERSION + 1}" in said
     console = Console("en")
     console.quiet = True
-    show_runs(console)
+    console.render(RunList(*summaries(console)))
     document = json.loads(capsys.readouterr().out)
     assert [run["id"] for run in document["runs"]] == ["20260101-000000-whole"]
     assert len(document["unread"]) == 3

@@ -1,0 +1,109 @@
+"""The typed results of commands.
+
+A handler returns a `Result`; the console renders it as text, styled spans or JSON, and
+the API hands out its `value`. This module does not import `node`: a user's program,
+which may have a module of that name, unpickles these classes.
+"""
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from labctl.errors import DONE
+
+if TYPE_CHECKING:
+    from labctl.console.console import Console
+
+Json = dict[str, Any]
+
+
+class Result:
+    """What a command found out. Narration is not part of it: that is streamed."""
+
+    @property
+    def code(self) -> int:
+        """The command's exit code."""
+        return DONE
+
+    @property
+    def value(self) -> object:
+        """Its form in the Python API, if it has one."""
+        return None
+
+    def check(self) -> None:
+        """Raise LabError if it is incomplete; this is called after rendering it."""
+
+    def show(self, console: "Console") -> None:
+        """Print it for people; by default, the narration has said everything."""
+
+    def document(self, console: "Console") -> Json:
+        """Return its JSON fields; keys are added, never changed."""
+        raise NotImplementedError
+
+
+@dataclass(frozen=True)
+class Output:
+    """What a command printed, its exit code, and its typed result if it has one."""
+
+    text: str
+    code: int = DONE
+    value: Any = None
+
+    def __str__(self) -> str:
+        return self.text
+
+
+@dataclass(frozen=True)
+class NodeStatus:
+    """One server. What only the server knows is None while it does not answer."""
+
+    id: int
+    role: str
+    impl: str
+    state: str  # LOOKING, FOLLOWING, LEADING, OBSERVING, STARTING, PAUSED or DOWN
+    phase: str | None
+    epoch: int | None
+    client: str  # host:port
+    admin: str | None
+    zxid: str | None
+    up: bool
+    serving: bool
+    sessions: int | None
+    pid: int | None
+    boot: str | None
+    stranger: bool  # another program holds its client port
+
+
+@dataclass(frozen=True)
+class Status(Result):
+    """The ensemble. `leader` and `epoch` are None without a quorum."""
+
+    lab: str
+    runtime: str
+    quorum: bool
+    leader: int | None
+    epoch: int | None
+    connection: str
+    stepping: bool
+    nodes: dict[int, NodeStatus]
+    faults: list[str] = field(default_factory=list)  # ids, for `heal`
+
+    def document(self, console: "Console") -> Json:
+        """Return the fields that `up`, `status` and `ls` have in common."""
+        fields = {name: value for name, value in vars(self).items() if name != "faults"}
+        return {"v": 1, **fields, "nodes": [*map(vars, self.nodes.values())]}
+
+
+@dataclass(frozen=True)
+class Reply:
+    """A server's response to one request."""
+
+    node: int
+    op: str
+    path: str
+    result: str
+    zxid: str
+    value: str | None
+    children: list[str] | None
+    version: int | None
+    ephemeral_owner: str | None
+    took_ms: float
