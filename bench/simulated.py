@@ -16,7 +16,6 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.execution.sandbox import Sandbox
 from tests.docs.pages import ENGLISH, commands
 

@@ -18,8 +18,6 @@ from pathlib import Path
 
 import psutil
 
-import labctl.browser.command  # declares `site`
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.execution.sandbox import Sandbox
 from tests.browser.site import BROWSERS, Reader, hosted, reading
 

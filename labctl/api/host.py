@@ -10,7 +10,6 @@ import sys
 from secrets import token_hex
 from tempfile import TemporaryDirectory
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import MAX_NODES_UNCONFIRMED, free_base_port
 from labctl.console.streams import redirected

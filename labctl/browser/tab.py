@@ -15,8 +15,6 @@ from pathlib import Path
 from pkgutil import iter_modules
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-import labctl.browser.command
-import labctl.commands  # noqa: F401  (both declare commands)
 from labctl.browser import link, terminal
 from labctl.browser.link import Command, Link
 from labctl.browser.terminal import Keyboard

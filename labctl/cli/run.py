@@ -4,8 +4,6 @@ import os
 import sys
 from typing import NoReturn
 
-import labctl.browser.command
-import labctl.commands  # noqa: F401  (both declare commands)
 from labctl.console.streams import settle
 from labctl.errors import READER_LEFT
 from labctl.execution.context import Caller

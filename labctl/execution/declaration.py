@@ -1,12 +1,12 @@
 """`@command` declares a command: its handler, its parameters and its traits.
 
-Everything that needs to know which commands exist asks `COMMANDS`.
+Everything that needs to know which commands exist calls `all_commands`.
 """
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
-from functools import cached_property
+from functools import cache, cached_property
 from typing import Any, Literal, TypeVar
 
 from labctl.execution.params import Option, Param, one_of, params_of
@@ -18,7 +18,7 @@ H = TypeVar("H", bound=Handler)
 
 # The sections of the help, in order.
 TOPICS = ("life", "break", "see", "time", "data", "learn", "admin")
-COMMANDS: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
+_DECLARED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
 
 _JSON_OPTION = Option("--json", help="Same as --format json.")
 _JSON = Param("json", _JSON_OPTION, bool, default=False, count=0)
@@ -99,15 +99,24 @@ def command(example: str, **traits: Any) -> Callable[[H], H]:
 
 def add(declared: Command) -> None:
     """Register a command, or a group of subcommands."""
-    assert declared.name not in COMMANDS, f"{declared.name} is declared twice"
-    COMMANDS[declared.name] = declared
+    assert declared.name not in _DECLARED, f"{declared.name} is declared twice"
+    _DECLARED[declared.name] = declared
+
+
+@cache
+def all_commands() -> dict[str, Command]:
+    """Return every command by its name, loading the declarations on first use."""
+    # The one import that points outward: commands such as `ex lint` run commands.
+    from labctl.commands import load
+
+    load()
+    return _DECLARED
 
 
 def subcommands(group: str = "") -> dict[str, Command]:
     """Return the commands of a group, or the top-level ones, by their last word."""
-    assert COMMANDS, "import labctl.commands to declare the commands"
     return {
         name.rpartition(" ")[2]: declared
-        for name, declared in COMMANDS.items()
+        for name, declared in all_commands().items()
         if name.rpartition(" ")[0] == group
     }

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
 from labctl.errors import USAGE, LabError
-from labctl.execution.declaration import COMMANDS, Command, subcommands
+from labctl.execution.declaration import Command, all_commands, subcommands
 from labctl.execution.params import ANY_NUMBER, Param
 from labctl.execution.shared_options import SHARED_PARAMS, SharedOptions
 from labctl.i18n.text import Text
@@ -122,8 +122,8 @@ def tokenize(invocation: Invocation) -> None:
 
 def find_command(name: str) -> Command:
     """Return the command of this name; LabError with suggestions if there is none."""
-    if name in COMMANDS:
-        return COMMANDS[name]
+    if name in all_commands():
+        return all_commands()[name]
     from labctl.clients.grammar import KINDS
 
     if name in KINDS:  # a client request, such as `get`

@@ -10,7 +10,7 @@ import re
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from labctl.execution.declaration import COMMANDS
+from labctl.execution.declaration import all_commands
 from labctl.i18n.text import LANGUAGES
 from labctl.shipped import our_environment, python
 
@@ -44,7 +44,7 @@ def asked(body: bytes) -> Asked | None:
 
 def is_allowed(words: Sequence[str]) -> bool:
     """Return whether a page may give this command."""
-    for command in COMMANDS.values():
+    for command in all_commands().values():
         if command.page_args is not None:
             patterns = (*command.name.split(), *command.page_args)
             if len(patterns) == len(words) and all(map(re.fullmatch, patterns, words)):

@@ -7,7 +7,6 @@ from pathlib import Path
 
 from PIL import Image
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.browser.recording import record
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import whole

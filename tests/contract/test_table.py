@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.declaration import COMMANDS, Access
+from labctl.execution.declaration import Access, all_commands
 from labctl.execution.sandbox import Sandbox
 from tests.contract.table import Labctl, Row, differences, perform, scenes
 from tests.e2e.labs import Cli
@@ -76,7 +76,7 @@ def test_contract_table_covers_every_scriptable_command() -> None:
     verbs = {row.command.split()[0] for rows in SCENES.values() for row in rows}
     assert verbs >= {
         name
-        for name, command in COMMANDS.items()
+        for name, command in all_commands().items()
         if command.scriptable or command.access is Access.STATUS
     } | {"why", "votes", "log", "export", "ex"}
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.declaration import COMMANDS, TOPICS, subcommands
+from labctl.execution.declaration import TOPICS, all_commands, subcommands
 from labctl.execution.help import param_rows
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.text import Text, text
@@ -40,7 +40,7 @@ def generated(lang):
     blocks = [f"## {text(Text('help.table.shared'), lang)}", table(SHARED_PARAMS, lang)]
     for topic in TOPICS:
         blocks.append(f"## {text(Text(f'help.panel.{topic}'), lang)}")
-        for command in COMMANDS.values():
+        for command in all_commands().values():
             if command.topic == topic:
                 blocks += section(command, lang)
     return "\n" + "\n\n".join(filter(None, blocks)) + "\n"

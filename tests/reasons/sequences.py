@@ -9,7 +9,6 @@ import sys
 from random import Random
 from unittest.mock import patch
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.cluster import monitor as follower
 from labctl.errors import BUG
 from labctl.events import lab_events

@@ -48,7 +48,9 @@ def _declared_commands() -> Iterator[str]:
     shared = import_module("labctl.execution.shared_options").SHARED_PARAMS
     yield from (f"option {flag}" for param in shared for flag in param.flags)
     yield from (f"option {flag}" for flag in ("--version", *program._COMPLETION_FLAGS))
-    for name, command in import_module("labctl.execution.declaration").COMMANDS.items():
+    for name, command in (
+        import_module("labctl.execution.declaration").all_commands().items()
+    ):
         yield f"verb labctl {name}"
         for param in command.params:
             for flag in (*param.flags, *param.negated_flags):

@@ -24,7 +24,7 @@ from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.config.topology import TICK_MS
 from labctl.errors import LabError
 from labctl.events.lab_events import LabOpened
-from labctl.execution.declaration import COMMANDS
+from labctl.execution.declaration import all_commands
 from labctl.execution.params import Param
 from labctl.i18n.text import Text
 from labctl.simulation.simulation import TYPING_S
@@ -64,7 +64,7 @@ def repeatable(exercise: Exercise) -> bool:
 
 def _rerun_mode(name: str) -> str:
     """Return how a command is repeated; an unknown one is refused when it runs."""
-    command = COMMANDS.get(name)
+    command = all_commands().get(name)
     if command is None:
         return "given"
     return command.rerun if command.handler else "never"

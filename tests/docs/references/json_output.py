@@ -8,7 +8,6 @@ from functools import cache
 from tempfile import TemporaryDirectory
 from typing import Any
 
-import labctl.commands  # noqa: F401  (registers the commands)
 from labctl.execution.sandbox import Sandbox
 from tests.docs.pages import ROOT
 from tests.docs.references.markdown import code, table

@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.code.check import check
 from labctl.code.report import Status
 from labctl.code.rules.search import replay

@@ -13,7 +13,7 @@ from labctl.classroom.attempts import submission
 from labctl.classroom.exercises import library
 from labctl.classroom.grader.rerun import rerun
 from labctl.errors import NO_MATCH, USAGE
-from labctl.execution.declaration import COMMANDS
+from labctl.execution.declaration import all_commands
 from labctl.execution.sandbox import Sandbox
 from tests.unit.tab.test_tab import ask, do
 
@@ -69,7 +69,7 @@ def zap(tmp_path, monkeypatch):
     monkeypatch.setenv("PYTHONPATH", str(folder))
     runpy.run_path(str(folder / "sitecustomize.py"))
     yield
-    del COMMANDS["zap"]
+    del all_commands()["zap"]
 
 
 @pytest.mark.usefixtures("zap")
@@ -101,5 +101,7 @@ def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
     with_zap = rerun(exercise, work.records, work.seed, 5)
     assert with_zap.stopped is None
     assert with_zap.marks.score > 0
-    COMMANDS["zap"] = COMMANDS["votes"]  # the score comes from running `zap` again
+    all_commands()["zap"] = all_commands()[
+        "votes"
+    ]  # the score comes from running `zap` again
     assert rerun(exercise, work.records, work.seed, 5).stopped is not None

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from rich.cells import cell_len
 
-from labctl.execution.declaration import COMMANDS, TOPICS, subcommands
+from labctl.execution.declaration import TOPICS, all_commands, subcommands
 from labctl.execution.help import command_page
 from labctl.execution.sandbox import Sandbox
 from labctl.execution.shared_options import SHARED_PARAMS
@@ -35,7 +35,7 @@ def test_help_all_lists_every_command(tmp_path: Path) -> None:
 
 def test_every_command_has_a_topic_an_example_and_help_in_both_languages() -> None:
     assert {command.topic for command in subcommands().values()} == set(TOPICS)
-    for name, command in COMMANDS.items():
+    for name, command in all_commands().items():
         assert f"{command.example} ".startswith(f"labctl {name} ")
         english, chinese = CATALOG[command.help_key]
         assert english.endswith(".")
@@ -60,8 +60,13 @@ def test_command_help_shows_an_example(tmp_path: Path) -> None:
 
 
 def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
+<<<<<<< HEAD
     """Help texts that are only examples, such as 300ms±50ms, need no translation."""
     params = [param for command in COMMANDS.values() for param in command.params]
+=======
+    """Some need no words, since their English is an example: 300ms · 300ms±50ms."""
+    params = [param for command in all_commands().values() for param in command.params]
+>>>>>>> 5d7aba92 (Load the command declarations on first use)
     said = {param.spec.help for param in (*params, *SHARED_PARAMS)}
     known = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
     explained = set(parse_catalog(known, "options.txt"))
@@ -117,7 +122,7 @@ def test_options_without_a_command_show_the_help_page(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_help_of_every_command_fits_80_columns(lang: str) -> None:
-    for name, command in COMMANDS.items():
+    for name, command in all_commands().items():
         rows = command_page(command, lang, 80)
         told = "\n".join("".join(span.text for span in row) for row in rows)
         assert [line for line in told.splitlines() if cell_len(line) > 80] == [], name
@@ -194,7 +199,7 @@ def test_version_option_matches_the_version_command(tmp_path: Path) -> None:
 @pytest.mark.parametrize("verb", ["replay", "export"])
 def test_square_brackets_of_a_help_text_are_shown(tmp_path: Path, verb: str) -> None:
     shown = " ".join(labctl(tmp_path, verb, "--help", COLUMNS="200").stdout.split())
-    for param in COMMANDS[verb].params:
+    for param in all_commands()[verb].params:
         for word in param.spec.help.split():
             assert word.rstrip(".") in shown, word
 

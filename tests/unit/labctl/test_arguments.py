@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.execution.declaration import COMMANDS
+from labctl.execution.declaration import all_commands
 from tests.forked import labctl
 
 NO_LAB = "there is no lab default"
@@ -41,7 +41,7 @@ def test_command_line_gives_the_expected_exit_code_and_message(
 
 
 def test_every_default_is_within_the_bounds_of_its_option() -> None:
-    for name, command in COMMANDS.items():
+    for name, command in all_commands().items():
         for param in command.params:
             if param.required or param.default is None:
                 continue
@@ -52,7 +52,7 @@ def test_every_default_is_within_the_bounds_of_its_option() -> None:
 
 
 def test_every_parameter_has_a_supported_type() -> None:
-    for command in COMMANDS.values():
+    for command in all_commands().values():
         for param in command.params:
             assert param.choices or param.type in (str, bool, int, float, Path), param
             assert param.spec.max is None or param.spec.min is not None

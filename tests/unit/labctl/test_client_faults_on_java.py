@@ -2,7 +2,6 @@
 
 import pytest
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import JAVA, LabSpec, plan, save
 from labctl.errors import USAGE

@@ -15,7 +15,7 @@ from labctl.cli.run import _COMPLETION_FLAGS
 from labctl.errors import LabError
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import VerbGiven
-from labctl.execution.declaration import COMMANDS, Access
+from labctl.execution.declaration import Access, all_commands
 from labctl.execution.parser import Invocation, tokenize
 from labctl.i18n.quoting import join_command, requote
 from labctl.i18n.text import CATALOG, Text, text
@@ -38,7 +38,11 @@ _WORD = re.compile(r'"([^"]*)"|([^\s"]+)')
 _PLAIN = "down event fault id name nodes number paused pick sid terms"
 # Verbs that work on no lab, or on one that they find themselves.
 LABLESS = {
-    *(name for name, command in COMMANDS.items() if command.access is Access.NONE),
+    *(
+        name
+        for name, command in all_commands().items()
+        if command.access is Access.NONE
+    ),
     *("up", "explain", "code", "--install-completion"),
 } - {"render"}
 # What a term means, a stranger's log, a submission; and a sentence about a verb.
@@ -73,7 +77,7 @@ def of_phrases() -> Iterator[tuple[str, str]]:
 
 
 def of_help() -> Iterator[tuple[str, str]]:
-    return (("labctl --help", command.example) for command in COMMANDS.values())
+    return (("labctl --help", command.example) for command in all_commands().values())
 
 
 def of_pages() -> Iterator[tuple[str, str]]:
@@ -188,7 +192,7 @@ def test_suggested_commands_include_the_lab_option() -> None:
 
 def test_argument_examples_have_no_unquoted_shell_metacharacters() -> None:
     wrong = []
-    for verb in COMMANDS.values():
+    for verb in all_commands().values():
         for param in verb.params:
             for said in (param.spec.help, CATALOG.get(param.spec.help, ("", ""))[1]):
                 parts = said.split(" · ") if " · " in said else []
