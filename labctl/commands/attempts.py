@@ -23,7 +23,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     if owner is None:
         ownership.pause_others(ctx.lab, None, console)
         return run()
-    require_move(owner, ctx.invocation.rewritten(without="lab"), console)
+    require_move(owner, ctx.invocation.rewritten(without=["lab"]), console)
     reveals = ctx.command.reveals_outcome and not attempt.step_of(owner).exhibits
     if reveals and (name == "up" or attempt.has_lab(owner, console) or ctx.has_lab):
         guidance.confirm_forfeit(owner, console, sure=ctx.options.yes)

@@ -7,7 +7,7 @@ from labctl.errors import LabError
 from labctl.execution.context import Caller, lab_name
 from labctl.execution.declaration import subcommands
 from labctl.execution.params import Param
-from labctl.execution.parser import Invocation, flags_of, tokenize
+from labctl.execution.parser import Invocation, tokenize
 from labctl.system.home import lab_folder
 
 
@@ -19,7 +19,7 @@ def complete(args: Sequence[str], prefix: str) -> dict[str, str]:
     invocation = Invocation(list(args))
     with suppress(LabError):  # the command line is not finished yet
         tokenize(invocation)
-    flags = flags_of(invocation)
+    flags = invocation.flags
     option = flags.get(args[-1]) if args else None
     offered: Iterable[str] = ()
     if option and option.count:
@@ -38,9 +38,9 @@ def _values(param: Param, invocation: Invocation) -> Iterable[str]:
     completer = param.spec.complete
     if not callable(completer):
         return completer or param.choices
-    labs = [token.values[0] for token in invocation.tokens if token.flag == "--lab"]
+    lab = invocation.given.get("lab", [""])[0]
     try:
-        return completer(lab_folder(lab_name(labs[-1] if labs else "", Caller())))
+        return completer(lab_folder(lab_name(lab, Caller())))
     except LabError:
         return ()
 

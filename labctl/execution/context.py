@@ -89,7 +89,7 @@ class Context:
         console = console_class(lang, level, plain=options.plain, bare=options.ascii)
         console.release = self._release()
         console.lab = lab_option(self.lab)
-        console.quiet = output == "json" or self.invocation.gives("json")
+        console.quiet = output == "json" or "json" in self.invocation.given
         if console.lacks_chinese and not console.quiet:
             console.remark(Text("lang.unshown", {"encoding": console.pipe.encoding}))
         return console
@@ -117,7 +117,7 @@ class Context:
         """List which of these options were given, as in "--port, --host"."""
         flags = []
         for param in self.command.params:
-            if param.name in names and self.invocation.gives(param.name):
+            if param.name in names and param.name in self.invocation.given:
                 negated = self.invocation.values[param.name] is False  # --no-drills
                 flags.append(param.negated_flags[0] if negated else param.label)
         return ", ".join(flags)

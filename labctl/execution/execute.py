@@ -51,11 +51,11 @@ def _default_document(ctx: Context) -> dict[str, object]:
 
 def _warn_of_format_as_file(ctx: Context) -> None:
     """Warn about `-o json` on a command whose `-o` names a file."""
-    for param, flag, values in ctx.invocation.tokens:
+    for position, param in ctx.invocation.owners.items():
+        flag, name = ctx.invocation.words[position - 1], ctx.invocation.words[position]
         names_file = flag in ("-o", "--output") and param.type is Path
-        if names_file and values[0] in ("json", "text", "csv", "html", "svg"):
-            params = {"flag": flag, "name": values[0]}
-            ctx.console.remark(Text("output.is-file", params))
+        if names_file and name in ("json", "text", "csv", "html", "svg"):
+            ctx.console.remark(Text("output.is-file", {"flag": flag, "name": name}))
 
 
 def _run_on_runtime(ctx: Context) -> int:

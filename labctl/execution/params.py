@@ -78,6 +78,11 @@ class Param:
         return self.spec.flags.partition("/")[2].split()
 
     @property
+    def all_flags(self) -> list[str]:
+        """Its flags, negated or not."""
+        return [*self.flags, *self.negated_flags]
+
+    @property
     def choices(self) -> tuple[str, ...]:
         """The only values that it accepts; empty if it accepts any."""
         return get_args(self.type) if get_origin(self.type) is Literal else ()

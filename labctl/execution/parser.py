@@ -1,15 +1,18 @@
-"""Parses a command line against the declarations.
+"""Parses a command line with argparse, which is set up from the declarations.
 
 Command lines come from a terminal, a simulated lab's script, a link or a submission.
 """
 
+import math
 import os
 import re
 import sys
-from collections import deque
-from collections.abc import Callable, Iterable, Sequence
+from argparse import SUPPRESS, ArgumentError, ArgumentParser, Namespace
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from functools import partial
+from itertools import pairwise
+from typing import Any
 
 from labctl.errors import USAGE, LabError
 from labctl.execution.declaration import Command, all_commands, subcommands
@@ -18,14 +21,9 @@ from labctl.execution.shared_options import SHARED_PARAMS, SharedOptions
 from labctl.i18n.text import Text
 
 _OPTION = re.compile(r"-\D")  # `-`, `-1` and `-2h` are arguments
-
-
-class Token(NamedTuple):
-    """One option or argument, as it was given."""
-
-    param: Param
-    flag: str  # empty for an argument
-    values: tuple[str, ...]
+# argparse gets each value as this mark and its position: it would take a value that
+# begins with a dash for an option, and it does not tell where a value stood.
+_MARK = "\0"
 
 
 @dataclass
@@ -34,7 +32,9 @@ class Invocation:
 
     args: list[str]  # as given
     command: Command | None = None
-    tokens: list[Token] = field(default_factory=list)
+    words: list[str] = field(default_factory=list)  # the args without the command
+    owners: dict[int, Param] = field(default_factory=dict)  # of values, by position
+    given: dict[str, Any] = field(default_factory=dict)  # unconverted, by param name
     shared: SharedOptions = field(default_factory=SharedOptions)
     values: dict[str, Any] = field(default_factory=dict)  # of the command's own params
 
@@ -53,16 +53,16 @@ class Invocation:
         """All parameters that its command takes."""
         return [*(self.command.params if self.command else ()), *SHARED_PARAMS]
 
-    def gives(self, name: str) -> bool:
-        """Return whether the parameter of this name was given."""
-        return any(token.param.name == name for token in self.tokens)
+    @property
+    def flags(self) -> dict[str, Param]:
+        """The options that its command takes, by each of their flags."""
+        return {flag: param for param in self.params for flag in param.all_flags}
 
     def next_argument(self) -> Param | None:
         """Return the parameter that one more positional argument would belong to."""
         for param in self.params:
-            if param.positional and (
-                param.count == ANY_NUMBER or not self.gives(param.name)
-            ):
+            is_open = param.count == ANY_NUMBER or param.name not in self.given
+            if param.positional and is_open:
                 return param
         return None
 
@@ -71,16 +71,14 @@ class Invocation:
         edit: Callable[[Param, str], str] = lambda _param, value: value,
         without: Sequence[str] = (),
     ) -> list[str]:
-        """Return the command line with edited values, and without some parameters."""
+        """Return the command line with edited values, and without some options."""
         args = self.name.split()
-        for param, flag, values in self.tokens:
-            if param.name in without:
-                continue
-            if flag:
-                args.append(flag)
-            elif _OPTION.match(values[0]) and "--" not in args:
-                args.append("--")
-            args += [edit(param, value) for value in values]
+        for position, word in enumerate(self.words):
+            param = self.owners.get(position)
+            if param and param.name in without:
+                args.pop()  # its flag
+            else:
+                args.append(edit(param, word) if param else word)
         return args
 
 
@@ -101,23 +99,16 @@ def parse(args: Sequence[str]) -> Invocation:
 
 def tokenize(invocation: Invocation) -> None:
     """Find the command, and assign each of the other args to a parameter."""
-    pending = deque(invocation.args)
-    unexpected = []
-    options_ended = False
-    while pending:
-        arg = pending.popleft()
-        if arg == "--" and not options_ended:
-            options_ended = True
-        elif not options_ended and _is_option(arg, invocation):
-            invocation.tokens.append(_option(arg, pending, invocation))
-        elif not (invocation.command and invocation.command.handler):
-            invocation.command = find_command(f"{invocation.name} {arg}".lstrip())
-        elif param := invocation.next_argument():
-            invocation.tokens.append(Token(param, "", (arg,)))
-        else:
-            unexpected.append(arg)
-    if unexpected and not invocation.gives("help"):
-        raise LabError.of("usage.extra", USAGE, words=" ".join(unexpected))
+    args = list(invocation.args)
+    while not (invocation.command and invocation.command.handler):
+        pairs = enumerate(pairwise(["", *args]))
+        names = (n for n, (before, arg) in pairs if _is_name(before, arg, invocation))
+        if (position := next(names, None)) is None:
+            break
+        _assign(args[:position], invocation)  # only shared options may come first
+        name = f"{invocation.name} {args.pop(position)}"
+        invocation.command = find_command(name.lstrip())
+    _assign(args, invocation)
 
 
 def find_command(name: str) -> Command:
@@ -134,65 +125,116 @@ def find_command(name: str) -> Command:
     raise LabError.of(key, USAGE, verb=name, names=similar)
 
 
-def flags_of(invocation: Invocation) -> dict[str, Param]:
-    """Return the options that the command takes, by each of their flags."""
-    return {
-        flag: param
-        for param in invocation.params
-        for flag in (*param.flags, *param.negated_flags)
-    }
+def _is_name(before: str, arg: str, invocation: Invocation) -> bool:
+    option = invocation.flags.get(before)
+    return not _OPTION.match(arg) and not (option and option.count)
 
 
-def _is_option(arg: str, invocation: Invocation) -> bool:
-    argument = invocation.next_argument()
-    if argument and argument.spec.free_text:
-        return arg.partition("=")[0] in flags_of(invocation)
-    return bool(_OPTION.match(arg))
-
-
-def _option(arg: str, pending: deque[str], invocation: Invocation) -> Token:
-    """Parse one option, taking its values from the pending args."""
-    is_long = arg.startswith("--")
-    flag, equals, attached = arg.partition("=") if is_long else (arg[:2], "", arg[2:])
-    flags = flags_of(invocation)
-    if flag not in flags:
-        long_flags = [known for known in flags if known.startswith("--")]
+def _assign(args: Sequence[str], invocation: Invocation) -> None:
+    """Let argparse fill in `given` and `owners`; translate its errors."""
+    namespace = Namespace()
+    invocation.given = vars(namespace)
+    marked = list(_marked(args, invocation))
+    try:
+        _, extra = _parser(invocation).parse_known_intermixed_args(marked, namespace)
+    except ArgumentError as error:
+        flag = str(error.argument_name)
+        key = "usage.needs-value" if invocation.flags[flag].count else "usage.no-value"
+        raise LabError.of(key, USAGE, option=flag) from None
+    if unknown := [arg for arg in extra if not arg.startswith(_MARK)]:
+        is_long = unknown[0].startswith("--")
+        flag = unknown[0].partition("=")[0] if is_long else unknown[0][:2]
+        long_flags = [known for known in invocation.flags if known.startswith("--")]
         similar = _similar(flag, long_flags) if is_long else ()
         key = "usage.no-option.near" if similar else "usage.no-option"
         raise LabError.of(key, USAGE, option=flag, names=similar)
-    param = flags[flag]
-    if param.count == 0 and equals:
-        raise LabError.of("usage.no-value", USAGE, option=flag)
-    if param.count == 0 and attached:  # -vy
-        pending.appendleft(f"-{attached}")
-    elif equals or attached:  # --lines=5, -n5
-        pending.appendleft(attached)
-    count = 1 if param.count == ANY_NUMBER else param.count
-    if len(pending) < count:
-        raise LabError.of("usage.needs-value", USAGE, option=flag)
-    return Token(param, flag, tuple(pending.popleft() for _ in range(count)))
+    if extra and "help" not in invocation.given:
+        words = " ".join(invocation.words[int(arg[1:])] for arg in extra)
+        raise LabError.of("usage.extra", USAGE, words=words)
+
+
+def _marked(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
+    """Fill in `words`, and yield them with a mark in place of each value."""
+    flags = invocation.flags
+    free_text = any(param.spec.free_text for param in invocation.params)
+    words = invocation.words = []
+    values_due = 0.0
+    for arg in args:
+        flag, equals, value = arg.partition("=")
+        if arg == "--" and not values_due:
+            words.append(arg)
+            values_due = math.inf
+        elif values_due or not (flag in flags if free_text else _OPTION.match(arg)):
+            yield f"{_MARK}{len(words)}"
+            words.append(arg)
+            values_due = max(0, values_due - 1)
+        elif equals and flag in flags and flags[flag].count:
+            yield from (flag, f"{_MARK}{len(words) + 1}")
+            words += [flag, value]
+            values_due = abs(flags[flag].count) - 1
+        else:
+            yield arg
+            words.append(arg)
+            values_due = abs(flags[arg].count) if arg in flags else 0
+
+
+def _parser(invocation: Invocation) -> ArgumentParser:
+    """Return a parser that stores only what is given; errors and help are ours."""
+
+    def unmarked(param: Param, arg: str) -> str:
+        if not arg.startswith(_MARK):  # the 5 of `-n5`
+            return arg
+        invocation.owners[int(arg[1:])] = param
+        return invocation.words[int(arg[1:])]
+
+    parser = ArgumentParser(
+        "labctl", "", add_help=False, allow_abbrev=False, exit_on_error=False
+    )
+    add = partial(parser.add_argument, default=SUPPRESS)
+    for param in invocation.params:
+        repeats = param.count == ANY_NUMBER
+        text = partial(unmarked, param)
+        if param.positional:
+            add(param.name, type=text, nargs="*" if repeats else "?")
+        for flag in param.all_flags:
+            if param.count == 0:
+                add(
+                    flag,
+                    dest=param.name,
+                    action="store_const",
+                    const=flag in param.flags,
+                )
+            else:
+                action = "extend" if repeats else "store"
+                add(
+                    flag,
+                    dest=param.name,
+                    action=action,
+                    type=text,
+                    nargs=abs(param.count),
+                )
+    return parser
 
 
 def _values(invocation: Invocation, params: Iterable[Param]) -> dict[str, Any]:
     return {
-        param.name: _value(param, [t for t in invocation.tokens if t.param is param])
-        for param in params
+        param.name: _value(param, invocation.given.get(param.name)) for param in params
     }
 
 
-def _value(param: Param, tokens: Sequence[Token]) -> Any:
-    """Return a parameter's typed value: from its tokens, or else its default."""
-    if not tokens:
+def _value(param: Param, given: bool | str | list[str] | None) -> Any:  # noqa: FBT001
+    """Return a parameter's typed value, or its default if it was not given."""
+    if given is None:
         return _default(param)
-    if param.count == 0:
-        return tokens[-1].flag in param.flags
+    if isinstance(given, bool):
+        return given
+    texts = [given] if isinstance(given, str) else given
+    if param.spec.globs and sys.platform == "win32":
+        texts = [path for text in texts for path in _expanded(text)]
+    values = [param.convert(text) for text in texts]
     if param.count == ANY_NUMBER:
-        texts = [token.values[0] for token in tokens]
-        if param.spec.globs and sys.platform == "win32":
-            texts = [path for text in texts for path in _expanded(text)]
-        return [param.convert(text) for text in texts]
-    values = tuple(param.convert(text) for text in tokens[-1].values)
-    return values[0] if param.count == 1 else values
+        return values
+    return values[0] if param.count == 1 else tuple(values)
 
 
 def _default(param: Param) -> Any:

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from labctl.errors import LabError
-from labctl.execution.parser import Invocation, flags_of, tokenize
+from labctl.execution.parser import Invocation, tokenize
 
 # A gap, a list, an arrow, a mark, Chinese: there a command ends in any text.
 _END = re.compile(r" {2,}| · |→|`|\n|[^\x00-\x7f±…]|$")
@@ -49,5 +49,5 @@ def _is_argument(word: str, before: list[str]) -> bool:
     invocation = Invocation(before)
     with suppress(LabError):
         tokenize(invocation)
-    option = flags_of(invocation).get(before[-1])
+    option = invocation.flags.get(before[-1])
     return word in _TAKEN or bool(option and option.count)

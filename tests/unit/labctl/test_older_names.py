@@ -19,7 +19,7 @@ from labctl.errors import USAGE, LabError
 from labctl.execution.context import Caller
 from labctl.execution.declaration import all_commands
 from labctl.execution.execute import execute, run_command_line
-from labctl.execution.parser import Invocation, flags_of, parse
+from labctl.execution.parser import Invocation, parse
 from labctl.i18n.text import Text, text
 from labctl.lifecycle.wait import wait
 from labctl.narration.why import Reason
@@ -147,6 +147,6 @@ def test_deprecated_options_are_accepted_but_hidden_from_help(
     older = re.findall(r"^\| `(\w+) [^`]*(--[a-z-]+)", told, re.MULTILINE)
     assert ("do", "--after") in older
     for verb, option in older:
-        assert option in flags_of(Invocation([], all_commands()[verb]))
+        assert option in Invocation([], all_commands()[verb]).flags
         run_command_line([verb, "--help"], Caller())
         assert option not in capsys.readouterr().out
