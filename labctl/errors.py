@@ -41,6 +41,14 @@ class LabError(Exception):
             hint = f"{key}.hint"
         return cls(Text(key, params), Text(hint, params) if hint else None, code)
 
+    def __reduce__(self) -> tuple[object, ...]:
+        """Pickle it in English: its parameters may be objects of the `node` package."""
+        parts = (self.message, self.hint)
+        texts = [
+            part and Text("as-is", {"text": text(part, ENGLISH)}) for part in parts
+        ]
+        return LabError, (*texts, self.code)
+
     def __str__(self) -> str:
         """Return the message and hint in English, for tracebacks."""
         parts = [part for part in (self.message, self.hint) if part is not None]

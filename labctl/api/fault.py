@@ -1,10 +1,11 @@
-"""`Fault`, the handle that the fault methods of `Lab` and `ZooKeeperLab` return."""
+"""`Fault`, the handle that the fault methods of `Lab` return."""
 
 import warnings
 from collections.abc import Callable, Iterable
 from typing import Self, TypedDict
 
 from labctl.errors import USAGE, LabError
+from labctl.results import Output
 
 # A container's events reach the lab a moment after the client has felt the fault.
 REPORT_S = 2.0
@@ -30,6 +31,7 @@ class Fault:
         self,
         fault_id: str,
         description: str,
+        output: Output,
         heal: Callable[[str], object],
         has_fired: Callable[[str, float], bool] | None = None,
     ) -> None:
@@ -39,6 +41,7 @@ class Fault:
         """
         self.id = fault_id
         self.description = description
+        self.output = output  # of the command that set it
         self.reported = False  # its owner already knows whether it fired
         self._heal = heal
         self._has_fired = has_fired

@@ -1,71 +1,70 @@
-"""The process behind a `labctl.Lab`: one JSON line in for each command, one line out.
+"""The process behind `labctl.Lab`: it serves each request in a thread of its own.
 
-A request is a command line, or a query: `fired` or `latest_fault`.
-Its input ends when the lab is closed or its owner dies; then it removes the lab.
+Its input ends when its owner closes it or dies; then it removes its labs.
 """
 
-import json
 import os
 import sys
-from secrets import token_hex
+import threading
+import traceback
+from contextlib import ExitStack, suppress
+from io import StringIO
+from multiprocessing.connection import Connection, Listener
+from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import MAX_NODES_UNCONFIRMED, free_base_port
+from labctl.api.connection import KEY_BYTES
 from labctl.console.streams import redirected
-from labctl.execution.context import Caller, Context
-from labctl.execution.execute import run_command_line
-from labctl.execution.parser import parse
-from labctl.execution.sandbox import Capture, Sandbox
-from labctl.faults.firings import has_fired
-from labctl.i18n.text import ENGLISH, text
+from labctl.errors import LabError
+from labctl.i18n.text import CATALOG
+
+_BACKLOG = 128  # the threads of a test may connect at the same time
 
 
-def _caller_for(up: list[str], sandbox: Sandbox) -> Caller:
-    """Return the caller for all commands of the lab that this `up` creates."""
-    if "--runtime=sim" in up:
-        os.environ["LABCTL_RUNTIME"] = "sim"
-        return Caller("default", sandbox)
-    if not any(arg.startswith(("--base-port", "--config")) for arg in up):
-        # Labs that start at the same time begin their search at different ports.
-        first = 21_000 + 400 * (os.getpid() % 20)
-        up.insert(1, f"--base-port={free_base_port(MAX_NODES_UNCONFIRMED, first)}")
-    return Caller(f"api-{token_hex(3)}")  # it names the containers, too
+def _serve(listener: Listener) -> None:
+    while True:
+        with suppress(OSError, EOFError):  # the caller has gone
+            connection = listener.accept()
+            threading.Thread(target=_respond, args=(connection,), daemon=True).start()
 
 
-def _respond(args: list[str], caller: Caller) -> dict[str, object]:
-    output = Capture()
-    with redirected("", output, Capture()):
-        code, error = run_command_line(args, caller)
-    reason = None
-    if error:
-        reason = [part and text(part, ENGLISH) for part in (error.message, error.hint)]
-    return {"code": code, "text": output.getvalue(), "error": reason}
+def _respond(connection: Connection) -> None:
+    from labctl.api.hosted_lab import dispatch
 
-
-def _query(request: dict[str, str], caller: Caller) -> object:
-    """Answer a question about faults; this adds nothing to the lab's history."""
-    ctx = Context(parse(["fault"]), caller, run_command_line)
-    if request["query"] == "fired":
-        return has_fired(ctx.open_lab(), request["fault"])
-    return f"f{Ledger(ctx.folder).number}"
+    with connection, suppress(OSError, EOFError):
+        request = connection.recv()
+        try:
+            response = dispatch(*request)
+        except LabError as error:
+            response = error
+        except Exception:  # noqa: BLE001  (the caller should see it, whatever it is)
+            response = RuntimeError(traceback.format_exc())
+        connection.send(response)
 
 
 def main() -> None:
     """Serve requests until the input ends."""
-    with TemporaryDirectory(prefix="quorumlab-") as home, Sandbox() as sandbox:
+    owner = sys.stdin.buffer
+    key = owner.read(KEY_BYTES)
+    with ExitStack() as cleanup:
+        listener = cleanup.enter_context(Listener(backlog=_BACKLOG, authkey=key))
+        sys.stdout.write(f"{listener.address}\n")
+        sys.stdout.flush()
+        home = cleanup.enter_context(TemporaryDirectory(prefix="quorumlab-"))
         os.environ["LABCTL_HOME"] = home
-        caller = None
-        try:
-            for line in sys.stdin:
-                request = json.loads(line)
-                caller = caller or _caller_for(request, sandbox)
-                handler = _query if isinstance(request, dict) else _respond
-                sys.stdout.write(json.dumps(handler(request, caller)) + "\n")
-                sys.stdout.flush()
-        finally:
-            if caller:
-                _respond(["down", "--yes"], caller)
+        os.environ["LABCTL_RUNTIME"] = "sim" if sys.argv[1] == "sim" else ""
+        if sys.argv[1] == "process" and sys.platform == "linux":
+            from labctl.runtimes.fork_server import fork_nodes
+
+            cleanup.enter_context(fork_nodes())
+        from labctl.api.hosted_lab import remove_all
+
+        cleanup.callback(remove_all)
+        nowhere = cleanup.enter_context(Path(os.devnull).open("w", encoding="utf-8"))
+        cleanup.enter_context(redirected(StringIO(), nowhere, nowhere))
+        len(CATALOG)  # reads all of it: the lazy catalog is not safe in threads
+        threading.Thread(target=_serve, args=(listener,), daemon=True).start()
+        owner.read()
 
 
 if __name__ == "__main__":

@@ -1,150 +1,105 @@
 """`Lab`: the commands of labctl for notebooks, scripts and tests.
 
-Each lab runs its commands in a process of its own (`labctl.api.host`), so a program
-may have its own `node` module and may use labs from several threads.
+The commands run in another process (`labctl.api.host`), so a program may have its own
+`node` module and may use labs from several threads.
 """
 
 import json
-import math
-import threading
-import time
-from dataclasses import dataclass, field, fields
-from subprocess import PIPE, Popen
+from collections.abc import Mapping, Sequence
+from functools import partial
+from secrets import token_hex
 from typing import Any, Self, Unpack
 
+from labctl.api.connection import Host
 from labctl.api.fault import Fault, Selection, client_name, is_client, warn_of_unfired
-from labctl.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
-from labctl.i18n.text import Text
-from labctl.shipped import python
-from labctl.system.processes.spawn import spawn
+from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.i18n.text import ENGLISH
+from labctl.results import Output, Reply, Status
 
 Node = int | str  # an id, or a role such as "leader" and "follower:1"
 Client = int | str  # a session id, "owner:/path" or "clients"
+Settings = Mapping[str, int | str]
 
-_POLL_S = 0.05
-
-
-@dataclass(frozen=True)
-class Output:
-    """What a command printed, and its exit code."""
-
-    text: str
-    code: int = 0
-
-    def __str__(self) -> str:
-        """Return the text."""
-        return self.text
-
-
-@dataclass(frozen=True)
-class NodeStatus:
-    """One server. `epoch` and `zxid` are None while it does not answer."""
-
-    id: int
-    role: str
-    state: str  # LOOKING, FOLLOWING, LEADING, OBSERVING, STARTING, PAUSED or DOWN
-    up: bool
-    serving: bool
-    epoch: int | None
-    zxid: str | None
-    client: str  # host:port
-
-
-@dataclass(frozen=True)
-class Status:
-    """The ensemble. `leader` and `epoch` are None without a quorum."""
-
-    quorum: bool
-    leader: int | None
-    epoch: int | None
-    connection: str
-    nodes: dict[int, NodeStatus]
-    faults: list[str] = field(default_factory=list)  # ids, for `heal`
-
-
-@dataclass(frozen=True)
-class Reply:
-    """A server's response to one request."""
-
-    node: int
-    op: str
-    path: str
-    result: str
-    zxid: str
-    value: str | None
-    children: list[str] | None
-    version: int | None
+_PER_NODE = (
+    "dataDir",
+    "clientPort",
+    "clientPortAddress",
+    "admin",
+    "server",
+    "quorumlab",
+)
 
 
 class Lab:
     """A temporary lab, from `with` (or `open`) until the end of the block (`close`).
 
-    Methods print nothing, and return once the ensemble has settled. A command that
-    fails raises `LabError`, whose `code` is the exit code of the command line.
+    Methods print nothing, and return once the ensemble has settled; with `wait=False`
+    they return before that. A command that fails raises `LabError`, whose `code` is the
+    exit code of the command line.
     """
 
-    def __init__(self, nodes: int = 3, runtime: str = "sim", **options: object) -> None:
-        """Take the options of `labctl up`, such as `seed=7` and `observers=1`."""
-        self._up_options = {"nodes": nodes, "runtime": runtime, **options}
-        self._host: Popen[bytes] | None = None
-        self._lock = threading.RLock()  # one request at a time is on the pipe
+    def __init__(
+        self,
+        nodes: int = 3,
+        runtime: str = "sim",
+        *,
+        settings: Settings | None = None,
+        **options: object,
+    ) -> None:
+        """Take the options of `labctl up`, such as `seed=7` and `observers=1`.
+
+        `settings` are lines of every zoo.cfg, as `{"syncLimit": 5}`.
+        """
+        self._settings = {key: str(value) for key, value in (settings or {}).items()}
+        if refused := [key for key in self._settings if key.split(".")[0] in _PER_NODE]:
+            raise LabError.of("setting.own", USAGE, keys=", ".join(refused))
+        if nodes == 1:  # a quorum of one, where ZooKeeper would run standalone
+            self._settings.setdefault("standaloneEnabled", "false")
+        self._options: dict[str, Any] = {"nodes": nodes, "runtime": runtime, **options}
+        self._name = f"test-{token_hex(3)}"  # it names the containers, too
+        self._host: Host | None = None
         self._client_faults: list[Fault] = []
 
     def open(self) -> Self:
         """Start the servers; all of them serve when this returns."""
-        if self._host is not None:
-            return self
-        command = python("-m", "labctl.api.host")
-        self._host = spawn(command, stdin=PIPE, stdout=PIPE, stderr=None, cwd=".")
-        try:
-            self.run("up", yes=True, **self._up_options)
-        except BaseException:
-            self.close()
-            raise
+        if self._host is None:
+            try:
+                self._start()
+            except BaseException:
+                self.close()
+                raise
         return self
 
     def close(self) -> None:
         """Stop the servers and delete their data; warn of faults that never fired."""
-        with self._lock:
-            faults, self._client_faults = self._client_faults, []
-            try:
-                if self._host is not None:
-                    warn_of_unfired(faults)
-            finally:
-                host, self._host = self._host, None
-                if host is not None:
-                    host.communicate()
+        faults, self._client_faults = self._client_faults, []
+        try:
+            warn_of_unfired(faults)
+        finally:
+            host, self._host = self._host, None
+            if host is not None:
+                self._leave(host)
 
     def __enter__(self) -> Self:
-        """Open the lab."""
         return self.open()
 
     def __exit__(self, *_: object) -> None:
-        """Close the lab."""
         self.close()
 
     def run(self, command: str, *args: object, **options: Any) -> Output:
         """Run any command: `run("pause", 2, for_="8s")` is `pause 2 --for 8s`."""
-        line = [*command.split(), *_flags(options), "--", *map(str, args)]
-        response = self._request(line)
-        if response["error"]:
-            message, hint = response["error"]
-            raise LabError(
-                _verbatim(message), hint and _verbatim(hint), response["code"]
-            )
-        return Output(response["text"], response["code"])
+        return self._execute(_command_line(command, args, options))[0]
 
     def json(self, command: str, *args: object, **options: Any) -> Any:
         """Run any command with `--json`, and return the parsed document."""
-        return json.loads(self.run(command, *args, json=True, **options).text)
+        line = _command_line(command, args, {**options, "json": True})
+        return json.loads(self._execute(line, echo=False)[0].text)
 
-    def status(self) -> Status:
-        """Return the state of the ensemble and of each node."""
-        document = self.json("status")
-        nodes = [NodeStatus(**_pick(NodeStatus, node)) for node in document["nodes"]]
-        document["nodes"] = {node.id: node for node in nodes}
-        document["faults"] = [fault["id"] for fault in document["faults"]]
-        return Status(**_pick(Status, document))
+    def status(self, *nodes: Node) -> Status:
+        """Return the state of the ensemble, and of these nodes or all of them."""
+        line = _command_line("status", nodes, {})
+        status: Status = self._execute(line, echo=False, exclusive=False)[0].value
+        return status
 
     @property
     def leader(self) -> int:
@@ -156,68 +111,80 @@ class Lab:
         """The connection string for clients; a simulated lab has no real ports."""
         return self.status().connection
 
+    def connection_to(self, *nodes: Node) -> str:
+        """Return a connection string for these nodes only."""
+        return ",".join(node.client for node in self.status(*nodes).nodes.values())
+
     def do(self, *requests: str, node: Node | None = None) -> list[Reply]:
         """Send requests such as `"create /a 1"` in one session."""
-        answers = self.json("do", *requests, node=node)["answers"]
-        return [Reply(**_pick(Reply, answer)) for answer in answers]
+        return list(self.run("do", *requests, node=node).value)
 
     def why(self, *nodes: Node) -> Output:
         """Explain the state of these nodes, or of the lab."""
         return self.run("why", *nodes)
 
-    def kill(self, *nodes: Node) -> Output:
+    def kill(self, *nodes: Node, wait: bool = True) -> Output:
         """Kill nodes with SIGKILL."""
-        return self.run("kill", *nodes)
+        return self._change("kill", *nodes, wait=wait)
 
-    def stop(self, *nodes: Node) -> Output:
+    def crash(self, *nodes: Node, wait: bool = True) -> Output:
+        """Cut the power to nodes: they lose what they have not synced."""
+        return self._change("crash", *nodes, wait=wait)
+
+    def stop(self, *nodes: Node, wait: bool = True) -> Output:
         """Stop nodes with SIGTERM."""
-        return self.run("stop", *nodes)
+        return self._change("stop", *nodes, wait=wait)
 
-    def start(self, *nodes: Node) -> Output:
+    def start(self, *nodes: Node, wait: bool = True) -> Output:
         """Start nodes; by default, all that are down."""
-        return self.run("start", *(nodes or ["down"]))
+        together = self._options.get("together")
+        return self._change("start", *(nodes or ["down"]), wait=wait, together=together)
 
-    def pause(self, *nodes: Node) -> Output:
+    def restart(self, *nodes: Node, wait: bool = True) -> Output:
+        """Stop nodes and start them again."""
+        return self._change("restart", *nodes, wait=wait)
+
+    def pause(self, *nodes: Node, wait: bool = True) -> Fault:
         """Pause nodes: they are silent, and their connections stay open."""
-        return self.run("pause", *nodes)
+        return self._inject("pause", *nodes, wait=wait)
 
-    def resume(self, *nodes: Node) -> Output:
+    def resume(self, *nodes: Node, wait: bool = True) -> Output:
         """Resume paused nodes."""
-        return self.run("resume", *nodes)
+        return self._change("resume", *nodes, wait=wait)
 
-    def partition(self, groups: str) -> Output:
+    def partition(self, groups: str, *, wait: bool = True) -> Fault:
         """Split the network into groups: `"leader / rest"`, `"1,2 / 3"`."""
-        return self.run("partition", groups)
+        return self._inject("partition", groups, wait=wait)
 
-    def cut(self, link: str) -> Output:
-        """Cut a link: `"1-2"`, or one direction, `"leader->*"`."""
-        return self.run("cut", link)
+    def cut(self, links: str, *, wait: bool = True) -> Fault:
+        """Cut links: `"1-2"`, or one direction, `"leader->*"`."""
+        return self._inject("cut", links, wait=wait)
 
     def expire(self, client: Client = "clients") -> Fault:
         """End sessions now: their ephemeral znodes are gone when this returns."""
-        return self._break_once("expire", client)
+        return self._inject("expire", client_name(client))
 
     def disconnect(self, client: Client = "clients") -> Fault:
         """Drop connections once; their sessions live on."""
-        return self._break_once("disconnect", client)
+        return self._inject("disconnect", client_name(client))
 
     def isolate(self, client: Client = "clients") -> Fault:
         """Let nothing pass between clients and any server, until healed."""
         if not is_client(client):  # `cut` would take it for a link
             raise LabError.of("client.unknown", USAGE, target=client)
-        return self._set_fault("cut", client)
+        return self._inject("cut", client_name(client))
 
     def lose_request(
         self, client: Client = "clients", **selection: Unpack[Selection]
     ) -> Fault:
         """Drop the connection instead of delivering the next write, or other match."""
-        return self._set_fault("cut", client, lose="request", **selection)
+        return self._inject("cut", client_name(client), lose="request", **selection)
 
     def lose_reply(
         self, client: Client = "clients", **selection: Unpack[Selection]
     ) -> Fault:
         """Carry out the next write, or other match, and drop the connection."""
-        return self._set_fault("cut", client, lose="reply", **selection)
+        return self._inject("cut", client_name(client), lose="reply", **selection)
 
     def delay(
         self,
@@ -228,7 +195,9 @@ class Lab:
         **selection: Unpack[Selection],
     ) -> Fault:
         """Delay a link's messages, or a client's requests, replies or events."""
-        return self._set_fault("delay", target, latency, messages=messages, **selection)
+        return self._inject(
+            "delay", client_name(target), latency, messages=messages, **selection
+        )
 
     def hold(
         self,
@@ -239,16 +208,19 @@ class Lab:
     ) -> Fault:
         """Hold messages until healed; on a link, from the type `messages` on."""
         if is_client(target):
-            return self._set_fault("hold", target, messages=messages, **selection)
-        return self._set_fault("hold", target, from_=messages, **selection)
+            return self._inject(
+                "hold", client_name(target), messages=messages, **selection
+            )
+        return self._inject("hold", client_name(target), from_=messages, **selection)
 
-    def heal(self, fault: str = "all") -> Output:
+    def heal(self, fault: str = "all", *, wait: bool = True) -> Output:
         """Remove one fault by its id, or all of them."""
-        return self.run("heal", fault)
+        return self._change("heal", fault, wait=wait)
 
     def wait(self, condition: str, timeout_s: float = 30.0) -> Output:
         """Wait for `"quorum"`, `"synced"`, `"n2=FOLLOWING"`, or a time: `"5s"`."""
-        return self.run("wait", condition, timeout=timeout_s)
+        line = _command_line("wait", [condition], {"timeout": timeout_s})
+        return self._execute(line, exclusive=False)[0]
 
     def undo(self, count: int = 1) -> Output:
         """Take back the last commands of a simulated lab."""
@@ -256,26 +228,41 @@ class Lab:
 
     def _repr_svg_(self) -> str | None:
         """Return the picture that Jupyter shows."""
-        return self.run("export", format="svg").text if self._host else None
+        if self._host is None:
+            return None
+        return self._execute(["export", "--format=svg"], echo=False)[0].text
 
-    def _break_once(self, command: str, client: Client) -> Fault:
-        """Run a fault that is over at once, and so leaves nothing to heal."""
-        name = client_name(client)
-        self.run(command, name)
-        return Fault("", f"{command} {name}", heal=lambda _fault_id: None)
+    def _start(self) -> None:
+        self._host = Host(self._options["runtime"], cwd=".")
+        self._bring_up(ENGLISH, "utf-8")
 
-    def _set_fault(
-        self, command: str, target: Client, *args: str, **options: object
+    def _bring_up(self, language: str, encoding: str) -> None:
+        up = _command_line("up", (), {"yes": True, **self._options})
+        self._execute(self._request("prepare", up, self._settings, language, encoding))
+
+    def _leave(self, host: Host) -> None:
+        host.close(timeout_s=60)  # it removes its labs
+
+    def _echo(self, text: str) -> None:
+        """Receive a command's narration; a plain lab drops it."""
+
+    def _change(
+        self, command: str, *args: object, wait: bool, **options: object
+    ) -> Output:
+        return self._execute(_command_line(command, args, options), wait=wait)[0]
+
+    def _inject(
+        self, command: str, *args: Node, wait: bool = True, **options: object
     ) -> Fault:
-        """Run a command that sets a lasting fault, and return its handle."""
-        name = client_name(target)
-        with self._lock:  # no other thread may set a fault in between
-            self.run(command, name, *args, **options)
-            fault_id = self._request({"query": "latest_fault"})
-        description = " ".join([command, name, *args, *_flags(options)])
-        if not is_client(target):
-            return Fault(fault_id, description, self._heal_if_active)
-        fault = Fault(fault_id, description, self._heal_if_active, self._has_fired)
+        """Run a command that injects a fault, and return its handle."""
+        output, fault_id = self._execute(
+            _command_line(command, args, options), wait=wait
+        )
+        description = " ".join([command, *map(str, args), *_flags(options)])
+        if not fault_id or not is_client(str(args[0])):  # it has taken effect
+            return Fault(fault_id, description, output, self._heal_if_active)
+        has_fired = partial(self._request, "has_fired")
+        fault = Fault(fault_id, description, output, self._heal_if_active, has_fired)
         self._client_faults.append(fault)
         return fault
 
@@ -288,36 +275,32 @@ class Lab:
             if error.code != NO_MATCH:  # NO_MATCH: it has just ended by itself
                 raise
 
-    def _has_fired(self, fault_id: str, timeout_s: float) -> bool:
-        """Wait for a client fault to fire; a simulated lab waits in virtual time."""
-        simulated = self._up_options["runtime"] == "sim"
-        remaining_s = timeout_s
-        while not self._request({"query": "fired", "fault": fault_id}):
-            if remaining_s <= 0:
-                return False
-            step_s = min(remaining_s, 1.0 if simulated else _POLL_S)
-            if simulated:
-                self.wait(f"{math.ceil(step_s * 1000)}ms")
-            else:
-                time.sleep(step_s)
-            remaining_s -= step_s
-        return True
+    def _execute(
+        self, args: list[str], *, echo: bool = True, **options: bool
+    ) -> tuple[Output, str]:
+        """Run a command line; return its output and the id of the fault it has set."""
+        output, fault_id, error = self._request("run", args, **options)
+        if echo:
+            self._echo(output.text)
+        if error:
+            raise error
+        return output, fault_id
 
-    def _request(self, request: list[str] | dict[str, str]) -> Any:
-        with self._lock:
-            host = self._host
-            if host is None or host.stdin is None or host.stdout is None:
-                raise LabError.of("api.closed", USAGE)
-            try:
-                host.stdin.write(json.dumps(request).encode() + b"\n")
-                host.stdin.flush()
-                return json.loads(host.stdout.readline())
-            except BaseException as error:  # a late response would answer the next one
-                self._host = None
-                host.communicate()
-                if isinstance(error, OSError | ValueError):
-                    raise LabError.of("api.closed", ENVIRONMENT) from error
-                raise
+    def _request(self, method: str, *args: object, **options: bool) -> Any:
+        if self._host is None:
+            raise LabError.of("api.closed", USAGE)
+        try:
+            return self._host.request(self._name, method, *args, **options)
+        except KeyboardInterrupt:  # the command goes on, and would block all others
+            self._client_faults.clear()
+            self.close()
+            raise
+
+
+def _command_line(
+    command: str, args: Sequence[object], options: dict[str, Any]
+) -> list[str]:
+    return [*command.split(), *_flags(options), "--", *map(str, args)]
 
 
 def _flags(options: dict[str, Any]) -> list[str]:
@@ -334,11 +317,3 @@ def _flags(options: dict[str, Any]) -> list[str]:
         elif value is not None and value is not False:
             flags.append(f"{flag}={value}")
     return flags
-
-
-def _pick(result_class: Any, document: dict[str, Any]) -> dict[str, Any]:
-    return {one.name: document[one.name] for one in fields(result_class)}
-
-
-def _verbatim(sentence: str) -> Text:
-    return Text("as-is", {"text": sentence})

@@ -118,8 +118,8 @@ def up(
         if file_says_together and together is None:
             together = True
             ctx.invocation.args.append("--together")  # a replay reads no file
-    if patient:
-        spec = spec._replace(settings={**(spec.settings or {}), **PATIENT})
+    if settings := {**ctx.caller.settings, **(PATIENT if patient else {})}:
+        spec = spec._replace(settings={**(spec.settings or {}), **settings})
     is_new = not ctx.has_lab
     if ctx.caller.sandbox or (is_new and spec.runtime is None):
         spec = spec._replace(runtime=_default_runtime())

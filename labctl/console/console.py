@@ -101,7 +101,13 @@ class Console:
     """Shows phrases, story lines and documents in one language."""
 
     def __init__(
-        self, lang: str, level: str = STORY, *, plain: bool = False, bare: bool = False
+        self,
+        lang: str,
+        level: str = STORY,
+        *,
+        plain: bool = False,
+        bare: bool = False,
+        out: TextIO | None = None,
     ) -> None:
         """Speak this language.
 
@@ -111,7 +117,7 @@ class Console:
         self.page_lang = lang  # of pages and files, which are UTF-8 everywhere
         self.lab = ""  # appended to suggested commands: ` --lab NAME`
         self.level = level
-        self.pipe = Pipe(sys.stdout)
+        self.pipe = Pipe(out or sys.stdout)
         self.plain = plain
         self.bare = bare
         self.ascii = bare or not shows(_GLYPHS, self.pipe.encoding)

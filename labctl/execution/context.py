@@ -1,11 +1,11 @@
 """The first parameter of every handler: the command's lab, console and caller."""
 
 import os
-from collections.abc import Callable, Sequence
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, TextIO
 
 from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.language import requested_language
@@ -29,6 +29,10 @@ class Caller(NamedTuple):
     mute: bool = False  # skip the narration, and answer every question with yes
     replaying: bool = False  # a simulated lab is rebuilt from its script
     restoring: bool = False  # an exercise rebuilds its lab: not the student's work
+    out: TextIO | None = None  # gets the output, instead of standard output
+    unsaid: frozenset[str] = frozenset()  # keys of texts that are not printed
+    settles: bool = True  # False: a change returns without waiting for its outcome
+    settings: Mapping[str, str] = {}  # lines of every zoo.cfg of a new lab
 
 
 class Outcome(NamedTuple):
@@ -86,7 +90,10 @@ class Context:
                 "output.unknown", USAGE, hint="output.hint", output=output
             )
         console_class = MuteConsole if self.caller.mute else Console
-        console = console_class(lang, level, plain=options.plain, bare=options.ascii)
+        console = console_class(
+            lang, level, plain=options.plain, bare=options.ascii, out=self.caller.out
+        )
+        console.unsaid = self.caller.unsaid
         console.release = self._release()
         console.lab = lab_option(self.lab)
         console.quiet = output == "json" or "json" in self.invocation.given
@@ -100,11 +107,14 @@ class Context:
 
         return open_lab(self.lab, self.console)
 
-    def changing(self) -> "AbstractContextManager[OpenLab]":
+    @contextmanager
+    def changing(self) -> Iterator["OpenLab"]:
         """Open the lab and lock it, for a command that changes it."""
         from labctl.cluster.lab import changing
 
-        return changing(self.lab, self.command.name, self.console)
+        with changing(self.lab, self.command.name, self.console) as lab:
+            lab.settles = self.caller.settles
+            yield lab
 
     def render(self, result: "Result | int | None") -> int:
         """Show what a handler has returned, and return the exit code."""

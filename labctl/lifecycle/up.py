@@ -4,7 +4,7 @@ import contextlib
 import os
 import signal
 import time
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from labctl.cluster.lab import OpenLab, known, open_lab
@@ -82,8 +82,9 @@ def _may_use_processes(spec: LabSpec, failed: OpenLab) -> bool:
 
 
 def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
-    """Refuse a single node; ask before starting enough to overload the machine."""
-    if spec.nodes == 1:
+    """Refuse a standalone node; ask before starting enough to overload the machine."""
+    standalone = (spec.settings or {}).get("standaloneEnabled") != "false"
+    if spec.nodes == 1 and standalone:
         raise LabError.of("up.few", USAGE)
     count = (spec.nodes or 3) + (spec.observers or 0)
     if count <= MAX_NODES_UNCONFIRMED or sure:
@@ -312,15 +313,21 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
                 "up.no-quorum", TIMED_OUT, have=len(judged.serving), need=judged.need
             )
     except BaseException:
-        handler = signal.signal(signal.SIGINT, signal.SIG_IGN)  # a second Ctrl-C
-        try:
+        with _ignoring_ctrl_c():
             _roll_back(lab, missing, fresh=new)
-        finally:
-            signal.signal(signal.SIGINT, handler)
         raise
     lab.console.print(connect_phrase(lab.topology))
     lab.conclude()
     return views
+
+
+@contextlib.contextmanager
+def _ignoring_ctrl_c() -> Iterator[None]:
+    with contextlib.ExitStack() as restore:
+        with contextlib.suppress(ValueError):  # only the main thread gets signals
+            handler = signal.signal(signal.SIGINT, signal.SIG_IGN)
+            restore.callback(signal.signal, signal.SIGINT, handler)
+        yield
 
 
 def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:

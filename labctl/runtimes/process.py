@@ -25,6 +25,8 @@ from labctl.system.processes import table
 from labctl.system.processes.local import BOOT, nodes
 from labctl.system.processes.spawn import spawn
 
+FORK_SERVER = "labctl.runtimes.fork_server"
+
 
 class Child(Protocol):
     """A process that we started, as `subprocess.Popen` describes it."""
@@ -58,12 +60,10 @@ class ProcessRuntime(LocalFiles):
 
     name = "process"
 
-    def __init__(
-        self, topology: Topology, folder: Path, launcher: Launcher = launch
-    ) -> None:
-        """Manage the nodes of this lab; the launcher starts each."""
+    launcher: Launcher = staticmethod(launch)  # see `fork_server.fork_nodes`
+
+    def __init__(self, topology: Topology, folder: Path) -> None:
         super().__init__(topology, folder)
-        self.launcher = launcher
         self.children: dict[int, Child] = {}
 
     def create(self) -> Iterator[Text]:
@@ -123,16 +123,12 @@ class ProcessRuntime(LocalFiles):
     def run(self, sid: int) -> NodeRun:
         """Return the state of the process that `run.json` names, if it is ours."""
         pid, boot = self._recorded(sid)
-        child = self.child(sid)
+        child = self.children.get(sid)
         if child is not None and (code := child.poll()) is not None:
             return NodeRun(DOWN, boot, exit_code=code)
         if not pid or not self._ours(pid, sid):
             return NodeRun(DOWN, boot)
         return NodeRun(PAUSED if table.is_paused(pid) else UP, boot, pid)
-
-    def child(self, sid: int) -> Child | None:
-        """Return the node as our own child; None if another process started it."""
-        return self.children.get(sid)
 
     def _recorded(self, sid: int) -> tuple[int, str]:
         """Return the pid and nonce of its last boot; a corrupt record has neither."""
@@ -171,10 +167,12 @@ class ProcessRuntime(LocalFiles):
 
         Our own child is ours even in the instant before its command line shows.
         """
-        child = self.child(sid)
+        child = self.children.get(sid)
         if child is not None and child.pid == pid:
             return child.poll() is None
         command = table.find(pid)
+        if command and command.endswith(FORK_SERVER):  # its nodes look like it
+            return table.runs_in(pid, self._folder(sid))
         config = str(self._folder(sid) / "zoo.cfg")
         return command is not None and (not command or config in command)
 

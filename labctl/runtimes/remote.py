@@ -9,7 +9,7 @@ import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import NamedTuple
+from typing import ClassVar, NamedTuple
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import token
@@ -85,6 +85,8 @@ class OutputTail:
 class RemoteFiles(ABC):
     """The configuration and output handling that container runtimes share."""
 
+    extra_labels: ClassVar[dict[str, str]] = {}  # for every lab of this process
+
     def __init__(self, topology: Topology, folder: Path) -> None:
         self.topology = topology
         self.folder = folder
@@ -92,7 +94,7 @@ class RemoteFiles(ABC):
         self.clock = EngineClock(folder, self._read_clock)
         if (folder / "lab.json").exists() and not stored_owner(folder):
             self._recover_owner()
-        self.labels = marks_of(topology.lab, folder)
+        self.labels = {**self.extra_labels, **marks_of(topology.lab, folder)}
 
     def _recover_owner(self) -> None:
         """Store the owner of a lab whose folder lacks it, whatever our name is today.

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from testcontainers.core.container import DockerContainer
 
+from labctl import Lab
 from labctl.config.config_files import IMAGE
 from labctl.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
@@ -74,7 +75,7 @@ def test_pytest_plugin_imports_little_until_used():
 
 
 def test_a_test_run_ends_without_resource_warnings():
-    code = "from labctl.testing.keeper import keeper; keeper()"
+    code = "from labctl.api.connection import shared_host; shared_host()"
     done = subprocess.run(
         [sys.executable, "-W", "error", "-c", code], capture_output=True, check=True
     )
@@ -121,7 +122,7 @@ def test_invalid_settings_raise_and_the_lab_needs_a_with_block():
     lab = ZooKeeperLab(runtime="process", settings={"initLimit": "none"})
     with pytest.raises(LabError, match="initLimit"), lab:
         pass
-    with pytest.raises(AssertionError, match="used as a context manager"):
+    with pytest.raises(LabError, match="use it in a `with` block"):
         assert lab.leader
 
 
@@ -186,3 +187,10 @@ def test_leader_can_be_read_while_other_threads_kill_and_start(zookeeper_lab):
 def test_unsupported_runtime_is_refused(runtime, reason):
     with pytest.raises(LabError, match=reason):
         ZooKeeperLab(runtime=runtime)
+
+
+def test_single_node_leads_a_quorum_of_one():
+    with ZooKeeperLab(nodes=1, runtime="process") as lab:
+        assert isinstance(lab, Lab)
+        assert lab.leader == 1
+        assert lab.do("create /a 1", "get /a")[1].value == "1"

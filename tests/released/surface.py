@@ -136,7 +136,7 @@ def testing() -> Iterator[str]:
     plugin = (Path(lab.__file__).parent / "plugin.py").read_text(encoding="utf-8")
     for name in re.findall(r"@pytest\.fixture.*\ndef (\w+)", plugin):
         yield f"fixture {name}"
-    for name, member in vars(lab.ZooKeeperLab).items():
+    for name, member in inspect.getmembers(lab.ZooKeeperLab):
         if name.startswith("_") and name != "__init__":
             continue
         yield f"testing ZooKeeperLab.{name}"

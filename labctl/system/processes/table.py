@@ -10,6 +10,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from pathlib import Path
 
 import psutil
 
@@ -59,6 +60,13 @@ def start_time(pid: int) -> str:
             return str(round((created - psutil.boot_time()) * os.sysconf("SC_CLK_TCK")))
         return str(created)
     return ""
+
+
+def runs_in(pid: int, folder: Path) -> bool:
+    """Return whether this is the process's working directory, or it is exiting."""
+    with suppress(psutil.Error, OSError):
+        return folder.samefile(psutil.Process(pid).cwd())
+    return find(pid) == ""
 
 
 def is_paused(pid: int) -> bool:

@@ -34,7 +34,8 @@ def runtime(tmp_path: Path) -> Iterator[ProcessRuntime]:
     fake = tmp_path / "fake.py"
     fake.write_text(_FAKE)
     command = (sys.executable, str(fake))
-    runtime = ProcessRuntime(lab, tmp_path, partial(launch, command=command))
+    runtime = ProcessRuntime(lab, tmp_path)
+    runtime.launcher = partial(launch, command=command)
     for _ in runtime.create():
         pass
     yield runtime

@@ -1,9 +1,9 @@
 """Nodes forked from a process that has imported them: each starts in milliseconds.
 
-    a test run  ── a request on each line ──▶  fork server  ── fork ──▶  nodes
+    an API host ── a request on each line ──▶  fork server  ── fork ──▶  nodes
                 ◀── its answer ─────────────
 
-The server leads the process group of its nodes.  Its input ends when the test run
+The server leads the process group of its nodes.  Its input ends when the host
 does, killed or not, and then it ends the whole group: no node is left behind.
 """
 
@@ -13,11 +13,13 @@ import os
 import signal
 import sys
 import threading
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 from subprocess import PIPE
 from typing import Any, cast
 
+from labctl.runtimes.process import FORK_SERVER, ProcessRuntime
 from labctl.shipped import python
 from labctl.system.processes.spawn import spawn
 
@@ -29,16 +31,16 @@ class ForkServer:
 
     def __init__(self) -> None:
         """Start the server; it imports the node while we go on."""
-        command = python("-m", __name__)
+        command = python("-m", FORK_SERVER)
         self.process = spawn(command, stdin=PIPE, stdout=PIPE, stderr=None, cwd="/")
-        self.lock = threading.RLock()  # one request at a time is on the pipe
+        self.lock = threading.Lock()  # one request at a time is on the pipe
 
     def launch(self, folder: Path, environment: Mapping[str, str]) -> "ForkedNode":
         """Start a node in this folder, as `labctl.runtimes.process` does."""
-        words = {"folder": str(folder), "environment": dict(environment)}
-        return ForkedNode(self, cast(int, self.ask(words)))
+        request = {"folder": str(folder), "environment": dict(environment)}
+        return ForkedNode(self, cast(int, self.request(request)))
 
-    def ask(self, request: Mapping[str, object]) -> int | None:
+    def request(self, request: Mapping[str, object]) -> int | None:
         """Send a request and return the response; OSError if the server has exited."""
         assert self.process.stdin is not None
         assert self.process.stdout is not None
@@ -50,38 +52,45 @@ class ForkServer:
             raise ConnectionResetError("the server that forks nodes has ended")
         return cast(int | None, json.loads(answer))
 
-    def close(self) -> None:
-        """End the server, and with it every node that it started."""
+
+@contextlib.contextmanager
+def fork_nodes() -> Iterator[None]:
+    """Fork the nodes of every lab that this process starts; all end with the block."""
+    server = ForkServer()
+    ProcessRuntime.launcher = server.launch
+    try:
+        yield
+    finally:
         with contextlib.suppress(BrokenPipeError):
-            self.process.communicate()
+            server.process.communicate()
 
 
+@dataclass
 class ForkedNode:
     """A node that the server started; it can be polled like a `Popen`."""
 
-    def __init__(self, server: ForkServer, pid: int) -> None:
-        """The pid is not reused until `poll` has collected the exit code."""
-        self.server = server
-        self.pid = pid
-        self.returncode: int | None = None
+    server: ForkServer
+    pid: int
 
     def poll(self) -> int | None:
         """Return its exit code, None while it runs."""
-        with self.server.lock:  # an exit code can be collected only once
-            if self.returncode is None:
-                self.returncode = self.server.ask({"poll": self.pid})
-        return self.returncode
+        return self.server.request({"poll": self.pid})
 
 
 def serve() -> dict[str, Any] | None:
     """Answer requests; return None at EOF, or in a forked child its request."""
+    exit_codes: dict[int, int | None] = {}  # by pid
     for line in sys.stdin:
-        request = json.loads(line)
+        request: dict[str, Any] = json.loads(line)
+        with contextlib.suppress(ChildProcessError):
+            while (exited := os.waitpid(-1, os.WNOHANG))[0]:
+                exit_codes[exited[0]] = os.waitstatus_to_exitcode(exited[1])
         if "poll" in request:
-            pid, status = os.waitpid(request["poll"], os.WNOHANG)
-            answer = os.waitstatus_to_exitcode(status) if pid else None
-        elif not (answer := os.fork()):
-            return cast(dict[str, Any], request)
+            answer = exit_codes[request["poll"]]
+        elif answer := os.fork():
+            exit_codes[answer] = None
+        else:
+            return request
         sys.stdout.write(json.dumps(answer) + "\n")
         sys.stdout.flush()
     return None

@@ -1,0 +1,69 @@
+"""Starts the process that hosts labs (`labctl.api.host`), and sends it requests.
+
+    a program  ── a connection for each request ──▶  host  ──▶  its labs
+
+In the host `node` is quorumlab's package, even if the program has its own.
+"""
+
+import atexit
+import threading
+from contextlib import suppress
+from functools import cache
+from multiprocessing.connection import Client
+from secrets import token_bytes
+from subprocess import PIPE, TimeoutExpired
+from typing import Any
+
+from labctl.errors import ENVIRONMENT, LabError
+from labctl.shipped import python
+from labctl.system.processes.spawn import spawn
+
+KEY_BYTES = 32
+_EXIT_S = 10
+
+
+class Host:
+    """A host process. It exits with its labs when this program does, killed or not."""
+
+    def __init__(self, runtime: str, cwd: str) -> None:
+        self._key = token_bytes(KEY_BYTES)
+        command = python("-m", "labctl.api.host", runtime)
+        self._process = spawn(command, stdin=PIPE, stdout=PIPE, stderr=None, cwd=cwd)
+        assert self._process.stdin is not None
+        assert self._process.stdout is not None
+        self._process.stdin.write(self._key)
+        self._process.stdin.flush()
+        self._address = self._process.stdout.readline().decode().rstrip()
+
+    def close(self, timeout_s: float) -> None:
+        """Close the pipes, which ends the process."""
+        with suppress(TimeoutExpired):  # a fork of this program may hold them open
+            self._process.communicate(timeout=timeout_s)
+
+    def request(self, lab: str, method: str, *args: object, **options: bool) -> Any:
+        """Call a method of a `HostedLab`, and return or raise what it does."""
+        try:
+            with Client(self._address, authkey=self._key) as connection:
+                connection.send((lab, method, args, options))
+                response = connection.recv()
+        except (OSError, EOFError) as error:
+            raise LabError.of("api.closed", ENVIRONMENT) from error
+        if isinstance(response, Exception):
+            raise response
+        return response
+
+
+@cache
+def _start_shared_host() -> Host:
+    host = Host("process", cwd="/")
+    atexit.register(host.close, _EXIT_S)
+    return host
+
+
+_starting = threading.Lock()  # `cache` alone lets two threads start one each
+
+
+def shared_host() -> Host:
+    """Return the host that all labs of a test run share, to save its start."""
+    with _starting:
+        return _start_shared_host()

@@ -1,0 +1,195 @@
+"""A lab inside the host process: it runs commands, and answers a few queries."""
+
+import math
+import socket
+from collections.abc import Mapping, Sequence
+from contextlib import ExitStack, nullcontext
+from pathlib import Path
+from random import sample
+from threading import Lock
+from typing import Any
+
+from labctl.clients.background import stop_all
+from labctl.cluster.lab import OpenLab, open_lab
+from labctl.cluster.runs import current_recording
+from labctl.config.fault_ledger import Ledger
+from labctl.config.topology import SIM, LabSpec, plan
+from labctl.console.console import Console
+from labctl.errors import ENVIRONMENT, USAGE, LabError
+from labctl.execution.context import Caller
+from labctl.execution.execute import run_command_line
+from labctl.execution.parser import parse
+from labctl.execution.sandbox import Capture, Sandbox
+from labctl.faults.client_faults import trace_clients
+from labctl.faults.firings import has_fired
+from labctl.i18n.text import Text
+from labctl.lifecycle.up import end_all
+from labctl.narration.client_timeline import client_timeline
+from labctl.results import Json, Output
+from labctl.system.home import lab_folder
+from labctl.system.ports import LOOPBACK, is_port_in_use
+from node.config_keys import find_key, nearest_key
+from node.fault_events import ClientWrote
+
+TIMELINE_MAX = 200  # lines
+_PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
+_BUSY_S = 10  # how long a removal waits for a running command
+_HINTS = frozenset(  # not printed: they suggest command lines
+    "next.start next.start-all next.resume next.break next.no-leader next.heal"
+    " fault.active fault.ends fault.spends".split()
+)
+
+
+class HostedLab:
+    """One lab of the API, from `prepare` until `remove`."""
+
+    def __init__(self, name: str) -> None:
+        self.caller = Caller(name, unsaid=_HINTS)
+        self.folder = lab_folder(name)
+        self.language = ""
+        self.encoding = ""  # of the stream on which the owner may print the output
+        self.lock = Lock()
+        self.resources = ExitStack()
+
+    @property
+    def lab(self) -> OpenLab:
+        """The lab, opened without its lock."""
+        return open_lab(self.caller.lab, Console(self.language))
+
+    def prepare(
+        self, up: list[str], settings: Mapping[str, str], language: str, encoding: str
+    ) -> list[str]:
+        """Get ready for this `up` command; return it with free ports."""
+        for key in settings:
+            if find_key(key) is None:
+                near = nearest_key(key)
+                message = "testing.setting" if near else "testing.setting.none"
+                raise LabError(Text(message, {"key": key, "near": near}), None, USAGE)
+        self.language = language
+        self.encoding = encoding
+        self.caller = self.caller._replace(settings=settings)
+        values = parse(up).values
+        if values["runtime"] == SIM:
+            sandbox = self.resources.enter_context(Sandbox())
+            self.caller = self.caller._replace(sandbox=sandbox)
+        elif not (values["base_port"] or values["config"]):
+            port = self._reserve_ports(LabSpec(values["nodes"], values["observers"]))
+            return [up[0], f"--base-port={port}", *up[1:]]
+        return up
+
+    def run(
+        self, args: Sequence[str], *, wait: bool = True, exclusive: bool = True
+    ) -> tuple[Output, str, LabError | None]:
+        """Run a command; return its output, the id of the fault it set, its error."""
+        out = Capture()
+        out.encoding = self.encoding
+        caller = self.caller._replace(out=out, settles=wait)
+        if caller.sandbox and not caller.settles:
+            raise LabError.of("api.must-wait", USAGE)
+        with self.lock if exclusive or caller.sandbox else nullcontext():
+            before = Ledger(self.folder).number
+            args = [f"--lang={self.language}", *args]
+            code, error, result = run_command_line(args, caller)
+            latest = Ledger(self.folder).number
+        output = Output(out.getvalue(), code, result and result.value)
+        return output, f"f{latest}" if latest > before else "", error
+
+    def remove(self) -> None:
+        """Kill every node and delete its data."""
+        del _labs[self.caller.lab]
+        with self.resources:
+            if not self.caller.sandbox and (self.folder / "lab.json").exists():
+                lab = self.lab
+                lab.ending.touch()  # a running command gives up
+                self.lock.acquire(timeout=_BUSY_S)
+                stop_all(self.folder)
+                end_all(lab, lab.topology.sids)
+                lab.remove()
+
+    def has_fired(self, fault: str, timeout_s: float) -> bool:
+        """Wait for a client fault to fire; a simulated lab waits in virtual time."""
+        if not self.caller.sandbox:
+            return has_fired(self.lab, fault, timeout_s)
+        while not (fired := has_fired(self.lab, fault)) and timeout_s > 0:
+            step = f"{math.ceil(min(timeout_s, 1) * 1000)}ms"
+            self.run(["wait", step])
+            timeout_s -= 1
+        return fired
+
+    def use_reaper(self) -> None:
+        """Let testcontainers remove the containers of a test run that is killed."""
+        from testcontainers.core.config import testcontainers_config
+        from testcontainers.core.container import Reaper
+        from testcontainers.core.labels import create_labels
+
+        from labctl.runtimes.remote import RemoteFiles
+
+        if not testcontainers_config.ryuk_disabled:
+            Reaper.get_instance()
+        RemoteFiles.extra_labels = create_labels("", {})
+
+    def trace_clients(self) -> None:
+        """Record every client's writes and watches from now on."""
+        trace_clients(self.lab)
+
+    def location(self) -> Path:
+        """Return the lab's folder."""
+        return self.folder
+
+    def network(self) -> str:
+        """Return the name of the containers' network."""
+        return str(self.lab.runtime.prefix)  # type: ignore[attr-defined]
+
+    def write_count(self) -> int:
+        """Return how many writes clients have made."""
+        records = current_recording(self.lab).records
+        return sum(isinstance(record.event, ClientWrote) for record in records)
+
+    def timeline(self) -> str:
+        """Return the latest sessions, writes, watches and faults, one to a line."""
+        lab = self.lab
+        lines = list(client_timeline(current_recording(lab)))
+        text = lab.console.text
+        rows = []
+        if (omitted := len(lines) - TIMELINE_MAX) > 0:
+            rows.append(text(Text("testing.omitted", {"count": omitted})))
+        for line in lines[-TIMELINE_MAX:]:
+            seconds = (line.at_ms - lines[0].at_ms) / 1000
+            node = f"n{line.node}" if line.node else ""
+            why = f" ({text(line.why)})" if line.why else ""
+            rows.append(f"t+{seconds:<7.3f} {node:<3} {text(line.what)}{why}")
+        return "\n".join(rows)
+
+    def _reserve_ports(self, spec: LabSpec) -> int:
+        """Return a base port in a block that no other program's lab has.
+
+        Binding the first port of a block reserves all of it; no node uses that port.
+        """
+        for first in sample(_PORT_BLOCKS, len(_PORT_BLOCKS)):
+            topology = plan(spec._replace(base_port=first + 1), "", "process", Path())
+            with socket.socket() as reservation:
+                try:
+                    reservation.bind((LOOPBACK, first))
+                except OSError:
+                    continue
+                if not any(map(is_port_in_use, topology.ports)):
+                    self.resources.enter_context(reservation.dup())
+                    return first + 1
+        first, last = _PORT_BLOCKS.start, _PORT_BLOCKS.stop - 1
+        raise LabError.of("port.none", ENVIRONMENT, first=first, last=last)
+
+
+_labs: dict[str, HostedLab] = {}
+
+
+def dispatch(name: str, method: str, args: Sequence[object], options: Json) -> Any:
+    """Call a method of the lab with this name."""
+    if name not in _labs:
+        _labs[name] = HostedLab(name)
+    return getattr(_labs[name], method)(*args, **options)
+
+
+def remove_all() -> None:
+    """Remove the labs that their owner has left open."""
+    for lab in list(_labs.values()):
+        lab.remove()
