@@ -95,9 +95,7 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
         if command.flags or command.version >= 0:  # its answer does not say so
             lab.record_command("do", [line], sids if options.node else ())
     results = clock.run(_run_commands(lab, commands, sids, options.timeout_ms))
-    return SessionReplies(
-        [_reply(result) for result in results], all(a.ok for a in results)
-    )
+    return SessionReplies(results)
 
 
 def do_as(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:

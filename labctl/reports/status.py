@@ -37,7 +37,7 @@ class StatusReport(Result):
     lab: OpenLab
     views: list[NodeView]
     sids: Sequence[int]  # the selected nodes
-    active: list[Fault]
+    active: Sequence[Fault]
     broken: list[tuple[float, GuaranteeBroken]]  # each with its time in seconds
 
     @property

@@ -60,13 +60,8 @@ def test_command_help_shows_an_example(tmp_path: Path) -> None:
 
 
 def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
-<<<<<<< HEAD
     """Help texts that are only examples, such as 300ms±50ms, need no translation."""
-    params = [param for command in COMMANDS.values() for param in command.params]
-=======
-    """Some need no words, since their English is an example: 300ms · 300ms±50ms."""
     params = [param for command in all_commands().values() for param in command.params]
->>>>>>> 5d7aba92 (Load the command declarations on first use)
     said = {param.spec.help for param in (*params, *SHARED_PARAMS)}
     known = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
     explained = set(parse_catalog(known, "options.txt"))
