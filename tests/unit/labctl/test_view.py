@@ -14,8 +14,8 @@ from labctl.cluster import probe
 from labctl.cluster.monitor import state_from_views
 from labctl.cluster.status import (
     NodeView,
-    document,
     look,
+    status_of,
     verdict,
     verdict_phrase,
 )
@@ -258,7 +258,7 @@ def test_the_verdict_says_what_would_restore_a_quorum(
 
 def test_status_json_has_the_documented_keys(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
-    shown = document(lab, views_of(tmp_path, "FLx"))
+    shown = status_of(lab, views_of(tmp_path, "FLx")).document(None)
     assert {"lab", "runtime", "quorum", "leader", "epoch", "nodes"} <= set(shown)
     third = shown["nodes"][2]
     assert (third["id"], third["state"], third["up"]) == (3, "DOWN", False)
