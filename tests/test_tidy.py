@@ -152,7 +152,7 @@ def test_style_violation_is_reported_with_its_file():
 
 
 def _columns(line: str) -> int:
-    """Count a Chinese character as two columns, and a word to the tools as none."""
+    """Return a line's width; wide characters count twice, tool directives zero."""
     if line.isascii() and len(line) <= COLUMNS_MAX:
         return len(line)
     text = re.split(r"  # (?:noqa|type: ignore)", line)[0]

@@ -124,7 +124,7 @@ def test_image_runs_read_only_and_has_no_build_tools(
     assert containers.state(name)["ExitCode"] == 0
 
 
-def test_alive_without_a_quorum_is_not_healthy(containers: Containers) -> None:
+def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> None:
     two = "server.1=me:2888:3888;2181 server.2=gone.invalid:2888:3888;2181"
     name = containers.run(
         *("--hostname", "me", "-e", f"ZOO_SERVERS={two}", "--health-interval", "1s"),

@@ -48,7 +48,7 @@ def test_single_server_leads_when_standalone_is_disabled(image):
 
 
 @pytest.mark.usefixtures("swarm")
-def test_the_official_stack_forms_a_quorum_in_a_swarm(image, tmp_path):
+def test_official_stack_forms_a_quorum_in_a_swarm(image, tmp_path):
     stack = yaml.safe_load(EXAMPLE.read_text())
     for service in stack["services"].values():
         service["image"] = image

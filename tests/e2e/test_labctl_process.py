@@ -207,7 +207,7 @@ def test_failed_request_names_the_missing_znode(trio: Cli) -> None:
     assert 'labctl do "get …"' in trio.run("get", "/x").stderr
 
 
-def test_nothing_acknowledged_is_lost_when_all_are_killed(shared: Cli) -> None:
+def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) -> None:
     shared.up()
     hosts = shared.status()["connection"]
     client = KazooClient(hosts=hosts)

@@ -109,7 +109,7 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
     assert rest == b""
 
 
-def test_the_packets_a_learner_says_are_built_from_values():
+def test_learner_packets_built_from_values_match_the_recording():
     info = quorum.pack_learner_info(LearnerInfo(sid=1))
     assert quorum.pack_data(PacketType.FOLLOWERINFO, 0, info) == recorded_message(
         "leader", "FOLLOWERINFO"
@@ -123,7 +123,7 @@ def test_the_packets_a_learner_says_are_built_from_values():
     )
 
 
-def test_the_packets_a_leader_says_are_built_from_values():
+def test_leader_packets_built_from_values_match_the_recording():
     version = struct.pack(">i", 0x10000)
     assert quorum.pack_data(
         PacketType.LEADERINFO, 1 << 32, version

@@ -90,7 +90,7 @@ def test_released_solutions_still_earn_full_marks(tmp_path: Path) -> None:
 
 
 def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) -> None:
-    """Who adds to `lab.json` raises FORMAT, and keeps an entry of the commit before."""
+    """Changing `lab.json` needs a higher FORMAT and an entry of the prior commit."""
     folder = unpacked(RELEASED[-1], tmp_path / "home") / "labs" / "default"
     then = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
     topology = load(folder)

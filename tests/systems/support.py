@@ -67,7 +67,7 @@ def pytest_itemcollected(item):
 if sys.platform == "win32":
 
     class ConfigPath(WindowsPath):
-        """Has slashes in an f-string: in zoo.cfg, a backslash is an escape."""
+        """A path that formats with slashes: in zoo.cfg, a backslash is an escape."""
 
         def __format__(self, _spec):
             return self.as_posix()

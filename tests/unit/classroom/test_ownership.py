@@ -84,7 +84,7 @@ def test_several_lines_in_one_do_score_the_same_in_a_rerun(box, monkeypatch, rec
     assert total(box) == total(box, "--rerun") == 11
 
 
-def test_a_rerun_repeats_what_was_run_and_nothing_that_was_refused_or_undone(box):
+def test_rerun_skips_rejected_and_undone_commands(box):
     run(box, "ex start kill-leader", "up", "kill 1", "undo", "kill 9", "down")
     box.run("sh --node 3 --lab default", stdin="create /a 1\nget /a\n")
     run(box, "--lang zh kill leader", "ex submit -o work.sub.gz")

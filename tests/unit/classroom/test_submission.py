@@ -170,7 +170,7 @@ def test_modified_submission_scores_nothing(
     assert {line.passed for line in graded.lines} == {None}
 
 
-def test_a_prediction_that_is_changed_breaks_the_seals_even_with_a_new_digest(
+def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
     tmp_path: Path, lines: list[str]
 ) -> None:
     at = first_of(lines, "PredictionLocked")

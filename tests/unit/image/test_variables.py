@@ -185,7 +185,7 @@ def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
 
 
 def test_zoo_my_id_selects_the_official_image_defaults() -> None:
-    """Who copied one name of Bitnami's keeps the official image's rules."""
+    """One Bitnami variable among official ones keeps the official defaults."""
     sheet = read_with_three_servers(ALLOW_ANONYMOUS_LOGIN="yes")
     assert "dataDir=/data" in sheet.lines
 
