@@ -5,6 +5,7 @@ from pathlib import Path
 from typing import Annotated
 
 from labctl.commands import completers
+from labctl.commands.common import OutputFile
 from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import TOPICS, command, subcommands
@@ -22,14 +23,7 @@ _RENDER_FORMATS = ("compose", "kubernetes", "procfile", "swarm", "systemd")
     needs_machine=lambda values: not values["files"],
 )
 def doctor(
-    _ctx: Context,
-    files: Annotated[
-        list[Path] | None,
-        Argument(
-            help="zoo.cfg, compose, manifest, .env, data folder, - [this machine].",
-            globs=True,
-        ),
-    ] = None,
+    _ctx: Context, files: Annotated[list[Path] | None, Argument(globs=True)] = None
 ) -> Result:
     """Lint a ZooKeeper configuration, or check this machine."""
     from labctl.diagnosis.doctor import report
@@ -40,38 +34,16 @@ def doctor(
 @admin("labctl sim --nodes 5 --seed 7")
 def sim(
     ctx: Context,
-    seed: Annotated[int, Option(help="The same seed gives the same run.")] = 1,
-    nodes: Annotated[
-        int, Option(help="How many voters [chosen by the seed].", min=0, max=9)
-    ] = 0,
-    faults: Annotated[
-        str | None,
-        Option(
-            help="kill,power,partition … or none [chosen by the seed].",
-            complete=completers.simulated_faults,
-        ),
-    ] = None,
-    bug: Annotated[
-        str | None,
-        Option(
-            help="Plant a bug; --bugs lists them.", complete=completers.planted_bugs
-        ),
-    ] = None,
-    bugs: Annotated[bool, Option("--bugs", help="List the bugs.")] = False,
-    drills: Annotated[bool, Option(help="Make rare situations more likely.")] = True,
-    schedules: Annotated[
-        int, Option(help="How many seeds, one after another.", min=1)
-    ] = 1,
-    export: Annotated[
-        str, Option(help="Write the run as one page; needs -o.", metavar="html")
-    ] = "",
-    file: Annotated[
-        Path | None, Option("--output --out -o", help="The page to write.")
-    ] = None,
-    gallery: Annotated[
-        Path | None,
-        Option(help="Write the gallery's pages to this folder.", metavar="FOLDER"),
-    ] = None,
+    seed: int = 1,
+    nodes: Annotated[int, Option(min=0, max=9)] = 0,
+    faults: Annotated[str | None, Option(complete=completers.simulated_faults)] = None,
+    bug: Annotated[str | None, Option(complete=completers.planted_bugs)] = None,
+    bugs: bool = False,
+    drills: bool = True,
+    schedules: Annotated[int, Option(min=1)] = 1,
+    export: Annotated[str, Option(metavar="html")] = "",
+    file: OutputFile = None,
+    gallery: Annotated[Path | None, Option(metavar="FOLDER")] = None,
 ) -> int:
     """Run random schedules in the simulator; exit 8 if a guarantee is broken."""
     from labctl.reports.simulation import SimRequest, list_bugs, simulate
@@ -98,16 +70,8 @@ def sim(
 @admin("labctl render compose")
 def render(
     ctx: Context,
-    tool: Annotated[
-        str,
-        Argument(
-            help=" · ".join(_RENDER_FORMATS), metavar="FORMAT", complete=_RENDER_FORMATS
-        ),
-    ],
-    folder: Annotated[
-        Path | None,
-        Option("--output --out -o", help="The folder to write to [the screen]."),
-    ] = None,
+    tool: Annotated[str, Argument(metavar="FORMAT", complete=_RENDER_FORMATS)],
+    folder: OutputFile = None,
 ) -> None:
     """Write the lab as files for another tool."""
     from labctl.render.formats import show, write
@@ -137,12 +101,11 @@ def help_command(
     subject: Annotated[
         list[str] | None,
         Argument(
-            help="A command or a topic.",
             metavar="[COMMAND|TOPIC]",
             complete=lambda _folder: (*subcommands(), *TOPICS),
         ),
     ] = None,
-    everything: Annotated[bool, Option("--all -a", help="List every command.")] = False,
+    everything: Annotated[bool, Option("--all -a")] = False,
 ) -> None:
     """Show the help of a command or a topic, or list all commands."""
     from shutil import get_terminal_size

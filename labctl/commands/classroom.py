@@ -6,14 +6,7 @@ from pathlib import Path
 from typing import Annotated
 
 from labctl.commands import completers
-from labctl.commands.common import (
-    PAGE_TEXT,
-    OutputFile,
-    Web,
-    WebHost,
-    WebPort,
-    format_of,
-)
+from labctl.commands.common import PAGE_TEXT, BasePort, OutputFile, WebPort, format_of
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Command, add, command
@@ -24,14 +17,8 @@ from labctl.system.home import has_attempts
 GRADE_FORMATS = tuple(
     "text json junit csv html markdown gradescope github nbgrader moodle canvas".split()
 )
-Variant = Annotated[str, Option(help="A variant with another ending.", metavar="NAME")]
-Again = Annotated[bool, Option("--again", help="Start from the beginning again.")]
-ExerciseId = Annotated[
-    str,
-    Argument(
-        help="first-quorum … or a file.", metavar="ID", complete=completers.exercises
-    ),
-]
+Variant = Annotated[str, Option(metavar="NAME")]
+ExerciseId = Annotated[str, Argument(metavar="ID", complete=completers.exercises)]
 
 
 def _record_in_attempt(ctx: Context, run: Callable[[], int]) -> int:
@@ -48,10 +35,8 @@ CHANGE_HOOKS.append(_record_in_attempt)
 @command("labctl play", topic="learn", json=False)
 def play(
     ctx: Context,
-    answer: Annotated[str, Option(help="Your prediction.", metavar="NODE")] = "",
-    base_port: Annotated[
-        int | None, Option(help="The first client port.", min=1024, max=65000)
-    ] = None,
+    answer: Annotated[str, Option(metavar="NODE")] = "",
+    base_port: BasePort = None,
 ) -> None:
     """Give a five-minute tour in a temporary lab."""
     from labctl.classroom.play import play
@@ -73,9 +58,7 @@ def ex_ls(ctx: Context) -> None:
 @command("labctl ex show", name="ex show", page_args=())
 def ex_show(
     ctx: Context,
-    name: Annotated[
-        str, Argument(metavar="[ID]", help="[your step]", complete=completers.exercises)
-    ] = "",
+    name: Annotated[str, Argument(metavar="[ID]", complete=completers.exercises)] = "",
     variant: Variant = "",
 ) -> None:
     """Show an exercise, or the current step."""
@@ -89,23 +72,9 @@ def ex_start(
     ctx: Context,
     name: ExerciseId,
     variant: Variant = "",
-    student_name: Annotated[
-        str,
-        Option(
-            "--student",
-            help="Your name; the values of your exercise depend on it.",
-            envvar="LABCTL_STUDENT",
-        ),
-    ] = "",
-    again: Again = False,
-    seed: Annotated[
-        int | None,
-        Option(
-            help="Draw your exercise from this number, not from your name.",
-            min=0,
-            max=2**31,
-        ),
-    ] = None,
+    student_name: Annotated[str, Option("--student", envvar="LABCTL_STUDENT")] = "",
+    again: bool = False,
+    seed: Annotated[int | None, Option(min=0, max=2**31)] = None,
 ) -> None:
     """Start or resume an exercise."""
     from labctl.classroom import student
@@ -129,10 +98,8 @@ def ex_look(ctx: Context) -> None:
 @command("labctl ex predict 3", name="ex predict", page_args=(PAGE_TEXT,))
 def ex_predict(
     ctx: Context,
-    answer: Annotated[str, Argument(metavar="[ANSWER]", help="2 · 1,3 · DIFF …")] = "",
-    question: Annotated[
-        str, Option(help="Which question to answer [the next].", metavar="NAME")
-    ] = "",
+    answer: Annotated[str, Argument(metavar="[ANSWER]")] = "",
+    question: Annotated[str, Option(metavar="NAME")] = "",
 ) -> int:
     """Lock a prediction."""
     from labctl.classroom import student
@@ -142,8 +109,7 @@ def ex_predict(
 
 @command("labctl ex claim 1", name="ex claim")
 def ex_claim(
-    ctx: Context,
-    reason: Annotated[str, Argument(metavar="[REASON]", help="1 · 2 · 3")] = "",
+    ctx: Context, reason: Annotated[str, Argument(metavar="[REASON]")] = ""
 ) -> int:
     """Claim that a level's goal is impossible, and choose the reason."""
     from labctl.classroom.levels.terminal import claim
@@ -185,10 +151,7 @@ def ex_retry(ctx: Context) -> None:
 
 
 @command("labctl ex next", name="ex next", page_args=())
-def ex_next(
-    ctx: Context,
-    skip: Annotated[bool, Option("--skip", help="Give up this step.")] = False,
-) -> int:
+def ex_next(ctx: Context, skip: bool = False) -> int:
     """Go to the next step."""
     from labctl.classroom import student
 
@@ -206,15 +169,8 @@ def ex_solve(ctx: Context) -> None:
 @command("labctl ex submit", name="ex submit")
 def ex_submit(
     ctx: Context,
-    file: Annotated[
-        Path | None, Option("--output --out -o", help="Where to write [here].")
-    ] = None,
-    student_name: Annotated[
-        str,
-        Option(
-            "--student", help="Your name, if you began without one.", metavar="NAME"
-        ),
-    ] = "",
+    file: OutputFile = None,
+    student_name: Annotated[str, Option("--student", metavar="NAME")] = "",
 ) -> int:
     """Write the attempt to a file that can be graded."""
     from labctl.classroom import student
@@ -232,22 +188,12 @@ def ex_present(
     ctx: Context,
     name: ExerciseId,
     variant: Variant = "",
-    folder: Annotated[
-        Path | None,
-        Option(
-            "--from",
-            help="Submissions whose predictions are counted.",
-            metavar="FOLDER",
-        ),
-    ] = None,
-    again: Again = False,
-    web: Web = False,
-    host: WebHost = "127.0.0.1",
+    folder: Annotated[Path | None, Option("--from", metavar="FOLDER")] = None,
+    again: bool = False,
+    web: bool = False,
+    host: str = "127.0.0.1",
     port: WebPort = 0,
-    file: Annotated[
-        Path | None,
-        Option("--output --out -o", help="Write the slides as one HTML file."),
-    ] = None,
+    file: OutputFile = None,
 ) -> None:
     """Present an exercise to a class."""
     from labctl.classroom.exercises.folders import is_lesson
@@ -265,9 +211,7 @@ def ex_present(
 
 
 @command("labctl ex new my-first", name="ex new")
-def ex_new(
-    ctx: Context, name: Annotated[str, Argument(help="my-first", metavar="NAME")]
-) -> None:
+def ex_new(ctx: Context, name: Annotated[str, Argument(metavar="NAME")]) -> None:
     """Write a small exercise as a template."""
     from labctl.classroom.exercises import template
 
@@ -282,13 +226,10 @@ def ex_new(
 def ex_lint(
     ctx: Context,
     names: Annotated[
-        list[str] | None,
-        Argument(metavar="[ID|FILE]…", help="[all]", complete=completers.exercises),
+        list[str] | None, Argument(metavar="[ID|FILE]…", complete=completers.exercises)
     ] = None,
-    seeds: Annotated[int, Option(help="How many seeds to try.", min=1, max=1000)] = 3,
-    real: Annotated[
-        bool, Option("--real", help="Solve it once on processes, too.")
-    ] = False,
+    seeds: Annotated[int, Option(min=1, max=1000)] = 3,
+    real: bool = False,
 ) -> int:
     """Verify that exercises can be solved and are graded as they specify."""
     from labctl.classroom.lint import lint_all
@@ -305,41 +246,15 @@ def ex_lint(
 )
 def grade(
     ctx: Context,
-    paths: Annotated[
-        list[Path],
-        Argument(
-            metavar="FILE|FOLDER…", help="Submissions (*.sub.gz), folders or zip files."
-        ),
-    ],
-    file_format: Annotated[
-        str,
-        Option(
-            "--format -f", help=f"{', '.join(GRADE_FORMATS)}.", complete=GRADE_FORMATS
-        ),
-    ] = "text",
+    paths: Annotated[list[Path], Argument(metavar="FILE|FOLDER…")],
+    file_format: Annotated[str, Option("--format -f", complete=GRADE_FORMATS)] = "text",
     file: OutputFile = None,
-    only: Annotated[
-        str, Option(help="Exit with 0 only if this check passed.", metavar="STEP/CHECK")
-    ] = "",
-    rerun: Annotated[
-        bool,
-        Option("--rerun", help="Run it again in the simulator; both results count."),
-    ] = False,
-    seed: Annotated[
-        int | None, Option(help="The seed of that second run [a new one].", min=0)
-    ] = None,
-    run_code: Annotated[
-        bool,
-        Option("--run-code", help="Run the submitted code; this is not a sandbox."),
-    ] = False,
-    roster: Annotated[
-        Path | None,
-        Option(
-            help="A class list as CSV: write a gradebook for Moodle or Canvas.",
-            metavar="FILE",
-        ),
-    ] = None,
-    as_json: Annotated[bool, Option("--json", help="Same as --format json.")] = False,
+    only: Annotated[str, Option(metavar="STEP/CHECK")] = "",
+    rerun: bool = False,
+    seed: Annotated[int | None, Option(min=0)] = None,
+    run_code: bool = False,
+    roster: Annotated[Path | None, Option(metavar="FILE")] = None,
+    as_json: Annotated[bool, Option("--json")] = False,
 ) -> int:
     """Grade submissions by their recordings."""
     import secrets

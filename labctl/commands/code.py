@@ -7,7 +7,7 @@ from typing import Annotated
 from labctl.errors import DONE
 from labctl.execution.context import Context
 from labctl.execution.declaration import Command, add, command
-from labctl.execution.params import Argument, Option
+from labctl.execution.params import Argument
 
 _ASSIGNMENTS = ("rules", "counter", "lock", "election", "watcher", "fencing")
 
@@ -15,10 +15,7 @@ add(Command(name="code", example="labctl code new rules", topic="learn"))
 
 
 @command("labctl code new rules", name="code new", unattended=False)
-def new(
-    ctx: Context,
-    name: Annotated[str, Argument(help="Which assignment.", complete=_ASSIGNMENTS)],
-) -> None:
+def new(ctx: Context, name: Annotated[str, Argument(complete=_ASSIGNMENTS)]) -> None:
     """Write a starter file."""
     from labctl.code.assignment import write_starter
 
@@ -28,17 +25,10 @@ def new(
 @command(
     "labctl code check rules.py",
     name="code check",
-    json=True,
     unattended=False,
     needs_machine=lambda values: values["watch"],
 )
-def check(
-    ctx: Context,
-    file: Annotated[Path, Argument(help="Your Python file; the check runs it.")],
-    watch: Annotated[
-        bool, Option("--watch", help="Check again on every save.")
-    ] = False,
-) -> int:
+def check(ctx: Context, file: Annotated[Path, Argument()], watch: bool = False) -> int:
     """Search for a short run that breaks a file."""
     from labctl.classroom.attempts.code_checks import record_and_show
     from labctl.code.assignment import check_file, watch_file

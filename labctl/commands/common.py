@@ -30,40 +30,19 @@ def no_targets() -> LabError:
 
 
 _TARGETS = Argument(
-    help="2 · 1,3 · leader · followers · follower:1 · observers · down · not:2 · all",
-    metavar="NODES",
-    complete=completers.nodes,
-    names_nodes=True,
-    if_missing=no_targets,
+    metavar="NODES", complete=completers.nodes, names_nodes=True, if_missing=no_targets
 )
 Targets = Annotated[list[str], _TARGETS]
 OptionalTargets = Annotated[list[str] | None, replace(_TARGETS, metavar="[NODES]")]
 
-_RECORDING = "A recording: its id, latest, a lab's name or a file [the lab]."
 RecordingArgument = Annotated[
-    str, Argument(help=_RECORDING, metavar="[RUN]", complete=completers.recordings)
+    str, Argument(metavar="[RUN]", complete=completers.recordings)
 ]
 RecordingOption = Annotated[
-    str, Option("--run", help=_RECORDING, metavar="RUN", complete=completers.recordings)
+    str, Option("--run", metavar="RUN", complete=completers.recordings)
 ]
 
-For = Annotated[
-    str,
-    Option(
-        "--for",
-        help="End by itself after 8s, 300ms, 2m.",
-        metavar="TIME",
-        is_duration=True,
-    ),
-]
-OutOfModel = Annotated[
-    bool, Option("--out-of-model", help="Confirm: this breaks what Zab relies on.")
-]
-OutputFile = Annotated[
-    Path | None, Option("--output --out -o", help="Where to write [the screen].")
-]
-Web = Annotated[bool, Option("--web", help="Show it as a page in a browser.")]
-WebHost = Annotated[
-    str, Option(help="--web: the address; 0.0.0.0 lets other machines in.")
-]
-WebPort = Annotated[int, Option(help="--web: the port [8180].", min=0, max=65535)]
+For = Annotated[str, Option("--for", metavar="TIME", is_duration=True)]
+OutputFile = Annotated[Path | None, Option("--output --out -o")]
+BasePort = Annotated[int | None, Option(min=1024, max=65000)]
+WebPort = Annotated[int, Option(min=0, max=65535)]

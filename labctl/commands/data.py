@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Annotated
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_TEXT
+from labctl.commands.common import PAGE_TEXT, BasePort
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
@@ -18,13 +18,7 @@ from labctl.system.durations import parse_duration_ms
 client = partial(command, topic="data", access=Access.CHANGE)
 
 OneNode = Annotated[
-    str | None,
-    Option(
-        help="2 · leader · follower:1 …",
-        metavar="NODE",
-        complete=completers.nodes,
-        names_nodes=True,
-    ),
+    str | None, Option(metavar="NODE", complete=completers.nodes, names_nodes=True)
 ]
 
 
@@ -33,37 +27,14 @@ OneNode = Annotated[
 )
 def do(
     ctx: Context,
-    lines: Annotated[
-        list[str], Argument(help='"create /a 1" · "get /a" …', metavar="COMMAND…")
-    ],
+    lines: Annotated[list[str], Argument(metavar="COMMAND…")],
     node: OneNode = None,
-    session_timeout: Annotated[
-        str,
-        Option(
-            help="The time-out of the client's session.",
-            metavar="TIME",
-            is_duration=True,
-        ),
-    ] = "10s",
-    is_async: Annotated[
-        bool, Option("--async", help="Send, and do not wait for the answer.")
-    ] = False,
-    later: Annotated[
-        bool, Option("--later", help="With --async: wait for `labctl send`.")
-    ] = False,
+    session_timeout: Annotated[str, Option(metavar="TIME", is_duration=True)] = "10s",
+    is_async: Annotated[bool, Option("--async")] = False,
+    later: bool = False,
     after: Annotated[str, Option(hidden=True)] = "",  # see docs/guides/testing.md
-    hold: Annotated[
-        str,
-        Option(
-            help="With --async: keep the session open this long.",
-            metavar="TIME",
-            is_duration=True,
-        ),
-    ] = "",
-    client: Annotated[
-        str,
-        Option(help="Use a named client, whose session stays open.", metavar="NAME"),
-    ] = "",
+    hold: Annotated[str, Option(metavar="TIME", is_duration=True)] = "",
+    client: Annotated[str, Option(metavar="NAME")] = "",
 ) -> Result | None:
     """Send one or more requests in one session."""
     from labctl.clients import do
@@ -106,10 +77,7 @@ def send(ctx: Context) -> None:
 
 @client('labctl call "get /a"')
 def call(
-    ctx: Context,
-    request: Annotated[
-        list[str], Argument(help='"get /a" · "ls /" …', metavar="COMMAND")
-    ],
+    ctx: Context, request: Annotated[list[str], Argument(metavar="COMMAND")]
 ) -> Result:
     """Send the same read to every node."""
     from labctl.clients import do
@@ -120,12 +88,9 @@ def call(
 @client("labctl tree --diff 1 3", access=Access.QUERY)
 def tree(
     ctx: Context,
-    path: Annotated[str, Argument(help="The znode to start from.")] = "/",
+    path: Annotated[str, Argument()] = "/",
     node: OneNode = None,
-    diff: Annotated[
-        tuple[str, str] | None,
-        Option(help="Show where two nodes' trees differ.", metavar="A B"),
-    ] = None,
+    diff: Annotated[tuple[str, str] | None, Option(metavar="A B")] = None,
 ) -> Result:
     """Show a node's tree, or how the trees of two nodes differ."""
     from labctl.clients.tree import diff_trees, list_tree
@@ -156,24 +121,13 @@ def watches(ctx: Context) -> Result:
 @client("labctl load --clients 4 --for 10s", reveals_outcome=False, rerun="events")
 def load(
     ctx: Context,
-    clients: Annotated[int, Option(min=1, max=50, help="How many clients.")] = 4,
-    rate: Annotated[
-        float,
-        Option(min=0.1, max=2000, help="Requests a second, of all clients together."),
-    ] = 50.0,
-    mix: Annotated[
-        str, Option(help="Reads and writes, in percent.", metavar="rNwM")
-    ] = "r70w30",
-    seed: Annotated[int, Option(help="The same seed gives the same requests.")] = 1,
-    duration: Annotated[
-        str | None, Option("--for", help="How long to run [10s].", metavar="TIME")
-    ] = None,
-    background: Annotated[
-        bool, Option("--background", help="Run in the background.")
-    ] = False,
-    stop: Annotated[
-        bool, Option("--stop", help="End the load in the background.")
-    ] = False,
+    clients: Annotated[int, Option(min=1, max=50)] = 4,
+    rate: Annotated[float, Option(min=0.1, max=2000)] = 50.0,
+    mix: Annotated[str, Option(metavar="rNwM")] = "r70w30",
+    seed: int = 1,
+    duration: Annotated[str | None, Option("--for", metavar="TIME")] = None,
+    background: bool = False,
+    stop: bool = False,
 ) -> Result | None:
     """Read and write with many clients, and record their history."""
     from labctl.clients.load import LoadPlan, in_background, load, stop_loads
@@ -206,10 +160,8 @@ def read_percentage(mix: str) -> int:
 @client("labctl check history", access=Access.QUERY)
 def check(
     ctx: Context,
-    what: Annotated[str, Argument(help="history", metavar="history")] = "history",
-    file: Annotated[
-        Path | None, Argument(help="A history file [the lab's newest].")
-    ] = None,
+    what: Annotated[str, Argument(metavar="history", hidden=True)] = "history",
+    file: Annotated[Path | None, Argument()] = None,
 ) -> Result:
     """Check a history."""
     from labctl.clients.check import check_history
@@ -222,20 +174,10 @@ def check(
 @client("labctl compare conf/java/basics.txt", access=Access.NONE, real_only=True)
 def compare(
     ctx: Context,
-    file: Annotated[Path, Argument(help="Client commands, one to a line.")],
-    impl: Annotated[
-        str, Option(help="Which ZooKeeper: java, java:FOLDER or java:IMAGE.")
-    ] = "java",
-    strict: Annotated[
-        bool,
-        Option(
-            "--strict", help="Also compare the order of children and events' zxids."
-        ),
-    ] = False,
-    base_port: Annotated[
-        int | None,
-        Option(help="The first client port [a free one].", min=1024, max=65000),
-    ] = None,
+    file: Annotated[Path, Argument()],
+    impl: str = "java",
+    strict: bool = False,
+    base_port: BasePort = None,
 ) -> Result:
     """Run a script on Python, Java and mixed ensembles, and compare the responses."""
     from labctl.lifecycle.compare import compare
@@ -247,15 +189,9 @@ def compare(
 @client("labctl recipe lock --bad", rerun="never")
 def recipe(
     ctx: Context,
-    name: Annotated[str, Argument(help="lock", metavar="lock")],
-    good: Annotated[
-        bool,
-        Option(
-            "--good/--bad",
-            help="good: each waits for the one before it. bad: all for one.",
-        ),
-    ] = True,
-    clients: Annotated[int, Option(min=2, max=50, help="How many clients.")] = 20,
+    name: Annotated[str, Argument(metavar="lock", hidden=True)],
+    good: Annotated[bool, Option("--good/--bad")] = True,
+    clients: Annotated[int, Option(min=2, max=50)] = 20,
 ) -> Result:
     """Run a recipe and measure its cost."""
     from labctl.clients.recipe import lock

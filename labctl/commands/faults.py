@@ -4,14 +4,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Annotated, Literal
 
 from labctl.commands import completers
-from labctl.commands.common import (
-    PAGE_LINK,
-    PAGE_NODE,
-    For,
-    OutOfModel,
-    Targets,
-    no_targets,
-)
+from labctl.commands.common import PAGE_LINK, PAGE_NODE, For, Targets, no_targets
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
@@ -30,36 +23,17 @@ _TYPES = ("PROPOSAL", "ACK", "COMMIT", "NEWLEADER", "UPTODATE", "INFORM", "PING"
 LinkOrClient = Annotated[
     str,
     Argument(
-        help='"3->1" · 3-1 · "leader->*" · clients · 0x1000a3c0000 · owner:/lock',
         metavar="LINK|CLIENT",
         complete=lambda folder: (*completers.links(folder), "clients"),
         names_nodes=True,
     ),
 ]
-Client = Annotated[
-    str,
-    Argument(
-        help="clients · 0x1000a3c0000 · owner:/lock",
-        metavar="CLIENT",
-        complete=("clients", "owner:/"),
-    ),
-]
-Messages = Annotated[
-    str, one_of("requests|replies|events", "For a client: which messages.")
-]
-Operation = Annotated[
-    str,
-    Option(help="For a client: write, read, any, create, set, get, …", metavar="OP"),
-]
-PathPattern = Annotated[
-    str, Option(help="For a client: only these znodes.", metavar="PATTERN")
-]
-Count = Annotated[int, Option(help="For a client: only so many messages.", min=0)]
-Skip = Annotated[int, Option(help="For a client: let so many pass first.", min=0)]
-Real = Annotated[
-    bool,
-    Option("--real", help="Use the container's real network: this reaches Java, too."),
-]
+Client = Annotated[str, Argument(metavar="CLIENT", complete=("clients", "owner:/"))]
+Messages = Annotated[str, one_of("requests|replies|events")]
+Operation = Annotated[str, Option(metavar="OP")]
+PathPattern = Annotated[str, Option(metavar="PATTERN")]
+Count = Annotated[int, Option(min=0)]
+Skip = Annotated[int, Option(min=0)]
 
 
 @fault_command("labctl kill leader", common=4, page_args=(PAGE_NODE,))
@@ -77,14 +51,13 @@ def partition(
     groups: Annotated[
         list[str],
         Argument(
-            help="1,2 / 3 · leader / rest · 1,2,3 / 3,4,5",
             metavar="GROUPS",
             complete=lambda folder: (*completers.nodes(folder), "rest", "/"),
             names_nodes=True,
         ),
     ],
     duration: For = "",
-    real: Real = False,
+    real: bool = False,
 ) -> None:
     """Split the network into groups; clients still reach every node."""
     from labctl.faults import link_faults
@@ -98,15 +71,9 @@ def partition(
 def heal(
     ctx: Context,
     what: Annotated[
-        str,
-        Argument(
-            help='f3 · "3->1" · all',
-            metavar="[ID|LINK]",
-            complete=completers.faults,
-            names_nodes=True,
-        ),
+        str, Argument(metavar="[ID|LINK]", complete=completers.faults, names_nodes=True)
     ] = "",
-    everything: Annotated[bool, Option("--all", help="Take back all faults.")] = False,
+    everything: Annotated[bool, Option("--all")] = False,
 ) -> None:
     """Remove one fault, the faults on a link, or all of them."""
     from labctl.faults import link_faults, stepping
@@ -142,15 +109,8 @@ def resume(ctx: Context, targets: Targets) -> None:
 def crash(
     ctx: Context,
     targets: Targets,
-    _lose_unsynced: Annotated[
-        bool,
-        Option(
-            "--lose-unsynced", help="Lose what was not synced; a crash always does."
-        ),
-    ] = True,
-    torn_tail: Annotated[
-        bool, Option("--torn-tail", help="Leave half a record at the end of the log.")
-    ] = False,
+    _lose_unsynced: Annotated[bool, Option("--lose-unsynced")] = True,
+    torn_tail: bool = False,
 ) -> None:
     """Cut the power to nodes, so that they lose what they have not synced."""
     from labctl.lifecycle import change
@@ -163,8 +123,8 @@ def crash(
 def wipe(
     ctx: Context,
     targets: Targets,
-    what: Annotated[str, one_of("log|snapshots|epochs|all", "What to delete.")] = "all",
-    out_of_model: OutOfModel = False,
+    what: Annotated[str, one_of("log|snapshots|epochs|all")] = "all",
+    out_of_model: bool = False,
 ) -> None:
     """Empty the disks of nodes; running nodes are killed first."""
     from labctl.faults.node_faults import wipe_kind
@@ -180,18 +140,10 @@ def cut(
     ctx: Context,
     link: LinkOrClient,
     duration: For = "",
-    lose: Annotated[
-        str,
-        Option(
-            help="Lose messages of this type, or a client's request or reply.",
-            metavar="TYPE",
-        ),
-    ] = "",
-    count: Annotated[
-        int, Option(help="How many messages to lose.", min=1, max=256)
-    ] = 1,
-    out_of_model: OutOfModel = False,
-    real: Real = False,
+    lose: Annotated[str, Option(metavar="TYPE")] = "",
+    count: Annotated[int, Option(min=1, max=256)] = 1,
+    out_of_model: bool = False,
+    real: bool = False,
     op: Operation = "",
     path: PathPattern = "",
     skip: Skip = 0,
@@ -232,12 +184,7 @@ def cut(
 def hold(
     ctx: Context,
     link: LinkOrClient,
-    first_type: Annotated[
-        str,
-        Option(
-            "--from", help="COMMIT, PROPOSAL, fle, …", metavar="TYPE", complete=_TYPES
-        ),
-    ] = "",
+    first_type: Annotated[str, Option("--from", metavar="TYPE", complete=_TYPES)] = "",
     duration: For = "",
     messages: Messages = "requests",
     op: Operation = "",
@@ -264,9 +211,9 @@ def hold(
 def delay(
     ctx: Context,
     link: LinkOrClient,
-    latency: Annotated[str, Argument(help="300ms · 300ms±50ms", metavar="TIME")],
+    latency: Annotated[str, Argument(metavar="TIME")],
     duration: For = "",
-    real: Real = False,
+    real: bool = False,
     messages: Messages = "requests",
     op: Operation = "",
     path: PathPattern = "",
@@ -328,19 +275,11 @@ def _set_client_fault(ctx: Context, spec: "ClientFaultSpec") -> None:
 def disk(
     ctx: Context,
     targets: Targets,
-    fsync_delay: Annotated[
-        str | None,
-        Option(help="Make each fsync take this much longer.", metavar="800ms"),
-    ] = None,
-    full: Annotated[bool, Option("--full", help="Leave no space on the disk.")] = False,
-    torn_tail: Annotated[
-        bool, Option("--torn-tail", help="The next crash leaves half a record.")
-    ] = False,
+    fsync_delay: Annotated[str | None, Option(metavar="800ms")] = None,
+    full: bool = False,
+    torn_tail: bool = False,
     duration: For = "",
-    full_after: Annotated[
-        int | None,
-        Option(help="The disk is full after this many more syncs.", min=1, max=1000),
-    ] = None,
+    full_after: Annotated[int | None, Option(min=1, max=1000)] = None,
 ) -> None:
     """Make the disks of nodes slow or full, or tear the log at the next crash."""
     from labctl.faults.node_faults import NodeFaultSpec
@@ -381,17 +320,8 @@ def clock(ctx: Context, targets: Targets, duration: For = "") -> None:
 def limit(
     ctx: Context,
     targets: Targets,
-    memory: Annotated[
-        str, Option(help="At most this much memory.", metavar="64m")
-    ] = "",
-    cpus: Annotated[
-        float | None,
-        Option(
-            help="At most this much CPU time; 0.1 is a tenth of a CPU.",
-            min=0.01,
-            max=64,
-        ),
-    ] = None,
+    memory: Annotated[str, Option(metavar="64m")] = "",
+    cpus: Annotated[float | None, Option(min=0.01, max=64)] = None,
     duration: For = "",
 ) -> None:
     """Give the containers of nodes less memory or CPU time."""
@@ -414,27 +344,14 @@ def limit(
 @fault_command("labctl chaos --seed 7 --for 30s", rerun="events")
 def chaos(
     ctx: Context,
-    seed: Annotated[
-        int | None,
-        Option(help="The same seed and the same lab give the same plan.", min=0),
-    ] = None,
+    seed: Annotated[int | None, Option(min=0)] = None,
     faults: Annotated[
-        str,
-        Option(
-            help="Which kinds of faults.",
-            metavar="KIND,KIND",
-            complete=completers.chaos_faults,
-        ),
+        str, Option(metavar="KIND,KIND", complete=completers.chaos_faults)
     ] = "kill,crash,pause,partition,cut,delay,disk,clock",  # a hold ends like a cut
-    every: Annotated[
-        str, Option(help="How often a fault begins.", metavar="TIME")
-    ] = "8s",
+    every: Annotated[str, Option(metavar="TIME")] = "8s",
     duration: For = "60s",
-    spare: Annotated[
-        str,
-        Option(help="Protect these nodes.", metavar="NODES", complete=completers.nodes),
-    ] = "",
-    dry_run: Annotated[bool, Option("--dry-run", help="Only show the plan.")] = False,
+    spare: Annotated[str, Option(metavar="NODES", complete=completers.nodes)] = "",
+    dry_run: bool = False,
 ) -> Result:
     """Inject random faults by a seeded plan, and heal all of them at the end."""
     from labctl.cluster.status import candidates
@@ -469,7 +386,7 @@ def net(ctx: Context) -> Result:
 @fault_command("labctl fault ls", access=Access.STATUS)
 def fault(
     ctx: Context,
-    _ls: Annotated[Literal["ls"], Argument(help="ls", metavar="ls")] = "ls",
+    _ls: Annotated[Literal["ls"], Argument(metavar="ls", hidden=True)] = "ls",
 ) -> Result:
     """List the active faults."""
     from labctl.faults.active import faults

@@ -11,8 +11,6 @@ from labctl.commands.common import (
     OutputFile,
     RecordingArgument,
     RecordingOption,
-    Web,
-    WebHost,
     WebPort,
     format_of,
 )
@@ -37,10 +35,7 @@ _QUESTION_MAX = 100_000  # characters
 def status(
     ctx: Context,
     targets: OptionalTargets = None,
-    watch: Annotated[
-        bool,
-        Option("--watch -w", help="Keep it on the screen, with the latest events."),
-    ] = False,
+    watch: Annotated[bool, Option("--watch -w")] = False,
 ) -> Result | None:
     """Show whether there is a quorum, and the state of each node."""
     from labctl.reports.status import status_report
@@ -60,9 +55,7 @@ def status(
 def why(
     ctx: Context,
     targets: OptionalTargets = None,
-    event: Annotated[
-        int, Option(help="Explain event eN of the story.", min=0, metavar="N")
-    ] = 0,
+    event: Annotated[int, Option(min=0, metavar="N")] = 0,
     run: RecordingOption = "",
 ) -> Result:
     """Explain the state of nodes or of the lab, or an event."""
@@ -101,25 +94,13 @@ def export(
     ctx: Context,
     run: RecordingArgument = "",
     file_format: Annotated[
-        str,
-        Option(
-            "--format -f",
-            help=f"One of: {', '.join(_EXPORT_FORMATS)}.",
-            complete=_EXPORT_FORMATS,
-        ),
+        str, Option("--format -f", complete=_EXPORT_FORMATS)
     ] = "text",
     file: OutputFile = None,
-    first: Annotated[
-        str, Option("--from", help="Begin here: seconds or an event, as 2.5 or e118.")
-    ] = "",
-    last: Annotated[str, Option("--to", help="End here: seconds or an event.")] = "",
-    at: Annotated[
-        str,
-        Option(help="html: open at this moment. Other formats: only what led to it."),
-    ] = "",
-    real_time: Annotated[
-        bool, Option("--real-time", help="svg: place events by time, not by order.")
-    ] = False,
+    first: Annotated[str, Option("--from")] = "",
+    last: Annotated[str, Option("--to")] = "",
+    at: str = "",
+    real_time: bool = False,
 ) -> None:
     """Draw a recording."""
     from labctl.cluster.runs import find
@@ -149,22 +130,12 @@ def export(
 )
 def watch(
     ctx: Context,
-    columns: Annotated[
-        bool, Option("--columns", help="One column for each node.")
-    ] = False,
-    topics: Annotated[
-        str,
-        Option(
-            help="Show only these, in full detail.",
-            metavar="vote,phase,sync,txn,session,fault",
-        ),
-    ] = "",
-    web: Web = False,
+    columns: bool = False,
+    topics: Annotated[str, Option(metavar="vote,phase,sync,txn,session,fault")] = "",
+    web: bool = False,
     port: WebPort = 0,
-    host: WebHost = "127.0.0.1",
-    read_only: Annotated[
-        bool, Option("--read-only", help="--web: the page cannot change the lab.")
-    ] = False,
+    host: str = "127.0.0.1",
+    read_only: bool = False,
 ) -> None:
     """Narrate events as they happen, until Ctrl-C."""
     from labctl.events.topics import PHASE, TOPICS
@@ -201,9 +172,7 @@ def votes(ctx: Context, run: RecordingOption = "") -> Result:
 def log(
     ctx: Context,
     targets: OptionalTargets = None,
-    lines: Annotated[
-        int, Option("--lines -n", help="How many of the newest transactions.", min=1)
-    ] = 20,
+    lines: Annotated[int, Option("--lines -n", min=1)] = 20,
     run: RecordingOption = "",
 ) -> Result:
     """Show each transaction: which disks hold it, and what became of it."""
@@ -228,13 +197,8 @@ def log(
 def logs(
     ctx: Context,
     targets: OptionalTargets = None,
-    follow: Annotated[
-        bool, Option("--follow -f", help="Keep showing new lines.")
-    ] = False,
-    lines: Annotated[
-        int,
-        Option("--lines --tail -n", help="How many old lines to show first.", min=0),
-    ] = 20,
+    follow: Annotated[bool, Option("--follow -f")] = False,
+    lines: Annotated[int, Option("--lines --tail -n", min=0)] = 20,
 ) -> None:
     """Show the nodes' own logs."""
     from labctl.reports.status import show_logs
@@ -247,23 +211,10 @@ def logs(
 @inspecting("labctl read zookeeper.log", access=Access.NONE)
 def read(
     ctx: Context,
-    files: Annotated[
-        list[str],
-        Argument(metavar="FILE…", help="Log files; - is standard input.", globs=True),
-    ],
-    unknown: Annotated[
-        bool, Option("--unknown", help="Show only lines that are not recognized.")
-    ] = False,
-    transitions: Annotated[
-        bool, Option("--transitions", help="Show only what changed, and why.")
-    ] = False,
-    layout: Annotated[
-        str,
-        Option(
-            help='A layout by name, or by log4j pattern: "%d %p %m (%c)" [inferred].',
-            metavar="LAYOUT",
-        ),
-    ] = "",
+    files: Annotated[list[str], Argument(metavar="FILE…", globs=True)],
+    unknown: bool = False,
+    transitions: bool = False,
+    layout: Annotated[str, Option(metavar="LAYOUT")] = "",
 ) -> Result:
     """Annotate ZooKeeper logs, and suggest likely causes."""
     from labctl.diagnosis.logs.report import (
@@ -281,12 +232,7 @@ def read(
 def explain(
     ctx: Context,
     term: Annotated[
-        list[str] | None,
-        Argument(
-            help="zxid, 选举, an error, a log line, a key, a port … [all].",
-            complete=completers.terms,
-            free_text=True,
-        ),
+        list[str] | None, Argument(complete=completers.terms, free_text=True)
     ] = None,
 ) -> Result:
     """Explain a term, an error, a log line, a key or a port."""
@@ -306,14 +252,10 @@ def explain(
 def config(
     ctx: Context,
     node: Annotated[
-        str,
-        Argument(
-            help="A node's number, or the word explain.",
-            complete=lambda folder: (*completers.node_ids(folder), "explain"),
-        ),
+        str, Argument(complete=lambda folder: (*completers.node_ids(folder), "explain"))
     ],
-    key: Annotated[str, Argument(help="With explain: a key of zoo.cfg.")] = "",
-    comments: Annotated[bool, Option(help="Explain each line.")] = True,
+    key: Annotated[str, Argument()] = "",
+    comments: bool = True,
 ) -> None:
     """Show a node's zoo.cfg and myid, or explain one key."""
     from labctl.reports.config import explain, explain_key

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal, get_args
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_NODE, Targets
+from labctl.commands.common import PAGE_NODE, BasePort, Targets
 from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
@@ -20,59 +20,7 @@ if TYPE_CHECKING:
 lifecycle = partial(command, topic="life", access=Access.CHANGE)
 
 RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
-Nodes = Annotated[int | None, Option(help="How many voters [3].", min=1, max=100)]
-Observers = Annotated[
-    int | None,
-    Option(help="How many observers: members without a vote [0].", min=0, max=99),
-]
-BasePort = Annotated[
-    int | None,
-    Option(
-        help="The first client port; the other ports follow from it [2181].",
-        min=1024,
-        max=65000,
-    ),
-]
-Together = Annotated[bool | None, Option(help="Start all at once.")]
-Dynamic = Annotated[
-    bool | None,
-    Option("--dynamic", help="Members can change later: add, remove, reconfig."),
-]
-Patient = Annotated[
-    bool, Option("--patient", help="Servers wait an hour for a silent peer, not 10 s.")
-]
-Configs = Annotated[
-    str | None, Option(help="Bring up these zoo.cfg files.", metavar="GLOB")
-]
-LabFile = Annotated[
-    Path | None,
-    Option("--file -f", help="A lab described in YAML.", metavar="LAB.yaml"),
-]
-Impl = Annotated[
-    list[str] | None,
-    Option(
-        help="Run Apache ZooKeeper: java, 2=java, 2=java:FOLDER or 2=java:IMAGE.",
-        metavar="[NODES=]IMPL",
-    ),
-]
-Seed = Annotated[
-    int | None, Option(help="--runtime sim: the same seed, the same story [1].")
-]
-Bug = Annotated[
-    str | None,
-    Option(
-        help="--runtime sim: plant a bug; labctl sim --bugs lists them.",
-        metavar="NAME",
-        complete=completers.planted_bugs,
-    ),
-]
-Rules = Annotated[
-    Path | None,
-    Option(
-        help="--runtime sim: run the servers on your rules; see labctl code.",
-        metavar="FILE",
-    ),
-]
+Together = Annotated[bool | None, Option("--together/--no-together")]
 
 
 @lifecycle(
@@ -85,19 +33,21 @@ Rules = Annotated[
 )
 def up(
     ctx: Context,
-    nodes: Nodes = None,
-    observers: Observers = None,
-    runtime: Annotated[RuntimeName, Option(help="Where the servers run.")] = "auto",
+    nodes: Annotated[int | None, Option(min=1, max=100)] = None,
+    observers: Annotated[int | None, Option(min=0, max=99)] = None,
+    runtime: RuntimeName = "auto",
     base_port: BasePort = None,
     together: Together = None,
-    dynamic: Dynamic = None,
-    patient: Patient = False,
-    config: Configs = None,
-    file: LabFile = None,
-    impl: Impl = None,
-    seed: Seed = None,
-    bug: Bug = None,
-    rules: Rules = None,
+    dynamic: bool | None = None,
+    patient: bool = False,
+    config: Annotated[str | None, Option(metavar="GLOB")] = None,
+    file: Annotated[Path | None, Option("--file -f", metavar="LAB.yaml")] = None,
+    impl: Annotated[list[str] | None, Option(metavar="[NODES=]IMPL")] = None,
+    seed: int | None = None,
+    bug: Annotated[
+        str | None, Option(metavar="NAME", complete=completers.planted_bugs)
+    ] = None,
+    rules: Annotated[Path | None, Option(metavar="FILE")] = None,
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
     from labctl.cluster.status import status_of
@@ -221,7 +171,7 @@ def stop(ctx: Context, targets: Targets) -> None:
 def restart(
     ctx: Context,
     targets: Targets,
-    rolling: Annotated[bool, Option(help="One by one, the leader last.")] = False,
+    rolling: Annotated[bool, Option("--rolling/--no-rolling")] = False,
 ) -> None:
     """Stop nodes and start them again."""
     from labctl.lifecycle import change
@@ -231,13 +181,7 @@ def restart(
 
 
 @lifecycle("labctl swap 3 --impl java", real_only=True)
-def swap(
-    ctx: Context,
-    impl: Annotated[
-        str, Option(help="What to run: python, java, java:FOLDER or java:IMAGE.")
-    ],
-    targets: Targets,
-) -> None:
+def swap(ctx: Context, impl: str, targets: Targets) -> None:
     """Restart nodes as Java or Python servers on the same data."""
     from labctl.lifecycle.swap import swap
 
@@ -248,12 +192,8 @@ def swap(
 @lifecycle("labctl add 4,5", rerun="events")
 def add(
     ctx: Context,
-    ids: Annotated[
-        list[str] | None, Argument(help="4 · 4,5 [the next one]", metavar="[IDS]")
-    ] = None,
-    observer: Annotated[
-        bool, Option("--observer", help="Add observers: members without a vote.")
-    ] = False,
+    ids: Annotated[list[str] | None, Argument(metavar="[IDS]")] = None,
+    observer: bool = False,
 ) -> None:
     """Start new servers and make them members."""
     from labctl.lifecycle import members
@@ -276,12 +216,7 @@ def reconfig(
     ctx: Context,
     changes: Annotated[
         list[str] | None,
-        Argument(
-            help="3=observer · 4=voter [show the members]",
-            metavar="[N=ROLE]",
-            complete=completers.new_roles,
-            names_nodes=True,
-        ),
+        Argument(metavar="[N=ROLE]", complete=completers.new_roles, names_nodes=True),
     ] = None,
 ) -> None:
     """Show the members, or turn voters into observers and back."""
@@ -301,16 +236,8 @@ def reconfig(
 )
 def wait(
     ctx: Context,
-    condition: Annotated[
-        str,
-        Argument(
-            help="quorum, leader, synced, no-leader, n2=FOLLOWING, sent",
-            complete=completers.conditions,
-        ),
-    ] = "quorum",
-    timeout: Annotated[
-        float, Option(help="How many seconds to wait at most.", min=0, in_seconds=True)
-    ] = 60.0,
+    condition: Annotated[str, Argument(complete=completers.conditions)] = "quorum",
+    timeout: Annotated[float, Option(min=0, in_seconds=True)] = 60.0,
 ) -> None:
     """Wait until a condition is true."""
     from labctl.lifecycle.wait import wait
@@ -319,12 +246,7 @@ def wait(
 
 
 @lifecycle("labctl ls -a", access=Access.NONE)
-def ls(
-    ctx: Context,
-    everything: Annotated[
-        bool, Option("--all -a", help="Also list what belongs to no lab.")
-    ] = False,
-) -> Result:
+def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) -> Result:
     """List the labs on this machine."""
     from labctl.reports.labs import list_labs
 
@@ -332,12 +254,7 @@ def ls(
 
 
 @lifecycle("labctl prune --dry-run", access=Access.NONE)
-def prune(
-    ctx: Context,
-    dry_run: Annotated[
-        bool, Option("--dry-run", help="Only list what would be removed.")
-    ] = False,
-) -> None:
+def prune(ctx: Context, dry_run: bool = False) -> None:
     """Remove what old labs left behind."""
     from labctl.lifecycle.prune import prune
 

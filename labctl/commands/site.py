@@ -3,6 +3,7 @@
 from pathlib import Path
 from typing import Annotated
 
+from labctl.commands.common import WebPort
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import command
@@ -15,25 +16,12 @@ from labctl.i18n.text import Text
 )
 def site(
     ctx: Context,
-    folder: Annotated[
-        Path | None,
-        Argument(help="Where to write the site; NAME.html makes a single file."),
-    ] = None,
-    serves: Annotated[
-        bool, Option("--serve", help="Serve the site until Ctrl-C.")
-    ] = False,
-    host: Annotated[
-        str, Option(help="The address to serve on; 0.0.0.0 lets a class in.")
-    ] = "",
-    port: Annotated[
-        int, Option(min=0, max=65535, help="The port to serve on [8180].")
-    ] = 0,
-    exercises: Annotated[
-        Path | None, Option(help="A folder of your own exercises to include.")
-    ] = None,
-    pyodide: Annotated[
-        Path | None, Option(help="Take Pyodide from this folder, not from npm.")
-    ] = None,
+    folder: Annotated[Path | None, Argument()] = None,
+    serves: Annotated[bool, Option("--serve")] = False,
+    host: str = "",
+    port: WebPort = 0,
+    exercises: Path | None = None,
+    pyodide: Path | None = None,
 ) -> None:
     """Build the lab as a website that runs in any browser."""
     import asyncio

@@ -6,7 +6,7 @@ from functools import partial
 from typing import Annotated
 
 from labctl.commands import completers
-from labctl.commands.common import OutOfModel, RecordingArgument
+from labctl.commands.common import RecordingArgument
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
@@ -21,15 +21,7 @@ timeline = partial(command, topic="time")
 @timeline("labctl step", access=Access.CHANGE, page_args=(r"\d{1,3}",))
 def step(
     ctx: Context,
-    count: Annotated[
-        int | None,
-        Argument(
-            help="How many messages to deliver; 0 only shows what waits.",
-            metavar="[N]",
-            min=0,
-            max=10_000,
-        ),
-    ] = None,
+    count: Annotated[int | None, Argument(metavar="[N]", min=0, max=10_000)] = None,
 ) -> Result:
     """Hold all peer messages; from then on deliver the oldest ones."""
     from labctl.faults import stepping
@@ -45,8 +37,8 @@ def step(
 )
 def deliver(
     ctx: Context,
-    message: Annotated[str, Argument(help="n1>n2#17", metavar="ID", names_nodes=True)],
-    out_of_model: OutOfModel = False,
+    message: Annotated[str, Argument(metavar="ID", names_nodes=True)],
+    out_of_model: bool = False,
 ) -> Result:
     """Deliver one waiting message."""
     from labctl.faults import stepping
@@ -65,9 +57,7 @@ def go(ctx: Context) -> None:
 
 
 @timeline("labctl undo 3", access=Access.REWIND, reveals_outcome=False)
-def undo(
-    ctx: Context, count: Annotated[int, Argument(help="How many commands.", min=1)] = 1
-) -> None:
+def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
     """Take back the last commands of a simulated lab."""
     from labctl.execution.simulated import simulation_of
     from labctl.runtimes.sim_script import CachedClock, read_script, simulated
@@ -106,18 +96,10 @@ def runs(ctx: Context) -> Result:
 def replay(
     ctx: Context,
     run: RecordingArgument = "",
-    speed: Annotated[
-        float | None, Option(help="2 is twice as fast, 0 all at once [1].", min=0)
-    ] = None,
-    from_s: Annotated[
-        float, Option("--from", help="Seconds into the run.", min=0, in_seconds=True)
-    ] = 0.0,
-    to_s: Annotated[
-        float, Option("--to", help="Seconds into the run.", min=0, in_seconds=True)
-    ] = math.inf,
-    step: Annotated[
-        bool, Option("--step", help="One line at each Enter; b goes back.")
-    ] = False,
+    speed: Annotated[float | None, Option(min=0)] = None,
+    from_s: Annotated[float, Option("--from", min=0, in_seconds=True)] = 0.0,
+    to_s: Annotated[float, Option("--to", min=0, in_seconds=True)] = math.inf,
+    step: bool = False,
 ) -> None:
     """Narrate a recording again."""
     from labctl.cluster.runs import find
@@ -137,13 +119,8 @@ def replay(
 @timeline("labctl diff RUN RUN")
 def diff(
     ctx: Context,
-    a: Annotated[
-        str,
-        Argument(help="One recording.", metavar="RUN", complete=completers.recordings),
-    ],
-    b: Annotated[
-        str, Argument(help="The other.", metavar="RUN", complete=completers.recordings)
-    ],
+    a: Annotated[str, Argument(metavar="RUN", complete=completers.recordings)],
+    b: Annotated[str, Argument(metavar="RUN", complete=completers.recordings)],
 ) -> Result:
     """Show where two recordings first differ; exit 1 if they do."""
     from labctl.cluster.runs import find

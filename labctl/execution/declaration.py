@@ -20,7 +20,7 @@ H = TypeVar("H", bound=Handler)
 TOPICS = ("life", "break", "see", "time", "data", "learn", "admin")
 _DECLARED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
 
-_JSON_OPTION = Option("--json", help="Same as --format json.")
+_JSON_OPTION = Option("--json")
 _JSON = Param("json", _JSON_OPTION, bool, default=False, count=0)
 
 
@@ -64,7 +64,7 @@ class Command:
             return params
         writes_file = any("-o" in param.flags for param in params)
         flags = "--format" if writes_file else "--format --output -o"
-        option = one_of("text|json", "For people, or for programs.", flags)
+        option = one_of("text|json", flags)
         return [*params, Param("format", option, str, "text", 1), _JSON]
 
     @property

@@ -81,11 +81,13 @@ def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     for line in fold(text(Text(command.help_key), lang), width - 1):
         yield [Span(f" {line}")]
     members = subcommands(command.name).items()
+    arguments = [param for param in command.params if param.positional]
+    options = [param for param in command.params if not param.positional]
     tables = {
         "verbs": [(name, text(Text(one.help_key), lang)) for name, one in members],
-        "arguments": param_rows([p for p in command.params if p.positional], lang),
-        "options": param_rows([p for p in command.params if not p.positional], lang),
-        "shared": param_rows(SHARED_PARAMS, lang),
+        "arguments": param_rows(arguments, command.name, lang),
+        "options": param_rows(options, command.name, lang),
+        "shared": param_rows(SHARED_PARAMS, "", lang),
     }
     for title, rows in tables.items():
         if rows:
@@ -114,13 +116,25 @@ def synopsis(command: Command) -> str:
     return " ".join(["labctl", command.name, *arguments])
 
 
-def param_rows(params: Iterable[Param], lang: str) -> list[tuple[str, str]]:
-    """Return how each parameter is written, and what it means."""
+def param_rows(
+    params: Iterable[Param], command: str, lang: str
+) -> list[tuple[str, str]]:
+    """Return how each of a command's parameters is written, and what it means."""
     return [
-        (_signature(param), _description(param, lang))
+        (
+            _signature(param),
+            _description(param, text(Text(help_key(param, command)), lang)),
+        )
         for param in params
-        if not param.spec.hidden and param.spec.help != param.spec.metavar  # `fault ls`
+        if not param.spec.hidden
     ]
+
+
+def help_key(param: Param, command: str) -> str:
+    """Return the key of a parameter's help: the command's own, or the shared one."""
+    name = param.name.lstrip("_")
+    key = ".".join(["option", *command.split(), name])
+    return key if key in CATALOG else f"option.{name}"
 
 
 def _signature(param: Param) -> str:
@@ -138,11 +152,8 @@ def _signature(param: Param) -> str:
     return f"{', '.join(flags)} {placeholder}"
 
 
-def _description(param: Param, lang: str) -> str:
+def _description(param: Param, description: str) -> str:
     """Return a parameter's help, with its default in square brackets."""
-    description = param.spec.help
-    if description in CATALOG:
-        description = text(Text(description), lang)
     default = param.default
     if param.required or param.count == 0 or default in (None, "", 0, math.inf):
         return description

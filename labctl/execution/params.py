@@ -1,4 +1,7 @@
-"""The parameters of a command: `Annotated[int, Option(help="…", min=1)]`."""
+"""The parameters of a command: `Annotated[int, Option(min=1)]`.
+
+A parameter with a plain type is an option. The help of each is in i18n/options.txt.
+"""
 
 import inspect
 import math
@@ -7,7 +10,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import KW_ONLY, dataclass, replace
 from pathlib import Path
 from types import UnionType
-from typing import Any, Literal, get_args, get_origin
+from typing import Annotated, Any, Literal, get_args, get_origin
 
 from labctl.errors import USAGE, LabError
 from labctl.system.durations import seconds
@@ -22,12 +25,12 @@ ANY_NUMBER = -1  # of values
 class Option:
     """A named parameter. `flags` is "--output -o", or "--good/--bad" for a switch.
 
-    Without flags it is named after the handler's parameter.
+    Without flags it is named after the handler's parameter; a switch that is on by
+    default also gets `--no-NAME`.
     """
 
     flags: str = ""
     _: KW_ONLY
-    help: str = ""  # in English; i18n/options.txt translates it
     metavar: str = ""
     min: float | None = None
     max: float | None = None
@@ -132,11 +135,13 @@ class Param:
 def params_of(function: Callable[..., Any]) -> list[Param]:
     """Return the parameters that the annotations of a function or class declare."""
     parameters = inspect.signature(function).parameters.values()
-    return [_param(one) for one in parameters if get_args(one.annotation)]
+    return [_param(one) for one in parameters if one.name not in ("ctx", "_ctx")]
 
 
 def _param(parameter: inspect.Parameter) -> Param:
-    value_type, spec = get_args(parameter.annotation)
+    value_type, spec = parameter.annotation, Option()
+    if get_origin(value_type) is Annotated:
+        value_type, spec = get_args(value_type)
     if get_origin(value_type) is UnionType:  # X | None
         value_type = get_args(value_type)[0]
     count = 0 if value_type is bool else 1
@@ -148,11 +153,12 @@ def _param(parameter: inspect.Parameter) -> Param:
         value_type = get_args(value_type)[0]
     if not spec.flags and not isinstance(spec, Argument):
         name = parameter.name.replace("_", "-")
-        spec = replace(spec, flags=f"--{name}" if count else f"--{name}/--no-{name}")
+        negated = f"/--no-{name}" if parameter.default is True else ""
+        spec = replace(spec, flags=f"--{name}{negated}")
     return Param(parameter.name, spec, value_type, parameter.default, count)
 
 
-def one_of(choices: str, description: str, flags: str = "") -> Option:
+def one_of(choices: str, flags: str = "") -> Option:
     """Return an option whose help shows, and TAB offers, choices such as `en|zh`."""
     complete = tuple(choices.split("|"))
-    return Option(flags, help=description, metavar=choices, complete=complete)
+    return Option(flags, metavar=choices, complete=complete)

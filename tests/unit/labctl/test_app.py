@@ -10,7 +10,7 @@ import pytest
 from rich.cells import cell_len
 
 from labctl.execution.declaration import TOPICS, all_commands, subcommands
-from labctl.execution.help import command_page
+from labctl.execution.help import command_page, help_key
 from labctl.execution.sandbox import Sandbox
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.catalog import parse_catalog
@@ -60,13 +60,20 @@ def test_command_help_shows_an_example(tmp_path: Path) -> None:
 
 
 def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
-    """Help texts that are only examples, such as 300ms±50ms, need no translation."""
-    params = [param for command in all_commands().values() for param in command.params]
-    said = {param.spec.help for param in (*params, *SHARED_PARAMS)}
-    known = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
-    explained = set(parse_catalog(known, "options.txt"))
-    assert explained <= said
-    assert {one for one in said - explained if re.search(r"[.\])]$", one)} == set()
+    params = {name: command.params for name, command in all_commands().items()}
+    keys = {
+        help_key(param, name)
+        for name, own in (params | {"": SHARED_PARAMS}).items()
+        for param in own
+        if not param.spec.hidden
+    }
+    source = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
+    texts = parse_catalog(source, "options.txt")
+    assert keys == set(texts)
+    untranslated = [
+        english for english, chinese in texts.values() if english == chinese
+    ]
+    assert [one for one in untranslated if re.search(r"[.\])]$", one)] == []  # examples
     shown = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
     assert "投票节点数 [3]。" in shown
     assert "…" not in shown
@@ -195,7 +202,7 @@ def test_version_option_matches_the_version_command(tmp_path: Path) -> None:
 def test_square_brackets_of_a_help_text_are_shown(tmp_path: Path, verb: str) -> None:
     shown = " ".join(labctl(tmp_path, verb, "--help", COLUMNS="200").stdout.split())
     for param in all_commands()[verb].params:
-        for word in param.spec.help.split():
+        for word in CATALOG[help_key(param, verb)][0].split():
             assert word.rstrip(".") in shown, word
 
 

@@ -192,11 +192,10 @@ def test_suggested_commands_include_the_lab_option() -> None:
 
 def test_argument_examples_have_no_unquoted_shell_metacharacters() -> None:
     wrong = []
-    for verb in all_commands().values():
-        for param in verb.params:
-            for said in (param.spec.help, CATALOG.get(param.spec.help, ("", ""))[1]):
-                parts = said.split(" · ") if " · " in said else []
-                wrong += [one for one in parts if re.search(r"[<>!*']", bare(one))]
+    for name in CATALOG.below("option."):
+        for said in CATALOG[f"option.{name}"]:
+            parts = said.split(" · ") if " · " in said else []
+            wrong += [one for one in parts if re.search(r"[<>!*']", bare(one))]
     assert not wrong
 
 
