@@ -29,8 +29,6 @@ def check(name: str, source: Source, progress: Progress) -> Report:
     result = search(World(spec, decide, student.stat_fields), progress)
     found = result.counterexample
     failure = lesson(student, found) if found else None
-    if found and found.harm.kind == ERROR:
-        return Report(Status.ERROR, (spec.function,), failure=failure)
     answers = encode(spec, student.stat_fields, actions)
     return _report(spec.function, result, failure, answers)
 
@@ -42,8 +40,6 @@ def replay(name: str, answers: Answers, progress: Progress) -> Report:
     result = search(World(spec, recorded.next_action, recorded.stat_fields), progress)
     recorded.require_finished()
     found = result.counterexample
-    if found and found.harm.kind == ERROR:
-        raise ValueError("the recorded program failed")
     failure = Failure(found.harm.kind, summary(found.harm)) if found else None
     return _report(spec.function, result, failure, answers)
 
@@ -53,7 +49,8 @@ def _report(
 ) -> Report:
     report = Report(Status.FAILED, (function,), answers=answers, stages=result.stages)
     if failure is not None:
-        return report._replace(failure=failure)
+        status = Status.ERROR if failure.kind == ERROR else Status.FAILED
+        return report._replace(status=status, failure=failure)
     key = "recipes.tried.partly" if result.cut_short else "recipes.tried"
     tried = Text(key, {"states": f"{result.states:,}", "rounds": result.cut_short})
     return report._replace(status=Status.PASSED, tried=tried)

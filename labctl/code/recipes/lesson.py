@@ -48,7 +48,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
         error = student.error
         assert error is not None
         return Failure(
-            "error",
+            ERROR,
             error.message,
             steps,
             hint=error.hint,

@@ -167,6 +167,16 @@ def test_record_repeats_a_failure_and_its_stages():
     assert (report.failure.kind, report.stages) == ("high-count", ("interleavings",))
 
 
+def test_program_that_fails_late_keeps_its_earlier_stages():
+    code = source_of("counter-list").text.replace(
+        "return names.index(name)", "return x"
+    )
+    report = check_text(code)
+    for result in (report, replayed(report.answers)):
+        assert (result.status, result.stages) == (Status.ERROR, ("interleavings",))
+        assert text(result.failure.summary, "en")
+
+
 @pytest.mark.parametrize(
     "edit",
     [
