@@ -19,7 +19,7 @@ _NO_COMMAND = re.compile(
 _TAKEN = frozenset(
     "all down leader followers rest quorum history lock latest explain zxid ls start"
     " check hint retry next show submit predict reveal solve look lint new"
-    " present".split()
+    " present clients".split()
 )
 
 
