@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from labctl.classroom.attempts.code_files import attached, decisive_checks
 from labctl.classroom.exercises.exercise import Exercise
-from labctl.classroom.grader.code_process import answers_of, declare_commands
+from labctl.classroom.grader.code_process import answers_of
 from labctl.classroom.grader.limits import cpu_limit
 from labctl.classroom.journal import CodeAttached, CodeChecked
 from labctl.code.check import TRACKS
@@ -88,7 +88,6 @@ def _repeat(
 
 @lru_cache(maxsize=256)  # correct solutions mostly give the same answers
 def _replay(track: str, answers: str) -> tuple[str, ...]:
-    declare_commands()
     with cpu_limit(_REPLAY_CPU_S):
         return TRACKS[track].replay(json.loads(answers), no_progress).stages
 

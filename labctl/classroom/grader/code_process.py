@@ -10,7 +10,6 @@ import signal
 import subprocess
 import sys
 from contextlib import suppress
-from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -43,11 +42,6 @@ def answers_of(track: str, source: str) -> dict[str, Any]:
             raise LabError.of(
                 "grade.code.crashed", INCONCLUSIVE, mb=MEMORY_LIMIT_MB
             ) from None
-
-
-def declare_commands() -> None:
-    """Load the commands that a check plays, in a process that is not `labctl`."""
-    import_module("labctl.commands")  # by name: they are a layer above the classroom
 
 
 def _run(track: str, folder: Path) -> None:
@@ -94,7 +88,6 @@ def _limit_resources() -> None:
 
 def _main(track: str) -> None:
     _limit_resources()
-    declare_commands()
     source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
     answers_path = Path(_ANSWERS).absolute()
     report = TRACKS[track].check(source, no_progress)

@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.errors import ASKED_FALSE
 from labctl.execution.sandbox import Sandbox
 

@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.classroom.attempts import code_files, submission
 from labctl.classroom.attempts.code_files import CheckedFile
 from labctl.classroom.exercises import library

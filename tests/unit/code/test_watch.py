@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-import labctl.commands  # noqa: F401  (declares the commands)
 from labctl.code import assignment
 from labctl.code.report import Report, Status
 from labctl.errors import INTERRUPTED
