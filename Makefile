@@ -89,7 +89,7 @@ docs: $(DEV)  ## regenerate the reference pages and the transcripts
 
 docs-site: $(READY)  ## build the manual as a site in build/docs; a broken link fails it
 	@$(BIN)/python -m pip install -q --disable-pip-version-check -e '.[docs]'
-	$(BIN)/mkdocs build
+	NO_MKDOCS_2_WARNING=1 $(BIN)/mkdocs build
 
 pictures: $(DEV)  ## retake the screenshots in docs/pictures, and print the handouts
 	$(BIN)/python -m pytest -q --rewrite tests/browser -k "screenshot or handout"

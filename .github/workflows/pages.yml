@@ -28,6 +28,7 @@ jobs:
       - run: labctl site public
       - run: mkdocs build --site-dir public/docs
         env:
+          NO_MKDOCS_2_WARNING: "1"
           QUORUMLAB_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-pages-artifact@v5
         with:
