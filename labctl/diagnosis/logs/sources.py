@@ -17,14 +17,13 @@ from itertools import islice
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
-from labctl.diagnosis.archives.members import is_archive, members
+from labctl.diagnosis.archives.members import UNFOLDED_MAX, is_archive, members
 from labctl.diagnosis.logs import documents
 from labctl.errors import NO_MATCH, LabError
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept
 LINE_MAX = 8192  # characters of one line
-UNFOLDED_MAX = 4 << 30  # bytes of one compressed file
 _BLOCK = 1 << 16
 _PEEK = 200  # bytes by which a JSON document is told from lines
 _FILES_MAX = 100  # of one folder or archive

@@ -13,7 +13,7 @@ from labctl.diagnosis.logs.rare_templates import compiled, templates
 
 _WORDS_MAX = 60  # of one line that are looked up
 _GROUP = re.compile(r"\((?:[^()]|\([^()]*\))*\)")  # what may be left out, or varies
-_LITERAL_WORD = re.compile(r"(?<![A-Za-z)\\])([A-Za-z]{3,})(?![A-Za-z)(\[?*+{])")
+_LITERAL = re.compile(r"(?<![A-Za-z)\\])([A-Za-z]{3,})(?![A-Za-z)(\[?*+{])")
 _LETTERS = re.compile(r"[A-Za-z]+")
 _LITERALS_MIN = 21  # literal letters in a pattern
 _TEXT_MIN = 14  # literal letters in a template
@@ -50,9 +50,7 @@ def rules(table: Iterable[tuple[str, str]]) -> Rules:
     for rank, (key, text) in enumerate(table):
         if len(re.sub(r"\(\?P<\w+>|[^A-Za-z ]", "", text)) < _LITERALS_MIN:
             continue
-        literals = [
-            _LITERAL_WORD.findall(_GROUP.sub(")", p)) for p in alternatives(text)
-        ]
+        literals = [_LITERAL.findall(_GROUP.sub(")", p)) for p in alternatives(text)]
         if all(literals):
             words = frozenset(max(group, key=len) for group in literals)
             pattern = text.removeprefix(".*").replace(" ?", r"\s*").replace(" ", r"\s+")
