@@ -80,6 +80,10 @@ class Environment(Protocol):
     def store(self) -> Storage:
         """The disk."""
 
+    @property
+    def streams_events(self) -> bool:
+        """Whether anybody reads the events as they happen."""
+
     def now_ms(self) -> int:
         """Return the time on a monotonic clock."""
 

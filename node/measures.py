@@ -24,7 +24,8 @@ class Summary:
         """Record one value, or the same value several times."""
         if value < self.minimum or not self.count:
             self.minimum = value
-        self.maximum = max(self.maximum, value)
+        if value > self.maximum:  # noqa: PLR1730 (faster than max)
+            self.maximum = value
         self.count += count
         self.total += value * count
         if count == 1:

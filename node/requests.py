@@ -352,7 +352,7 @@ class Requests:
         Closing ten thousand at once would stall everybody else for seconds.  A session
         that is waiting for its batch has not ended yet and can still be refreshed.
         """
-        if not self.expiring or self.expiry_zxid:
+        if self.expiry_zxid:
             return
         now_ms = self.env.now_ms()
         expired = self.tracker.expired(now_ms, EXPIRY_BATCH_MAX, self._close_cost)

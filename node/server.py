@@ -63,6 +63,7 @@ class Server:
         self.deferred_bytes = 0
         self.restoring: tuple[Tree, int, Callable[[int], None]] | None = None
         self.own_ack = -1
+        self.log_grew = False  # since we last asked whether a snapshot is due
         self.txn_ranges = TxnRanges(in_lab=bool(config.extra.get("quorumlab.lab")))
         disks = env.store.snap_disk, env.store.log_disk
         self.log_reader = LogReader(*disks, snapshot_size_factor(config))
@@ -265,14 +266,14 @@ class Server:
         self.txn_ranges.logged.add(first, last, txns)
 
     def publish_txn_ranges(self) -> None:
-        """Publish what has been gathered about writes."""
-        for gathered in self.txn_ranges.take():
-            self.env.publish(gathered)
+        """Publish what has been gathered about writes, if anything."""
+        if self.txn_ranges.waiting:
+            for gathered in self.txn_ranges.take():
+                self.env.publish(gathered)
 
     def _publish(self, published: Note) -> None:
         """Publish an event after any pending events about earlier writes."""
-        if self.txn_ranges.waiting:
-            self.publish_txn_ranges()
+        self.publish_txn_ranges()
         self.env.publish(published)
 
     def _ack_self(self, effect: do.AckSelf) -> None:
@@ -282,8 +283,9 @@ class Server:
     def _append(self, effect: do.Append) -> None:
         """Log transactions; a follower has just received them."""
         self.env.store.append(effect.proposals)
+        self.log_grew = True
         if self.peer.state is FOLLOWING and self.service.serving:
-            self.write_times.proposed([entry for _, entry in effect.proposals])
+            self.write_times.proposed(effect.proposals)
 
     def _deliver(self, effect: do.Deliver) -> None:
         entries = [entry for _, entry in effect.proposals]
@@ -334,8 +336,7 @@ class Server:
 
     def _close_links(self, _effect: do.CloseLinks) -> None:
         """A role ends: what it proposed and committed is published before that."""
-        if self.txn_ranges.waiting:
-            self.publish_txn_ranges()
+        self.publish_txn_ranges()
         self.incoming_tree = None
         if self.writing_tree:
             self.writing_tree = False
@@ -417,21 +418,24 @@ class Server:
             ack = on.OwnAck(self.own_ack)
             self.own_ack = -1
             self.perform(self.peer.handle(ack, self.env.now_ms()))
-        if leading:
+        if leading and self.requests.expiring:
             self.requests.close_expired()
         self.requests.take(leading=leading)
         self.env.flush()  # our peers' disks work while ours does
         self.env.store.sync()
-        if self.txn_ranges.waiting:
+        if self.env.streams_events and self.txn_ranges.waiting:
             if self.txn_ranges.due(self.env.now_ms()):
                 self.publish_txn_ranges()
             else:
                 self.env.publish_soon()
-        for item in service.notes:
-            self._publish(note(item))
-        service.notes.clear()
-        if self.env.store.snapshot_due() and service.serving:
-            self._save_tree()
+        if service.notes:
+            for item in service.notes:
+                self._publish(note(item))
+            service.notes.clear()
+        if self.log_grew and service.serving:
+            self.log_grew = False
+            if self.env.store.snapshot_due():
+                self._save_tree()
 
     def clock_stepped(self) -> None:
         """A lab has moved our paused clock: that is time passing, not a stall."""

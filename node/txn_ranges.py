@@ -3,6 +3,7 @@
 A busy server commits thousands of transactions a second; an event for each one would
 cost more than the transaction.  So they are published at once while there are few, and
 otherwise gathered and published together, in order: proposed, logged, committed.
+Without an event stream only the metrics need them, so they are always gathered.
 """
 
 from collections.abc import Callable

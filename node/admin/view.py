@@ -134,7 +134,9 @@ class View:
     def all_measures(self) -> tuple[Measures, ...]:
         """Return all counters and summaries since the start."""
         node = self.node
-        return node.metrics, node.service.state.measures, node.server.write_times
+        node.server.publish_txn_ranges()  # they count the proposals and commits
+        write_times = node.server.write_times.summarize()
+        return node.metrics, node.service.state.measures, write_times
 
     def exposition(self) -> str:
         """Return all metrics as Prometheus reads them."""

@@ -72,7 +72,8 @@ class Latency:
         """Record `count` replies with the same latency."""
         if took_ms < self.min_ms or not self.count:
             self.min_ms = took_ms
-        self.max_ms = max(self.max_ms, took_ms)
+        if took_ms > self.max_ms:  # noqa: PLR1730 (faster than max)
+            self.max_ms = took_ms
         self.count += count
         self.total_ms += took_ms * count
         self.last_ms = took_ms

@@ -5,11 +5,13 @@ that one, nothing is counted, as in ZooKeeper.  The transactions of a batch were
 together, so the first stands for all.
 """
 
+from collections import defaultdict
 from collections.abc import Callable, Sequence
 
 from node.measures import Measures, Summary
 from node.wire.txn import time_of
 
+COUNTED_MAX = 256  # writes; well below the number that the quantiles are taken from
 SUMMARIES = (
     "commit_propagation_latency",
     "local_write_committed_time_ms",
@@ -20,34 +22,48 @@ SUMMARIES = (
 )
 
 
-class WriteTimes(Measures):
-    """Times batches of transactions; `answered` counts our own clients' writes."""
+class WriteTimes:
+    """Times batches of transactions; `answered` counts our own clients' writes.
+
+    Most writes take the same few milliseconds, so equal values are only counted, and
+    are added to the summaries together.
+    """
 
     def __init__(self, wall_ms: Callable[[], int], answered: Summary) -> None:
-        super().__init__((), SUMMARIES)
         self.wall_ms = wall_ms
         self.answered = answered
         self._answered = answered.count  # its value before the next batch
+        self._measures = Measures((), SUMMARIES)
+        self._counts: dict[tuple[str, int], int] = defaultdict(int)  # by name and ms
+        self._counted = 0  # writes in `_counts`
 
-    def proposed(self, entries: Sequence[bytes]) -> None:
+    def proposed(self, proposals: Sequence[tuple[int, bytes]]) -> None:
         """Record the latency of proposals received from the leader."""
-        self._add("proposal_latency", self._age_ms(entries), len(entries))
+        _, first = proposals[0]
+        age_ms = self.wall_ms() - time_of(first)
+        self._counts["proposal_latency", age_ms] += len(proposals)
 
     def applied(self, entries: Sequence[bytes], took_ms: int, *, leads: bool) -> None:
         """Record the latency of a batch that was committed `took_ms` ago."""
         ours = self.answered.count - self._answered
         writes = len(entries)
         self._answered += ours
-        age_ms = self._age_ms(entries)
+        age_ms = self.wall_ms() - time_of(entries[0])
         name = "quorum_ack_latency" if leads else "commit_propagation_latency"
-        self._add(name, age_ms - took_ms, writes)
-        self._add("propagation_latency", age_ms, writes)
-        self._add("local_write_committed_time_ms", took_ms, ours)
-        self._add("server_write_committed_time_ms", took_ms, writes - ours)
+        counts = self._counts
+        counts[name, age_ms - took_ms] += writes
+        counts["propagation_latency", age_ms] += writes
+        counts["local_write_committed_time_ms", took_ms] += ours
+        counts["server_write_committed_time_ms", took_ms] += writes - ours
+        self._counted += writes
+        if self._counted >= COUNTED_MAX:
+            self.summarize()
 
-    def _age_ms(self, entries: Sequence[bytes]) -> int:
-        return self.wall_ms() - time_of(entries[0])
-
-    def _add(self, name: str, took_ms: int, writes: int) -> None:
-        if took_ms >= 0 and writes > 0:
-            self.summaries[name].add(took_ms, writes)
+    def summarize(self) -> Measures:
+        """Bring the summaries up to date, and return them."""
+        for (name, took_ms), writes in self._counts.items():
+            if took_ms >= 0 and writes > 0:
+                self._measures.summaries[name].add(took_ms, writes)
+        self._counts.clear()
+        self._counted = 0
+        return self._measures

@@ -84,6 +84,7 @@ class Node:
         """
         self.config = config
         self.events = events
+        self.streams_events = events.out is not None
         self.log = log
         self.computer = computer = computer or Computer()
         self.pid = computer.pid
@@ -460,8 +461,7 @@ class Node:
     def _flush_events(self) -> None:
         """Publish the batched write events and flush the event log."""
         self.publish_scheduled = False
-        if self.server.txn_ranges.waiting:
-            self.server.publish_txn_ranges()
+        self.server.publish_txn_ranges()
         self.events.flush()
 
     def _every(self, seconds: float, callback: Callable[[], None]) -> None:

@@ -56,7 +56,8 @@ def zxid_of(entry: bytes) -> int:
 
 def time_of(entry: bytes) -> int:
     """Return when its leader made an entry, in milliseconds since 1970."""
-    return int.from_bytes(entry[_TIME_AT : _TIME_AT + LONG.size], signed=True)
+    time_ms: int = LONG.unpack_from(entry, _TIME_AT)[0]
+    return time_ms
 
 
 def header_of(entry: bytes) -> TxnHeader:

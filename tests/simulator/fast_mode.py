@@ -120,6 +120,7 @@ class FastWorld(World):
 class FastHost(Host):
     """A simulated host that provides its server's disk, clock and network."""
 
+    streams_events = True
     skew_ms = 0  # of the wall clock
     port_taken = False  # by somebody outside the ensemble
     token = 0  # of the latest timer that was set

@@ -16,7 +16,7 @@ def txns_at(*times_ms: int) -> list[bytes]:
 
 def latency_summaries(times: WriteTimes) -> dict[str, tuple[int, float]]:
     """Return the count and maximum of each latency summary."""
-    found = times.summaries.items()
+    found = times.summarize().summaries.items()
     return {name: (one.count, one.maximum) for name, one in found if one.count}
 
 
@@ -26,7 +26,7 @@ def test_follower_records_proposal_and_commit_latencies() -> None:
     answered.add(3)
     times.applied(txns_at(1_040), 0, leads=False)
 
-    times.proposed(txns_at(1_030, 1_030))
+    times.proposed(list(enumerate(txns_at(1_030, 1_030))))
     answered.add(9)
     times.applied(txns_at(1_000, 1_000, 1_000), 4, leads=False)
 
@@ -48,6 +48,6 @@ def test_leader_records_quorum_ack_latency() -> None:
 
 def test_latency_is_not_recorded_when_the_leader_clock_is_ahead() -> None:
     times = WriteTimes(lambda: 1_000, Summary())
-    times.proposed(txns_at(1_001))
+    times.proposed(list(enumerate(txns_at(1_001))))
     times.applied(txns_at(1_001), 0, leads=False)
     assert set(latency_summaries(times)) == {"server_write_committed_time_ms"}
