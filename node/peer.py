@@ -107,9 +107,7 @@ class Peer:
         """
         match event:
             case on.Received() | on.Propose() | on.OwnAck() if self.role:  # every write
-                return self._apply_transitions(
-                    self._dispatch_to_role(self.role, event), now_ms
-                )
+                return self._pass_to_role(self.role, event, now_ms)
             case election.Heard() if self._reports_newer_config(event):
                 return self._adopt_newer_config(event, now_ms)
             case election.Heard() | TimerFired("resend" | "finalize"):
@@ -130,9 +128,7 @@ class Peer:
             case on.OracleSaid():
                 return self._on_oracle_answer(event, now_ms)
             case _ if self.role:
-                return self._apply_transitions(
-                    self._dispatch_to_role(self.role, event), now_ms
-                )
+                return self._pass_to_role(self.role, event, now_ms)
             case _:  # meant for a role that has ended; nobody leads here
                 return [do.HangUp(event.link)] if isinstance(event, on.LinkUp) else []
 
@@ -152,9 +148,9 @@ class Peer:
             return [failed, *self._end_role(NO_PORT, now_ms)]
         return [note(PortUnavailable("observer master", *event))]
 
-    def _dispatch_to_role(
-        self, role: Leader | Learner, event: on.Event
-    ) -> list[do.Effect]:
+    def _pass_to_role(
+        self, role: Leader | Learner, event: on.Event, now_ms: int
+    ) -> list[Effect]:
         """Pass an event to the role; a protocol violation closes only that link.
 
         A follower's own link is the one to its leader; others are observers'.
@@ -163,19 +159,20 @@ class Peer:
         if isinstance(role, Learner) and getattr(event, "link", UPSTREAM) != UPSTREAM:
             machine = role.observers
         try:
-            return machine.handle(event)
+            effects = machine.handle(event)
         except ProtocolViolation as violation:
             if not isinstance(event, on.Received):
                 raise
             down = on.LinkDown(event.link, f"protocol: {violation}")
-            return [do.HangUp(event.link), *machine.handle(down)]
+            effects = [do.HangUp(event.link), *machine.handle(down)]
+        if _TRANSITIONS.isdisjoint(map(type, effects)):
+            return [*effects]  # the usual case
+        return self._apply_transitions(effects, now_ms)
 
     def _apply_transitions(
         self, effects: Sequence[Effect], now_ms: int
     ) -> list[Effect]:
         """Carry out the effects that change the role; pass the others through."""
-        if _TRANSITIONS.isdisjoint(map(type, effects)):
-            return list(effects)  # the usual case; every packet passes through here
         result: list[Effect] = []
         for effect in effects:
             match effect:

@@ -34,7 +34,7 @@ class Majority:
         """Return the highest mark that a majority has reached; -1 if none.
 
         `marks` holds a number by sid, for example the last zxid each has on disk:
-        what a majority has reached is committed.
+        what a majority has reached is committed.  Only the voters' marks count.
         """
         voters = self.voters
         if not voters.issuperset(marks):

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Sequence
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import Proposal, first_in, last_in
+from node.broadcast.history import Proposal, last_in
 from node.broadcast.leader import Leader
 from node.clients.cleaner import Cleaner
 from node.clients.excesses import Excesses
@@ -171,8 +171,9 @@ class Requests:
 
     def delivered(self, zxid: int, applied: Iterable[Applied]) -> None:
         """Our transactions up to `zxid` have been applied to the tree."""
-        while self.batches and last_in(self.batches[0]) <= zxid:
-            self.preparer.committed(last_in(self.batches.popleft()))
+        while self.batches and (last := last_in(self.batches[0])) <= zxid:
+            self.batches.popleft()
+            self.preparer.committed(last)
         for txn in applied:
             if txn.type == Op.CLOSE_SESSION:
                 self.tracker.remove(txn.session)
@@ -186,27 +187,48 @@ class Requests:
     def take(self, *, leading: bool) -> None:
         """Pass on the client requests that have arrived since the last call."""
         service = self.service
-        role = self.peer.role
         while service.requests and service.serving:
             requests = service.requests[:]
             service.requests.clear()
-            if not leading:
-                may_forward = self.relay.may_forward
-                allowed = [
-                    r for r in requests if may_forward(UPSTREAM, r.session, r.op)
-                ]
-                if allowed:
-                    self.env.send((UPSTREAM,), [_request_batch(allowed)])
-                continue
-            writes = [request for request in requests if request.op != Op.SYNC]
-            self.waiting += writes
-            for _ in range(len(requests) - len(writes)):
-                self.env.because(())
-                self._submit(on.SyncAsked())
+            if leading:
+                self._queue(requests)
+            else:
+                self._forward(requests)
         if self.waiting and len(self.batches) < BATCHES_IN_FLIGHT:
+            role = self.peer.role
             self._propose(self._next_batch())
             if self.peer.role is not role:
                 return  # leading ended with it (zxid rollover)
+        if service.revalidations:
+            self._resume_sessions(leading=leading)
+        if service.requests:  # from the sessions that have just resumed
+            self.env.settle_soon()
+
+    def _queue(self, requests: list[Request]) -> None:
+        """Queue our own clients' writes for the next batch, and submit their syncs."""
+        writes = [request for request in requests if request.op != Op.SYNC]
+        self.waiting += writes
+        for _ in range(len(requests) - len(writes)):
+            self.env.because(())
+            self._submit(on.SyncAsked())
+
+    def _forward(self, requests: list[Request]) -> None:
+        """Send our own clients' requests to the leader."""
+        pairs = []
+        authinfos = []
+        for request in requests:
+            session, op = request.session, request.op
+            if self.relay.may_forward(UPSTREAM, session, op):
+                pairs.append(
+                    (-1, pack_request(session, request.cxid, op, request.body))
+                )
+                authinfos.append(request.ids)
+        if pairs:
+            self.env.send((UPSTREAM,), [Batch(PacketType.REQUEST, pairs, authinfos)])
+
+    def _resume_sessions(self, *, leading: bool) -> None:
+        """Decide, or ask the leader, whether sessions that moved here are alive."""
+        service = self.service
         revalidations = service.revalidations[:]
         service.revalidations.clear()
         for session, timeout_ms in revalidations:
@@ -217,8 +239,6 @@ class Requests:
                 self.relay.claim(session, UPSTREAM)
                 data = pack_touches({session: timeout_ms})
                 self._upstream(PacketType.REVALIDATE, -1, data)
-        if service.requests:  # from the sessions that have just resumed
-            self.env.settle_soon()
 
     def forwarded(self, effect: do.Prepare) -> None:
         """Queue the writes that a learner forwarded for the next batch."""
@@ -246,26 +266,29 @@ class Requests:
     def _propose(self, requests: Sequence[Request]) -> None:
         """Assign zxids to writes, prepare them, and propose them."""
         role = self._leader()
-        self.tracker.advance(self.env.now_ms())  # a new session's time begins now
+        now_ms = self.env.now_ms()
+        self.tracker.advance(now_ms)  # a new session's time begins now
         if self.moved:
             self._announce_moves()
         while requests and self.peer.role is role:
-            proposals = self._prepare(requests[: max(1, role.agreement.zxids_left)])
-            requests = requests[len(proposals) :]
-            self._submit(on.Propose(proposals))
+            first = role.next_zxid
+            room = role.agreement.zxids_left
+            proposals = self._prepare(requests[: max(1, room)], first)
+            count = len(proposals)
+            requests = requests[count:]
+            self.perform(self.peer.handle(on.Propose(proposals), now_ms))
             if self.peer.role is role:  # else the zxids of its epoch were used up
                 self.proposed.add(
                     first_in(proposals), last_in(proposals), len(proposals)
                 )
                 self.batches.append(proposals)
 
-    def _prepare(self, requests: Sequence[Request]) -> list[Proposal]:
-        """Turn writes into transactions, stopping after a reconfig."""
-        first = self._leader().next_zxid
+    def _prepare(self, requests: Sequence[Request], first: int) -> list[Proposal]:
+        """Turn writes into transactions from zxid `first`; stop after a reconfig."""
         wall_ms = self.env.wall_ms()
         prepare = self.preparer.prepare
         proposals: list[Proposal] = []
-        describe = self.proposed.wants_summaries(len(requests))
+        describe = self.proposed.in_lab and self.proposed.has_room(len(requests))
         for zxid, request in enumerate(requests, first):
             entry = prepare(request, zxid, wall_ms)
             proposals.append((zxid, entry))
@@ -437,12 +460,3 @@ class Requests:
                 self._propose(
                     [Request(0, 0, Op.DELETE_CONTAINER, body, (), self.service)]
                 )
-
-
-def _request_batch(requests: Sequence[Request]) -> Batch:
-    """Return writes as a learner sends them upstream."""
-    pairs = [
-        (-1, pack_request(request.session, request.cxid, request.op, request.body))
-        for request in requests
-    ]
-    return Batch(PacketType.REQUEST, pairs, [request.ids for request in requests])

@@ -136,7 +136,8 @@ class Server:
                 raise ProtocolViolation("too many writes while the tree is saved")
             self.deferred_packets.append((batch, event_id))
             return
-        self.handle(on.Received(link, batch), (event_id,) if event_id else ())
+        self.env.because((event_id,) if event_id else ())
+        self.perform(self.peer.handle(on.Received(link, batch), self.env.now_ms()))
 
     def tree_received(self, link: int, zxid: int, tree: Tree) -> None:
         """A SNAP's tree has arrived: write it, then resume reading its link."""
@@ -261,10 +262,6 @@ class Server:
             Note: self._publish,
         }
 
-    def logged(self, first: int, last: int, txns: int) -> None:
-        """Record that these transactions are durable."""
-        self.txn_ranges.logged.add(first, last, txns)
-
     def publish_txn_ranges(self) -> None:
         """Publish what has been gathered about writes, if anything."""
         if self.txn_ranges.waiting:
@@ -288,16 +285,17 @@ class Server:
             self.write_times.proposed(effect.proposals)
 
     def _deliver(self, effect: do.Deliver) -> None:
+        service = self.service
         entries = [entry for _, entry in effect.proposals]
         now_ms = self.env.now_ms()
         leads = self.peer.state is LEADING
-        applied = self.service.deliver(entries, now_ms)
-        if self.service.serving:  # not while we catch up
+        applied = service.deliver(entries, now_ms)
+        if service.serving:  # not while we catch up
             took_ms = self.env.now_ms() - now_ms
             self.write_times.applied(entries, took_ms, leads=leads)
         first, last = first_in(effect.proposals), last_in(effect.proposals)
         self.txn_ranges.committed.add(first, last, len(applied))
-        if self.service.tree.digest.mismatches:
+        if service.state.tree.digest.mismatches:
             self._report_mismatches()
         if leads:
             self.requests.delivered(last, applied)

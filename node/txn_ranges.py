@@ -49,9 +49,9 @@ class ProposedRange(TxnRange):
         self.in_lab = in_lab
         self.summaries: dict[int, tuple[str, int]] = {}  # request and session, by zxid
 
-    def wants_summaries(self, count: int) -> bool:
+    def has_room(self, count: int) -> bool:
         """Return whether this many more transactions would still be described."""
-        return self.in_lab and self.txns + count <= DESCRIBED_MAX
+        return self.txns + count <= DESCRIBED_MAX
 
     def take(self) -> TxnsProposed:
         """Return the event for this range, and start a new one."""

@@ -54,6 +54,8 @@ class Metrics(Measures):
     def __init__(self) -> None:
         super().__init__(COUNTERS, SUMMARIES)
         self.keyed: dict[str, Counter[str]] = {QUOTA_EXCEEDED: Counter()}
+        self.fsync_times = self.summaries["fsynctime"]  # the disk's threads add to it
+        self.batch_sizes = self.summaries["sync_processor_batch_size"]
         self.slow_syncs = 0  # beyond fsync.warningthresholdms
         self.leading_since_ms = 0  # when it began to serve as a leader
         self._unavailable_since_ms: int | None = None
@@ -83,14 +85,6 @@ class Metrics(Measures):
         count = self._handlers.get(type(event))
         if count is not None:
             count(event, now_ms)
-
-    def fsync_took(self, took_ms: float) -> None:
-        """Count one fdatasync; the disk's threads call it."""
-        self.summaries["fsynctime"].add(took_ms)
-
-    def batch_logged(self, txns: int) -> None:
-        """Record the size of one group commit."""
-        self.summaries["sync_processor_batch_size"].add(txns)
 
     def _recovered(self, event: on.Recovered, _: int) -> None:
         self.summaries["startup_txns_loaded"].add(event.replayed)

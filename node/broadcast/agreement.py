@@ -76,7 +76,7 @@ class Agreement:
             *proposed(self.membership, proposals),
             do.Send(self.followers, [Batch(PacketType.PROPOSAL, proposals)]),
             do.Append(proposals),
-            do.Sync(),
+            do.SYNC,
             do.AckSelf(last),
         ]
 
@@ -111,11 +111,14 @@ class Agreement:
             return []
         reached = self.membership.quorum.reached_by(self._marks())
         effects: list[do.Effect] = []
-        while self.outstanding and first_in(self.outstanding) <= reached:
-            _, entry = self.outstanding[0]
+        while self.outstanding:
+            first, entry = self.outstanding[0]
+            if first > reached:
+                break
             if (config := new_config(entry)) is not None:
                 return effects + self._activate(self.outstanding.popleft(), config)
-            run = self._next_run(reached)
+            last = self._batch_end(reached)
+            run = take(self.outstanding, last - first + 1)
             self.history.committed(run)
             effects.append(do.Send(self.followers, [for_each(PacketType.COMMIT, run)]))
             if self.observers:
@@ -123,7 +126,8 @@ class Agreement:
             if self.copying:
                 effects.append(self._behind_tree(run))
             effects.append(do.Deliver(run))
-            effects += self._synced_to(last_in(run))
+            if self.pending_syncs:
+                effects += self._synced_to(last)
         return effects
 
     def _behind_tree(self, run: list[Proposal]) -> do.Effect:
@@ -131,14 +135,14 @@ class Agreement:
         commits = for_each(PacketType.COMMIT, run)
         return do.Send(self.copying, [Batch(PacketType.PROPOSAL, run), commits])
 
-    def _next_run(self, reached: int) -> list[Proposal]:
-        """Take the next batch to commit: up to a reconfig or a waiting sync."""
+    def _batch_end(self, reached: int) -> int:
+        """Return the last zxid to commit at once: up to a reconfig or a waiting sync."""
         if self.pending_syncs:
             reached = min(reached, self.pending_syncs[0][0])
         if self.membership.in_flight:
             configs = (zxid for zxid, entry in self.outstanding if new_config(entry))
             reached = min(reached, next(configs, reached + 1) - 1)
-        return take(self.outstanding, reached - first_in(self.outstanding) + 1)
+        return reached
 
     def _synced_to(self, zxid: int) -> list[do.Effect]:
         """Answer the syncs that were waiting for this commit."""
@@ -179,15 +183,11 @@ class Agreement:
         return effects + self.advance()
 
     def _marks(self) -> dict[int, int]:
-        """Return the last zxid known to be on each voter's disk, by sid."""
-        quorum = self.membership.quorum
-        marks = {
-            learner.sid: learner.acked
-            for learner in self.learners.values()
-            if learner.acked >= 0 and learner.votes(quorum)
-        }
-        if self.sid in quorum.voters:
-            marks[self.sid] = self.own_ack
+        """Return the last zxid known to be on our disk and each follower's, by sid."""
+        marks = {self.sid: self.own_ack}
+        for learner in self.learners.values():
+            if learner.acked >= 0 and not learner.observer:
+                marks[learner.sid] = learner.acked
         return marks
 
 

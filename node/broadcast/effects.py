@@ -45,6 +45,9 @@ class Sync(NamedTuple):
     """Delay the remaining effects until the log is durable; other events still run."""
 
 
+SYNC = Sync()  # it has no fields, so one instance serves all writes
+
+
 class Flush(NamedTuple):
     """Make everything appended durable, blocking all other work until then."""
 

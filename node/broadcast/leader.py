@@ -140,14 +140,22 @@ class Leader:
     def handle(self, event: on.Event) -> list[do.Effect]:
         """Advance by one event and return the effects, in order."""
         match event:
-            case on.Received(link, run) if link in self.learners:
-                return self._receive(self.learners[link], run)
-            case on.Propose(proposals):
-                room = self.agreement.zxids_left >= len(proposals)
-                propose = self.agreement.propose
-                return propose(proposals) if room else self._give_up("rollover")
-            case on.OwnAck(zxid):
-                return self.agreement.own_acked(zxid)
+            case on.Received() if learner := self.learners.get(event.link):
+                effects = self._receive(learner, event.run)
+                learner.heard(self.half_ticks, self.limits)  # its stage may be new
+                return effects
+            case on.Propose():
+                if len(event.proposals) > self.agreement.zxids_left:
+                    return self._give_up("rollover")
+                return self.agreement.propose(event.proposals)
+            case on.OwnAck():
+                return self.agreement.own_acked(event.zxid)
+            case _:
+                return self._handle_rare(event)
+
+    def _handle_rare(self, event: on.Event) -> list[do.Effect]:
+        """Handle the events that are no part of a write: links, trees and timers."""
+        match event:
             case on.SyncAsked():
                 return self.agreement.sync(do.UPSTREAM)
             case on.LinkUp(link):
@@ -170,12 +178,6 @@ class Leader:
         return []  # also for a link already gone, or a timer of an earlier phase
 
     def _receive(self, learner: LearnerHandler, run: Batch) -> list[do.Effect]:
-        effects = self._answer(learner, run)
-        # Only now: the packet may have begun a new stage.
-        learner.heard(self.half_ticks, self.limits)
-        return effects
-
-    def _answer(self, learner: LearnerHandler, run: Batch) -> list[do.Effect]:
         match learner.stage, run.type:
             case Stage.ACKED_NEWLEADER | Stage.BROADCASTING, PacketType.ACK:
                 return self.agreement.acked(learner, highest(run))

@@ -22,6 +22,7 @@ from node.broadcast.learner_config import LearnerConfig, designation
 from node.broadcast.limits import Limits
 from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.phase import Phase
+from node.broadcast.reconfig import proposed
 from node.broadcast.runs import for_each, in_order, take_committed
 from node.effects import SetTimer, TimerFired, note
 from node.events import (
@@ -113,9 +114,9 @@ class Learner:
     def handle(self, event: on.Event) -> list[do.Effect]:
         """Advance by one event and return the effects, in order."""
         match event:
-            case on.Received(_, run):
+            case on.Received():
                 self.quiet = 0
-                return self._receive(run)
+                return self._receive(event.run)
             case TimerFired("tick"):
                 return self._on_half_tick()
             case on.LinkUp():
@@ -347,15 +348,14 @@ class Learner:
 
     def _log(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Log the proposals, wait for the disk, and only then acknowledge them."""
-        self._in_order(proposals)
-        self.history.last_zxid = last_in(proposals)
+        self.history.last_zxid = self._in_order(proposals)
         self.pending += proposals
         steps: dict[str, do.Effect] = {
             "write": do.Append(proposals),
-            "fsync": do.Sync(),
-            "ack": self._send(for_each(PacketType.ACK, proposals)),
+            "fsync": do.SYNC,
+            "ack": do.Send((UPSTREAM,), [for_each(PacketType.ACK, proposals)]),
         }
-        effects = self.config.proposed(proposals)
+        effects = proposed(self.config.membership, proposals)
         for step in rules.proposal_steps():
             effects.append(steps[step])
         return effects
@@ -365,10 +365,9 @@ class Learner:
         if not self.accepted:
             commits = for_each(PacketType.COMMIT, proposals)
             return self._collect(proposals) + self._commit_in_sync(commits)
-        self._in_order(proposals)
-        self.history.last_zxid = last_in(proposals)
+        self.history.last_zxid = self._in_order(proposals)
         self.history.committed(proposals)
-        return [do.Append(proposals), do.Deliver(proposals), do.Sync()]
+        return [do.Append(proposals), do.Deliver(proposals), do.SYNC]
 
     def _commit(self, run: Batch) -> list[do.Effect]:
         proposals = take_committed(self.pending, run.pairs)
@@ -393,9 +392,11 @@ class Learner:
             return informed  # NEWLEADER will bring the configuration
         return self.config.activate(entry, leader, informed)
 
-    def _in_order(self, proposals: Sequence[Proposal]) -> None:
+    def _in_order(self, proposals: Sequence[Proposal]) -> int:
+        """Check that proposals continue our log; return the last one's zxid."""
         base = self.history.last_zxid if self.tree_zxid == -1 else self.tree_zxid
         self.last_heard = in_order(proposals, self.last_heard or base)
+        return self.last_heard
 
     def _hear(self, run: Batch) -> list[do.Effect]:
         """Handle broadcast-phase packets other than proposals and commits."""

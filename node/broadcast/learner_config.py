@@ -29,10 +29,6 @@ class LearnerConfig:
         """The version of this server's active configuration."""
         return self.membership.committed.version
 
-    def proposed(self, proposals: Iterable[Proposal]) -> list[do.Effect]:
-        """Persist the configuration of a reconfig proposal before it is logged."""
-        return proposed(self.membership, proposals)
-
     def accept(
         self, text: bytes | None, unlogged: Iterable[Proposal]
     ) -> list[do.Effect]:
@@ -46,7 +42,7 @@ class LearnerConfig:
         effects = []
         if config.version != self.membership.last_seen.version:
             effects = reconfigured(self.membership, config, committed=False)
-        return effects + self.proposed(unlogged)
+        return effects + proposed(self.membership, unlogged)
 
     def use(self, pending: Iterable[Proposal], serve: do.Effect) -> list[do.Effect]:
         """Activate that configuration on UPTODATE, unless it changes our role.

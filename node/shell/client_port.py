@@ -140,8 +140,10 @@ class ClientPort:
             client = self.clients.get(conn)
             if client is not None:
                 client.flush()
+        if not self.throttled:
+            return
         below_half_limit = self.owner.service.outstanding <= self.limit // 2
-        if self.throttled and below_half_limit and not self.too_many_bytes():
+        if below_half_limit and not self.too_many_bytes():
             throttled, self.throttled = self.throttled, {}
             for client in throttled:
                 client.update_reading()

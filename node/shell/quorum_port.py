@@ -75,6 +75,7 @@ class QuorumPort:
         self.owner = owner
         self.faults = faults
         self.links: dict[int, Link] = {}
+        self.unflushed = False  # whether packets were queued since the last `flush`
         self.last_link_number = UPSTREAM
         self.server: Listeners | None = None
         self.dialing: asyncio.Task[None] | None = None
@@ -170,6 +171,7 @@ class QuorumPort:
     def send(self, links: tuple[int, ...], batches: Sequence[Batch]) -> None:
         """Queue packets on some links, encoding them only once."""
         data = pack_packets(*batches)
+        self.unflushed = True
         for number in links:
             link = self.links.get(number)
             if link is not None:
@@ -182,6 +184,7 @@ class QuorumPort:
 
     def flush(self) -> None:
         """Write the queued packets of every link."""
+        self.unflushed = False
         for link in list(self.links.values()):
             if link.out:
                 link.write()

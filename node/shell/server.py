@@ -11,7 +11,6 @@ from node.admin.commands import Commands
 from node.admin.metrics import Metrics
 from node.admin.view import View
 from node.admin.words import FourLetterWords
-from node.clients.service import Service
 from node.clients.session import SessionTracker
 from node.config import Config, ConfigError
 from node.effects import EXTERNAL_CAUSE, Note, note
@@ -104,6 +103,7 @@ class Node:
         faults = self.node_faults if lab else None
         self.store = computer.open_store(config, self, faults)
         self.server = Server(config, self)
+        self.service = self.server.service
         peers = set(config.servers) - {config.my_id}
         self.link_faults = LinkFaults(lab, peers, self.publish, computer.rng)
         self.stepping = Stepping(
@@ -289,11 +289,6 @@ class Node:
     # --- what the ports and the views look at -----------------------------------
 
     @property
-    def service(self) -> Service:
-        """The state machine that serves clients."""
-        return self.server.service
-
-    @property
     def peer(self) -> Peer:
         """The state machine that runs elections and Zab."""
         return self.server.peer
@@ -324,8 +319,8 @@ class Node:
 
     def logged(self, first: int, last: int, txns: int) -> None:
         """Record that a batch of transactions is durable."""
-        self.metrics.batch_logged(txns)
-        self.server.logged(first, last, txns)
+        self.metrics.batch_sizes.add(txns)
+        self.server.txn_ranges.logged.add(first, last, txns)
 
     def settle(self) -> None:
         """Let the server process all queued work and send the output."""
@@ -455,8 +450,10 @@ class Node:
 
     def flush(self) -> None:
         """Write the queued output for peers and clients."""
-        self.quorum_port.flush()
-        self.client_port.flush()
+        if self.quorum_port.unflushed:
+            self.quorum_port.flush()
+        if self.service.dirty or self.client_port.throttled:
+            self.client_port.flush()
 
     def _flush_events(self) -> None:
         """Publish the batched write events and flush the event log."""

@@ -48,7 +48,7 @@ def open_store(config: Config, owner: StoreOwner, faults: NodeFaults | None) -> 
 
     def disk(directory: str, *, forced: bool = True) -> Disk:
         folder = Path(directory, "version-2")
-        files = Files(folder, owner.metrics.fsync_took, forced=forced)
+        files = Files(folder, owner.metrics.fsync_times.add, forced=forced)
         return files if faults is None else FaultyFiles(files, faults)
 
     forced = config.extra.get("forceSync", "yes") != "no"

@@ -218,7 +218,7 @@ class Store:
             self.env.fail(error)
             return
         took_ms = self.env.now_ms() - started_ms
-        self._logged(batch)
+        self.env.logged(batch.first, batch.last, batch.txns)
         if took_ms > self.slow_sync_ms:
             self.env.publish(note(SlowSync(took_ms)))
         self._run_callbacks(callbacks)
@@ -239,14 +239,11 @@ class Store:
         if running is not None or self._queued_jobs:
             self._run_or_fail(self.env.syncer.finish)
         if running is not None:
-            self._logged(running)
+            self.env.logged(running.first, running.last, running.txns)
         batch = self.log.take()
         if batch is not None:
             self._run_or_fail(partial(self.log.write, batch))
-            self._logged(batch)
-
-    def _logged(self, batch: LogBatch) -> None:
-        self.env.logged(batch.first, batch.last, batch.txns)
+            self.env.logged(batch.first, batch.last, batch.txns)
 
     # --- the tree ---------------------------------------------------------------
 

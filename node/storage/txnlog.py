@@ -152,8 +152,9 @@ class TxnLog:
             return
         data = b"".join(parts)
         parts.clear()
-        if self._preallocate_bytes:
-            self._reserve(self._end + len(data) + MARGIN_BYTES)
+        needed = self._end + len(data) + MARGIN_BYTES
+        if needed >= self._zeroed and self._preallocate_bytes:
+            self._reserve(needed)
         self.disk.write(self._name, self._end, data)
         self.disk.sync(self._name)
         self._end += len(data)

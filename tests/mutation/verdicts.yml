@@ -22,9 +22,9 @@ equivalent:
     begin() sets it before the first proposal
   "node/broadcast/agreement.py Agreement.__init__: self.own_ack = -1 → self.own_ack = -2": *begin
   "node/broadcast/agreement.py Agreement.__init__: self.own_ack = -1 → self.own_ack = -0": *begin
-  "node/broadcast/agreement.py Agreement._marks: learner.acked >= 0 and learner.votes(quorum) → learner.acked >= 1 and learner.votes(quorum)": &nothing
+  "node/broadcast/agreement.py Agreement._marks: learner.acked >= 0 and (not learner.observer) → learner.acked >= 1 and (not learner.observer)": &nothing
     acked is -1, or a zxid of an epoch that begins with 1
-  "node/broadcast/agreement.py Agreement._marks: learner.acked >= 0 and learner.votes(quorum) → learner.acked > 0 and learner.votes(quorum)": *nothing
+  "node/broadcast/agreement.py Agreement._marks: learner.acked >= 0 and (not learner.observer) → learner.acked > 0 and (not learner.observer)": *nothing
   "node/broadcast/agreement.py Agreement.acked: zxid <= learner.acked → zxid < learner.acked":
     an ACK that is repeated moves no mark, so nothing more is committed
   "node/broadcast/leader.py Leader._on_half_tick: -1 → -0": &acked

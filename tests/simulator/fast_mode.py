@@ -182,7 +182,7 @@ class FastHost(Host):
 
     def logged(self, first: int, last: int, txns: int) -> None:
         """Report that these transactions are durable."""
-        self.server.logged(first, last, txns)
+        self.server.txn_ranges.logged.add(first, last, txns)
 
     def disk_failed(self, error: OSError) -> None:
         """Crash the server."""

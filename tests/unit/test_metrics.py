@@ -45,7 +45,7 @@ def test_events_are_counted_under_zookeeper_metric_names() -> None:
 def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     monitor = {"version": "3.8.0", "znode_count": 5, "avg_latency": 0.25}
     metrics = metrics_after_failover()
-    metrics.fsync_took(2.5)
+    metrics.fsync_times.add(2.5)
     text = exposition(monitor, {}, [metrics])
     families = {one.name: one for one in text_string_to_metric_families(text)}
     assert families["znode_count"].samples[0].value == 5
