@@ -2,7 +2,6 @@
 
 from collections import deque
 from collections.abc import Iterable, Sequence
-from itertools import islice
 
 from node.broadcast.history import Proposal
 from node.wire.errors import ProtocolViolation
@@ -50,13 +49,15 @@ def take_committed(
 
     Raises ProtocolViolation, and takes none, if they are not.
     """
-    oldest = [zxid for zxid, _ in islice(pending, len(commits))]
-    if oldest == [zxid for zxid, _ in commits]:
-        return take(pending, len(commits))
-    for at, (zxid, _) in enumerate(commits):
-        if oldest[at : at + 1] != [zxid]:
-            waiting = f"0x{oldest[at]:x}" if at < len(oldest) else "none"
-            raise ProtocolViolation(
-                f"Committing zxid 0x{zxid:x} but next pending txn {waiting}"
-            )
-    raise AssertionError("unequal lists without a difference")
+    for (zxid, _), (oldest, _) in zip(commits, pending, strict=False):
+        if zxid != oldest:
+            raise _unexpected_commit(zxid, f"0x{oldest:x}")
+    if len(commits) > len(pending):
+        raise _unexpected_commit(commits[len(pending)][0], "none")
+    return [pending.popleft() for _ in commits]
+
+
+def _unexpected_commit(zxid: int, expected: str) -> ProtocolViolation:
+    return ProtocolViolation(
+        f"Committing zxid 0x{zxid:x} but next pending txn {expected}"
+    )

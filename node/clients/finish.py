@@ -114,7 +114,7 @@ class Finisher:
         self.state.replied(conn, finished(request, applied), applied.zxid, took_ms)
         if self.state.settings.audit_user:
             self.state.notes.extend(audited(conn, request, applied))
-        if conn.pending:
+        if conn.pending and (conn.paused or conn.pending[0].op not in COMMITTED):
             self._drain(conn, now_ms)
 
     def _drain(self, conn: Connection, now_ms: int) -> None:
@@ -188,7 +188,7 @@ def _caused(request: Pending, applied: Applied) -> bool:
         return applied.type == Op.ERROR
     if op not in _WITH_PATH or not applied.path:
         return True
-    path = str(body[4 : 4 + int.from_bytes(body[:4])], "utf-8", "replace")
+    path = body[4 : 4 + int.from_bytes(body[:4])].decode("utf-8", "replace")
     return applied.path.startswith(path)  # a sequential node's name is longer
 
 

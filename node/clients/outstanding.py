@@ -13,17 +13,25 @@ from node.tree.znodes import Tree, Znode, parent_of
 class Change:
     """The state of one znode after the outstanding transactions are applied."""
 
-    exists = True
-    version = 0
-    cversion = 0
-    aversion = 0
-    child_count = 0
-    size = 0  # bytes of data
+    __slots__ = (
+        "acl",
+        "aversion",
+        "child_count",
+        "cversion",
+        "exists",
+        "owner",
+        "size",
+        "version",
+        "zxid",
+    )
 
     def __init__(self, zxid: int, owner: int, acl: int | bytes) -> None:
         self.zxid = zxid  # the last transaction that changes it
         self.owner = owner
         self.acl = acl  # bytes: a list that is not numbered yet
+        self.exists = True
+        self.version = self.cversion = self.aversion = self.child_count = 0
+        self.size = 0  # bytes of data
 
 
 def _of(zxid: int, node: Change | Znode) -> Change:

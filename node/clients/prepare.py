@@ -86,6 +86,7 @@ class Preparer:
         self.enforce_quota = enforce_quota
         self.excesses: list[quotas.Excess] = []  # for the owner to empty
         self._outstanding = OutstandingChanges(tree)
+        self._session_err = Err.OK  # of the request that is being prepared
         self._handlers: dict[int, Callable[[Request, int], Outcome]] = {
             Op.SET_DATA: self._set_data,
             Op.CREATE: self._create,
@@ -108,10 +109,16 @@ class Preparer:
         `now_ms` is the wall clock, which becomes ctime or mtime.  Whatever the
         client sent, this returns an entry.
         """
+        op = request.op
+        self._session_err = Err.OK
+        if self.tracker is not None and op != Op.CLOSE_SESSION:  # anybody may close one
+            self._session_err = self.tracker.check(request.session, request.owner)
         try:
-            self._check_owner(request)
-            handler = self._handlers.get(request.op)
-            if handler is None or request.op == Op.CHECK:  # only valid in a multi
+            if self._session_err == Err.SESSION_MOVED:
+                # Any other result could reach the session's new connection as a reply.
+                raise Refused(Err.SESSION_MOVED)
+            handler = self._handlers.get(op)
+            if handler is None or op == Op.CHECK:  # only valid in a multi
                 raise Refused(Err.UNIMPLEMENTED)
             kind, record = handler(request, zxid)
         except Refused as refused:
@@ -156,22 +163,24 @@ class Preparer:
         (length,) = _int(body)
         if length == -1:
             read(SetDataRequest, body, 0)
-            self._check_session(request)
+            self._check_session()
             raise Refused(Err.BAD_ARGUMENTS)  # setData without a path
         (size,) = _int(body, 4 + length) if length >= 0 else (-2,)
         if size < -1:
             raise MalformedRecord("setData")
-        end = 8 + length + max(size, 0)
+        if size == -1:  # null
+            size = 0
+        end = 8 + length + size
         (expected,) = _int(body, end)
-        path = str(body[4 : 4 + length], "utf-8", "replace")
-        self._check_session(request)
+        path = body[4 : 4 + length].decode("utf-8", "replace")
+        self._check_session()
         known = self._known(path)
         self._allow(known, Perm.WRITE, request)
         if self.enforce_quota:
-            self._check_quota(path, 0, max(size, 0) - data_bytes(known))
+            self._check_quota(path, 0, size - data_bytes(known))
         change = self._outstanding.edit(path, zxid)
         change.version = version = _next_version(change.version, expected)
-        change.size = max(size, 0)
+        change.size = size
         return Op.SET_DATA, body[:end] + INT.pack(version)
 
     def _create(self, request: Request, zxid: int) -> Outcome:
@@ -186,10 +195,12 @@ class Preparer:
         if flags or with_ttl:
             self._check_mode(flags, ttl_ms, with_ttl=with_ttl)
         ephemeral = flags in EPHEMERAL_FLAGS
-        self._check_session(request, local_too=not ephemeral)
+        self._check_session()
+        if ephemeral:
+            self._check_global_session(request)
         if raw_path is None:
             raise MalformedRecord("create without a path")
-        path = str(raw_path, "utf-8", "replace")
+        path = raw_path.decode("utf-8", "replace")
         if "/" not in path or "\0" in path:
             raise Refused(Err.BAD_ARGUMENTS)
         acl = self._settled(body[at:acl_end], request)
@@ -227,7 +238,7 @@ class Preparer:
 
     def _delete(self, request: Request, zxid: int) -> Outcome:
         wanted = read(DeleteRequest, request.body, 0)[0]
-        self._check_session(request)
+        self._check_session()
         path = wanted.path
         if path is None:
             raise MalformedRecord("delete without a path")
@@ -261,7 +272,7 @@ class Preparer:
 
     def _set_acl(self, request: Request, zxid: int) -> Outcome:
         wanted = read(SetACLRequest, request.body, 0)[0]
-        self._check_session(request)
+        self._check_session()
         path = wanted.path or ""
         if not is_valid(path):
             raise Refused(Err.BAD_ARGUMENTS)
@@ -276,7 +287,7 @@ class Preparer:
 
     def _check(self, request: Request, _zxid: int) -> Outcome:
         wanted = read(CheckVersionRequest, request.body, 0)[0]
-        self._check_session(request)
+        self._check_session()
         path = wanted.path or ""
         known = self._known(path)
         self._allow(known, Perm.READ, request)
@@ -333,7 +344,7 @@ class Preparer:
         reconfig = self.reconfig
         if reconfig is None or not reconfig.membership.dynamic:
             raise Refused(Err.RECONFIG_DISABLED)
-        self._check_session(request)
+        self._check_session()
         ensemble = wanted(reconfig, request.body, zxid)
         if isinstance(ensemble, int):
             raise Refused(ensemble)
@@ -345,22 +356,16 @@ class Preparer:
 
     # --- what they ask --------------------------------------------------------
 
-    def _check_owner(self, request: Request) -> None:
-        """Refuse a request forwarded by a server that no longer owns its session.
+    def _check_session(self) -> None:
+        """Refuse the request that is being prepared if its session has ended."""
+        if self._session_err:
+            raise Refused(self._session_err)
 
-        Any other result could reach the session's new connection as a reply.  Anybody
-        may close a session, as in ZooKeeper.
-        """
-        if self.tracker is None or request.op == Op.CLOSE_SESSION:
-            return
-        if self.tracker.check(request.session, request.owner) == Err.SESSION_MOVED:
-            raise Refused(Err.SESSION_MOVED)
-
-    def _check_session(self, request: Request, *, local_too: bool = True) -> None:
+    def _check_global_session(self, request: Request) -> None:
+        """Refuse a request unless all servers know its session."""
         if self.tracker is not None:
-            session = request.session
-            owner = request.owner
-            if err := self.tracker.check(session, owner, local_too=local_too):
+            err = self.tracker.check(request.session, request.owner, local_too=False)
+            if err:
                 raise Refused(err)
 
     def _known(self, path: str) -> Change | Znode:

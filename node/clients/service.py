@@ -267,7 +267,7 @@ class Service:
                 and not chunk[stop - 1]  # no watch
                 and not pending
             ):
-                node = node_at(str(chunk[at + 16 : stop - 1], "utf-8", "replace"))
+                node = node_at(chunk[at + 16 : stop - 1].decode("utf-8", "replace"))
                 if node and node.data is not None and granted(node.acl, 0) & _READ:
                     stat, data = node.stat or node.packed_stat(), node.data
                     if op == _EXISTS:
@@ -297,7 +297,7 @@ class Service:
 
     def _at_once(self, conn: Connection) -> tuple[dict[str, Znode], frozenset[int]]:
         """Return the nodes and the request types that may take the fast path."""
-        if not self._logins.may_forward(conn):
+        if self.settings.auth.enforced and not self._logins.may_forward(conn):
             return {}, frozenset()  # `_request` checks who must log in first
         rules = self.state.read_only or conn.session in self.state.local
         return self.state.tree.nodes, frozenset() if rules else WRITES

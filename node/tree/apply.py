@@ -66,13 +66,20 @@ _int = INT.unpack_from
 class Applied:
     """The result of applying a transaction, for the reply and the watches."""
 
-    err = 0
-    path = ""
-    node: Znode | None = None  # the znode that it changed; None if deleted
-    triggers: tuple[Trigger, ...] = ()  # the events that may fire watches
-    results: "list[Applied] | None" = None  # of a multi: one per operation
-    body = b""  # in a multi: the reply's body, packed right after this operation
-    stat = b""  # in a multi: a created node's Stat, in case the client sent create2
+    __slots__ = (
+        "body",
+        "cxid",
+        "err",
+        "node",
+        "path",
+        "results",
+        "session",
+        "stat",
+        "time_ms",
+        "triggers",
+        "type",
+        "zxid",
+    )
 
     def __init__(
         self, session: int, cxid: int, zxid: int, time_ms: int, type_: int
@@ -82,6 +89,13 @@ class Applied:
         self.zxid = zxid
         self.time_ms = time_ms
         self.type = type_
+        self.err = 0
+        self.path = ""
+        self.node: Znode | None = None  # the znode that it changed; None if deleted
+        self.triggers: tuple[Trigger, ...] = ()  # the events that may fire watches
+        self.results: list[Applied] | None = None  # of a multi: one per operation
+        self.body = b""  # in a multi: the reply's body, packed after this operation
+        self.stat = b""  # in a multi: a created node's Stat, for a create2
 
 
 def apply(tree: Tree, entry: bytes) -> Applied:
@@ -90,22 +104,23 @@ def apply(tree: Tree, entry: bytes) -> Applied:
     Raises MalformedRecord if the entry is not a transaction; the tree can then no
     longer be trusted, so the caller must give up the entry's source.
     """
-    if (
-        tree.acls.growth_left < 0
-    ):  # not afterwards: triggers name the ACLs of deleted nodes
+    # Not afterwards, because triggers name the ACLs of deleted nodes.
+    if tree.acls.growth_left < 0:
         tree.drop_unused_acls()
     try:
-        applied = Applied(*_header(entry))
-        handler = _HANDLERS.get(applied.type)
+        session, cxid, zxid, time_ms, kind = _header(entry)
+        applied = Applied(session, cxid, zxid, time_ms, kind)
+        handler = _HANDLERS.get(kind)
         if handler is None:
-            raise MalformedRecord(f"transaction of type {applied.type}")
+            raise MalformedRecord(f"transaction of type {kind}")
         handler(tree, applied, entry, HEADER_BYTES)
     except struct.error as error:
         raise MalformedRecord(f"transaction: {error}") from error
     # Last, so that a snapshot begun inside a multi cannot claim the whole of it.
-    tree.processed_zxid = max(tree.processed_zxid, applied.zxid)
-    if entry[-12:-8] == DIGEST_HEAD or not applied.zxid % HISTORY_INTERVAL:
-        _check_digest(tree, applied.zxid, entry)
+    if zxid > tree.processed_zxid:  # noqa: PLR1730 (faster than max)
+        tree.processed_zxid = zxid
+    if entry[-12:-8] == DIGEST_HEAD or not zxid % HISTORY_INTERVAL:
+        _check_digest(tree, zxid, entry)
     return applied
 
 
@@ -139,7 +154,7 @@ def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     (length,) = _int(entry, at)
     at += 4
     end = at + length
-    path = str(entry[at:end], "utf-8", "replace")
+    path = entry[at:end].decode("utf-8", "replace")
     (size,) = _int(entry, end)
     at = end + 4
     end = at + size if size > 0 else at
@@ -169,9 +184,9 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     # Fields are sliced out here, as in `_set_data`.
     (length,) = _int(entry, at)
     end = at + 4 + length
-    path = str(entry[at + 4 : end], "utf-8", "replace")
+    path = entry[at + 4 : end].decode("utf-8", "replace")
     (size,) = _int(entry, end)
-    at = end + 4 + max(size, 0)
+    at = end + 4 + (size if size > 0 else 0)
     data = entry[end + 4 : at] if size >= 0 else None
     if length < 0 or size < -1 or at > len(entry) or not is_path(path):
         raise MalformedRecord(f"create of {length} and {size} bytes: {path!r}")

@@ -182,7 +182,10 @@ def unpack_packets(buffer: bytes, at: int = 0) -> tuple[list[Batch], int]:
     batches: list[Batch] = []
     while len(buffer) - at >= _BARE.size:
         bare = buffer.startswith(_NO_DATA_OR_AUTHINFO, at + 12)
-        batch, at = (_unpack_bare_batch if bare else _unpack_batch)(buffer, at)
+        if bare:
+            batch, at = _unpack_bare_batch(buffer, at)
+        else:
+            batch, at = _unpack_batch(buffer, at)
         if not batch.pairs:
             break
         batches.append(batch)
@@ -200,7 +203,7 @@ def _unpack_bare_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
         if next_kind != kind or length != -1 or ids != -1:
             break
         pairs.append((zxid, None))
-    return Batch(kind, pairs), at + 20 * len(pairs)
+    return _new(Batch, (kind, pairs, ())), at + 20 * len(pairs)
 
 
 def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
@@ -229,11 +232,12 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
             raw_authinfo = buffer[stop:after]
             at = after
         if authinfo is not None:
-            authinfos += [None] * (len(pairs) - 1 - len(authinfos))
+            while len(authinfos) < len(pairs) - 1:
+                authinfos.append(None)
             authinfos.append(authinfo)
         if kind not in BROADCAST_TYPES:
             break
-    return Batch(kind, pairs, tuple(authinfos)), at
+    return _new(Batch, (kind, pairs, tuple(authinfos))), at
 
 
 def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
@@ -242,7 +246,8 @@ def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
         return None, at
     kind, zxid, length = _HEAD.unpack_from(buffer, at)
     start = at + 16
-    if length > (limits.proposal_max() if kind in _TXN_TYPES else limits.packet_max()):
+    oversized = length > limits.packet_max()
+    if oversized and (kind not in _TXN_TYPES or length > limits.proposal_max()):
         raise _too_long(kind, length)
     if length < -1:
         raise ProtocolViolation(f"packet type {kind} with {length} bytes")
@@ -251,17 +256,16 @@ def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
         return None, at
     (count,) = _INT.unpack_from(buffer, stop)
     data = None if length < 0 else buffer[start:stop]
-    if data is not None and length > limits.packet_max():
+    if data is not None and oversized:
         data = within_size_limit(data)  # shortened for our log and our learners
         if len(data) > limits.packet_max():
             raise _too_long(kind, length)
-    packet = Batch.of(kind, zxid, data)
     if count == -1:
-        return packet, stop + 4
+        return Batch.of(kind, zxid, data), stop + 4
     authinfo, after = _unpack_authinfo(buffer, stop + 4, count)
     if authinfo is None:
         return None, at
-    return packet._replace(authinfos=(authinfo,)), after
+    return Batch(kind, [(zxid, data)], (authinfo,)), after
 
 
 def _too_long(kind: int, length: int) -> ProtocolViolation:
