@@ -278,9 +278,7 @@ class Requests:
             requests = requests[count:]
             self.perform(self.peer.handle(on.Propose(proposals), now_ms))
             if self.peer.role is role:  # else the zxids of its epoch were used up
-                self.proposed.add(
-                    first_in(proposals), last_in(proposals), len(proposals)
-                )
+                self.proposed.add(first, first + count - 1, count)
                 self.batches.append(proposals)
 
     def _prepare(self, requests: Sequence[Request], first: int) -> list[Proposal]:

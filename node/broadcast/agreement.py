@@ -136,7 +136,7 @@ class Agreement:
         return do.Send(self.copying, [Batch(PacketType.PROPOSAL, run), commits])
 
     def _batch_end(self, reached: int) -> int:
-        """Return the last zxid to commit at once: up to a reconfig or a waiting sync."""
+        """Return the last zxid to commit at once; a reconfig or a sync ends a batch."""
         if self.pending_syncs:
             reached = min(reached, self.pending_syncs[0][0])
         if self.membership.in_flight:

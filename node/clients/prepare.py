@@ -174,8 +174,7 @@ class Preparer:
         (expected,) = _int(body, end)
         path = body[4 : 4 + length].decode("utf-8", "replace")
         self._check_session()
-        known = self._known(path)
-        self._allow(known, Perm.WRITE, request)
+        known = self._accessible(path, Perm.WRITE, request)
         if self.enforce_quota:
             self._check_quota(path, 0, size - data_bytes(known))
         change = self._outstanding.edit(path, zxid)
@@ -195,19 +194,16 @@ class Preparer:
         if flags or with_ttl:
             self._check_mode(flags, ttl_ms, with_ttl=with_ttl)
         ephemeral = flags in EPHEMERAL_FLAGS
-        self._check_session()
         if ephemeral:
             self._check_global_session(request)
+        self._check_session()
         if raw_path is None:
             raise MalformedRecord("create without a path")
         path = raw_path.decode("utf-8", "replace")
         if "/" not in path or "\0" in path:
             raise Refused(Err.BAD_ARGUMENTS)
         acl = self._settled(body[at:acl_end], request)
-        parent = self._outstanding.at(parent_of(path))
-        if parent is None:
-            raise Refused(Err.NO_NODE)
-        self._allow(parent, Perm.CREATE, request)
+        parent = self._parent(path, Perm.CREATE, request)
         named = body[:data_at]
         if flags in SEQUENTIAL_FLAGS:
             path += f"{parent.cversion:010d}"
@@ -244,10 +240,7 @@ class Preparer:
             raise MalformedRecord("delete without a path")
         if "/" not in path or "\0" in path or path in RESERVED_PATHS:
             raise Refused(Err.BAD_ARGUMENTS)
-        parent = self._outstanding.at(parent_of(path))
-        if parent is None:
-            raise Refused(Err.NO_NODE)
-        self._allow(parent, Perm.DELETE, request)
+        self._parent(path, Perm.DELETE, request)
         known = self._outstanding.at(path)
         if known is None:
             raise Refused(Err.NO_NODE)
@@ -262,7 +255,9 @@ class Preparer:
         if request.session:
             raise Refused(Err.BAD_ARGUMENTS)
         path = read_ustring(request.body, 0)[0] or ""
-        known = self._known(path)
+        known = self._outstanding.at(path)
+        if known is None or not path:
+            raise _missing(path)
         if child_count(known):
             raise Refused(Err.NOT_EMPTY)
         if not known.owner or is_session(known.owner):
@@ -277,8 +272,7 @@ class Preparer:
         if not is_valid(path):
             raise Refused(Err.BAD_ARGUMENTS)
         acl = self._settled(pack(RequestedAclList(wanted.acl)), request)
-        known = self._known(path)
-        self._allow(known, Perm.ADMIN, request)
+        known = self._accessible(path, Perm.ADMIN, request)
         version = _next_version(known.aversion, wanted.version)
         change = self._outstanding.edit(path, zxid)
         change.aversion = version
@@ -289,8 +283,7 @@ class Preparer:
         wanted = read(CheckVersionRequest, request.body, 0)[0]
         self._check_session()
         path = wanted.path or ""
-        known = self._known(path)
-        self._allow(known, Perm.READ, request)
+        known = self._accessible(path, Perm.READ, request)
         version = _next_version(known.version, wanted.version)
         return Op.CHECK, ustring_bytes(path) + INT.pack(version)
 
@@ -348,7 +341,7 @@ class Preparer:
         ensemble = wanted(reconfig, request.body, zxid)
         if isinstance(ensemble, int):
             raise Refused(ensemble)
-        self._allow(self._known(CONFIG_PATH), Perm.WRITE, request)
+        self._accessible(CONFIG_PATH, Perm.WRITE, request)
         change = self._outstanding.edit(CONFIG_PATH, zxid)
         change.version = -1
         data = ustring_bytes(CONFIG_PATH) + buffer_bytes(ensemble.config.encode())
@@ -368,16 +361,23 @@ class Preparer:
             if err:
                 raise Refused(err)
 
-    def _known(self, path: str) -> Change | Znode:
-        """Return a node's pending state; refuse a bad path or a missing node."""
+    def _accessible(self, path: str, perm: int, request: Request) -> Change | Znode:
+        """Return a node's pending state, if it exists and the request has `perm`."""
         known = self._outstanding.at(path)
         if known is None or not path:
-            raise Refused(Err.NO_NODE if is_valid(path) else Err.BAD_ARGUMENTS)
+            raise _missing(path)
+        if not self.tree.acls.allows(known.acl, perm, request.ids):
+            raise Refused(Err.NO_AUTH)
         return known
 
-    def _allow(self, known: Change | Znode, wanted: int, request: Request) -> None:
-        if not self.tree.acls.allows(known.acl, wanted, request.ids):
+    def _parent(self, path: str, perm: int, request: Request) -> Change | Znode:
+        """Return a node's parent, if that exists and the request has `perm` on it."""
+        parent = self._outstanding.at(parent_of(path))
+        if parent is None:
+            raise Refused(Err.NO_NODE)
+        if not self.tree.acls.allows(parent.acl, perm, request.ids):
             raise Refused(Err.NO_AUTH)
+        return parent
 
     def _check_quota(self, path: str, nodes: int, size: int) -> None:
         """Refuse a write that exceeds a hard quota; only report a soft one."""
@@ -409,6 +409,11 @@ class Preparer:
         settled = acl_bytes(entries)
         _check_size(len(request.body) + len(settled))
         return settled
+
+
+def _missing(path: str) -> Refused:
+    """Return the refusal for a path at which there is no node."""
+    return Refused(Err.NO_NODE if is_valid(path) else Err.BAD_ARGUMENTS)
 
 
 def _check_size(size: int) -> None:

@@ -125,6 +125,10 @@ class Node:
         )
         self.fault_commands = self._fault_commands() if lab else {}
         restore(self.fault_commands, computer.variables.get("QUORUMLAB_FAULTS", ""))
+        self._init_admin()
+
+    def _init_admin(self) -> None:
+        """Create what answers four-letter words, AdminServer commands and scrapes."""
         view = View(self)
         self.words = FourLetterWords(view)
         self.commands = Commands(view)

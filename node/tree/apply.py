@@ -186,7 +186,7 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     end = at + 4 + length
     path = entry[at + 4 : end].decode("utf-8", "replace")
     (size,) = _int(entry, end)
-    at = end + 4 + (size if size > 0 else 0)
+    at = end + 4 + max(size, 0)
     data = entry[end + 4 : at] if size >= 0 else None
     if length < 0 or size < -1 or at > len(entry) or not is_path(path):
         raise MalformedRecord(f"create of {length} and {size} bytes: {path!r}")
