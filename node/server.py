@@ -136,8 +136,7 @@ class Server:
                 raise ProtocolViolation("too many writes while the tree is saved")
             self.deferred_packets.append((batch, event_id))
             return
-        self.env.because((event_id,) if event_id else ())
-        self.perform(self.peer.handle(on.Received(link, batch), self.env.now_ms()))
+        self.handle(on.Received(link, batch), (event_id,) if event_id else ())
 
     def tree_received(self, link: int, zxid: int, tree: Tree) -> None:
         """A SNAP's tree has arrived: write it, then resume reading its link."""

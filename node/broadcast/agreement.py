@@ -96,7 +96,7 @@ class Agreement:
         if zxid <= learner.acked:
             return []  # the answer to UPTODATE repeats the ACK of NEWLEADER
         learner.acked = zxid
-        return self.advance() if learner.votes(self.membership.quorum) else []
+        return self.advance()
 
     def sync(self, link: int) -> list[do.Effect]:
         """Answer a client's `sync` once everything proposed before it is committed."""
