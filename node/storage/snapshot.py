@@ -19,7 +19,7 @@ from node.storage.seals import END
 from node.tree import quotas
 from node.tree.acl import AclTable
 from node.tree.digest import TreeDigest
-from node.tree.znodes import Tree, Znode, is_path
+from node.tree.znodes import Tree, Znode
 from node.wire import limits
 from node.wire.jute import (
     INT,
@@ -49,7 +49,8 @@ _SESSION = struct.Struct(">qi")
 _NUMBER_AND_COUNT = struct.Struct(">qi")  # number of an ACL, entries in it
 # number of the ACL, czxid mzxid ctime mtime, version cversion aversion, owner pzxid
 _ACL_AND_STAT = struct.Struct(">qqqqqiiiqq")
-_unpack_acl_and_stat = _ACL_AND_STAT.unpack_from
+_STAT_BYTES = _ACL_AND_STAT.size
+_unpack_acl_and_stat, _unpack_int = _ACL_AND_STAT.unpack_from, INT.unpack_from
 
 
 def file_chunks(tree: Tree, _zxid: int) -> Iterator[bytes]:
@@ -340,51 +341,48 @@ class BodyReader:
 
         A large tree spends most of its restart here: one loop, few calls.
         """
-        tree, nodes, size = self.tree, self.tree.nodes, len(data)
-        length_max, length_at = self._length_max, INT.unpack_from
-        while size - at >= INT.size:
-            (length,) = length_at(data, at)
+        size, length_max, add = len(data), self._length_max, self._add
+        while size - at >= 4:
+            (length,) = _unpack_int(data, at)
             if not 0 <= length <= length_max:
                 raise _length_error(length)
-            path_end: int = at + INT.size + length
+            path_end: int = at + 4 + length
             if path_end > size:
                 break
             path = str(data[at + 4 : path_end], "utf-8", "replace")
             if path == "/":
-                if "" not in nodes:
+                if "" not in self.tree.nodes:
                     raise MalformedRecord("snapshot without a root")
                 self.done = True
                 return path_end
-            if size - path_end < INT.size:
+            start = path_end + 4
+            if start > size:
                 break
-            (length,) = length_at(data, path_end)  # -1: null
+            (length,) = _unpack_int(data, path_end)  # -1: null
             if not -1 <= length <= length_max:
                 raise _length_error(length)
-            end = path_end + INT.size + max(length, 0)
-            if size - end < _ACL_AND_STAT.size:
+            end = start + length if length > 0 else start
+            if size - end < _STAT_BYTES:
                 break
-            value = bytes(data[path_end + 4 : end]) if length >= 0 else None
-            acl, czxid, mzxid, ctime, mtime, *versions, owner, pzxid = (
-                _unpack_acl_and_stat(data, end)
-            )
-            node = Znode(value, acl, owner, czxid, ctime)
-            # Repeated numbers share one object: with a million znodes that saves a
-            # tenth of the memory.
-            node.mzxid = czxid if mzxid == czxid else mzxid
-            node.pzxid = czxid if pzxid == czxid else pzxid
-            node.mtime = ctime if mtime == ctime else mtime
-            node.version, node.cversion, node.aversion = versions
-            at = end + _ACL_AND_STAT.size
-            if path in nodes:
-                raise MalformedRecord(f"snapshot: {path!r} twice")
-            if path == "":
-                nodes[""] = nodes["/"] = node
-            elif is_path(path) and (parent := nodes.get(path[: path.rfind("/")])):
-                tree.insert(path, node, parent)
-            else:
-                raise MalformedRecord(f"snapshot: no parent for {path!r}")
-            tree.digest.add(path, node)
+            value = bytes(data[start:end]) if length >= 0 else None
+            add(path, Znode.restored(value, _unpack_acl_and_stat(data, end)))
+            at = end + _STAT_BYTES
         return at
+
+    def _add(self, path: str, node: Znode) -> None:
+        """Put a node into the tree and its digest; the parent must be there."""
+        tree = self.tree
+        if path in tree.nodes:
+            raise MalformedRecord(f"snapshot: {path!r} twice")
+        parent_path, slash, name = path.rpartition("/")
+        parent = tree.nodes.get(parent_path)
+        if parent is not None and slash and name and parent_path != "/":
+            tree.insert(path, node, parent)
+        elif path == "":
+            tree.nodes[""] = tree.nodes["/"] = node
+        else:
+            raise MalformedRecord(f"snapshot: no parent for {path!r}")
+        tree.digest.add(path, node)
 
     def _bytes_end(self, data: bytes | memoryview, at: int) -> int:
         """Return the end of a buffer or string; -1 if it is not all there yet."""
