@@ -9,7 +9,7 @@ from collections import deque
 from typing import NamedTuple
 
 from node.storage.disk import Disk, StorageError
-from node.storage.snapshot import load_file, snapshot_names, zxid_in
+from node.storage.snapshot import read_file, snapshot_names, zxid_in
 from node.storage.txnlog import TxnLog, check_files, log_names
 from node.tree.apply import apply
 from node.tree.znodes import Tree
@@ -78,7 +78,7 @@ def _newest_snapshot(disk: Disk) -> tuple[Tree, int]:
     names = snapshot_names(disk.names())
     for name in names[:SNAPSHOTS_TRIED_MAX]:
         try:
-            tree = load_file(disk.read(name), name)
+            tree = read_file(disk, name)
         except StorageError:
             continue  # half written when the node died: try an older one
         tree.processed_zxid = zxid_in(name) or 0

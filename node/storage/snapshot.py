@@ -10,6 +10,7 @@ file, as its extension shows; ours are plain.  Format: docs/design/protocol/disk
 import struct
 import zlib
 from collections.abc import Callable, Iterator, Mapping
+from functools import partial
 from zlib import adler32
 
 from node.storage import seals, snappy
@@ -84,16 +85,37 @@ def load_file(data: bytes, name: str = "snapshot") -> Tree:
                 data = decompress(data)
             except (zlib.error, snappy.MalformedSnappy) as error:
                 raise StorageError(f"{name}: {error}") from error
-    if not data.startswith(HEADER):
-        raise StorageError(f"{name}: not a snapshot: it begins with {data[:16]!r}")
+    return _load(lambda offset, length: data[offset : offset + length], name)
+
+
+def read_file(disk: Disk, name: str) -> Tree:
+    """Like `load_file`, but a plain file is never in memory as a whole."""
+    if name.endswith(tuple(_COMPRESSED)):
+        return load_file(disk.read(name), name)
+    return _load(partial(disk.read, name), name)
+
+
+def _load(read: Callable[[int, int], bytes], name: str) -> Tree:
+    """Return the tree in a plain snapshot; `read(offset, length)` returns its bytes."""
+    if (header := read(0, len(HEADER))) != HEADER:
+        raise StorageError(f"{name}: not a snapshot: it begins with {header!r}")
     body = BodyReader(ANY_LENGTH)  # jute.maxbuffer may have been higher
-    try:
-        end = body.read(data, len(HEADER))
-    except MalformedRecord as error:
-        raise StorageError(f"{name}: {error}") from error
-    if not body.done:
-        raise StorageError(f"{name}: it ends early")
-    recorded = seals.verify_trailer(data[end:], adler32(memoryview(data)[:end]), name)
+    checksum = adler32(HEADER)
+    offset = len(HEADER)
+    length = CHUNK_BYTES
+    while not body.done:
+        data = read(offset, length)
+        try:
+            end = body.read(data, 0)
+        except MalformedRecord as error:
+            raise StorageError(f"{name}: {error}") from error
+        if not body.done and len(data) < length:
+            raise StorageError(f"{name}: it ends early")
+        if end == 0:  # the next item is longer than a piece
+            length *= 2
+        checksum = adler32(memoryview(data)[:end], checksum)
+        offset += end
+    recorded = seals.verify_trailer(read(offset, CHUNK_BYTES), checksum, name)
     tree = finish_loading(body.tree)
     tree.digest.recorded = recorded
     tree.digest.doubt(recorded[0])

@@ -15,6 +15,7 @@ from node.storage.snapshot import (
     file_chunks,
     load_file,
     newer_than,
+    read_file,
     snapshot_names,
     stream_chunks,
 )
@@ -27,6 +28,7 @@ from node.wire.jute import MalformedRecord, pack
 from node.wire.txn import CreateTxn, DeleteTxn, SetDataTxn, TxnHeader, pack_entry
 from tests.unit.java import LOG, SNAPSHOT
 from tests.unit.memory_disk import MemoryDisk
+from tests.unit.storage.stores import wide
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 READ = (ACL(1, Id("world", "anyone")),)
@@ -276,3 +278,14 @@ def test_snapshot_without_a_root_is_rejected() -> None:
         StreamReader().feed(nothing + b"\0\0\0\x0aBenWasHere")
     with pytest.raises(StorageError, match="without a root"):
         load_file(b"ZKSN\0\0\0\2" + b"\xff" * 8 + nothing, "snapshot.0")
+
+
+@pytest.mark.parametrize("piece_bytes", [100, 101, 4096])
+def test_snapshot_file_is_read_in_pieces(piece_bytes: int, monkeypatch) -> None:
+    """A piece may end anywhere, and a znode may be longer than one."""
+    data = b"".join(file_chunks(wide(30, 500), 0))
+    disk = MemoryDisk()
+    disk.write("snapshot.0", 0, data)
+    monkeypatch.setattr("node.storage.snapshot.CHUNK_BYTES", piece_bytes)
+    tree = read_file(disk, "snapshot.0")
+    assert b"".join(file_chunks(tree, 0)) == data
