@@ -4,7 +4,7 @@ Both ensembles stand side by side as processes on loopback, fsync on, ZooKeeper'
 default timing; they are measured in turn, several rounds, and the medians are
 compared.  The load generator shares the cores with the servers, for both.
 
-    make bench ARGS="--part writes --part reads"
+    make bench ARGS="--part reads --part writes"
 
 measures a part; what other parts said before stays in `results.json`, from which
 docs/design/performance.md and the table in the README are written.
@@ -14,6 +14,7 @@ import argparse
 import compileall
 import sys
 import tempfile
+from contextlib import closing
 from pathlib import Path
 
 import node
@@ -30,20 +31,17 @@ def main() -> None:
         sys.exit(f"bench: {lack}")
     # As pip leaves it when it installs: Java comes compiled, too.
     compileall.compile_dir(str(Path(node.__file__).parent), quiet=1)
-    for name in options.part or PARTS:
-        with tempfile.TemporaryDirectory(
-            prefix="quorumlab-bench-", dir=options.dir
-        ) as folder:
-            top = Path(folder)
-            tool = measure.build_zkload(top)
-            bench = Bench(top, tool, options.rounds, options.seconds)
+    with (
+        tempfile.TemporaryDirectory(prefix="quorumlab-bench-", dir=options.dir) as top,
+        closing(Bench(Path(top), options.rounds, options.seconds)) as bench,
+    ):
+        for name in options.part or PARTS:
             rows = []
             for row in PARTS[name](bench):
                 rows.append(row._asdict())
                 print(speed.line(rows[-1]), flush=True)
-            results = {"machine": measure.machine(top), "rows": rows}
-        if options.write:
-            speed.write(name, results)
+            if options.write:
+                speed.write(name, {"machine": measure.machine(bench.top), "rows": rows})
 
 
 def _options() -> argparse.Namespace:

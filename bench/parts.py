@@ -4,6 +4,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import NamedTuple, TypeVar
 
 from bench import measure, warm_up
@@ -29,13 +30,28 @@ class Row(NamedTuple):
     java: list[float]
 
 
-class Bench(NamedTuple):
-    """Where to measure, how often and how long."""
+class Bench:
+    """The benchmark's settings, and the warm servers that its parts share."""
 
-    top: Path
-    tool: Path
-    rounds: int
-    seconds: float  # of each load
+    def __init__(self, top: Path, rounds: int, seconds: float) -> None:
+        """Work below the folder `top`; each round of a load takes `seconds`."""
+        self.top = top
+        self.tool = measure.build_zkload(top)
+        self.rounds = rounds
+        self.seconds = seconds
+        self._stack = ExitStack()
+        self._pair: Pair | None = None
+
+    def warm_pair(self) -> "Pair":
+        """Return both ensembles; the first call starts them and warms them up."""
+        if self._pair is None:
+            self._pair = Pair(self, self._stack)
+        return self._pair
+
+    def close(self) -> None:
+        """Stop the warm servers, if they run."""
+        self._pair = None
+        self._stack.close()
 
 
 def zkserver(config: Path) -> list[str]:
@@ -62,8 +78,9 @@ class Pair:
     def __init__(self, bench: Bench, stack: ExitStack) -> None:
         """Start them all, and warm them up."""
         self.bench = bench
+        top = Path(stack.enter_context(TemporaryDirectory(dir=bench.top)))
         self.both = {
-            kind: stack.enter_context(ensemble(bench.top / kind.__name__, kind))
+            kind: stack.enter_context(ensemble(top / kind.__name__, kind))
             for kind in KINDS
         }
         for servers in self.both.values():
@@ -117,47 +134,44 @@ def _column(loads: tuple[list[Load], list[Load]], name: str) -> list[list[float]
 
 
 def writes(bench: Bench) -> Iterator[Row]:
-    """Writes of many clients: how many, how late the last, at what cost."""
-    with ExitStack() as stack:
-        pair = Pair(bench, stack)
-        for operation, shape in (
-            ("set", MANY),
-            ("set", CROWD),
-            ("mixed", MANY),
-            ("create", MANY),  # last, because the tree grows
-            ("create", CROWD),
-        ):
-            loads = pair.load(operation, shape)
-            what = f"{operation}, {shape}"
-            yield Row(what, "ops/s", *_column(loads, "ops_per_s"))
-            yield Row(f"{what}: p50", "ms", *_column(loads, "p50_ms"))
-            yield Row(f"{what}: p99", "ms", *_column(loads, "p99_ms"))
-            yield Row(f"{what}: longest", "ms", *_column(loads, "max_ms"))
-            yield Row(f"{what}: CPU", "µs/op", *_column(loads, "cpu_us"))
+    """Measure throughput, latency and CPU time of writes from many clients."""
+    pair = bench.warm_pair()
+    for operation, shape in (
+        ("set", MANY),
+        ("set", CROWD),
+        ("mixed", MANY),
+        ("create", MANY),  # last, because the tree grows
+        ("create", CROWD),
+    ):
+        loads = pair.load(operation, shape)
+        what = f"{operation}, {shape}"
+        yield Row(what, "ops/s", *_column(loads, "ops_per_s"))
+        yield Row(f"{what}: p50", "ms", *_column(loads, "p50_ms"))
+        yield Row(f"{what}: p99", "ms", *_column(loads, "p99_ms"))
+        yield Row(f"{what}: longest", "ms", *_column(loads, "max_ms"))
+        yield Row(f"{what}: CPU", "µs/op", *_column(loads, "cpu_us"))
+    bench.close()  # its large trees would distort any later part
 
 
 def reads(bench: Bench) -> Iterator[Row]:
-    """Reads of many clients, and one request at a time."""
-    with ExitStack() as stack:
-        pair = Pair(bench, stack)
-        for operation in ("get", "exists"):
-            loads = pair.load(operation, MANY)
-            what = f"{operation}, {MANY}"
-            yield Row(what, "ops/s", *_column(loads, "ops_per_s"))
-        for operation in ("set", "create", "get"):
-            loads = pair.load(operation, ALONE)
-            what = f"one {operation} at a time"
-            yield Row(f"{what}: p50", "ms", *_column(loads, "p50_ms"))
-            yield Row(f"{what}: p99", "ms", *_column(loads, "p99_ms"))
-            yield Row(f"{what}: CPU", "µs/op", *_column(loads, "cpu_us"))
-        for operation in ("get", "set"):
-            yield Row(
-                f"kazoo, one {operation} at a time", "ops/s", *pair.kazoo(operation)
-            )
+    """Measure reads from many clients, and single requests one at a time."""
+    pair = bench.warm_pair()
+    for operation in ("get", "exists"):
+        loads = pair.load(operation, MANY)
+        yield Row(f"{operation}, {MANY}", "ops/s", *_column(loads, "ops_per_s"))
+    for operation in ("set", "create", "get"):
+        loads = pair.load(operation, ALONE)
+        what = f"one {operation} at a time"
+        yield Row(f"{what}: p50", "ms", *_column(loads, "p50_ms"))
+        yield Row(f"{what}: p99", "ms", *_column(loads, "p99_ms"))
+        yield Row(f"{what}: CPU", "µs/op", *_column(loads, "cpu_us"))
+    for operation in ("get", "set"):
+        yield Row(f"kazoo, one {operation} at a time", "ops/s", *pair.kazoo(operation))
 
 
 def life(bench: Bench) -> Iterator[Row]:
-    """Start, rest, and the loss of a leader."""
+    """Measure startup, idle memory and failover."""
+    bench.close()
     numbers = iter(range(1000))
 
     def start(kind: Launcher) -> float:
@@ -183,18 +197,20 @@ def life(bench: Bench) -> Iterator[Row]:
 
 
 def large(bench: Bench) -> Iterator[Row]:
-    """A lone server that finds many znodes on its disk."""
+    """Measure the restart of a single server that has many znodes on its disk."""
+    bench.close()
     for znodes in LARGE:
         yield from _restarts(bench, znodes)
 
 
 def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
     snapshot = large_snapshot(znodes, b"x" * measure.DATA_BYTES)
-    numbers = iter(range(1000))
 
     def restart(kind: Launcher) -> tuple[float, float]:
-        folder = bench.top / f"large-{znodes}-{next(numbers)}"
-        with ensemble(folder, kind, voters=1) as alone:
+        with (
+            TemporaryDirectory(dir=bench.top) as folder,
+            ensemble(Path(folder), kind, voters=1) as alone,
+        ):
             lay_down(alone[1], snapshot)
             began_s = time.monotonic()
             alone[1].start()
@@ -210,8 +226,8 @@ def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
 
 
 PARTS: dict[str, Callable[[Bench], Iterator[Row]]] = {
-    "writes": writes,
     "reads": reads,
+    "writes": writes,
     "life": life,
     "large": large,
 }

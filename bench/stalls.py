@@ -9,6 +9,7 @@ one go, which does not depend on what else the machine had to do.
 import argparse
 import asyncio
 import json
+import os
 import sys
 import tempfile
 import time
@@ -171,8 +172,11 @@ def large_snapshot(count: int, data: bytes = DATA) -> bytes:
 
 
 def lay_down(server: Server, snapshot: bytes) -> None:
-    """Put a snapshot on a disk, as if it had always been there."""
-    (server.data / f"snapshot.{LAST_ZXID:x}").write_bytes(snapshot)
+    """Put a snapshot on a server's disk, synced as the server would have left it."""
+    with (server.data / f"snapshot.{LAST_ZXID:x}").open("wb") as file:
+        file.write(snapshot)
+        file.flush()
+        os.fsync(file.fileno())
     for name in ("acceptedEpoch", "currentEpoch"):
         (server.data / name).write_text("1")
 
