@@ -110,7 +110,7 @@ equivalent:
     an ACL's count sets it before anything reads it
   "node/storage/snapshot.py BodyReader._bytes_end: len(data) - at < INT.size → len(data) - at <= INT.size": &follows
     more bytes always follow in a snapshot, so one byte later is soon enough
-  "node/storage/snapshot.py BodyReader._nodes: size - end < _ACL_AND_STAT.size → size - end <= _ACL_AND_STAT.size": *follows
+  "node/storage/snapshot.py BodyReader._nodes: size - end < _STAT_BYTES → size - end <= _STAT_BYTES": *follows
   "node/storage/snapshot.py BodyReader.read: self._items_left < 0 → self._items_left <= 0":
     0 has become -1 two lines above
   "node/storage/store.py Store.recover: data = b''.join(file_chunks(Tree(), 0)) → data = b''.join(file_chunks(Tree(), 1))":
@@ -209,7 +209,7 @@ test:
   "node/clients/service.py Service.disconnect: self.state.drop_pending(conn) → pass": *service
   "node/clients/handshake.py Greeter.greet: len(chunk) < 4 + length → len(chunk) < 3 + length":
     tests/unit/clients/test_handshake.py
-  "node/clients/prepare.py Preparer._check: self._allow(known, Perm.READ, request) → pass":
+  "node/clients/prepare.py Preparer._accessible: raise Refused(Err.NO_AUTH) → pass":
     tests/unit/clients/test_prepare_multi.py
   "node/clients/reads.py _missed: list_index == _CHILD and node.pzxid > since_zxid → list_index == _CHILD and node.pzxid >= since_zxid": &reads
     tests/unit/clients/test_service_reads.py
