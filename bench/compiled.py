@@ -28,8 +28,8 @@ WORTHWHILE = 1.3
 MODULES = {
     ".": "measures membership peer relay requests server txn_ranges zxid",
     "admin": "metrics",
-    "broadcast": "agreement asked history leader learner learner_config"
-    " learner_handler observer_master reconfig runs",
+    "broadcast": "agreement batches history leader learner learner_config"
+    " learner_handler learner_packets observer_master reconfig",
     "clients": "connection finish logins multi outstanding prepare reads request"
     " service session state write_times",
     "shell": "client_port files quorum_port server storage timers",

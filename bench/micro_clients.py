@@ -69,7 +69,7 @@ class Bench:
             (applied,) = self.service.deliver([entry], 0)
             self.preparer.committed(applied.zxid)
         self.conn.out.clear()
-        self.conn.owed = 0
+        self.conn.unsent_bytes = 0
 
 
 def path(key: int) -> str:
@@ -93,7 +93,7 @@ def reads(bench: Bench, op: int, watch: bytes = b"\0") -> float:
         feed(conn, chunks[index % len(chunks)], 0)
         b"".join(conn.out)
         conn.out.clear()
-        conn.owed = 0
+        conn.unsent_bytes = 0
     return (time.process_time() - begin) / (ROUNDS * CHUNK_FRAMES) * 1e6
 
 
@@ -115,7 +115,7 @@ def writes(bench: Bench, op: int, body_of: Callable[[int], bytes]) -> list[float
             bench.preparer.committed(applied.zxid)
         b"".join(bench.conn.out)
         bench.conn.out.clear()
-        bench.conn.owed = 0
+        bench.conn.unsent_bytes = 0
         times.append(time.process_time())
         for part in range(3):
             spent[part] += times[part + 1] - times[part]

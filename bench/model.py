@@ -40,7 +40,7 @@ class Model(NamedTuple):
         cpu_us = self.alone_us + self.follower_us * (voters - 1)
         cpu_us += self.observer_us * observers
         start_s, next_s = (
-            some + each * (voters + observers) for some, each in self[-2:]
+            intercept + slope * (voters + observers) for intercept, slope in self[-2:]
         )
         rate = self.cores * 1e6 / cpu_us
         return Point(voters, observers, start_s, next_s, rate, cpu_us)
@@ -70,8 +70,8 @@ def fit(points: Iterable[Point], cores: int) -> Model:
 
 def _line(points: list[Point], of: Callable[[Point], float]) -> tuple[float, float]:
     servers = [point.voters + point.observers for point in points]
-    each, some = linear_regression(servers, [of(point) for point in points])
-    return some, each
+    slope, intercept = linear_regression(servers, [of(point) for point in points])
+    return intercept, slope
 
 
 def error(points: Iterable[Point], model: Model, field: str) -> float:

@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeVar
 
 from bench import measure, warm_up
 from bench.measure import Load, Shape
-from bench.stalls import PATIENCE_S, large_snapshot, lay_down
+from bench.stalls import PATIENCE_S, install_snapshot, large_snapshot
 from tests.e2e.ensemble import Ensemble, Launcher, ours
 from tests.interop import java
 
@@ -63,12 +63,14 @@ def zkserver(config: Path) -> list[str]:
 KINDS: tuple[Launcher, Launcher] = (ours, zkserver)
 
 
-def in_turn(rounds: int, ruler: Callable[[Launcher], R]) -> tuple[list[R], list[R]]:
+def in_turn(
+    rounds: int, measure_once: Callable[[Launcher], R]
+) -> tuple[list[R], list[R]]:
     """Measure ours, Java's, ours, Java's…, so that a slow minute hits both."""
     results: dict[Launcher, list[R]] = {kind: [] for kind in KINDS}
     for _ in range(rounds):
         for kind, values in results.items():
-            values.append(ruler(kind))
+            values.append(measure_once(kind))
     return results[ours], results[zkserver]
 
 
@@ -169,7 +171,7 @@ def reads(bench: Bench) -> Iterator[Row]:
         yield Row(f"kazoo, one {operation} at a time", "ops/s", *pair.kazoo(operation))
 
 
-def life(bench: Bench) -> Iterator[Row]:
+def lifecycle(bench: Bench) -> Iterator[Row]:
     """Measure startup, idle memory and failover."""
     bench.close()
     numbers = iter(range(1000))
@@ -211,7 +213,7 @@ def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
             TemporaryDirectory(dir=bench.top) as folder,
             ensemble(Path(folder), kind, voters=1) as alone,
         ):
-            lay_down(alone[1], snapshot)
+            install_snapshot(alone[1], snapshot)
             began_s = time.monotonic()
             alone[1].start()
             alone.wait_for(alone[1].mode, "it serves", PATIENCE_S)
@@ -228,6 +230,6 @@ def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
 PARTS: dict[str, Callable[[Bench], Iterator[Row]]] = {
     "reads": reads,
     "writes": writes,
-    "life": life,
+    "life": lifecycle,
     "large": large,
 }

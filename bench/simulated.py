@@ -24,11 +24,11 @@ VERBS = ("status", "why leader", "kill leader", "undo")
 CHAPTERS = [page for page in ENGLISH if "docs/course/02" <= page < "docs/course/07"]
 
 
-def took_s(home: str, words: Sequence[str], code: int = 0) -> float:
+def time_command(home: str, args: Sequence[str], code: int = 0) -> float:
     """Run one command; return how long it took."""
     began = time.perf_counter()
     done = subprocess.run(
-        [sys.executable, "-m", "labctl", *words],
+        [sys.executable, "-m", "labctl", *args],
         env={**os.environ, "LABCTL_HOME": home, "LABCTL_RUNTIME": "sim"},
         cwd=home,
         capture_output=True,
@@ -38,15 +38,17 @@ def took_s(home: str, words: Sequence[str], code: int = 0) -> float:
     return time.perf_counter() - began
 
 
-def verbs(before: int, rounds: int) -> Iterator[str]:
+def command_times(before: int, rounds: int) -> Iterator[str]:
     """Yield what each verb costs beyond `ls`, after so many others."""
     with tempfile.TemporaryDirectory() as home:
-        floor_s = statistics.median(took_s(home, ["ls"]) for _ in range(rounds))
+        floor_s = statistics.median(time_command(home, ["ls"]) for _ in range(rounds))
         with Sandbox(home=Path(home)) as box:
             for line in ("up", *itertools.islice(itertools.cycle(ROUND), before - 1)):
                 assert box.run(line).code == 0
-        took_s(home, ["heal", "--all"])  # leaves a snapshot
-        times = [[took_s(home, shlex.split(v)) for v in VERBS] for _ in range(rounds)]
+        time_command(home, ["heal", "--all"])  # leaves a snapshot
+        times = [
+            [time_command(home, shlex.split(v)) for v in VERBS] for _ in range(rounds)
+        ]
     for verb, column in zip(VERBS, zip(*times, strict=True), strict=True):
         more_s = statistics.median(column) - floor_s
         yield f"after {before:>3}: {verb:<12} {more_s:+.2f} s over ls ({floor_s:.2f} s)"
@@ -56,7 +58,7 @@ def chapter(page: str) -> str:
     """Return how long the commands of a chapter take."""
     typed = commands(page)
     with tempfile.TemporaryDirectory() as home:
-        seconds = sum(took_s(home, one.words, one.code) for one in typed)
+        seconds = sum(time_command(home, one.args, one.code) for one in typed)
     return f"{page}: {len(typed)} commands in {seconds:.1f} s"
 
 
@@ -66,7 +68,7 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=7)
     rounds = parser.parse_args().rounds
     for line in itertools.chain(
-        verbs(1, rounds), verbs(100, rounds), map(chapter, CHAPTERS)
+        command_times(1, rounds), command_times(100, rounds), map(chapter, CHAPTERS)
     ):
         print(line, flush=True)
 

@@ -77,7 +77,7 @@ def of_a_large_tree(top: Path, snapshot: bytes) -> list[Stall]:
     with _ensemble(top, FEW) as servers:
         first, second, third = servers.servers
         for server in (first, second):
-            lay_down(server, snapshot)
+            install_snapshot(server, snapshot)
         began_s = time.monotonic()
         for server in (first, second):
             server.start()
@@ -88,7 +88,9 @@ def of_a_large_tree(top: Path, snapshot: bytes) -> list[Stall]:
         led_s = time.monotonic()
         asyncio.run(write(leader, FEW["snapCount"]))
         servers.wait_for(
-            lambda: said(leader, "SnapshotTaken"), "it wrote a snapshot", PATIENCE_S
+            lambda: has_published(leader, "SnapshotTaken"),
+            "it wrote a snapshot",
+            PATIENCE_S,
         )
         saved_s = time.monotonic()
         third.start()
@@ -137,7 +139,7 @@ async def expire(server: Server, count: int) -> float:
         caller.say(request(-2, Op.PING))
     await asyncio.gather(*[caller.hear() for caller in callers])
     silent_s = time.monotonic()
-    await asyncio.gather(*[_ended(caller) for caller in callers])
+    await asyncio.gather(*[_wait_closed(caller) for caller in callers])
     return silent_s
 
 
@@ -154,7 +156,7 @@ def _ensemble(top: Path, settings: dict[str, int]) -> Ensemble:
     return servers
 
 
-async def _ended(caller: LoadClient) -> None:
+async def _wait_closed(caller: LoadClient) -> None:
     """Wait until the server hangs up."""
     await caller.reader.read()
     caller.hang_up()
@@ -171,7 +173,7 @@ def large_snapshot(count: int, data: bytes = DATA) -> bytes:
     return b"".join(file_chunks(tree, LAST_ZXID))
 
 
-def lay_down(server: Server, snapshot: bytes) -> None:
+def install_snapshot(server: Server, snapshot: bytes) -> None:
     """Put a snapshot on a server's disk, synced as the server would have left it."""
     with (server.data / f"snapshot.{LAST_ZXID:x}").open("wb") as file:
         file.write(snapshot)
@@ -181,7 +183,7 @@ def lay_down(server: Server, snapshot: bytes) -> None:
         (server.data / name).write_text("1")
 
 
-def said(server: Server, kind: str) -> bool:
+def has_published(server: Server, kind: str) -> bool:
     """Return whether a server has published an event of this kind."""
     return f'"{kind}"' in server.events.read_text(encoding="utf-8")
 

@@ -151,7 +151,9 @@ class Host(Computer):
 
     def _send_vote(self, to: int, vote: Notification, _cause: object) -> None:
         other = self.hosts[to]
-        other.call_soon(other.node.server.heard, self.node.config.my_id, vote, "")
+        other.call_soon(
+            other.node.server.vote_received, self.node.config.my_id, vote, ""
+        )
 
     def _listen(self, **_: bool) -> None:
         self.call_soon(self.node.server.listening)

@@ -14,11 +14,11 @@ from pathlib import Path
 from node import __main__ as program
 from node.shell.server import Node
 
-BEAT_S = 0.002
-LEAST_MS = 10.0
+INTERVAL_S = 0.002
+STALL_MIN_MS = 10.0
 
 
-class Pulse:
+class StallMonitor:
     """Beats as often as the loop lets it."""
 
     def __init__(self, path: Path) -> None:
@@ -27,16 +27,16 @@ class Pulse:
         self.loop = asyncio.get_running_loop()
         self.ended_s, self.computed_s = time.monotonic(), time.thread_time()
 
-    def beat(self) -> None:
+    def check(self) -> None:
         """Note how long the last beat is past, and beat again soon."""
         ended_s, computed_s = time.monotonic(), time.thread_time()
-        took_ms = (ended_s - self.ended_s - BEAT_S) * 1000
-        if took_ms > LEAST_MS:
+        took_ms = (ended_s - self.ended_s - INTERVAL_S) * 1000
+        if took_ms > STALL_MIN_MS:
             busy_ms = (computed_s - self.computed_s) * 1000
             line = {"at_s": ended_s, "ms": took_ms, "busy_ms": busy_ms}
             self.file.write(json.dumps(line) + "\n")
         self.ended_s, self.computed_s = ended_s, computed_s
-        self.loop.call_later(BEAT_S, self.beat)
+        self.loop.call_later(INTERVAL_S, self.check)
 
 
 class WatchedNode(Node):
@@ -45,7 +45,7 @@ class WatchedNode(Node):
     async def start(self) -> None:
         """Beat, and go on as always."""
         path = Path(self.config.path).with_name("stalls.jsonl")
-        asyncio.get_running_loop().call_soon(Pulse(path).beat)
+        asyncio.get_running_loop().call_soon(StallMonitor(path).check)
         await super().start()
 
 

@@ -119,7 +119,7 @@ class Environment(Protocol):
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
         """Persist the membership and connect to the servers of both configurations."""
 
-    def tell(self, to: int, notification: Notification) -> None:
+    def send_vote(self, to: int, notification: Notification) -> None:
         """Send a vote."""
 
     def send(self, links: tuple[int, ...], batches: Sequence[Batch]) -> None:

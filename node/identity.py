@@ -41,7 +41,7 @@ def auth_settings(config: Config) -> AuthSettings:
         ),
         digest=_algorithm(config),
         users=users,
-        keeps_refused=config.flag("allowSaslFailedClients"),
+        allow_failed_sasl=config.flag("allowSaslFailedClients"),
         without_host=config.flag("kerberos.removeHostFromPrincipal"),
         without_realm=config.flag("kerberos.removeRealmFromPrincipal"),
         ensembles=frozenset(name.strip() for name in names.split(",") if name),

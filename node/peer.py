@@ -55,7 +55,7 @@ class Member(NamedTuple):
 
     membership: Membership
     limits: Limits
-    waits: election.Waits = election.Waits()
+    election_timeouts: election.ElectionTimeouts = election.ElectionTimeouts()
     read_only_after_ms: int = 0  # of looking for a leader; 0: never
     spread_ms: int = 0  # the period over which observers spread their reconnects
 
@@ -79,7 +79,7 @@ class Peer:
         self.master_attempts = (
             0  # how many times we, as an observer, have tried a voter
         )
-        self.election = election.Election(member.membership, member.waits)
+        self.election = election.Election(member.membership, member.election_timeouts)
 
     @property
     def phase(self) -> str:
@@ -96,9 +96,9 @@ class Peer:
         return self.member.sid if self.role else None
 
     @property
-    def called(self) -> int | None:
+    def upstream_sid(self) -> int | None:
         """Return the sid that this learner connects to; None if not a learner."""
-        return self.role.called if isinstance(self.role, Learner) else None
+        return self.role.upstream_sid if isinstance(self.role, Learner) else None
 
     def handle(self, event: Event, now_ms: int) -> list[Effect]:
         """Advance by one event and return the effects, in order.
@@ -108,9 +108,9 @@ class Peer:
         match event:
             case on.Received() | on.Propose() | on.OwnAck() if self.role:  # every write
                 return self._pass_to_role(self.role, event, now_ms)
-            case election.Heard() if self._reports_newer_config(event):
+            case election.VoteReceived() if self._reports_newer_config(event):
                 return self._adopt_newer_config(event, now_ms)
-            case election.Heard() | TimerFired("resend" | "finalize"):
+            case election.VoteReceived() | TimerFired("resend" | "finalize"):
                 return self._apply_transitions(self.election.handle(event), now_ms)
             case TimerFired("read-only"):
                 return self._serve_read_only()
@@ -130,7 +130,9 @@ class Peer:
             case _ if self.role:
                 return self._pass_to_role(self.role, event, now_ms)
             case _:  # meant for a role that has ended; nobody leads here
-                return [do.HangUp(event.link)] if isinstance(event, on.LinkUp) else []
+                return (
+                    [do.CloseLink(event.link)] if isinstance(event, on.LinkUp) else []
+                )
 
     def _on_oracle_answer(self, verdict: on.OracleSaid, now_ms: int) -> list[Effect]:
         """Obey the oracle: a LOOKING server starts over and may elect itself.
@@ -164,7 +166,7 @@ class Peer:
             if not isinstance(event, on.Received):
                 raise
             down = on.LinkDown(event.link, f"protocol: {violation}")
-            effects = [do.HangUp(event.link), *machine.handle(down)]
+            effects = [do.CloseLink(event.link), *machine.handle(down)]
         if _TRANSITIONS.isdisjoint(map(type, effects)):
             return [*effects]  # the usual case
         return self._apply_transitions(effects, now_ms)
@@ -250,15 +252,15 @@ class Peer:
             member.limits,
             observer=state is PeerState.OBSERVING,
         )
-        called = vote.leader
+        upstream_sid = vote.leader
         if self.role.observer and member.membership.observer_masters:
-            called = self._next_master(vote.leader)
-        if called != vote.leader:
-            effects.append(note(ObserverMasterChosen(called, vote.leader)))
+            upstream_sid = self._next_master(vote.leader)
+        if upstream_sid != vote.leader:
+            effects.append(note(ObserverMasterChosen(upstream_sid, vote.leader)))
         elif self.role.observer and member.spread_ms:
             part = member.sid * GOLDEN_RATIO % 1
             return [*effects, SetTimer("call", int(member.spread_ms * part))]
-        return [*effects, *self.role.start(called)]
+        return [*effects, *self.role.start(upstream_sid)]
 
     def _next_master(self, leader: int) -> int:
         """Return the voter whose turn it is to serve us as an observer.
@@ -274,7 +276,7 @@ class Peer:
             return leader
         return followers[(self.member.sid + turn) % len(followers)]
 
-    def _reports_newer_config(self, heard: election.Heard) -> bool:
+    def _reports_newer_config(self, heard: election.VoteReceived) -> bool:
         """Whether a member reports a newer configuration while we are LOOKING."""
         membership = self.member.membership
         if not membership.dynamic or self.state is not PeerState.LOOKING:
@@ -282,7 +284,9 @@ class Peer:
         notification = heard.notification
         return config_version(notification.config) > membership.committed.version
 
-    def _adopt_newer_config(self, heard: election.Heard, now_ms: int) -> list[Effect]:
+    def _adopt_newer_config(
+        self, heard: election.VoteReceived, now_ms: int
+    ) -> list[Effect]:
         """Adopt a configuration that we missed, and restart the election.
 
         It comes from a member of the old one or of the new one: even a removed server

@@ -16,8 +16,8 @@ from node.broadcast.effects import UPSTREAM
 from node.broadcast.history import Proposal, last_in
 from node.broadcast.leader import Leader
 from node.clients.cleaner import Cleaner
-from node.clients.excesses import Excesses
 from node.clients.prepare import Preparer
+from node.clients.quota_reports import QuotaReporter
 from node.clients.reconfig import Reconfig
 from node.clients.request import Request
 from node.clients.service import Service
@@ -80,7 +80,7 @@ class Requests:
         self.tracker = self._new_tracker()
         self.preparer = self._new_preparer()
         self.cleaner = self._new_cleaner()
-        self.excesses = Excesses()
+        self.excesses = QuotaReporter()
         self.owners: dict[int, object] = {}  # by link: who serves a session
         self.moved: dict[int, set[int]] = {}  # by link: sessions that have left it
         self.expiring = False  # there may be expired sessions still to close
@@ -133,14 +133,14 @@ class Requests:
             enforce_quota=settings.enforce_quota,
             reconfig=Reconfig(
                 membership,
-                self._in_step,
+                self._has_synced_quorum,
                 settings.standalone,
-                settings.many_addresses,
+                settings.multi_address,
             ),
         )
 
-    def _in_step(self, quorum: Majority) -> bool:
-        return self._leader().in_step(quorum)
+    def _has_synced_quorum(self, quorum: Majority) -> bool:
+        return self._leader().has_synced_quorum(quorum)
 
     def _new_cleaner(self) -> Cleaner:
         limits = self.service.settings.cleaner
@@ -210,7 +210,7 @@ class Requests:
         self.waiting += writes
         for _ in range(len(requests) - len(writes)):
             self.env.because(())
-            self._submit(on.SyncAsked())
+            self._submit(on.SyncRequested())
 
     def _forward(self, requests: list[Request]) -> None:
         """Send our own clients' requests to the leader."""

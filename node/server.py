@@ -21,7 +21,7 @@ from node.clients.service import Service
 from node.clients.write_times import WriteTimes
 from node.config import Config
 from node.effects import Note, SetTimer, StopTimer, TimerFired, note
-from node.election.machine import Heard, Tell
+from node.election.machine import SendVote, VoteReceived
 from node.environment import Environment
 from node.events import QuorumGrouped, Recovered, TreeDiffers
 from node.login_events import Audited
@@ -122,10 +122,10 @@ class Server:
         self.env.because(cause)
         self.perform(self.peer.handle(event, self.env.now_ms()))
 
-    def heard(self, sid: int, notification: Notification, message: str) -> None:
+    def vote_received(self, sid: int, notification: Notification, message: str) -> None:
         """A vote arrived; `message` names the sender's event."""
         now_ms = self.env.now_ms()
-        self.handle(Heard(sid, notification, message, now_ms), (message,))
+        self.handle(VoteReceived(sid, notification, message, now_ms), (message,))
         self.settle()
 
     def received(self, link: int, batch: Batch, event_id: str = "") -> None:
@@ -172,7 +172,7 @@ class Server:
 
     def tree_progressed(self, link: int) -> None:
         """A chunk of a SNAP's tree was sent or received: the link is alive."""
-        self.handle(on.TreeMoved(link))
+        self.handle(on.TreeProgressed(link))
 
     def listening(self) -> None:
         """Our quorum port is open."""
@@ -227,7 +227,7 @@ class Server:
         env = self.env
         store = self.env.store
         return {
-            do.Send: lambda e: env.send(e.links, e.runs),
+            do.Send: lambda e: env.send(e.links, e.batches),
             do.ReadLog: self._read_log,
             do.Append: self._append,
             do.Deliver: self._deliver,
@@ -254,8 +254,8 @@ class Server:
             do.Dial: lambda e: env.dial(e.sid, follower=e.follower),
             do.Listen: lambda e: env.listen(observers=e.observers),
             do.CloseLinks: self._close_links,
-            do.HangUp: lambda e: env.hang_up(e.link),
-            Tell: lambda e: env.tell(e.to, e.notification),
+            do.CloseLink: lambda e: env.hang_up(e.link),
+            SendVote: lambda e: env.send_vote(e.to, e.notification),
             SetTimer: lambda e: env.set_timer(e.name, e.after_ms),
             StopTimer: lambda e: env.stop_timer(e.name),
             Note: self._publish,

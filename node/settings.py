@@ -9,7 +9,7 @@ from node.clients.cleaner import CleanerLimits
 from node.clients.state import ClientSettings
 from node.clients.throttle import ThrottleLimits
 from node.config import Config, ConfigError
-from node.election.machine import Waits
+from node.election.machine import ElectionTimeouts
 from node.events import NodeStarted
 from node.identity import acl_rules, audit_user, auth_settings
 from node.membership import Membership
@@ -72,7 +72,7 @@ def config_warnings(config: Config) -> tuple[str, ...]:
 
 def member(config: Config) -> Member:
     """Return the peer's membership, limits and timeouts."""
-    waits = Waits(
+    election_timeouts = ElectionTimeouts(
         config.number("quorumlab.finalizeWaitMs", 200, least=0),
         config.number("fastleader.minNotificationInterval", 200, least=1),
         config.number("fastleader.maxNotificationInterval", 60_000, least=1),
@@ -84,7 +84,9 @@ def member(config: Config) -> Member:
     if config.servers and config.flag("readonlymode.enabled"):
         read_only_after_ms = max(READ_ONLY_MIN_MS, config.tick_ms)
     spread_ms = config.number("observer.reconnectDelayMs", 0, least=0)
-    return Member(membership(config), limits, waits, read_only_after_ms, spread_ms)
+    return Member(
+        membership(config), limits, election_timeouts, read_only_after_ms, spread_ms
+    )
 
 
 def membership(config: Config) -> Membership:

@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from node.admin.view import NOT_SERVING, View
-from node.clients.auth import by_password
+from node.clients.auth import digest_identities
 
 PAUSE_MS = 300_000  # admin.rateLimiterIntervalInMS
 Response = tuple[int, str, Any, Mapping[str, str]]  # as `node.shell.http` sends it
@@ -34,7 +34,7 @@ def auth_error(view: View, command: str, authorization: str | None) -> Response 
     acls = service.tree.acls
     if scheme != "digest" or not auth or scheme not in acls.rules.schemes:
         return json_response(401, command, "Not authenticated")
-    ids = by_password(auth, service.settings.auth)
+    ids = digest_identities(auth, service.settings.auth)
     root = service.tree.nodes["/"].acl
     if not all(acls.allows(root, 1 << bit, ids) for bit in range(5)):
         return json_response(403, command, "Not authorized")

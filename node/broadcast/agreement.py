@@ -9,10 +9,10 @@ from collections import deque
 from collections.abc import Sequence
 
 from node.broadcast import effects as do
+from node.broadcast.batches import inform_and_activate, packet_per_zxid, take
 from node.broadcast.history import History, Proposal, first_in, last_in
 from node.broadcast.learner_handler import LearnerHandler, Stage, successor
-from node.broadcast.reconfig import keeps_place, proposed, reconfigured
-from node.broadcast.runs import for_each, inform_and_activate, take
+from node.broadcast.reconfig import keeps_vote_and_address, proposed, reconfigured
 from node.effects import note
 from node.events import LeaderDesignated
 from node.membership import Membership, new_config
@@ -42,15 +42,20 @@ class Agreement:
         self.pending_syncs: deque[tuple[int, int]] = deque()  # (zxid, link)
         self.followers: tuple[int, ...] = ()  # links that get proposals and commits
         self.observers: tuple[int, ...] = ()  # links that get informs
-        self.copying: tuple[int, ...] = ()  # followers in a SNAP; they get only commits
+        self.receiving_snap: tuple[int, ...] = ()  # they get only what is committed
 
-    def regroup(self) -> None:
+    def update_recipients(self) -> None:
         """Recompute who gets live traffic after a learner joins or leaves."""
-        live = [(n, p) for n, p in self.learners.items() if p.stage in FORWARDING]
-        followers = [(n, peer) for n, peer in live if not peer.observer]
-        self.followers = tuple(n for n, peer in followers if not peer.copying)
-        self.copying = tuple(n for n, peer in followers if peer.copying)
-        self.observers = tuple(n for n, peer in live if peer.observer)
+        self.followers = self.observers = self.receiving_snap = ()
+        for link, learner in self.learners.items():
+            if learner.stage not in FORWARDING:
+                continue
+            if learner.observer:
+                self.observers += (link,)
+            elif learner.receiving_snap:
+                self.receiving_snap += (link,)
+            else:
+                self.followers += (link,)
 
     def begin(self, zxid: int) -> None:
         """Start numbering transactions from the beginning of a new epoch."""
@@ -109,7 +114,7 @@ class Agreement:
         """Commit, in order, everything that a majority of disks now holds."""
         if not self.outstanding:
             return []
-        reached = self.membership.quorum.reached_by(self._marks())
+        reached = self.membership.quorum.reached_by(self._acked_zxids())
         effects: list[do.Effect] = []
         while self.outstanding:
             first, entry = self.outstanding[0]
@@ -118,22 +123,26 @@ class Agreement:
             if (config := new_config(entry)) is not None:
                 return effects + self._activate(self.outstanding.popleft(), config)
             last = self._batch_end(reached)
-            run = take(self.outstanding, last - first + 1)
-            self.history.committed(run)
-            effects.append(do.Send(self.followers, [for_each(PacketType.COMMIT, run)]))
+            batch = take(self.outstanding, last - first + 1)
+            self.history.committed(batch)
+            commits = packet_per_zxid(PacketType.COMMIT, batch)
+            effects.append(do.Send(self.followers, [commits]))
             if self.observers:
-                effects.append(do.Send(self.observers, [Batch(PacketType.INFORM, run)]))
-            if self.copying:
-                effects.append(self._behind_tree(run))
-            effects.append(do.Deliver(run))
+                informs = Batch(PacketType.INFORM, batch)
+                effects.append(do.Send(self.observers, [informs]))
+            if self.receiving_snap:
+                effects.append(self._send_after_snap(batch))
+            effects.append(do.Deliver(batch))
             if self.pending_syncs:
                 effects += self._synced_to(last)
         return effects
 
-    def _behind_tree(self, run: list[Proposal]) -> do.Effect:
+    def _send_after_snap(self, batch: list[Proposal]) -> do.Effect:
         """Send committed transactions to learners that are receiving a snapshot."""
-        commits = for_each(PacketType.COMMIT, run)
-        return do.Send(self.copying, [Batch(PacketType.PROPOSAL, run), commits])
+        commits = packet_per_zxid(PacketType.COMMIT, batch)
+        return do.Send(
+            self.receiving_snap, [Batch(PacketType.PROPOSAL, batch), commits]
+        )
 
     def _batch_end(self, reached: int) -> int:
         """Return the last zxid to commit at once; a reconfig or a sync ends a batch."""
@@ -160,35 +169,35 @@ class Agreement:
         zxid, _ = proposal
         self.history.committed([proposal])
         leader = self.sid
-        if not keeps_place(self.sid, self.membership.committed, config):
+        if not keeps_vote_and_address(self.sid, self.membership.committed, config):
             leader = successor(self.learners, config.quorum)
-        named = leader.to_bytes(8, "big", signed=True)
+        leader_bytes = leader.to_bytes(8, "big", signed=True)
         effects = [
             *reconfigured(self.membership, config, committed=True),
             note(LeaderDesignated(config.version, leader)),
             do.Send(
                 self.followers,
-                [Batch.of(PacketType.COMMITANDACTIVATE, zxid, named)],
+                [Batch.of(PacketType.COMMITANDACTIVATE, zxid, leader_bytes)],
             ),
         ]
         if self.observers:
             inform = inform_and_activate(proposal, leader)
             effects.append(do.Send(self.observers, [inform]))
-        if self.copying:
-            effects.append(self._behind_tree([proposal]))
+        if self.receiving_snap:
+            effects.append(self._send_after_snap([proposal]))
         effects.append(do.Deliver([proposal]))
         effects += self._synced_to(zxid)
         if leader != self.sid:
             return [*effects, do.Abandon("handed over", leader)]
         return effects + self.advance()
 
-    def _marks(self) -> dict[int, int]:
+    def _acked_zxids(self) -> dict[int, int]:
         """Return the last zxid known to be on our disk and each follower's, by sid."""
-        marks = {self.sid: self.own_ack}
+        acked_zxids = {self.sid: self.own_ack}
         for learner in self.learners.values():
             if learner.acked >= 0 and not learner.observer:
-                marks[learner.sid] = learner.acked
-        return marks
+                acked_zxids[learner.sid] = learner.acked
+        return acked_zxids
 
 
 FORWARDING = (Stage.SYNCHRONIZING, Stage.ACKED_NEWLEADER, Stage.BROADCASTING)

@@ -113,7 +113,7 @@ class Send(NamedTuple):
     """Send packets on these links."""
 
     links: tuple[int, ...]
-    runs: Sequence[Batch]
+    batches: Sequence[Batch]
 
 
 class SendTree(NamedTuple):
@@ -122,7 +122,7 @@ class SendTree(NamedTuple):
     link: int
 
 
-class HangUp(NamedTuple):
+class CloseLink(NamedTuple):
     """Close a link."""
 
     link: int
@@ -173,7 +173,7 @@ class Relay(NamedTuple):
     """Forward an observer's request to our leader, and relay the answer."""
 
     link: int
-    run: Batch
+    batch: Batch
 
 
 class Touch(NamedTuple):
@@ -250,7 +250,7 @@ Effect = (
     | Listen
     | Send
     | SendTree
-    | HangUp
+    | CloseLink
     | CloseLinks
     | Pong
     | AckSelf

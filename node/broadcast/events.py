@@ -1,7 +1,7 @@
 """Input events of a leader or learner; outputs are in `node.broadcast.effects`.
 
 An event is a fact that has already happened outside the machine.  Used as `on.LinkUp`,
-alongside effects such as `do.HangUp`.
+alongside effects such as `do.CloseLink`.
 """
 
 from collections.abc import Sequence
@@ -55,7 +55,7 @@ class Received(NamedTuple):
     """Packets of one type arrived together."""
 
     link: int
-    run: Batch
+    batch: Batch
 
 
 class TreeReceived(NamedTuple):
@@ -70,7 +70,7 @@ class TreeSent(NamedTuple):
     link: int
 
 
-class TreeMoved(NamedTuple):
+class TreeProgressed(NamedTuple):
     """A chunk of a snapshot was sent or received on this link."""
 
     link: int
@@ -101,7 +101,7 @@ class OwnAck(NamedTuple):
     zxid: int
 
 
-class SyncAsked(NamedTuple):
+class SyncRequested(NamedTuple):
     """A client of the leader asked for `sync`."""
 
 
@@ -116,10 +116,10 @@ Event = (
     | LogRead
     | TreeReceived
     | TreeSent
-    | TreeMoved
+    | TreeProgressed
     | CannotTruncate
     | Propose
     | OwnAck
-    | SyncAsked
+    | SyncRequested
     | TimerFired
 )

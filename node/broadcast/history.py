@@ -90,7 +90,7 @@ class History:
         self.last_zxid = self.committed_zxid = zxid
         return Tail(last_zxid, committed_zxid, tuple(forgotten))
 
-    def uncut(self, tail: Tail) -> None:
+    def undo_cut(self, tail: Tail) -> None:
         """Undo `cut`: truncation failed, so the disk still holds everything."""
         self.recent.extend(tail.recent)
         self.last_zxid = tail.last_zxid

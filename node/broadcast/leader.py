@@ -17,25 +17,25 @@ from node import rules
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.agreement import Agreement
-from node.broadcast.asked import asked
 from node.broadcast.history import History, Proposal
 from node.broadcast.learner_handler import (
     LearnerHandler,
     Stage,
-    greet,
-    highest,
-    leader_info,
+    highest_acked,
+    leader_info_packet,
     lost,
+    read_learner_info,
     refused,
-    rival,
-    silent,
+    same_sid_link,
     successor,
-    synced,
+    synced_followers,
+    timed_out,
 )
+from node.broadcast.learner_packets import handle_packets
 from node.broadcast.limits import Limits
 from node.broadcast.phase import Phase
-from node.broadcast.reconfig import complete, config_to_sync, date_config
-from node.broadcast.sync import ask_log, bring_in_line, log_read, tree_sent
+from node.broadcast.reconfig import complete, config_to_sync, version_config
+from node.broadcast.sync import log_read, request_log_read, sync_learner, tree_sent
 from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.events import (
     EpochAccepted,
@@ -75,8 +75,8 @@ class Leader:
         self.learners: dict[int, LearnerHandler] = {}  # by link
         self.agreement = Agreement(membership, history, self.learners)
         self.half_ticks = 0
-        # The last proposed zxid at each of the recent ticks; see `silent`.
-        self.stood: deque[int] = deque(maxlen=limits.sync_limit + 1)
+        # The last proposed zxid at each of the recent ticks; see `timed_out`.
+        self.zxids_at_ticks: deque[int] = deque(maxlen=limits.sync_limit + 1)
 
     @property
     def quorum(self) -> Majority:
@@ -101,15 +101,15 @@ class Leader:
     def start(self) -> list[do.Effect]:
         """Start leading: the quorum port is open, so wait for a quorum of learners."""
         if self.membership.standalone:
-            return self._count_on()
+            return self._serve_standalone()
         return [
             note(PhaseChanged("LEADING", "discovery", 0)),
             SetTimer("init", self.limits.init_limit * self.limits.tick_ms),
             SetTimer("tick", self.limits.tick_ms // 2),
-            *self._name_epoch(),  # the only voter is its own majority
+            *self._propose_epoch(),  # the only voter is its own majority
         ]
 
-    def _count_on(self) -> list[do.Effect]:
+    def _serve_standalone(self) -> list[do.Effect]:
         """Serve standalone; start a new epoch only if this one has no zxids left.
 
         A member may be started without its member list by mistake.  If that raised its
@@ -141,12 +141,14 @@ class Leader:
         """Advance by one event and return the effects, in order."""
         match event:
             case on.Received() if learner := self.learners.get(event.link):
-                effects = self._receive(learner, event.run)
-                learner.heard(self.half_ticks, self.limits)  # its stage may be new
+                effects = self._receive(learner, event.batch)
+                learner.record_activity(
+                    self.half_ticks, self.limits
+                )  # its stage may be new
                 return effects
             case on.Propose():
                 if len(event.proposals) > self.agreement.zxids_left:
-                    return self._give_up("rollover")
+                    return self._step_down("rollover")
                 return self.agreement.propose(event.proposals)
             case on.OwnAck():
                 return self.agreement.own_acked(event.zxid)
@@ -156,61 +158,63 @@ class Leader:
     def _handle_rare(self, event: on.Event) -> list[do.Effect]:
         """Handle the events that are no part of a write: links, trees and timers."""
         match event:
-            case on.SyncAsked():
+            case on.SyncRequested():
                 return self.agreement.sync(do.UPSTREAM)
             case on.LinkUp(link):
                 self.learners[link] = LearnerHandler(link)
-                self.learners[link].heard(self.half_ticks, self.limits)
+                self.learners[link].record_activity(self.half_ticks, self.limits)
             case on.LogRead(link, txns) if link in self.learners:
                 return self._synchronize(log_read(self.learners[link], txns))
-            case on.TreeMoved(link) if link in self.learners:
-                self.learners[link].heard(self.half_ticks, self.limits)
+            case on.TreeProgressed(link) if link in self.learners:
+                self.learners[link].record_activity(self.half_ticks, self.limits)
             case on.TreeSent(link) if link in self.learners:
                 return self._tree_sent(self.learners[link])
             case on.LinkDown(link, why) if link in self.learners:
-                return self._lose(link, why)
+                return self._remove_learner(link, why)
             case on.TreeReceived(zxid) if self.phase is Phase.BROADCAST:
                 return self._restore(zxid)
             case TimerFired("tick"):
                 return self._on_half_tick()
             case TimerFired("init") if self.phase is not Phase.BROADCAST:
-                return self._too_late()
+                return self._init_timed_out()
         return []  # also for a link already gone, or a timer of an earlier phase
 
-    def _receive(self, learner: LearnerHandler, run: Batch) -> list[do.Effect]:
-        match learner.stage, run.type:
+    def _receive(self, learner: LearnerHandler, batch: Batch) -> list[do.Effect]:
+        match learner.stage, batch.type:
             case Stage.ACKED_NEWLEADER | Stage.BROADCASTING, PacketType.ACK:
-                return self.agreement.acked(learner, highest(run))
+                return self.agreement.acked(learner, highest_acked(batch))
             case Stage.BROADCASTING, _:
-                return asked(learner.link, run, self.agreement)
+                return handle_packets(learner.link, batch, self.agreement)
             case Stage.CONNECTED, PacketType.FOLLOWERINFO | PacketType.OBSERVERINFO:
-                return self._meet(learner, run)
+                return self._on_learner_info(learner, batch)
             case Stage.KNOWN, PacketType.ACKEPOCH:
-                return self._epoch_acked(learner, run)
-            case Stage.SYNCHRONIZING, PacketType.ACK if not learner.copying:
-                return self._new_leader_acked(learner, run)
+                return self._epoch_acked(learner, batch)
+            case Stage.SYNCHRONIZING, PacketType.ACK if not learner.receiving_snap:
+                return self._new_leader_acked(learner, batch)
             case _:
                 raise ProtocolViolation(
-                    f"packet type {run.type} while {learner.stage.name}"
+                    f"packet type {batch.type} while {learner.stage.name}"
                 )
 
     # --- discovery: which epoch? ------------------------------------------
 
-    def _meet(self, learner: LearnerHandler, packet: Batch) -> list[do.Effect]:
+    def _on_learner_info(
+        self, learner: LearnerHandler, packet: Batch
+    ) -> list[do.Effect]:
         """Handle a learner's first packet, which reports its acceptedEpoch.
 
         Anybody can claim a sid.  So while we serve, a synced learner that already has
-        this sid is first checked for liveness: see `_judge_claims`.
+        this sid is first checked for liveness: see `_resolve_sid_claims`.
         """
-        greet(learner, packet, self.membership, self.history.accepted_epoch)
+        read_learner_info(learner, packet, self.membership, self.history.accepted_epoch)
         serving = self.phase is Phase.BROADCAST
-        if serving and rival(self.learners, learner, Stage.SYNCHRONIZING):
+        if serving and same_sid_link(self.learners, learner, Stage.SYNCHRONIZING):
             learner.stage = Stage.CLAIMING
             learner.claimed_at = self.half_ticks
             return []
-        return self._welcome(learner)
+        return self._send_epoch(learner)
 
-    def _welcome(self, learner: LearnerHandler) -> list[do.Effect]:
+    def _send_epoch(self, learner: LearnerHandler) -> list[do.Effect]:
         """Send a learner our epoch, even if it is older than its acceptedEpoch.
 
         Such a learner refuses us and waits for a newer leader.  Stepping down for it
@@ -219,48 +223,61 @@ class Leader:
         learner.stage = Stage.KNOWN
         joined = LearnerJoined(learner.sid, learner.observer, learner.accepted_epoch)
         if not self.epoch:
-            return [note(joined), *self._name_epoch()]
-        return [note(joined), leader_info(learner.link, self.epoch)]
+            return [note(joined), *self._propose_epoch()]
+        return [note(joined), leader_info_packet(learner.link, self.epoch)]
 
-    def _judge_claims(self) -> list[do.Effect]:
+    def _resolve_sid_claims(self) -> list[do.Effect]:
         """Decide which of two links keeps a sid: the older, if it is still alive.
 
         A learner that is writing our tree to disk can be silent for a long time.  In
         that case both links stay until one of them acks NEWLEADER.
         """
         effects: list[do.Effect] = []
-        claims = [p for p in self.learners.values() if p.stage is Stage.CLAIMING]
+        claims = [
+            learner
+            for learner in self.learners.values()
+            if learner.stage is Stage.CLAIMING
+        ]
         for claim in claims:
-            older = rival(self.learners, claim, Stage.SYNCHRONIZING)
+            older = same_sid_link(self.learners, claim, Stage.SYNCHRONIZING)
             waited = self.half_ticks > claim.claimed_at + CLAIM_HALF_TICKS
             if older is None:
-                effects += self._welcome(claim)
-            elif older.heard_at > claim.claimed_at:
-                effects += self._hang_up(claim, "sid-taken")
+                effects += self._send_epoch(claim)
+            elif older.last_packet_at > claim.claimed_at:
+                effects += self._disconnect(claim, "sid-taken")
             elif waited and older.stage is Stage.SYNCHRONIZING:
-                effects += self._welcome(claim)
+                effects += self._send_epoch(claim)
             elif waited:
-                effects += self._hang_up(older, "replaced")
+                effects += self._disconnect(older, "replaced")
         return effects
 
-    def _name_epoch(self) -> list[do.Effect]:
+    def _propose_epoch(self) -> list[do.Effect]:
         """Once a majority has reported, pick an epoch newer than any they accepted."""
-        met = [p for p in self.learners.values() if p.stage is not Stage.CONNECTED]
-        heard = {self.sid, *(p.sid for p in met if p.votes(self.quorum))}
-        if not self.quorum.agrees(heard):
+        identified = [
+            learner
+            for learner in self.learners.values()
+            if learner.stage is not Stage.CONNECTED
+        ]
+        reported = {
+            self.sid,
+            *(learner.sid for learner in identified if learner.votes(self.quorum)),
+        }
+        if not self.quorum.agrees(reported):
             return []
-        epoch = rules.new_epoch(self.history.epochs, [p.accepted_epoch for p in met])
+        epoch = rules.new_epoch(
+            self.history.epochs, [learner.accepted_epoch for learner in identified]
+        )
         if epoch > EPOCH_MAX:
-            return self._give_up(NO_EPOCH_LEFT)
+            return self._step_down(NO_EPOCH_LEFT)
         self.epoch = self.history.accepted_epoch = epoch
         self.epoch_acked = {self.sid}
         return [
             do.SaveEpoch("acceptedEpoch", self.epoch),
-            note(EpochProposed(self.epoch, tuple(sorted(heard)), self.quorum.need)),
+            note(EpochProposed(self.epoch, tuple(sorted(reported)), self.quorum.need)),
             note(EpochAccepted(self.epoch, self.sid, already=False)),
             SetTimer("init", self.limits.init_limit * self.limits.tick_ms),
-            *[leader_info(p.link, self.epoch) for p in met],
-            *self._bind(),
+            *[leader_info_packet(learner.link, self.epoch) for learner in identified],
+            *self._start_synchronization(),
         ]
 
     def _epoch_acked(self, learner: LearnerHandler, packet: Batch) -> list[do.Effect]:
@@ -279,9 +296,9 @@ class Leader:
             return effects + self._synchronize(learner)
         if current_epoch != -1 and learner.votes(self.quorum):
             self.epoch_acked.add(learner.sid)
-        return effects + self._bind()
+        return effects + self._start_synchronization()
 
-    def _bind(self) -> list[do.Effect]:
+    def _start_synchronization(self) -> list[do.Effect]:
         """Start synchronization once a quorum has acknowledged the epoch.
 
         From this point no older leader can get a quorum.
@@ -296,7 +313,7 @@ class Leader:
             note(EpochSaved(self.epoch, "LEADING")),
             note(PhaseChanged("LEADING", "synchronization", self.epoch)),
             SetTimer("init", self.limits.init_limit * self.limits.tick_ms),
-            *date_config(self.membership, self.epoch),
+            *version_config(self.membership, self.epoch),
         ]
         for learner in list(self.learners.values()):
             if learner.stage is Stage.EPOCH_ACKED:
@@ -307,19 +324,21 @@ class Leader:
 
     def _synchronize(self, learner: LearnerHandler) -> list[do.Effect]:
         """Send a learner our history; after NEWLEADER it gets new proposals too."""
-        if asked_log := ask_log(learner, self.history, self.agreement.own_ack):
-            return asked_log
+        if log_request := request_log_read(
+            learner, self.history, self.agreement.own_ack
+        ):
+            return log_request
         learner.stage = Stage.SYNCHRONIZING
-        effects = bring_in_line(learner, self.history, self._ending(learner))
-        self.agreement.regroup()
+        effects = sync_learner(learner, self.history, self._closing_packets(learner))
+        self.agreement.update_recipients()
         return effects
 
     def _tree_sent(self, learner: LearnerHandler) -> list[do.Effect]:
-        effects = tree_sent(learner, self.history, self._ending(learner))
-        self.agreement.regroup()
+        effects = tree_sent(learner, self.history, self._closing_packets(learner))
+        self.agreement.update_recipients()
         return effects
 
-    def _ending(self, learner: LearnerHandler) -> list[Batch]:
+    def _closing_packets(self, learner: LearnerHandler) -> list[Batch]:
         """Return NEWLEADER, followed by the outstanding proposals.
 
         Java 3.8.0 aborts its synchronization if NEWLEADER comes between a PROPOSAL and
@@ -327,10 +346,10 @@ class Leader:
         """
         serving = self.phase is Phase.BROADCAST
         config = config_to_sync(self.membership, serving=serving)
-        runs = [Batch.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
+        batches = [Batch.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
         if self.agreement.outstanding and not learner.observer:
-            runs.append(Batch(PacketType.PROPOSAL, list(self.agreement.outstanding)))
-        return runs
+            batches.append(Batch(PacketType.PROPOSAL, list(self.agreement.outstanding)))
+        return batches
 
     def _new_leader_acked(
         self, learner: LearnerHandler, acks: Batch
@@ -342,15 +361,15 @@ class Leader:
         learner.stage = Stage.ACKED_NEWLEADER
         learner.acked = max(learner.acked, learner.synced_to)
         effects = [note(NewLeaderAcked(learner.sid, self.epoch)), *commits]
-        while (older := rival(self.learners, learner, Stage.KNOWN)) is not None:
-            effects += self._hang_up(older, "replaced")  # one server, one vote
+        while (older := same_sid_link(self.learners, learner, Stage.KNOWN)) is not None:
+            effects += self._disconnect(older, "replaced")  # one server, one vote
         if self.phase is Phase.BROADCAST:
             return effects + self._up_to_date(learner)
         return effects + self._establish()
 
     def _establish(self) -> list[do.Effect]:
         """Start broadcast once a quorum has our history on disk."""
-        sids = self._in_step()
+        sids = self._synced_sids()
         if not self.quorum.agrees(sids):
             return []
         self.phase = Phase.BROADCAST
@@ -372,27 +391,27 @@ class Leader:
             effects.append(do.Abandon("handed over", leader))
         return effects
 
-    def in_step(self, quorum: Majority) -> bool:
+    def has_synced_quorum(self, quorum: Majority) -> bool:
         """Return whether we and our followers are a majority of these voters."""
-        return quorum.agrees(self._in_step())
+        return quorum.agrees(self._synced_sids())
 
-    def _in_step(self) -> set[int]:
-        return {self.sid, *synced(self.learners)}
+    def _synced_sids(self) -> set[int]:
+        return {self.sid, *synced_followers(self.learners)}
 
     def _up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
         learner.stage = Stage.BROADCASTING
         learner.up_to_date_at = self.tick
-        learner.heard(self.half_ticks, self.limits)
+        learner.record_activity(self.half_ticks, self.limits)
         return [
             do.Send((learner.link,), [Batch.of(PacketType.UPTODATE, -1)]),
             note(LearnerSynced(learner.sid, learner.observer)),
         ]
 
-    def _too_late(self) -> list[do.Effect]:
+    def _init_timed_out(self) -> list[do.Effect]:
         """Step down because too few learners joined within initLimit."""
         if self.phase is Phase.SYNCHRONIZATION:
-            return self._give_up("no-newleader-quorum")
-        return self._give_up("no-epoch-acks" if self.epoch else "no-epoch-quorum")
+            return self._step_down("no-newleader-quorum")
+        return self._step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
 
     # --- remaining leader ---------------------------------------------------
 
@@ -401,23 +420,29 @@ class Leader:
         self.half_ticks += 1
         effects: list[do.Effect] = [SetTimer("tick", self.limits.tick_ms // 2)]
         if self.phase is Phase.BROADCAST:
-            everybody = tuple(
+            serving_links = tuple(
                 link
                 for link, peer in self.learners.items()
                 if peer.stage is Stage.BROADCASTING
             )
             ping = Batch.of(PacketType.PING, self.agreement.last_zxid)
-            effects.append(do.Send(everybody, [ping]))
-            effects += self._judge_claims()
+            effects.append(do.Send(serving_links, [ping]))
+            effects += self._resolve_sid_claims()
         if self.half_ticks % 2:
             return effects
-        self.stood.append(self.agreement.last_zxid)
-        overdue = self.stood[0] if len(self.stood) == self.stood.maxlen else -1
+        self.zxids_at_ticks.append(self.agreement.last_zxid)
+        overdue = (
+            self.zxids_at_ticks[0]
+            if len(self.zxids_at_ticks) == self.zxids_at_ticks.maxlen
+            else -1
+        )
         since = self.tick - self.limits.sync_limit
-        for learner in silent(self.learners, self.tick, overdue, since):
-            effects += self._hang_up(learner, "silent")
-        if self.phase is Phase.BROADCAST and not self.quorum.agrees(self._in_step()):
-            return effects + self._give_up("no-quorum")
+        for learner in timed_out(self.learners, self.tick, overdue, since):
+            effects += self._disconnect(learner, "silent")
+        if self.phase is Phase.BROADCAST and not self.quorum.agrees(
+            self._synced_sids()
+        ):
+            return effects + self._step_down("no-quorum")
         return effects + self.agreement.advance()  # one ack may be enough now
 
     def _restore(self, zxid: int) -> list[do.Effect]:
@@ -429,21 +454,30 @@ class Leader:
         """
         self.agreement.outstanding.clear()
         self.history.replace(zxid)
-        return [do.AdoptTree(zxid), *self._give_up("restored")]
+        return [do.AdoptTree(zxid), *self._step_down("restored")]
 
-    def _hang_up(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
-        return [do.HangUp(learner.link), *self._lose(learner.link, why)]
+    def _disconnect(self, learner: LearnerHandler, why: str) -> list[do.Effect]:
+        return [do.CloseLink(learner.link), *self._remove_learner(learner.link, why)]
 
-    def _lose(self, link: int, why: str) -> list[do.Effect]:
+    def _remove_learner(self, link: int, why: str) -> list[do.Effect]:
         learner = self.learners.pop(link)
-        self.agreement.regroup()
-        if learner.stage < Stage.KNOWN or rival(self.learners, learner, Stage.KNOWN):
+        self.agreement.update_recipients()
+        if learner.stage < Stage.KNOWN or same_sid_link(
+            self.learners, learner, Stage.KNOWN
+        ):
             return refused(learner, "quorum", why)
-        have = {self.sid, *(p.sid for p in self.learners.values() if not p.observer)}
+        have = {
+            self.sid,
+            *(
+                learner.sid
+                for learner in self.learners.values()
+                if not learner.observer
+            ),
+        }
         return [note(lost(learner, why, have, self.quorum))]
 
-    def _give_up(self, why: str) -> list[do.Effect]:
-        alive = self.quorum.voters & self._in_step()
+    def _step_down(self, why: str) -> list[do.Effect]:
+        alive = self.quorum.voters & self._synced_sids()
         return [
             note(LeadershipLost(why, tuple(sorted(alive)), self.quorum.need)),
             do.Abandon(why),

@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from node import rules
 from node.broadcast import effects as do
 from node.broadcast import events as on
+from node.broadcast.batches import check_order, packet_per_zxid, take_committed
 from node.broadcast.effects import UPSTREAM
 from node.broadcast.history import History, Proposal, Tail, last_in
 from node.broadcast.learner_config import LearnerConfig, designation
@@ -23,7 +24,6 @@ from node.broadcast.limits import Limits
 from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.phase import Phase
 from node.broadcast.reconfig import proposed
-from node.broadcast.runs import for_each, in_order, take_committed
 from node.effects import SetTimer, TimerFired, note
 from node.events import (
     EpochAccepted,
@@ -75,16 +75,18 @@ class Learner:
         """`history` is shared with later roles."""
         self.sid = membership.me
         self.leader = leader
-        self.called = leader  # or a follower that relays for the leader
+        self.upstream_sid = leader  # or a follower that relays for the leader
         self.history = history
         self.limits = limits
         self.observer = observer
         self.phase = Phase.DISCOVERY
         self.state = "OBSERVING" if observer else "FOLLOWING"
         self.tries = 0
-        self.turned_away = ""  # why the leader or we closed the link
+        self.rejection_reason = ""  # why the leader or we closed the link
         self.epoch = 0
-        self.cut_off: Tail | None = None  # what TRUNC removed, until it completes
+        self.truncated_tail: Tail | None = (
+            None  # what TRUNC removed, until it completes
+        )
         self.tree_zxid = -1  # zxid of the snapshot waiting to be installed
         self.config = LearnerConfig(membership, leader, observer=observer)
         self.accepted = False  # NEWLEADER is acknowledged: log at once from here on
@@ -92,9 +94,9 @@ class Learner:
         self.unlogged: list[Proposal] = []  # received before NEWLEADER
         self.committed: list[Proposal] = []  # likewise, but already committed
         self.unlogged_bytes = 0
-        self.last_heard = 0  # the zxid of the last proposal received
+        self.last_received_zxid = 0  # the zxid of the last proposal received
         self.half_ticks = 0
-        self.quiet = 0  # half ticks since the leader's last packet
+        self.silent_half_ticks = 0  # half ticks since the leader's last packet
         self.observers = ObserverMaster(membership, history, limits)
 
     @property
@@ -102,9 +104,9 @@ class Learner:
         """The proposals that are logged but not known to be committed."""
         return tuple(self.pending) if self.accepted else ()
 
-    def start(self, called: int | None = None) -> list[do.Effect]:
+    def start(self, upstream_sid: int | None = None) -> list[do.Effect]:
         """Start following: connect to the leader or to an observer master."""
-        self.called = self.leader if called is None else called
+        self.upstream_sid = self.leader if upstream_sid is None else upstream_sid
         return [
             note(PhaseChanged(self.state, "discovery", 0)),
             SetTimer("tick", self.limits.tick_ms // 2),
@@ -115,28 +117,30 @@ class Learner:
         """Advance by one event and return the effects, in order."""
         match event:
             case on.Received():
-                self.quiet = 0
-                return self._receive(event.run)
+                self.silent_half_ticks = 0
+                return self._receive(event.batch)
             case TimerFired("tick"):
                 return self._on_half_tick()
             case on.LinkUp():
-                return self._introduce()
+                return self._send_learner_info()
             case on.DialFailed(host, port, why):
                 return self._dial_failed(host, port, why)
             case on.TreeReceived(zxid):
                 return self._tree_received(zxid)
-            case on.TreeMoved():
-                self.quiet = 0
+            case on.TreeProgressed():
+                self.silent_half_ticks = 0
                 return []
             case on.LinkDown(_, why) if self.phase is Phase.DISCOVERY:
                 # Retrying immediately would change nothing: see `_on_half_tick`.
-                self.turned_away = self.turned_away or why
+                self.rejection_reason = self.rejection_reason or why
                 return []
             case on.LinkDown(_, why):
                 return self._leader_lost(why)
             case on.CannotTruncate():
-                if self.cut_off is not None:
-                    self.history.uncut(self.cut_off)  # our next vote claims it all
+                if self.truncated_tail is not None:
+                    self.history.undo_cut(
+                        self.truncated_tail
+                    )  # our next vote claims it all
                 self.history.needs_tree = True
                 return self._leader_lost("cannot-truncate")
             case TimerFired("redial") if self.tries:
@@ -145,12 +149,12 @@ class Learner:
                 return []
 
     def _dial(self) -> do.Effect:
-        return do.Dial(self.called, follower=self.called != self.leader)
+        return do.Dial(self.upstream_sid, follower=self.upstream_sid != self.leader)
 
     def _dial_failed(self, host: str, port: int, why: str) -> list[do.Effect]:
         """Handle a failed connection; the leader may not be listening yet."""
         self.tries += 1
-        unreachable = LeaderUnreachable(self.called, host, port, self.tries, why)
+        unreachable = LeaderUnreachable(self.upstream_sid, host, port, self.tries, why)
         if self.tries >= DIAL_TRIES:
             closed_port = why in ("refused", "Connection refused")
             lost = "refused" if closed_port else f"unreachable: {why}"
@@ -158,30 +162,30 @@ class Learner:
         delay_ms = REDIAL_MS * 4 ** (self.tries - 1)
         return [note(unreachable), SetTimer("redial", delay_ms)]
 
-    def _receive(self, run: Batch) -> list[do.Effect]:
+    def _receive(self, batch: Batch) -> list[do.Effect]:
         """Handle a batch of packets; a protocol violation logs and applies nothing."""
-        match self.phase, run.type:
+        match self.phase, batch.type:
             case Phase.BROADCAST, PacketType.PROPOSAL if not self.observer:
-                return self._log(run.pairs)
+                return self._log(batch.pairs)
             case Phase.BROADCAST, PacketType.COMMIT if not self.observer:
-                return self._commit(run)
+                return self._commit(batch)
             case Phase.BROADCAST, PacketType.COMMITANDACTIVATE if not self.observer:
-                return self._activate(run)
+                return self._activate(batch)
             case Phase.BROADCAST, _:
-                return self._hear(run)
+                return self._receive_other(batch)
             case Phase.SYNCHRONIZATION, kind if kind in _WRITES:
-                run = self._behind_tree(run)
-                return self._synchronize(run) if run.pairs else []
+                batch = self._skip_snapshotted(batch)
+                return self._synchronize(batch) if batch.pairs else []
             case Phase.SYNCHRONIZATION, _:
-                return self._synchronize(run)
+                return self._synchronize(batch)
             case Phase.DISCOVERY, PacketType.LEADERINFO:
-                return self._accept_epoch(run)
+                return self._accept_epoch(batch)
             case _:
-                raise ProtocolViolation(f"packet type {run.type} in discovery")
+                raise ProtocolViolation(f"packet type {batch.type} in discovery")
 
     # --- discovery ----------------------------------------------------------
 
-    def _introduce(self) -> list[do.Effect]:
+    def _send_learner_info(self) -> list[do.Effect]:
         self.tries = 0
         kind = PacketType.OBSERVERINFO if self.observer else PacketType.FOLLOWERINFO
         accepted = make_zxid(self.history.accepted_epoch, 0)
@@ -218,48 +222,50 @@ class Learner:
 
     # --- synchronization ------------------------------------------------------
 
-    def _synchronize(self, run: Batch) -> list[do.Effect]:
-        match run.type:
+    def _synchronize(self, batch: Batch) -> list[do.Effect]:
+        match batch.type:
             case PacketType.PROPOSAL:
-                return self._collect(run.pairs)
+                return self._collect(batch.pairs)
             case PacketType.COMMIT | PacketType.COMMITANDACTIVATE:
-                return self._commit_in_sync(run)
+                return self._commit_in_sync(batch)
             case PacketType.INFORMANDACTIVATE:
-                return self._inform_and_activate(run)
+                return self._inform_and_activate(batch)
             case PacketType.INFORM:
-                return self._inform(run.pairs)
+                return self._inform(batch.pairs)
             case PacketType.DIFF:
                 if self.history.needs_tree:
                     self.tree_zxid = 0  # we reported 0, and the leader is at 0 too
-                return [self._sync_received("DIFF", run.zxid)]
+                return [self._sync_received("DIFF", batch.zxid)]
             case PacketType.TRUNC:
-                received = self._sync_received("TRUNC", run.zxid)
-                self.cut_off = self.history.cut(run.zxid)
-                return [received, do.Truncate(run.zxid)]
+                received = self._sync_received("TRUNC", batch.zxid)
+                self.truncated_tail = self.history.cut(batch.zxid)
+                return [received, do.Truncate(batch.zxid)]
             case PacketType.SNAP:
-                return [self._sync_received("SNAP", run.zxid)]
+                return [self._sync_received("SNAP", batch.zxid)]
             case PacketType.NEWLEADER:
-                return self._accept_history(run)
+                return self._accept_history(batch)
             case PacketType.UPTODATE if self.accepted:
                 return self._up_to_date()
             case PacketType.PING | PacketType.SYNC | PacketType.REVALIDATE:
                 return []  # meant for a learner that is already serving
             case _:
-                raise ProtocolViolation(f"packet type {run.type} while syncing")
+                raise ProtocolViolation(f"packet type {batch.type} while syncing")
 
-    def _behind_tree(self, run: Batch) -> Batch:
+    def _skip_snapshotted(self, batch: Batch) -> Batch:
         """Skip transactions already in the snapshot, which a Java leader resends."""
-        if run.zxid > self.tree_zxid:
-            return run
-        return run._replace(pairs=[one for one in run.pairs if one[0] > self.tree_zxid])
+        if batch.zxid > self.tree_zxid:
+            return batch
+        return batch._replace(
+            pairs=[pair for pair in batch.pairs if pair[0] > self.tree_zxid]
+        )
 
     def _sync_received(self, mode: str, zxid: int) -> do.Effect:
-        self.last_heard = 0
+        self.last_received_zxid = 0
         return note(SyncReceived(mode, zxid, self.history.last_zxid))
 
     def _tree_received(self, zxid: int) -> list[do.Effect]:
         """Hold a received snapshot until NEWLEADER: see `_accept_history`."""
-        self.quiet = 0
+        self.silent_half_ticks = 0
         self.tree_zxid = zxid
         return []
 
@@ -267,7 +273,7 @@ class Learner:
         """Buffer proposals before NEWLEADER; after it, log them as in broadcast."""
         if self.accepted:
             return self._log(proposals)
-        self._in_order(proposals)
+        self._check_order(proposals)
         self.unlogged_bytes += sum(len(entry) for _, entry in proposals)
         if self.unlogged_bytes > SYNC_BYTES_MAX:
             self.history.needs_tree = True  # the same DIFF would fail again
@@ -276,13 +282,13 @@ class Learner:
         self.unlogged += proposals
         return []
 
-    def _commit_in_sync(self, run: Batch) -> list[do.Effect]:
+    def _commit_in_sync(self, batch: Batch) -> list[do.Effect]:
         if not self.accepted:
-            self.committed += take_committed(self.pending, run.pairs)
+            self.committed += take_committed(self.pending, batch.pairs)
             return []
-        if run.type == PacketType.COMMITANDACTIVATE:
-            return self._activate(run)
-        return self._commit(run)
+        if batch.type == PacketType.COMMITANDACTIVATE:
+            return self._activate(batch)
+        return self._commit(batch)
 
     def _accept_history(self, packet: Batch) -> list[do.Effect]:
         """Adopt the leader's history: log it, save the epoch, then acknowledge.
@@ -301,7 +307,7 @@ class Learner:
         ]
         acks = [Batch.of(PacketType.ACK, packet.zxid)]
         if self.pending and not self.observer:
-            acks.append(for_each(PacketType.ACK, self.pending))
+            acks.append(packet_per_zxid(PacketType.ACK, self.pending))
         self.history.current_epoch = self.epoch
         steps: dict[str, list[do.Effect]] = {
             "write": self._write_history(),
@@ -348,12 +354,12 @@ class Learner:
 
     def _log(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Log the proposals, wait for the disk, and only then acknowledge them."""
-        self.history.last_zxid = self._in_order(proposals)
+        self.history.last_zxid = self._check_order(proposals)
         self.pending += proposals
         steps: dict[str, do.Effect] = {
             "write": do.Append(proposals),
             "fsync": do.SYNC,
-            "ack": do.Send((UPSTREAM,), [for_each(PacketType.ACK, proposals)]),
+            "ack": do.Send((UPSTREAM,), [packet_per_zxid(PacketType.ACK, proposals)]),
         }
         effects = proposed(self.config.membership, proposals)
         for step in rules.proposal_steps():
@@ -363,14 +369,14 @@ class Learner:
     def _inform(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Handle INFORM: log and apply at once, since an observer sends no ACK."""
         if not self.accepted:
-            commits = for_each(PacketType.COMMIT, proposals)
+            commits = packet_per_zxid(PacketType.COMMIT, proposals)
             return self._collect(proposals) + self._commit_in_sync(commits)
-        self.history.last_zxid = self._in_order(proposals)
+        self.history.last_zxid = self._check_order(proposals)
         self.history.committed(proposals)
         return [do.Append(proposals), do.Deliver(proposals), do.SYNC]
 
-    def _commit(self, run: Batch) -> list[do.Effect]:
-        proposals = take_committed(self.pending, run.pairs)
+    def _commit(self, batch: Batch) -> list[do.Effect]:
+        proposals = take_committed(self.pending, batch.pairs)
         self.history.committed(proposals)
         return [do.Deliver(proposals), *self.observers.inform(proposals)]
 
@@ -392,49 +398,51 @@ class Learner:
             return informed  # NEWLEADER will bring the configuration
         return self.config.activate(entry, leader, informed)
 
-    def _in_order(self, proposals: Sequence[Proposal]) -> int:
+    def _check_order(self, proposals: Sequence[Proposal]) -> int:
         """Check that proposals continue our log; return the last one's zxid."""
         base = self.history.last_zxid if self.tree_zxid == -1 else self.tree_zxid
-        self.last_heard = in_order(proposals, self.last_heard or base)
-        return self.last_heard
+        self.last_received_zxid = check_order(
+            proposals, self.last_received_zxid or base
+        )
+        return self.last_received_zxid
 
-    def _hear(self, run: Batch) -> list[do.Effect]:
+    def _receive_other(self, batch: Batch) -> list[do.Effect]:
         """Handle broadcast-phase packets other than proposals and commits."""
-        match run.type:
+        match batch.type:
             case PacketType.PING:
-                return self._pinged(run)
+                return self._pinged(batch)
             case PacketType.INFORM if self.observer:
-                return self._inform(run.pairs)
+                return self._inform(batch.pairs)
             case PacketType.INFORMANDACTIVATE if self.observer:
-                return self._inform_and_activate(run)
+                return self._inform_and_activate(batch)
             case PacketType.REVALIDATE:
-                return self._revalidated(run)
+                return self._revalidated(batch)
             case PacketType.SYNC:
-                return [do.SyncDone() for _ in run.pairs]
+                return [do.SyncDone() for _ in batch.pairs]
             case PacketType.PROPOSAL | PacketType.COMMIT | PacketType.COMMITANDACTIVATE:
                 return []  # an observer may overhear these; it relies on INFORM
             case _:
-                raise ProtocolViolation(f"packet type {run.type} in broadcast")
+                raise ProtocolViolation(f"packet type {batch.type} in broadcast")
 
-    def _pinged(self, run: Batch) -> list[do.Effect]:
+    def _pinged(self, batch: Batch) -> list[do.Effect]:
         """Answer the last PING; those with data list sessions that have moved."""
         effects: list[do.Effect] = []
-        for _, data in run.pairs:
+        for _, data in batch.pairs:
             if data:
                 effects += self._sessions_moved(list(unpack_touches(data)))
-        pings = [zxid for zxid, data in run.pairs if not data]
+        pings = [zxid for zxid, data in batch.pairs if not data]
         if pings:
             effects.append(do.Pong(pings[-1]))
         return effects
 
-    def _revalidated(self, run: Batch) -> list[do.Effect]:
+    def _revalidated(self, batch: Batch) -> list[do.Effect]:
         """Pass on the leader's answers about sessions that want to resume.
 
         The leader cannot see a move between us and our observers, so we announce it.
         The session's new connection is not open yet, and is therefore not closed.
         """
         effects: list[do.Effect] = []
-        for _, data in run.pairs:
+        for _, data in batch.pairs:
             session, alive = unpack_revalidation(data)
             if alive and self.observers.informed:
                 effects += self._sessions_moved([session])
@@ -453,19 +461,22 @@ class Learner:
     def _on_half_tick(self) -> list[do.Effect]:
         """Count silent half ticks; a live leader pings twice a tick."""
         self.half_ticks += 1
-        self.quiet += 1
-        if self.turned_away:
-            return self._leader_lost(self.turned_away)
+        self.silent_half_ticks += 1
+        if self.rejection_reason:
+            return self._leader_lost(self.rejection_reason)
         limit = self.limits.init_limit
         if self.accepted:
             limit = self.limits.sync_limit
-        if self.quiet > 2 * limit:
+        if self.silent_half_ticks > 2 * limit:
             return self._leader_lost("silent")
         return [SetTimer("tick", self.limits.tick_ms // 2), *self.observers.half_tick()]
 
     def _leader_lost(self, why: str) -> list[do.Effect]:
         after_ms = self.half_ticks * self.limits.tick_ms // 2
-        return [note(LeaderLost(self.called, why, after_ms)), do.Abandon("leader-lost")]
+        return [
+            note(LeaderLost(self.upstream_sid, why, after_ms)),
+            do.Abandon("leader-lost"),
+        ]
 
-    def _send(self, *runs: Batch) -> do.Effect:
-        return do.Send((UPSTREAM,), runs)
+    def _send(self, *batches: Batch) -> do.Effect:
+        return do.Send((UPSTREAM,), batches)

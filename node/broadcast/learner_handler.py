@@ -47,15 +47,15 @@ class LearnerHandler:
         "accepted_epoch",
         "acked",
         "claimed_at",
-        "copying",
         "deadline",
-        "heard_at",
+        "from_log",
+        "last_packet_at",
         "last_zxid",
         "link",
         "log_reads",
         "logged",
         "observer",
-        "older",
+        "receiving_snap",
         "sid",
         "stage",
         "synced_to",
@@ -65,24 +65,26 @@ class LearnerHandler:
     def __init__(self, link: int) -> None:
         self.link = link
         self.deadline = 0  # the tick at which it times out
-        self.heard_at = 0  # the half tick of its last packet
+        self.last_packet_at = 0  # the half tick of its last packet
         self.claimed_at = 0  # the half tick in which it claimed another link's sid
         self.stage = Stage.CONNECTED
         self.sid: int = UNKNOWN
         self.observer = False
         self.accepted_epoch = 0
         self.last_zxid = 0
-        self.older: tuple[Proposal, ...] = ()  # from our log, starting at its last zxid
+        self.from_log: tuple[
+            Proposal, ...
+        ] = ()  # from our log, starting at its last zxid
         self.log_reads = 0
-        self.copying = False  # our tree is being sent to it
+        self.receiving_snap = False  # our tree is being sent to it
         self.synced_to = -1  # the last committed zxid that it got before NEWLEADER
         self.logged = -1  # the last zxid it acked while synchronizing
         self.acked = -1  # likewise, after it acked NEWLEADER; used for commits
         self.up_to_date_at = 0  # the tick of its UPTODATE
 
-    def heard(self, half_tick: int, limits: Limits) -> None:
+    def record_activity(self, half_tick: int, limits: Limits) -> None:
         """Record a sign of life: restart the timeout of its current stage."""
-        self.heard_at = half_tick
+        self.last_packet_at = half_tick
         self.deadline = half_tick // 2 + limits.sync_limit
         if self.stage is not Stage.BROADCASTING:
             self.deadline += limits.init_limit
@@ -101,7 +103,7 @@ class LearnerHandler:
         Java acks what it logs of a DIFF as soon as it is on disk, and that may be
         before it acks NEWLEADER.
         """
-        self.logged = max(self.logged, highest(acks))
+        self.logged = max(self.logged, highest_acked(acks))
         epochs = [zxid for zxid, _ in acks.pairs if not counter_of(zxid)]
         for zxid in epochs:
             if zxid != newleader:
@@ -119,7 +121,7 @@ class LearnerHandler:
 UNKNOWN = -1
 
 
-def highest(acks: Batch) -> int:
+def highest_acked(acks: Batch) -> int:
     """Return the highest zxid that these ACKs report as durable.
 
     That is the last ACK's, unless it acks UPTODATE and so has counter 0.
@@ -128,7 +130,7 @@ def highest(acks: Batch) -> int:
     return last if counter_of(last) else max(zxid for zxid, _ in acks.pairs)
 
 
-def greet(
+def read_learner_info(
     learner: LearnerHandler,
     packet: Batch,
     membership: Membership,
@@ -157,14 +159,14 @@ def greet(
     learner.accepted_epoch = epoch
 
 
-def leader_info(link: int, epoch: int) -> do.Effect:
+def leader_info_packet(link: int, epoch: int) -> do.Effect:
     """Return the LEADERINFO that tells a learner our epoch."""
     version = PROTOCOL_VERSION.to_bytes(4, "big")
     info = Batch.of(PacketType.LEADERINFO, make_zxid(epoch, 0), version)
     return do.Send((link,), [info])
 
 
-def rival(
+def same_sid_link(
     learners: dict[int, LearnerHandler], learner: LearnerHandler, reached: Stage
 ) -> LearnerHandler | None:
     """Return another link with the same sid that has reached at least this stage."""
@@ -206,7 +208,7 @@ def refused(learner: LearnerHandler, port_of: str, why: str) -> list[do.Effect]:
     return [note(PeerRefused(port_of, learner.sid, "", why))]
 
 
-def silent(
+def timed_out(
     learners: dict[int, LearnerHandler], tick: int, overdue: int, since: int
 ) -> list[LearnerHandler]:
     """Return learners that have timed out or not acked the `overdue` zxid.
@@ -227,7 +229,7 @@ def silent(
     ]
 
 
-def synced(learners: dict[int, LearnerHandler]) -> set[int]:
+def synced_followers(learners: dict[int, LearnerHandler]) -> set[int]:
     """Return the followers that are synchronized and still responding."""
     return {
         learner.sid

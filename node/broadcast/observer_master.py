@@ -14,21 +14,21 @@ from typing import Any
 
 from node.broadcast import effects as do
 from node.broadcast import events as on
+from node.broadcast.batches import inform_and_activate
 from node.broadcast.history import History, Proposal
 from node.broadcast.learner_handler import (
     LearnerHandler,
     Stage,
-    greet,
-    leader_info,
+    leader_info_packet,
     lost,
+    read_learner_info,
     refused,
-    rival,
-    silent,
+    same_sid_link,
+    timed_out,
 )
 from node.broadcast.limits import Limits
 from node.broadcast.reconfig import config_to_sync
-from node.broadcast.runs import inform_and_activate
-from node.broadcast.sync import bring_in_line, tree_sent
+from node.broadcast.sync import sync_learner, tree_sent
 from node.effects import note
 from node.events import EpochAcked, LearnerJoined, LearnerSynced, NewLeaderAcked
 from node.membership import Membership
@@ -72,18 +72,20 @@ class ObserverMaster:
         match event:
             case on.LinkUp(link):
                 observer = self.handlers[link] = LearnerHandler(link)
-                observer.heard(self.half_ticks, self.limits)
-            case on.Received(link, run) if link in self.handlers:
+                observer.vote_received(self.half_ticks, self.limits)
+            case on.Received(link, batch) if link in self.handlers:
                 observer = self.handlers[link]
-                effects = self._answer(observer, run)
-                observer.heard(self.half_ticks, self.limits)
+                effects = self._receive(observer, batch)
+                observer.vote_received(self.half_ticks, self.limits)
                 return effects
-            case on.TreeMoved(link) if link in self.handlers:
-                self.handlers[link].heard(self.half_ticks, self.limits)
+            case on.TreeProgressed(link) if link in self.handlers:
+                self.handlers[link].record_activity(self.half_ticks, self.limits)
             case on.TreeSent(link) if link in self.handlers:
-                return tree_sent(self.handlers[link], self.history, self._ending())
+                return tree_sent(
+                    self.handlers[link], self.history, self._closing_packets()
+                )
             case on.LinkDown(link, why) if link in self.handlers:
-                return self._lose(link, why)
+                return self._remove_learner(link, why)
         return []
 
     def inform(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
@@ -108,44 +110,53 @@ class ObserverMaster:
     def half_tick(self) -> list[do.Effect]:
         """Ping the observers, and disconnect those that have timed out."""
         self.half_ticks += 1
-        served = tuple(
+        serving_links = tuple(
             link
             for link, observer in self.handlers.items()
             if observer.stage is Stage.BROADCASTING
         )
         ping = Batch.of(PacketType.PING, self.history.last_zxid)
-        effects: list[do.Effect] = [do.Send(served, [ping])] if served else []
-        for observer in silent(self.handlers, self.half_ticks // 2, -1, 0):
-            effects += [do.HangUp(observer.link), *self._lose(observer.link, "silent")]
+        effects: list[do.Effect] = (
+            [do.Send(serving_links, [ping])] if serving_links else []
+        )
+        for observer in timed_out(self.handlers, self.half_ticks // 2, -1, 0):
+            effects += [
+                do.CloseLink(observer.link),
+                *self._remove_learner(observer.link, "silent"),
+            ]
         return effects
 
-    def _answer(self, observer: LearnerHandler, run: Batch) -> list[do.Effect]:
-        match observer.stage, run.type:
+    def _receive(self, observer: LearnerHandler, batch: Batch) -> list[do.Effect]:
+        match observer.stage, batch.type:
             case Stage.BROADCASTING, PacketType.ACK:
                 return []  # it answers UPTODATE; its acks never count
             case Stage.BROADCASTING, kind if kind in _RELAYED:
-                for _, data in run.pairs:
+                for _, data in batch.pairs:
                     _RELAYED[kind](data)
-                return [do.Relay(observer.link, run)]
+                return [do.Relay(observer.link, batch)]
             case Stage.CONNECTED, PacketType.OBSERVERINFO:
-                return self._meet(observer, run)
+                return self._on_learner_info(observer, batch)
             case Stage.KNOWN, PacketType.ACKEPOCH:
-                epoch = observer.epoch_acked(run)
-                acked = note(EpochAcked(observer.sid, epoch, run.zxid))
+                epoch = observer.epoch_acked(batch)
+                acked = note(EpochAcked(observer.sid, epoch, batch.zxid))
                 return [acked, *self._synchronize(observer)]
-            case Stage.SYNCHRONIZING, PacketType.ACK if not observer.copying:
-                return self._up_to_date(observer, run)
+            case Stage.SYNCHRONIZING, PacketType.ACK if not observer.receiving_snap:
+                return self._up_to_date(observer, batch)
             case _:
                 raise ProtocolViolation(
-                    f"packet type {run.type} from an observer that is"
+                    f"packet type {batch.type} from an observer that is"
                     f" {observer.stage.name}"
                 )
 
-    def _meet(self, observer: LearnerHandler, packet: Batch) -> list[do.Effect]:
-        greet(observer, packet, self.membership, self.history.accepted_epoch)
+    def _on_learner_info(
+        self, observer: LearnerHandler, packet: Batch
+    ) -> list[do.Effect]:
+        read_learner_info(
+            observer, packet, self.membership, self.history.accepted_epoch
+        )
         observer.stage = Stage.KNOWN
         joined = LearnerJoined(observer.sid, True, observer.accepted_epoch)  # noqa: FBT003
-        return [note(joined), leader_info(observer.link, self.epoch)]
+        return [note(joined), leader_info_packet(observer.link, self.epoch)]
 
     def _synchronize(self, observer: LearnerHandler) -> list[do.Effect]:
         """Send an observer every committed transaction that it lacks.
@@ -159,10 +170,10 @@ class ObserverMaster:
         if known and last > self.history.committed_zxid:
             return []
         observer.stage = Stage.SYNCHRONIZING
-        self._regroup()
-        return bring_in_line(observer, self.history, self._ending())
+        self._update_recipients()
+        return sync_learner(observer, self.history, self._closing_packets())
 
-    def _ending(self) -> list[Batch]:
+    def _closing_packets(self) -> list[Batch]:
         config = config_to_sync(self.membership, serving=True)
         return [Batch.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
 
@@ -176,16 +187,18 @@ class ObserverMaster:
             note(LearnerSynced(observer.sid, True)),  # noqa: FBT003
         ]
 
-    def _regroup(self) -> None:
+    def _update_recipients(self) -> None:
         self.informed = tuple(
             link
             for link, observer in self.handlers.items()
             if observer.stage in (Stage.SYNCHRONIZING, Stage.BROADCASTING)
         )
 
-    def _lose(self, link: int, why: str) -> list[do.Effect]:
+    def _remove_learner(self, link: int, why: str) -> list[do.Effect]:
         observer = self.handlers.pop(link)
-        self._regroup()
-        if observer.stage < Stage.KNOWN or rival(self.handlers, observer, Stage.KNOWN):
+        self._update_recipients()
+        if observer.stage < Stage.KNOWN or same_sid_link(
+            self.handlers, observer, Stage.KNOWN
+        ):
             return refused(observer, "observer master", why)
         return [note(lost(observer, why, set(), self.membership.quorum))]

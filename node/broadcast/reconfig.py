@@ -50,7 +50,7 @@ def proposed(membership: Membership, proposals: Iterable[Proposal]) -> list[do.E
     return effects
 
 
-def date_config(membership: Membership, epoch: int) -> list[do.Effect]:
+def version_config(membership: Membership, epoch: int) -> list[do.Effect]:
     """Give a file-based configuration a version, so that it takes precedence.
 
     A server that wants to join has a list of its own, which is in force nowhere
@@ -79,11 +79,11 @@ def config_to_sync(membership: Membership, *, serving: bool) -> bytes:
     return config.config.encode()
 
 
-def keeps_place(sid: int, old: Ensemble, new: Ensemble) -> bool:
+def keeps_vote_and_address(sid: int, old: Ensemble, new: Ensemble) -> bool:
     """Return whether the leader keeps its vote and address in a new configuration."""
-    was, is_ = old.server(sid), new.server(sid)
-    if sid not in new.quorum.voters or is_ is None:
+    old_spec, new_spec = old.server(sid), new.server(sid)
+    if sid not in new.quorum.voters or new_spec is None:
         return False
-    if was is None:
+    if old_spec is None:
         return True
-    return was.quorum_addresses == is_.quorum_addresses
+    return old_spec.quorum_addresses == new_spec.quorum_addresses

@@ -51,34 +51,34 @@ class Plan(NamedTuple):
         return packets
 
 
-def bring_in_line(
-    learner: LearnerHandler, history: History, ending: list[Batch]
+def sync_learner(
+    learner: LearnerHandler, history: History, closing_packets: list[Batch]
 ) -> list[do.Effect]:
-    """Send what the learner lacks, then `ending`, which begins with NEWLEADER.
+    """Send what the learner lacks, then `closing_packets`, which begins with NEWLEADER.
 
     The tree changes while it is sent, so a snapshot is complete only with the commits
-    of that time.  For a SNAP, `ending` is therefore deferred: see `tree_sent`.
+    of that time.  For a SNAP, `closing_packets` is therefore deferred: see `tree_sent`.
     """
-    plan = plan_sync(learner.last_zxid, history, learner.older)
-    learner.older = ()
+    plan = plan_sync(learner.last_zxid, history, learner.from_log)
+    learner.from_log = ()
     learner.synced_to = history.committed_zxid
-    begun = _begun(plan, learner, history)
+    announcement = _announce(plan, learner, history)
     if plan.mode == "SNAP":
-        learner.copying = True
-        return [*begun, do.SendTree(learner.link)]
-    return [*begun, do.Send((learner.link,), [*plan.replay(), *ending])]
+        learner.receiving_snap = True
+        return [*announcement, do.SendTree(learner.link)]
+    return [*announcement, do.Send((learner.link,), [*plan.replay(), *closing_packets])]
 
 
 def tree_sent(
-    learner: LearnerHandler, history: History, ending: list[Batch]
+    learner: LearnerHandler, history: History, closing_packets: list[Batch]
 ) -> list[do.Effect]:
     """Finish a SNAP after the snapshot and all commits since its start are sent."""
-    learner.copying = False
+    learner.receiving_snap = False
     learner.synced_to = history.committed_zxid
-    return [do.Send((learner.link,), ending)]
+    return [do.Send((learner.link,), closing_packets)]
 
 
-def _begun(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Effect]:
+def _announce(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Effect]:
     """Announce the sync mode to the learner and in the event stream."""
     last = learner.last_zxid
     newest = history.committed_zxid
@@ -94,14 +94,16 @@ def _begun(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Eff
     return [note(planned), do.Send((learner.link,), [plan.opening(last, newest)])]
 
 
-def ask_log(learner: LearnerHandler, history: History, durable: int) -> list[do.Effect]:
+def request_log_read(
+    learner: LearnerHandler, history: History, durable: int
+) -> list[do.Effect]:
     """Request a log read for transactions older than the window; [] if useless.
 
     The log must hold the learner's last transaction (a bare epoch does not count);
     otherwise we cannot know that its history matches ours.  `durable` is the last zxid
     on our own disk.
     """
-    reached = last_in(learner.older) if learner.older else learner.last_zxid
+    reached = last_in(learner.from_log) if learner.from_log else learner.last_zxid
     behind = counter_of(reached) and reached < history.window[0]
     if history.sends_tree or not behind or learner.log_reads == LOG_READS_MAX:
         return []
@@ -112,7 +114,7 @@ def ask_log(learner: LearnerHandler, history: History, durable: int) -> list[do.
 
 def log_read(learner: LearnerHandler, txns: Sequence[Proposal]) -> LearnerHandler:
     """Keep transactions read from the log for a learner; if none, do not retry."""
-    learner.older += tuple(txns[1:] if learner.older else txns)
+    learner.from_log += tuple(txns[1:] if learner.from_log else txns)
     if not txns:
         learner.log_reads = LOG_READS_MAX
     return learner

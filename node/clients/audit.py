@@ -51,22 +51,26 @@ _LETTERS = (
 SUCCESS, FAILURE, INVOKED = "success", "failure", "invoked"
 
 
-def audited(conn: Connection, request: Pending, applied: Applied) -> Iterator[Audited]:
+def audit_events(
+    conn: Connection, request: Pending, applied: Applied
+) -> Iterator[Audited]:
     """Return the audit events for a finished write."""
-    who = Audited(conn.session, ",".join(_users(conn.ids)), conn.ip)
+    template = Audited(conn.session, ",".join(_users(conn.ids)), conn.ip)
     if request.op == Op.RECONFIG:
-        yield who._replace(operation="reconfig", result=_result(applied))
+        yield template._replace(operation="reconfig", result=_result(applied))
     elif request.op != Op.MULTI:
-        yield from _one(who, request.op, request.body, applied)
-    elif applied.err or any(one.type == Op.ERROR for one in applied.results or ()):
-        yield who._replace(operation="multiOperation", result=FAILURE)
+        yield from _operation_event(template, request.op, request.body, applied)
+    elif applied.err or any(
+        result.type == Op.ERROR for result in applied.results or ()
+    ):
+        yield template._replace(operation="multiOperation", result=FAILURE)
     else:
         results = applied.results or ()
-        for (op, body), one in zip(operations(request.body), results, strict=True):
-            yield from _one(who, op, body, one)
+        for (op, body), result in zip(operations(request.body), results, strict=True):
+            yield from _operation_event(template, op, body, result)
 
 
-def ended(user: str, applied: Applied) -> Iterator[Audited]:
+def session_end_events(user: str, applied: Applied) -> Iterator[Audited]:
     """Return audit events for the ephemeral nodes deleted with a session."""
     operation = "ephemeralZNodeDeletionOnSessionCloseOrExpire"
     for event_type, path, _ in applied.triggers:
@@ -74,22 +78,24 @@ def ended(user: str, applied: Applied) -> Iterator[Audited]:
             yield Audited(applied.session, user, operation=operation, znode=path)
 
 
-def _one(who: Audited, op: int, body: bytes, applied: Applied) -> Iterator[Audited]:
+def _operation_event(
+    template: Audited, op: int, body: bytes, applied: Applied
+) -> Iterator[Audited]:
     if op not in _OPERATIONS:
         return
     operation, record = _OPERATIONS[op]
     try:
-        asked: Any = read(record, body, 0)[0]
+        parsed: Any = read(record, body, 0)[0]
     except MalformedRecord:
         return  # too malformed to audit
     mode = acl = ""
-    if isinstance(asked, CreateRequest) and 0 <= asked.flags < len(_MODES):
-        mode = _MODES[asked.flags]
-    if isinstance(asked, SetACLRequest):
-        acl = "".join(map(_entry, asked.acl))
-    yield who._replace(
+    if isinstance(parsed, CreateRequest) and 0 <= parsed.flags < len(_MODES):
+        mode = _MODES[parsed.flags]
+    if isinstance(parsed, SetACLRequest):
+        acl = "".join(map(_entry, parsed.acl))
+    yield template._replace(
         operation=operation,
-        znode=asked.path if applied.err else applied.path,
+        znode=parsed.path if applied.err else applied.path,
         znode_type=mode,
         acl=acl,
         result=_result(applied),

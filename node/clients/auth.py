@@ -23,21 +23,21 @@ class AuthSettings(NamedTuple):
     super_users: frozenset[str] = frozenset()  # the SASL superusers
     digest: str = "sha1"  # the hash algorithm of the digest scheme
     users: Mapping[str, str] | None = None  # passwords for SASL; None: no SASL here
-    keeps_refused: bool = False  # keep the connection after a failed SASL login
+    allow_failed_sasl: bool = False  # keep the connection after a failed SASL login
     without_host: bool = False  # ada/here@HOME is known as ada@HOME
     without_realm: bool = False  # … as ada/here
     ensembles: frozenset[str] = frozenset()  # our ensemble's names; empty: any name
     enforced: frozenset[str] = frozenset()  # clients must authenticate by one of these
 
 
-def by_password(user_and_password: str, settings: AuthSettings) -> tuple[Id, ...]:
+def digest_identities(user_and_password: str, settings: AuthSettings) -> tuple[Id, ...]:
     """Return the identities a password proves: a user, and possibly the superuser."""
-    who = digest_id(user_and_password, settings.digest)
-    is_super = bool(settings.super_digest) and who.id == settings.super_digest
-    return (SUPER, who) if is_super else (who,)
+    identity = digest_id(user_and_password, settings.digest)
+    is_super = bool(settings.super_digest) and identity.id == settings.super_digest
+    return (SUPER, identity) if is_super else (identity,)
 
 
-def prove(
+def authenticate(
     conn: Connection, scheme: str, auth: bytes | None, settings: AuthSettings
 ) -> bool:
     """Add the identities that an `auth` request proves; False if it proves none.
@@ -45,11 +45,11 @@ def prove(
     A learner sends them all to the leader with each write, so their number is capped.
     """
     if scheme == "digest" and auth is not None:
-        known = by_password(auth.decode("utf-8", "replace"), settings)
+        known = digest_identities(auth.decode("utf-8", "replace"), settings)
         if len(conn.ids) >= IDS_MAX or len(known[-1].id) > NAME_MAX:
             return False
-        for who in known:
-            add(conn, who)
+        for identity in known:
+            add(conn, identity)
         return True
     if scheme == "ip":
         add(conn, Id("ip", conn.ip))
@@ -82,7 +82,7 @@ def short_name(user: str, *, host: bool, realm: bool) -> str:
     return name + at + home if realm else name
 
 
-def add(conn: Connection, who: Id) -> None:
+def add(conn: Connection, identity: Id) -> None:
     """Add an identity to a client unless it already has it."""
-    if who not in conn.ids:
-        conn.ids += (who,)
+    if identity not in conn.ids:
+        conn.ids += (identity,)

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from node.tree.znodes import CONTAINER_OWNER, TTL_MARK, Tree, Znode
 
 MINUTE_MS = 60_000
-LOOKS_AT_ONCE = 10_000  # nodes scanned per turn, so a large tree cannot stall us
+SCAN_BATCH_MAX = 10_000  # nodes scanned per turn, so a large tree cannot stall us
 
 
 class CleanerLimits(NamedTuple):
@@ -31,8 +31,8 @@ class Cleaner:
         """Schedule the first scan one interval from now."""
         self.tree = tree
         self.limits = limits
-        self._look_ms = now_ms + limits.interval_ms
-        self._turn_ms = now_ms  # when `due` last ran
+        self._next_scan_ms = now_ms + limits.interval_ms
+        self._last_run_ms = now_ms  # when `due` last ran
         self._allowance = 0  # a time budget in milliseconds; each deletion uses some
         self._waiting: deque[str] = deque()  # paths left in this scan
 
@@ -41,32 +41,32 @@ class Cleaner:
 
         `now_ms` is a monotonic clock, `wall_ms` the one that nodes are stamped with.
         """
-        if not self._waiting and now_ms >= self._look_ms:
+        if not self._waiting and now_ms >= self._next_scan_ms:
             self._waiting.extend(self.tree.cleanable)
-            self._look_ms = now_ms + self.limits.interval_ms
+            self._next_scan_ms = now_ms + self.limits.interval_ms
             self._allowance = MINUTE_MS  # allow one deletion immediately
         else:
             saved = min(self._allowance, MINUTE_MS)  # cap it, to avoid a burst later
-            earned = (now_ms - self._turn_ms) * self.limits.per_minute
+            earned = (now_ms - self._last_run_ms) * self.limits.per_minute
             self._allowance = saved + earned
-        self._turn_ms = now_ms
+        self._last_run_ms = now_ms
         return self._scan(wall_ms)
 
     def _scan(self, wall_ms: int) -> list[str]:
         waiting = self._waiting
         nodes = self.tree.nodes
         paths: list[str] = []
-        for _ in range(min(len(waiting), LOOKS_AT_ONCE)):
+        for _ in range(min(len(waiting), SCAN_BATCH_MAX)):
             if self._allowance < MINUTE_MS:
                 break
             path = waiting.popleft()
             node = nodes.get(path)
-            if node is not None and self._is_over(node, wall_ms):
+            if node is not None and self._is_due(node, wall_ms):
                 paths.append(path)
                 self._allowance -= MINUTE_MS
         return paths
 
-    def _is_over(self, node: Znode, wall_ms: int) -> bool:
+    def _is_due(self, node: Znode, wall_ms: int) -> bool:
         """Return whether a container or TTL node is due for deletion."""
         if node.children:
             return False

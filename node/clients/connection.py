@@ -10,8 +10,8 @@ from node.wire.client import Id, Op
 GREETING, CONNECTING, OPEN = range(3)
 
 PENDING_MAX = 1000  # requests in flight per client before we stop reading
-OWED_HIGH = 1 << 20  # bytes of replies that must be flushed before we continue
-OWED_MAX = 64 << 20  # the most reply bytes we queue: no client needs that much
+UNSENT_BYTES_HIGH = 1 << 20  # bytes of replies that must be flushed before we continue
+UNSENT_BYTES_MAX = 64 << 20  # the most reply bytes we queue: no client needs that much
 
 # The operation names used by `cons` and the AdminServer.
 OPERATION_NAMES = {
@@ -80,9 +80,9 @@ class Latency:
 
     def extend(self, took_ms: list[int]) -> None:
         """Record the latencies of one or more answers."""
-        least, most = min(took_ms), max(took_ms)
-        self.min_ms = min(self.min_ms, least) if self.count else least
-        self.max_ms = max(self.max_ms, most)
+        smallest, largest = min(took_ms), max(took_ms)
+        self.min_ms = min(self.min_ms, smallest) if self.count else smallest
+        self.max_ms = max(self.max_ms, largest)
         self.count += len(took_ms)
         self.total_ms += sum(took_ms)
         self.last_ms = took_ms[-1]
@@ -101,6 +101,7 @@ class Connection:
         "closing",
         "command",
         "established_ms",
+        "has_backlog",
         "ids",
         "ip",
         "largest_write",
@@ -110,22 +111,21 @@ class Connection:
         "last_zxid",
         "latency",
         "login",
-        "more",
         "needed",
         "out",
-        "owed",
         "paused",
         "pending",
-        "promised",
         "recved",
+        "reserved_bytes",
         "resuming",
         "secure",
-        "sends_flag",
+        "sends_read_only_flag",
         "sent",
         "session",
         "state",
         "syncs_done",
         "timeout_ms",
+        "unsent_bytes",
         "waiting",
         "waiting_bytes",
     )
@@ -137,17 +137,19 @@ class Connection:
         self.login: DigestServer | None = None  # the SASL login in progress
         self.state = GREETING
         self.out: list[bytes] = []  # to be written, in order; the shell empties it
-        self.owed = 0  # bytes in `out`; small replies are not counted
-        self.promised = 0  # bytes of replies to the reads in `pending`, estimated
+        self.unsent_bytes = 0  # bytes in `out`; small replies are not counted
+        self.reserved_bytes = 0  # bytes of replies to the reads in `pending`, estimated
         self.largest_write = 0  # size of the largest write in `pending`
-        self.more = False  # complete requests are buffered until `out` is written
+        self.has_backlog = (
+            False  # complete requests are buffered until `out` is written
+        )
         self.closing = False  # write what is in `out`, then close
         self.paused = False  # stop reading for now
         self.command = ""  # a four-letter word, which the shell answers
         self.argument: int | None = None  # the argument of `stmk`
         self.session = 0
         self.timeout_ms = 0
-        self.sends_flag = False  # the client knows the readOnly byte
+        self.sends_read_only_flag = False  # the client knows the readOnly byte
         self.ids: tuple[Id, ...] = (Id("ip", self.ip),)
         self.pending: deque[Pending] = deque()
         self.resuming = False  # the first sync in `pending` is ours, not the client's

@@ -7,9 +7,9 @@ its write: a client never sees a change before the event that announces it.
 from collections.abc import Callable, Iterable
 from itertools import zip_longest
 
-from node.clients.audit import audited, ended
+from node.clients.audit import audit_events, session_end_events
 from node.clients.connection import OPEN, PENDING_MAX, Connection, Pending
-from node.clients.handshake import Greeter
+from node.clients.handshake import Handshaker
 from node.clients.multi import requested_types
 from node.clients.reads import event_frame
 from node.clients.state import COMMITTED, ClientState
@@ -45,31 +45,35 @@ _WATCHED = {
 }
 
 
-class Finisher:
+class FinalProcessor:
     """Applies transactions and completes the requests they came from."""
 
     def __init__(
-        self, state: ClientState, greeter: Greeter, opened: Callable[[int], None]
+        self, state: ClientState, handshaker: Handshaker, opened: Callable[[int], None]
     ) -> None:
         """`opened` is called for each new session, here or elsewhere."""
         self.state = state
-        self.greeter = greeter
+        self.handshaker = handshaker
         self.opened = opened
         self.took_ms: list[int] = []  # latencies of the writes in this batch
 
     def deliver(self, entries: Iterable[bytes], now_ms: int) -> list[Applied]:
         """Apply a batch of committed transactions; notify watchers, then reply."""
         state = self.state
-        run = []
+        results = []
         tree = state.tree
         watchers = state.watches.by_watcher
         for entry in entries:
             applied = apply(tree, entry)
-            run.append(applied)
+            results.append(applied)
             if watchers and applied.triggers:
                 self._notify(applied)
             conn = state.by_session.get(applied.session)
-            if conn is not None and conn.pending and _caused(conn.pending[0], applied):
+            if (
+                conn is not None
+                and conn.pending
+                and _is_result_of(conn.pending[0], applied)
+            ):
                 self._complete(conn, applied, now_ms)
             if applied.type == Op.CREATE_SESSION:
                 state.upgrading.discard(applied.session)
@@ -82,7 +86,7 @@ class Finisher:
             state.latency.extend(self.took_ms)
             state.update_latency.extend(self.took_ms)
             self.took_ms.clear()
-        return run
+        return results
 
     def sync_done(self) -> None:
         """Complete the oldest sync: the leader answers them in order."""
@@ -100,20 +104,22 @@ class Finisher:
             if conn.state == OPEN:
                 self.state.notes.append(SessionUpgraded(applied.session))
             else:
-                self.greeter.opened(conn, reattached=False)
+                self.handshaker.opened(conn, reattached=False)
                 self.took_ms.append(now_ms - request.at_ms)
                 conn.latency.add(now_ms - request.at_ms)
             return
-        if applied.err == Err.SESSION_MOVED or (applied.results and _moved(applied)):
+        if applied.err == Err.SESSION_MOVED or (
+            applied.results and _refused_as_moved(applied)
+        ):
             # The session lives on at another server; this connection may not
             # say anything else to its client (ZOOKEEPER-710).
             self.state.close(conn)
             return
         took_ms = now_ms - request.at_ms
         self.took_ms.append(took_ms)
-        self.state.replied(conn, finished(request, applied), applied.zxid, took_ms)
+        self.state.replied(conn, write_reply(request, applied), applied.zxid, took_ms)
         if self.state.settings.audit_user:
-            self.state.notes.extend(audited(conn, request, applied))
+            self.state.notes.extend(audit_events(conn, request, applied))
         if conn.pending and (conn.paused or conn.pending[0].op not in COMMITTED):
             self._drain(conn, now_ms)
 
@@ -165,7 +171,7 @@ class Finisher:
         """Close the connection of a session that has ended, if it is here."""
         state = self.state
         if user := state.settings.audit_user:
-            state.notes.extend(ended(user, applied))
+            state.notes.extend(session_end_events(user, applied))
         ephemerals = len(applied.triggers) // 2  # each deletion has two triggers
         state.notes.append(SessionClosed(applied.session, ephemerals))
         conn = state.by_session.get(applied.session)
@@ -174,7 +180,7 @@ class Finisher:
             state.close(conn)
 
 
-def _caused(request: Pending, applied: Applied) -> bool:
+def _is_result_of(request: Pending, applied: Applied) -> bool:
     """Return whether a transaction of a session can be the result of this request.
 
     A Java leader does not tell us when a session moves, so the transaction may come
@@ -192,12 +198,12 @@ def _caused(request: Pending, applied: Applied) -> bool:
     return applied.path.startswith(path)  # a sequential node's name is longer
 
 
-def _moved(multi: Applied) -> bool:
+def _refused_as_moved(multi: Applied) -> bool:
     """Return whether a Java leader refused a multi because its session has moved."""
     return any(result.err == Err.SESSION_MOVED for result in multi.results or ())
 
 
-def finished(request: Pending, applied: Applied) -> bytes:
+def write_reply(request: Pending, applied: Applied) -> bytes:
     """Return the framed reply to a write; its zxid is the write's own."""
     body = b""
     if applied.results is not None:

@@ -29,7 +29,7 @@ FOUR_LETTER_WORDS = frozenset(
 NO_PASSWORD = bytes(16)
 
 
-class Greeter:
+class Handshaker:
     """Opens a session for each new connection, or rejects the connection."""
 
     def __init__(self, state: ClientState) -> None:
@@ -37,7 +37,7 @@ class Greeter:
         self._next_session = 0
         self._bucket = TokenBucket(state.settings.throttle)
 
-    def greet(
+    def handshake(
         self, conn: Connection, chunk: bytes, now_ms: int, *, serving: bool
     ) -> int:
         """Process a connection's first bytes; return how many were consumed."""
@@ -73,7 +73,7 @@ class Greeter:
                 self._catch_up(conn)
             return
         del state.by_session[conn.session]
-        self._refuse(conn, conn.session, "expired", goodbye(conn))
+        self._refuse(conn, conn.session, "expired", expired_response(conn))
 
     def _catch_up(self, conn: Connection) -> None:
         """Make a resumed session wait for the writes of its earlier connections.
@@ -93,7 +93,7 @@ class Greeter:
         conn.paused = False
         conn.needed = 0  # requests that arrived early may be served
         conn.last_op = Op.CREATE_SESSION
-        self.state.put(conn, welcome(conn, read_only=self.state.read_only))
+        self.state.put(conn, connect_response(conn, read_only=self.state.read_only))
         self.state.touched[conn.session] = conn.timeout_ms
         self.state.notes.append(
             SessionOpened(conn.session, conn.timeout_ms, reattached, conn.address)
@@ -108,7 +108,7 @@ class Greeter:
         conn.recved += 1
         state.recved += 1
         state.measures.counters["connection_request_count"] += 1
-        conn.sends_flag = request.read_only is not None
+        conn.sends_read_only_flag = request.read_only is not None
         renews = request.session != 0
         local = settings.local_sessions
         if not self._bucket.take(now_ms, renews=renews, local=local):
@@ -133,7 +133,7 @@ class Greeter:
             self._refuse(conn, request.session, "not-read-only")
             return
         if request.password != password_of(request.session):
-            self._refuse(conn, request.session, "bad-password", goodbye(conn))
+            self._refuse(conn, request.session, "bad-password", expired_response(conn))
             return
         other = state.by_session.pop(request.session, None)
         if other is not None:
@@ -147,7 +147,7 @@ class Greeter:
         state.local.touch(conn.session, conn.timeout_ms, now_ms)
         state.measures.counters["connection_revalidate_count"] += 1
         state.revalidations.append((conn.session, conn.timeout_ms))
-        state.unanswered[conn.session] += 1
+        state.pending_revalidations[conn.session] += 1
 
     def _new_session(self, conn: Connection, now_ms: int) -> None:
         state = self.state
@@ -170,23 +170,23 @@ class Greeter:
         state.submit(conn, Pending(0, Op.CREATE_SESSION, timeout, now_ms))
 
     def _refuse(
-        self, conn: Connection, session: int, why: str, last_words: bytes = b""
+        self, conn: Connection, session: int, why: str, response: bytes = b""
     ) -> None:
-        if last_words:
-            self.state.put(conn, last_words)
+        if response:
+            self.state.put(conn, response)
         self.state.notes.append(SessionRefused(session, conn.address, why))
         self.state.close(conn)
 
 
-def welcome(conn: Connection, *, read_only: bool = False) -> bytes:
+def connect_response(conn: Connection, *, read_only: bool = False) -> bytes:
     """Return the framed ConnectResponse for an open session."""
     password = password_of(conn.session)
-    flag = read_only if conn.sends_flag else None
+    flag = read_only if conn.sends_read_only_flag else None
     answer = ConnectResponse(0, conn.timeout_ms, conn.session, password, flag)
     return frame(pack_connect_response(answer))
 
 
-def goodbye(conn: Connection) -> bytes:
+def expired_response(conn: Connection) -> bytes:
     """Return the framed ConnectResponse for an expired session."""
-    flag = False if conn.sends_flag else None
+    flag = False if conn.sends_read_only_flag else None
     return frame(pack_connect_response(ConnectResponse(0, 0, 0, NO_PASSWORD, flag)))

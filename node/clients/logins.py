@@ -6,7 +6,7 @@ with one of them.  After ZooKeeperServer.processPacket and AuthenticationHelper.
 
 from collections.abc import Callable
 
-from node.clients.auth import AuthSettings, log_in, prove
+from node.clients.auth import AuthSettings, authenticate, log_in
 from node.clients.connection import Connection, Pending
 from node.clients.state import ClientState
 from node.login_events import ClientLoggedIn, ClientLoginRefused
@@ -32,9 +32,9 @@ class Logins:
     def may_forward(self, conn: Connection) -> bool:
         """Return whether this client is authenticated enough to be served."""
         enforced = self.settings.enforced
-        return not enforced or any(who.scheme in enforced for who in conn.ids)
+        return not enforced or any(identity.scheme in enforced for identity in conn.ids)
 
-    def turn_away(self, conn: Connection, request: Pending) -> None:
+    def reject_unauthenticated(self, conn: Connection, request: Pending) -> None:
         """Reply that a login is required, and close the connection."""
         wanted = ",".join(sorted(self.settings.enforced))
         self._note_refused(conn, wanted, "", "not-logged-in")
@@ -58,12 +58,13 @@ class Logins:
             self.state.close(conn)
             return
         scheme = packet.scheme or ""
-        if scheme == "ensemble" and not self._means_us(packet.auth):
+        if scheme == "ensemble" and not self._is_our_ensemble(packet.auth):
             # No reply: the client should try another server.
             self._note_refused(conn, scheme, "", "other-ensemble")
             self.state.close(conn)
         elif scheme in self.state.tree.acls.rules.schemes and (
-            scheme == "ensemble" or prove(conn, scheme, packet.auth, self.settings)
+            scheme == "ensemble"
+            or authenticate(conn, scheme, packet.auth, self.settings)
         ):
             self.state.put(conn, reply(request.xid, 0, Err.OK))
         else:
@@ -72,7 +73,7 @@ class Logins:
             self.state.put(conn, reply(request.xid, 0, Err.AUTH_FAILED))
             self.state.close(conn)
 
-    def _means_us(self, name: bytes | None) -> bool:
+    def _is_our_ensemble(self, name: bytes | None) -> bool:
         known = self.settings.ensembles
         return not name or not known or name.decode("utf-8", "replace") in known
 
@@ -110,7 +111,7 @@ class Logins:
         self._note_refused(conn, "sasl", refused.user, refused.why)
         required = "sasl" in self.settings.enforced
         nothing = buffer_bytes(None)
-        if self.settings.keeps_refused and not required:
+        if self.settings.allow_failed_sasl and not required:
             self.state.put(conn, reply(request.xid, 0, Err.OK, nothing))
             return
         err = Err.LOGIN_REQUIRED if required else Err.AUTH_FAILED

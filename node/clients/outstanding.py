@@ -34,7 +34,7 @@ class Change:
         self.size = 0  # bytes of data
 
 
-def _of(zxid: int, node: Change | Znode) -> Change:
+def _change_from(zxid: int, node: Change | Znode) -> Change:
     """Return a new Change that starts from an existing node."""
     change = Change(zxid, node.owner, node.acl)
     change.version = node.version
@@ -78,10 +78,10 @@ class OutstandingChanges:
         """Return the pending state of an existing node, to be modified by `zxid`."""
         change = self._latest.get(path)
         if change is None:
-            change = _of(zxid, self.tree.nodes[path])
+            change = _change_from(zxid, self.tree.nodes[path])
             self._replace(path, change)
         elif self._undo is not None:
-            change = _of(zxid, change)
+            change = _change_from(zxid, change)
             self._replace(path, change)
         change.zxid = zxid
         return change

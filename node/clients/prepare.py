@@ -21,7 +21,7 @@ from node.clients.outstanding import (
     wrapped,
 )
 from node.clients.paths import is_valid
-from node.clients.reconfig import Reconfig, wanted
+from node.clients.reconfig import Reconfig, requested_config
 from node.clients.request import Refused, Request
 from node.clients.session import SessionTracker
 from node.tree import quotas
@@ -202,7 +202,7 @@ class Preparer:
         path = raw_path.decode("utf-8", "replace")
         if "/" not in path or "\0" in path:
             raise Refused(Err.BAD_ARGUMENTS)
-        acl = self._settled(body[at:acl_end], request)
+        acl = self._normalized_acl(body[at:acl_end], request)
         parent = self._parent(path, Perm.CREATE, request)
         named = body[:data_at]
         if flags in SEQUENTIAL_FLAGS:
@@ -233,9 +233,9 @@ class Preparer:
             raise Refused(Err.BAD_ARGUMENTS)
 
     def _delete(self, request: Request, zxid: int) -> Outcome:
-        wanted = read(DeleteRequest, request.body, 0)[0]
+        parsed = read(DeleteRequest, request.body, 0)[0]
         self._check_session()
-        path = wanted.path
+        path = parsed.path
         if path is None:
             raise MalformedRecord("delete without a path")
         if "/" not in path or "\0" in path or path in RESERVED_PATHS:
@@ -244,7 +244,7 @@ class Preparer:
         known = self._outstanding.at(path)
         if known is None:
             raise Refused(Err.NO_NODE)
-        _next_version(known.version, wanted.version)
+        _next_version(known.version, parsed.version)
         if child_count(known):
             raise Refused(Err.NOT_EMPTY)
         self._outstanding.remove(path, zxid)
@@ -266,25 +266,25 @@ class Preparer:
         return Op.DELETE_CONTAINER, ustring_bytes(path)
 
     def _set_acl(self, request: Request, zxid: int) -> Outcome:
-        wanted = read(SetACLRequest, request.body, 0)[0]
+        parsed = read(SetACLRequest, request.body, 0)[0]
         self._check_session()
-        path = wanted.path or ""
+        path = parsed.path or ""
         if not is_valid(path):
             raise Refused(Err.BAD_ARGUMENTS)
-        acl = self._settled(pack(RequestedAclList(wanted.acl)), request)
+        acl = self._normalized_acl(pack(RequestedAclList(parsed.acl)), request)
         known = self._accessible(path, Perm.ADMIN, request)
-        version = _next_version(known.aversion, wanted.version)
+        version = _next_version(known.aversion, parsed.version)
         change = self._outstanding.edit(path, zxid)
         change.aversion = version
         change.acl = self._outstanding.number(acl)
         return Op.SET_ACL, ustring_bytes(path) + acl + INT.pack(version)
 
     def _check(self, request: Request, _zxid: int) -> Outcome:
-        wanted = read(CheckVersionRequest, request.body, 0)[0]
+        parsed = read(CheckVersionRequest, request.body, 0)[0]
         self._check_session()
-        path = wanted.path or ""
+        path = parsed.path or ""
         known = self._accessible(path, Perm.READ, request)
-        version = _next_version(known.version, wanted.version)
+        version = _next_version(known.version, parsed.version)
         return Op.CHECK, ustring_bytes(path) + INT.pack(version)
 
     def _multi(self, request: Request, zxid: int) -> Outcome:
@@ -338,7 +338,7 @@ class Preparer:
         if reconfig is None or not reconfig.membership.dynamic:
             raise Refused(Err.RECONFIG_DISABLED)
         self._check_session()
-        ensemble = wanted(reconfig, request.body, zxid)
+        ensemble = requested_config(reconfig, request.body, zxid)
         if isinstance(ensemble, int):
             raise Refused(ensemble)
         self._accessible(CONFIG_PATH, Perm.WRITE, request)
@@ -396,7 +396,7 @@ class Preparer:
         if parent.owner and is_session(parent.owner):
             raise Refused(Err.NO_CHILDREN_FOR_EPHEMERALS)
 
-    def _settled(self, raw: bytes, request: Request) -> bytes:
+    def _normalized_acl(self, raw: bytes, request: Request) -> bytes:
         """Return an ACL in its stored form; refuse an invalid one."""
         if raw == OPEN_ACL:  # nearly always
             return OPEN_ACL  # whose hash is known
@@ -406,9 +406,9 @@ class Preparer:
         )
         if entries is None:
             raise Refused(Err.INVALID_ACL)
-        settled = acl_bytes(entries)
-        _check_size(len(request.body) + len(settled))
-        return settled
+        normalized = acl_bytes(entries)
+        _check_size(len(request.body) + len(normalized))
+        return normalized
 
 
 def _missing(path: str) -> Refused:

@@ -9,7 +9,7 @@ the same behaviour as here.  After ZooKeeper's FinalRequestProcessor.
 import struct
 from collections.abc import Callable
 
-from node.clients.connection import OWED_MAX, Connection
+from node.clients.connection import UNSENT_BYTES_MAX, Connection
 from node.clients.request import Refused
 from node.tree.acl import AclList, mask_digests
 from node.tree.watches import CHILD, DATA, KINDS_OF_TYPE, PERSISTENT, RECURSIVE, Watches
@@ -106,7 +106,7 @@ class Reads:
         node_at = self.tree.nodes.get
         granted = self.tree.acls.world.get
         zxid = self.tree.processed_zxid
-        while pending and conn.owed <= OWED_MAX:
+        while pending and conn.unsent_bytes <= UNSENT_BYTES_MAX:
             xid, op, body, at_ms = pending[0]
             size = len(body) - INT.size - 1  # of the path; the watch flag follows it
             if op not in _PLAIN or size < 0 or body[-1] or _int(body)[0] != size:
@@ -120,7 +120,7 @@ class Reads:
                 out += (_reply(84, xid, zxid, 0), stat)
             else:
                 out += (_reply(88 + size, xid, zxid, 0), _size(size), node.data, stat)
-                conn.owed += size
+                conn.unsent_bytes += size
             took_ms.append(now_ms - at_ms)
             pending.popleft()
         return took_ms
@@ -165,9 +165,9 @@ class Reads:
 
     def _multi_read(self, conn: Connection, body: bytes) -> bytes:
         """Answer several reads; each of them may fail independently."""
-        at = owed = 0
+        at = unsent_bytes = 0
         parts: list[bytes] = []
-        while owed <= MULTI_READ_MAX:
+        while unsent_bytes <= MULTI_READ_MAX:
             op, done, _ = MULTI_HEADER.unpack_from(body, at)
             at += MULTI_HEADER.size
             if done:
@@ -180,18 +180,18 @@ class Reads:
                 parts.append(multi_result(op, result))
             except Refused as refused:
                 parts.append(multi_error(refused.err))
-            owed += len(parts[-1])
+            unsent_bytes += len(parts[-1])
             at = end + 1
         raise Refused(Err.MARSHALLING)
 
     def _set_watches(self, conn: Connection, body: bytes) -> bytes:
         """Restore an earlier connection's watches, or send the events it missed."""
-        wanted = read(SetWatches, body, 0)[0]
-        return self._watch_again(conn, wanted.relative_zxid, wanted[1:])
+        parsed = read(SetWatches, body, 0)[0]
+        return self._watch_again(conn, parsed.relative_zxid, parsed[1:])
 
     def _set_watches2(self, conn: Connection, body: bytes) -> bytes:
-        wanted = read(SetWatches2, body, 0)[0]
-        return self._watch_again(conn, wanted.relative_zxid, wanted[1:])
+        parsed = read(SetWatches2, body, 0)[0]
+        return self._watch_again(conn, parsed.relative_zxid, parsed[1:])
 
     def _watch_again(
         self, conn: Connection, since_zxid: int, lists: tuple[_Paths, ...]
@@ -200,11 +200,13 @@ class Reads:
             if paths is None:
                 raise MalformedRecord("a null list of paths")
             for path in paths:
-                event_type = _missed(list_index, self.tree.nodes.get(path), since_zxid)
+                event_type = _missed_event(
+                    list_index, self.tree.nodes.get(path), since_zxid
+                )
                 if event_type:
                     conn.out.append(event_frame(event_type, path, -1))
                 else:
-                    self.watches.add(_GIVEN_AS[list_index], path, conn)
+                    self.watches.add(_WATCH_KIND_OF_LIST[list_index], path, conn)
         return b""
 
     def _add_watch(self, conn: Connection, body: bytes) -> bytes:
@@ -231,8 +233,8 @@ class Reads:
 
     def _get_ephemerals(self, conn: Connection, body: bytes) -> bytes:
         prefix = read(PathRequest, body, 0)[0].path or ""  # null: all of them
-        mine = self.tree.ephemerals.get(conn.session, {})
-        return _names([path for path in mine if path.startswith(prefix)])
+        owned = self.tree.ephemerals.get(conn.session, {})
+        return _names([path for path in owned if path.startswith(prefix)])
 
     def _get_all_children_number(self, conn: Connection, body: bytes) -> bytes:
         path = _path(body)
@@ -243,7 +245,7 @@ class Reads:
         return INT.pack(sum(other.startswith(below) for other in self.tree.nodes))
 
     def _who_am_i(self, conn: Connection, _body: bytes) -> bytes:
-        return pack(WhoAmIResponse(tuple(_user(*who) for who in conn.ids)))
+        return pack(WhoAmIResponse(tuple(_user(*identity) for identity in conn.ids)))
 
     def _node(self, path: str) -> Znode:
         node = self.tree.nodes.get(path)
@@ -262,10 +264,10 @@ class Reads:
 
 # The lists of SetWatches2, in order, and the watches that they ask for.
 _DATA, _EXIST, _CHILD, _PERSISTENT, _RECURSIVE = range(5)
-_GIVEN_AS = (DATA, DATA, CHILD, PERSISTENT, RECURSIVE)
+_WATCH_KIND_OF_LIST = (DATA, DATA, CHILD, PERSISTENT, RECURSIVE)
 
 
-def _missed(list_index: int, node: Znode | None, since_zxid: int) -> int:
+def _missed_event(list_index: int, node: Znode | None, since_zxid: int) -> int:
     """Return the event that a watch missed while disconnected; 0 if none."""
     if list_index in (_PERSISTENT, _RECURSIVE):
         return 0

@@ -23,50 +23,66 @@ class Reconfig(NamedTuple):
     """The inputs that a leader needs to validate a reconfig."""
 
     membership: Membership
-    in_step: Callable[[Majority], bool]  # is a majority of these voters up to date?
+    has_synced_quorum: Callable[
+        [Majority], bool
+    ]  # is a majority of these voters up to date?
     standalone: bool  # standaloneEnabled
-    many_addresses: bool = False  # multiAddress.enabled
+    multi_address: bool = False  # multiAddress.enabled
 
 
-def wanted(reconfig: Reconfig, body: bytes, version: int) -> Ensemble | int:
+def requested_config(reconfig: Reconfig, body: bytes, version: int) -> Ensemble | int:
     """Return the configuration that a request asks for, or an error."""
     membership = reconfig.membership
     if membership.in_flight:
         return Err.RECONFIG_IN_PROGRESS
-    asked = read(ReconfigRequest, body, 0)[0]
-    if asked.version not in (-1, membership.committed.version):
+    request = read(ReconfigRequest, body, 0)[0]
+    if request.version not in (-1, membership.committed.version):
         return Err.BAD_VERSION
-    ensemble = _changed(membership.committed, asked, version)
-    least = VOTERS_MIN if reconfig.standalone else 1
-    if ensemble is None or len(ensemble.quorum.voters) < least:
+    ensemble = _new_ensemble(membership.committed, request, version)
+    minimum = VOTERS_MIN if reconfig.standalone else 1
+    if ensemble is None or len(ensemble.quorum.voters) < minimum:
         return Err.BAD_ARGUMENTS
-    if not reconfig.many_addresses and any(one.more for one in ensemble.servers):
+    if not reconfig.multi_address and any(server.more for server in ensemble.servers):
         return Err.BAD_ARGUMENTS  # no server would start with them again
-    return ensemble if reconfig.in_step(ensemble.quorum) else Err.NEW_CONFIG_NO_QUORUM
+    return (
+        ensemble
+        if reconfig.has_synced_quorum(ensemble.quorum)
+        else Err.NEW_CONFIG_NO_QUORUM
+    )
 
 
-def _changed(old: Ensemble, asked: ReconfigRequest, version: int) -> Ensemble | None:
+def _new_ensemble(
+    old: Ensemble, request: ReconfigRequest, version: int
+) -> Ensemble | None:
     """Return the configuration that a request asks for; None if it is invalid."""
     groups = None
     try:
-        if asked.new_members is not None:
-            lines = asked.new_members.replace("\n", ",").split(",")
+        if request.new_members is not None:
+            lines = request.new_members.replace("\n", ",").split(",")
             grouping = [line for line in lines if line.strip().startswith(KEYS)]
             others = (*KEYS, "version=")  # `reconfig -file` sends a version, too
-            servers = _listed([s for s in lines if not s.strip().startswith(others)])
-            voters = [one.sid for one in servers.values() if one.role == PARTICIPANT]
+            servers = _parse_servers(
+                [s for s in lines if not s.strip().startswith(others)]
+            )
+            voters = [
+                server.sid for server in servers.values() if server.role == PARTICIPANT
+            ]
             pairs = (line.strip().partition("=") for line in grouping)
             groups = read_groups({key: value for key, _, value in pairs}, voters)
         elif old.quorum.groups:
             return None  # as in ZooKeeper: it is unclear which groups they would join
         else:
-            left = set(map(int, _words(asked.leaving)))
-            stay = {one.sid: one for one in old.servers if one.sid not in left}
-            joining = _words((asked.joining or "").replace("\n", ","))
-            coming = _listed([_with_prefix(line) for line in joining])
-            if not all(one.client_port for one in coming.values()):
+            leaving = set(map(int, _split_list(request.leaving)))
+            remaining = {
+                server.sid: server
+                for server in old.servers
+                if server.sid not in leaving
+            }
+            joining = _split_list((request.joining or "").replace("\n", ","))
+            joining_servers = _parse_servers([_with_prefix(line) for line in joining])
+            if not all(server.client_port for server in joining_servers.values()):
                 return None  # as in ZooKeeper: three ports each
-            servers = {**stay, **coming}
+            servers = {**remaining, **joining_servers}
     except ValueError:
         return None
     if any(server_problem(server, servers.values()) for server in servers.values()):
@@ -74,7 +90,7 @@ def _changed(old: Ensemble, asked: ReconfigRequest, version: int) -> Ensemble | 
     return ensemble_of(servers.values(), version, groups)
 
 
-def _words(text: str | None) -> list[str]:
+def _split_list(text: str | None) -> list[str]:
     return [word.strip() for word in (text or "").split(",") if word.strip()]
 
 
@@ -83,7 +99,7 @@ def _with_prefix(line: str) -> str:
     return f"server.{line.removeprefix('server.')}"
 
 
-def _listed(lines: list[str]) -> dict[int, ServerSpec]:
+def _parse_servers(lines: list[str]) -> dict[int, ServerSpec]:
     """Return the servers of these lines, by sid; ValueError if one is malformed."""
     servers = {}
     for line in lines:

@@ -2,8 +2,8 @@
 
 When the write commits they must all be answered at once, before any later write is
 applied.  So their replies are counted when they are queued, and a connection is not
-read any further while it is promised too much.  An estimate will do: `OWED_MAX` ends a
-connection whose replies turn out far larger.
+read any further while too much is reserved.  An estimate will do: a connection whose
+replies exceed `UNSENT_BYTES_MAX` is closed.
 """
 
 import struct
@@ -17,7 +17,7 @@ from node.wire.jute import INT
 _SIZED_BY_NODE = frozenset((Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2, Op.GET_ACL))
 
 
-def promise_reply(tree: Tree, conn: Connection, op: int, body: bytes) -> None:
+def reserve_reply_bytes(tree: Tree, conn: Connection, op: int, body: bytes) -> None:
     """Add the estimated reply size of a read that is being queued."""
     for earlier in reversed(conn.pending):
         if earlier.op not in WRITES:
@@ -25,11 +25,13 @@ def promise_reply(tree: Tree, conn: Connection, op: int, body: bytes) -> None:
         conn.largest_write = max(conn.largest_write, len(earlier.body))
     try:
         if op in _SIZED_BY_NODE:
-            conn.promised += max(_node_reply(tree, op, body, 0), conn.largest_write)
+            conn.reserved_bytes += max(
+                _node_reply(tree, op, body, 0), conn.largest_write
+            )
         elif op == Op.MULTI_READ:
-            conn.promised += _multi_reply(tree, body, conn.largest_write)
+            conn.reserved_bytes += _multi_reply(tree, body, conn.largest_write)
         elif op == Op.GET_EPHEMERALS:
-            conn.promised += _paths_bytes(tree.ephemerals.get(conn.session))
+            conn.reserved_bytes += _paths_bytes(tree.ephemerals.get(conn.session))
     except struct.error:
         pass  # its reply is a short error
 
@@ -47,15 +49,15 @@ def _node_reply(tree: Tree, op: int, body: bytes, at: int) -> int:
     return _paths_bytes(node.children)
 
 
-def _multi_reply(tree: Tree, body: bytes, least: int) -> int:
-    """Estimate the reply to a multiRead, each part as at least `least` bytes."""
+def _multi_reply(tree: Tree, body: bytes, minimum: int) -> int:
+    """Estimate the reply to a multiRead, each part as at least `minimum` bytes."""
     at = size = 0
     while True:
         op, done, _ = MULTI_HEADER.unpack_from(body, at)
         if done:
             return size
         at += MULTI_HEADER.size
-        size += max(_node_reply(tree, op, body, at), least)
+        size += max(_node_reply(tree, op, body, at), minimum)
         at += INT.size + max(INT.unpack_from(body, at)[0], 0) + 1  # path, watch flag
 
 

@@ -6,8 +6,8 @@ in plain queues that the shell empties: each connection's `out`, and here `reque
 handed in (from a monotonic clock).
 
 A session's requests are answered in order: a read that follows a write waits for that
-write's commit, even if the write came on an earlier connection (`Greeter._catch_up`).
-Otherwise sessions do not wait for each other.
+write's commit, even if the write came on an earlier connection: see
+`Handshaker._catch_up`.  Otherwise sessions do not wait for each other.
 """
 
 import struct
@@ -17,16 +17,16 @@ from node.clients.auth import certify
 from node.clients.connection import (
     CONNECTING,
     OPEN,
-    OWED_HIGH,
     PENDING_MAX,
+    UNSENT_BYTES_HIGH,
     Connection,
     Pending,
 )
-from node.clients.finish import Finisher
-from node.clients.handshake import Greeter
+from node.clients.finish import FinalProcessor
+from node.clients.handshake import Handshaker
 from node.clients.logins import NO_LOGIN_NEEDED, Logins
 from node.clients.multi import makes_ephemeral
-from node.clients.reply_sizes import promise_reply
+from node.clients.reply_sizes import reserve_reply_bytes
 from node.clients.state import (
     END_LOCAL,
     NOT_READ_ONLY,
@@ -75,7 +75,7 @@ class Service:
         self.state = state = ClientState(tree, settings, self)
         self.use_tree(tree)
         self.serving = False
-        self._welcoming = True
+        self._accepts_sessions = True
         self.watches = state.watches
         self.connections = state.connections
         self.latency = state.latency
@@ -83,9 +83,11 @@ class Service:
         self.revalidations = state.revalidations
         self.dirty = state.dirty
         self.notes = state.notes
-        self._greeter = Greeter(state)
+        self._handshaker = Handshaker(state)
         self._logins = Logins(state, settings.auth, nonce)
-        self._finisher = Finisher(state, self._greeter, self._serve_early)
+        self._final_processor = FinalProcessor(
+            state, self._handshaker, self._serve_buffered
+        )
 
     # --- life -----------------------------------------------------------------
 
@@ -104,7 +106,7 @@ class Service:
 
         A leader may be configured to accept no clients (leaderServes).
         """
-        self._welcoming = self.settings.leader_serves or not leading
+        self._accepts_sessions = self.settings.leader_serves or not leading
         self.serving = not read_only
         self.state.read_only = read_only
 
@@ -123,7 +125,7 @@ class Service:
                 self.state.close(conn)
         self.requests.clear()
         self.revalidations.clear()
-        self.state.unanswered.clear()
+        self.state.pending_revalidations.clear()
         self.state.syncs.clear()
         self.state.touched.clear()
 
@@ -136,7 +138,7 @@ class Service:
     def tick(self, now_ms: int) -> None:
         """Handle timeouts and publish what has accumulated since the last tick."""
         self.state.now_ms = now_ms
-        self.state.tell_throttled()
+        self.state.report_throttled()
         self.state.expire_local()
         for conn in self.connections:
             if conn.state != OPEN and now_ms - conn.established_ms > SESSIONLESS_MS:
@@ -181,14 +183,14 @@ class Service:
     def connect(self, client_address: str, now_ms: int) -> Connection | None:
         """Accept a connection; None if the per-host or total limit is reached."""
         conn = Connection(client_address, now_ms)
-        most = self.settings.max_client_cnxns
-        of_all = self.settings.max_cnxns
-        if (of_all and len(self.connections) >= of_all) or (
-            most and self.state.hosts[conn.ip] >= most
+        limit = self.settings.max_client_cnxns
+        total_limit = self.settings.max_cnxns
+        if (total_limit and len(self.connections) >= total_limit) or (
+            limit and self.state.hosts[conn.ip] >= limit
         ):
             self.notes.append(SessionRefused(0, client_address, "too-many-connections"))
             return None
-        self.state.take_in(conn)
+        self.state.register(conn)
         return conn
 
     def certified(self, conn: Connection, name: str) -> None:
@@ -211,13 +213,13 @@ class Service:
     def feed(self, conn: Connection, chunk: bytes, now_ms: int) -> None:
         """Process bytes from a client and act on every frame that is complete.
 
-        Answers far larger than their requests could fill the memory, so after
-        `OWED_HIGH` bytes of them, ready or promised, the rest waits (`more`); once the
-        port has written them it feeds `b""`, and we continue.
+        Large replies could fill the memory, so once `UNSENT_BYTES_HIGH` bytes are
+        queued or reserved, the remaining frames wait (`has_backlog`).  When the port
+        has written the replies it feeds `b""`, and we continue.
         """
         self.state.now_ms = now_ms
         self.state.measures.counters["bytes_received_count"] += len(chunk)
-        conn.more = False
+        conn.has_backlog = False
         if conn.closing:
             return
         if conn.waiting:
@@ -228,14 +230,14 @@ class Service:
             chunk = b"".join(conn.waiting)
             conn.waiting.clear()
         if not conn.pending:
-            conn.promised = conn.largest_write = 0
+            conn.reserved_bytes = conn.largest_write = 0
         if conn.state == OPEN:
             at = self._serve(conn, chunk, now_ms)
         else:
-            serving = self.answering and self._welcoming
-            at = self._greeter.greet(conn, chunk, now_ms, serving=serving)
+            serving = self.answering and self._accepts_sessions
+            at = self._handshaker.handshake(conn, chunk, now_ms, serving=serving)
         if at < len(chunk) and not conn.closing:
-            self._keep(conn, chunk[at:] if at else chunk)
+            self._buffer_partial_frame(conn, chunk[at:] if at else chunk)
 
     def _serve(self, conn: Connection, chunk: bytes, now_ms: int) -> int:
         """Answer or queue every complete frame; return where the rest begins.
@@ -248,12 +250,14 @@ class Service:
         Everything else takes the readable path through `_request`.
         """
         tree, out, pending = self.state.tree, conn.out, conn.pending
-        nodes, direct = self._at_once(conn)
+        nodes, direct = self._fast_path(conn)
         node_at, granted, submit = nodes.get, tree.acls.world.get, self.state.submit
         zxid, end = tree.processed_zxid, len(chunk)
         at = answered = others = 0
         xid, op = conn.last_cxid, conn.last_op
-        while (left := end - at) >= 12 and conn.owed + conn.promised <= OWED_HIGH:
+        while (
+            left := end - at
+        ) >= 12 and conn.unsent_bytes + conn.reserved_bytes <= UNSENT_BYTES_HIGH:
             if left >= 16:
                 length, xid, op, path_bytes = _head(chunk, at)
             else:
@@ -275,7 +279,7 @@ class Service:
                     else:
                         size = len(data)
                         out += (_data_reply(88 + size, xid, zxid, 0, size), data, stat)
-                        conn.owed += size if size > LARGE else 0
+                        conn.unsent_bytes += size if size > LARGE else 0
                     answered += 1
                     at = stop
                     continue
@@ -287,7 +291,10 @@ class Service:
             if conn.closing:
                 break
         conn.paused |= len(pending) > PENDING_MAX
-        conn.more = conn.owed + conn.promised > OWED_HIGH and not conn.closing
+        conn.has_backlog = (
+            conn.unsent_bytes + conn.reserved_bytes > UNSENT_BYTES_HIGH
+            and not conn.closing
+        )
         if answered or others:
             conn.last_op = op
             if xid >= 0:  # a ping hides no request
@@ -295,7 +302,7 @@ class Service:
             self._count(conn, answered, others, now_ms)
         return at
 
-    def _at_once(self, conn: Connection) -> tuple[dict[str, Znode], frozenset[int]]:
+    def _fast_path(self, conn: Connection) -> tuple[dict[str, Znode], frozenset[int]]:
         """Return the nodes and the request types that may take the fast path."""
         if self.settings.auth.enforced and not self._logins.may_forward(conn):
             return {}, frozenset()  # `_request` checks who must log in first
@@ -318,7 +325,7 @@ class Service:
             conn.last_response_ms = now_ms
             state.dirty[conn] = None
 
-    def _keep(self, conn: Connection, rest: bytes) -> None:
+    def _buffer_partial_frame(self, conn: Connection, rest: bytes) -> None:
         """Buffer an incomplete frame once its length has been validated.
 
         A large frame comes in many chunks; they are joined only when it is complete, or
@@ -327,8 +334,8 @@ class Service:
         conn.needed = INT.size
         if len(rest) >= INT.size and conn.state != CONNECTING:
             (length,) = INT.unpack_from(rest)
-            least = HEAD_BYTES if conn.state == OPEN else 0
-            if not least <= length <= limits.buffer_max:
+            minimum = HEAD_BYTES if conn.state == OPEN else 0
+            if not minimum <= length <= limits.buffer_max:
                 self.state.close(conn)
                 return
             conn.needed = INT.size + length
@@ -342,11 +349,11 @@ class Service:
         if op in NO_LOGIN_NEEDED:
             self._logins.answer(conn, request)
         elif not self._logins.may_forward(conn):
-            self._logins.turn_away(conn, request)
+            self._logins.reject_unauthenticated(conn, request)
         elif state.read_only and op in NOT_READ_ONLY:
-            self._in_turn(conn, refusal(request, Err.NOT_READ_ONLY))
+            self._answer_in_order(conn, refusal(request, Err.NOT_READ_ONLY))
         elif op == Op.CLOSE_SESSION and conn.session in state.local:
-            self._in_turn(conn, request._replace(op=END_LOCAL))
+            self._answer_in_order(conn, request._replace(op=END_LOCAL))
         elif (
             op in WRITES
             and conn.session in state.local
@@ -356,7 +363,7 @@ class Service:
         elif op in WRITES or op == Op.SYNC:
             state.submit(conn, request)
         else:
-            self._in_turn(conn, request)
+            self._answer_in_order(conn, request)
 
     def _make_ephemeral(self, conn: Connection, request: Pending) -> None:
         """Upgrade a local session to a global one first, or refuse the request.
@@ -366,7 +373,9 @@ class Service:
         """
         state = self.state
         if not state.settings.upgrade_sessions:
-            self._in_turn(conn, refusal(request, Err.EPHEMERAL_ON_LOCAL_SESSION))
+            self._answer_in_order(
+                conn, refusal(request, Err.EPHEMERAL_ON_LOCAL_SESSION)
+            )
             return
         timeout = INT.pack(state.local.timeout_of(conn.session))
         state.local.remove(conn.session)
@@ -374,10 +383,10 @@ class Service:
         state.submit(conn, Pending(0, Op.CREATE_SESSION, timeout, request.at_ms))
         state.submit(conn, request)
 
-    def _in_turn(self, conn: Connection, request: Pending) -> None:
+    def _answer_in_order(self, conn: Connection, request: Pending) -> None:
         """Answer a local request, or queue it behind the client's earlier writes."""
         if conn.pending:
-            promise_reply(self.state.tree, conn, request.op, request.body)
+            reserve_reply_bytes(self.state.tree, conn, request.op, request.body)
             conn.pending.append(request)
         else:
             self.state.answer(conn, request, request.at_ms)
@@ -390,11 +399,11 @@ class Service:
         Raises MalformedRecord if an entry is not a transaction.
         """
         self.state.now_ms = now_ms
-        return self._finisher.deliver(entries, now_ms)
+        return self._final_processor.deliver(entries, now_ms)
 
     def sync_done(self) -> None:
         """Complete the oldest sync: the leader answers them in order."""
-        self._finisher.sync_done()
+        self._final_processor.sync_done()
 
     def revalidated(self, session: int, ok: bool) -> None:  # noqa: FBT001 (a verdict)
         """Handle the leader's answer to whether a resumed session is still alive.
@@ -402,13 +411,13 @@ class Service:
         If its client connected twice, only the second answer counts.  A question that
         is still in flight could take the session back after it has moved on.
         """
-        if left := self.state.unanswered.pop(session, 1) - 1:
-            self.state.unanswered[session] = left
+        if left := self.state.pending_revalidations.pop(session, 1) - 1:
+            self.state.pending_revalidations[session] = left
             return
         conn = self.state.by_session.get(session)
         if conn is not None and conn.state == CONNECTING and not conn.pending:
-            self._greeter.revalidated(conn, alive=ok)
-            self._serve_early(session)
+            self._handshaker.revalidated(conn, alive=ok)
+            self._serve_buffered(session)
 
     def moved_away(self, sessions: Iterable[int]) -> None:
         """Close the connections of sessions that have resumed at another server."""
@@ -417,7 +426,7 @@ class Service:
             if conn is not None and conn.state == OPEN:
                 self.state.close(conn)
 
-    def _serve_early(self, session: int) -> None:
+    def _serve_buffered(self, session: int) -> None:
         """Serve the requests that a client sent before its session was open."""
         conn = self.state.by_session.get(session)
         if conn and conn.state == OPEN and conn.waiting:

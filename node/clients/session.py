@@ -17,7 +17,7 @@ _JAVA_MULTIPLIER = 0x5DEECE66D
 _JAVA_MASK = (1 << 48) - 1
 
 
-def _one(_session: int) -> int:
+def _unit_cost(_session: int) -> int:
     return 1
 
 
@@ -142,25 +142,25 @@ class SessionTracker:
         }
 
     def expired(
-        self, now_ms: int, most: int, work: Callable[[int], int] = _one
+        self, now_ms: int, limit: int, work: Callable[[int], int] = _unit_cost
     ) -> list[int]:
         """Return the expired sessions and mark them as closing.
 
-        The batch is limited to `most` units of work, unless it is a single session.
+        The batch is limited to `limit` units of work, unless it is a single session.
         """
         self.advance(now_ms)
         clock_ms = self.clock.read(now_ms)
         due = sorted(ends_ms for ends_ms in self._buckets if ends_ms <= clock_ms)
         waiting = (session for ends_ms in due for session in self._buckets[ends_ms])
-        over: list[int] = []
+        expired_sessions: list[int] = []
         for session in waiting:
-            most -= work(session)
-            if over and most < 0:
+            limit -= work(session)
+            if expired_sessions and limit < 0:
                 break
-            over.append(session)
-        for session in over:
+            expired_sessions.append(session)
+        for session in expired_sessions:
             self.close(session)
-        return over
+        return expired_sessions
 
     def _leave_bucket(self, session: int, known: _Session) -> None:
         bucket = self._buckets.get(known.ends_ms)

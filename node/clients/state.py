@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from node.clients.auth import AuthSettings
 from node.clients.cleaner import CleanerLimits
 from node.clients.clock import SessionClock
-from node.clients.connection import OWED_MAX, Connection, Latency, Pending
+from node.clients.connection import UNSENT_BYTES_MAX, Connection, Latency, Pending
 from node.clients.reads import Reads
 from node.clients.request import Refused, Request
 from node.clients.session import SessionTracker
@@ -90,7 +90,7 @@ class ClientSettings(NamedTuple):
     auth: AuthSettings = AuthSettings()
     acl_rules: AclRules = AclRules()
     audit_user: str = ""  # who runs the server; empty: no audit log
-    many_addresses: bool = False  # a reconfig may give a server several
+    multi_address: bool = False  # a reconfig may give a server several
     digests: bool = True  # digest.enabled: compare our tree with the leader's
 
 
@@ -116,12 +116,14 @@ class ClientState:
         # Output queues, drained by the I/O layer.
         self.requests: list[Request] = []
         self.revalidations: list[tuple[int, int]] = []  # session, timeout in ms
-        self.unanswered: Counter[int] = Counter()  # revalidations, by session
+        self.pending_revalidations: Counter[int] = (
+            Counter()
+        )  # revalidations, by session
         self.dirty: dict[Connection, None] = {}  # with output, or closing
         self.notes: list[Any] = []  # of node.events
         self.outstanding = 0  # writes and syncs in flight
         self.throttled: deque[tuple[Connection, Pending]] = deque()  # not sent yet
-        self.throttled_since = 0  # how many had to wait since the last tick
+        self.newly_throttled = 0  # how many had to wait since the last tick
         self.latency = Latency()
         self.measures = Measures(COUNTERS, SUMMARIES)
         self.read_latency = self.measures.summaries["readlatency"]
@@ -134,7 +136,7 @@ class ClientState:
         self.recved = 0
         self.sent = 0
 
-    def take_in(self, conn: Connection) -> None:
+    def register(self, conn: Connection) -> None:
         """Register a new connection."""
         self.connections[conn] = None
         self.hosts[conn.ip] += 1
@@ -150,26 +152,26 @@ class ClientState:
         """Send a request to the leader; its place in `pending` keeps the order."""
         conn.pending.append(request)
         self.outstanding += 1
-        most = self.settings.requests_max
-        if most and self.outstanding > most:
+        limit = self.settings.requests_max
+        if limit and self.outstanding > limit:
             self.throttled.append((conn, request))
-            self.throttled_since += 1
+            self.newly_throttled += 1
             return
         self._send(conn, request)
 
     def send_throttled(self) -> None:
         """Send throttled requests, in order, while there is room."""
-        most = self.settings.requests_max
-        while self.throttled and self.outstanding - len(self.throttled) < most:
+        limit = self.settings.requests_max
+        while self.throttled and self.outstanding - len(self.throttled) < limit:
             self._send(*self.throttled.popleft())
 
-    def tell_throttled(self) -> None:
+    def report_throttled(self) -> None:
         """Report how many requests were throttled since the last report."""
-        if self.throttled_since:
-            most = self.settings.requests_max
+        if self.newly_throttled:
+            limit = self.settings.requests_max
             waiting = len(self.throttled)
-            self.notes.append(RequestsThrottled(most, self.throttled_since, waiting))
-            self.throttled_since = 0
+            self.notes.append(RequestsThrottled(limit, self.newly_throttled, waiting))
+            self.newly_throttled = 0
 
     def _send(self, conn: Connection, request: Pending) -> None:
         xid, op, body, _ = request
@@ -246,11 +248,11 @@ class ClientState:
     def put(self, conn: Connection, frame: bytes) -> None:
         """Queue a frame for a client."""
         conn.out.append(frame)
-        conn.owed += len(frame)
+        conn.unsent_bytes += len(frame)
         conn.sent += 1
         self.sent += 1
         self.dirty[conn] = None
-        if conn.owed > OWED_MAX and not conn.closing:
+        if conn.unsent_bytes > UNSENT_BYTES_MAX and not conn.closing:
             self.close(conn)
 
     def close(self, conn: Connection) -> None:
@@ -264,7 +266,7 @@ class ClientState:
         self.outstanding -= sum(request.op in TO_LEADER for request in conn.pending)
         conn.pending.clear()
         if self.throttled:
-            waiting = [one for one in self.throttled if one[0] is not conn]
+            waiting = [entry for entry in self.throttled if entry[0] is not conn]
             self.throttled = deque(waiting)
             self.send_throttled()
 

@@ -25,19 +25,19 @@ class TokenBucket:
         """The bucket is full at first."""
         self.limits = limits
         scale = limits.global_weight if limits.weighted else 1
-        self.most = limits.tokens * scale
+        self.capacity = limits.tokens * scale
         self.fill_count = limits.fill_count * scale
-        self.tokens = self.most
+        self.tokens = self.capacity
         self.filled_ms = 0
 
     def take(self, now_ms: int, *, renews: bool, local: bool) -> bool:
         """Take a session's cost in tokens; False if there are not enough."""
-        if not self.most:
+        if not self.capacity:
             return True
         passed_ms = now_ms - self.filled_ms
         if passed_ms > self.limits.fill_ms:
-            dripped = passed_ms * self.fill_count // self.limits.fill_ms
-            self.tokens = min(self.tokens + dripped, self.most)
+            refill = passed_ms * self.fill_count // self.limits.fill_ms
+            self.tokens = min(self.tokens + refill, self.capacity)
             self.filled_ms = now_ms
         need = self._cost(renews=renews, local=local)
         if self.tokens < need:

@@ -1,6 +1,6 @@
 """Fast Leader Election as a state machine: events in, effects out, no I/O.
 
-It maps events (`Start`, `Heard`) to effects (`Tell`, `Elected`),
+It maps events (`Start`, `VoteReceived`) to effects (`SendVote`, `Elected`),
 and runs unchanged in production, in the simulator and in the scenario tests.
 
 Theory of operation.  Every LOOKING server sends its vote to all; a server that receives
@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from node import rules
 from node.effects import Note, SetTimer, StopTimer, TimerFired, note
-from node.election.vote import NOBODY, reason_over, same
+from node.election.vote import NO_VOTE, equivalent, reason_for_win
 from node.events import (
     ElectionDecided,
     ElectionStarted,
@@ -47,7 +47,7 @@ class Start(NamedTuple):
     now_ms: int
 
 
-class Heard(NamedTuple):
+class VoteReceived(NamedTuple):
     """A notification arrived; `id` names the sender's event, `now_ms` the time."""
 
     sender: int
@@ -56,7 +56,7 @@ class Heard(NamedTuple):
     now_ms: int
 
 
-class Tell(NamedTuple):
+class SendVote(NamedTuple):
     """Send a notification to one server."""
 
     to: int
@@ -70,7 +70,7 @@ class Elected(NamedTuple):
     vote: Vote
 
 
-class Waits(NamedTuple):
+class ElectionTimeouts(NamedTuple):
     """The election timeouts, in milliseconds."""
 
     finalize_ms: int = FINALIZE_WAIT_MS
@@ -78,28 +78,34 @@ class Waits(NamedTuple):
     resend_max_ms: int = RESEND_MAX_MS
 
 
-Event = Start | Heard | TimerFired
-Effect = Tell | SetTimer | StopTimer | Note | Elected
+Event = Start | VoteReceived | TimerFired
+Effect = SendVote | SetTimer | StopTimer | Note | Elected
 
 
 class Election:
     """One server's election state machine, reused for all its elections."""
 
-    def __init__(self, membership: Membership, timing: Waits) -> None:
+    def __init__(self, membership: Membership, timeouts: ElectionTimeouts) -> None:
         self.sid = membership.me
         self.membership = membership
-        self.timing = timing
+        self.timeouts = timeouts
         self.state = LOOKING
         self.round = 0
-        self.ballot = Vote(NOBODY, NOBODY, NOBODY)  # our initial vote
+        self.ballot = Vote(NO_VOTE, NO_VOTE, NO_VOTE)  # our initial vote
         self.vote = self.ballot  # our current vote
         self.decided_round = 0  # the round that our decision belongs to
         self.started_ms = 0
-        self.resend_ms = timing.resend_min_ms
+        self.resend_ms = timeouts.resend_min_ms
         self.agreed = False  # a quorum holds our vote; the finalize timer runs
-        self.went_back = False  # to an older round, since we last repeated our vote
-        self.ballots: dict[int, Heard] = {}  # LOOKING servers and same-round deciders
-        self.decisions: dict[int, Heard] = {}  # servers that already have a leader
+        self.joined_older_round = (
+            False  # to an older round, since we last repeated our vote
+        )
+        self.ballots: dict[
+            int, VoteReceived
+        ] = {}  # LOOKING servers and same-round deciders
+        self.decisions: dict[
+            int, VoteReceived
+        ] = {}  # servers that already have a leader
 
     @property
     def quorum(self) -> Majority:
@@ -118,14 +124,14 @@ class Election:
     def handle(self, event: Event) -> list[Effect]:
         """Advance by one event and return the effects, in order."""
         match event:
-            case Heard():
-                return self._hear(event)
+            case VoteReceived():
+                return self._on_vote(event)
             case Start():
                 return self._start(event)
             case TimerFired("finalize") if self.state is LOOKING and self.agreed:
                 return self._finalize()
             case TimerFired("resend") if self.state is LOOKING:
-                return self._ask_again()
+                return self._resend()
             case TimerFired():
                 return []  # left over from an election that has ended
 
@@ -137,10 +143,10 @@ class Election:
         """Accept the leader that a reconfig designates; return our own role."""
         self.vote = vote
         self.decided_round = self.round
-        self.state = self._part_under(vote.leader)
+        self.state = self._state_under(vote.leader)
         return self.state
 
-    def _part_under(self, leader: int) -> PeerState:
+    def _state_under(self, leader: int) -> PeerState:
         if self.membership.observes:
             return OBSERVING
         return LEADING if leader == self.sid else FOLLOWING
@@ -151,26 +157,26 @@ class Election:
         self.state = LOOKING
         self.round += 1
         is_voter = self.sid in self.candidates
-        self.ballot = start.ballot if is_voter else Vote(NOBODY, NOBODY, NOBODY)
+        self.ballot = start.ballot if is_voter else Vote(NO_VOTE, NO_VOTE, NO_VOTE)
         self.vote = self.ballot
         self.started_ms = start.now_ms
-        self.resend_ms = self.timing.resend_min_ms
-        self.agreed = self.went_back = False
+        self.resend_ms = self.timeouts.resend_min_ms
+        self.agreed = self.joined_older_round = False
         self.ballots, self.decisions = {}, {}
         return [
             note(ElectionStarted(self.round, *self.vote)),
-            *self._tell_all(),
+            *self._broadcast_vote(),
             SetTimer("resend", self.resend_ms),
             *self._count(),
         ]
 
-    def _ask_again(self) -> list[Effect]:
+    def _resend(self) -> list[Effect]:
         """Resend our vote, with backoff, when no notification has arrived."""
-        self.went_back = False
-        self.resend_ms = min(2 * self.resend_ms, self.timing.resend_max_ms)
+        self.joined_older_round = False
+        self.resend_ms = min(2 * self.resend_ms, self.timeouts.resend_max_ms)
         return [
             note(NotificationTimedOut(self.resend_ms)),
-            *self._tell_all(),
+            *self._broadcast_vote(),
             SetTimer("resend", self.resend_ms),
         ]
 
@@ -184,9 +190,9 @@ class Election:
         if not self.quorum.agrees(votes):
             self.agreed = False
             return []
-        heard_ms = (self.ballots[sid].now_ms for sid in votes if sid in self.ballots)
-        now_ms = max((self.started_ms, *heard_ms))
-        took_ms = now_ms - self.started_ms + self.timing.finalize_ms
+        arrivals_ms = (self.ballots[sid].now_ms for sid in votes if sid in self.ballots)
+        now_ms = max((self.started_ms, *arrivals_ms))
+        took_ms = now_ms - self.started_ms + self.timeouts.finalize_ms
         return self._decide(self.vote, self.round, votes, "vote", took_ms)
 
     def _decide(
@@ -197,15 +203,15 @@ class Election:
         how: str,
         took_ms: int,
     ) -> list[Effect]:
-        self.state = self._part_under(vote.leader)
+        self.state = self._state_under(vote.leader)
         self.vote = vote
         self.decided_round = self.round = round_
-        heard = self.ballots
+        received = self.ballots
         quorum = self.quorum
         if how == "join":
-            heard = {**self.ballots, **self.decisions}
+            received = {**self.ballots, **self.decisions}
             quorum = self.membership.committed.quorum
-        cause = [heard[sid].id for sid in votes if sid in heard]
+        cause = [received[sid].id for sid in votes if sid in received]
         decided = ElectionDecided(
             self.state.name,
             round_,
@@ -225,77 +231,85 @@ class Election:
 
     # --- hearing others ---------------------------------------------------
 
-    def _hear(self, heard: Heard) -> list[Effect]:
-        n = heard.notification
-        effects: list[Effect] = [note(self._received(heard), heard.id)]
-        if n.round - self.round > ROUNDS_AHEAD_MAX:
+    def _on_vote(self, received: VoteReceived) -> list[Effect]:
+        notification = received.notification
+        effects: list[Effect] = [note(self._received_event(received), received.id)]
+        if notification.round - self.round > ROUNDS_AHEAD_MAX:
             return effects  # joining it would bring our round close to overflow
         decided = self.state is not LOOKING
-        if decided or heard.sender not in self.quorum.voters:
+        if decided or received.sender not in self.quorum.voters:
             # Two LOOKING observers must not answer each other: it would never stop.
-            if n.state == LOOKING and (decided or self.sid in self.quorum.voters):
-                effects.append(self._answer(heard.sender))
+            if notification.state == LOOKING and (
+                decided or self.sid in self.quorum.voters
+            ):
+                effects.append(self._reply(received.sender))
             return effects
-        if n.leader not in self.candidates:
+        if notification.leader not in self.candidates:
             return effects  # a vote for a non-voter does not count
-        if n.state == LOOKING:
-            effects += self._compare(heard)
-        elif n.state in (FOLLOWING, LEADING):
-            effects += self._join(heard)
+        if notification.state == LOOKING:
+            effects += self._compare(received)
+        elif notification.state in (FOLLOWING, LEADING):
+            effects += self._join(received)
         if self.state is LOOKING:
             effects.append(SetTimer("resend", self.resend_ms))
         return effects
 
-    def _compare(self, heard: Heard) -> list[Effect]:
+    def _compare(self, received: VoteReceived) -> list[Effect]:
         """Handle another candidate's vote: adopt it if it is better, then count."""
-        n = heard.notification
-        if n.zxid == -1 or self.ballot.zxid == -1:
+        notification = received.notification
+        if notification.zxid == -1 or self.ballot.zxid == -1:
             return []  # one of us lost its history (ZOOKEEPER-261): it may not vote
-        if n.round < self.round:
+        if notification.round < self.round:
             if self.sid in self.candidates:
-                return [self._tell(heard.sender)]  # it lags; show it the newer round
-            if self.went_back:
+                return [
+                    self._send_vote(received.sender)
+                ]  # it lags; show it the newer round
+            if self.joined_older_round:
                 return []  # with two live rounds we would alternate forever
-            self.went_back = True
-        theirs = Vote(n.leader, n.zxid, n.peer_epoch)
+            self.joined_older_round = True
+        theirs = Vote(notification.leader, notification.zxid, notification.peer_epoch)
         effects: list[Effect] = []
-        if n.round != self.round:  # a server that cannot win has no round of its own
-            effects.append(note(RoundJoined(self.round, n.round, heard.sender)))
-            self.round = n.round
+        if (
+            notification.round != self.round
+        ):  # a server that cannot win has no round of its own
+            effects.append(
+                note(RoundJoined(self.round, notification.round, received.sender))
+            )
+            self.round = notification.round
             self.ballots = {}
             better = theirs if rules.vote_beats(theirs, self.ballot) else self.ballot
-            effects += self._adopt(better, heard)
-            effects += self._tell_all()
+            effects += self._adopt(better, received)
+            effects += self._broadcast_vote()
         elif rules.vote_beats(theirs, self.vote):
-            effects += self._adopt(theirs, heard)
-            effects += self._tell_all()
+            effects += self._adopt(theirs, received)
+            effects += self._broadcast_vote()
         elif rules.vote_beats(self.vote, theirs):
             # It may have been busy following when we told everybody.  ZooKeeper
             # lets it wait for the next repetition; one message saves 200 ms.
-            effects.append(self._tell(heard.sender))
-        self.ballots[heard.sender] = heard
+            effects.append(self._send_vote(received.sender))
+        self.ballots[received.sender] = received
         return effects + self._count()
 
-    def _adopt(self, vote: Vote, heard: Heard) -> list[Effect]:
+    def _adopt(self, vote: Vote, received: VoteReceived) -> list[Effect]:
         old, self.vote = self.vote, vote
         if old == vote:
             return []
         self.agreed = False  # any quorum was for the previous vote
         because = "newer round"
         if rules.vote_beats(vote, old):
-            because = reason_over(vote, old)
+            because = reason_for_win(vote, old)
         changed = VoteChanged(
             self.round,
             old.leader,
             vote.leader,
             because,
-            heard.sender,
+            received.sender,
             old.zxid,
             vote.zxid,
             old.peer_epoch,
             vote.peer_epoch,
         )
-        return [note(changed, heard.id)]
+        return [note(changed, received.id)]
 
     def _count(self) -> list[Effect]:
         """Start the final wait when a quorum agrees; stop it if the quorum is lost."""
@@ -314,68 +328,82 @@ class Election:
             len(self.quorum.voters),
         )
         cause = [self.ballots[sid].id for sid in votes if sid in self.ballots]
-        return [note(agreed, *cause), SetTimer("finalize", self.timing.finalize_ms)]
+        return [note(agreed, *cause), SetTimer("finalize", self.timeouts.finalize_ms)]
 
     def _supporters(self) -> tuple[int, ...]:
         """Return the servers that hold our vote in this round, including us."""
-        mine = self._notification()
-        sids = {sid for sid, b in self.ballots.items() if same(b.notification, mine)}
+        our_notification = self._notification()
+        sids = {
+            sid
+            for sid, ballot in self.ballots.items()
+            if equivalent(ballot.notification, our_notification)
+        }
         if self.sid in self.quorum.voters and self.ballot.zxid != -1:
             sids.add(self.sid)
         return tuple(sorted(sids))
 
-    def _join(self, heard: Heard) -> list[Effect]:
+    def _join(self, received: VoteReceived) -> list[Effect]:
         """Follow a peer's leader if a quorum and the leader itself confirm it.
 
         A quorum alone is not enough.  Unless the leader itself says LEADING, its
         followers may be naming a server that has just died.  A reconfig in flight has
         no say: an established leader knows more about it than we do.
         """
-        n = heard.notification
+        notification = received.notification
         quorum = self.membership.committed.quorum
-        if n.round == self.round:
-            self.ballots[heard.sender] = heard
-            votes = self._agreeing(self.ballots, n)
-            if quorum.confirms(votes) and self._leads(self.ballots, n):
-                return self._follow(heard, votes)
-        self.decisions[heard.sender] = heard
-        votes = self._agreeing(self.decisions, n)
-        if quorum.confirms(votes) and self._leads(self.decisions, n):
-            return self._follow(heard, votes)
+        if notification.round == self.round:
+            self.ballots[received.sender] = received
+            votes = self._agreeing(self.ballots, notification)
+            if quorum.confirms(votes) and self._leader_confirms(
+                self.ballots, notification
+            ):
+                return self._follow(received, votes)
+        self.decisions[received.sender] = received
+        votes = self._agreeing(self.decisions, notification)
+        if quorum.confirms(votes) and self._leader_confirms(
+            self.decisions, notification
+        ):
+            return self._follow(received, votes)
         return []
 
-    def _follow(self, heard: Heard, votes: tuple[int, ...]) -> list[Effect]:
-        n = heard.notification
-        vote = Vote(n.leader, n.zxid, n.peer_epoch)
-        took_ms = heard.now_ms - self.started_ms
-        return self._decide(vote, n.round, votes, "join", took_ms)
+    def _follow(self, received: VoteReceived, votes: tuple[int, ...]) -> list[Effect]:
+        notification = received.notification
+        vote = Vote(notification.leader, notification.zxid, notification.peer_epoch)
+        took_ms = received.now_ms - self.started_ms
+        return self._decide(vote, notification.round, votes, "join", took_ms)
 
     def _agreeing(
-        self, heard: dict[int, Heard], claim: Notification
+        self, received: dict[int, VoteReceived], claim: Notification
     ) -> tuple[int, ...]:
-        sids = (sid for sid, h in heard.items() if same(h.notification, claim))
+        sids = (
+            sid
+            for sid, ballot in received.items()
+            if equivalent(ballot.notification, claim)
+        )
         return tuple(sorted(sids))
 
-    def _leads(self, heard: dict[int, Heard], claim: Notification) -> bool:
+    def _leader_confirms(
+        self, received: dict[int, VoteReceived], claim: Notification
+    ) -> bool:
         """Return whether the named leader confirms that it is leading."""
         if claim.leader == self.sid:
             return claim.round == self.round and self.ballot.zxid != -1
-        leader = heard.get(claim.leader)
+        leader = received.get(claim.leader)
         return leader is not None and leader.notification.state == LEADING
 
     # --- speaking ---------------------------------------------------------
 
-    def _tell_all(self) -> list[Effect]:
-        return [self._tell(sid) for sid in sorted(self.quorum.voters - {self.sid})]
+    def _broadcast_vote(self) -> list[Effect]:
+        return [self._send_vote(sid) for sid in sorted(self.quorum.voters - {self.sid})]
 
-    def _tell(self, to: int) -> Tell:
-        return Tell(to, self._notification())
+    def _send_vote(self, to: int) -> SendVote:
+        return SendVote(to, self._notification())
 
-    def _answer(self, to: int) -> Tell:
+    def _reply(self, to: int) -> SendVote:
         """Reply with our current vote; once decided, in that decision's round."""
         if self.state is LOOKING:
-            return self._tell(to)
-        return Tell(to, self._notification()._replace(round=self.decided_round))
+            return self._send_vote(to)
+        return SendVote(to, self._notification()._replace(round=self.decided_round))
 
     def _notification(self) -> Notification:
         return Notification(
@@ -387,16 +415,16 @@ class Election:
             config=self.membership.committed.config,
         )
 
-    def _received(self, heard: Heard) -> NotificationReceived:
-        n = heard.notification
+    def _received_event(self, received: VoteReceived) -> NotificationReceived:
+        notification = received.notification
         return NotificationReceived(
-            heard.sender,
-            PeerState(n.state).name,
-            n.round,
-            n.leader,
-            n.zxid,
-            n.peer_epoch,
-            n.version,
-            config_version(n.config),
+            received.sender,
+            PeerState(notification.state).name,
+            notification.round,
+            notification.leader,
+            notification.zxid,
+            notification.peer_epoch,
+            notification.version,
+            config_version(notification.config),
             self.state.name,
         )

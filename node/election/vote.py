@@ -8,25 +8,25 @@ can see.
 from node.rules import Vote
 from node.wire.notification import Notification, PeerState
 
-NOBODY = -(2**63)  # what an observer votes for: its own vote does not count
+NO_VOTE = -(2**63)  # what an observer votes for: its own vote does not count
 
 
-def reason_over(winner: Vote, loser: Vote) -> str:
+def reason_for_win(winner: Vote, loser: Vote) -> str:
     """Return which comparison of `rules.vote_beats` decided between two votes."""
     if winner.peer_epoch != loser.peer_epoch:
         return "newer epoch"
     return "newer zxid" if winner.zxid != loser.zxid else "higher id"
 
 
-def same(one: Notification, other: Notification) -> bool:
+def equivalent(first: Notification, second: Notification) -> bool:
     """Return whether two votes are equivalent when counting a quorum.
 
     While either is LOOKING everything must match.  Two servers that have
     decided need only agree on leader and epoch; and if just one of them speaks
     a version that carries epochs properly, on the leader (ZOOKEEPER-1732).
     """
-    if PeerState.LOOKING in (one.state, other.state):
-        return one[1:5] == other[1:5]
-    if (one.version > 0) != (other.version > 0):
-        return one.leader == other.leader
-    return (one.leader, one.peer_epoch) == (other.leader, other.peer_epoch)
+    if PeerState.LOOKING in (first.state, second.state):
+        return first[1:5] == second[1:5]
+    if (first.version > 0) != (second.version > 0):
+        return first.leader == second.leader
+    return (first.leader, first.peer_epoch) == (second.leader, second.peer_epoch)

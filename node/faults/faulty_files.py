@@ -131,13 +131,13 @@ class FaultyFiles:
             if is_log(undo.name) and undo.offset and any(undo.written)
         ]
         for undo in reversed(self._undo):
-            self._put_back(undo)
+            self._undo_write(undo)
         txns = sum(whole_records(undo.written) for undo in appended)
         lost = sum(len(undo.written) for undo in appended)
         left = torn and self._tear(appended)
         return Lost(txns, lost, left)
 
-    def _put_back(self, undo: Undo) -> None:
+    def _undo_write(self, undo: Undo) -> None:
         if undo.size < 0:
             self.folder.remove(undo.name)
             return

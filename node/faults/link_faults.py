@@ -93,7 +93,7 @@ class LinkFaults:
         self._changed = asyncio.Event()
         self._numbers = itertools.count(1)
 
-    def know(self, sids: Iterable[int]) -> None:
+    def allow_peers(self, sids: Iterable[int]) -> None:
         """Allow faults towards these servers, after a reconfig changed the members."""
         self.sids = frozenset(sids)
 
@@ -101,9 +101,11 @@ class LinkFaults:
         """Return the transport to write to; in a lab, it applies link faults."""
         return FaultyTransport(self, transport, split) if self.enabled else transport
 
-    def meet(self, transport: Transport, sid: int) -> bool:
+    def identify_peer(self, transport: Transport, sid: int) -> bool:
         """Identify a connection's peer; return False if a fault blocks that peer."""
-        return not isinstance(transport, FaultyTransport) or transport.meet(sid)
+        return not isinstance(transport, FaultyTransport) or transport.identify_peer(
+            sid
+        )
 
     def lost(self, transport: Transport | None) -> None:
         """Forget a connection that has ended."""
@@ -211,7 +213,7 @@ class LinkFaults:
     def _apply(self) -> None:
         """Apply changed faults to every connection and pending connection attempt."""
         for transport in list(self.transports):
-            transport.look()
+            transport.reload_faults()
         self._changed.set()
         self._changed = asyncio.Event()
 
@@ -219,7 +221,7 @@ class LinkFaults:
 class FaultyTransport:
     """One connection's sending side, with the faults of its link.
 
-    No fault applies until `meet` identifies the peer.
+    No fault applies until `identify_peer` identifies the peer.
     """
 
     def __init__(self, faults: LinkFaults, transport: Transport, split: Split) -> None:
@@ -237,13 +239,13 @@ class FaultyTransport:
         self._ignoring = False
         faults.transports[self] = None
 
-    def meet(self, sid: int) -> bool:
+    def identify_peer(self, sid: int) -> bool:
         """Identify the peer; return False if it connected across a cut."""
         self.sid = sid
         if self.faults.cut(sid):
             self.unheard = True
             self.transport.pause_reading()
-        self.look()
+        self.reload_faults()
         return not self.unheard
 
     def lost(self) -> None:
@@ -254,7 +256,7 @@ class FaultyTransport:
         if self._timer is not None:
             self._timer.cancel()
 
-    def look(self) -> None:
+    def reload_faults(self) -> None:
         """Reload the link's faults, and send the data that none of them holds."""
         self._mine = self.faults.towards(self.sid) if self.sid >= 0 else []
         self._begun &= {fault.id for fault in self._mine}
@@ -263,10 +265,12 @@ class FaultyTransport:
         self._drain()
         if self._ignoring != any(fault.action == "ignore" for fault in self._mine):
             self._ignoring = not self._ignoring
-            self._read_or_not()
-            _loop().call_soon(self._read_or_not)  # a busy link resumes once by itself
+            self._update_reading()
+            _loop().call_soon(
+                self._update_reading
+            )  # a busy link resumes once by itself
 
-    def _read_or_not(self) -> None:
+    def _update_reading(self) -> None:
         if self.unheard or self.is_closing():
             return
         if self._ignoring:
@@ -289,7 +293,7 @@ class FaultyTransport:
                     self._begun.add(fault.id)
                     delay_ms = max(delay_ms, _delay_of(fault, self.faults.chance))
             # A message behind one that a fault holds waits, too.
-            due = math.inf if self._shut() else now + delay_ms / 1000
+            due = math.inf if self._shut_down() else now + delay_ms / 1000
             self._queue.append((due, message))
             self.held += len(message)
         self._drain()
@@ -325,7 +329,7 @@ class FaultyTransport:
         """Return information about the underlying transport, as asyncio does."""
         return self.transport.get_extra_info(name)
 
-    def _shut(self) -> bool:
+    def _shut_down(self) -> bool:
         return any(
             fault.action in BLOCKING and fault.id in self._begun for fault in self._mine
         )
@@ -336,7 +340,7 @@ class FaultyTransport:
         shut = any(f.action in BLOCKING and not f.from_type for f in self._mine)
         while self._queue and not shut:
             due, message = self._queue[0]
-            if due == math.inf and self._shut():
+            if due == math.inf and self._shut_down():
                 return
             if now < due < math.inf:
                 self._wake(due)
@@ -344,7 +348,7 @@ class FaultyTransport:
             self._queue.popleft()
             self.held -= len(message)
             self.transport.write(message)
-        if self._closing and not shut and not self._shut():
+        if self._closing and not shut and not self._shut_down():
             self.transport.close()
 
     def _wake(self, due: float) -> None:

@@ -80,11 +80,11 @@ class Stepping:
         self.transports.append(stepped)
         return stepped
 
-    def meet(self, transport: Transport, sid: int) -> bool:
+    def identify_peer(self, transport: Transport, sid: int) -> bool:
         """Identify a connection's peer; return False if a fault blocks that peer."""
         assert isinstance(transport, SteppedTransport), "wrapped elsewhere"
         transport.sid = sid
-        return self.link_faults.meet(transport.below, sid)
+        return self.link_faults.identify_peer(transport.below, sid)
 
     def lost(self, transport: Transport | None) -> None:
         """Forget a closed connection and its pending messages."""

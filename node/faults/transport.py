@@ -38,7 +38,7 @@ class InjectionPoint(Protocol):
     def wrap(self, transport: Transport, split: Split) -> Transport:
         """Return the transport that a connection must write to."""
 
-    def meet(self, transport: Transport, sid: int) -> bool:
+    def identify_peer(self, transport: Transport, sid: int) -> bool:
         """Identify a connection's peer; return False if a fault blocks that peer."""
 
     def lost(self, transport: Transport | None) -> None:

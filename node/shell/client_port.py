@@ -247,7 +247,7 @@ class Client(asyncio.Protocol):
             counters = self.port.owner.service.state.measures.counters
             counters["response_bytes"] += 0 if conn.command else len(answers)
             conn.out.clear()
-            conn.owed = 0
+            conn.unsent_bytes = 0
             if self.transport.get_write_buffer_size() > UNSENT_MAX:
                 self.transport.abort()
                 return
@@ -258,14 +258,14 @@ class Client(asyncio.Protocol):
                 loop.call_later(LINGER_S, self.transport.abort)
             return
         self.update_reading()
-        if conn.more and not self.slow:
+        if conn.has_backlog and not self.slow:
             asyncio.get_running_loop().call_soon(self._resume_requests)
 
     def _resume_requests(self) -> None:
         """Serve the requests that waited until earlier answers were written."""
         conn = self.conn
         owner = self.port.owner
-        if conn is not None and conn.more and not self.slow:
+        if conn is not None and conn.has_backlog and not self.slow:
             owner.service.feed(conn, b"", owner.now_ms())
             self.update_reading()
             owner.settle_soon()
@@ -273,7 +273,9 @@ class Client(asyncio.Protocol):
     def update_reading(self) -> None:
         """Pause or resume reading the socket, according to backpressure."""
         conn = self.conn
-        should_read = conn is not None and not (conn.paused or conn.more or self.slow)
+        should_read = conn is not None and not (
+            conn.paused or conn.has_backlog or self.slow
+        )
         should_read = should_read and self not in self.port.throttled
         if should_read is not self.reading and not self.transport.is_closing():
             self.reading = should_read

@@ -222,7 +222,7 @@ class ElectionPort:
             raise ProtocolViolation(f"sid {sid} is not in the configuration")
         if not self._has_room_for(sid):
             raise ProtocolViolation("too many callers are not in the configuration")
-        if not self.faults.meet(link.transport, sid):
+        if not self.faults.identify_peer(link.transport, sid):
             return
         if sid > self.sid:
             self.established(link, sid)
@@ -292,7 +292,7 @@ class _Link(asyncio.Protocol):
         set_socket_options(transport, keepalive=self.port.keepalive)
         if self.dialed_sid is None:
             return
-        faults.meet(self.transport, self.dialed_sid)
+        faults.identify_peer(self.transport, self.dialed_sid)
         if not self.port.sockets.greets:
             self.transport.write(self.port.sockets.greeting)
         if self.dialed_sid > self.port.sid:
@@ -389,7 +389,9 @@ class _Link(asyncio.Protocol):
             self.buffer = self.buffer[_LENGTH.size + length :]
             self.received += 1
             name = message_id(self.remote_address, self.local_address, self.received)
-            self.port.owner.server.heard(self.sid, unpack_notification(payload), name)
+            self.port.owner.server.vote_received(
+                self.sid, unpack_notification(payload), name
+            )
 
 
 def _is_alert(error: Exception | None) -> bool:

@@ -221,7 +221,7 @@ class Link(asyncio.Protocol):
         set_socket_options(transport)
         self.drained.set()
         if self.number == UPSTREAM:
-            faults.meet(self.transport, self.sid)
+            faults.identify_peer(self.transport, self.sid)
         else:
             self.ready()
 
@@ -321,7 +321,7 @@ class Link(asyncio.Protocol):
     def _identify_learner(self, packet: Batch) -> bool:
         """Read a learner's sid; False if a link fault blocks that learner."""
         self.sid = unpack_learner_info(packet.data).sid
-        return self.port.faults.meet(self.transport, self.sid)
+        return self.port.faults.identify_peer(self.transport, self.sid)
 
     def _split(self, data: bytes) -> Iterable[tuple[str, bytes]]:
         """Split outgoing bytes into packets, for faults that match a packet type."""

@@ -399,7 +399,7 @@ class Node:
         else:
             run_now(save, saved)
         members = committed.members | last_seen.members
-        self.link_faults.know(members - {self.config.my_id})
+        self.link_faults.allow_peers(members - {self.config.my_id})
         self.election_port.configure(committed, last_seen)
         self.quorum_port.configure(committed, last_seen)
         self.config = reconfigured(self.config, committed)
@@ -420,7 +420,7 @@ class Node:
                 " may know the old ones only\n"
             )
 
-    def tell(self, to: int, notification: Notification) -> None:
+    def send_vote(self, to: int, notification: Notification) -> None:
         """Send a vote."""
         self.election_port.send(to, notification, self.events.because)
 

@@ -246,12 +246,12 @@ def _delete(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     applied.path = _path(entry, at)[0]
     if applied.path in RESERVED_PATHS:
         raise MalformedRecord(f"a transaction that deletes {applied.path}")
-    applied.triggers = _take_out(tree, applied.path, applied.zxid)
+    applied.triggers = _delete_node(tree, applied.path, applied.zxid)
     if not applied.triggers:
         applied.err = Err.NO_NODE
 
 
-def _take_out(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
+def _delete_node(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
     """Remove a node; if replay finds it gone, still update its parent's pzxid."""
     node = _remove(tree, path)
     parent_path = parent_of(path)
@@ -312,9 +312,9 @@ def _close_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     for path in _paths_to_delete(entry, at):
         if not is_path(path) or path in RESERVED_PATHS:
             raise MalformedRecord(f"a session's end that deletes {path!r}")
-        triggers += _take_out(tree, path, applied.zxid)
+        triggers += _delete_node(tree, path, applied.zxid)
     for path in tuple(tree.ephemerals.get(session, ())):
-        triggers += _take_out(tree, path, applied.zxid)
+        triggers += _delete_node(tree, path, applied.zxid)
     applied.triggers = tuple(triggers)
 
 

@@ -10,7 +10,7 @@ from node.broadcast.leader import Leader
 from node.broadcast.learner_handler import LearnerHandler, Stage
 from node.broadcast.phase import Phase
 from node.effects import TimerFired, note
-from node.election.machine import Election, Heard
+from node.election.machine import Election, VoteReceived
 from node.events import EpochAcked
 from node.wire.notification import PeerState
 from node.wire.quorum import Batch
@@ -75,13 +75,13 @@ def _all_must_agree() -> list[Swap]:
 @BUGS.add("leads-too-early", "Zab, phase 2")
 def _leads_too_early() -> list[Swap]:
     """The leader serves before a quorum acknowledged NEWLEADER."""
-    in_step = Leader._in_step
+    in_step = Leader._synced_sids
 
     def count_unsynchronized(self: Leader) -> set[int]:
         voters = [learner for learner in self.learners.values() if not learner.observer]
         return in_step(self) | {v.sid for v in voters if v.stage is Stage.SYNCHRONIZING}
 
-    return [(Leader, "_in_step", count_unsynchronized)]
+    return [(Leader, "_synced_sids", count_unsynchronized)]
 
 
 @BUGS.add("old-ballots-count", "FastLeaderElection")
@@ -89,7 +89,7 @@ def _old_ballots_count() -> list[Swap]:
     """Ballots of an older round are counted in a newer one."""
     compare = Election._compare
 
-    def count_all(self: Election, heard: Heard) -> list[Any]:
+    def count_all(self: Election, heard: VoteReceived) -> list[Any]:
         notification = heard.notification
         if notification.round < self.round:
             heard = heard._replace(notification=notification._replace(round=self.round))
@@ -113,7 +113,7 @@ def _leader_behind_follower() -> list[Swap]:
             return effects + self._synchronize(learner)
         if current != -1 and learner.votes(self.quorum):
             self.epoch_acked.add(learner.sid)
-        return effects + self._bind()
+        return effects + self._start_synchronization()
 
     return [(Leader, "_epoch_acked", accept_newer_follower)]
 

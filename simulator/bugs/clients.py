@@ -5,8 +5,8 @@ from typing import Any
 
 from node.clients import reads
 from node.clients.connection import Connection, Pending
-from node.clients.finish import Finisher
-from node.clients.handshake import Greeter
+from node.clients.finish import FinalProcessor
+from node.clients.handshake import Handshaker
 from node.clients.outstanding import OutstandingChanges
 from node.clients.service import Service
 from node.tree import apply as application
@@ -35,14 +35,14 @@ def _follower_expires() -> list[Swap]:
 @BUGS.add("time-runs-back", "classic")
 def _time_runs_back() -> list[Swap]:
     """A server accepts a client that has seen a newer zxid than its own."""
-    open_session = Greeter._open_session
+    open_session = Handshaker._open_session
 
     def open_any(
-        self: Greeter, conn: Connection, request: ConnectRequest, now_ms: int
+        self: Handshaker, conn: Connection, request: ConnectRequest, now_ms: int
     ) -> None:
         open_session(self, conn, request._replace(last_zxid_seen=0), now_ms)
 
-    return [(Greeter, "_open_session", open_any)]
+    return [(Handshaker, "_open_session", open_any)]
 
 
 @BUGS.add("read-overtakes-write", "classic")
@@ -71,7 +71,7 @@ def _sync_at_once() -> list[Swap]:
         conn.pending.append(request)
         self.state.outstanding += 1
         conn.syncs_done += 1
-        self._finisher._drain(conn, request.at_ms)
+        self._final_processor._drain(conn, request.at_ms)
 
     return [(Service, "_request", answer_early)]
 
@@ -79,11 +79,11 @@ def _sync_at_once() -> list[Swap]:
 @BUGS.add("event-after-answer", "classic")
 def _event_after_answer() -> list[Swap]:
     """The reply to a write is sent before the watch event that it triggers."""
-    notify = Finisher._notify
-    deliver = Finisher.deliver
+    notify = FinalProcessor._notify
+    deliver = FinalProcessor.deliver
 
     def answer_first(
-        self: Finisher, entries: Iterable[bytes], now_ms: int
+        self: FinalProcessor, entries: Iterable[bytes], now_ms: int
     ) -> list[Applied]:
         results = deliver(self, entries, now_ms)
         for applied in results:
@@ -91,8 +91,8 @@ def _event_after_answer() -> list[Swap]:
         return results
 
     return [
-        (Finisher, "_notify", lambda _self, _applied: None),
-        (Finisher, "deliver", answer_first),
+        (FinalProcessor, "_notify", lambda _self, _applied: None),
+        (FinalProcessor, "deliver", answer_first),
     ]
 
 
@@ -110,7 +110,7 @@ def _watch_fires_again() -> list[Swap]:
 @BUGS.add("watch-lost-in-move", "classic")
 def _watch_lost_in_move() -> list[Swap]:
     """Setting watches again does not fire the events that the client missed."""
-    return [(reads, "_missed", lambda _list_index, _node, _since_zxid: 0)]
+    return [(reads, "_missed_event", lambda _list_index, _node, _since_zxid: 0)]
 
 
 @BUGS.add("refused-multi-stays", "ZOOKEEPER-1624")
@@ -148,7 +148,7 @@ def _ephemerals_on_their_way() -> list[Swap]:
 @BUGS.add("ephemerals-stay", "classic")
 def _ephemerals_stay() -> list[Swap]:
     """No server deletes the ephemerals of a session that has ended."""
-    take_out = application._take_out
+    take_out = application._delete_node
 
     def keep(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
         node = tree.nodes.get(path)
@@ -156,4 +156,4 @@ def _ephemerals_stay() -> list[Swap]:
             return ()
         return take_out(tree, path, zxid)
 
-    return [(application, "_take_out", keep)]
+    return [(application, "_delete_node", keep)]

@@ -4,7 +4,7 @@ from node.broadcast import effects as do
 from node.clients import finish
 from node.clients.clock import SessionClock
 from node.clients.connection import Pending
-from node.clients.handshake import Greeter
+from node.clients.handshake import Handshaker
 from node.clients.session import SessionTracker
 from node.clients.state import COMMITTED
 from node.requests import Requests
@@ -114,8 +114,8 @@ def _reconnect_forgets_writes() -> list[Swap]:
         return request.xid == applied.cxid and request.op in COMMITTED
 
     return [
-        (Greeter, "_catch_up", lambda _self, _conn: None),
-        (finish, "_caused", same_xid),
+        (Handshaker, "_catch_up", lambda _self, _conn: None),
+        (finish, "_is_result_of", same_xid),
     ]
 
 

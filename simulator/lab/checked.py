@@ -130,10 +130,10 @@ class CheckedNode(Node):
         self._check(Checker.on_event, Record(*envelope, published.src, published.event))
         return super().publish(published, message_id)
 
-    def tell(self, to: int, notification: Notification) -> None:
+    def send_vote(self, to: int, notification: Notification) -> None:
         """Record a vote with the checkers, then send it."""
         self._check(Checker.on_vote_sent, notification)
-        super().tell(to, notification)
+        super().send_vote(to, notification)
 
     def send(self, links: tuple[int, ...], batches: Sequence[Batch]) -> None:
         """Check packets, then send them."""

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.clients.connection import OWED_HIGH, OWED_MAX, Connection
+from node.clients.connection import UNSENT_BYTES_HIGH, UNSENT_BYTES_MAX, Connection
 from node.clients.reads import MULTI_READ_MAX
 from node.wire.client import (
     MULTI_END,
@@ -45,8 +45,8 @@ def unwritten(conn: Connection) -> int:
 def drain_and_resume(here: Standalone, conn: Connection) -> list[bytes]:
     """Drain the output and resume the connection, as the client port does."""
     frames = take_frames(conn)
-    conn.owed = 0
-    if conn.more:
+    conn.unsent_bytes = 0
+    if conn.has_backlog:
         here.service.feed(conn, b"", 0)
     return frames
 
@@ -63,7 +63,7 @@ def test_large_replies_are_flushed_before_more_are_generated(
 
     got: list[bytes] = []
     while conn.out:
-        assert unwritten(conn) <= OWED_HIGH + len(BIG) + 200
+        assert unwritten(conn) <= UNSENT_BYTES_HIGH + len(BIG) + 200
         got += drain_and_resume(here, conn)
 
     assert [REPLY.unpack_from(frame)[1] for frame in got] == list(range(200))
@@ -80,7 +80,7 @@ def test_partial_frame_after_large_replies_is_completed_later(
     while conn.out:
         drain_and_resume(here, conn)
 
-    assert not conn.more
+    assert not conn.has_backlog
     here.service.feed(conn, last[9:], 0)
     assert [REPLY.unpack_from(frame)[1] for frame in take_frames(conn)] == [9]
 
@@ -99,7 +99,7 @@ def test_connection_is_closed_when_queued_replies_exceed_the_limit(
     here.commit()
 
     assert conn.closing
-    assert unwritten(conn) <= OWED_MAX + 2 * len(BIG)
+    assert unwritten(conn) <= UNSENT_BYTES_MAX + 2 * len(BIG)
 
 
 def test_oversized_multi_read_is_rejected(here: Standalone) -> None:

@@ -16,15 +16,15 @@ equivalent:
   "node/election/machine.py Election.__init__: self.started_ms = 0 → self.started_ms = -1": *start
   "node/election/machine.py Election.__init__: self.agreed = False → pass": *start
   "node/election/machine.py Election.__init__: self.agreed = False → self.agreed = True": *start
-  "node/election/machine.py Election.__init__: self.resend_ms = timing.resend_min_ms → pass": *start
+  "node/election/machine.py Election.__init__: self.resend_ms = timeouts.resend_min_ms → pass": *start
 
   "node/broadcast/agreement.py Agreement.__init__: self.own_ack = -1 → pass": &begin
     begin() sets it before the first proposal
   "node/broadcast/agreement.py Agreement.__init__: self.own_ack = -1 → self.own_ack = -2": *begin
   "node/broadcast/agreement.py Agreement.__init__: self.own_ack = -1 → self.own_ack = -0": *begin
-  "node/broadcast/agreement.py Agreement._marks: learner.acked >= 0 and (not learner.observer) → learner.acked >= 1 and (not learner.observer)": &nothing
+  "node/broadcast/agreement.py Agreement._acked_zxids: learner.acked >= 0 and (not learner.observer) → learner.acked >= 1 and (not learner.observer)": &nothing
     acked is -1, or a zxid of an epoch that begins with 1
-  "node/broadcast/agreement.py Agreement._marks: learner.acked >= 0 and (not learner.observer) → learner.acked > 0 and (not learner.observer)": *nothing
+  "node/broadcast/agreement.py Agreement._acked_zxids: learner.acked >= 0 and (not learner.observer) → learner.acked > 0 and (not learner.observer)": *nothing
   "node/broadcast/agreement.py Agreement.acked: zxid <= learner.acked → zxid < learner.acked":
     an ACK that is repeated moves no mark, so nothing more is committed
   "node/broadcast/leader.py Leader._on_half_tick: -1 → -0": &acked
@@ -38,10 +38,10 @@ equivalent:
     ACKEPOCH sets it before the sync is planned
   "node/broadcast/learner_handler.py LearnerHandler.__init__: self.last_zxid = 0 → self.last_zxid = -1": *ackepoch
   "node/broadcast/learner_handler.py LearnerHandler.__init__: self.last_zxid = 0 → self.last_zxid = 1": *ackepoch
-  "node/broadcast/learner_handler.py LearnerHandler.__init__: self.heard_at = 0 → self.heard_at = -1": &linkup
+  "node/broadcast/learner_handler.py LearnerHandler.__init__: self.last_packet_at = 0 → self.last_packet_at = -1": &linkup
     LinkUp sets it at once
-  "node/broadcast/learner_handler.py LearnerHandler.__init__: self.heard_at = 0 → self.heard_at = 1": *linkup
-  "node/broadcast/learner_handler.py LearnerHandler.__init__: self.heard_at = 0 → pass": *linkup
+  "node/broadcast/learner_handler.py LearnerHandler.__init__: self.last_packet_at = 0 → self.last_packet_at = 1": *linkup
+  "node/broadcast/learner_handler.py LearnerHandler.__init__: self.last_packet_at = 0 → pass": *linkup
 
   "node/broadcast/learner_handler.py LearnerHandler.__init__: self.deadline = 0 → pass": *linkup
   "node/broadcast/learner_handler.py LearnerHandler.__init__: self.deadline = 0 → self.deadline = 1": *linkup
@@ -94,7 +94,7 @@ equivalent:
   "node/storage/snapshot.py BodyReader.read: self._items_left = -1 → self._items_left = -2": *unknown
   "node/storage/snapshot.py BodyReader._acl: self._entries_left = -1 → self._entries_left = -2": *unknown
 
-  "node/clients/connection.py Connection.__init__: self.sends_flag = False → pass":
+  "node/clients/connection.py Connection.__init__: self.sends_read_only_flag = False → pass":
     the greeting sets it before an answer reads it
 
   "node/tree/acl.py AclTable.restore: granted |= entry.perms → pass":
@@ -134,11 +134,11 @@ equivalent:
 accepted:
   "node/storage/txnlog.py _records: len(buffer) - head < entry_max and start + len(buffer) < size → len(buffer) - head < entry_max or start + len(buffer) < size":
     it reads the file more often than necessary, with the same result
-  "node/clients/connection.py constant: OWED_MAX = 64 << 20 → OWED_MAX = 64 << 19":
+  "node/clients/connection.py constant: UNSENT_BYTES_MAX = 64 << 20 → UNSENT_BYTES_MAX = 64 << 19":
     a limit in memory that no client needs; half of it is as good
   "node/clients/outstanding.py OutstandingChanges.keep: self._undo = None → pass":
     the list of changes would grow until the next multi, which only costs memory
-  "node/broadcast/learner.py Learner._sync_received: self.last_heard = 0 → pass":
+  "node/broadcast/learner.py Learner._sync_received: self.last_received_zxid = 0 → pass":
     no leader sends a proposal before DIFF, TRUNC or SNAP
   "node/storage/txnlog.py _records: (disk.read(name, at, READ_BYTES + entry_max), at) → (disk.read(name, at, READ_BYTES - entry_max), at)":
     it reads the rest of the file at once, which only affects memory use
@@ -169,10 +169,10 @@ test:
     tests/unit/election/test_machine.py
   "node/election/machine.py Election._finalize: self.agreed = False → pass": *machine
   "node/election/machine.py Election._finalize: self.agreed = False → self.agreed = True": *machine
-  "node/election/machine.py Election._hear: return effects → return []": *machine
+  "node/election/machine.py Election._on_vote: return effects → return []": *machine
   "node/election/machine.py Election._compare: self.ballots = {} → pass": *machine
-  "node/election/machine.py Election._finalize: now_ms = max((self.started_ms, *heard_ms)) → now_ms = min((self.started_ms, *heard_ms))": *machine
-  "node/election/machine.py Election._finalize: took_ms = now_ms - self.started_ms + self.timing.finalize_ms → took_ms = now_ms - self.started_ms - self.timing.finalize_ms": *machine
+  "node/election/machine.py Election._finalize: now_ms = max((self.started_ms, *arrivals_ms)) → now_ms = min((self.started_ms, *arrivals_ms))": *machine
+  "node/election/machine.py Election._finalize: took_ms = now_ms - self.started_ms + self.timeouts.finalize_ms → took_ms = now_ms - self.started_ms - self.timeouts.finalize_ms": *machine
   "node/election/machine.py constant: ROUNDS_AHEAD_MAX = 1 << 32 → ROUNDS_AHEAD_MAX = 1 << 33": *machine
   "node/election/machine.py constant: ROUNDS_AHEAD_MAX = 1 << 32 → ROUNDS_AHEAD_MAX = 1 << 31": *machine
   "node/election/machine.py constant: FINALIZE_WAIT_MS = 200 → FINALIZE_WAIT_MS = 199": *machine
@@ -182,16 +182,16 @@ test:
     tests/unit/broadcast/test_leader_order.py
   "node/broadcast/agreement.py Agreement._synced_to: self.pending_syncs and self.pending_syncs[0][0] <= zxid → self.pending_syncs and self.pending_syncs[-1][0] <= zxid": *order
   "node/broadcast/effects.py constant: UPSTREAM = 0 → UPSTREAM = 1": *order
-  "node/election/machine.py Election._hear: return effects → return [] #4": *machine
+  "node/election/machine.py Election._on_vote: return effects → return [] #4": *machine
   "node/broadcast/leader.py Leader.__init__: limits.sync_limit + 1 → limits.sync_limit + 0": &leader
     tests/unit/broadcast/test_leader.py
-  "node/broadcast/leader.py Leader._up_to_date: learner.heard(self.half_ticks, self.limits) → pass": *leader
-  "node/broadcast/leader.py Leader._on_half_tick: self.stood[0] → self.stood[1]": *leader
-  "node/broadcast/learner.py Learner._receive: raise ProtocolViolation(f'packet type {run.type} in discovery') → pass": &learner
+  "node/broadcast/leader.py Leader._up_to_date: learner.reported(self.half_ticks, self.limits) → pass": *leader
+  "node/broadcast/leader.py Leader._on_half_tick: self.zxids_at_ticks[0] → self.zxids_at_ticks[1]": *leader
+  "node/broadcast/learner.py Learner._receive: raise ProtocolViolation(f'packet type {batch.type} in discovery') → pass": &learner
     tests/unit/broadcast/test_learner.py
-  "node/broadcast/learner.py Learner._collect: self._in_order(proposals) → pass":
+  "node/broadcast/learner.py Learner._collect: self._check_order(proposals) → pass":
     tests/unit/broadcast/test_learner_sync.py
-  "node/broadcast/learner.py Learner._tree_received: self.quiet = 0 → self.quiet = 1": *learner
+  "node/broadcast/learner.py Learner._tree_received: self.silent_half_ticks = 0 → self.silent_half_ticks = 1": *learner
   "node/broadcast/learner.py Learner._on_half_tick: SetTimer('tick', self.limits.tick_ms // 2) → SetTimer('tick', self.limits.tick_ms * 2)": *learner
   "node/broadcast/learner.py Learner._on_half_tick: SetTimer('tick', self.limits.tick_ms // 2) → SetTimer('tick', self.limits.tick_ms // 3)": *learner
   "node/broadcast/learner.py Learner._leader_lost: after_ms = self.half_ticks * self.limits.tick_ms // 2 → after_ms = self.half_ticks // self.limits.tick_ms // 2": *learner
@@ -201,17 +201,17 @@ test:
     tests/unit/storage/test_recovery.py
   "node/storage/snapshot.py constant: NODES_PER_CHUNK = 256 → NODES_PER_CHUNK = 255":
     tests/unit/storage/test_snapshot_limits.py
-  "node/clients/auth.py by_password: bool(settings.super_digest) and who.id == settings.super_digest → bool(settings.super_digest) or who.id == settings.super_digest": &auth
+  "node/clients/auth.py digest_identities: bool(settings.super_digest) and identity.id == settings.super_digest → bool(settings.super_digest) or identity.id == settings.super_digest": &auth
     tests/unit/clients/test_auth.py
   "node/clients/connection.py Latency.add: took_ms < self.min_ms or not self.count → not (took_ms < self.min_ms or not self.count)": *auth
-  "node/clients/finish.py Finisher.sync_done: conn.syncs_done += 1 → conn.syncs_done += 2": &service
+  "node/clients/finish.py FinalProcessor.sync_done: conn.syncs_done += 1 → conn.syncs_done += 2": &service
     tests/unit/clients/test_service.py
   "node/clients/service.py Service.disconnect: self.state.drop_pending(conn) → pass": *service
-  "node/clients/handshake.py Greeter.greet: len(chunk) < 4 + length → len(chunk) < 3 + length":
+  "node/clients/handshake.py Handshaker.handshake: len(chunk) < 4 + length → len(chunk) < 3 + length":
     tests/unit/clients/test_handshake.py
   "node/clients/prepare.py Preparer._accessible: raise Refused(Err.NO_AUTH) → pass":
     tests/unit/clients/test_prepare_multi.py
-  "node/clients/reads.py _missed: list_index == _CHILD and node.pzxid > since_zxid → list_index == _CHILD and node.pzxid >= since_zxid": &reads
+  "node/clients/reads.py _missed_event: list_index == _CHILD and node.pzxid > since_zxid → list_index == _CHILD and node.pzxid >= since_zxid": &reads
     tests/unit/clients/test_service_reads.py
   "node/clients/reads.py _path_and_watch: length < 0 or at >= len(body) → length < 0 or at > len(body)": *reads
   "node/tree/apply.py _paths_to_delete: return read(CloseSessionTxn, entry, at)[0].paths → return ()":
@@ -222,8 +222,8 @@ test:
   "node/tree/watches.py Watches.has: any((watcher in self.tables[kind].get(path, {}) for kind in kinds)) → all((watcher in self.tables[kind].get(path, {}) for kind in kinds))": *watches
   "node/tree/znodes.py constant: TTL_MARK = -(1 << 56) → TTL_MARK = -(1 << 55)": *watches
   "node/broadcast/effects.py constant: UPSTREAM = 0 → UPSTREAM = -1": *learner
-  "node/broadcast/learner_handler.py leader_info: version = PROTOCOL_VERSION.to_bytes(4, 'big') → version = PROTOCOL_VERSION.to_bytes(5, 'big')": *leader
-  "node/broadcast/learner_handler.py silent: learner.up_to_date_at < since → learner.up_to_date_at <= since": *leader
+  "node/broadcast/learner_handler.py leader_info_packet: version = PROTOCOL_VERSION.to_bytes(4, 'big') → version = PROTOCOL_VERSION.to_bytes(5, 'big')": *leader
+  "node/broadcast/learner_handler.py timed_out: learner.up_to_date_at < since → learner.up_to_date_at <= since": *leader
   "node/clients/state.py ClientState.replied: conn.last_zxid = zxid → pass": *service
   "node/storage/txnlog.py torn_record: _RECORD.pack(1, 2 * HEADER_BYTES) + b'\\x01' * HEADER_BYTES → _RECORD.pack(1, 2 * HEADER_BYTES) - b'\\x01' * HEADER_BYTES": *log
   "node/storage/snappy.py _varint: block[at] < 128 → block[at] < 127":

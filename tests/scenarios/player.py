@@ -252,11 +252,11 @@ class Player:
 
     def do_wrote(self, line: str) -> None:
         sender, receiver = wire(line)
-        moved = on.TreeMoved(self.stage.links[sender, receiver])
+        moved = on.TreeProgressed(self.stage.links[sender, receiver])
         self.stage.tell(self.stage.servers[sender], moved)
 
     def do_read(self, line: str) -> None:
-        moved = on.TreeMoved(do.UPSTREAM)
+        moved = on.TreeProgressed(do.UPSTREAM)
         self.stage.tell(self.stage.servers[wire(line)[1]], moved)
 
     # --- time and disks ---
@@ -312,13 +312,13 @@ class Player:
             if follower.up and follower.peer.history.last_zxid < last:
                 follower.peer.history.last_zxid = last
                 heard: Any = follower.peer.role
-                heard.last_heard = last
+                heard.last_received_zxid = last
 
     def do_sync(self, sid: str) -> None:
         server = self._server(sid)
         leader = server.peer.leader
         if leader == server.sid:
-            self.stage.tell(server, on.SyncAsked())
+            self.stage.tell(server, on.SyncRequested())
             return
         asked = pack_request(7, 1, SYNC_OP, b"")
         self._upstream(server, Batch.of(PacketType.REQUEST, -1, asked))

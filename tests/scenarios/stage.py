@@ -7,7 +7,7 @@ from typing import Any
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.effects import Note, SetTimer, StopTimer
-from node.election.machine import Heard, Tell
+from node.election.machine import SendVote, VoteReceived
 from node.quorum import Majority
 from node.wire.quorum import Batch, PacketType, pack_touches
 from tests.packets import one_by_one
@@ -53,7 +53,7 @@ class Stage:
             return
         link = self.links.get((receiver, sender))
         if kind == "vote":
-            self.tell(server, Heard(sender, message, "", self.now_ms))
+            self.tell(server, VoteReceived(sender, message, "", self.now_ms))
         elif kind == "down":
             self.tell(server, on.LinkDown(message, "closed"))
         elif link is None:
@@ -118,7 +118,7 @@ class Stage:
             case Note(event):
                 if type(event).__name__ not in _UNSAID:
                     self.say(f"n{sid} {describe(event)}")
-            case Tell(to, notification):
+            case SendVote(to, notification):
                 self.say(format_vote(sid, effect))
                 self.send(sid, to, "vote", notification)
             case do.Send(links, runs):
@@ -199,7 +199,7 @@ class Stage:
                 server.listening, server.incoming_tree = "", ()
                 for other in self.servers:
                     self.hang_up(sid, other)
-            case do.HangUp(link):
+            case do.CloseLink(link):
                 peer = self.peer_on(sid, link)
                 if peer is not None:
                     self.say(f"n{sid} hangs up on n{peer}")

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from node.election.machine import Tell
+from node.election.machine import SendVote
 from node.wire.notification import Notification, PeerState
 from node.zxid import counter_of, epoch_of, make_zxid
 
@@ -48,7 +48,7 @@ def vote(state: str, leader: str, last: str, round_: str, epoch: str) -> Notific
     return Notification(known, int(leader), zxid(last), int(round_), int(epoch))
 
 
-def format_vote(sid: int, tell: Tell) -> str:
+def format_vote(sid: int, tell: SendVote) -> str:
     """Format an outgoing vote."""
     said = tell.notification
     return (

@@ -257,7 +257,7 @@ class FastHost(Host):
             next_ensemble=last_seen if last_seen != committed else None,
         )
 
-    def tell(self, to: int, notification: Notification) -> None:
+    def send_vote(self, to: int, notification: Notification) -> None:
         """Send a vote."""
         self.crash_point()
         peer = self.world.hosts.get(to)
@@ -273,7 +273,7 @@ class FastHost(Host):
     def hear(self, sid: int, notification: Notification) -> None:
         """Receive a vote."""
         self.world.checker.coverage.heard(self.server.peer, notification)
-        self.server.heard(sid, notification, "")
+        self.server.vote_received(sid, notification, "")
 
     def send(self, links: tuple[int, ...], runs: Sequence[Batch]) -> None:
         """Queue packets."""
@@ -304,7 +304,7 @@ class FastHost(Host):
         self.later(1 + 2 * self.world.network.delay_ms(), self._dialed, peer, listening)
 
     def _dialed(self, peer: "FastHost", listening: str) -> None:
-        if self.server.peer.called != peer.sid or effects.UPSTREAM in self.links:
+        if self.server.peer.upstream_sid != peer.sid or effects.UPSTREAM in self.links:
             return  # an older call
         cut = self.world.network.cut
         away = cut(self.sid, peer.sid) or cut(peer.sid, self.sid)

@@ -85,9 +85,11 @@ def ensemble(*, relaying=False, settings=None) -> tuple[FastWorld, dict[str, Fas
         names = ("leader", "follower", "other follower", "observer", "other observer")
         return world, dict(zip(names, (leader, *followers, *observers), strict=True))
     observer, cousin, sibling = observers
-    master, other = (world.hosts[it.server.peer.called] for it in (observer, cousin))
+    master, other = (
+        world.hosts[it.server.peer.upstream_sid] for it in (observer, cousin)
+    )
     assert {master, other} == set(followers)
-    assert sibling.server.peer.called == master.sid
+    assert sibling.server.peer.upstream_sid == master.sid
     hosts = leader, master, other, observer, sibling, cousin
     return world, dict(zip(RELAYED_ROLES, hosts, strict=True))
 
@@ -135,7 +137,7 @@ def test_write_that_arrives_after_the_move_is_refused(
     world, hosts = ensemble(relaying=relaying)
     host = hosts[old_role]
     old = RawClient(host)
-    uplink = [(host.sid, host.server.peer.called)]
+    uplink = [(host.sid, host.server.peer.upstream_sid)]
     world.network.open_cut(uplink)
     old.ask(Op.CREATE, create(old_path))
     new = RawClient(hosts[new_role], old.session)

@@ -192,8 +192,8 @@ def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) ->
         server.commit()
         assert sum(map(len, conn.out)) < 2 * MIB
         answered += [(xid, err) for xid, _, err in take_headers(conn)]
-        conn.owed, chunk = 0, b""  # as the port does once it has written
-        if not conn.more:
+        conn.unsent_bytes, chunk = 0, b""  # as the port does once it has written
+        if not conn.has_backlog:
             break
     assert answered == [(xid, Err.OK) for xid in range(1, 202)]
 

@@ -6,7 +6,7 @@ from node.broadcast import effects as do
 from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.effects import Note, SetTimer, StopTimer, TimerFired
-from node.election.machine import Heard
+from node.election.machine import VoteReceived
 from node.membership import Membership, read_ensemble
 from node.peer import Boot, Effect, Member, Peer
 from node.quorum import Ensemble, Majority
@@ -30,7 +30,7 @@ def join_leader(one: Peer) -> list[Effect]:
     effects: list[Effect] = []
     for sid, state in ((2, PeerState.FOLLOWING), (3, PeerState.LEADING)):
         vote = Notification(state, 3, 8, 1, 1, 1, "")
-        effects += one.handle(Heard(sid, vote, "", 5), 5)
+        effects += one.handle(VoteReceived(sid, vote, "", 5), 5)
     assert one.state is PeerState.FOLLOWING
     return effects
 
@@ -99,7 +99,7 @@ def test_a_vote_spreads_a_newer_member_list(dynamic: bool) -> None:
     one.handle(Boot(), 0)
 
     vote = Notification(PeerState.LOOKING, 2, 8, 1, 1, 2, newer)
-    one.handle(Heard(2, vote, "", 5), 5)
+    one.handle(VoteReceived(2, vote, "", 5), 5)
 
     voters = member.membership.committed.quorum.voters
     assert voters == ({1, 2, 3, 4} if dynamic else {1, 2, 3})

@@ -381,7 +381,7 @@ def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
     for packet in packets:
         server.received(do.UPSTREAM, packet)
     server.received(5, packets[0])
-    assert heard == [on.TreeMoved(do.UPSTREAM), on.Received(5, packets[0])]
+    assert heard == [on.TreeProgressed(do.UPSTREAM), on.Received(5, packets[0])]
     del heard[:]
     (done,) = world.store.written
     done()

@@ -13,7 +13,7 @@ from node.broadcast import events as on
 from node.broadcast.history import History
 from node.broadcast.limits import Limits
 from node.effects import SetTimer, StopTimer, TimerFired
-from node.election.machine import Heard, Tell
+from node.election.machine import SendVote, VoteReceived
 from node.membership import Membership
 from node.peer import Boot, Member, Peer
 from node.quorum import Ensemble, Majority
@@ -22,7 +22,8 @@ from node.wire.quorum import Batch
 SIDS = (1, 2, 3)
 # Fields that never change here, or that only say when a timer fires.
 IGNORED = frozenset(
-    "member membership limits timing observers config resend_ms stood".split()
+    """member membership limits timeouts observers config resend_ms
+    zxids_at_ticks""".split()
 )
 
 
@@ -97,7 +98,7 @@ class Server:
                 self.finalizing &= name != "finalize"
                 self._handle(TimerFired(name), output)
             case ("vote", sender, notification):
-                self._handle(Heard(sender, notification, "", 0), output)
+                self._handle(VoteReceived(sender, notification, "", 0), output)
             case ("give up",):  # initLimit or syncLimit has passed
                 self._perform(
                     self.peer._apply_transitions([do.Abandon("no-quorum")], 0), output
@@ -117,7 +118,7 @@ class Server:
                 self._handle(on.LinkUp(link), output)
             case ("link down", link):
                 self._handle(on.LinkDown(link, "closed"), output)
-                if getattr(self.peer.role, "turned_away", ""):
+                if getattr(self.peer.role, "rejection_reason", ""):
                     self._handle(TimerFired("tick"), output)
             case ("refused",):  # for the last time
                 self.peer.role.connection_number = 99
@@ -192,10 +193,12 @@ class Server:
         sent = output.sent
         others = [sid for sid in SIDS if sid != self.sid]
         match effect:
-            case Tell(to, notification):
+            case SendVote(to, notification):
                 sent.append(("vote", to, notification))
             case do.Send(links, runs):
-                for to in filter(None, (link or self.peer.called for link in links)):
+                for to in filter(
+                    None, (link or self.peer.upstream_sid for link in links)
+                ):
                     sent += [("packet", to, run.type, tuple(run.pairs)) for run in runs]
             case do.SendTree(link):
                 sent.append(("tree", link, tuple(self.tree)))
@@ -210,5 +213,5 @@ class Server:
                 self.dialing = 0
                 self.incoming_tree = ()
                 sent += [("close", sid) for sid in others]
-            case do.HangUp(link):
+            case do.CloseLink(link):
                 sent += [("close", sid) for sid in others if link in (do.UPSTREAM, sid)]

@@ -25,7 +25,7 @@ def sent(effects: list[do.Effect], *links: int) -> list[tuple[str, int]]:
     return [
         (PacketType(run.type).name, zxid)
         for send in of(do.Send, effects)
-        for run in send.runs
+        for run in send.batches
         for zxid, _ in run.pairs
         if not links or set(links) & set(send.links)
     ]
@@ -38,7 +38,7 @@ def stepped_down(effects: list[do.Effect]) -> list[str]:
 
 def packets(effects: list[do.Effect]) -> list[Batch]:
     """Return every batch of packets that is sent."""
-    return [run for send in of(do.Send, effects) for run in send.runs]
+    return [run for send in of(do.Send, effects) for run in send.batches]
 
 
 class LeaderHarness:

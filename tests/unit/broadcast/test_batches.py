@@ -60,7 +60,7 @@ def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
 def test_a_sync_is_answered_between_the_commits_around_it() -> None:
     it = LeaderHarness().serve(2)
     first, second = it.propose(2)
-    it.leader.handle(on.SyncAsked())
+    it.leader.handle(on.SyncRequested())
     (third,) = it.propose()
     it.leader.handle(on.OwnAck(third))
     effects = it.ack(2, third)

@@ -43,7 +43,7 @@ def test_failed_truncation_can_be_undone() -> None:
     it.last_zxid = 7  # logged, not committed
     tail = it.cut(4)
     assert (it.last_zxid, it.committed_zxid, it.window) == (4, 4, (3, 4))
-    it.uncut(tail)
+    it.undo_cut(tail)
     assert (it.last_zxid, it.committed_zxid, it.window) == (7, 6, (3, 6))
     assert [zxid for zxid, _ in it.recent] == [3, 4, 5, 6]
 

@@ -306,8 +306,8 @@ def test_acks_of_synced_transactions_after_newleader_are_tolerated() -> None:
 def test_idle_connection_is_closed_after_init_limit_plus_sync_limit() -> None:
     it = LeaderHarness().serve(2)
     it.leader.handle(on.LinkUp(3))
-    assert of(do.HangUp, it.half_ticks(2 * 15 + 1, 2)) == []
-    assert of(do.HangUp, it.half_ticks(1, 2)) == [do.HangUp(3)]
+    assert of(do.CloseLink, it.half_ticks(2 * 15 + 1, 2)) == []
+    assert of(do.CloseLink, it.half_ticks(1, 2)) == [do.CloseLink(3)]
 
 
 def test_a_silent_follower_is_cut_off_after_synclimit() -> None:
@@ -333,7 +333,7 @@ def test_snapshot_progress_resets_the_learner_timeout() -> None:
     it = LeaderHarness().serve(2)
     it.meet(3)
     it.half_ticks(20, 2)
-    it.leader.handle(on.TreeMoved(3))
+    it.leader.handle(on.TreeProgressed(3))
     assert lost_learners(it.half_ticks(2 * 15 + 1, 2)) == []
     assert lost_learners(it.half_ticks(1, 2)) == [(3, "silent")]
 
@@ -403,9 +403,9 @@ def test_synced_learners_are_pinged_twice_per_tick() -> None:
 def test_duplicate_sid_replaces_a_connection_silent_for_a_tick() -> None:
     it = LeaderHarness().serve(2, 3)
     assert it.meet(3, link=9) == []
-    assert of(do.HangUp, it.half_ticks(2, 2)) == []
+    assert of(do.CloseLink, it.half_ticks(2, 2)) == []
     effects = it.half_ticks(1, 2)
-    assert of(do.HangUp, effects) == [do.HangUp(3)]
+    assert of(do.CloseLink, effects) == [do.CloseLink(3)]
     assert lost_learners(effects) == [(3, "replaced")]
     effects = it.half_ticks(1, 2)
     assert sent(effects, 9) == [("LEADERINFO", make_zxid(1, 0))]
@@ -416,9 +416,9 @@ def test_duplicate_sid_is_rejected_while_the_old_connection_is_active() -> None:
     it = LeaderHarness().serve(2, 3)
     it.half_ticks(4, 2, 3)
     it.meet(3, link=9)
-    assert of(do.HangUp, it.half_ticks(1, 2, 3)) == []
+    assert of(do.CloseLink, it.half_ticks(1, 2, 3)) == []
     effects = it.half_ticks(1, 2, 3)
-    assert of(do.HangUp, effects) == [do.HangUp(9)]
+    assert of(do.CloseLink, effects) == [do.CloseLink(9)]
     assert lost_learners(effects) == []
     assert 3 in it.leader.learners
 

@@ -65,7 +65,7 @@ def send_sync(it: LeaderHarness, link: int) -> list[do.Effect]:
 def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
     it = LeaderHarness().serve(2)
     first, second = it.propose(2)
-    assert it.leader.handle(on.SyncAsked()) == []
+    assert it.leader.handle(on.SyncRequested()) == []
     assert send_sync(it, 2) == []
     it.leader.handle(on.OwnAck(second))
     assert of(do.SyncDone, it.ack(2, first)) == []
@@ -73,13 +73,13 @@ def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
     assert of(do.SyncDone, effects) == [do.SyncDone()]
     assert sent(effects) == [("COMMIT", second), ("SYNC", 0)]
     assert sent(send_sync(it, 2)) == [("SYNC", 0)], "nothing is in flight"
-    assert it.leader.handle(on.SyncAsked()) == [do.SyncDone()]
+    assert it.leader.handle(on.SyncRequested()) == [do.SyncDone()]
 
 
 def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
     it = LeaderHarness().serve(2)
     (first,) = it.propose()
-    it.leader.handle(on.SyncAsked())
+    it.leader.handle(on.SyncRequested())
     (second,) = it.propose()
     send_sync(it, 2)
     it.leader.handle(on.OwnAck(second))

@@ -86,7 +86,7 @@ def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
     effects = it.hear(PacketType.LEADERINFO, z(6, 0))
     assert of(do.SaveEpoch, effects) == []
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, True)]
-    assert of(do.Send, effects)[0].runs[0].data == b"\xff\xff\xff\xff"
+    assert of(do.Send, effects)[0].batches[0].data == b"\xff\xff\xff\xff"
 
 
 def test_leader_with_an_older_epoch_is_rejected() -> None:
@@ -240,7 +240,7 @@ def test_ping_from_the_leader_resets_the_timeout() -> None:
     assert it.silence() == 10
 
 
-@pytest.mark.parametrize("sign", [on.TreeMoved(UP), on.TreeReceived(z(1, 5))])
+@pytest.mark.parametrize("sign", [on.TreeProgressed(UP), on.TreeReceived(z(1, 5))])
 def test_snapshot_progress_resets_the_timeout(sign: on.Event) -> None:
     it = LearnerHarness().syncing()
     for _ in range(19):

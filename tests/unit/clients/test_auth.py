@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.clients.auth import AuthSettings, certify, log_in, prove
+from node.clients.auth import AuthSettings, authenticate, certify, log_in
 from node.clients.connection import Connection, Latency
 from node.tree.acl import digest_id
 from node.wire.client import Id
@@ -27,7 +27,7 @@ def ids_after_auth(
     scheme: str, auth: bytes | None, settings: AuthSettings = PLAIN
 ) -> tuple[Id, ...]:
     conn = client()
-    prove(conn, scheme, auth, settings)
+    authenticate(conn, scheme, auth, settings)
     return conn.ids
 
 
@@ -47,14 +47,16 @@ def test_only_the_super_password_makes_a_super_user() -> None:
 
 def test_auth_ids_are_limited_to_what_fits_in_a_forwarded_request() -> None:
     conn = client()
-    while prove(conn, "digest", f"{len(conn.ids)}{'é' * 450}:pw".encode(), PLAIN):
+    while authenticate(
+        conn, "digest", f"{len(conn.ids)}{'é' * 450}:pw".encode(), PLAIN
+    ):
         assert len(conn.ids) <= 1000
     request = Batch(PacketType.REQUEST, [(-1, pack_request(1, 1, 1, b""))], [conn.ids])
     packet, _ = unpack_packet(pack_packets(request), 0)
     assert packet is not None
     assert packet.authinfos == (conn.ids,)
-    assert not prove(client(), "digest", b"u" * 501 + b":pw", PLAIN)
-    assert prove(client(), "digest", b"u:" + b"a long token" * 1000, PLAIN)
+    assert not authenticate(client(), "digest", b"u" * 501 + b":pw", PLAIN)
+    assert authenticate(client(), "digest", b"u:" + b"a long token" * 1000, PLAIN)
 
 
 def test_digest_algorithm_is_configurable() -> None:
@@ -68,14 +70,14 @@ def test_digest_algorithm_is_configurable() -> None:
 def test_repeated_auth_adds_no_duplicate_ids() -> None:
     conn = client()
     for _ in range(2):
-        assert prove(conn, "digest", b"root:secret", SUPER)
+        assert authenticate(conn, "digest", b"root:secret", SUPER)
     assert conn.ids == (IP, Id("super", ""), digest_id("root:secret"))
 
 
 @pytest.mark.parametrize(("scheme", "auth"), [("world", b"anyone"), ("digest", None)])
 def test_invalid_auth_fails_and_adds_no_id(scheme: str, auth: bytes | None) -> None:
     conn = client()
-    assert not prove(conn, scheme, auth, SUPER)
+    assert not authenticate(conn, scheme, auth, SUPER)
     assert conn.ids == (IP,)
 
 

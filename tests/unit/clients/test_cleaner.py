@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.clients.cleaner import LOOKS_AT_ONCE, Cleaner, CleanerLimits
+from node.clients.cleaner import SCAN_BATCH_MAX, Cleaner, CleanerLimits
 from node.config import ConfigError, read_config
 from node.settings import client_settings
 from node.tree.apply import apply
@@ -109,8 +109,8 @@ def test_unused_deletion_quota_does_not_accumulate() -> None:
 
 
 def test_deletion_quota_does_not_accumulate_during_a_long_scan() -> None:
-    tree = tree_with_owners(*[CONTAINER_OWNER] * (5 * LOOKS_AT_ONCE), used=False)
-    for number in range(4 * LOOKS_AT_ONCE, 5 * LOOKS_AT_ONCE):
+    tree = tree_with_owners(*[CONTAINER_OWNER] * (5 * SCAN_BATCH_MAX), used=False)
+    for number in range(4 * SCAN_BATCH_MAX, 5 * SCAN_BATCH_MAX):
         tree.nodes[f"/{number}"].cversion = 1
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
     found = [len(cleaner.due(at_ms, 0)) for at_ms in range(1000, 6000, 1000)]
@@ -127,8 +127,8 @@ def test_nodes_changed_during_a_scan_are_checked_again() -> None:
 
 
 def test_scan_is_split_into_bounded_steps() -> None:
-    tree = tree_with_owners(*[CONTAINER_OWNER] * (LOOKS_AT_ONCE + 1), used=False)
-    last = f"/{LOOKS_AT_ONCE}"
+    tree = tree_with_owners(*[CONTAINER_OWNER] * (SCAN_BATCH_MAX + 1), used=False)
+    last = f"/{SCAN_BATCH_MAX}"
     tree.nodes[last].cversion = 1
     cleaner = Cleaner(tree, LIMITS, 0)
     assert cleaner.due(EVERY_MS, 0) == []

@@ -47,7 +47,7 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
         conn = here.service.connect("127.0.0.1:5000", 0)
         assert conn is not None
         session = unpack_connect_response(expected[4:]).session
-        here.service._greeter._next_session = session
+        here.service._handshaker._next_session = session
         here.service.feed(conn, connect_request(timeout_ms=30000), 0)
         commit()
         assert take_frames(conn) == [expected]

@@ -89,10 +89,10 @@ def test_failed_sasl_login_closes_the_connection(
 
 
 def test_failed_login_continues_anonymously_if_configured() -> None:
-    login = Login(users=USERS, keeps_refused=True)
+    login = Login(users=USERS, allow_failed_sasl=True)
     assert login.log_in("ada", "guess") == ([0, 0], None)
     assert login.errors(Op.EXISTS, ROOT) == [0]
-    login = Login(users=USERS, keeps_refused=True, enforced=frozenset(["sasl"]))
+    login = Login(users=USERS, allow_failed_sasl=True, enforced=frozenset(["sasl"]))
     assert login.log_in("ada", "guess") == ([0, Err.LOGIN_REQUIRED], None)
     assert login.conn.closing
 

@@ -3,8 +3,8 @@
 import pytest
 
 from node.effects import StopTimer, TimerFired
-from node.election.machine import Elected, Start, Tell, Waits
-from node.election.vote import NOBODY
+from node.election.machine import Elected, ElectionTimeouts, SendVote, Start
+from node.election.vote import NO_VOTE
 from node.events import (
     ElectionDecided,
     ElectionStarted,
@@ -35,13 +35,15 @@ FINALIZE, RESEND = TimerFired("finalize"), TimerFired("resend")
 
 
 def test_election_timeouts_match_zookeeper_defaults() -> None:
-    assert Waits() == Waits(finalize_ms=200, resend_min_ms=200, resend_max_ms=60_000)
+    assert ElectionTimeouts() == ElectionTimeouts(
+        finalize_ms=200, resend_min_ms=200, resend_max_ms=60_000
+    )
 
 
 def test_election_starts_by_broadcasting_a_vote_for_self() -> None:
     it = election(2)
     effects = it.handle(Start(Vote(2, LAST, 1), 1000))
-    assert of(Tell, effects) == [Tell(1, vote_for(2)), Tell(3, vote_for(2))]
+    assert of(SendVote, effects) == [SendVote(1, vote_for(2)), SendVote(3, vote_for(2))]
     assert timers(effects) == {"resend": 200}
     assert events(ElectionStarted, effects) == [ElectionStarted(1, 2, LAST, 1)]
     assert StopTimer("finalize") in effects, "one of three agrees with itself"
@@ -52,7 +54,7 @@ def test_new_election_increments_the_round_and_discards_old_votes() -> None:
     it.handle(received_from(2, vote_for(2)))
     it.handle(FINALIZE)
     effects = it.handle(Start(Vote(1, LAST, 1), 9000))
-    assert {tell.notification.round for tell in of(Tell, effects)} == {2}
+    assert {tell.notification.round for tell in of(SendVote, effects)} == {2}
     assert events(QuorumAgreed, effects) == []
     assert it.handle(FINALIZE) == [], "nobody has agreed in this round"
 
@@ -192,7 +194,7 @@ def test_a_newer_round_dissolves_a_quorum_and_keeps_the_better_vote() -> None:
     effects = it.handle(received_from(2, vote_for(2, round_=2), 1500))
     assert not it.agreed
     assert StopTimer("finalize") in effects
-    assert [t.notification.leader for t in of(Tell, effects)] == [3, 3]
+    assert [t.notification.leader for t in of(SendVote, effects)] == [3, 3]
     assert events(VoteChanged, effects) == [], "it votes as before, in round 2"
 
 
@@ -209,7 +211,7 @@ def test_peer_in_an_older_round_is_sent_the_current_round() -> None:
     it = started(1)
     it.handle(received_from(2, vote_for(2, round_=4)))
     effects = it.handle(received_from(3, vote_for(3, round_=3)))
-    assert of(Tell, effects) == [Tell(3, vote_for(2, round_=4))]
+    assert of(SendVote, effects) == [SendVote(3, vote_for(2, round_=4))]
     assert 3 not in it.ballots
 
 
@@ -256,7 +258,7 @@ def test_server_without_history_does_not_change_its_vote() -> None:
 def test_non_member_is_answered_but_not_counted() -> None:
     it = started(1, observers=(4,))
     effects = it.handle(received_from(9, vote_for(9)))
-    assert of(Tell, effects) == [Tell(9, vote_for(1))]
+    assert of(SendVote, effects) == [SendVote(9, vote_for(1))]
     assert (it.vote.leader, it.ballots) == (1, {})
     (received,) = events(NotificationReceived, effects)
     assert received.sender == 9
@@ -273,12 +275,12 @@ def test_a_vote_for_an_observer_does_not_count() -> None:
 
 def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
     it = started(1, observers=(4, 5))
-    effects = it.handle(received_from(4, vote_for(NOBODY)))
-    assert of(Tell, effects) == [Tell(4, vote_for(1))]
+    effects = it.handle(received_from(4, vote_for(NO_VOTE)))
+    assert of(SendVote, effects) == [SendVote(4, vote_for(1))]
     assert not it.ballots
     assert (
         recipients(
-            started(5, observers=(4, 5)).handle(received_from(4, vote_for(NOBODY)))
+            started(5, observers=(4, 5)).handle(received_from(4, vote_for(NO_VOTE)))
         )
         == []
     )
@@ -297,7 +299,7 @@ def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
 def test_observer_casts_no_vote_and_follows_the_elected_leader() -> None:
     it = election(4, observers=(4,))
     effects = it.handle(Start(Vote(4, LAST, 1), 1000))
-    assert {t.notification.leader for t in of(Tell, effects)} == {NOBODY}
+    assert {t.notification.leader for t in of(SendVote, effects)} == {NO_VOTE}
     assert recipients(effects) == [1, 2, 3]
     it.handle(received_from(3, vote_for(3, LEADING), 1010))
     effects = it.handle(received_from(1, vote_for(3, FOLLOWING), 1040))
@@ -405,15 +407,15 @@ def test_a_decided_server_answers_candidates_with_its_decision() -> None:
     it.handle(FINALIZE)
     it.established(4)
     effects = it.handle(received_from(3, vote_for(3, round_=2)))
-    (tell,) = of(Tell, effects)
-    assert tell == Tell(3, Notification(FOLLOWING, 2, LAST, 1, 4))
+    (tell,) = of(SendVote, effects)
+    assert tell == SendVote(3, Notification(FOLLOWING, 2, LAST, 1, 4))
     assert recipients(it.handle(received_from(2, vote_for(2, LEADING)))) == []
 
 
 def test_a_notification_carries_the_member_list() -> None:
     it = election(1, config="server.1=a:1:2:participant\nversion=100000000")
     effects = it.handle(Start(Vote(1, LAST, 1), 0))
-    assert {t.notification.config for t in of(Tell, effects)} == {
+    assert {t.notification.config for t in of(SendVote, effects)} == {
         it.membership.committed.config
     }
     received = it.handle(

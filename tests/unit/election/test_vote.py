@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from node.election.vote import NOBODY, reason_over, same
+from node.election.vote import NO_VOTE, equivalent, reason_for_win
 from node.rules import Vote, vote_beats
 from node.wire.notification import Notification, PeerState
 
@@ -17,7 +17,7 @@ LOOKING, FOLLOWING, LEADING = PeerState.LOOKING, PeerState.FOLLOWING, PeerState.
         (Vote(1, 0x5, 3), Vote(2, 0x9, 2), "newer epoch"),
         (Vote(1, 0x6, 2), Vote(2, 0x5, 2), "newer zxid"),
         (Vote(2, 0x5, 2), Vote(1, 0x5, 2), "higher id"),
-        (Vote(0, 0, 0), Vote(NOBODY, NOBODY, NOBODY), "newer epoch"),
+        (Vote(0, 0, 0), Vote(NO_VOTE, NO_VOTE, NO_VOTE), "newer epoch"),
     ],
 )
 def test_votes_are_ordered_by_epoch_then_zxid_then_id(
@@ -26,11 +26,11 @@ def test_votes_are_ordered_by_epoch_then_zxid_then_id(
     assert vote_beats(better, worse)
     assert not vote_beats(worse, better)
     assert not vote_beats(better, better)
-    assert reason_over(better, worse) == reason
+    assert reason_for_win(better, worse) == reason
 
 
 def test_observer_vote_is_the_minimum_int64() -> None:
-    assert NOBODY == -9_223_372_036_854_775_808
+    assert NO_VOTE == -9_223_372_036_854_775_808
 
 
 BASE = Notification(LOOKING, 2, 5, 7, 1)
@@ -41,16 +41,16 @@ BASE = Notification(LOOKING, 2, 5, 7, 1)
 def test_looking_votes_are_equal_only_if_all_vote_fields_match(
     change: dict[str, Any],
 ) -> None:
-    assert same(BASE, BASE._replace(state=FOLLOWING, version=0, config="x"))
-    assert not same(BASE, BASE._replace(**change))
-    assert not same(BASE._replace(state=LEADING, **change), BASE)
+    assert equivalent(BASE, BASE._replace(state=FOLLOWING, version=0, config="x"))
+    assert not equivalent(BASE, BASE._replace(**change))
+    assert not equivalent(BASE._replace(state=LEADING, **change), BASE)
 
 
 def test_decided_votes_are_equal_if_leader_and_epoch_match() -> None:
     one, other = BASE._replace(state=FOLLOWING), BASE._replace(state=LEADING)
-    assert same(one, other._replace(zxid=9, round=9))
-    assert not same(one, other._replace(leader=3))
-    assert not same(one, other._replace(peer_epoch=2))
+    assert equivalent(one, other._replace(zxid=9, round=9))
+    assert not equivalent(one, other._replace(leader=3))
+    assert not equivalent(one, other._replace(peer_epoch=2))
 
 
 def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
@@ -58,8 +58,8 @@ def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
     new, old = BASE._replace(state=FOLLOWING, version=1), BASE._replace(
         state=FOLLOWING, version=0, peer_epoch=9
     )  # fmt: skip
-    assert same(new, old)
-    assert same(old, new)
-    assert not same(new, old._replace(leader=3))
-    assert not same(old, old._replace(peer_epoch=1))
-    assert not same(new, new._replace(version=2, peer_epoch=2))
+    assert equivalent(new, old)
+    assert equivalent(old, new)
+    assert not equivalent(new, old._replace(leader=3))
+    assert not equivalent(old, old._replace(peer_epoch=1))
+    assert not equivalent(new, new._replace(version=2, peer_epoch=2))

@@ -3,7 +3,15 @@
 from typing import TypeVar
 
 from node.effects import Note
-from node.election.machine import Effect, Elected, Election, Heard, Start, Tell, Waits
+from node.election.machine import (
+    Effect,
+    Elected,
+    Election,
+    ElectionTimeouts,
+    SendVote,
+    Start,
+    VoteReceived,
+)
 from node.membership import Membership
 from node.quorum import Ensemble, Majority
 from node.rules import Vote
@@ -24,7 +32,7 @@ def election(
 ) -> Election:
     """Return an election that has not started."""
     ensemble = Ensemble(Majority(voters), config, frozenset(observers))
-    return Election(Membership(sid, ensemble), Waits())
+    return Election(Membership(sid, ensemble), ElectionTimeouts())
 
 
 def started(
@@ -46,14 +54,16 @@ def vote_for(
     return Notification(state, leader, LAST, round_, 1, version)
 
 
-def received_from(sender: int, notification: Notification, now_ms: int = 1000) -> Heard:
+def received_from(
+    sender: int, notification: Notification, now_ms: int = 1000
+) -> VoteReceived:
     """Return a received-notification event, with an id of sender and time."""
-    return Heard(sender, notification, f"n{sender}@{now_ms}", now_ms)
+    return VoteReceived(sender, notification, f"n{sender}@{now_ms}", now_ms)
 
 
 def recipients(effects: list[Effect]) -> list[int]:
     """Return the servers to which a notification is sent."""
-    return [tell.to for tell in of(Tell, effects)]
+    return [tell.to for tell in of(SendVote, effects)]
 
 
 def causes(kind: type[object], effects: list[Effect]) -> list[tuple[str, ...]]:

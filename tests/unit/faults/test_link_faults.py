@@ -28,7 +28,7 @@ def lab() -> tuple[LinkFaults, FakeTransport, Any]:
     """Return the link faults, a fake transport to server 2, and its wrapper."""
     faults, wire = LinkFaults("lab", {2, 3}), FakeTransport()
     line = faults.wrap(wire, packets_in)
-    assert faults.meet(line, 2)
+    assert faults.identify_peer(line, 2)
     return faults, wire, line
 
 
@@ -36,7 +36,7 @@ def test_connections_are_not_wrapped_outside_a_lab() -> None:
     faults, wire = LinkFaults("", {2}), FakeTransport()
     wrapped: object = faults.wrap(wire, packets_in)
     assert wrapped is wire
-    assert faults.meet(wire, 2)
+    assert faults.identify_peer(wire, 2)
 
 
 @in_a_loop
@@ -68,7 +68,7 @@ async def test_link_fault_does_not_affect_other_peers() -> None:
     faults, _, _ = lab()
     other = FakeTransport()
     line = faults.wrap(other, packets_in)
-    faults.meet(line, 3)
+    faults.identify_peer(line, 3)
     faults.handle(b'[{"to": 2, "action": "cut"}]')
     line.write(COMMIT)
     assert other.sent == COMMIT
@@ -90,7 +90,7 @@ async def test_hold_on_a_packet_type_lets_votes_through() -> None:
     faults, _, _ = lab()
     wire = FakeTransport()
     votes = faults.wrap(wire, one_notification)
-    faults.meet(votes, 2)
+    faults.identify_peer(votes, 2)
     faults.handle(b'{"to": 2, "action": "hold", "from_type": "COMMIT"}')
     votes.write(b"vote")
     assert wire.sent == b"vote"
@@ -138,7 +138,7 @@ async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> N
     faults.handle(b'{"to": 3, "action": "cut", "id": "g"}')
     wire = FakeTransport()
     line = faults.wrap(wire, packets_in)
-    assert not faults.meet(line, 3)
+    assert not faults.identify_peer(line, 3)
     assert not wire.reading
     assert not wire.closed
     faults.clear("g")
@@ -206,6 +206,6 @@ async def test_an_ignored_peer_is_not_read_but_still_written_to() -> None:
     faults.handle(b'{"to": 2, "action": "ignore"}')
     line.write(COMMIT)
     assert (wire.reading, wire.sent) == (False, COMMIT)
-    assert not faults.meet(faults.wrap(FakeTransport(), packets_in), 2)
+    assert not faults.identify_peer(faults.wrap(FakeTransport(), packets_in), 2)
     faults.clear()
     assert wire.reading

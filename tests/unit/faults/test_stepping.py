@@ -34,7 +34,7 @@ def stepping() -> Iterator[tuple[Stepping, SteppedTransport, FakeTransport]]:
             )
             wire = FakeTransport()
             line = node.wrap(wire, packets_in)
-            assert node.meet(line, 2)
+            assert node.identify_peer(line, 2)
             node.turn(on=True)
             yield node, line, wire
         finally:

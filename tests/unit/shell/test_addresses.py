@@ -28,7 +28,7 @@ class CallbackProtocol(asyncio.Protocol):
 def test_connect_falls_back_to_the_second_address() -> None:
     port = free_ports().quorum
 
-    async def meet() -> tuple[str, int]:
+    async def identify_peer() -> tuple[str, int]:
         came = asyncio.Event()
         here = await listen(
             SOCKETS,
@@ -45,7 +45,7 @@ def test_connect_falls_back_to_the_second_address() -> None:
         here.close()
         return place
 
-    assert asyncio.run(meet()) == ("127.0.0.1", port)
+    assert asyncio.run(identify_peer()) == ("127.0.0.1", port)
 
 
 def test_listen_skips_resolved_addresses_that_are_not_local(
@@ -58,7 +58,7 @@ def test_listen_skips_resolved_addresses_that_are_not_local(
         kind = socket.AF_INET, socket.SOCK_STREAM, 6, ""
         return [(*kind, (host, port)) for host in ("203.0.113.1", "127.0.0.1")]
 
-    async def meet() -> None:
+    async def identify_peer() -> None:
         with monkeypatch.context() as patched:
             patched.setattr(socket, "getaddrinfo", resolved)
             here = await listen(SOCKETS, asyncio.Protocol, [("localhost", port)])
@@ -66,7 +66,7 @@ def test_listen_skips_resolved_addresses_that_are_not_local(
         assert [one.sockets[0].getsockname()[0] for one in servers] == ["127.0.0.1"]
         here.close()
 
-    asyncio.run(meet())
+    asyncio.run(identify_peer())
 
 
 def test_connect_fails_when_every_address_refuses() -> None:
@@ -78,7 +78,7 @@ def test_connect_fails_when_every_address_refuses() -> None:
 def test_listen_binds_all_addresses_or_none() -> None:
     taken, free = free_ports().quorum, free_ports().quorum
 
-    async def meet() -> None:
+    async def identify_peer() -> None:
         other = await SOCKETS.listen(asyncio.Protocol, "127.0.0.1", taken)
         places = [("127.0.0.1", free), ("127.0.0.1", taken)]
         with pytest.raises(OSError, match="in use"):
@@ -86,4 +86,4 @@ def test_listen_binds_all_addresses_or_none() -> None:
         other.close()
         (await listen(SOCKETS, asyncio.Protocol, places)).close()
 
-    asyncio.run(meet())
+    asyncio.run(identify_peer())

@@ -28,7 +28,7 @@ from node.wire.jute import MalformedRecord, pack
 from node.wire.txn import CreateTxn, DeleteTxn, SetDataTxn, TxnHeader, pack_entry
 from tests.unit.java import LOG, SNAPSHOT
 from tests.unit.memory_disk import MemoryDisk
-from tests.unit.storage.stores import wide
+from tests.unit.storage.stores import wide_tree
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 READ = (ACL(1, Id("world", "anyone")),)
@@ -283,7 +283,7 @@ def test_snapshot_without_a_root_is_rejected() -> None:
 @pytest.mark.parametrize("piece_bytes", [100, 101, 4096])
 def test_snapshot_file_is_read_in_pieces(piece_bytes: int, monkeypatch) -> None:
     """A piece may end anywhere, and a znode may be longer than one."""
-    data = b"".join(file_chunks(wide(30, 500), 0))
+    data = b"".join(file_chunks(wide_tree(30, 500), 0))
     disk = MemoryDisk()
     disk.write("snapshot.0", 0, data)
     monkeypatch.setattr("node.storage.snapshot.CHUNK_BYTES", piece_bytes)

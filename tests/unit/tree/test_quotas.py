@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.clients.excesses import Excesses
+from node.clients.quota_reports import QuotaReporter
 from node.service_events import QuotaExceeded
 from node.storage.snapshot import file_chunks, load_file
 from node.tree.quotas import Excess, format_quota, parse_quota, per_namespace
@@ -185,7 +185,7 @@ def test_quota_format_is_readable_by_old_zookeeper_releases() -> None:
 
 
 def test_first_quota_violation_is_reported_at_once_and_later_ones_batched() -> None:
-    excesses = Excesses()
+    excesses = QuotaReporter()
     excess = Excess("/a", "count", 3, 2, hard=True)
     first = QuotaExceeded("/a", "count", 3, 2, hard=True, writes=1)
     assert excesses.add(excess) == first

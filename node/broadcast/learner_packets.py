@@ -10,30 +10,30 @@ from node.wire.quorum import Batch, PacketType, unpack_request, unpack_touches
 SYNC_OP = 9  # the client's `sync`, the one request that is not a transaction
 
 
-def asked(link: int, run: Batch, agreement: Agreement) -> list[do.Effect]:
+def handle_packets(link: int, batch: Batch, agreement: Agreement) -> list[do.Effect]:
     """Handle a batch of packets; ProtocolViolation if a learner may not send them."""
-    match run.type:
+    match batch.type:
         case PacketType.REQUEST:
-            return _requested(link, run, agreement)
+            return _on_requests(link, batch, agreement)
         case PacketType.PING:
-            return [do.Touch(link, unpack_touches(data)) for _, data in run.pairs]
+            return [do.Touch(link, unpack_touches(data)) for _, data in batch.pairs]
         case PacketType.REVALIDATE:
             return [
                 do.Revalidate(link, *session)
-                for _, data in run.pairs
+                for _, data in batch.pairs
                 for session in unpack_touches(data).items()
             ]
         case kind:
             raise ProtocolViolation(f"packet type {kind} from a learner")
 
 
-def _requested(link: int, run: Batch, agreement: Agreement) -> list[do.Effect]:
+def _on_requests(link: int, batch: Batch, agreement: Agreement) -> list[do.Effect]:
     """Prepare writes as a batch; a `sync` waits for the outstanding proposals.
 
     That is all it promises.  Writes from the same client that arrived with it are
     behind it in the learner's queue, which keeps each client's order.
     """
-    packets = zip_longest(run.pairs, run.authinfos)
+    packets = zip_longest(batch.pairs, batch.authinfos)
     requests = [unpack_request(data, ids) for (_, data), ids in packets]
     writes = [request for request in requests if request.op != SYNC_OP]
     effects: list[do.Effect] = [do.Prepare(link, writes)] if writes else []

@@ -8,7 +8,7 @@ from node.service_events import QuotaExceeded
 from node.tree.quotas import Excess
 
 
-class Excesses:
+class QuotaReporter:
     """Collects quota violations and rate-limits their reports."""
 
     def __init__(self) -> None:

@@ -11,7 +11,7 @@ from node.zxid import follows
 ENTRY_MIN = 32  # bytes of a TxnHeader
 
 
-def for_each(kind: PacketType, proposals: Iterable[Proposal]) -> Batch:
+def packet_per_zxid(kind: PacketType, proposals: Iterable[Proposal]) -> Batch:
     """Return one ACK or COMMIT per transaction, as Java servers expect."""
     return Batch(kind, [(zxid, None) for zxid, _ in proposals])
 
@@ -24,11 +24,11 @@ def take(pending: deque[Proposal], count: int) -> list[Proposal]:
 def inform_and_activate(proposal: Proposal, leader: int) -> Batch:
     """Return the packet that tells observers of a reconfig and the next leader."""
     zxid, entry = proposal
-    named = leader.to_bytes(8, "big", signed=True)
-    return Batch.of(PacketType.INFORMANDACTIVATE, zxid, named + entry)
+    leader_bytes = leader.to_bytes(8, "big", signed=True)
+    return Batch.of(PacketType.INFORMANDACTIVATE, zxid, leader_bytes + entry)
 
 
-def in_order(proposals: Iterable[tuple[int, bytes | None]], last: int) -> int:
+def check_order(proposals: Iterable[tuple[int, bytes | None]], last: int) -> int:
     """Return the last zxid of transactions that follow `last` without a gap.
 
     Raises ProtocolViolation for a gap or an entry that cannot be a transaction.
