@@ -6,7 +6,7 @@ compared.  The load generator shares the cores with the servers, for both.
 
     make bench ARGS="--part reads --part writes"
 
-measures a part; what other parts said before stays in `results.json`, from which
+measures a part; the other parts' earlier results stay in `results.json`, from which
 docs/design/performance.md and the table in the README are written.
 """
 

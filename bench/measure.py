@@ -1,4 +1,4 @@
-"""The rulers: what one ensemble does, whoever's servers it is made of."""
+"""Measurements of one ensemble, of our servers or of Java's."""
 
 import contextlib
 import json
@@ -22,18 +22,18 @@ LIMIT_S = 300  # no single load may take longer, however busy the machine is
 
 
 class Shape(NamedTuple):
-    """How a load comes: so many clients, each with so many requests in flight."""
+    """A load's concurrency: the clients, and the requests in flight for each."""
 
     connections: int
     in_flight: int
 
     def __str__(self) -> str:
-        """Return it as the tables have it."""
+        """Return the label used in tables, such as 6×32."""
         return f"{self.connections}×{self.in_flight}"
 
 
 class Load(NamedTuple):
-    """What came of one load."""
+    """The throughput, latencies and CPU time of one load."""
 
     ops_per_s: float
     p50_ms: float
@@ -53,7 +53,7 @@ def build_zkload(folder: Path) -> Path:
 def load(
     tool: Path, servers: Ensemble, operation: str, shape: Shape, count: int
 ) -> Load:
-    """Do so many operations; each must be acknowledged, in order and without error.
+    """Run `count` operations; each must be acknowledged, in order and without error.
 
     The nodes that are read or set were made by `prepare`.
     """
@@ -151,7 +151,7 @@ def memory_mib(server: Server) -> float:
 
 
 def machine(where: Path, beside: str = "") -> list[str]:
-    """Return what the figures hang on: the machine, its disk, what ran.
+    """Describe the hardware, file system and runtimes of a measurement.
 
     `beside` is what the node was compared with, if that is not Java.
     """

@@ -123,7 +123,7 @@ def writes(bench: Bench, op: int, body_of: Callable[[int], bytes]) -> list[float
 
 
 def main() -> None:
-    """Measure the hot operations and say what they cost."""
+    """Measure the most frequent operations and print their times."""
     bench = Bench()
     out = sys.stdout.write
     for name, op in (("getData", Op.GET_DATA), ("exists", Op.EXISTS)):

@@ -1,12 +1,11 @@
-"""What more servers cost, as a model of six numbers, fitted to measurements.
+"""A linear model of the cost of larger ensembles, fitted to measurements.
 
-Each follower logs every write and says so; an observer logs it and says nothing; the
-leader tells them all.  So the CPU time of a write should be a sum, the rate what the
-cores make of it, and a start or an election a straight line:
+A follower logs and acknowledges every write, an observer only logs it, and the leader
+sends it to all of them.  So the model is:
 
-    CPU per write = alone + followers × one + observers × one      (µs)
+    CPU per write = base + a × followers + b × observers      (µs)
     writes a second = cores × 1,000,000 ÷ CPU per write
-    seconds = some + servers × one
+    seconds to start or fail over = c + d × servers
 """
 
 from collections.abc import Callable, Iterable
@@ -15,7 +14,7 @@ from typing import NamedTuple
 
 
 class Point(NamedTuple):
-    """What one ensemble did."""
+    """The measurements of one ensemble."""
 
     voters: int
     observers: int
@@ -26,17 +25,17 @@ class Point(NamedTuple):
 
 
 class Model(NamedTuple):
-    """What an ensemble of any size should do on this machine."""
+    """Predicts the measurements of an ensemble of any size on this machine."""
 
     cores: int
     alone_us: float
     follower_us: float
     observer_us: float
-    start: tuple[float, float]  # seconds: some, and for each server
+    start: tuple[float, float]  # seconds: fixed, and per server
     next_write: tuple[float, float]
 
     def of(self, voters: int, observers: int) -> Point:
-        """Return what such an ensemble should do."""
+        """Return the predicted measurements of such an ensemble."""
         cpu_us = self.alone_us + self.follower_us * (voters - 1)
         cpu_us += self.observer_us * observers
         start_s, next_s = (
@@ -47,7 +46,7 @@ class Model(NamedTuple):
 
 
 def fit(points: Iterable[Point], cores: int) -> Model:
-    """Return the model that comes nearest to what was measured."""
+    """Return the model that fits the measurements best."""
     points = list(points)
     voters = [point for point in points if not point.observers]
     follower_us, alone_us = linear_regression(
@@ -75,7 +74,7 @@ def _line(points: list[Point], of: Callable[[Point], float]) -> tuple[float, flo
 
 
 def error(points: Iterable[Point], model: Model, field: str) -> float:
-    """Return by how much the model is off, on the average, as a share."""
+    """Return the model's mean relative error for one field."""
     return mean(
         abs(float(getattr(model.of(*point[:2]), field) / getattr(point, field)) - 1)
         for point in points

@@ -1,4 +1,4 @@
-"""What is compared, in parts that take some minutes each."""
+"""The comparisons with Java, in parts that take a few minutes each."""
 
 import time
 from collections.abc import Callable, Iterator

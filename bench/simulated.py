@@ -1,7 +1,7 @@
-"""What a verb costs in a simulated lab: `python -m bench.simulated`.
+"""Measures commands in a simulated lab: `python -m bench.simulated`.
 
 Every command is a process of its own, as in a terminal.  `labctl ls` without a lab is
-the floor: Python, and labctl's own imports.
+the baseline: Python, and labctl's own imports.
 """
 
 import argparse
@@ -39,7 +39,7 @@ def time_command(home: str, args: Sequence[str], code: int = 0) -> float:
 
 
 def command_times(before: int, rounds: int) -> Iterator[str]:
-    """Yield what each verb costs beyond `ls`, after so many others."""
+    """Yield each command's time beyond that of `ls`, after `before` commands."""
     with tempfile.TemporaryDirectory() as home:
         floor_s = statistics.median(time_command(home, ["ls"]) for _ in range(rounds))
         with Sandbox(home=Path(home)) as box:

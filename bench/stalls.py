@@ -1,4 +1,4 @@
-"""`make stalls`: how long our event loop stands still, and when.
+"""`make stalls`: measures the longest stalls of the event loop.
 
 A million znodes, three servers: the first two have them on disk, the third gets them
 by SNAP.  Then ten thousand sessions end together.  Each row is the longest stall in
@@ -33,7 +33,7 @@ DATA = b"a value of 32 bytes, like many a"
 
 
 class Stall(NamedTuple):
-    """The longest pause of one server's loop in one window, and the most computing."""
+    """The longest stall of one server in one period, in wall and CPU time."""
 
     what: str
     ms: float
@@ -41,7 +41,7 @@ class Stall(NamedTuple):
 
 
 def watched(config: Path) -> list[str]:
-    """Return the command that runs our node with a pulse."""
+    """Return the command that runs a node and records its stalls."""
     return [sys.executable, "-m", "bench.watched", str(config)]
 
 
@@ -73,7 +73,7 @@ def table(stalls: list[Stall]) -> str:
 
 
 def of_a_large_tree(top: Path, snapshot: bytes) -> list[Stall]:
-    """Two start with the tree, the leader writes it, a third one is sent it."""
+    """Measure stalls during a large tree's recovery, snapshot and SNAP."""
     with _ensemble(top, FEW) as servers:
         first, second, third = servers.servers
         for server in (first, second):
@@ -105,7 +105,7 @@ def of_a_large_tree(top: Path, snapshot: bytes) -> list[Stall]:
 
 
 def of_sessions(top: Path, count: int) -> list[Stall]:
-    """Many sessions, each with an ephemeral znode, end in one tick."""
+    """Measure stalls while many sessions with ephemeral znodes expire at once."""
     with _ensemble(top, {}) as servers:
         servers.start()
         leader, follower = servers.leader(), servers.followers()[0]
@@ -120,7 +120,7 @@ def of_sessions(top: Path, count: int) -> list[Stall]:
 
 
 async def write(server: Server, count: int) -> None:
-    """Create so many znodes."""
+    """Create `count` znodes."""
     (caller,) = await open_sessions(server, 1)
     for number in range(count):
         caller.say(_create(number, f"/written-{number}", 0))
@@ -129,7 +129,7 @@ async def write(server: Server, count: int) -> None:
 
 
 async def expire(server: Server, count: int) -> float:
-    """Open many sessions, let all end together; return when they fell silent."""
+    """Open sessions and wait until all expire; return the time of the last ping."""
     callers = await open_sessions(server, count)
     for number, caller in enumerate(callers):
         caller.say(_create(number, f"/ephemeral-{number}", 1))
@@ -148,7 +148,7 @@ def _create(xid: int, path: str, flags: int) -> bytes:
 
 
 def _ensemble(top: Path, settings: dict[str, int]) -> Ensemble:
-    """Three watched servers that publish their events."""
+    """Return three servers that record their stalls and events."""
     servers = Ensemble(top, [watched] * 3, settings={**SETTINGS, **settings})
     for server in servers.servers:
         text = server.config.read_text()
@@ -157,13 +157,13 @@ def _ensemble(top: Path, settings: dict[str, int]) -> Ensemble:
 
 
 async def _wait_closed(caller: LoadClient) -> None:
-    """Wait until the server hangs up."""
+    """Wait until the server closes the connection."""
     await caller.reader.read()
     caller.hang_up()
 
 
 def large_snapshot(count: int, data: bytes = DATA) -> bytes:
-    """Return a snapshot of so many znodes, a thousand below each parent."""
+    """Return a snapshot of `count` znodes, a thousand below each parent."""
     tree = Tree()
     for number in range(count):
         folder, place = divmod(number, 1000)
@@ -189,7 +189,7 @@ def has_published(server: Server, kind: str) -> bool:
 
 
 def longest(what: str, server: Server, from_s: float, to_s: float) -> Stall:
-    """Return the longest stall that ended in this window, and the most computing."""
+    """Return the longest stall that ended in this period, in wall and CPU time."""
     ms = busy_ms = 0.0
     for line in (server.folder / "stalls.jsonl").read_text().splitlines():
         seen = json.loads(line)

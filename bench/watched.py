@@ -1,14 +1,15 @@
-"""Our node with a pulse: every stall of its event loop is written down.
+"""Runs a node and records every stall of its event loop.
 
-Run as `python -m bench.watched zoo.cfg`.  Beside zoo.cfg, `stalls.jsonl` gets a line
-for each pause between two beats that is longer than it should be: when it ended, how
-long it took, and how much of that our thread was computing.  The rest is waiting: for
-the disk, or for a processor that others were using.
+Run as `python -m bench.watched zoo.cfg`.  Each late timer adds a line to `stalls.jsonl`
+beside zoo.cfg: when the stall ended, how long it took, and how much of that was CPU
+time.  The rest was spent waiting for the disk or for a processor.
 """
 
 import asyncio
 import json
+import socket
 import time
+from collections.abc import Sequence
 from pathlib import Path
 
 from node import __main__ as program
@@ -19,16 +20,16 @@ STALL_MIN_MS = 10.0
 
 
 class StallMonitor:
-    """Beats as often as the loop lets it."""
+    """Detects stalls with a timer that fires every two milliseconds."""
 
     def __init__(self, path: Path) -> None:
-        """Write to this file."""
+        """Append the stalls to this file."""
         self.file = path.open("a", encoding="ascii", buffering=1)
         self.loop = asyncio.get_running_loop()
         self.ended_s, self.computed_s = time.monotonic(), time.thread_time()
 
     def check(self) -> None:
-        """Note how long the last beat is past, and beat again soon."""
+        """Record a stall if this call is late, and schedule the next call."""
         ended_s, computed_s = time.monotonic(), time.thread_time()
         took_ms = (ended_s - self.ended_s - INTERVAL_S) * 1000
         if took_ms > STALL_MIN_MS:
@@ -40,13 +41,13 @@ class StallMonitor:
 
 
 class WatchedNode(Node):
-    """A node whose loop is watched as soon as it has read its disk."""
+    """A node whose event loop is monitored from the end of its recovery."""
 
-    async def start(self) -> None:
-        """Beat, and go on as always."""
+    async def start(self, client_sockets: Sequence[socket.socket] = ()) -> None:
+        """Start the monitor, then the node."""
         path = Path(self.config.path).with_name("stalls.jsonl")
         asyncio.get_running_loop().call_soon(StallMonitor(path).check)
-        await super().start()
+        await super().start(client_sockets)
 
 
 if __name__ == "__main__":

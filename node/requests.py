@@ -2,7 +2,7 @@
 
 A learner sends writes upstream and waits for their commit like everybody else.
 The leader gives each one its zxid, lets the `Preparer` decide what it means, and
-has the result agreed on.  It also keeps watch over sessions: only the leader
+proposes the result.  It also tracks sessions: only the leader
 expires them.  After ZooKeeper's PrepRequestProcessor, LearnerHandler and
 SessionTrackerImpl.
 """
@@ -69,7 +69,7 @@ class Requests:
     ) -> None:
         """Begin without leading; the session tracker is used only while we lead.
 
-        `perform` carries out what the peer answers; `proposed` gathers the zxids of
+        `perform` runs the peer's effects; `proposed` gathers the zxids of
         our own proposals for the event stream.
         """
         self.env = env
@@ -91,7 +91,7 @@ class Requests:
         self.proposal_bytes = Summary()
         self.relay = ObserverRelay(env, service)  # for observers, while we follow
 
-    # --- leading begins, leading ends -------------------------------------------
+    # --- start and end of leadership --------------------------------------------
 
     def lead(self) -> None:
         """Track every known session, each with its full timeout."""
@@ -161,7 +161,7 @@ class Requests:
         self.preparer.use_tree(tree)
 
     def learner_up(self, link: int) -> None:
-        """Let a learner own the sessions that it will speak for."""
+        """Create the identity under which a learner owns its sessions."""
         self.owners[link] = object()
 
     def learner_down(self, link: int) -> None:
@@ -170,7 +170,7 @@ class Requests:
         self.moved.pop(link, None)
 
     def delivered(self, zxid: int, applied: Iterable[Applied]) -> None:
-        """Our transactions up to `zxid` have been applied to the tree."""
+        """Drop the in-flight state of transactions up to `zxid`, which are applied."""
         while self.batches and (last := last_in(self.batches[0])) <= zxid:
             self.batches.popleft()
             self.preparer.committed(last)

@@ -196,14 +196,14 @@ class Leader:
                     f"packet type {batch.type} while {learner.stage.name}"
                 )
 
-    # --- discovery: which epoch? ------------------------------------------
+    # --- discovery --------------------------------------------------------
 
     def _on_learner_info(
         self, learner: LearnerHandler, packet: Batch
     ) -> list[do.Effect]:
         """Handle a learner's first packet, which reports its acceptedEpoch.
 
-        Anybody can claim a sid.  So while we serve, a synced learner that already has
+        Any peer can claim any sid.  So while we serve, a synced learner that already has
         this sid is first checked for liveness: see `_resolve_sid_claims`.
         """
         read_learner_info(learner, packet, self.membership, self.history.accepted_epoch)
@@ -218,7 +218,7 @@ class Leader:
         """Send a learner our epoch, even if it is older than its acceptedEpoch.
 
         Such a learner refuses us and waits for a newer leader.  Stepping down for it
-        would let a single packet from anybody unseat us.
+        would let a single packet from any peer end our leadership.
         """
         learner.stage = Stage.KNOWN
         joined = LearnerJoined(learner.sid, learner.observer, learner.accepted_epoch)
@@ -320,7 +320,7 @@ class Leader:
                 effects += self._synchronize(learner)
         return effects + self._establish()
 
-    # --- synchronization: one history -------------------------------------
+    # --- synchronization ------------ -------------------------------------
 
     def _synchronize(self, learner: LearnerHandler) -> list[do.Effect]:
         """Send a learner our history; after NEWLEADER it gets new proposals too."""
@@ -413,7 +413,7 @@ class Leader:
             return self._step_down("no-newleader-quorum")
         return self._step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
 
-    # --- remaining leader ---------------------------------------------------
+    # ----liveness ------------------------------------------------------------
 
     def _on_half_tick(self) -> list[do.Effect]:
         """Ping the learners twice a tick, and check their liveness once a tick."""

@@ -296,7 +296,7 @@ class Learner:
         The order is the safety argument.  Claiming the epoch before the log is
         durable, or acking before either, lets a crash here erase transactions
         that clients know to be committed (ZOOKEEPER-4643, -4646, -4785).
-        Memory follows disk, never the other way round (ZOOKEEPER-5094).
+        Memory is changed only after the disk (ZOOKEEPER-5094).
         """
         if epoch_of(packet.zxid) != self.epoch or self.accepted:
             raise ProtocolViolation(f"NEWLEADER 0x{packet.zxid:x} in {self.epoch}")
@@ -456,7 +456,7 @@ class Learner:
             effects.append(do.Send(self.observers.informed, [moved_notice(sessions)]))
         return effects
 
-    # --- the end ------------------------------------------------------------------
+    # --- liveness -----------------------------------------------------------------
 
     def _on_half_tick(self) -> list[do.Effect]:
         """Count silent half ticks; a live leader pings twice a tick."""

@@ -1,7 +1,8 @@
 """The final request stage: apply committed transactions and notify clients.
 
-Watchers first, then the client that asked, then the reads that waited behind
-its write: a client never sees a change before the event that announces it.
+Watchers are notified first, then the writer gets its reply, then the reads queued
+behind the write are answered.  So a client never sees a change before the
+event that announces it.
 """
 
 from collections.abc import Callable, Iterable
@@ -69,11 +70,7 @@ class FinalProcessor:
             if watchers and applied.triggers:
                 self._notify(applied)
             conn = state.by_session.get(applied.session)
-            if (
-                conn is not None
-                and conn.pending
-                and _is_result_of(conn.pending[0], applied)
-            ):
+            if conn and conn.pending and _is_result_of(conn.pending[0], applied):
                 self._complete(conn, applied, now_ms)
             if applied.type == Op.CREATE_SESSION:
                 state.upgrading.discard(applied.session)
@@ -111,8 +108,8 @@ class FinalProcessor:
         if applied.err == Err.SESSION_MOVED or (
             applied.results and _refused_as_moved(applied)
         ):
-            # The session lives on at another server; this connection may not
-            # say anything else to its client (ZOOKEEPER-710).
+            # The session has moved to another server, so this connection must
+            # send nothing more to its client (ZOOKEEPER-710).
             self.state.close(conn)
             return
         took_ms = now_ms - request.at_ms

@@ -154,7 +154,7 @@ class Preparer:
         self.tree = tree
         self._outstanding = OutstandingChanges(tree)
 
-    # --- the requests ---------------------------------------------------------
+    # --- request types --------------------------------------------------------
 
     def _set_data(self, request: Request, zxid: int) -> Outcome:
         # The most common write.  Its transaction is the request's own bytes with the
@@ -347,7 +347,7 @@ class Preparer:
         data = ustring_bytes(CONFIG_PATH) + buffer_bytes(ensemble.config.encode())
         return Op.RECONFIG, data + INT.pack(-1)
 
-    # --- what they ask --------------------------------------------------------
+    # --- checks ---------------------------------------------------------------
 
     def _check_session(self) -> None:
         """Refuse the request that is being prepared if its session has ended."""

@@ -15,7 +15,7 @@ class QuotaReporter:
         self._waiting: dict[tuple[str, str], QuotaExceeded | None] = {}
 
     def add(self, excess: Excess) -> QuotaExceeded | None:
-        """Record a violation; return the reports that are due immediately."""
+        """Record a violation; return its report if that is due immediately."""
         key = excess.path, excess.what
         if key not in self._waiting:
             self._waiting[key] = None  # reported, and none pending

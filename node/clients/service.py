@@ -89,7 +89,7 @@ class Service:
             state, self._handshaker, self._serve_buffered
         )
 
-    # --- life -----------------------------------------------------------------
+    # --- lifecycle ------------------------------------------------------------
 
     @property
     def read_only(self) -> bool:
@@ -297,7 +297,7 @@ class Service:
         )
         if answered or others:
             conn.last_op = op
-            if xid >= 0:  # a ping hides no request
+            if xid >= 0:  # a ping's xid is negative, and not recorded
                 conn.last_cxid = xid
             self._count(conn, answered, others, now_ms)
         return at
@@ -391,7 +391,7 @@ class Service:
         else:
             self.state.answer(conn, request, request.at_ms)
 
-    # --- what the quorum says -------------------------------------------------
+    # --- input from the quorum -------------------------------------------------
 
     def deliver(self, entries: Iterable[bytes], now_ms: int) -> list[Applied]:
         """Apply a batch of committed transactions; notify watchers, then reply.

@@ -1,6 +1,6 @@
 """State shared by the client-side components: connections and request queues.
 
-The parts of the client side (handshake, service, completion) share one of these.
+The handshaker, the service and the final processor share one `ClientState`.
 """
 
 from collections import Counter, deque
@@ -43,7 +43,7 @@ COMMITTED = WRITES | {Op.CREATE_SESSION}
 TO_LEADER = COMMITTED | {Op.SYNC}
 # What a server without a leader refuses; after ReadOnlyRequestProcessor.
 NOT_READ_ONLY = WRITES - {Op.CLOSE_SESSION} | {Op.SYNC}
-# Requests that need no quorum here, though their kind does: answered in their turn.
+# Internal types for writes that this server answers itself, in the client's order.
 # No client can send these numbers: on the wire an op has 32 bits.
 END_LOCAL, REFUSE = 1 << 32, 2 << 32
 
@@ -95,7 +95,7 @@ class ClientSettings(NamedTuple):
 
 
 class ClientState:
-    """The state shared by the handshake, the service and the finisher."""
+    """The state shared by the handshaker, the service and the final processor."""
 
     def __init__(self, tree: Tree, settings: ClientSettings, owner: object) -> None:
         self.tree = tree

@@ -1,7 +1,7 @@
 """Write latencies across the ensemble, under ZooKeeper's metric names.
 
-A transaction says when its leader made it, by that machine's clock.  If ours is behind
-that one, nothing is counted, as in ZooKeeper.  The transactions of a batch were made
+A transaction carries its leader's wall-clock time.  If our clock is behind the
+leader's, nothing is counted, as in ZooKeeper.  The transactions of a batch were made
 together, so the first stands for all.
 """
 

@@ -229,7 +229,7 @@ class Election:
             Elected(self.state, vote),
         ]
 
-    # --- hearing others ---------------------------------------------------
+    # --- receiving votes --------------------------------------------------
 
     def _on_vote(self, received: VoteReceived) -> list[Effect]:
         notification = received.notification
@@ -284,7 +284,7 @@ class Election:
             effects += self._adopt(theirs, received)
             effects += self._broadcast_vote()
         elif rules.vote_beats(self.vote, theirs):
-            # It may have been busy following when we told everybody.  ZooKeeper
+            # It may have been following when we broadcast our vote.  ZooKeeper
             # lets it wait for the next repetition; one message saves 200 ms.
             effects.append(self._send_vote(received.sender))
         self.ballots[received.sender] = received
@@ -391,7 +391,7 @@ class Election:
         leader = received.get(claim.leader)
         return leader is not None and leader.notification.state == LEADING
 
-    # --- speaking ---------------------------------------------------------
+    # --- sending ----------------------------------------------------------
 
     def _broadcast_vote(self) -> list[Effect]:
         return [self._send_vote(sid) for sid in sorted(self.quorum.voters - {self.sid})]

@@ -8,7 +8,7 @@ can see.
 from node.rules import Vote
 from node.wire.notification import Notification, PeerState
 
-NO_VOTE = -(2**63)  # what an observer votes for: its own vote does not count
+NO_VOTE = -(2**63)  # an observer's ballot, which does not count
 
 
 def reason_for_win(winner: Vote, loser: Vote) -> str:
