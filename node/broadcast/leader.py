@@ -203,8 +203,8 @@ class Leader:
     ) -> list[do.Effect]:
         """Handle a learner's first packet, which reports its acceptedEpoch.
 
-        Any peer can claim any sid.  So while we serve, a synced learner that already has
-        this sid is first checked for liveness: see `_resolve_sid_claims`.
+        Any peer can claim any sid.  So while we serve, a synced learner that already
+        has this sid is first checked for liveness: see `_resolve_sid_claims`.
         """
         read_learner_info(learner, packet, self.membership, self.history.accepted_epoch)
         serving = self.phase is Phase.BROADCAST
@@ -320,7 +320,7 @@ class Leader:
                 effects += self._synchronize(learner)
         return effects + self._establish()
 
-    # --- synchronization ------------ -------------------------------------
+    # --- synchronization --------------------------------------------------
 
     def _synchronize(self, learner: LearnerHandler) -> list[do.Effect]:
         """Send a learner our history; after NEWLEADER it gets new proposals too."""
@@ -413,7 +413,7 @@ class Leader:
             return self._step_down("no-newleader-quorum")
         return self._step_down("no-epoch-acks" if self.epoch else "no-epoch-quorum")
 
-    # ----liveness ------------------------------------------------------------
+    # --- liveness ---------------------------------------------------------
 
     def _on_half_tick(self) -> list[do.Effect]:
         """Ping the learners twice a tick, and check their liveness once a tick."""

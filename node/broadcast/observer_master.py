@@ -72,11 +72,11 @@ class ObserverMaster:
         match event:
             case on.LinkUp(link):
                 observer = self.handlers[link] = LearnerHandler(link)
-                observer.vote_received(self.half_ticks, self.limits)
+                observer.record_activity(self.half_ticks, self.limits)
             case on.Received(link, batch) if link in self.handlers:
                 observer = self.handlers[link]
                 effects = self._receive(observer, batch)
-                observer.vote_received(self.half_ticks, self.limits)
+                observer.record_activity(self.half_ticks, self.limits)
                 return effects
             case on.TreeProgressed(link) if link in self.handlers:
                 self.handlers[link].record_activity(self.half_ticks, self.limits)

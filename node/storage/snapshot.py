@@ -103,18 +103,20 @@ def _load(read: Callable[[int, int], bytes], name: str) -> Tree:
     checksum = adler32(HEADER)
     offset = len(HEADER)
     length = CHUNK_BYTES
-    while not body.done:
+    while True:
         data = read(offset, length)
         try:
             end = body.read(data, 0)
         except MalformedRecord as error:
             raise StorageError(f"{name}: {error}") from error
-        if not body.done and len(data) < length:
+        checksum = adler32(memoryview(data)[:end], checksum)
+        offset += end
+        if body.done:
+            break
+        if len(data) < length:
             raise StorageError(f"{name}: it ends early")
         if end == 0:  # the next item is longer than a piece
             length *= 2
-        checksum = adler32(memoryview(data)[:end], checksum)
-        offset += end
     recorded = seals.verify_trailer(read(offset, CHUNK_BYTES), checksum, name)
     tree = finish_loading(body.tree)
     tree.digest.recorded = recorded

@@ -172,7 +172,7 @@ test:
   "node/election/machine.py Election._on_vote: return effects → return []": *machine
   "node/election/machine.py Election._compare: self.ballots = {} → pass": *machine
   "node/election/machine.py Election._finalize: now_ms = max((self.started_ms, *arrivals_ms)) → now_ms = min((self.started_ms, *arrivals_ms))": *machine
-  "node/election/machine.py Election._finalize: took_ms = now_ms - self.started_ms + self.timeouts.finalize_ms → took_ms = now_ms - self.started_ms - self.timeouts.finalize_ms": *machine
+  "node/election/machine.py Election._finalize: now_ms - self.started_ms + self.timeouts.finalize_ms → now_ms - self.started_ms - self.timeouts.finalize_ms": *machine
   "node/election/machine.py constant: ROUNDS_AHEAD_MAX = 1 << 32 → ROUNDS_AHEAD_MAX = 1 << 33": *machine
   "node/election/machine.py constant: ROUNDS_AHEAD_MAX = 1 << 32 → ROUNDS_AHEAD_MAX = 1 << 31": *machine
   "node/election/machine.py constant: FINALIZE_WAIT_MS = 200 → FINALIZE_WAIT_MS = 199": *machine
@@ -185,7 +185,7 @@ test:
   "node/election/machine.py Election._on_vote: return effects → return [] #4": *machine
   "node/broadcast/leader.py Leader.__init__: limits.sync_limit + 1 → limits.sync_limit + 0": &leader
     tests/unit/broadcast/test_leader.py
-  "node/broadcast/leader.py Leader._up_to_date: learner.reported(self.half_ticks, self.limits) → pass": *leader
+  "node/broadcast/leader.py Leader._up_to_date: learner.record_activity(self.half_ticks, self.limits) → pass": *leader
   "node/broadcast/leader.py Leader._on_half_tick: self.zxids_at_ticks[0] → self.zxids_at_ticks[1]": *leader
   "node/broadcast/learner.py Learner._receive: raise ProtocolViolation(f'packet type {batch.type} in discovery') → pass": &learner
     tests/unit/broadcast/test_learner.py
