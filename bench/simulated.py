@@ -58,7 +58,9 @@ def chapter(page: str) -> str:
     """Return how long the commands of a chapter take."""
     typed = commands(page)
     with tempfile.TemporaryDirectory() as home:
-        seconds = sum(time_command(home, one.args, one.code) for one in typed)
+        seconds = sum(
+            time_command(home, command.words, command.code) for command in typed
+        )
     return f"{page}: {len(typed)} commands in {seconds:.1f} s"
 
 

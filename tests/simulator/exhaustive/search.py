@@ -219,7 +219,7 @@ class Search:
             if server.dialing:
                 yield Move(world, sid, self._event("refused"))
             elif server.listening:
-                if not (peer.serving and peer.role.in_step(peer.role.quorum)):
+                if not (peer.serving and peer.role.has_synced_quorum(peer.role.quorum)):
                     yield Move(world, sid, self._event("give up"))
             elif peer and not peer.role:
                 yield Move(world, sid, self._event("timer", "resend"))
