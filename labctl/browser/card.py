@@ -24,7 +24,7 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
     params = marks.variables
     predictions = {
         record.event.question: record.event.answer
-        for record in attempt.in_step(mine)
+        for record in attempt.journal_of_step(mine)
         if isinstance(record.event, PredictionLocked)
     }
     taken = attempt.hints_taken(mine)

@@ -7,7 +7,7 @@ from typing import Any
 
 from labctl.browser.recording import record as record_commands
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import LEVEL_SEED, words_of
+from labctl.classroom.exercises.exercise import LEVEL_SEED, split_command
 from labctl.classroom.levels.level_map import chapters
 from labctl.classroom.levels.marks import bilingual
 from labctl.classroom.levels.moves import available_moves, move_name
@@ -29,7 +29,7 @@ class Game:
         self.checks = level.steps[0].checks
         self.box = box
         for line in self.puzzle.setup:
-            box.run(words_of(line, {})[1:], mute=True)
+            box.run(split_command(line, {})[1:], mute=True)
         self.setup_length = len(box.commands)
         self.setup_ids = {record.id for record in box.records()}
 

@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import yaml
 
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.journal import events_of
 from labctl.console.console import Console
 from labctl.events.lab_events import LabOpened
@@ -38,7 +38,7 @@ def scenes() -> Iterator[Scene]:
 
 def perform(scene: Scene) -> Recording:
     """Run a scenario in the simulator and return its recording."""
-    with Stage(SEED) as stage:
+    with ScriptedLab(SEED) as stage:
         for command in scene.commands:
             stage.perform(command)
         records = stage.records

@@ -163,7 +163,7 @@ KNOWN = {**LAB_EVENTS, **EXERCISE_EVENTS}
 Event = TypeVar("Event")
 
 
-def is_note(record: Record) -> bool:
+def is_journal_record(record: Record) -> bool:
     """Return whether this is a journal event rather than a lab event."""
     return type(record.event).__name__ in EXERCISE_EVENTS
 

@@ -2,7 +2,7 @@
 
 The reference solution scores everything, doing nothing scores less, and each listed
 misconception scores what the exercise says, in the simulator, for several seeds.
-What no number of seeds can prove is a warning.
+Anything that seeds cannot prove is reported as a warning.
 """
 
 from collections.abc import Iterator, Sequence
@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.exhibit import revealed
-from labctl.classroom.attempts.stage import RealStage, Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab, ScriptedProcessLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import (
     Exercise,
@@ -35,7 +35,7 @@ from labctl.i18n.text import Text
 from node.events import LeaderEstablished, Record
 
 REVEAL = "labctl ex reveal"
-SLACK = 0.06  # percent: marks are rounded to one place
+ROUNDING_TOLERANCE = 0.06  # percent: marks are rounded to one place
 
 
 class Problem(NamedTuple):
@@ -56,32 +56,34 @@ def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
     first = load(path)
     for what in _unknown_terms(first):
         yield Problem(first.name, what)
-    for variant in ("", *(one.id for one in first.variants)):
+    for variant in ("", *(entry.id for entry in first.variants)):
         warned = set()
         for case in range(first.cases or 1):
             exercise = load(path, variant, case)
-            for what in _solved(exercise, seeds, real=real):
+            for what in _solution_problems(exercise, seeds, real=real):
                 problem = Problem(exercise.name, what, case + 1 if first.cases else 0)
                 if not problem.warning or what.key not in warned or not case:
                     yield problem
                 warned.add(what.key)
 
 
-def perform(exercise: Exercise, seed: int, where: type[Stage] = Stage) -> list[Record]:
-    """Return what is recorded when the reference solution is performed."""
-    with where(seed) as stage:
+def perform(
+    exercise: Exercise, seed: int, lab_type: type[ScriptedLab] = ScriptedLab
+) -> list[Record]:
+    """Run the reference solution, and return its recording."""
+    with lab_type(seed) as lab:
         for step in exercise.steps:
-            stage.note(StepBegan(exercise.id, step.id, ""))
+            lab.note(StepBegan(exercise.id, step.id, ""))
             for command in step.solution:
                 variables: Variables = {}
                 if command == REVEAL or placeholders_in(command):
-                    variables = mark(exercise, stage.records, seed).variables
+                    variables = mark(exercise, lab.records, seed).variables
                 if command == REVEAL:
                     for event in revealed(exercise, step, variables, seed):
-                        stage.note(event)
+                        lab.note(event)
                 else:
-                    stage.perform(fill(command, variables))
-        return stage.records
+                    lab.perform(fill(command, variables))
+        return lab.records
 
 
 def predicted(
@@ -125,7 +127,7 @@ def _unknown_terms(exercise: Exercise) -> Iterator[Text]:
             yield Text("lint.term", {"term": term})
 
 
-def _solved(exercise: Exercise, seeds: int, *, real: bool) -> Iterator[Text]:
+def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterator[Text]:
     if exercise.puzzle:
         yield from level_problems(exercise)
         return
@@ -139,22 +141,24 @@ def _solved(exercise: Exercise, seeds: int, *, real: bool) -> Iterator[Text]:
         return
     if "sim" in exercise.runtimes:
         for seed in range(1, seeds + 1):
-            yield from _performed(exercise, seed, Stage)
+            yield from _run_problems(exercise, seed, ScriptedLab)
     elif not real:
         yield Text("lint.doubt.unperformed")
-    for what in _performed(exercise, 0, RealStage) if real else ():
+    for what in _run_problems(exercise, 0, ScriptedProcessLab) if real else ():
         yield Text("lint.real", {"what": what})
 
 
-def _performed(exercise: Exercise, seed: int, where: type[Stage]) -> Iterator[Text]:
+def _run_problems(
+    exercise: Exercise, seed: int, lab_type: type[ScriptedLab]
+) -> Iterator[Text]:
     try:
-        records = perform(exercise, seed, where)
+        records = perform(exercise, seed, lab_type)
         if seed == 1:
             yield from _races(records)
         yield from scores(exercise, records, seed)
     except LabError as error:
         cannot = Text("lint.cannot", {"seed": seed, "why": error.message})
-        yield cannot if where is Stage else error.message
+        yield cannot if lab_type is ScriptedLab else error.message
     except (Unresolved, answers.InvalidAnswer) as error:
         yield Text("lint.unresolved", {"seed": seed, "name": str(error)})
 
@@ -173,15 +177,15 @@ def _races(records: Sequence[Record]) -> Iterator[Text]:
     """Yield each simultaneous start in which a quorum could form without the leader."""
     step = ""
     starting: tuple[int, ...] = ()
-    for _, record, world in replay_states(records):
+    for _, record, cluster in replay_states(records):
         match record.event:
             case StepBegan(step=step):
                 starting = ()
             case VerbGiven(words=words, nodes=nodes):
                 starting = nodes if "--together" in words else ()
             case LeaderEstablished() if record.node in starting:
-                others = {*starting, *(peer.sid for peer in world.alive())}
-                if world.agree(sorted(others & {*world.voters} - {record.node})):
+                others = {*starting, *(peer.sid for peer in cluster.alive())}
+                if cluster.agree(sorted(others & {*cluster.voters} - {record.node})):
                     yield Text("lint.doubt.race", {"step": step, "sid": record.node})
             case _:
                 pass
@@ -195,31 +199,36 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
     variables = mark(exercise, records, seed).variables
     best = mark(exercise, predicted(exercise, records, variables), seed)
     if best.percent < 100:
-        failed = ", ".join(one.id for one in best.marks if one.score < one.max_score)
-        yield Text("lint.solution", _facts(best, seed) | {"failed": failed})
-    nothing = [r for r in records if isinstance(r.event, StepBegan)]
+        failed = ", ".join(
+            line.id for line in best.marks if line.score < line.max_score
+        )
+        yield Text("lint.solution", _score_params(best, seed) | {"failed": failed})
+    nothing = [record for record in records if isinstance(record.event, StepBegan)]
     idle = mark(exercise, nothing, seed)
     if idle.score > 0:
-        yield Text("lint.idle", _facts(idle, seed))
+        yield Text("lint.idle", _score_params(idle, seed))
     for wrong in exercise.misconceptions:
         instead = wrong.step, wrong.question, wrong.answer
         marks = mark(exercise, predicted(exercise, records, variables, instead), seed)
         name = f"{wrong.step}/{wrong.question}={wrong.answer}"
-        if wrong.scores is not None and abs(marks.percent - wrong.scores) > SLACK:
+        if (
+            wrong.scores is not None
+            and abs(marks.percent - wrong.scores) > ROUNDING_TOLERANCE
+        ):
             due = {"name": name, "due": f"{wrong.scores:g}"}
-            yield Text("lint.misconception", _facts(marks, seed) | due)
-        if not any(one.reply == wrong.text for one in marks.marks):
+            yield Text("lint.misconception", _score_params(marks, seed) | due)
+        if not any(line.reply == wrong.text for line in marks.marks):
             yield Text("lint.no-reply", {"name": name, "seed": seed})
 
 
-def _facts(marks: Marks, seed: int) -> dict[str, object]:
+def _score_params(marks: Marks, seed: int) -> dict[str, object]:
     return {"seed": seed, "percent": f"{marks.percent:g}"}
 
 
 def lint_all(
     names: Sequence[str], seeds: int, console: Console, *, real: bool = False
 ) -> bool:
-    """Lint these exercises, or all; print what is found, return whether all is well."""
+    """Lint these exercises, or all; print the problems, return whether all passed."""
     firsts = [library.path_of(name) for name in names] or library.files()
     paths = [path for first in firsts for path in versions(first).values()]
     passed = [_report(path, seeds, console, real=real) for path in paths]

@@ -6,7 +6,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from labctl.classroom.attempts import attempt, code_files, submission
-from labctl.classroom.attempts.attempt import Asked, Attempt
+from labctl.classroom.attempts.attempt import Attempt, StartOptions
 from labctl.classroom.attempts.feedback import (
     answer_form,
     as_typed,
@@ -31,7 +31,7 @@ from labctl.classroom.exercises.exercise import (
     Step,
     Variables,
     seed_of,
-    words_of,
+    split_command,
 )
 from labctl.classroom.journal import (
     HintTaken,
@@ -39,7 +39,7 @@ from labctl.classroom.journal import (
     SolutionShown,
     StepBegan,
     events_of,
-    is_note,
+    is_journal_record,
     is_paused,
 )
 from labctl.classroom.levels import terminal as levels
@@ -157,7 +157,7 @@ def show(name: str, variant: str, console: Console) -> None:
 
 
 def start(
-    options: Asked, console: Console, perform: Callable[[Sequence[str]], None]
+    options: StartOptions, console: Console, perform: Callable[[Sequence[str]], None]
 ) -> None:
     """Start an exercise, or resume it at its current step."""
     active, fresh = attempt.begin(options)
@@ -166,7 +166,7 @@ def start(
     if not fresh:
         console.print(Text("ex.resumed", {"student": active.student}))
     marks, records = attempt.marks(active, console)
-    if attempt.can_be_named(active) and library.has_cases(options.name):
+    if attempt.can_reseed(active) and library.has_cases(options.name):
         console.print(Text("ex.common", {"id": options.name}))
     if fresh and active.lab_is_up and active.exercise.steps[0].starts_lab:
         console.print(Text("ex.lab-is-up", {"name": active.lab}))
@@ -183,7 +183,7 @@ def _without_done_commands(
     """Return the step with only the commands that are still to be run."""
     if not step.needs_lab or not any(map(is_action, records)):
         return step
-    left = progress([words_of(line, variables) for line in step.do], records).left
+    left = progress([split_command(line, variables) for line in step.do], records).left
     return step._replace(do=step.do[len(step.do) - len(left) :])
 
 
@@ -194,7 +194,7 @@ def predict(entry: str, name: str, console: Console) -> int:
     params: dict[str, object] = {
         "ask": question.ask.render(console.lang, marks.variables)
     }
-    for locked in events_of(PredictionLocked, attempt.in_step(active)):
+    for locked in events_of(PredictionLocked, attempt.journal_of_step(active)):
         if locked.question == question.id:
             params |= {"said": question.shown(locked.answer, console.lang)}
             console.print(Text("ex.locked.already", params))
@@ -312,7 +312,7 @@ def hint(console: Console) -> None:
 def solve(console: Console, *, sure: bool) -> None:
     """Show the step's solution; a prediction after that scores nothing."""
     active, step, marks, _ = attempt.current_state(console)
-    shown = events_of(SolutionShown, attempt.in_step(active))
+    shown = events_of(SolutionShown, attempt.journal_of_step(active))
     forfeits_points = not shown and (step.puzzle or attempt.unanswered(active, step))
     question = Text("level.solve.sure" if step.puzzle else "ex.solve.sure")
     if forfeits_points and not sure and not console.asks(question):
@@ -322,7 +322,9 @@ def solve(console: Console, *, sure: bool) -> None:
     if not shown:
         attempt.note(active, SolutionShown(step.id, ""))
     for command in step.solution:
-        line = as_typed(active.exercise, words_of(command, marks.variables), active.lab)
+        line = as_typed(
+            active.exercise, split_command(command, marks.variables), active.lab
+        )
         console.print(Text("ex.solve", {"command": line}))
     print_text(console, step.explain, marks.variables, "ex.explain")
 
@@ -375,7 +377,7 @@ def _unused_path(path: Path, active: Attempt) -> Path:
 def _is_same_attempt(work: submission.Submission, active: Attempt) -> bool:
     if work.origin.token or active.origin.token:
         return work.origin.token == active.origin.token
-    notes = [record for record in work.records if is_note(record)]
+    notes = [record for record in work.records if is_journal_record(record)]
     return notes == active.journal[: len(notes)]
 
 

@@ -31,7 +31,7 @@ SINGLE_SUBMISSION_FORMATS = ("gradescope", "github", "nbgrader")
 TEXT = "text"
 
 
-class Wanted(NamedTuple):
+class GradeOptions(NamedTuple):
     """The options of `labctl grade`."""
 
     form: str
@@ -41,7 +41,7 @@ class Wanted(NamedTuple):
     run_code: bool = False
 
 
-def grade_all(paths: Sequence[Path], options: Wanted, console: Console) -> int:
+def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) -> int:
     """Grade and report; exit 9 if a submission was refused or belongs to nobody."""
     form, output, fresh, _, run_code = options
     roster = _checked_roster(options)
@@ -79,7 +79,7 @@ def grade_all(paths: Sequence[Path], options: Wanted, console: Console) -> int:
     return DONE if complete else INCONCLUSIVE
 
 
-def _checked_roster(options: Wanted) -> Roster | None:
+def _checked_roster(options: GradeOptions) -> Roster | None:
     """Check the options before any grading, and return the roster if there is one."""
     form, output, _, roster, _ = options
     if form not in (known := (TEXT, *FORMATS, *LAYOUTS)):
@@ -104,7 +104,7 @@ def _write(content: str, output: Path | None, console: Console) -> None:
 
 
 def _write_gradebook(
-    book: Gradebook, graded: Sequence[Graded], options: Wanted, console: Console
+    book: Gradebook, graded: Sequence[Graded], options: GradeOptions, console: Console
 ) -> None:
     """Write the file, and report whatever the teacher should look at."""
     layout = options.form
@@ -184,7 +184,7 @@ def print_result(result: Graded, path: Path, console: Console, *, full: bool) ->
             console.print(Text("grade.why", {"file": path}))
 
 
-def only(path: Path, name: str, options: Wanted, console: Console) -> int:
+def only(path: Path, name: str, options: GradeOptions, console: Console) -> int:
     """Report whether one check passed: exit 0 or 1, or 9 if it was not reached."""
     result = grade(path, console, fresh=options.fresh, run_code=options.run_code)
     if result.marks is None:

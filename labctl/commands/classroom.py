@@ -78,12 +78,12 @@ def ex_start(
 ) -> None:
     """Start or resume an exercise."""
     from labctl.classroom import student
-    from labctl.classroom.attempts.attempt import Asked
+    from labctl.classroom.attempts.attempt import StartOptions
     from labctl.classroom.levels.terminal import confirm_lab_replacement
     from labctl.commands.attempts import run_silently
 
     confirm_lab_replacement(name, ctx.lab, ctx.console, sure=ctx.options.yes)
-    options = Asked(name, variant, student_name, ctx.lab, again, seed)
+    options = StartOptions(name, variant, student_name, ctx.lab, again, seed)
     student.start(options, ctx.console, partial(run_silently, ctx))
 
 
@@ -268,7 +268,7 @@ def grade(
         file_format = format_of(file, GRADE_FORMATS)
     if rerun and seed is None:
         seed = secrets.randbelow(1 << 31)
-    options = teacher.Wanted(file_format, file, seed, roster, run_code)
+    options = teacher.GradeOptions(file_format, file, seed, roster, run_code)
     if not only:
         return teacher.grade_all(paths, options, ctx.console)
     if file or roster or file_format != teacher.TEXT or len(paths) > 1:

@@ -73,9 +73,9 @@ def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
         if not kept:
             raise LabError.of("undo.too-far", NO_MATCH, most=len(script.commands) - 1)
         if has_attempts():
-            from labctl.classroom.attempts.sim_time import go_back
+            from labctl.classroom.attempts.sim_time import rewind_journal
 
-            go_back(ctx.lab, kept[-1].at_ms, count)
+            rewind_journal(ctx.lab, kept[-1].at_ms, count)
         simulation.rewind(script._replace(commands=kept), ctx.console)
     for undone in reversed(script.commands[-count:]):
         ctx.console.print(Text("undo.done", {"verb": shlex.join(undone.args)}))

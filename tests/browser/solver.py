@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from labctl.browser.tab import Tab
 from labctl.classroom.attempts import attempt
-from labctl.classroom.exercises.exercise import Question, Step, Variables, words_of
+from labctl.classroom.exercises.exercise import Question, Step, Variables, split_command
 from labctl.classroom.scoring import answers
 from labctl.console.console import Console
 from tests.browser.storage import restore
@@ -39,7 +39,7 @@ def _solve_step(tab: Tab, step: Step) -> Solution:
     edits = []
     for line in step.solution:
         variables = _facts(tab)
-        words = words_of(line, variables)
+        words = split_command(line, variables)
         if words[0] == "sed":
             subprocess.run(words, check=True)
             for path in words[3:]:

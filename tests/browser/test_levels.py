@@ -3,7 +3,7 @@
 import pytest
 
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import words_of
+from labctl.classroom.exercises.exercise import split_command
 from labctl.classroom.levels.level_map import level_ids
 from labctl.classroom.levels.moves import move_name
 from tests.browser.axe import load_axe, serious
@@ -20,7 +20,7 @@ def settle(reader):
 
 
 def click_move(reader, line):
-    args = words_of(line, {})[1:]
+    args = split_command(line, {})[1:]
     name = move_name(args)
     if name in ("cut", "hold", "heal"):
         reader.click(f'[data-key="l{args[1]}"]')

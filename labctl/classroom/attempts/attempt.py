@@ -40,7 +40,7 @@ from labctl.classroom.journal import (
     StepDone,
     StudentNamed,
     events_of,
-    is_note,
+    is_journal_record,
     is_paused,
     is_sealed,
     later_name,
@@ -71,7 +71,7 @@ NOTE_MS = 0.002  # the gap between journal events when no virtual time passes
 _TIMESTAMP_LENGTH = len("20260101-120000")  # the prefix of a saved recording's id
 
 
-class Asked(NamedTuple):
+class StartOptions(NamedTuple):
     """The options that a student started the exercise with."""
 
     name: str
@@ -131,7 +131,7 @@ def files_of(exercise: Exercise) -> Path:
     return classroom() / exercise.id / "files"
 
 
-def begin(options: Asked) -> tuple[Attempt, bool]:
+def begin(options: StartOptions) -> tuple[Attempt, bool]:
     """Start or resume an exercise; return True if the attempt is new."""
     folder = classroom() / library.find(options.name, options.variant).id
     if options.again or not folder.joinpath("attempt.json").exists():
@@ -139,7 +139,7 @@ def begin(options: Asked) -> tuple[Attempt, bool]:
     attempt = _read(folder)
     if options.variant not in ("", attempt.exercise.variant):
         raise _conflict_error(attempt)
-    if (options.student or options.seed is not None) and can_be_named(attempt):
+    if (options.student or options.seed is not None) and can_reseed(attempt):
         options = options._replace(variant=attempt.exercise.variant)
         return _create(options, folder, attempt.origin), True
     if options.seed not in (None, attempt.origin.seed):
@@ -149,14 +149,14 @@ def begin(options: Asked) -> tuple[Attempt, bool]:
     return attempt, False
 
 
-def can_be_named(attempt: Attempt) -> bool:
+def can_reseed(attempt: Attempt) -> bool:
     """Return whether the attempt is untouched, so a name may still seed it."""
     untouched = len(attempt.journal) == 1 and bool(attempt.origin.token)
     edited = bool(attempt.exercise.files)  # edits of its files leave no event
     return not attempt.origin.personal and untouched and not edited
 
 
-def _create(options: Asked, folder: Path, origin: Origin) -> Attempt:
+def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     name, variant, student, lab, _, seed = options
     student = _printable(student)
     personal = bool(student) or seed is not None
@@ -331,7 +331,7 @@ def _read_journal(folder: Path) -> list[Record]:
     return read_records(lines)
 
 
-def in_step(attempt: Attempt) -> list[Record]:
+def journal_of_step(attempt: Attempt) -> list[Record]:
     """Return the journal's records since the current step began."""
     notes: list[Record] = []
     for record in attempt.journal:
@@ -343,12 +343,15 @@ def in_step(attempt: Attempt) -> list[Record]:
 
 def hints_taken(attempt: Attempt) -> int:
     """Return how many hints of this step were given."""
-    return len(events_of(HintTaken, in_step(attempt)))
+    return len(events_of(HintTaken, journal_of_step(attempt)))
 
 
 def unanswered(attempt: Attempt, step: Step) -> list[Question]:
     """Return the step's questions that have no prediction yet."""
-    locked = {event.question for event in events_of(PredictionLocked, in_step(attempt))}
+    locked = {
+        event.question
+        for event in events_of(PredictionLocked, journal_of_step(attempt))
+    }
     return [question for question in step.questions if question.id not in locked]
 
 
@@ -438,7 +441,9 @@ def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:
 
 def keep(attempt: Attempt, recording: Sequence[Record]) -> None:
     """Save the lab's events in the attempt's folder."""
-    if lab_records := tuple(record for record in recording if not is_note(record)):
+    if lab_records := tuple(
+        record for record in recording if not is_journal_record(record)
+    ):
         write(attempt.folder / EVIDENCE_FILE, lab_records)
 
 

@@ -65,10 +65,11 @@ def attached(records: Sequence[Record], digest: str) -> CheckedFile:
     packed = "".join(part.text for part in parts if part.digest == digest)
     try:
         text = zlib.decompressobj().decompress(base64.b64decode(packed), _UNPACKED_MAX)
-        file = CheckedFile(**json.loads(text))
-    except (zlib.error, ValueError, TypeError, RecursionError):
+        document = json.loads(text)
+        source, answers = document["source"], document["answers"]
+    except (zlib.error, ValueError, LookupError, TypeError, RecursionError):
         raise ValueError("the attached file is missing or damaged") from None
-    is_source = isinstance(file.source, str) and len(file.source) <= SIZE_MAX
-    if not is_source or not isinstance(file.answers, dict):
+    is_source = isinstance(source, str) and len(source) <= SIZE_MAX
+    if not is_source or not isinstance(answers, dict):
         raise ValueError("the attached file is malformed")
-    return file
+    return CheckedFile(source, answers)

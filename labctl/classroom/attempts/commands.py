@@ -7,13 +7,13 @@ from labctl.classroom.journal import (
     AttemptPaused,
     AttemptResumed,
     CommandGiven,
-    is_note,
+    is_journal_record,
 )
 from labctl.events.lab_events import LAB_EVENTS, ClientDid, LabOpened, VerbGiven
 from node.events import Record
 
 
-class Given(NamedTuple):
+class RecordedCommand(NamedTuple):
     """One command as the student gave it."""
 
     words: tuple[str, ...]
@@ -31,22 +31,22 @@ class Given(NamedTuple):
         return (self.words[0], "--yes", *self.words[1:])
 
 
-def given_commands(records: Sequence[Record]) -> dict[str, Given]:
+def given_commands(records: Sequence[Record]) -> dict[str, RecordedCommand]:
     """Return the attempt's commands in order, by the id of the record of each."""
-    commands: dict[str, Given] = {}
-    last: Given | None = None
+    commands: dict[str, RecordedCommand] = {}
+    last: RecordedCommand | None = None
     same_session = False
     for record in records:
         event = record.event
         if isinstance(event, CommandGiven):
             if not (event.line and same_session and last and last.words == event.words):
-                last = commands[record.id] = Given(event.words, [], [])
+                last = commands[record.id] = RecordedCommand(event.words, [], [])
             if event.line:
                 last.lines.append(event.line)
             same_session = True
         elif isinstance(event, AttemptPaused):
             last = None
-        elif is_note(record):
+        elif is_journal_record(record):
             same_session = False
         elif last and _is_effect(event):
             last.effects.append(record)
@@ -59,15 +59,15 @@ def _is_effect(event: object) -> bool:
     return type(event).__name__ in LAB_EVENTS
 
 
-def commands_of_last_lab(records: Sequence[Record]) -> list[Given] | None:
+def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | None:
     """Return the commands that rebuild the lab as the attempt left it.
 
     The list is empty if the attempt has no lab. None means that its lab cannot be
     rebuilt, because the attempt's commands are not all that was done to it.
     """
     commands = given_commands(records)
-    script: list[Given] | None = []
-    own_events = {record.id for one in commands.values() for record in one.effects}
+    script: list[RecordedCommand] | None = []
+    own_events = {record.id for given in commands.values() for record in given.effects}
     before_pause = script
     for record in records:
         event = record.event
@@ -87,5 +87,5 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[Given] | None:
     return script
 
 
-def _on_runtime(up: Given, runtime: str) -> Given:
+def _on_runtime(up: RecordedCommand, runtime: str) -> RecordedCommand:
     return up._replace(words=(*up.words, "--runtime", runtime))

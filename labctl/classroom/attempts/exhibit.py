@@ -14,14 +14,14 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import hint_offer
 from labctl.classroom.attempts.guidance import confirm_forfeit
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import (
     Exercise,
     Simulated,
     Step,
     Variables,
     fill,
-    words_of,
+    split_command,
 )
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.marking import replay_states
@@ -100,7 +100,7 @@ def revealed(
                 events.append(change)
     if step.simulated:
         run = _selected_run(step, variables)
-        verdict = broken(run, seed)
+        verdict = broken_guarantee(run, seed)
         if not verdict:
             raise LabError.of("stage.unbroken", NO_MATCH, bug=run.bug)
         events.append(RunJudged(step.id, run.breaks, verdict, ""))
@@ -122,9 +122,9 @@ class Part(NamedTuple):
 def simulated(run: Simulated, seed: int) -> list[Part]:
     """Run the commands with the bug planted and the checkers off."""
     parts: list[Part] = []
-    with Stage(seed, run.bug) as stage:
+    with ScriptedLab(seed, run.bug) as stage:
         for line in run.do:
-            stage.act(words_of(line, {})[1:])
+            stage.act(split_command(line, {})[1:])
             shown = sum(len(part.records) for part in parts)
             parts.append(Part(line, tuple(_hide_bug(stage.records))[shown:]))
     return parts
@@ -139,11 +139,11 @@ def _hide_bug(records: Sequence[Record]) -> Iterator[Record]:
             yield record._replace(id=f"{record.id}.hidden", event=BugHidden())
 
 
-def broken(run: Simulated, seed: int) -> str:
+def broken_guarantee(run: Simulated, seed: int) -> str:
     """Return the guarantee that the checkers find broken, or ""."""
-    with Stage(seed, run.bug, judged=True) as stage:
+    with ScriptedLab(seed, run.bug, judged=True) as stage:
         for line in run.do:
-            stage.act(words_of(line, {})[1:])
+            stage.act(split_command(line, {})[1:])
         cluster = stage.box.simulations[stage.box.folder].world
         return cluster.verdict() if cluster else ""
 

@@ -18,7 +18,7 @@ from labctl.classroom.exercises.exercise import (
     Question,
     Step,
     Variables,
-    words_of,
+    split_command,
 )
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.levels.terminal import show_rules
@@ -142,7 +142,7 @@ def commands(
     exercise: Exercise, step: Step, variables: Variables, lab: str
 ) -> list[str]:
     """Return the step's commands as this student types them."""
-    return [as_typed(exercise, words_of(line, variables), lab) for line in step.do]
+    return [as_typed(exercise, split_command(line, variables), lab) for line in step.do]
 
 
 def as_typed(exercise: Exercise, command: Command, lab: str) -> str:

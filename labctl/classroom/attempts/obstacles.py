@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.progress import Command, Progress, actions_of, progress
-from labctl.classroom.exercises.exercise import Step, Variables, words_of
+from labctl.classroom.exercises.exercise import Step, Variables, split_command
 from labctl.classroom.journal import StepBegan, StepDone, events_of
 from labctl.classroom.scoring.marking import Window
 from labctl.classroom.scoring.verdicts import is_action
@@ -43,7 +43,7 @@ def obstacle(
     lab_is_up: bool,
 ) -> Obstacle:
     """Return the first thing that stands in the way of a step that is not done."""
-    commands = [words_of(line, variables) for line in step.do]
+    commands = [split_command(line, variables) for line in step.do]
     if step.track:
         cause = Text("blocked.code", {"track": step.track})
         is_new = not Path(f"{step.track}.py").exists()
@@ -66,7 +66,9 @@ def obstacle(
         sizes = {"has": len(window.cluster.peers), "needs": len(step.brings_up)}
         return Obstacle(Text("blocked.size", sizes))
     step_progress = progress(commands, window.records)
-    earlier = [words_of(line, variables) for line in active.exercise.preparation(step)]
+    earlier = [
+        split_command(line, variables) for line in active.exercise.preparation(step)
+    ]
     if down := _unplanned_down_nodes(window, [*earlier, *commands]):
         start = ("labctl", "start", *map(str, down))
         untouched = all(act.verb in _STOP_COMMANDS for act in step_progress.stray)

@@ -10,7 +10,7 @@ from contextlib import suppress
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.commands import Given, commands_of_last_lab
+from labctl.classroom.attempts.commands import RecordedCommand, commands_of_last_lab
 from labctl.classroom.journal import CommandGiven, is_paused
 from labctl.console.console import Console
 from labctl.errors import LabError
@@ -68,7 +68,10 @@ def take_lab(
 
 
 def _rebuild(
-    owner: Attempt, script: Sequence[Given], perform: Perform, console: Console
+    owner: Attempt,
+    script: Sequence[RecordedCommand],
+    perform: Perform,
+    console: Console,
 ) -> None:
     if script or owner.lab_is_up:
         console.print(Text("ex.restore", {"name": owner.lab, "id": owner.exercise.id}))

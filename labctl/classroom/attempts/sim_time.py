@@ -32,7 +32,7 @@ def origin_of_next_lab(lab: str) -> float:
     return max(ends_ms) + 1000 if ends_ms else 0
 
 
-def go_back(lab: str, at_ms: float, count: int) -> None:
+def rewind_journal(lab: str, at_ms: float, count: int) -> None:
     """Rewind the journal for an `undo`; LabError if it passes a prediction or step."""
     if (active := owner_of(lab)) is None:
         return

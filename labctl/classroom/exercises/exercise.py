@@ -295,7 +295,7 @@ def fill(text: str, variables: Variables) -> str:
     )
 
 
-def words_of(command: str, variables: Variables) -> list[str]:
+def split_command(command: str, variables: Variables) -> list[str]:
     """Split a command into arguments; a variable stays one argument."""
     try:
         words = shlex.split(command)

@@ -23,17 +23,17 @@ NODES_MAX = 9
 MOVES = ("kill", "stop", "start", "restart", "pause", "resume", "crash", "remove")
 _FLAGS = ("--together", "--dynamic", "--observer", "--patient", "--torn-tail")
 _LINKS = ("partition", "cut", "hold", "delay")
-_IMPLIED = ("chaos", "wipe", "disk", "clock")  # by the verbs and events that follow
-_SPOILT_VERSION = 2**31 - 2  # no node is as old: what was refused is refused again
+_IMPLIED = ("chaos", "wipe", "disk", "clock")  # by the commands and events that follow
+_WRONG_VERSION = 2**31 - 2  # no znode has it, so a refused write is refused again
 
 
-class Act(NamedTuple):
-    """One command as the recording has it, or what the student did in the exercise."""
+class ReplayEntry(NamedTuple):
+    """One recorded command, or one event of the attempt's journal."""
 
     at_ms: float
     words: tuple[str, ...]  # () if the student did not act on the lab
     nodes: tuple[int, ...]  # its targets
-    world: ClusterState  # as it was recorded then
+    cluster: ClusterState  # as it was recorded then
     event: Any = None  # of the exercise
     stdin: str | None = None  # of a command recorded as given; None if it was decoded
 
@@ -51,16 +51,16 @@ class Decoder:
         """Note that whatever follows belongs to another command."""
         self.call = ()
 
-    def decode(self, record: Record, world: ClusterState) -> Iterator[Act]:
+    def decode(self, record: Record, cluster: ClusterState) -> Iterator[ReplayEntry]:
         """Yield the commands that this event shows."""
         event = record.event
-        blank = Act(record.at_ms, (), (), world)
+        blank = ReplayEntry(record.at_ms, (), (), cluster)
         if isinstance(event, ClientDid):
             yield from self._client(event, blank)
             return
         if isinstance(event, VerbGiven):
             self.end_command()
-        if words := _words(event, world):
+        if words := _command_args(event, cluster):
             nodes = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
             act = blank._replace(words=words, nodes=tuple(n for n in nodes if n))
             if words[0] == "do" and "--async" not in words:
@@ -68,36 +68,41 @@ class Decoder:
             else:
                 yield act
 
-    def _client(self, did: ClientDid, blank: Act) -> Iterator[Act]:
-        if did.client == "call":
-            call = ("call", _line(did))
-            if call != self.call or did.node in self.asked:
+    def _client(
+        self, operation: ClientDid, blank: ReplayEntry
+    ) -> Iterator[ReplayEntry]:
+        if operation.client == "call":
+            call = ("call", _client_command(operation))
+            if call != self.call or operation.node in self.asked:
                 self.asked = set()
                 yield blank._replace(words=call)
-            self.asked.add(did.node)
+            self.asked.add(operation.node)
             self.call = call
-        elif did.client in ("do", "sh"):
-            nodes = (did.node,) if did.node else ()
-            yield blank._replace(words=self._words_of(did), nodes=nodes)
+        elif operation.client in ("do", "sh"):
+            nodes = (operation.node,) if operation.node else ()
+            yield blank._replace(words=self._announced_args(operation), nodes=nodes)
 
-    def _words_of(self, did: ClientDid) -> tuple[str, ...]:
+    def _announced_args(self, operation: ClientDid) -> tuple[str, ...]:
         """Prefer the line that was announced: it has the flags and the version."""
         for index, (command, words) in enumerate(self.announced):
-            same_data = not command.data or command.data == did.value
-            if (command.kind, command.path) == (did.op, did.path) and same_data:
+            same_data = not command.data or command.data == operation.value
+            if (command.kind, command.path) == (
+                operation.op,
+                operation.path,
+            ) and same_data:
                 del self.announced[index]
                 return words
-        return ("do", _line(did))
+        return ("do", _client_command(operation))
 
 
-def _words(event: Any, world: ClusterState) -> tuple[str, ...]:
+def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
     """The command behind an event of the lab; () if there is none."""
     match event:
         case VerbGiven(verb="up", words=words):
-            voters = sum(peer.voter for peer in world.peers.values())
-            observers = len(world.peers) - voters
-            if not 0 < len(world.peers) <= NODES_MAX:
-                raise ValueError(len(world.peers))
+            voters = sum(peer.voter for peer in cluster.peers.values())
+            observers = len(cluster.peers) - voters
+            if not 0 < len(cluster.peers) <= NODES_MAX:
+                raise ValueError(len(cluster.peers))
             shape = ("--nodes", str(voters), "--observers", str(observers))
             return ("up", *shape, *_flags(words))
         case VerbGiven(verb=verb, words=words) if verb in (*MOVES, "add"):
@@ -116,9 +121,9 @@ def _words(event: Any, world: ClusterState) -> tuple[str, ...]:
         case FaultHealed(fault, "time-up"):  # of a pause; the others have their --for
             return ("heal", fault)
         case FaultSet(kind="disk" | "clock" as kind, detail=detail, for_ms=for_ms):
-            how = detail.replace(" ms", "ms").replace(" s", "s").replace(" ", "=")
+            setting = detail.replace(" ms", "ms").replace(" s", "s").replace(" ", "=")
             limit = ("--for", f"{for_ms}ms") if for_ms else ()
-            return (kind, f"--{how}" if kind == "disk" else how, *limit)
+            return (kind, f"--{setting}" if kind == "disk" else setting, *limit)
         case NodeWiped(_, what):
             return ("wipe", "--what", what, "--out-of-model")
         case VerbGiven(verb=verb) if verb not in _IMPLIED:
@@ -136,13 +141,13 @@ def _flags(words: Sequence[str]) -> tuple[str, ...]:
     return tuple(flag for flag in _FLAGS if flag in words)
 
 
-def _line(did: ClientDid) -> str:
+def _client_command(operation: ClientDid) -> str:
     """Reconstruct a client's command from what it did."""
-    verb = "ls" if did.op == "children" else did.op
-    if did.op not in ("create", "set"):
-        return f"{verb} {_quoted(did.path)}"
-    version = f" {_SPOILT_VERSION}" if did.result == "BAD_VERSION" else ""
-    return f"{verb} {_quoted(did.path)} {_quoted(did.value)}{version}"
+    verb = "ls" if operation.op == "children" else operation.op
+    if operation.op not in ("create", "set"):
+        return f"{verb} {_quoted(operation.path)}"
+    version = f" {_WRONG_VERSION}" if operation.result == "BAD_VERSION" else ""
+    return f"{verb} {_quoted(operation.path)} {_quoted(operation.value)}{version}"
 
 
 def _quoted(word: str) -> str:

@@ -15,9 +15,9 @@ from labctl.classroom.grader.code import Confirmed, SubmittedFile, confirm
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
 from labctl.classroom.grader.limits import TooSlow, cpu_limit
 from labctl.classroom.grader.rerun import confirmed, repeatable, rerun
-from labctl.classroom.journal import is_note
+from labctl.classroom.journal import is_journal_record
 from labctl.classroom.levels.simulate import rerun_level
-from labctl.classroom.lms.downloads import Found, uploader_of
+from labctl.classroom.lms.downloads import SubmissionFile, uploader_of
 from labctl.classroom.scoring import bounds
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, mark
@@ -113,12 +113,12 @@ def grade(
     run_code: bool = False,
 ) -> Graded:
     """Return the marks of the submission in this file."""
-    found = Found(path.name, str(path), partial(packed, path))
+    found = SubmissionFile(path.name, str(path), partial(packed, path))
     return grade_found(found, console, cpu_limit_s, fresh, run_code=run_code)
 
 
 def grade_found(
-    found: Found,
+    found: SubmissionFile,
     console: Console,
     cpu_limit_s: float = CPU_LIMIT_S,
     fresh: int | None = None,
@@ -169,11 +169,11 @@ def _exercise_of(submission: Submission) -> Exercise:
 
 
 def _grade_submission(
-    found: Found, submission: Submission, console: Console, fresh: int | None
+    found: SubmissionFile, submission: Submission, console: Console, fresh: int | None
 ) -> Graded:
     exercise = _exercise_of(submission)
-    journal = [record for record in submission.records if is_note(record)]
-    lab = [record for record in submission.records if not is_note(record)]
+    journal = [record for record in submission.records if is_journal_record(record)]
+    lab = [record for record in submission.records if not is_journal_record(record)]
     records = merged(lab, journal)
     bounds.check(records)
     marks = mark(exercise, records, submission.seed)

@@ -11,14 +11,14 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from labctl.classroom.attempts.commands import given_commands
-from labctl.classroom.attempts.stage import Stage, parse_allowed
+from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_allowed
 from labctl.classroom.exercises.exercise import Exercise
-from labctl.classroom.grader.decoder import MOVES, Act, Decoder, on_links
+from labctl.classroom.grader.decoder import MOVES, Decoder, ReplayEntry, on_links
 from labctl.classroom.journal import (
     AttemptPaused,
     AttemptResumed,
     CommandGiven,
-    is_note,
+    is_journal_record,
 )
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.config.topology import TICK_MS
@@ -53,9 +53,9 @@ class Rerun(NamedTuple):
 
 
 def repeatable(exercise: Exercise) -> bool:
-    """Return whether a recording of this exercise says all that was done.
+    """Return whether a recording of this exercise holds every command that was run.
 
-    A recipe's clients are not lab verbs, and exhibits were produced beforehand.
+    A recipe's clients are not lab commands, and exhibits were produced beforehand.
     """
     commands = [command for step in exercise.steps for command in step.solution]
     typed = all(_rerun_mode(command.split()[1]) != "never" for command in commands)
@@ -83,7 +83,7 @@ def rerun(
     for gap_ms_max in (GAP_MS_MAX, 0):
         pace = Pace(_scale(records), gap_ms_max)
         stopped = None
-        with Stage(fresh) as lab:
+        with ScriptedLab(fresh) as lab:
             try:
                 _perform(lab, list(commands_in(records)), pace)
             except LabError as error:
@@ -98,20 +98,20 @@ def rerun(
 
 def confirmed(first: Marks, second: Marks) -> Marks:
     """Return the recording's marks, each worth no more than the rerun shows."""
-    words = {True: "passed", False: "failed", None: "unreached"}
-    both = tuple(
-        one._replace(
-            passed=again.passed if one.passed else one.passed,
-            score=min(one.score, again.score),
-            rerun=words[again.passed],
-            recorded=words[one.passed],
+    outcomes = {True: "passed", False: "failed", None: "unreached"}
+    marks = tuple(
+        recorded._replace(
+            passed=repeated.passed if recorded.passed else recorded.passed,
+            score=min(recorded.score, repeated.score),
+            rerun=outcomes[repeated.passed],
+            recorded=outcomes[recorded.passed],
         )
-        for one, again in zip(first.marks, second.marks, strict=True)
+        for recorded, repeated in zip(first.marks, second.marks, strict=True)
     )
-    return first._replace(marks=both)
+    return first._replace(marks=marks)
 
 
-def commands_in(records: Sequence[Record]) -> Iterator[Act]:
+def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
     """Yield the student's commands as they were given, and the notes between them.
 
     Commands are decoded from events only where none were recorded: in an older
@@ -123,21 +123,23 @@ def commands_in(records: Sequence[Record]) -> Iterator[Act]:
         for name, command in given.items()
         if command.effects and _rerun_mode(command.words[0]) != "events"
     }
-    explained = {record.id for one in as_given.values() for record in one.effects}
+    explained = {
+        record.id for command in as_given.values() for record in command.effects
+    }
     rebuilt = _rebuilding(records)
     decoder = Decoder()
-    for world, record, _ in replay_states(records):
-        blank = Act(record.at_ms, (), (), world)
+    for cluster, record, _ in replay_states(records):
+        blank = ReplayEntry(record.at_ms, (), (), cluster)
         if command := as_given.get(record.id):
             yield blank._replace(words=command.confirmed, stdin=command.stdin)
-        elif is_note(record):
+        elif is_journal_record(record):
             decoder.end_command()
             if not isinstance(record.event, CommandGiven):
                 yield blank._replace(event=record.event)
         elif record.id not in explained and record.id not in rebuilt:
             if isinstance(record.event, LabOpened):
                 yield blank._replace(words=("down",))
-            yield from decoder.decode(record, world)
+            yield from decoder.decode(record, cluster)
 
 
 def _rebuilding(records: Sequence[Record]) -> set[str]:
@@ -153,32 +155,32 @@ def _rebuilding(records: Sequence[Record]) -> set[str]:
     return rebuilt
 
 
-# --- doing it again -----------------------------------------------------------------
+# --- running the commands -----------------------------------------------------------
 
 
-def _perform(lab: Stage, script: Sequence[Act], pace: Pace) -> None:
+def _perform(lab: ScriptedLab, script: Sequence[ReplayEntry], pace: Pace) -> None:
     left_ms = WHOLE_MS_MAX
-    then_ms = began_ms = 0.0  # when the last command was given: recorded, and now
-    acts = 0
-    for one in script:
-        if one.event is not None:
-            lab.note(one.event)
+    recorded_ms = began_ms = 0.0  # when the last command was given: recorded, and now
+    command_count = 0
+    for entry in script:
+        if entry.event is not None:
+            lab.note(entry.event)
             continue
-        if one.words == ("down",) and not lab.box.folder.exists():
+        if entry.words == ("down",) and not lab.box.folder.exists():
             continue
-        acts += 1
-        if acts > COMMANDS_MAX:
-            raise ValueError(acts)
-        if acts > 1:
-            gap_ms = (one.at_ms - then_ms) * pace.scale
+        command_count += 1
+        if command_count > COMMANDS_MAX:
+            raise ValueError(command_count)
+        if command_count > 1:
+            gap_ms = (entry.at_ms - recorded_ms) * pace.scale
             due_ms = began_ms + min(gap_ms, pace.gap_ms_max)
             if (wait_ms := min(int(due_ms - lab.now_ms), left_ms)) > _TYPING_MS:
                 lab.act(["wait", f"{wait_ms - _TYPING_MS}ms"])
                 left_ms -= wait_ms
-        then_ms = one.at_ms
+        recorded_ms = entry.at_ms
         began_ms = lab.now_ms
-        words = _scaled(_translated(one, lab), pace.scale)
-        error = lab.act(words, one.stdin or "").error
+        words = _scaled(_for_current_roles(entry, lab), pace.scale)
+        error = lab.act(words, entry.stdin or "").error
         if error and error.message.key == "target.unknown-id":
             raise error
 
@@ -192,7 +194,7 @@ def _scale(records: Sequence[Record]) -> float:
 
 
 def _scaled(words: Sequence[str], scale: float) -> list[str]:
-    """Return the words with the durations of a `do` scaled to this pace."""
+    """Return the arguments with the durations of a `do` scaled to this pace."""
 
     def scale_duration(param: Param, value: str) -> str:
         return (
@@ -204,27 +206,31 @@ def _scaled(words: Sequence[str], scale: float) -> list[str]:
     return parse_allowed(words).rewritten(scale_duration)
 
 
-def _translated(one: Act, lab: Stage) -> list[str]:
+def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     """Retarget the command at the nodes that now have the same roles.
 
     Another seed may elect another node, and a command aimed at the old leader must go
     to the new one.
     """
-    verb, *words = one.words
-    there = one.world.leader()
-    here = lab.leader
-    swap = {there.sid: here, here: there.sid} if there and here else {}
-    if one.stdin is not None:
-        return _retargeted(one.words, swap)
-    nodes = [str(swap.get(sid, sid)) for sid in one.nodes]
+    verb, *words = entry.words
+    recorded_leader = entry.cluster.leader()
+    current_leader = lab.leader
+    swap = (
+        {recorded_leader.sid: current_leader, current_leader: recorded_leader.sid}
+        if recorded_leader and current_leader
+        else {}
+    )
+    if entry.stdin is not None:
+        return _retargeted(entry.words, swap)
+    nodes = [str(swap.get(sid, sid)) for sid in entry.nodes]
     if verb in (*MOVES, "wipe", "disk", "clock"):
         return [verb, *nodes, *words]
     if verb == "add":  # a newcomer had no role
-        return [verb, *map(str, one.nodes), *words]
+        return [verb, *map(str, entry.nodes), *words]
     if on_links(verb, words) or verb == "reconfig":
         return [
             word if option == "--count" else _swapped(word, swap)
-            for option, word in pairwise(["", *one.words])
+            for option, word in pairwise(["", *entry.words])
         ]
     if verb == "do":
         *options, line = words

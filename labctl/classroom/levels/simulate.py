@@ -3,8 +3,8 @@
 import shlex
 from collections.abc import Iterator, Sequence
 
-from labctl.classroom.attempts.stage import Stage
-from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, words_of
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
+from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, split_command
 from labctl.classroom.journal import (
     CommandGiven,
     HintTaken,
@@ -28,7 +28,7 @@ def play(
 ) -> Marks:
     """Set the level up, record the journal events, play the moves, and score them."""
     (step,) = level.steps
-    with Stage(LEVEL_SEED) as stage:
+    with ScriptedLab(LEVEL_SEED) as stage:
         stage.note(StepBegan(level.id, step.id, ""))
         for line in level.preparation(step):
             stage.perform(line)
@@ -64,7 +64,7 @@ def _problems(level: Exercise) -> Iterator[Text]:
     (step,) = level.steps
     puzzle = level.puzzle
     assert puzzle is not None
-    solution = [words_of(line, {})[1:] for line in step.solve]
+    solution = [split_command(line, {})[1:] for line in step.solve]
     claims = []
     if puzzle.impossible:
         claims.append(PredictionLocked(step.id, CLAIM, puzzle.impossible, ""))
@@ -73,7 +73,7 @@ def _problems(level: Exercise) -> Iterator[Text]:
     # Judge an impossible goal by its checks here: a wrong attempt might reach it.
     as_possible = step._replace(puzzle=puzzle._replace(impossible=""))
     for lines in ((), *puzzle.wrong):
-        moves = [words_of(line, {})[1:] for line in lines]
+        moves = [split_command(line, {})[1:] for line in lines]
         params = {"moves": "; ".join(map(shlex.join, moves)) or "-"}
         if not are_legal(puzzle, moves):
             yield Text("level.lint.illegal", params)

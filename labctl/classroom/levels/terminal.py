@@ -7,7 +7,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.printing import print_text
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import Exercise, Puzzle, words_of
+from labctl.classroom.exercises.exercise import Exercise, Puzzle, split_command
 from labctl.classroom.journal import PredictionLocked, StepRetried, events_of
 from labctl.classroom.levels.level_map import chapters, level_ids
 from labctl.classroom.levels.marks import CLAIM, played_moves
@@ -46,7 +46,7 @@ def set_up(active: Attempt, perform: Callable[[Sequence[str]], None]) -> None:
     if active.lab_is_up:
         perform(["down", "--yes"])
     for line in active.exercise.preparation(step):
-        perform(words_of(line, {})[1:])
+        perform(split_command(line, {})[1:])
     attempt.note(active, StepRetried(step.id, ready=True, seal=""))
 
 

@@ -44,7 +44,7 @@ class Uploader(NamedTuple):
     late: bool = False
 
 
-class Found(NamedTuple):
+class SubmissionFile(NamedTuple):
     """A file that should be a submission."""
 
     name: str  # as reports show it
@@ -75,7 +75,7 @@ class Downloads(AbstractContextManager["Downloads"]):
     """The files below some paths; archives stay open until the block ends."""
 
     def __init__(self, paths: Sequence[Path]) -> None:
-        self.found: list[Found] = []
+        self.found: list[SubmissionFile] = []
         self.skipped: list[Skipped] = []
         self._paths_label = ", ".join(map(str, paths))
         self._inner_bytes = 0
@@ -107,7 +107,9 @@ class Downloads(AbstractContextManager["Downloads"]):
         elif path.suffix.lower() == ".zip" and path.is_file():
             self._add_archive(path, name, "" if alone else f"{name}/", 1)
         else:
-            self.found.append(Found(name, str(path), partial(submission.packed, path)))
+            self.found.append(
+                SubmissionFile(name, str(path), partial(submission.packed, path))
+            )
 
     def _add_folder(self, folder: Path, prefix: str) -> None:
         try:
@@ -122,7 +124,7 @@ class Downloads(AbstractContextManager["Downloads"]):
                 self._skip(name, Text("skip.hidden"))
             elif _is_submission(path.name):
                 self.found.append(
-                    Found(name, str(path), partial(submission.packed, path))
+                    SubmissionFile(name, str(path), partial(submission.packed, path))
                 )
             elif path.is_symlink():
                 self._skip(name, Text("skip.link"))
@@ -139,7 +141,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         try:
             archive = self._archives.enter_context(zipfile.ZipFile(source))
         except (*_UNREADABLE, *_UNSUPPORTED):
-            self.found.append(Found(name, name, _refuse_archive))
+            self.found.append(SubmissionFile(name, name, _refuse_archive))
             return
         members = [
             (_member_name(entry), entry)
@@ -153,7 +155,7 @@ class Downloads(AbstractContextManager["Downloads"]):
             if any(map(_is_hidden, parts)):
                 self._skip(shown, Text("skip.hidden"))
             elif _is_submission(parts[-1]):
-                self.found.append(Found(shown, shown, read))
+                self.found.append(SubmissionFile(shown, shown, read))
             elif inner.lower().endswith(".zip"):
                 self._add_inner_archive(read, shown, depth)
             else:

@@ -37,10 +37,11 @@ from labctl.classroom.exercises.exercise import (
     Step,
     fill,
 )
-from labctl.classroom.grader.grading import CPU_LIMIT_S, TooSlow, cpu_limit
+from labctl.classroom.grader.grading import CPU_LIMIT_S
+from labctl.classroom.grader.limits import TooSlow, cpu_limit
 from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.lms.downloads import FILES_MAX, SUBMISSION_NAME
-from labctl.classroom.projector.talk import Talk, performed
+from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import Unresolved
 from labctl.console.console import Console
@@ -84,7 +85,7 @@ def present(
 ) -> None:
     """Present an exercise, starting where the presenter left off."""
     exercise = library.find(name, variant)
-    talk = performed(exercise, folder)
+    talk = prepare_talk(exercise, folder)
     pages = pages_of(talk)
     position = Position(variant, 0, {}) if again else _load_position(exercise, variant)
     first = "present.resumed" if position.page else "present.web"

@@ -8,10 +8,10 @@ from typing import NamedTuple
 from labctl.classroom.attempts.attempt import classroom
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import is_lesson
-from labctl.classroom.projector.hall import Hall
+from labctl.classroom.projector.polls import Polls
 from labctl.classroom.projector.present import predicted
 from labctl.classroom.projector.slides import EXERCISES, Part, deck, lesson, part_of
-from labctl.classroom.projector.talk import Talk, performed
+from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.web.http import HttpServer
@@ -39,11 +39,11 @@ def prepare(name: str, variant: str, folder: Path | None) -> Show:
     """Return the slides of an exercise, or of the whole lesson."""
     if is_lesson(name):
         talks = [
-            performed(library.find(exercise_id, variant), folder)
+            prepare_talk(library.find(exercise_id, variant), folder)
             for exercise_id in EXERCISES
         ]
         return Show(name, talks, lesson(talks))
-    talk = performed(library.find(name, variant), folder)
+    talk = prepare_talk(library.find(name, variant), folder)
     return Show(talk.exercise.id, [talk], [part_of(talk)])
 
 
@@ -58,21 +58,21 @@ def serve(show: Show, host: str, port: int, console: Console, *, again: bool) ->
     file = classroom() / f"{show.name}.votes.json"
     if again:
         file.unlink(missing_ok=True)
-    hall = Hall(show.parts, console.page_lang, file, show.handed_in)
-    asyncio.run(_serve(hall, Address(host, port, read_only=True), console))
+    polls = Polls(show.parts, console.page_lang, file, show.handed_in)
+    asyncio.run(_serve(polls, Address(host, port, read_only=True), console))
 
 
-async def _serve(hall: Hall, address: Address, console: Console) -> None:
-    server = HttpServer(hall.respond)
+async def _serve(polls: Polls, address: Address, console: Console) -> None:
+    server = HttpServer(polls.respond)
     port = await listen(server, address)
     host = reachable() if address.host in ("0.0.0.0", "::") else address.host
     link = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
-    hall.link = link if address.exposed else ""
-    console.print(Text("slides.link", {"link": f"{link}/{hall.secret}"}))
+    polls.link = link if address.exposed else ""
+    console.print(Text("slides.link", {"link": f"{link}/{polls.secret}"}))
     console.print(
-        Text("slides.phones" if hall.link else "slides.no-phones", {"link": link})
+        Text("slides.phones" if polls.link else "slides.no-phones", {"link": link})
     )
-    if hall.votes:
+    if polls.votes:
         console.print(Text("slides.resumed"))
     console.pipe.flush()
     try:

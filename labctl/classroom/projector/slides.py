@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.exercises.exercise import Bilingual, Question, Step, fill
-from labctl.classroom.projector.talk import Beat, Talk
+from labctl.classroom.projector.talk import NarratedLine, Talk
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import Unresolved
 from labctl.events.cluster_state import ClusterState
@@ -51,7 +51,7 @@ def bilingual_html(wording: Callable[[str], str]) -> str:
     return re.sub(r"`([^`<]+)`", r"<code>\1</code>", html)
 
 
-def words(key: str) -> str:
+def catalog_html(key: str) -> str:
     """Return a catalog text as HTML in both languages."""
     return _text_html(Text(key))
 
@@ -62,7 +62,9 @@ def page(name: str, lang: str, **parts: str) -> str:
     parts["lang"] = lang
     return re.sub(
         r"\{\{([\w.-]+)\}\}",
-        lambda key: parts[key[1]] if key[1] in parts else words(f"slides.{key[1]}"),
+        lambda key: (
+            parts[key[1]] if key[1] in parts else catalog_html(f"slides.{key[1]}")
+        ),
         html,
     )
 
@@ -95,28 +97,30 @@ def _question_slides(poll: Poll, notes: str, situation: str = "") -> list[Slide]
         Slide(
             "ask",
             f"<p>{situation}</p><h1>{poll.ask}</h1><ul>{choices}</ul>",
-            words("slides.note.ask"),
+            catalog_html("slides.note.ask"),
             poll,
         ),
-        Slide("count", _bars(poll, ()), words("slides.note.count") + notes, poll),
+        Slide(
+            "count", _bars(poll, ()), catalog_html("slides.note.count") + notes, poll
+        ),
     ]
 
 
 def _reveal_slide(poll: Poll, right: Sequence[str], notes: str) -> Slide:
     """Return the histogram with the right answers marked."""
     return Slide(
-        "reveal", _bars(poll, right), words("slides.note.reveal") + notes, poll
+        "reveal", _bars(poll, right), catalog_html("slides.note.reveal") + notes, poll
     )
 
 
 def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
-    note = words("slides.note.exhibit" if step.exhibits else "slides.note.say")
+    note = catalog_html("slides.note.exhibit" if step.exhibits else "slides.note.say")
     yield Slide("text", f"<p>{_exercise_html(talk, step.say)}</p>", note)
     reveals = []
     for question in step.questions:
         ask = _exercise_html(talk, question.ask)
         if question.kind == "text":
-            yield Slide("text", f"<h1>{ask}</h1>", words("slides.note.open"))
+            yield Slide("text", f"<h1>{ask}</h1>", catalog_html("slides.note.open"))
             continue
         wrong = {
             fill(entry.answer, talk.variables): _exercise_html(talk, entry.text)
@@ -143,7 +147,7 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
     yield Slide(
         "text",
         f"{picture}<p>{_exercise_html(talk, step.explain)}</p>",
-        words("slides.note.explain") + rules,
+        catalog_html("slides.note.explain") + rules,
     )
 
 
@@ -169,7 +173,7 @@ def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> li
 
 def _label(talk: Talk, question: Question, answer: str) -> str:
     if answer == OTHER:
-        return words("slides.other")
+        return catalog_html("slides.other")
     if question.kind == "node":
         return escape(f"n{answer}")
     return bilingual_html(
@@ -184,16 +188,16 @@ def _bars(poll: Poll, right: Sequence[str]) -> str:
         '<input inputmode="numeric" placeholder="0"></label>'
         for answer, label in poll.choices.items()
     )
-    return f"<h1>{poll.ask}</h1><small>{words('slides.hands')}</small>{rows}"
+    return f"<h1>{poll.ask}</h1><small>{catalog_html('slides.hands')}</small>{rows}"
 
 
-def _narration_slides(beats: Sequence[Beat]) -> Iterator[Slide]:
+def _narration_slides(beats: Sequence[NarratedLine]) -> Iterator[Slide]:
     for command, group in groupby(beats, lambda beat: beat.command):
         title = " ".join(("labctl", command.verb, *command.words)) if command else ""
         if command and command.verb == "up" and command != beats[-1].command:
             servers = _draw_servers(list(group)[-1].cluster)
-            body = f"<h1>{words('slides.start')}</h1>{servers}"
-            yield Slide("story", body, words("slides.note.start"))
+            body = f"<h1>{catalog_html('slides.start')}</h1>{servers}"
+            yield Slide("story", body, catalog_html("slides.note.start"))
             continue
         while batch := list(islice(group, _LINES_MAX)):
             rows = "".join(
@@ -203,7 +207,9 @@ def _narration_slides(beats: Sequence[Beat]) -> Iterator[Slide]:
             )
             body = f"<code>{escape(title)}</code>{_draw_servers(batch[-1].cluster)}"
             yield Slide(
-                "story", f"{body}<table>{rows}</table>", words("slides.note.story")
+                "story",
+                f"{body}<table>{rows}</table>",
+                catalog_html("slides.note.story"),
             )
 
 
@@ -239,22 +245,24 @@ def lesson(talks: Sequence[Talk]) -> list[Part]:
     first, even, split = map(part_of, talks)
     opening = [_slide("title"), *_poll("copies", "123", "2"), _slide("majority")]
     return [
-        Part(words("lesson.title"), opening),
+        Part(catalog_html("lesson.title"), opening),
         first,
-        Part(words("lesson.turn"), [_slide("turn"), _slide("rule")]),
+        Part(catalog_html("lesson.turn"), [_slide("turn"), _slide("rule")]),
         even,
         split,
-        Part(words("lesson.end"), [*_poll("six", "12345", "2"), _slide("end")]),
+        Part(catalog_html("lesson.end"), [*_poll("six", "12345", "2"), _slide("end")]),
     ]
 
 
 def _slide(name: str) -> Slide:
     key = f"lesson.{name}"
-    body = f"<h1>{words(key)}</h1><p>{words(f'{key}.body')}</p>"
-    return Slide("text", body, words(f"{key}.note"))
+    body = f"<h1>{catalog_html(key)}</h1><p>{catalog_html(f'{key}.body')}</p>"
+    return Slide("text", body, catalog_html(f"{key}.note"))
 
 
 def _poll(name: str, choices: str, right: str) -> list[Slide]:
-    poll = Poll(name, words(f"lesson.{name}"), {answer: answer for answer in choices})
-    notes = f"<p>{words(f'lesson.{name}.note')}</p>"
+    poll = Poll(
+        name, catalog_html(f"lesson.{name}"), {answer: answer for answer in choices}
+    )
+    notes = f"<p>{catalog_html(f'lesson.{name}.note')}</p>"
     return [*_question_slides(poll, notes), _reveal_slide(poll, [right], notes)]

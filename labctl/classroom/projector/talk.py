@@ -21,7 +21,7 @@ from labctl.narration.narrator.narrate import narrate
 from node.events import Record
 
 
-class Beat(NamedTuple):
+class NarratedLine(NamedTuple):
     """A narration line, with the cluster state after it and its command."""
 
     line: Line
@@ -34,7 +34,7 @@ class Talk(NamedTuple):
 
     exercise: Exercise
     variables: Variables
-    stories: Mapping[str, Sequence[Beat]]  # by step
+    stories: Mapping[str, Sequence[NarratedLine]]  # by step
     folder: Path | None  # of submissions
 
     def servers(self, step: str) -> tuple[int, ...]:
@@ -43,7 +43,7 @@ class Talk(NamedTuple):
         return tuple(sorted(beats[-1].cluster.peers)) if beats else ()
 
 
-def performed(exercise: Exercise, folder: Path | None) -> Talk:
+def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
     """Run the solution in the simulator; without it, the talk has no narration."""
     seed = seed_of(DEFAULT_STUDENT, exercise.id)
     without_narration = Talk(
@@ -61,8 +61,8 @@ def performed(exercise: Exercise, folder: Path | None) -> Talk:
 
 def _narration_by_step(
     exercise: Exercise, records: Sequence[Record]
-) -> dict[str, list[Beat]]:
-    beats: dict[str, Beat] = {}
+) -> dict[str, list[NarratedLine]]:
+    beats: dict[str, NarratedLine] = {}
     command = None
     last = ""
     for before, record, cluster in replay_states(records):
@@ -77,7 +77,7 @@ def _narration_by_step(
             continue
         elif line is not None and line.shows(BRIEF):
             last = record.id
-            beats[last] = Beat(line, cluster, command)
+            beats[last] = NarratedLine(line, cluster, command)
         elif last:
             beats[last] = beats[last]._replace(cluster=cluster)
     return {

@@ -11,7 +11,7 @@ class InvalidAnswer(Exception):
 
 
 def normalize(question: Question, prediction: str, sids: tuple[int, ...] = ()) -> str:
-    """Return the answer in normal form; NotAnswer if it is invalid."""
+    """Return the answer in normal form; InvalidAnswer if it is invalid."""
     prediction = prediction.strip()
     if not prediction:
         raise InvalidAnswer(prediction)

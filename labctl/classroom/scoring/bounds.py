@@ -19,7 +19,7 @@ class StateTooLarge(Exception):
 
 
 def check(records: Iterable[Record]) -> None:
-    """Replay the records; raise PilesUp at the first that exceeds a limit."""
+    """Replay the records; raise StateTooLarge at the first that exceeds a limit."""
     for _, record, cluster in replay_states(records):
         if _exceeds_limits(cluster, record.node):
             raise StateTooLarge(record.id)

@@ -24,7 +24,7 @@ from labctl.classroom.journal import (
     StepDone,
     StepRetried,
     events_of,
-    is_note,
+    is_journal_record,
 )
 from labctl.classroom.levels.marks import level_marks
 from labctl.classroom.scoring import answers
@@ -158,7 +158,7 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
             lab_records = []
         lab_records.append(record)
         # An event that was reordered to follow its cause predates the step.
-        counts = is_note(record) or not (exhibits or record.id in foreign)
+        counts = is_journal_record(record) or not (exhibits or record.id in foreign)
         if record.at_ms >= began_ms and counts:
             step_records.append(record)
         if isinstance(event, StepDone) and event.step == name:
@@ -208,7 +208,7 @@ def _window(
         if isinstance(record.event, StepRetried):
             latest = len(tries)
             rebuilding = not record.event.ready
-        elif not rebuilding or is_note(record):
+        elif not rebuilding or is_journal_record(record):
             tries.append(record)
     return Window(
         tuple(tries[latest:]), cluster, tuple(tries), tuple(lab_records), rebuilding

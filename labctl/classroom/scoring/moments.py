@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from labctl.classroom.journal import is_note
+from labctl.classroom.journal import is_journal_record
 from labctl.classroom.scoring.mark import Mark
 from labctl.events.lab_events import LabOpened
 from labctl.events.recording import Recording
@@ -101,7 +101,7 @@ def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:
 
 
 def _lab_events(records: Sequence[Record]) -> list[Record]:
-    return [record for record in records if not is_note(record)]
+    return [record for record in records if not is_journal_record(record)]
 
 
 def _last_event_numbers(records: Sequence[Record]) -> dict[str, int]:
@@ -110,7 +110,7 @@ def _last_event_numbers(records: Sequence[Record]) -> dict[str, int]:
     number = 0
     ends = {}
     for record in records:
-        if is_note(record):
+        if is_journal_record(record):
             step = getattr(record.event, "step", step)  # not all of them name it
         else:
             number += 1

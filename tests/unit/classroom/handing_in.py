@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import Any
 
 from labctl.classroom.attempts import submission
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill, seed_of
 from labctl.classroom.journal import EXERCISE_EVENTS, StepBegan, sealed
@@ -69,7 +69,7 @@ def road(
 ) -> list[Record]:
     """Return the records of somebody who typed these commands in each step."""
     exercise = library.find(name)
-    lab = Stage(seed_of(student, name))
+    lab = ScriptedLab(seed_of(student, name))
     for step, commands in zip(exercise.steps, steps, strict=True):
         lab.note(StepBegan(name, step.id, ""))
         for command in commands:

@@ -8,8 +8,8 @@ import pytest
 
 from labctl.classroom import student
 from labctl.classroom.attempts import attempt
-from labctl.classroom.attempts.attempt import Asked
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.attempt import StartOptions
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import HintTaken, seals_are_valid
 from labctl.cluster.runs import write
@@ -19,7 +19,7 @@ from labctl.i18n.text import text
 from node.events import Record
 from tests.unit.classroom.test_load import GOOD
 
-ASKED = Asked("first-quorum", "", "ada", "default", again=False)
+ASKED = StartOptions("first-quorum", "", "ada", "default", again=False)
 
 
 def test_commands_fail_without_an_attempt() -> None:
@@ -115,7 +115,7 @@ def test_hint_shows_its_cost_and_is_free_after_the_step(
 
 def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
     """Return what a real lab records of this command from that moment on."""
-    lab = Stage(1)
+    lab = ScriptedLab(1)
     lab.perform(command)
     records = lab.records
     records[0] = records[0]._replace(event=records[0].event._replace(runtime="process"))

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from labctl.classroom.attempts import attempt, exhibit
-from labctl.classroom.attempts.attempt import Asked
+from labctl.classroom.attempts.attempt import StartOptions
 from labctl.classroom.exercises import library
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.console.console import Console
@@ -19,7 +19,7 @@ BUGGED = ("bug-counting", "bug-replicas", "bug-sessions")
 
 
 def begun(name: str, student: str = "ada") -> attempt.Attempt:
-    mine, _ = attempt.begin(Asked(name, "", student, "default", again=True))
+    mine, _ = attempt.begin(StartOptions(name, "", student, "default", again=True))
     return mine
 
 
@@ -68,7 +68,7 @@ def test_each_bugs_broken_rule_is_an_answer_option() -> None:
         (step,) = library.find(name).steps
         (question,) = step.questions
         assert {run.breaks for run in step.simulated} <= set(question.options)
-        assert all(exhibit.broken(run, 5) for run in step.simulated)
+        assert all(exhibit.broken_guarantee(run, 5) for run in step.simulated)
 
 
 def test_a_step_without_an_exhibit_says_so() -> None:
@@ -90,7 +90,7 @@ def test_files_are_handed_out_with_the_student_s_own_values() -> None:
     assert myid == f"{drawn['twin']}\n"
     (mine.files / "swapped" / "zoo2.cfg").write_text("mended")
     again, fresh = attempt.begin(
-        Asked("broken-ensemble", "", "", "default", again=False)
+        StartOptions("broken-ensemble", "", "", "default", again=False)
     )
     assert not fresh
     assert (again.files / "swapped" / "zoo2.cfg").read_text() == "mended"

@@ -22,7 +22,13 @@ from labctl.classroom.journal import StepBegan
 from labctl.classroom.lms.downloads import FILES_MAX
 from labctl.classroom.reports import documents, formats, page
 from labctl.classroom.scoring import bounds
-from labctl.classroom.teacher import FORMATS, Wanted, grade_all, only, print_result
+from labctl.classroom.teacher import (
+    FORMATS,
+    GradeOptions,
+    grade_all,
+    only,
+    print_result,
+)
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, LabError
 from labctl.events.lab_events import FaultSet
@@ -299,14 +305,14 @@ def test_github_classroom_gets_a_command_for_each_mark(
     codes = set()
     for test, line in zip(tests, one.lines, strict=True):
         *_, name = test["run"].split()
-        code = only(folder / one.file, name, Wanted("text"), Console("en"))
+        code = only(folder / one.file, name, GradeOptions("text"), Console("en"))
         assert (code == DONE) == (line.passed is True)
         assert (code == INCONCLUSIVE) == (line.passed is None)
         codes.add(code)
     assert codes == {DONE, INCONCLUSIVE}
     wrong = of(graded, "kill-leader", "wrong0")
     assert (
-        only(folder / wrong.file, "equal/next", Wanted("text"), Console("en"))
+        only(folder / wrong.file, "equal/next", GradeOptions("text"), Console("en"))
         == ASKED_FALSE
     )
 
@@ -327,34 +333,34 @@ def test_every_format_is_written_to_a_file(
 ) -> None:
     out, console = tmp_path / "out", Console("en")
     one = folder / "first-quorum-right.sub.gz"
-    assert grade_all([one], Wanted(form, out), console) == DONE
+    assert grade_all([one], GradeOptions(form, out), console) == DONE
     assert out.read_text(encoding="utf-8").strip()
 
 
 def test_unknown_format_or_check_gives_a_one_line_error(folder: Path) -> None:
     one = folder / "first-quorum-right.sub.gz"
     with pytest.raises(LabError):
-        grade_all([one], Wanted("pdf"), Console("en"))
+        grade_all([one], GradeOptions("pdf"), Console("en"))
     with pytest.raises(LabError):
-        grade_all([folder], Wanted("gradescope"), Console("en"))
+        grade_all([folder], GradeOptions("gradescope"), Console("en"))
     with pytest.raises(LabError):
-        only(one, "no/such", Wanted("text"), Console("en"))
+        only(one, "no/such", GradeOptions("text"), Console("en"))
 
 
 def test_too_many_submissions_are_refused_not_skipped(tmp_path):
     for number in range(FILES_MAX + 1):
         (tmp_path / f"{number}.sub.gz").touch()
     with pytest.raises(LabError, match=f"holds {FILES_MAX + 1} submissions"):
-        grade_all([tmp_path], Wanted("csv"), Console("en"))
+        grade_all([tmp_path], GradeOptions("csv"), Console("en"))
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys, lang):
     one = folder / "first-quorum-right.sub.gz"
-    grade_all([one], Wanted("text"), Console(lang))
+    grade_all([one], GradeOptions("text"), Console(lang))
     printed = capsys.readouterr().out
     assert "✓" in printed
-    grade_all([one], Wanted("text", tmp_path / "grades.txt"), Console(lang))
+    grade_all([one], GradeOptions("text", tmp_path / "grades.txt"), Console(lang))
     assert (tmp_path / "grades.txt").read_text(encoding="utf-8") == printed
     assert not capsys.readouterr().out
 

@@ -5,7 +5,7 @@ from itertools import combinations, product
 import pytest
 
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import words_of
+from labctl.classroom.exercises.exercise import split_command
 from labctl.classroom.levels.level_map import level_ids
 from labctl.classroom.levels.moves import are_legal
 from labctl.classroom.levels.simulate import level_problems, play
@@ -31,7 +31,7 @@ def test_solution_is_at_par_and_wrong_attempts_fail(name):
     level = library.find(name)
     assert list(level_problems(level)) == []
     if not level.puzzle.impossible:
-        solution = [words_of(line, {}) for line in level.steps[0].solve]
+        solution = [split_command(line, {}) for line in level.steps[0].solve]
         assert len(solution) == level.puzzle.par
 
 

@@ -63,7 +63,7 @@ def everything() -> list[tuple[str, str]]:
 def test_every_page_fits_a_plain_terminal(name: str, variant: str) -> None:
     """Also the one that answers every misconception at once."""
     exercise = library.find(name, variant)
-    talk = present.performed(exercise, Path("/srv/class"))
+    talk = present.prepare_talk(exercise, Path("/srv/class"))
     counted: dict[str, dict[str, int]] = {}
     for wrong in exercise.misconceptions:
         answer = fill(wrong.answer, talk.variables)
@@ -137,7 +137,7 @@ def test_damaged_position_file_restarts_the_presentation(
 def test_exercise_without_simulation_is_presented_without_narration() -> None:
     exercise = library.find(NAME)
     step = exercise.steps[0]._replace(do=("labctl clock 1 +30s",))
-    talk = present.performed(exercise._replace(steps=(step,)), None)
+    talk = present.prepare_talk(exercise._replace(steps=(step,)), None)
     assert talk.stories == {}
     pages = present.pages_of(talk)
     assert present.STORY not in [page.kind for page in pages]
@@ -150,7 +150,7 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
 
 
 def test_a_misconception_is_named_with_the_values_that_were_drawn():
-    talk = present.performed(library.find("stale-read"), None)
+    talk = present.prepare_talk(library.find("stale-read"), None)
     new = talk.variables["new"]
     console, shown = terminal()
     place = Position("", 0, {"held/shown": {str(new): 3}})

@@ -6,12 +6,12 @@ from typing import Any
 
 import pytest
 
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
 from labctl.classroom.exercises.load import load
 from labctl.classroom.grader import decoder, rerun
-from labctl.classroom.grader.decoder import Act
+from labctl.classroom.grader.decoder import ReplayEntry
 from labctl.classroom.grader.grading import Graded, grade
 from labctl.classroom.grader.rerun import commands_in
 from labctl.classroom.scoring.marking import replay_states
@@ -133,7 +133,7 @@ def test_events_are_decoded_into_commands() -> None:
         (("down",), ()),
         (("up", "--nodes", "3", "--observers", "1", "--together"), (1, 2, 3, 4)),
         (("do", "create '/a' '7'"), (1,)),
-        (("do", f"set '/a' '7' {decoder._SPOILT_VERSION}"), (1,)),
+        (("do", f"set '/a' '7' {decoder._WRONG_VERSION}"), (1,)),
         (("do", "create -e /b 7"), (2,)),
         (("call", "get '/a'"), ()),
         (("hold", "2->1", "--from", "COMMIT", "--for", "8s"), (1, 2)),
@@ -145,16 +145,18 @@ def test_events_are_decoded_into_commands() -> None:
 
 def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
     """n3 led the recorded lab; in the one of the rerun it is n2."""
-    before = Stage(1)
+    before = ScriptedLab(1)
     before.perform("labctl up --together")
     _, _, recorded = list(replay_states(before.records))[-1]
-    now = Stage(1)
+    now = ScriptedLab(1)
     now.perform("labctl up")
     assert (before.leader, now.leader) == (3, 2)
-    held = Act(0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), (1, 2, 3), recorded)
-    assert rerun._translated(held, now)[1] == "2->1,2->3"
-    killed = Act(0.0, ("kill",), (3,), recorded)
-    assert rerun._translated(killed, now) == ["kill", "2"]
+    held = ReplayEntry(
+        0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), (1, 2, 3), recorded
+    )
+    assert rerun._for_current_roles(held, now)[1] == "2->1,2->3"
+    killed = ReplayEntry(0.0, ("kill",), (3,), recorded)
+    assert rerun._for_current_roles(killed, now) == ["kill", "2"]
 
 
 def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
@@ -201,16 +203,16 @@ def test_commands_and_virtual_time_are_bounded(
     given_often = [OPENED, up, *[look] * (2 * rerun.COMMANDS_MAX)]
     exercise, waited = library.find(NAME), list[int]()
     acts: list[str] = []
-    act = Stage.act
+    act = ScriptedLab.act
 
-    def counted(lab: Stage, words: list[str], _stdin: str = "") -> Any:
+    def counted(lab: ScriptedLab, words: list[str], _stdin: str = "") -> Any:
         if words[0] == "wait":
             waited.append(int(words[1].removesuffix("ms")))
         else:
             acts.append(words[0])
         return act(lab, words) if words[0] == "up" else Captured(0, "", "")
 
-    monkeypatch.setattr(Stage, "act", counted)
+    monkeypatch.setattr(ScriptedLab, "act", counted)
     done = rerun.rerun(exercise, of_lab(*given_often), 1, FRESH)
     assert done.stopped is not None
     assert len(acts) == 2 * rerun.COMMANDS_MAX  # at two paces
@@ -241,7 +243,7 @@ def test_rerun_reproduces_every_kind_of_fault() -> None:
         "hold 2->* --from COMMIT --for 2s",
         "heal f2",
     )
-    with Stage(1) as first, Stage(2) as second:
+    with ScriptedLab(1) as first, ScriptedLab(2) as second:
         for line in lines:
             first.perform(f"labctl {line}")
         rerun._perform(second, list(commands_in(first.records)), rerun.Pace(1, 0))

@@ -1,7 +1,7 @@
 """Which events belong to a step, and which of them an answer is taken from."""
 
 from labctl.classroom.attempts.exhibit import revealed
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
 from labctl.classroom.journal import PredictionLocked, StepBegan
@@ -10,13 +10,13 @@ from labctl.classroom.scoring.marking import Marks, mark
 NAME = "first-quorum"
 
 
-def marked(lab: Stage) -> Marks:
+def marked(lab: ScriptedLab) -> Marks:
     return mark(library.find(NAME), lab.records, seed_of("ada", NAME))
 
 
-def performed(*lines: str) -> Stage:
+def performed(*lines: str) -> ScriptedLab:
     """Perform verbs; the word `begin` stands for `ex start`."""
-    lab = Stage(1)
+    lab = ScriptedLab(1)
     for line in lines:
         if line == "begin":
             lab.note(StepBegan(NAME, "in-order", ""))
@@ -54,7 +54,7 @@ def test_events_from_before_the_step_never_count() -> None:
 def test_lab_commands_during_an_exhibit_make_no_prediction_late() -> None:
     name = "bug-counting"
     exercise, seed = library.find(name), seed_of("ada", name)
-    lab = Stage(1)
+    lab = ScriptedLab(1)
     lab.note(StepBegan(name, "found", ""))
     lab.perform("labctl up")
     (judged,) = revealed(exercise, exercise.steps[0], exercise.drawn(seed), seed)

@@ -4,13 +4,13 @@ from types import SimpleNamespace
 
 import pytest
 
-from labctl.classroom.attempts.stage import Stage
-from labctl.classroom.grader.rerun import _translated, commands_in
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
+from labctl.classroom.grader.rerun import _for_current_roles, commands_in
 
 
 @pytest.fixture
 def lab():
-    with Stage(1) as stage:
+    with ScriptedLab(1) as stage:
         stage.perform("labctl up --dynamic")
         yield stage
 
@@ -54,7 +54,7 @@ def test_recorded_command_is_translated_for_a_different_leader(lab, command, rep
     for line in ("delay 1-2 5ms", "delay 2-3 5ms", command):
         lab.perform(f"labctl {line}")
     *_, last = commands_in(lab.records)
-    assert _translated(last, SimpleNamespace(leader=3)) == repeated.split()
+    assert _for_current_roles(last, SimpleNamespace(leader=3)) == repeated.split()
 
 
 def test_reconfig_accepts_two_synonyms_for_the_same_role(lab):

@@ -15,14 +15,14 @@ from urllib.parse import parse_qsl
 
 import segno
 
-from labctl.classroom.projector.slides import OTHER, Part, deck, page, words
+from labctl.classroom.projector.slides import OTHER, Part, catalog_html, deck, page
 from labctl.system.atomic import write_atomically
 from labctl.web.http import Answer, HttpRequest, plain
 
 PHONES_MAX = 2000
 
 
-class Hall:
+class Polls:
     """The polls of a lecture and their votes, which are saved to a file."""
 
     def __init__(
@@ -72,7 +72,7 @@ class Hall:
 
     def _invitation(self) -> str:
         if not self.link:
-            return words("slides.by-hand")
+            return catalog_html("slides.by-hand")
         code = segno.make_qr(self.link).svg_data_uri(light="#fff", omitsize=True)
         return f'<img alt="QR" src="{code}">{escape(self.link.removeprefix("http://"))}'
 
@@ -92,7 +92,7 @@ class Hall:
         poll = self.polls.get(self.open)
         return {
             "poll": self.open,
-            "ask": poll.ask if poll else words("slides.phone.wait"),
+            "ask": poll.ask if poll else catalog_html("slides.phone.wait"),
             "choices": list(poll.choices.items()) if poll else [],
             "answer": self.votes.get(self.open, {}).get(phone),
             "refusal": refusal,
@@ -101,12 +101,12 @@ class Hall:
     def _vote(self, phone: str, form: dict[str, str]) -> str:
         """Record a vote; return the reason if it is rejected."""
         if not self.open or form.get("poll") != self.open:
-            return words("slides.phone.closed")
+            return catalog_html("slides.phone.closed")
         if form["answer"] not in self.polls[self.open].choices:
-            return f"{escape(form['answer'])}: {words('slides.phone.no-choice')}"
+            return f"{escape(form['answer'])}: {catalog_html('slides.phone.no-choice')}"
         votes = self.votes.setdefault(self.open, {})
         if phone not in votes and len(votes) >= PHONES_MAX:
-            return words("slides.phone.full")
+            return catalog_html("slides.phone.full")
         votes[phone] = form["answer"]
         self.file.parent.mkdir(parents=True, exist_ok=True)
         write_atomically(self.file, json.dumps(self.votes).encode())

@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.classroom.attempts.stage import Stage
+from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.errors import LabError
 from labctl.events.lab_events import ClientDid, FaultSet, NodeWiped, VerbGiven
 from node.events import (
@@ -13,14 +13,14 @@ from node.events import (
 )
 
 
-def performed(*lines: str) -> Stage:
-    lab = Stage(1)
+def performed(*lines: str) -> ScriptedLab:
+    lab = ScriptedLab(1)
     for line in lines:
         lab.perform(f"labctl {line}")
     return lab
 
 
-def answers(lab: Stage) -> list[tuple[int, str, str]]:
+def answers(lab: ScriptedLab) -> list[tuple[int, str, str]]:
     did = [r.event for r in lab.records if isinstance(r.event, ClientDid)]
     return [
         (d.node, d.op, d.value if d.result.startswith("ok") else d.result) for d in did
@@ -95,7 +95,7 @@ def test_refused_command_raises_an_error(lines: list[str], why: str) -> None:
 
 
 def test_reconfig_adds_and_removes_members_and_hands_over_leadership() -> None:
-    lab = Stage(1)
+    lab = ScriptedLab(1)
     lab.perform("labctl up --nodes 3 --dynamic")
     first = lab.leader
     lab.perform("labctl add 4,5")
@@ -111,5 +111,5 @@ def test_reconfig_adds_and_removes_members_and_hands_over_leadership() -> None:
     assert named[-1] == lab.leader
 
 
-def members(lab: Stage) -> list[tuple[int, ...]]:
+def members(lab: ScriptedLab) -> list[tuple[int, ...]]:
     return [r.event.voters for r in lab.records if isinstance(r.event, ConfigActivated)]

@@ -1,7 +1,6 @@
-"""Where an exercise's commands are performed without a student, and recorded.
+"""Runs an exercise's commands without a student, in a separate state folder.
 
-They are labctl's own verbs, in a state folder of their own.  Nothing else is run: an
-exercise or a submission may come from a stranger.
+Only labctl's own commands are run, because exercises and submissions are untrusted.
 """
 
 import re
@@ -39,14 +38,18 @@ from labctl.system import clock
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
-_ANSWERS = (DONE, ASKED_FALSE, PARTLY)  # a write is refused, a node does not serve
+_EXPECTED_EXIT_CODES = (
+    DONE,
+    ASKED_FALSE,
+    PARTLY,
+)  # a write is refused, a node does not serve
 
 
-class Stage(AbstractContextManager["Stage"]):
-    """Simulated labs from one seed, one after another, and all that they recorded."""
+class ScriptedLab(AbstractContextManager["ScriptedLab"]):
+    """Runs commands on successive simulated labs, and keeps all their records."""
 
     def __init__(self, seed: int, bug: str = "", *, judged: bool = False) -> None:
-        """The simulator's checkers look on if it is `judged`."""
+        """With `judged`, the simulator's checkers watch the run."""
         self.box = Sandbox()
         self.box.script = Script(seed, bug, EPOCH_MS)
         self.box.judged = judged
@@ -54,7 +57,7 @@ class Stage(AbstractContextManager["Stage"]):
         self.notes: list[Record] = []
 
     def __exit__(self, *_: object) -> None:
-        """Leave nothing behind."""
+        """Remove the state folder."""
         self.box.close()
 
     @property
@@ -64,12 +67,12 @@ class Stage(AbstractContextManager["Stage"]):
 
     @property
     def now_ms(self) -> float:
-        """A moment after all that has happened."""
+        """A time just after the last recorded event."""
         return (self.box.now_ms or self.box.script.origin_ms) - QUIET_MS
 
     @property
     def leader(self) -> int:
-        """Who leads a quorum; 0: nobody."""
+        """The id of the leader that has a quorum; 0 if there is none."""
         if not self.box.folder.exists():
             return 0
         with self.box.entered():
@@ -84,33 +87,33 @@ class Stage(AbstractContextManager["Stage"]):
         self.notes.append(note)
 
     def perform(self, line: str) -> None:
-        """Carry out a command of a solution; LabError if the lab refuses it.
+        """Run a command of a solution; LabError if the lab refuses it.
 
-        A client that gets no answer is no mistake: an exercise may be about that.
+        A request without a response is not an error: an exercise may be about that.
         """
         try:
-            program, *words = shlex.split(line)
+            program, *args = shlex.split(line)
         except ValueError:
             program = ""
-            words = []
+            args = []
         if program != "labctl":
             raise LabError.of("stage.no-verb", USAGE, command=line)
-        if words[:1] == ["heal"]:  # with nothing to heal, a lab lets any name pass
+        if args[:1] == ["heal"]:  # with nothing to heal, a lab lets any name pass
             faults = {event.fault for event in events_of(FaultSet, self.records)}
             for name in set(re.findall(r"\bf\d+\b", line)) - faults:
                 raise LabError.of("stage.no-fault", NO_MATCH, fault=name)
-        result = self.act(words)
+        result = self.act(args)
         key = result.error.message.key if result.error else ""
-        unanswered = words[0] == "do" and not key.startswith("target.")
-        if result.code not in _ANSWERS and not unanswered:
-            raise _refused(words, result)
+        unanswered = args[0] == "do" and not key.startswith("target.")
+        if result.code not in _EXPECTED_EXIT_CODES and not unanswered:
+            raise _refused(args, result)
 
-    def act(self, words: Sequence[str], stdin: str = "") -> Captured:
-        """Carry out a command, however it ends; LabError if it is not understood."""
-        command = parse_allowed(words).command
+    def act(self, args: Sequence[str], stdin: str = "") -> Captured:
+        """Run a command that may fail; LabError only if it is invalid."""
+        command = parse_allowed(args).command
         if command and not command.unattended:
             return Captured(0, "", "")
-        result = self._run([*words, "--yes"] if words[0] == "down" else [*words], stdin)
+        result = self._run([*args, "--yes"] if args[0] == "down" else [*args], stdin)
         for path in self.box.home.glob("runs/*"):
             self.past += runs.load(path).records
             path.unlink()
@@ -119,21 +122,21 @@ class Stage(AbstractContextManager["Stage"]):
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
         if result.code in (USAGE, BUG):
-            raise _refused(words, result)
+            raise _refused(args, result)
         return result
 
     def _present(self) -> Sequence[Record]:
         return self.box.records()
 
-    def _run(self, words: list[str], stdin: str = "") -> Captured:
-        return self.box.run(words, stdin=stdin, mute=True)
+    def _run(self, args: list[str], stdin: str = "") -> Captured:
+        return self.box.run(args, stdin=stdin, mute=True)
 
 
-class RealStage(Stage):
-    """The same on processes."""
+class ScriptedProcessLab(ScriptedLab):
+    """A scripted lab whose servers are real processes."""
 
     def __exit__(self, *_: object) -> None:
-        """End the servers, too."""
+        """Stop the servers, and remove the state folder."""
         try:
             self._run(["down", "--yes"])
         finally:
@@ -144,16 +147,16 @@ class RealStage(Stage):
         """The real time."""
         return clock.now_ms()
 
-    def _run(self, words: list[str], stdin: str = "") -> Captured:
+    def _run(self, args: list[str], stdin: str = "") -> Captured:
         if not self.box.folder.exists():
-            if words[0] != "up":  # a real verb would look for its lab everywhere
-                return super()._run(words, stdin)
-            words += ["--runtime", "process"]
-            if "--config" not in words:
-                words += ["--base-port", str(free_base_port(MAX_NODES_UNCONFIRMED))]
+            if args[0] != "up":  # a real command would look for its lab everywhere
+                return super()._run(args, stdin)
+            args += ["--runtime", "process"]
+            if "--config" not in args:
+                args += ["--base-port", str(free_base_port(MAX_NODES_UNCONFIRMED))]
         variables = {"LABCTL_HOME": str(self.box.home), "LABCTL_LAB": ""}
         done = subprocess.run(  # noqa: S603  (our own interpreter and commands)
-            python("-m", "labctl", *words),
+            python("-m", "labctl", *args),
             env=our_environment() | variables,
             input=stdin,
             capture_output=True,
@@ -190,12 +193,12 @@ def parse_allowed(args: Sequence[str]) -> Invocation:
     return invocation
 
 
-def _refused(words: Sequence[str], result: Captured) -> LabError:
+def _refused(args: Sequence[str], result: Captured) -> LabError:
     why = result.error.message if result.error else result.err.partition("\n")[0]
     return LabError.of(
         "stage.refused",
         result.code,
-        command=shlex.join(words),
+        command=shlex.join(args),
         code=result.code,
         why=why,
     )
