@@ -84,7 +84,9 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     reader.click("#code-hint")
     reader.click("#code-check")
     assert reader.texts("#lesson[data-status=failed] li")
-    assert reader.leader
+    reader.click("#code-why")
+    assert "/counter" in reader.texts("#code-output")[0]
+    reader.page.press("Escape")
     reader.click("#to-lab")
     reader.click("#to-code")
     paste(reader, COUNTER)
@@ -92,7 +94,7 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     assert "not a proof" in lesson(reader)
     reader.click("#code-next")
     reader.reload()
-    assert "def run_locked" in reader.page.evaluate(f"{SOURCE}.value")
+    assert "def watch_config" in reader.page.evaluate(f"{SOURCE}.value")
     assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 2.5 of 15 points"]
     reader.page.download_to(reader.downloads)
     reader.click("#code-submit")

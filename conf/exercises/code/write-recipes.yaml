@@ -33,6 +33,31 @@ steps:
     explain:
       en: "A retry is safe only if it can recognize its own earlier attempt."
       zh: "只有能认出自己先前那次尝试的重试，才是安全的。"
+  - id: watcher
+    say:
+      en: "Three clients follow a configuration that an admin changes, deletes and creates again."
+      zh: "三个客户端跟踪一份配置；管理员会修改它、删除它，再重新创建。"
+    do: [labctl code new watcher, labctl code check watcher.py]
+    expect:
+      - id: interleavings
+        say: {en: "watcher: clients in any order", zh: "watcher：客户端任意交错"}
+        code: {track: watcher, stage: interleavings}
+      - id: connections
+        say: {en: "watcher: lost requests and replies", zh: "watcher：请求或应答丢失"}
+        code: {track: watcher, stage: connections}
+      - id: sessions
+        say: {en: "watcher: expired sessions and crashes", zh: "watcher：会话过期或崩溃"}
+        code: {track: watcher, stage: sessions}
+    hints:
+      - cost: 0.5
+        en: "A change between your read and your watch is never reported. Can one request do both?"
+        zh: "发生在读取和设置 watch 之间的变化不会有通知。能不能用一个请求同时完成两件事？"
+      - cost: 1
+        en: "Use get(path, watch=...). If it raises NoNodeError, no watch was set: use exists(path, watch=...), and wait only if that returns None."
+        zh: "使用 get(path, watch=...)。如果它抛出 NoNodeError，就没有设置 watch：改用 exists(path, watch=...)，并且只在它返回 None 时才等待。"
+    explain:
+      en: "A watch fires once and says only that something happened, so read and watch in one request."
+      zh: "watch 只触发一次，而且只说明“有事发生”，所以要在同一个请求里读取并设置 watch。"
   - id: lock
     say:
       en: "Three clients take a lock in turn. No two may hold it at once, and none may wait forever."
@@ -83,31 +108,6 @@ steps:
     explain:
       en: "An ephemeral znode has one owner, and disappears with that owner's session."
       zh: "临时 znode 只有一个所有者，并随其会话一起消失。"
-  - id: watcher
-    say:
-      en: "Three clients follow a configuration that an admin changes, deletes and creates again."
-      zh: "三个客户端跟踪一份配置；管理员会修改它、删除它，再重新创建。"
-    do: [labctl code new watcher, labctl code check watcher.py]
-    expect:
-      - id: interleavings
-        say: {en: "watcher: clients in any order", zh: "watcher：客户端任意交错"}
-        code: {track: watcher, stage: interleavings}
-      - id: connections
-        say: {en: "watcher: lost requests and replies", zh: "watcher：请求或应答丢失"}
-        code: {track: watcher, stage: connections}
-      - id: sessions
-        say: {en: "watcher: expired sessions and crashes", zh: "watcher：会话过期或崩溃"}
-        code: {track: watcher, stage: sessions}
-    hints:
-      - cost: 0.5
-        en: "A change between your read and your watch is never reported. Can one request do both?"
-        zh: "发生在读取和设置 watch 之间的变化不会有通知。能不能用一个请求同时完成两件事？"
-      - cost: 1
-        en: "Use get(path, watch=...). If it raises NoNodeError, no watch was set: use exists(path, watch=...), and wait only if that returns None."
-        zh: "使用 get(path, watch=...)。如果它抛出 NoNodeError，就没有设置 watch：改用 exists(path, watch=...)，并且只在它返回 None 时才等待。"
-    explain:
-      en: "A watch fires once and says only that something happened, so read and watch in one request."
-      zh: "watch 只触发一次，而且只说明“有事发生”，所以要在同一个请求里读取并设置 watch。"
   - id: fencing
     say:
       en: "A lock's holder may pause, lose its session, and go on as if it still held the lock. Give the storage a token by which it can refuse that holder."

@@ -44,6 +44,9 @@ def _add_suite(root: ET.Element, result: Graded, lang: str) -> None:
         for key, value in (("score", line.score), ("max_score", line.max_score)):
             named = {"name": f"{line.id}.{key}", "value": f"{value:g}"}
             ET.SubElement(properties, "property", named)
+    for remark in result.code_remarks:
+        named = {"name": "code", "value": _xml_safe(text(remark, lang))}
+        ET.SubElement(properties, "property", named)
     if result.why is not None:
         case = ET.SubElement(
             suite, "testcase", name="file", classname=_xml_safe(result.file)

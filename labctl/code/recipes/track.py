@@ -10,9 +10,9 @@ from labctl.usercode.source import Source
 
 _FUNCTIONS = {
     "counter": "increment",
+    "watcher": "watch_config",
     "lock": "run_locked",
     "election": "elect",
-    "watcher": "watch_config",
     "fencing": "run_fenced",
 }
 

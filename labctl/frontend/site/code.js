@@ -44,7 +44,7 @@ export class CodeScreen {
   #progress = el("progress", { "data-label": "code.checking" });
   #lesson = el("div", { id: "lesson", "aria-live": "polite" });
   #runButtons = el("div", { class: "buttons run-buttons" },
-    button({ id: "code-why", "data-text": "code.why" }, () => this.#run(["why"])),
+    button({ id: "code-why", "data-text": "code.why" }, () => this.#run(this.track === "rules" ? ["why"] : ["why", "clients"])),
     button({ id: "code-undo", "data-text": "undo" }, () => this.#run(["undo"])));
   #error = el("p", { id: "code-error", role: "alert" });
   #exerciseTitle = el("summary");

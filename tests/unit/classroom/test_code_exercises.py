@@ -185,7 +185,7 @@ def test_run_code_ends_a_call_that_never_returns(honest, tmp_path, monkeypatch):
 def test_a_recipe_is_solved_handed_in_and_graded(box):
     box.run("ex start write-recipes --student Ann")
     assert check(box, "counter", COUNTER).code == DONE
-    assert "labctl code new lock" in box.run("ex next").out
+    assert "labctl code new watcher" in box.run("ex next").out
     box.run("ex submit -o ann.sub.gz")
     (result,) = json.loads(box.run("grade ann.sub.gz --json").out)["submissions"]
     assert result["score"] == 3
