@@ -24,11 +24,7 @@ def _navigation(index: str) -> list[Any]:
     navigation: list[Any] = [index]
     for part in text.split("\n## ")[1:]:
         heading = part.splitlines()[0]
-        pages = [
-            {title: path}
-            for title, path in _INDEX_ENTRY.findall(part)
-            if _language(path) == _language(index)  # a page can be listed only once
-        ]
+        pages = [{title: path} for title, path in _INDEX_ENTRY.findall(part)]
         navigation.append({heading: pages})
     return navigation
 

@@ -15,8 +15,7 @@ _FILES = ("README*.md", "docs/**/*.md")
 PAGES = sorted(
     {path.relative_to(ROOT).as_posix() for name in _FILES for path in ROOT.glob(name)}
 )
-# The pages that have a Chinese version: all but the protocol's.
-ENGLISH = [page for page in PAGES if ".zh" not in page and "/protocol/" not in page]
+ENGLISH = [page for page in PAGES if ".zh" not in page]
 # Apache ZooKeeper cannot be simulated.
 JAVA = ["docs/guides/apache-zookeeper.md", "docs/guides/apache-zookeeper.zh.md"]
 PROMPT = "[y/N] "

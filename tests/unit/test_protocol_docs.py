@@ -83,3 +83,13 @@ def test_untrusted_input_page_limits_match_the_code() -> None:
     assert f"{EPOCHS_AHEAD_MAX:,} ahead" in page
     assert f"{EPOCH_MAX:#x}" in page
     assert f"2^{ROUNDS_AHEAD_MAX.bit_length() - 1} ahead" in page
+
+
+@pytest.mark.parametrize("page", [page for page in PAGES if ".zh" not in page.name])
+def test_chinese_page_has_the_same_rows_names_and_limits(page: Path) -> None:
+    def facts(path: Path) -> tuple[int, set[str]]:
+        text = path.read_text(encoding="utf-8")
+        found = re.findall(r"`[^`]+`|\d+(?:,\d{3})+|(?<=\| )\d+(?= \|)", text)
+        return text.count("\n|"), set(found)
+
+    assert facts(page.with_suffix(".zh.md")) == facts(page)
