@@ -180,7 +180,7 @@ def cut(
             link_faults.cut(lab, link, for_ms, real=real)
 
 
-@fault_command('labctl hold "leader->2" --from COMMIT', page_args=(PAGE_LINK,))
+@fault_command('labctl hold "leader->1" --from COMMIT', page_args=(PAGE_LINK,))
 def hold(
     ctx: Context,
     link: LinkOrClient,

@@ -31,7 +31,7 @@ def step(
 
 
 @timeline(
-    'labctl deliver "n1>n2#17"',
+    'labctl deliver "n2>n1#1"',
     access=Access.CHANGE,
     page_args=(r"n\d{1,3}>n\d{1,3}#\d{1,9}",),
 )
