@@ -19,6 +19,7 @@ Thing = TypeVar("Thing")
 SEED = os.environ.get("QUORUMLAB_SAMPLE", "")
 LONG = ("stories", "torture")
 WHOLE = (
+    "docs/test_examples.py",
     "docs/test_transcripts.py",
     "e2e/test_installed.py",
     "interop/test_roles.py",

@@ -14,6 +14,7 @@ import yaml
 
 from labctl.runtimes.build_context import BuildContext
 from tests.docker import engine
+from tests.docs.examples import documented, words
 from tests.e2e.ensemble import ROOT, free_ports
 from tests.waiting import wait_for
 
@@ -113,3 +114,14 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     project.run("down", "-v")
     project.variables["COMPOSE_PROJECT_NAME"] = usual
     assert EMPTY not in project.first_words()
+
+
+@pytest.mark.parametrize("line", documented("compose"))
+def test_documented_project_name_selects_the_volumes(
+    line: str, project: Project
+) -> None:
+    assignment, _, _, *arguments = words(line)
+    variable, name = assignment.split("=")
+    project.variables[variable] = unique = f"{name}-test-{os.getpid()}"
+    project.run(*arguments, "-d", "zoo1")
+    assert f"{unique}_zoo1" in engine.everything()

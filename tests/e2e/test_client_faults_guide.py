@@ -12,6 +12,7 @@ from kazoo.exceptions import ConnectionLoss
 from labctl.api.fault import FaultNotFiredError
 from labctl.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
+from tests.docs.examples import documented, words
 
 pytestmark = pytest.mark.e2e
 
@@ -58,10 +59,11 @@ def test_losing_each_reply_finds_the_blind_retry(tmp_path):
     source = examples()["test_counter.py"]
     without_fault = source.replace('zookeeper_lab.lose_reply(path="/hits/*"), ', "")
     files = {"conftest.py": examples()["conftest.py"], "test_hits.py": without_fault}
-    output = run_pytest(tmp_path, files, "--zk-lose-replies")
+    lose_each, lose_one = (words(line)[1:] for line in documented("lose_replies"))
+    output = run_pytest(tmp_path, files, *lose_each)
     assert "test_counter[right] PASSED" in output
     assert "the reply to write 2 of 2 is lost" in output
-    assert "1 failed, 1 passed" in run_pytest(tmp_path, files, "--zk-lose-reply=2")
+    assert "1 failed, 1 passed" in run_pytest(tmp_path, files, *lose_one)
 
 
 OWN_FIXTURE = """

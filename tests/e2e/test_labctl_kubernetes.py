@@ -11,6 +11,7 @@ import pytest
 
 from tests.cluster.role import documented_role
 from tests.cluster.server import ApiServer, api_server
+from tests.docs.examples import documented, words
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import ROOT, Cli
 
@@ -30,7 +31,10 @@ def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
 def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     cli: Cli, server: ApiServer
 ) -> None:
-    story = " ".join(cli.up().split())
+    export, up = (words(line)[1:] for line in documented("kubernetes"))
+    variable, image = export[0].split("=")
+    cli.environment[variable] = image
+    story = " ".join(cli.ok(*up, "--base-port", str(cli.base_port)).split())
     assert "school · namespace class" in story
     assert "n2 ▲ leads epoch 1" in story
     with connected(str(cli.status()["connection"])) as client:

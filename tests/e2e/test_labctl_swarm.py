@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.docker.own_engine import machine_lock
+from tests.docs.examples import documented, words
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
@@ -51,14 +52,16 @@ def swarm() -> Iterator[None]:
 def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> None:
     lab = cli.environment["LABCTL_LAB"]
     cli.runtime = "swarm"
-    assert "n2 ▲ leads epoch 1" in " ".join(cli.up().split())
+    up, restart = (words(line)[1:] for line in documented("swarm"))
+    story = cli.ok(*up, "--base-port", str(cli.base_port))
+    assert "n2 ▲ leads epoch 1" in " ".join(story.split())
     connection = str(cli.status()["connection"])
     with connected(connection) as client:
         client.create("/kept", b"through three tasks")
         assert "new leader: n2 → n" in cli.ok("kill", "leader")
         wait_for(lambda: cli.status()["nodes"][1]["serving"], "Docker starts n2 again")
         leader = cli.status()["leader"]
-        story = cli.ok("restart", "all", "--rolling")
+        story = cli.ok(*restart)
         assert story.rindex("starts") > story.index(f"n{leader} is the leader")
         assert story.count("new leader") == 1
         assert client.retry(client.get, "/kept")[0] == b"through three tasks"

@@ -15,6 +15,7 @@ from labctl import Lab
 from labctl.config.config_files import IMAGE
 from labctl.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
+from tests.docs.examples import documented
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(300)]
@@ -48,7 +49,8 @@ def run(folder: Path, name: str) -> str:
 def test_testing_guide_examples_pass(tmp_path: Path):
     own = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
     (tmp_path / "test_five.py").write_text(own)
-    assert "2 passed" in run(tmp_path, "test_my_program.py")
+    (command,) = documented("pytest_guide")
+    assert "2 passed" in run(tmp_path, command.removeprefix("pytest "))
     assert "1 passed" in run(tmp_path, "test_five.py")
 
 

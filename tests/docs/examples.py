@@ -1,0 +1,98 @@
+"""Finds the commands that the pages show outside transcripts, and how each is tested.
+
+A command is a line of an `sh` block, or inline code that begins with a program's name.
+A labctl command runs in a simulated lab unless `examples.yaml` says otherwise.
+"""
+
+import re
+import shlex
+from fnmatch import fnmatchcase
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from tests.docs import pages
+
+PLAN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text("utf-8"))
+_DEVELOPER_PAGES = ["labctl/README.md", "labctl/frontend/README.md", "node/README.md"]
+PAGES = [*pages.PAGES, "CONTRIBUTING.md", *_DEVELOPER_PAGES]
+
+_BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
+_PROGRAMS = "|".join(map(re.escape, PLAN["programs"]))
+_COMMAND = re.compile(rf"(\w+=\S+ )*({_PROGRAMS}) \S|\.ci/run$")
+
+
+def blocks(page: str, language: str) -> list[str]:
+    """Return the text of a page's fenced blocks in one language, such as `python`."""
+    found = _BLOCK.findall(pages.read(page))
+    return [text for name, text in found if name == language]
+
+
+def block_languages(page: str) -> set[str]:
+    return {name for name, _ in _BLOCK.findall(pages.read(page))}
+
+
+def looks_like_a_command(text: str) -> bool:
+    return _COMMAND.match(text.removeprefix("$ ")) is not None
+
+
+def scripts(page: str) -> list[tuple[str, ...]]:
+    """Return the lines of each `sh` block, then each inline command on its own."""
+    found = [
+        tuple(re.sub(r"\s+# .*", "", line).strip() for line in block.splitlines())
+        for block in blocks(page, "sh")
+    ]
+    prose = _BLOCK.sub("", pages.read(page))
+    spans = [" ".join(span.split()) for span in re.findall(r"`([^`]+)`", prose)]
+    return found + [(span,) for span in spans if looks_like_a_command(span)]
+
+
+# Each script once, with the first page that shows it.
+SCRIPTS = {script: page for page in reversed(PAGES) for script in scripts(page)}
+
+
+def lookup(section: str, line: str) -> Any:
+    """Return the value of the first pattern in a section that matches, or None."""
+    for pattern, value in PLAN[section].items():
+        if matches(line, pattern):
+            return value
+    return None
+
+
+def matches(line: str, pattern: str) -> bool:
+    """Only `*` is special in a pattern."""
+    return fnmatchcase(line, pattern.replace("[", "[[]"))
+
+
+def group_of(line: str) -> str:
+    """Return how a line is tested: a key of `groups`, `simulated`, or "" for not."""
+    for group, patterns in PLAN["groups"].items():
+        if any(matches(line, pattern) for pattern in patterns):
+            return group
+    if lookup("not_run", line):
+        return "not_run"
+    return "simulated" if line.startswith("labctl ") else ""
+
+
+def scripts_of(group: str) -> list[tuple[str, ...]]:
+    """Return a group's scripts.  A block belongs to the group of its last line."""
+    found = sorted(script for script in SCRIPTS if group_of(script[-1]) == group)
+    assert found, f"no page shows a command of the group {group}"
+    return found
+
+
+def documented(group: str) -> list[str]:
+    """Return the lines that the test of this group must run."""
+    return [line for script in scripts_of(group) for line in script]
+
+
+def words(line: str, **values: object) -> list[str]:
+    """Split a line, and fill in the placeholders, which are in capitals."""
+    known = PLAN["placeholders"] | values
+    names = "|".join(map(re.escape, sorted(known, key=len, reverse=True)))
+    placeholder = re.compile(rf"(?<![\w-])({names})(?![\w-])")
+    return [
+        placeholder.sub(lambda name: str(known[name[0]]), word)
+        for word in shlex.split(line)
+    ]

@@ -1,0 +1,135 @@
+# How each command outside a transcript is tested.  `*` in a pattern matches any text.
+
+# Inline code that begins with one of these is a command.
+programs: [
+  labctl, make, '.\make', ., source, export, "$env:Path", python, python3, pytest,
+  .venv/bin/python, pip, pipx, uv, npm, git, docker, podman, kubectl, helm, systemctl,
+  journalctl, curl, wget, nc, cp, mv, echo, openssl, java, zkServer.sh, zkCli.sh, sudo,
+  apt, brew, xcode-select,
+]
+
+placeholders: {NAME: ann, ID: kill-leader, N: 2, VALUE: 1, A-B: 1-2, KEY: tickTime,
+  FOLDER: folder, GLOB: conf/zoo_sample*.cfg, RUN: latest, COMMAND: status}
+
+# test_examples.py runs every other labctl command, each in a new simulated lab.
+#   after: the commands that come before it; the default is `up`
+#   with:  values for its placeholders      add:  arguments that the prose describes
+#   files: what it reads, and from where    exit: its exit code, if not 0
+# The first matching pattern applies; for a block, that of its first line.
+simulated:
+  labctl up *--rules *: {after: [code new rules]}
+  labctl up*: {after: []}
+  labctl play: {after: [], add: [--answer, n3]}
+  labctl down: {add: [--yes]}
+  labctl stop: {add: ["3"]}
+  labctl start down: {after: [up, kill 1]}
+  labctl add *: {after: [up --dynamic]}
+  labctl remove *: {after: [up --dynamic --nodes 4]}
+  labctl reconfig *: {after: [up --dynamic --nodes 4]}
+  labctl deliver *: {after: [up, step, do --async "create /a 1"]}
+  labctl undo --lab code: {after: [up --lab code, kill 1 --lab code]}
+  labctl why --lab code: {after: [up --lab code, kill 1 --lab code]}
+  labctl undo*: {after: [up, kill 1, start 1, kill 3]}
+  labctl send: {after: [up, do --async --later "create /a 1"]}
+  labctl do "set /x *: {after: [up, do "create /x 0"]}
+  labctl do --client A: {add: [create /a 1]}
+  labctl call *: {after: [up, do "create /x 0" "create /a 0"]}
+  labctl check history: {after: [up, load --for 1s]}
+  labctl expire: {after: &holder [up, do --client A "create -e /lock A"], add: [clients]}
+  labctl disconnect: {after: *holder, add: [clients]}
+  labctl expire *: {after: *holder}
+  labctl disconnect *: {after: *holder}
+  labctl why clients: {after: [up, do --client A "create -e /lock A", expire clients]}
+  labctl why 0x…: {after: *holder, with: {"0x…": "0x100000001"}}
+
+  labctl doctor *zoo1.cfg*: {after: [], exit: 1, files: {zoo1.cfg: docs/doctor/zoo1.cfg,
+    zoo2.cfg: docs/doctor/zoo2.cfg, zoo3.cfg: docs/doctor/zoo3.cfg}}
+  labctl doctor FILE…: {after: [], with: {FILE…: conf/single1.cfg}}
+  labctl read: {after: [], files: &log {zookeeper.log: docs/logs/stall.log},
+    add: [zookeeper.log]}
+  labctl read *: {after: [], files: *log}
+
+  labctl code new: {after: [], add: [lock]}
+  labctl code new …: {after: [], with: {…: counter}}
+  labctl code new *: {after: []}
+  labctl code check: {after: [code new lock], add: [lock.py], exit: 1}
+  labctl code check rules.py: {after: [code new rules], exit: 1}
+
+  labctl ex new: {after: [], add: [my-first]}
+  labctl ex start my-first.yaml: {after: [ex new my-first]}
+  labctl ex lint my-first.yaml: {after: [ex new my-first]}
+  labctl ex lint FILE: {after: [], with: {FILE: conf/exercises/levels/next-leader.yaml}}
+  labctl ex lint follower-dies.yaml:
+    {after: [], files: {follower-dies.yaml: docs/reference/exercise-format.md}}
+  labctl ex ls: {after: []}
+  labctl ex start *: {after: []}
+  labctl ex present *: {after: []}
+  labctl ex predict: {after: [ex start first-quorum], add: ["2"]}
+  labctl ex predict *: {after: [ex start first-quorum]}
+  labctl ex claim 1: {after: [ex start next-leader], exit: 1}  # it is possible
+  labctl ex look: {after: [ex start bug-counting]}
+  labctl ex reveal: {after: [ex start bug-counting, ex predict majority]}
+  labctl ex retry: {after: [ex start first-quorum, ex predict 2, up], add: [--yes]}
+  labctl ex solve: {after: [ex start first-quorum, ex predict 2]}
+  labctl ex *: {after: [ex start first-quorum, ex predict 2, up]}
+  labctl why --run FILE *: {with: {FILE: submissions/a.sub.gz}, after: &handed_in
+    [ex start first-quorum, ex predict 2, up, ex submit --student Lin -o submissions/a.sub.gz]}
+  labctl grade: {after: *handed_in, add: [submissions]}
+  labctl grade *: {after: *handed_in,
+    files: {submissions.zip: submissions, gradebook.csv: tests/docs/gradebook.csv}}
+
+# Commands that need real servers, containers or other programs.  The test of a group
+# gets its lines from the pages, with `documented(GROUP)` or `scripts_of(GROUP)`.
+groups:
+  backup: [labctl start 1]
+  snapshot: ["curl -H *"]
+  container_faults: ["labctl * --real", "labctl limit *"]
+  image_build: ["docker build *"]
+  image_tools: ["python3 -m node.image *", "nc *", "curl -f *", zkServer.sh status]
+  container_backup: ["docker cp *"]
+  compose: ["COMPOSE_PROJECT_NAME=* docker compose up"]
+  kubernetes: [labctl up --runtime kubernetes]
+  swarm: [labctl restart all --rolling]
+  java: ["labctl swap *", "labctl compare *"]
+  server: [python -m node zoo.cfg]
+  following: [labctl watch, labctl watch --columns, "labctl logs -f *"]
+  web: ["labctl * --web*", "labctl ex present * --host *"]
+  site_served: ["labctl site --serve*", make site]
+  site_written: ["labctl site *"]
+  shell: ["source .venv/bin/activate", ". .venv/bin/activate", "export LABCTL_RUNTIME=*",
+    make up, make play, make down, labctl --install-completion]
+  tool_install: ["pipx install *", "uv tool install *"]
+  tool_path: [uv tool update-shell]
+  pip_install: ["pip install *"]
+  pip_wheel: ["pip wheel *"]
+  pytest_guide: [pytest test_my_program.py]
+  lose_replies: ["pytest *--zk-lose-repl*"]
+  developer: [".venv/bin/python -m pytest *", "python -m tests.reasons.sequences *"]
+
+  # test_inventory.py checks that .ci/run runs these,
+  ci: [make check, make test, make test-external, make stories, make torture,
+    make windows, make macos, make docs-site, .ci/run]
+  # and that these expand to programs that exist: they rewrite files or take minutes.
+  dry_run: ["make *"]
+
+  # The prose names these commands, and does not tell the reader to type them as shown.
+  named: [docker run, docker stop, docker inspect, docker save, docker load,
+    docker logs -t, docker stack deploy, docker volume ls, kubectl logs --prefix,
+    helm template, pip install, labctl prune, python -m http.server]
+
+# The test that runs the Python blocks of each page.
+python:
+  docs/course/10-write-recipes.md: tests/docs/test_real_examples.py
+  docs/course/grading.md: tests/unit/classroom/test_course.py
+  docs/guides/client-faults.md: tests/e2e/test_client_faults_guide.py
+  docs/guides/clients.md: tests/e2e/test_readme.py
+  docs/guides/testing.md: tests/e2e/test_zookeeper_lab.py
+  docs/reference/python-api.md: tests/docs/test_examples.py
+
+not_run:
+  apt install zookeeper: changes the system; .ci/run installs the same package
+  xcode-select --install: needs macOS
+  '.\make up': needs PowerShell; `make windows` runs make.cmd from cmd
+  $env:Path *: needs PowerShell
+  source .venv/bin/activate.fish: needs fish
+  podman system service: needs Podman

@@ -1,0 +1,27 @@
+"""Runs a documented command as in a terminal where `.venv` is activated."""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+
+def activated(environment):
+    """Return the environment with this Python's programs first on the PATH."""
+    path = f"{Path(sys.executable).parent}{os.pathsep}{environment['PATH']}"
+    return {**environment, "PATH": path, "PYTHONUNBUFFERED": "1"}
+
+
+def run(command, folder, environment=os.environ, typed=""):
+    """Run a command that must succeed, and return its output."""
+    result = subprocess.run(
+        command,
+        cwd=folder,
+        env=activated(environment),
+        input=typed,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert result.returncode == 0, f"{command}\n{result.stdout}{result.stderr}"
+    return result.stdout

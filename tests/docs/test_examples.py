@@ -1,0 +1,62 @@
+"""Runs the labctl commands and Python examples outside transcripts, on simulated labs.
+
+CI runs this file whole.
+"""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from labctl.execution.sandbox import Sandbox
+from tests.docs import examples
+from tests.docs.pages import ROOT
+
+pytestmark = pytest.mark.stories
+
+
+@pytest.fixture(autouse=True)
+def _isolated(tmp_path, monkeypatch):
+    """Work in an empty folder, out of reach of this machine's engine and cluster."""
+    (tmp_path / "conf").symlink_to(ROOT / "conf")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("LABCTL_LANG", "en")
+    monkeypatch.setenv("DOCKER_HOST", f"unix://{tmp_path}/no-engine")
+    monkeypatch.setenv("KUBECONFIG", str(tmp_path / "no-cluster"))
+
+
+@pytest.mark.parametrize("script", examples.scripts_of("simulated"), ids="; ".join)
+def test_documented_command_works(script):
+    setup = examples.lookup("simulated", script[0]) or {}
+    with Sandbox() as box:
+        for line in setup.get("after", ["up"]):
+            result = box.run(line, mute=True)
+            assert result.code == 0, f"{line}\n{result.out}{result.err}"
+        for name, source in setup.get("files", {}).items():
+            provide(Path(name), source)
+        for line in script:
+            needs = examples.lookup("simulated", line) or {}
+            words = examples.words(line, **needs.get("with", {}))
+            result = box.run([*words, *needs.get("add", [])])
+            output = f"{examples.SCRIPTS[script]}: {line}\n{result.out}{result.err}"
+            assert result.code == needs.get("exit", 0), output
+            assert result.error is None, output
+
+
+def provide(path, source):
+    """Make a file from a folder here, from a page's first block, or by copying."""
+    if path.suffix == ".zip":
+        shutil.make_archive(path.stem, "zip", source)
+    elif source.endswith(".md"):
+        path.write_text(examples.blocks(source, "yaml")[0], "utf-8")
+    else:
+        shutil.copy(ROOT / source, path)
+
+
+@pytest.mark.parametrize("suffix", [".md", ".zh.md"])
+def test_python_api_examples_run(suffix, capsys):
+    sources = examples.blocks(f"docs/reference/python-api{suffix}", "python")
+    assert sources
+    for source in sources:
+        exec(source, {})
+        assert capsys.readouterr().out.strip()

@@ -1,0 +1,73 @@
+"""Every command and Python example in the docs is assigned to a test."""
+
+import re
+import subprocess
+from importlib.util import find_spec
+
+import pytest
+
+from tests.docs import examples, pages
+from tests.docs.examples import PLAN, SCRIPTS
+
+LINES = {line: page for script, page in SCRIPTS.items() for line in script}
+# Blocks in these languages are file contents or output.
+DATA = {"text", "yaml", "properties", "jaas", "json"}
+CHECKED_HERE = {"ci", "dry_run", "named"}
+
+
+def test_every_command_is_assigned_to_a_test():
+    unassigned = [
+        f"{page}: {script[-1]}"
+        for script, page in SCRIPTS.items()
+        if not examples.group_of(script[-1])
+    ]
+    assert not unassigned, "add these to tests/docs/examples.yaml"
+
+
+def test_every_pattern_matches_a_documented_command():
+    grouped = [pattern for group in PLAN["groups"].values() for pattern in group]
+    unused = [
+        pattern
+        for pattern in (*PLAN["simulated"], *grouped, *PLAN["not_run"])
+        if not any(examples.matches(line, pattern) for line in LINES)
+    ]
+    assert not unused
+
+
+def test_every_group_is_read_by_a_test():
+    sources = [path.read_text("utf-8") for path in pages.ROOT.glob("tests/*/test_*.py")]
+    used = re.findall(r'\bdocumented\("(\w+)"\)', "".join(sources))
+    assert set(used) | CHECKED_HERE == set(PLAN["groups"])
+
+
+def test_every_python_example_is_on_a_page_that_a_test_reads():
+    shown = {
+        page.replace(".zh.md", ".md")
+        for page in examples.PAGES
+        if examples.blocks(page, "python")
+    }
+    assert shown == set(PLAN["python"])
+    for page, test in PLAN["python"].items():
+        name = page.rpartition("/")[2].removesuffix(".md")
+        assert name in pages.read(test), f"{test} does not read {page}"
+
+
+def test_no_command_hides_in_another_kind_of_block():
+    for page in examples.PAGES:
+        tested = {"sh", "python", "console" if page in pages.PAGES else "diff"}
+        assert examples.block_languages(page) <= DATA | tested, page
+        lines = "".join(examples.blocks(page, "text")).splitlines()
+        assert not [line for line in lines if examples.looks_like_a_command(line)], page
+
+
+def test_ci_runs_the_make_targets_that_are_left_to_it():
+    in_ci = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
+    assert set(examples.documented("ci")) - set(in_ci) == {".ci/run"}
+
+
+@pytest.mark.parametrize("line", examples.documented("dry_run"))
+def test_make_target_exists_and_names_existing_modules(line):
+    command = [*examples.words(line), "--dry-run", "PYTHON=python3"]
+    recipe = subprocess.check_output(command, cwd=pages.ROOT, text=True)
+    for module in re.findall(r"python -m (\S+)", recipe):
+        assert find_spec(module), module

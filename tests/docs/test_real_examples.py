@@ -1,0 +1,203 @@
+"""Runs the documented commands that need real servers or containers.
+
+Only ports, addresses and names are changed, so that tests can run side by side.
+"""
+
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from contextlib import contextmanager
+from pathlib import Path
+from urllib.request import HTTPCookieProcessor, build_opener
+
+import pytest
+
+from tests.docker import engine
+from tests.docs import examples
+from tests.docs.examples import documented, words
+from tests.docs.pages import ROOT
+from tests.docs.shell import activated, run
+from tests.e2e.ensemble import Ensemble
+from tests.waiting import wait_for
+
+pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
+
+
+def labctl(cli, line):
+    return cli.ok(*words(line)[1:])
+
+
+def data_directory(cli, node):
+    lines = cli.ok("config", str(node)).splitlines()
+    (setting,) = (line for line in lines if line.startswith("dataDir="))
+    return Path(setting.split()[0].removeprefix("dataDir="))
+
+
+def test_copied_data_directory_restores_the_old_tree(cli, tmp_path):
+    cli.up()
+    cli.ok("do", "--node", "1", "create /a old")
+    for line in documented("backup"):
+        run(words(line, DATADIR=data_directory(cli, 1)), tmp_path, cli.environment)
+    cli.ok("do", "set /a new")
+
+    cli.ok("stop", "all")
+    for node in (1, 2, 3):
+        current = data_directory(cli, node) / "version-2"
+        current.rename(tmp_path / f"aside-{node}")
+        shutil.copytree(tmp_path / "backup/version-2", current)
+    cli.ok("start", "all")
+    assert "/a = old" in cli.ok("do", "get /a")
+
+
+def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
+    cli.up()
+    download, upload = documented("snapshot")
+    ports = {"8081": cli.base_port + 300, "8082": cli.base_port + 301}
+    cli.ok("do", "--node", "1", "create /a old")
+    run(words(download, **ports), tmp_path)
+    cli.ok("do", "set /a new")
+    run(words(upload, **ports), tmp_path)
+    restored = lambda: "/a = old" in cli.run("do", "get /a").stdout  # noqa: E731
+    wait_for(restored, "the restored tree")
+
+
+@pytest.mark.docker
+@pytest.mark.parametrize("line", documented("container_faults"))
+def test_container_fault_is_listed_and_healed(line, cli):
+    cli.runtime = "docker"
+    cli.up()
+    result = cli.run(*words(line)[1:])
+    if "netem" in result.stderr:  # the page says that the kernel must have it
+        assert result.returncode == 3
+    else:
+        assert result.returncode == 0, result.stderr
+        assert cli.status()["faults"]
+        cli.ok("heal", "--all")
+    assert not cli.status()["faults"]
+
+
+@pytest.mark.docker
+def test_image_builds_and_its_tools_and_backup_work(cli, tmp_path):
+    name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
+    (build,) = documented("image_build")
+    offline = ["--network", "none", "--build-arg", f"BASE_IMAGE={engine.base_image()}"]
+    run([*words(build, **{"quorumlab:local": name}), *offline], ROOT)
+    try:
+        run(["docker", "run", "-d", "--name", name, name], ROOT)
+        health = ["docker", "exec", name, "zkServer.sh", "status"]
+        serving = lambda: not subprocess.run(health, check=False).returncode  # noqa: E731
+        wait_for(serving, "the server in the container")
+        for line in documented("image_tools"):
+            tool = words(line, HOST="localhost", PORT=2181)
+            run(["docker", "exec", name, *tool], ROOT)
+        (copy,) = documented("container_backup")
+        run(words(copy, CONTAINER=name), tmp_path)
+        assert (tmp_path / "backup/version-2").is_dir()
+    finally:
+        run(["docker", "rm", "-fv", name], ROOT)
+        run(["docker", "rmi", name], ROOT)
+
+
+@pytest.mark.interop
+@pytest.mark.parametrize("line", documented("java"))
+def test_command_that_starts_java_works(line, cli):
+    cli.up()
+    assert "Java" in labctl(cli, line)
+
+
+def test_server_starts_from_a_config_file(tmp_path):
+    (line,) = documented("server")
+
+    def launch(config):
+        return [sys.executable, *words(line, **{"zoo.cfg": config})[1:]]
+
+    with Ensemble(tmp_path, [launch]) as ensemble:
+        assert ensemble.start_alone().mode() == "standalone"
+
+
+@pytest.mark.parametrize("suffix", [".md", ".zh.md"])
+def test_recipe_runs_on_real_servers_with_kazoo(suffix, cli, tmp_path):
+    (source,) = examples.blocks(f"docs/course/10-write-recipes{suffix}", "python")
+    source = source.replace(":2181", f":{cli.base_port}")
+    cli.up()
+    run(["labctl", "code", "new", "lock"], tmp_path, cli.environment)
+    assert run(["python", "-c", source], tmp_path) == "working\n"
+
+
+@contextmanager
+def in_background(command, cli, folder):
+    """Run a command that does not exit; yield a function that reads its output."""
+    log = cli.home.parent / "output.txt"
+    with log.open("w") as output:
+        process = subprocess.Popen(
+            command,
+            cwd=folder,
+            env=activated(cli.environment),
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            start_new_session=True,
+        )
+
+    def read():
+        assert process.poll() is None, log.read_text("utf-8")
+        return log.read_text("utf-8")
+
+    try:
+        yield read
+    finally:
+        if process.poll() is None:
+            os.killpg(process.pid, signal.SIGTERM)
+        process.wait()
+
+
+@pytest.mark.parametrize("line", documented("following"))
+def test_following_command_shows_new_events(line, cli, tmp_path):
+    cli.up()
+    with in_background(words(line), cli, tmp_path) as output:
+        wait_for(output, "the first lines")
+        before = len(output())
+        cli.ok("kill", "1")
+        wait_for(lambda: len(output()) > before, "lines about the kill")
+
+
+def served_page(line, cli, folder):
+    """Start a documented server on a loopback port of this test; return its page."""
+    port = cli.base_port + 390
+    command = words(line, **{"0.0.0.0": "127.0.0.1"})
+    if command[0] == "make":
+        command.append(f"ARGS=--port {port}")
+    else:
+        command += ["--port", str(port)]
+    address = f"http://127.0.0.1:{port}"
+    with in_background(command, cli, folder) as output:
+        wait_for(lambda: address in output(), "the link", output, within_s=600)
+        link = next(word for word in output().split() if word.startswith(address))
+        with build_opener(HTTPCookieProcessor()).open(link, timeout=60) as response:
+            return response.read().decode()
+
+
+@pytest.mark.parametrize("line", documented("web"))
+def test_web_command_serves_a_page(line, cli, tmp_path):
+    cli.up()
+    assert "<html" in served_page(line, cli, tmp_path)
+
+
+@pytest.mark.site
+@pytest.mark.parametrize("line", documented("site_served"))
+def test_site_is_served(line, cli):
+    assert "<html" in served_page(line, cli, ROOT)
+
+
+@pytest.mark.site
+@pytest.mark.parametrize("line", documented("site_written"))
+def test_site_is_written(line, cli, tmp_path):
+    (tmp_path / "folder").mkdir()
+    run(["labctl", "ex", "new", "ours"], tmp_path / "folder", cli.environment)
+    command = words(line)
+    run(command, tmp_path, cli.environment)
+    target = tmp_path / command[2]
+    page = target if target.is_file() else target / "index.html"
+    assert "<html" in page.read_text("utf-8")

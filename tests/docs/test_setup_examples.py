@@ -1,0 +1,98 @@
+"""Runs the documented commands that install labctl, and the steps for contributors."""
+
+import os
+import shutil
+import sysconfig
+import venv
+
+import pytest
+
+from tests.docs import examples
+from tests.docs.examples import documented, words
+from tests.docs.pages import ROOT
+from tests.docs.shell import run
+
+pytestmark = [pytest.mark.stories, pytest.mark.timeout(900)]
+
+
+@pytest.fixture
+def user(tmp_path):
+    """The environment of a user with an empty home, whose labs are simulated."""
+    inherited = {
+        name: value
+        for name, value in os.environ.items()
+        if not name.startswith(("LABCTL_", "XDG_", "PIPX_", "UV_TOOL_", "MAKE"))
+    }
+    return {
+        **inherited,
+        "HOME": str(tmp_path),
+        "SHELL": "/bin/bash",
+        "LABCTL_LANG": "en",
+        "LABCTL_RUNTIME": "sim",
+    }
+
+
+@pytest.mark.parametrize("line", documented("shell"))
+def test_shell_command_works_and_leaves_labctl_usable(line, user):
+    before = "make up" if line == "make down" else "true"
+    script = f"{before} && {line} && labctl version"
+    assert "quorumlab" in run(["bash", "-c", script], ROOT, user, typed="3\n\n\n")
+
+
+@pytest.mark.parametrize("line", documented("tool_install"))
+def test_tool_installer_provides_labctl(line, user, tmp_path):
+    run(words(line), ROOT, user)
+    assert "leader n2" in run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
+
+
+def test_uv_puts_its_tools_on_the_path(user, tmp_path):
+    (line,) = documented("tool_path")
+    run(words(line), tmp_path, user)
+    assert ".local/bin" in (tmp_path / ".bashrc").read_text()
+
+
+@pytest.mark.parametrize("line", documented("pip_install"))
+def test_pip_installs_into_a_new_environment(line, tmp_path):
+    """The new environment sees our dependencies, so that pip need not fetch them."""
+    venv.create(tmp_path)
+    packages = next(tmp_path.glob("lib/*/site-packages"))
+    (packages / "ours.pth").write_text(sysconfig.get_path("purelib"))
+    output = run([tmp_path / "bin/python", "-m", *words(line)], ROOT)
+    if "." in line:
+        assert (tmp_path / "bin/labctl").exists()
+    else:
+        assert f"already satisfied: {line.split()[-1]}" in output
+
+
+def test_pip_builds_the_wheel_for_the_grading_workflow(tmp_path):
+    (line,) = documented("pip_wheel")
+    run(words(line, **{"PATH-TO-QUORUMLAB": ROOT}), tmp_path)
+    assert len(list(tmp_path.glob("tools/quorumlab-*.whl"))) == 1
+
+
+@pytest.mark.parametrize("line", documented("developer"))
+def test_developer_command_works(line):
+    """Nothing is rewritten, and two seeds stand for 500."""
+    command = [word for word in words(line, **{"499": 1}) if word != "--rewrite"]
+    environment = {**os.environ, "QUORUMLAB_SAMPLE": ""}
+    assert run(command, ROOT, environment)
+
+
+def test_contributing_diffs_add_a_command_and_a_log_cause(user, tmp_path):
+    copy = tmp_path / "copy"
+    for package in ("labctl", "node", "simulator", "conf"):
+        shutil.copytree(ROOT / package, copy / package)
+    for diff in examples.blocks("CONTRIBUTING.md", "diff"):
+        for part in f"\n{diff}".split("\n # ")[1:]:
+            name, *lines = part.splitlines()
+            assert (copy / name).exists(), name
+            with (copy / name).open("a", encoding="utf-8") as file:
+                file.writelines(f"{line[1:]}\n" for line in ["", *lines])
+
+    def labctl(*args):
+        return run(["python", "-m", "labctl", *args], copy, user)
+
+    labctl("up")
+    assert labctl("where").strip().endswith("labs/default")
+    assert "显示实验的文件在哪里" in labctl("where", "--help", "--lang", "zh")
+    assert "set back by 70 ms" in labctl("explain", "Time went back by 70 ms")
