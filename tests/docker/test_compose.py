@@ -124,4 +124,4 @@ def test_documented_project_name_selects_the_volumes(
     variable, name = assignment.split("=")
     project.variables[variable] = unique = f"{name}-test-{os.getpid()}"
     project.run(*arguments, "-d", "zoo1")
-    assert f"{unique}_zoo1" in engine.everything()
+    assert f"{unique}_zoo1" in engine.resource_ids()
