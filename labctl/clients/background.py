@@ -6,7 +6,6 @@ file several times a second and exits once it is removed, as `down` does.
 
 import contextlib
 import json
-import os
 from collections.abc import Callable, Coroutine, Iterator, Sequence
 from functools import partial
 from pathlib import Path
@@ -69,7 +68,7 @@ def registered(folder: Path, what: str, detail: str, name: str = "") -> Iterator
     """Create this client's status file, and remove it when the client is done."""
     path = status_path(folder, what, name or clock.token(3))
     path.parent.mkdir(parents=True, exist_ok=True)
-    pid = 0 if clock.virtual() else os.getpid()
+    pid = clock.current().pid()
     identity = {"pid": pid, "started": pid and start_time(pid), "since": clock.now_ms()}
     write_atomically(
         path, json.dumps({**identity, "what": what, "detail": detail}).encode()

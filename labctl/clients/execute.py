@@ -161,8 +161,7 @@ def zxid_text(result: CommandResult) -> Text:
 
 def has_planted_bug() -> bool:
     """Return whether the servers are known not to follow the protocol."""
-    simulated = clock.virtual()
-    return simulated is not None and simulated.world.monitor is not None
+    return clock.current().monitor() is not None
 
 
 def _format_stat(call: Call) -> str:

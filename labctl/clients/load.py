@@ -154,7 +154,7 @@ class _LoadRunner:
     async def run(self, save: Callable[[], None]) -> None:
         """Run the clients until the time is up, Ctrl-C, or the status file is gone."""
         interrupted = asyncio.Event()
-        if not clock.virtual():
+        if clock.current().pid():  # only a real process gets signals
             on_stop_signal(lambda _signal: interrupted.set())
         endpoints = addresses(self.lab, self.lab.topology.sids)
         clients = []

@@ -55,8 +55,7 @@ def shell(
 
 
 def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
-    if simulated := clock.virtual():
-        simulated.typed.append(line)
+    clock.current().record_input(line)
     if line == "help":
         lab.console.print(Text("data.sh.help"))
         return True

@@ -11,13 +11,14 @@ from labctl.cluster.admin import AdminClient, way_to
 from labctl.cluster.spent_faults import forget_spent, full_disk, unspent
 from labctl.cluster.status import NodeView, look, verdict, verdict_phrase
 from labctl.config.fault_ledger import Ledger, token
-from labctl.config.topology import SIM, Topology, load, save
+from labctl.config.topology import Topology, load, save
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.base import UP, Runtime
+from labctl.runtimes.registry import make_runtime, traits
 from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder, no_such_lab
 from labctl.system.lock import locked
@@ -170,8 +171,6 @@ class OpenLab:
 
     def changed_rule(self) -> QuorumRuleChanged | None:
         """Return the servers' quorum rule, if a planted bug has changed it."""
-        if self.topology.runtime != SIM:
-            return None
         from labctl.events.quorum_rule import recorded_rule  # it loads all events
 
         return recorded_rule(self.folder)
@@ -232,7 +231,8 @@ class OpenLab:
 
 def known(name: str, folder: Path) -> Topology | None:
     """Return the lab's description, from its folder or else from the engine."""
-    if (topology := load(folder)) is not None or default_runtime() == SIM:
+    topology = load(folder)
+    if topology or not traits(default_runtime()).leaves_resources:
         return topology
     from labctl.cluster.recovery import recovered  # the docker SDK: 270 ms
 
@@ -246,29 +246,6 @@ def open_lab(name: str, console: Console) -> OpenLab:
     if topology is None:
         raise no_such_lab(name)
     return OpenLab.at(topology, folder, console)
-
-
-def make_runtime(topology: Topology, folder: Path) -> Runtime:
-    """Return the runtime that the lab was made for."""
-    if topology.runtime == "docker":
-        from labctl.runtimes.docker import DockerRuntime  # 270 ms
-
-        return DockerRuntime(topology, folder)
-    if topology.runtime == "swarm":
-        from labctl.runtimes.swarm import SwarmRuntime
-
-        return SwarmRuntime(topology, folder)
-    if topology.runtime == "kubernetes":
-        from labctl.runtimes.kubernetes import KubernetesRuntime
-
-        return KubernetesRuntime(topology, folder)
-    if topology.runtime == SIM:
-        from labctl.runtimes.sim import SimRuntime
-
-        return SimRuntime(topology, folder)
-    from labctl.runtimes.process import ProcessRuntime  # psutil
-
-    return ProcessRuntime(topology, folder)
 
 
 @contextmanager

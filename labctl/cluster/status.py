@@ -6,13 +6,14 @@ from typing import NamedTuple
 from labctl.cluster import probe
 from labctl.cluster.admin import TIMEOUT_S, way_to
 from labctl.config.selectors import SelectableNode
-from labctl.config.topology import SIM, Node, Topology
+from labctl.config.topology import Node, Topology
 from labctl.events.lab_events import QuorumRuleChanged
 from labctl.events.quorum import Quorum, rule_text
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.results import NodeStatus, Status
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
+from labctl.runtimes.registry import traits
 from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.groups import Groups, parse_groups
 from node.zxid import show
@@ -77,7 +78,7 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     if node.sid in topology.java and run.condition == UP:
         return NodeView(node, run, probe.ask_words(node, TIMEOUT_S))  # a cold JVM
     answer = probe.ask(node, way_to(runtime))
-    if topology.runtime == SIM:  # it has no port that a stranger could hold
+    if not traits(topology.runtime).has_ports:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
         foreign = node.host == LOOPBACK and not topology.forwarded
@@ -173,7 +174,7 @@ def _under_changed_rule(
 
 def connect_phrase(topology: Topology) -> Text:
     """Say how a client reaches the lab."""
-    if topology.runtime == SIM:
+    if not traits(topology.runtime).has_ports:
         return Text("sim.connect")
     return Text("connect", {"string": topology.connection})
 

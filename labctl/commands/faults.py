@@ -36,7 +36,7 @@ Count = Annotated[int, Option(min=0)]
 Skip = Annotated[int, Option(min=0)]
 
 
-@fault_command("labctl kill leader", common=4, page_args=(PAGE_NODE,))
+@fault_command("labctl kill leader", common=4, page_args=(PAGE_NODE,), stops_nodes=True)
 def kill(ctx: Context, targets: Targets) -> None:
     """Kill nodes with SIGKILL."""
     from labctl.lifecycle import change
@@ -105,7 +105,7 @@ def resume(ctx: Context, targets: Targets) -> None:
         change.resume(lab, targets)
 
 
-@fault_command("labctl crash 2")
+@fault_command("labctl crash 2", stops_nodes=True)
 def crash(
     ctx: Context,
     targets: Targets,

@@ -158,7 +158,7 @@ def start(ctx: Context, targets: Targets, together: Together = None) -> None:
         change.start(lab, targets, together=bool(together))
 
 
-@lifecycle("labctl stop 3")
+@lifecycle("labctl stop 3", stops_nodes=True)
 def stop(ctx: Context, targets: Targets) -> None:
     """Stop nodes with SIGTERM."""
     from labctl.lifecycle import change

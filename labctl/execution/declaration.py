@@ -51,6 +51,7 @@ class Command:
     page_args: tuple[str, ...] | None = None
     unattended: bool = True  # False: it may write files or never end
     reveals_outcome: bool = True  # a prediction that follows it is too late
+    stops_nodes: bool = False  # its targets are down afterwards
     # How `grade --rerun` repeats it: as it was given, from its events, or not at all.
     rerun: Literal["given", "events", "never"] = "given"
     name: str = ""
@@ -76,6 +77,17 @@ class Command:
     def changes_lab(self) -> bool:
         """Whether it can change what the lab records."""
         return self.access in (Access.CHANGE, Access.REWIND)
+
+    @cached_property
+    def takes_nodes(self) -> bool:
+        """Whether it changes the nodes that its arguments select."""
+        selects = any(p.positional and p.label == "NODES" for p in self.params)
+        return selects and self.changes_lab
+
+    @cached_property
+    def takes_links(self) -> bool:
+        """Whether its arguments select links, or groups of nodes."""
+        return any(param.label in ("LINK|CLIENT", "GROUPS") for param in self.params)
 
     @property
     def scriptable(self) -> bool:
@@ -111,6 +123,11 @@ def all_commands() -> dict[str, Command]:
 
     load()
     return _DECLARED
+
+
+def names_of(has_trait: Callable[[Command], bool]) -> set[str]:
+    """Return the names of the commands that have a trait."""
+    return {name for name, declared in all_commands().items() if has_trait(declared)}
 
 
 def subcommands(group: str = "") -> dict[str, Command]:

@@ -87,12 +87,13 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
     simulation = simulation_of(ctx)
     with simulation.locked(ctx.command.name):
         try:
-            script = new or read_script(simulation.folder)
+            script: Script | None = new or read_script(simulation.folder)
         except LabError:
             if ctx.command.name != "down":  # a damaged lab can still be removed
                 raise
-            script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
-        if script.rules and ctx.command.name == "down":  # the code may be gone
+            script = None
+        if script is None or (script.rules and ctx.command.name == "down"):
+            # The script or the student's code may be gone.
             script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
         monitored = script.bug or script.rules
         with _printing_verdicts(ctx) if monitored else nullcontext():

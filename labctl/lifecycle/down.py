@@ -6,7 +6,7 @@ from labctl.clients.background import stop_all as end_helpers
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.resources import Inventory, find
 from labctl.cluster.runs import archive_lab, run_id
-from labctl.config.topology import SIM, Topology, load
+from labctl.config.topology import Topology, load
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import NodeEnded
@@ -15,6 +15,7 @@ from labctl.lifecycle.prune import clear, consents, print_resources, tidy
 from labctl.lifecycle.up import end_all
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
+from labctl.runtimes.registry import traits
 from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import locked
 
@@ -32,14 +33,15 @@ def down(name: str, console: Console, *, sure: bool) -> None:
             lock.remove()
     if topology is None:
         _remove_orphans(name, console, sure=sure)
-    elif gone and topology.runtime != SIM:
+    elif gone and traits(topology.runtime).leaves_resources:
         _remove_superseded(folder, console)
     tidy()
 
 
 def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     """Remove resources that carry the lab's name but have lost their folder."""
-    inventory = Inventory(()) if default_runtime() == SIM else find(name)
+    possible = traits(default_runtime()).leaves_resources
+    inventory = find(name) if possible else Inventory(())
     for unasked in inventory.unasked:
         console.print(unasked)
     resources = inventory.left_over()

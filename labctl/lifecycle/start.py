@@ -38,8 +38,7 @@ def start_nodes(
 
 def _stalled_by_bug() -> bool:
     """Return whether a verdict explains the wait; more nodes may still end it."""
-    simulated = clock.virtual()
-    monitor = simulated.world.monitor if simulated else None
+    monitor = clock.current().monitor()
     return monitor is not None and "stalled" in monitor.verdicts
 
 

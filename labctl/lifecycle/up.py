@@ -11,7 +11,7 @@ from labctl.cluster.lab import OpenLab, known, open_lab
 from labctl.cluster.status import NodeView, connect_phrase, verdict
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
-from labctl.config.topology import MAX_NODES_UNCONFIRMED, SIM, LabSpec, Topology
+from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
@@ -20,6 +20,7 @@ from labctl.i18n.text import Text
 from labctl.lifecycle.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
 from labctl.runtimes.java.choice import choose, runtime_for
+from labctl.runtimes.registry import place, traits
 from labctl.system import clock
 from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder
@@ -39,7 +40,7 @@ def up(
     """
     folder = lab_folder(name)
     with locked(folder, "up"):
-        local = spec.runtime in ("process", SIM)
+        local = traits(spec.runtime).local
         existing = plans.load(folder) if local else known(name, folder)
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
@@ -123,8 +124,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
 
         refuse_faults(console, matches(spec.config))
         topology = adopt(spec, name, folder)
-        if spec.runtime == SIM:
-            topology = _simulated(topology, folder)
+        topology = topology._replace(runtime=spec.runtime or topology.runtime)
         if others := plans.differences(spec, topology):
             _print_differences(others, console)
             flags = ", ".join(f"--{other.params['flag']}" for other in others)
@@ -133,31 +133,21 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
         spec = spec._replace(runtime=spec.runtime or runtime_for(spec.impl or ()))
         runtime = _choose_runtime(spec, console)
         topology = plans.plan(spec, name, runtime, folder)
-        if runtime in plans.CONTAINERS:
-            topology = _with_engine(topology)
-    topology = choose(topology, spec.impl or ())
+    topology = choose(place(topology, folder), spec.impl or ())
     if topology.runtime == "process":
         find(os.getpid())  # if we cannot see processes, we could never stop these
     plans.check_ports(topology)
     return OpenLab.at(topology, folder, console)
 
 
-def _simulated(topology: Topology, folder: Path) -> Topology:
-    """Return the lab of these files in virtual time; their own data stay untouched."""
-    nodes = tuple(
-        node._replace(data_dir=str(folder / f"n{node.sid}" / "data"), owns_data=True)
-        for node in topology.nodes
-    )
-    return topology._replace(runtime=SIM, nodes=nodes)
-
-
 def again(name: str, console: Console, *, together: bool) -> None:
     """Replay a simulated lab's `up`, using the topology in its folder."""
     lab = open_lab(name, console)
-    if clock.monotonic():
-        _converge(lab, LabSpec(), together=together)
-    else:
+    is_first_command = clock.monotonic() == 0
+    if is_first_command:
         _bring_up(lab, fresh=True, together=together)
+    else:
+        _converge(lab, LabSpec(), together=together)
 
 
 def _print_differences(differences: Sequence[Text], console: Console) -> None:
@@ -166,29 +156,9 @@ def _print_differences(differences: Sequence[Text], console: Console) -> None:
         (console.remark if console.quiet else console.print)(difference)
 
 
-def _with_engine(topology: Topology) -> Topology:
-    """Fill in the lab's engine, and the hosts on which its ports are published."""
-    if topology.runtime == "kubernetes":
-        if topology.dynamic:
-            raise LabError.of("cluster.static", USAGE)
-        from labctl.runtimes import cluster
-
-        return topology._replace(engine=cluster.connect().place)
-    from labctl.runtimes import engine
-
-    host = engine.address()
-    nodes = tuple(node._replace(host=host) for node in topology.nodes)
-    topology = topology._replace(nodes=nodes, engine=engine.endpoint())
-    if topology.runtime != "swarm":
-        return topology
-    from labctl.runtimes.swarm import spread
-
-    return spread(topology)
-
-
 def _choose_runtime(spec: LabSpec, console: Console) -> str:
     """Return the requested runtime, else Docker if it works, else processes."""
-    if spec.runtime in ("process", "kubernetes", SIM):
+    if spec.runtime and (traits(spec.runtime).local or spec.runtime == "kubernetes"):
         return spec.runtime
     from labctl.runtimes import engine
 
@@ -235,19 +205,21 @@ def _print_plan(lab: OpenLab, *, together: bool) -> None:
     how = "plan.together" if together else "plan.order"
     key = "plan.observers" if topology.observers else "plan"
     console.print(Text(key, {**params, "how": Text(how, params)}))
-    for node in topology.nodes if topology.files and console.level != BRIEF else ():
-        params = {
-            "sid": node.sid,
-            "file": _relative(topology.files[node.sid]),
-            "data": node.data_dir,
-        }
-        key = "plan.mapped" if node.owns_data else "plan.kept"
-        console.print(Text(key, params))
-    if not topology.files and console.level != BRIEF:
+    is_detailed = console.level != BRIEF
+    if is_detailed and topology.files:
+        _print_files(topology, console)
+    elif is_detailed:
         console.print(Text("plan.timing", params))
     _print_java(topology, console)
     if len(topology.voters) % 2 == 0:
         console.print(Text("plan.even", {"n": len(topology.voters)}))
+
+
+def _print_files(topology: Topology, console: Console) -> None:
+    for node in topology.nodes:
+        file = _relative(topology.files[node.sid])
+        params = {"sid": node.sid, "file": file, "data": node.data_dir}
+        console.print(Text("plan.mapped" if node.owns_data else "plan.kept", params))
 
 
 def _relative(path: str) -> str:

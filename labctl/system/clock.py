@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 if TYPE_CHECKING:
     from simulator.lab.machine import VirtualMachine
+    from simulator.lab.monitored import Monitor
 
 T = TypeVar("T")
 Runner = Callable[[Coroutine[Any, Any, Any]], Any]
@@ -19,6 +20,17 @@ Runner = Callable[[Coroutine[Any, Any, Any]], Any]
 
 class Clock:
     """The real clock."""
+
+    def monitor(self) -> "Monitor | None":
+        """Return the monitor of simulated servers whose rules were changed."""
+        return None
+
+    def record_input(self, line: str) -> None:
+        """Note a line that a command has read, if the command may be replayed."""
+
+    def pid(self) -> int:
+        """Return the id of the process in which clients run; 0 if it is simulated."""
+        return os.getpid()
 
     def now_ms(self) -> float:
         """Return the milliseconds since 1970."""
@@ -72,6 +84,18 @@ class VirtualClock(Clock):
         self.world = world
         self.typed: list[str] = []
         self.files: dict[str, str] = {}
+
+    def monitor(self) -> "Monitor | None":
+        """Return the simulation's monitor."""
+        return self.world.monitor
+
+    def record_input(self, line: str) -> None:
+        """Keep the line for the lab's script."""
+        self.typed.append(line)
+
+    def pid(self) -> int:
+        """Return 0."""
+        return 0
 
     def now_ms(self) -> float:
         """Return the virtual time."""

@@ -11,6 +11,7 @@ from labctl.classroom.journal import StepBegan, StepDone, events_of
 from labctl.classroom.scoring.marking import Window
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.events.lab_events import FaultSet, LabOpened, NodeEnded, VerbGiven
+from labctl.execution.declaration import names_of
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from labctl.system.durations import parse_duration_ms
@@ -24,7 +25,6 @@ from node.events import (
 from node.fault_events import ReplyLost, RequestLost
 
 _DOWN_COMMAND = ("labctl", "down", "--yes")
-_STOP_COMMANDS = ("kill", "stop", "crash")
 
 
 class Obstacle(NamedTuple):
@@ -71,7 +71,7 @@ def obstacle(
     ]
     if down := _unplanned_down_nodes(window, [*earlier, *commands]):
         start = ("labctl", "start", *map(str, down))
-        untouched = all(act.verb in _STOP_COMMANDS for act in step_progress.stray)
+        untouched = all(act.verb in _stop_commands() for act in step_progress.stray)
         repair = (
             [start, *step_progress.left] if step_progress.left and untouched else []
         )
@@ -144,7 +144,7 @@ def _unplanned_down_nodes(
     window: Window, commands: Sequence[Command]
 ) -> tuple[int, ...]:
     """Return the servers that are down although no command asks for it."""
-    planned = [command for command in commands if command[1] in _STOP_COMMANDS]
+    planned = [command for command in commands if command[1] in _stop_commands()]
     named = {sid for command in planned for sid in actions_of(command)[0].nodes}
     roles = {word for command in planned for word in command}
     stopped: set[int] = set()
@@ -154,7 +154,7 @@ def _unplanned_down_nodes(
             case LeaderEstablished():
                 leader = record.node
             case VerbGiven(verb=verb, words=words, nodes=nodes) if (
-                verb in _STOP_COMMANDS
+                verb in _stop_commands()
             ):
                 by_role = set(words) <= roles or (
                     "leader" in roles and nodes == (leader,)
@@ -188,3 +188,7 @@ def _deviation(step_progress: Progress) -> Obstacle:
     if changes:
         return Obstacle(Text("blocked.skipped", {"command": join_command(command)}))
     return Obstacle(Text("blocked.remaining"), step_progress.left)
+
+
+def _stop_commands() -> set[str]:
+    return names_of(lambda command: command.stops_nodes)

@@ -1,16 +1,16 @@
 """Compares a step's suggested commands with the recorded actions."""
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import takewhile
 from typing import NamedTuple
 
 from labctl.events.lab_events import ClientDid, RecipeDone, VerbGiven
+from labctl.execution.declaration import Access, names_of
 from node.events import Record
 
 Command = Sequence[str]  # the arguments, starting with `labctl`
 
-NODE_COMMANDS = ("kill", "stop", "start", "restart", "pause", "resume", "crash", "wipe")
-_OTHER_COMMANDS = "up partition cut hold delay heal send add remove".split()
 _CLIENT_OPERATIONS = ("create", "set", "get", "sync")
 
 
@@ -62,29 +62,36 @@ def actions_of(command: Command) -> list[Action]:
     _, verb, *words = command
     if verb in ("do", "call"):
         return [act for line in words for act in _client_actions(line)]
-    numbers = [
-        number
-        for word in words
-        for number in re.findall(r"(?:^|,)n?(\d+)(?=,|$)", word)
-    ]
     if verb == "recipe":
         how = "bad" if "--bad" in words else "good"
         return [
-            Action(verb, f"lock --{how} --clients {number}") for number in numbers[:1]
+            Action(verb, f"lock --{how} --clients {number}")
+            for number in _numbers(words)[:1]
         ]
-    if verb in NODE_COMMANDS:
-        return [Action(verb, nodes=tuple(sorted(map(int, numbers))))]
-    return [Action(verb)] if verb in _OTHER_COMMANDS else []
+    if verb in _node_commands():
+        targets = takewhile(lambda word: not word.startswith("--"), words)
+        return [Action(verb, nodes=tuple(sorted(_numbers(targets))))]
+    recorded = names_of(lambda c: c.access is Access.CHANGE and c.reveals_outcome)
+    return [Action(verb)] if verb in recorded else []
+
+
+def _numbers(words: Iterable[str]) -> list[int]:
+    return [int(n) for n in re.findall(r"(?:^|,)n?(\d+)(?=,|$)", ",".join(words))]
+
+
+def _node_commands() -> set[str]:
+    return names_of(lambda command: command.takes_nodes)
 
 
 def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
+    node_commands = _node_commands()
     for record in records:
         match record.event:
             case VerbGiven(verb="do", words=words):
                 if "--async" in words:
                     yield from _client_actions(words[-1])
             case VerbGiven(verb=verb, nodes=nodes) if verb != "down":
-                yield Action(verb, nodes=nodes if verb in NODE_COMMANDS else ())
+                yield Action(verb, nodes=nodes if verb in node_commands else ())
             case ClientDid(client="do" | "call" | "sh") as operation:
                 yield from _client_actions(
                     f"{operation.op} {operation.path} {operation.value}"

@@ -16,14 +16,12 @@ from labctl.events.lab_events import (
     NodeWiped,
     VerbGiven,
 )
+from labctl.execution.declaration import names_of
 from labctl.faults.client_targets import is_client_target
 from node.events import Record
 
 NODES_MAX = 9
-MOVES = ("kill", "stop", "start", "restart", "pause", "resume", "crash", "remove")
 _FLAGS = ("--together", "--dynamic", "--observer", "--patient", "--torn-tail")
-_LINKS = ("partition", "cut", "hold", "delay")
-_IMPLIED = ("chaos", "wipe", "disk", "clock")  # by the commands and events that follow
 _WRONG_VERSION = 2**31 - 2  # no znode has it, so a refused write is refused again
 
 
@@ -105,7 +103,9 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
                 raise ValueError(len(cluster.peers))
             shape = ("--nodes", str(voters), "--observers", str(observers))
             return ("up", *shape, *_flags(words))
-        case VerbGiven(verb=verb, words=words) if verb in (*MOVES, "add"):
+        case VerbGiven(verb="chaos" | "wipe" | "disk" | "clock"):
+            return ()  # the events that follow say more
+        case VerbGiven(verb=verb, words=words) if verb == "add" or on_nodes(verb):
             return (verb, *_flags(words))
         case VerbGiven(
             verb="do" | "reconfig" | "step" | "deliver" as verb, words=words
@@ -118,6 +118,15 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
             return (verb, *line.replace("--lose", "--out-of-model --lose").split())
         case VerbGiven(verb="heal", words=words):
             return ("heal", words[0] if len(words) == 1 else "--all")
+        case VerbGiven(verb=verb):
+            return (verb,)
+        case _:
+            return _fault_words(event)
+
+
+def _fault_words(event: Any) -> tuple[str, ...]:
+    """Return the command behind a fault's event; () if there is none."""
+    match event:
         case FaultHealed(fault, "time-up"):  # of a pause; the others have their --for
             return ("heal", fault)
         case FaultSet(kind="disk" | "clock" as kind, detail=detail, for_ms=for_ms):
@@ -126,15 +135,20 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
             return (kind, f"--{setting}" if kind == "disk" else setting, *limit)
         case NodeWiped(_, what):
             return ("wipe", "--what", what, "--out-of-model")
-        case VerbGiven(verb=verb) if verb not in _IMPLIED:
-            return (verb,)
         case _:
             return ()
 
 
+def on_nodes(verb: str) -> bool:
+    """Return whether the command's arguments select nodes."""
+    return verb in names_of(lambda command: command.takes_nodes)
+
+
 def on_links(verb: str, words: Sequence[str]) -> bool:
     """Return whether the command's arguments name links."""
-    return verb in _LINKS or (verb == "heal" and "-" in "".join(words))
+    if verb == "heal":  # or a fault's id
+        return "-" in "".join(words)
+    return verb in names_of(lambda command: command.takes_links)
 
 
 def _flags(words: Sequence[str]) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from labctl.classroom.attempts.commands import given_commands
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_allowed
 from labctl.classroom.exercises.exercise import Exercise
-from labctl.classroom.grader.decoder import MOVES, Decoder, ReplayEntry, on_links
+from labctl.classroom.grader.decoder import Decoder, ReplayEntry, on_links, on_nodes
 from labctl.classroom.journal import (
     AttemptPaused,
     AttemptResumed,
@@ -223,7 +223,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     if entry.stdin is not None:
         return _retargeted(entry.words, swap)
     nodes = [str(swap.get(sid, sid)) for sid in entry.nodes]
-    if verb in (*MOVES, "wipe", "disk", "clock"):
+    if on_nodes(verb):
         return [verb, *nodes, *words]
     if verb == "add":  # a newcomer had no role
         return [verb, *map(str, entry.nodes), *words]

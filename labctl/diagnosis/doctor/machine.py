@@ -12,13 +12,13 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from labctl.cluster.lab import make_runtime
 from labctl.cluster.resources import LEFT_OVER, find, of_home, ownership
 from labctl.config.topology import Topology, load
 from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN
+from labctl.runtimes.registry import make_runtime
 from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder, lab_names
 from labctl.system.ports import describe_listener, is_port_in_use

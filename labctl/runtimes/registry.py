@@ -1,0 +1,80 @@
+"""The runtimes by name, and how they differ before a lab is open."""
+
+from pathlib import Path
+from typing import NamedTuple
+
+from labctl.config.topology import CONTAINERS, SIM, Topology
+from labctl.errors import USAGE, LabError
+from labctl.runtimes.base import Runtime
+
+
+class Traits(NamedTuple):
+    """What callers need to know of a runtime; the defaults describe containers."""
+
+    local: bool = False  # it needs no engine, and a lab is known by its folder alone
+    has_ports: bool = True  # other programs can connect, or can take a node's port
+    leaves_resources: bool = True  # processes or containers may outlive the folder
+
+
+_TRAITS = {
+    "process": Traits(local=True),
+    SIM: Traits(local=True, has_ports=False, leaves_resources=False),
+}
+
+
+def traits(runtime: str | None) -> Traits:
+    """Return the traits of a runtime; one that is not chosen yet may be containers."""
+    return _TRAITS.get(runtime or "", Traits())
+
+
+def make_runtime(topology: Topology, folder: Path) -> Runtime:
+    """Return the runtime that the lab was made for."""
+    if topology.runtime == "docker":
+        from labctl.runtimes.docker import DockerRuntime  # 270 ms
+
+        return DockerRuntime(topology, folder)
+    if topology.runtime == "swarm":
+        from labctl.runtimes.swarm import SwarmRuntime
+
+        return SwarmRuntime(topology, folder)
+    if topology.runtime == "kubernetes":
+        from labctl.runtimes.kubernetes import KubernetesRuntime
+
+        return KubernetesRuntime(topology, folder)
+    if topology.runtime == SIM:
+        from labctl.runtimes.sim import SimRuntime
+
+        return SimRuntime(topology, folder)
+    from labctl.runtimes.process import ProcessRuntime  # psutil
+
+    return ProcessRuntime(topology, folder)
+
+
+def place(topology: Topology, folder: Path) -> Topology:
+    """Adapt a planned lab to its runtime: its engine, its hosts, its data folders."""
+    if topology.runtime == SIM:  # it leaves the data of adopted files untouched
+        nodes = tuple(
+            node._replace(
+                data_dir=str(folder / f"n{node.sid}" / "data"), owns_data=True
+            )
+            for node in topology.nodes
+        )
+        return topology._replace(nodes=nodes)
+    if topology.runtime not in CONTAINERS:
+        return topology
+    if topology.runtime == "kubernetes":
+        if topology.dynamic:
+            raise LabError.of("cluster.static", USAGE)
+        from labctl.runtimes import cluster
+
+        return topology._replace(engine=cluster.connect().place)
+    from labctl.runtimes import engine
+
+    host = engine.address()
+    nodes = tuple(node._replace(host=host) for node in topology.nodes)
+    topology = topology._replace(nodes=nodes, engine=engine.endpoint())
+    if topology.runtime != "swarm":
+        return topology
+    from labctl.runtimes.swarm import spread
+
+    return spread(topology)
