@@ -1,10 +1,13 @@
 """`labctl sessions` and `labctl watches`, from every node's AdminServer."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.console.console import Console
+from labctl.faults.active import Fault
+from labctl.faults.client_targets import ALL_CLIENTS
 from labctl.i18n.text import Text
 from labctl.results import Json, Result
 from node.zxid import show
@@ -76,6 +79,12 @@ class SessionList(Result):
     """The open sessions."""
 
     sessions: list[SessionInfo]
+    faults: Sequence[Fault]
+
+    def is_isolated(self, info: SessionInfo) -> bool:
+        """Return whether a fault lets nothing pass between this client and a server."""
+        targets = (info.session, ALL_CLIENTS)
+        return any(f.kind == "isolate" and f.detail in targets for f in self.faults)
 
     def show(self, console: Console) -> None:
         """Print one row for each session."""
@@ -88,6 +97,8 @@ class SessionList(Result):
         not_connected = console.text(Text("data.sessions.nowhere"))
         for info in self.sessions:
             node = f"n{info.node}" if info.node else not_connected
+            if self.is_isolated(info):
+                node = console.text(Text("data.sessions.isolated", {"node": node}))
             ephemerals = " ".join(info.ephemerals) or "-"
             table.add_row(info.session, f"{info.timeout_ms} ms", node, ephemerals)
         console.show(table)
@@ -95,7 +106,8 @@ class SessionList(Result):
 
     def document(self, console: Console) -> Json:
         """Return the sessions."""
-        return {"sessions": [session._asdict() for session in self.sessions]}
+        rows = [{**s._asdict(), "isolated": self.is_isolated(s)} for s in self.sessions]
+        return {"sessions": rows}
 
 
 @dataclass

@@ -95,7 +95,7 @@ def version(ctx: Context) -> None:
     ctx.console.raw(f"labctl {VERSION}")
 
 
-@admin("labctl help kill", name="help", json=False)
+@admin("labctl help kill", name="help")
 def help_command(
     ctx: Context,
     subject: Annotated[
@@ -106,11 +106,11 @@ def help_command(
         ),
     ] = None,
     everything: Annotated[bool, Option("--all -a")] = False,
-) -> None:
+) -> Result:
     """Show the help of a command or a topic, or list all commands."""
     from shutil import get_terminal_size
 
-    from labctl.execution.help import show_help, show_page, topic_page
+    from labctl.execution.help import HelpPage, help_page, topic_page
     from labctl.execution.parser import find_command
 
     name = " ".join(subject or ())
@@ -119,6 +119,5 @@ def help_command(
         ctx.warn_unused(name, "everything")
     if name in TOPICS or (everything and not name):
         topics = [name] if name else TOPICS
-        show_page(topic_page(topics, lang, get_terminal_size().columns))
-    else:
-        show_help(find_command(name) if name else None, lang)
+        return HelpPage(topic_page(topics, lang, get_terminal_size().columns))
+    return HelpPage(help_page(find_command(name) if name else None, lang))

@@ -181,7 +181,6 @@ def ex_submit(
 @command(
     "labctl ex present kill-leader --web",
     name="ex present",
-    json=False,
     needs_machine=lambda values: values["web"],
 )
 def ex_present(
@@ -203,6 +202,8 @@ def ex_present(
     if file:
         ctx.refuse_options("slides.file-only", "web", "host", "port", "folder")
         show.write(show.prepare(name, variant, None), file, ctx.console)
+    elif ctx.console.quiet:
+        raise LabError.of("json.interactive", USAGE, command="ex present")
     elif web or is_lesson(name) or ctx.given_flags("host", "port"):
         slides = show.prepare(name, variant, folder)
         show.serve(slides, host, port, ctx.console, again=again)
@@ -241,7 +242,6 @@ def ex_lint(
 @command(
     "labctl grade submissions/ --format csv",
     topic="learn",
-    json=False,
     needs_machine=lambda values: values["run_code"],
 )
 def grade(

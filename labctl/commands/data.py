@@ -106,8 +106,10 @@ def tree(
 def sessions(ctx: Context) -> Result:
     """Show the sessions."""
     from labctl.clients.sessions import SessionList, sessions
+    from labctl.faults.active import faults
 
-    return SessionList(sessions(ctx.open_lab()))
+    lab = ctx.open_lab()
+    return SessionList(sessions(lab), faults(lab))
 
 
 @client("labctl watches", access=Access.QUERY)

@@ -87,9 +87,7 @@ def why(
     return Explanation(timeline.recording.name, explanations, remarks)
 
 
-@inspecting(
-    "labctl export --format html -o story.html", common=9, json=False, unattended=False
-)
+@inspecting("labctl export --format html -o story.html", common=9, unattended=False)
 def export(
     ctx: Context,
     run: RecordingArgument = "",
@@ -125,9 +123,7 @@ def export(
         save(file, drawing, ctx.console)
 
 
-@inspecting(
-    "labctl watch --columns", json=False, access=Access.STATUS, unattended=False
-)
+@inspecting("labctl watch --columns", access=Access.STATUS, unattended=False)
 def watch(
     ctx: Context,
     columns: bool = False,
@@ -141,6 +137,8 @@ def watch(
     from labctl.events.topics import PHASE, TOPICS
     from labctl.reports.watch import Watch
 
+    if ctx.console.quiet:
+        ctx.refuse_options("json.and-format", "web", "columns")
     if web and ctx.caller.sandbox and ctx.has_lab:
         ctx.console.print(Text("sim.watch"))
         return

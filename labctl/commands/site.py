@@ -11,9 +11,7 @@ from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
 
 
-@command(
-    "labctl site --serve", topic="learn", json=False, needs_machine=lambda _values: True
-)
+@command("labctl site --serve", topic="learn", needs_machine=lambda _values: True)
 def site(
     ctx: Context,
     folder: Annotated[Path | None, Argument()] = None,
@@ -31,6 +29,8 @@ def site(
     from labctl.web.serve import Address
 
     console = ctx.console
+    if console.quiet:
+        ctx.refuse_options("json.endless", "serves")
     if not serves and (folder is None or host or port):
         key = "site.unserved" if host or port else "site.nowhere"
         raise LabError.of(key, USAGE, "site.nowhere.hint")

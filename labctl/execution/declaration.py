@@ -20,9 +20,6 @@ H = TypeVar("H", bound=Handler)
 TOPICS = ("life", "break", "see", "time", "data", "learn", "admin")
 _DECLARED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
 
-_JSON_OPTION = Option("--json")
-_JSON = Param("json", _JSON_OPTION, bool, default=False, count=0)
-
 
 class Access(Enum):
     """What a command needs of its lab. This decides how a simulated lab runs it."""
@@ -43,7 +40,7 @@ class Command:
     topic: str = ""  # one of TOPICS; a subcommand has none
     access: Access = Access.NONE
     common: int = 0  # its place among the commands that `--help` shows first
-    json: bool = True  # False: it is interactive, or has formats of its own
+    json: bool = True  # False: it is interactive, and refuses --json
     real_only: bool = False  # it cannot run in the simulator
     # Given its values: whether it needs a real machine, which a browser is not.
     needs_machine: Callable[[Mapping[str, Any]], object] = lambda _values: False
@@ -61,12 +58,14 @@ class Command:
     def params(self) -> list[Param]:
         """Its own arguments and options."""
         params = params_of(self.handler) if self.handler else []
-        if not self.json:
-            return params
-        writes_file = any("-o" in param.flags for param in params)
-        flags = "--format" if writes_file else "--format --output -o"
-        option = one_of("text|json", flags)
-        return [*params, Param("format", option, str, "text", 1), _JSON]
+        own_flags = {flag for param in params for flag in param.flags}
+        if self.json and "--format" not in own_flags:
+            flags = "--format" if "-o" in own_flags else "--format --output -o"
+            params.append(Param("format", one_of("text|json", flags), str, "text", 1))
+        if "--json" not in own_flags:
+            option = Option("--json", hidden=not self.json)
+            params.append(Param("json", option, bool, default=False, count=0))
+        return params
 
     @property
     def help_key(self) -> str:

@@ -22,6 +22,8 @@ CHANGE_HOOKS: list[Callable[[Context, Callable[[], int]], int]] = []
 def execute(invocation: Invocation, caller: Caller) -> Outcome:
     """Record and run a parsed command; LabError if it fails."""
     ctx = Context(invocation, caller, run_command_line)
+    if not ctx.command.json and "json" in invocation.given:
+        raise LabError.of("json.interactive", USAGE, command=invocation.name)
     run = partial(_run_on_runtime, ctx)
     if ctx.command.changes_lab and not (caller.replaying or caller.restoring):
         for hook in CHANGE_HOOKS:
@@ -76,8 +78,8 @@ def _run_on_runtime(ctx: Context) -> int:
 def _call_handler(ctx: Context) -> int:
     assert ctx.command.handler is not None
     values = dict(ctx.invocation.values)
-    if ctx.command.json:  # the console takes care of these
-        del values["format"], values["json"]
+    for name in ("format", "json"):  # the console takes care of these
+        values.pop(name, None)
     return ctx.render(ctx.command.handler(ctx, **values))
 
 
@@ -90,9 +92,10 @@ def run_command_line(args: Sequence[str], caller: Caller) -> Outcome:
         invocation = parse(args)
         if not invocation.wants_help:
             return execute(invocation, caller)
-        from labctl.execution.help import show_help
+        from labctl.execution.help import help_page, show_page
 
-        show_help(invocation.command, usable_language(invocation.shared.lang))
+        lang = usable_language(invocation.shared.lang)
+        show_page(help_page(invocation.command, lang), caller.out or sys.stdout)
         return Outcome(DONE if invocation.shared.help else USAGE)
     except KeyboardInterrupt:
         return Outcome(INTERRUPTED)

@@ -1,16 +1,21 @@
 """The help pages, generated from the declarations."""
 
 import math
-import sys
 from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
 from pathlib import Path
 from shutil import get_terminal_size
+from typing import TYPE_CHECKING, TextIO
 
 from labctl.console.spans import Span, write_spans
 from labctl.execution.declaration import TOPICS, Command, subcommands
 from labctl.execution.params import Param
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.text import CATALOG, Text, text
+from labctl.results import Json, Result
+
+if TYPE_CHECKING:
+    from labctl.console.console import Console
 
 Row = list[Span]  # one line of a page
 _COMMAND_WIDTH = 11
@@ -19,18 +24,33 @@ _MAX_WIDTH = 100  # a longer line is hard to read
 _WIDTH_FOR_EXAMPLES = 124
 
 
-def show_help(command: Command | None, lang: str) -> None:
-    """Print the help of a command, or of labctl itself."""
+@dataclass
+class HelpPage(Result):
+    """The result of `labctl help`."""
+
+    rows: Iterable[Row]
+
+    def show(self, console: "Console") -> None:
+        """Print the page."""
+        show_page(self.rows, console.pipe.stream)
+
+    def document(self, console: "Console") -> Json:
+        """Return the page's lines."""
+        lines = ["".join(span.text for span in row) for row in self.rows]
+        return {"command": "help", "output": lines}
+
+
+def help_page(command: Command | None, lang: str) -> Iterator[Row]:
+    """Return the help of a command, or of labctl itself."""
     width = get_terminal_size().columns
     if command:
-        show_page(command_page(command, lang, min(width, _MAX_WIDTH)))
-    else:
-        show_page(overview(lang, width))
+        return command_page(command, lang, min(width, _MAX_WIDTH))
+    return overview(lang, width)
 
 
-def show_page(rows: Iterable[Row]) -> None:
+def show_page(rows: Iterable[Row], out: TextIO) -> None:
     """Print a help page."""
-    write_spans(sys.stdout, [span for row in rows for span in (*row, Span("\n"))])
+    write_spans(out, [span for row in rows for span in (*row, Span("\n"))])
 
 
 def overview(lang: str, width: int) -> Iterator[Row]:

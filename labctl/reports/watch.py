@@ -53,10 +53,21 @@ class Watch:
     def _show(self, line: Line, record: Record | None) -> None:
         if record is None or not self._wanted(record, line):
             return
-        if self.columns:
+        console = self.lab.console
+        if console.quiet:  # one document for each event
+            why = line.why and console.text(line.why)
+            kind = type(record.event).__name__
+            event = {
+                "v": 1,
+                "at_ms": line.at_ms,
+                "node": line.node or None,
+                "kind": kind,
+            }
+            console.document({**event, "what": console.text(line.what), "why": why})
+        elif self.columns:
             self._in_column(line)
         else:
-            self.lab.console.narrate(line, tag=" " if self.topics else "")
+            console.narrate(line, tag=" " if self.topics else "")
 
     def _wanted(self, record: Record, line: Line) -> bool:
         """Named topics are shown in full, regardless of the level."""

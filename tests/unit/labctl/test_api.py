@@ -1,5 +1,7 @@
 """The Python API, and a command that is added by one declaration."""
 
+import json
+import re
 import runpy
 import subprocess
 import sys
@@ -41,6 +43,8 @@ def test_lab_returns_typed_results_and_prints_nothing(capfd):
         with pytest.raises(LabError, match="9") as caught:
             lab.kill(9)
         assert caught.value.code == NO_MATCH
+        with pytest.raises(LabError, match="needs real servers"):
+            lab.kill(1, wait=False)
     with pytest.raises(LabError, match="not open") as caught:
         lab.status()
     assert caught.value.code == USAGE
@@ -82,6 +86,15 @@ def test_new_command_works_in_the_api_and_with_undo():
 
 
 @pytest.mark.usefixtures("zap")
+def test_new_command_works_in_the_program(tmp_path, monkeypatch):
+    monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
+    with Sandbox(home=tmp_path) as box:
+        box.run("up")
+    command = [sys.executable, "-m", "labctl", "zap", "leader", "--json"]
+    assert json.loads(subprocess.check_output(command))["status"]["leader"] == 3
+
+
+@pytest.mark.usefixtures("zap")
 def test_new_command_works_in_a_link(tmp_path):
     with closing(Tab(tmp_path / "tab")) as tab:
         ask(tab, "follow", link="seed=7&do=up&do=zap+leader")
@@ -96,12 +109,24 @@ def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
             box.run(line)
         box.run("ex check")
         box.run(["ex", "submit", "-o", str(file)])
+        grades = [
+            box.run(f"grade {file} --json {flag}").out for flag in ("", "--rerun")
+        ]
+    first, second = (re.findall(r'"score": ([\d.]+)', grade) for grade in grades)
+    assert first == second != []
     work = submission.read(file)
     exercise = library.find("kill-leader")
     with_zap = rerun(exercise, work.records, work.seed, 5)
     assert with_zap.stopped is None
     assert with_zap.marks.score > 0
-    all_commands()["zap"] = all_commands()[
-        "votes"
-    ]  # the score comes from running `zap` again
+    # The score comes from running `zap` again.
+    all_commands()["zap"] = all_commands()["votes"]
     assert rerun(exercise, work.records, work.seed, 5).stopped is not None
+
+
+def test_sandbox_needs_no_prior_import():
+    program = (
+        "from labctl.execution.sandbox import Sandbox\n"
+        "print(Sandbox().run('version').code)"
+    )
+    assert subprocess.check_output([sys.executable, "-c", program], text=True) == "0\n"

@@ -4,9 +4,14 @@ import json
 from contextlib import chdir
 
 import pytest
+from rich.cells import cell_len
 
+from labctl.console.spans import SpanStream
+from labctl.execution.declaration import all_commands
+from labctl.execution.parser import Invocation
 from labctl.execution.pasted import repair
 from labctl.execution.sandbox import Capture, Sandbox
+from labctl.execution.simulated import _NonBlockingClock
 
 
 @pytest.fixture(scope="module")
@@ -18,7 +23,16 @@ def box():
 
 
 @pytest.mark.parametrize(
-    "line", ["version", "config 1", "logs --tail 1", "wait --timeout 30s", "ex ls"]
+    "line",
+    [
+        "version",
+        "config 1",
+        "logs --tail 1",
+        "wait --timeout 30s",
+        "ex ls",
+        "help kill",
+        "export --format csv",
+    ],
 )
 def test_json_holds_what_the_command_would_print(box, line):
     printed = box.run(line).out.split()
@@ -80,3 +94,74 @@ def test_conclusion_of_why_stays_on_a_small_screen(box, monkeypatch):
 )
 def test_pasted_command_line_is_repaired(pasted, args):
     assert repair(pasted.split(" ")) == args
+
+
+def test_every_command_takes_json():
+    for command in all_commands().values():
+        assert "--json" in Invocation([], command).flags, command.name
+
+
+@pytest.mark.parametrize(
+    "line", ["sh", "play", "ex present kill-leader", "site --serve", "watch --columns"]
+)
+def test_interactive_command_refuses_json_in_one_line(box, line):
+    result = box.run(f"{line} --json")
+    assert (result.code, result.out) == (2, "")
+    assert result.error.message.key.startswith("json.")
+
+
+def test_sessions_marks_only_the_isolated_session(box):
+    for name in ("a", "b"):
+        box.run(f"do --async --hold 60s 'create -e /{name} 1'")
+    box.run("cut owner:/a")
+    rows = json.loads(box.run("sessions --json").out)["sessions"]
+    text = box.run("sessions").out
+    box.run("undo 3")
+    assert {row["ephemerals"][0]: row["isolated"] for row in rows} == {
+        "/a": True,
+        "/b": False,
+    }
+    assert text.count("(isolated)") == 1
+
+
+def on_small_screen(box, monkeypatch, line):
+    """Return the lines that an 80x24 terminal shows after a command."""
+    monkeypatch.setenv("COLUMNS", "80")
+    monkeypatch.setenv("LINES", "24")
+    screen = SpanStream()
+    box.run(line, out=screen)
+    lines = screen.getvalue().splitlines()
+    assert max(map(cell_len, lines)) <= 80
+    return lines[-23:]
+
+
+@pytest.mark.parametrize(
+    ("lang", "quorum"), [("en", "quorum: no"), ("zh", "未达法定人数")]
+)
+def test_conclusion_of_kill_stays_on_the_screen(box, monkeypatch, lang, quorum):
+    lines = on_small_screen(box, monkeypatch, f"kill leader -v --lang {lang}")
+    box.run("undo")
+    assert quorum in "\n".join(lines[-4:])
+
+
+def test_status_table_aligns_with_chinese_text(box, monkeypatch):
+    lines = on_small_screen(box, monkeypatch, "status --lang zh")
+    header, *rows = lines[1:5]
+    column = cell_len(header[: header.index("zxid")])
+    assert [cell_len(row[: row.index("0x")]) for row in rows if "0x" in row] == [
+        column
+    ] * 2
+
+
+def test_watch_prints_one_json_document_for_each_event(box, monkeypatch):
+    commands = ["start 2"]
+
+    def next_poll(_clock, _seconds):  # as if from another terminal
+        if not commands:
+            raise KeyboardInterrupt
+        box.run(commands.pop())
+
+    monkeypatch.setattr(_NonBlockingClock, "sleep", next_poll)
+    events = [json.loads(line) for line in box.run("watch --json").out.splitlines()]
+    box.run("undo")
+    assert (2, "NodeStarted") in [(event["node"], event["kind"]) for event in events]
