@@ -23,7 +23,7 @@ from labctl.execution.sandbox import Capture, Sandbox
 from labctl.faults.client_faults import trace_clients
 from labctl.faults.firings import has_fired
 from labctl.i18n.text import Text
-from labctl.lifecycle.up import end_all
+from labctl.lifecycle.up import kill_nodes
 from labctl.narration.client_timeline import client_timeline
 from labctl.results import Json, Output
 from labctl.system.home import lab_folder
@@ -44,7 +44,7 @@ class HostedLab:
     """One lab of the API, from `prepare` until `remove`."""
 
     def __init__(self, name: str) -> None:
-        self.caller = Caller(name, unsaid=_HINTS)
+        self.caller = Caller(name, hidden_keys=_HINTS)
         self.folder = lab_folder(name)
         self.language = ""
         self.encoding = ""  # of the stream on which the owner may print the output
@@ -103,7 +103,7 @@ class HostedLab:
                 lab.ending.touch()  # a running command gives up
                 self.lock.acquire(timeout=_BUSY_S)
                 stop_all(self.folder)
-                end_all(lab, lab.topology.sids)
+                kill_nodes(lab, lab.topology.sids)
                 lab.remove()
 
     def has_fired(self, fault: str, timeout_s: float) -> bool:

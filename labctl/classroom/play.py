@@ -31,7 +31,7 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
     lab = f"play-{secrets.token_hex(3)}"
     if console.level == STORY:
         console.level = BRIEF
-    console.unsaid = frozenset(_SUPPRESSED_MESSAGES)
+    console.hidden_keys = frozenset(_SUPPRESSED_MESSAGES)
     shutting_down = False
 
     def interrupted(_signal: int, _frame: object) -> None:
@@ -67,13 +67,13 @@ def _ask_prediction(prediction: str, leader: int, console: Console) -> str:
     params = {"leader": leader, "one": first, "other": second}
     console.print(Text("play.ask", params))
     for _ in range(2):
-        if not prediction and console.person:
+        if not prediction and console.is_interactive:
             console.print(Text("play.type", params))
             prediction = sys.stdin.readline()
         guess = _sid(prediction)
         if guess in (str(first), str(second)):
             return guess
-        if not (guess and console.person):
+        if not (guess and console.is_interactive):
             break
         prediction = ""
     console.print(Text("play.unsaid"))

@@ -315,7 +315,7 @@ def solve(console: Console, *, sure: bool) -> None:
     shown = events_of(SolutionShown, attempt.journal_of_step(active))
     forfeits_points = not shown and (step.puzzle or attempt.unanswered(active, step))
     question = Text("level.solve.sure" if step.puzzle else "ex.solve.sure")
-    if forfeits_points and not sure and not console.asks(question):
+    if forfeits_points and not sure and not console.confirm(question):
         if step.puzzle:
             raise LabError(question, Text("level.replace.hint"), CONFLICT)
         raise LabError.of("ex.solve.predict", CONFLICT, hint="ex.solve.hint")

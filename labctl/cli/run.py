@@ -4,7 +4,7 @@ import os
 import sys
 from typing import NoReturn
 
-from labctl.console.streams import settle
+from labctl.console.streams import configure_stream
 from labctl.errors import READER_LEFT
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
@@ -18,7 +18,7 @@ def run() -> NoReturn:
     """Run the command line and exit."""
     args = repair(sys.argv[1:])
     for stream in (sys.stdout, sys.stderr):
-        settle(stream)
+        configure_stream(stream)
     if _COMPLETING in os.environ or (args and args[0] in _COMPLETION_FLAGS):
         from labctl.cli.shell_completion import run_typer
 

@@ -16,7 +16,7 @@ from labctl.runtimes.base import Runtime
 from labctl.system import clock
 
 TIMEOUT_S = 5.0
-LOOK_TIMEOUT_S = 1.0  # read-only verbs give up quickly
+LOOK_TIMEOUT_S = 1.0  # read-only commands give up quickly
 STARTING_S = 30.0  # how long a new process may take to open its AdminServer
 _POLL_S = 0.05
 LAB = "quorumlab"  # our own command, which ZooKeeper does not have
@@ -30,7 +30,7 @@ _UNKNOWN_COMMAND_REPLIES = (b"Unknown command", b"only GET is understood here")
 Exchange = Callable[[Node, float, tuple[str, str], bytes, str], tuple[int, bytes]]
 
 
-def way_to(runtime: Runtime) -> Exchange:
+def exchange_of(runtime: Runtime) -> Exchange:
     """Return the function that sends HTTP requests to this runtime's nodes."""
     return getattr(runtime, "exchange", over_tcp)
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from shutil import disk_usage, rmtree
 from typing import TYPE_CHECKING, Any
 
-from labctl.cluster.admin import AdminClient, way_to
+from labctl.cluster.admin import AdminClient, exchange_of
 from labctl.cluster.spent_faults import forget_spent, full_disk, unspent
 from labctl.cluster.status import NodeView, look, verdict, verdict_phrase
 from labctl.config.fault_ledger import Ledger, token
@@ -23,7 +23,7 @@ from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder, no_such_lab
 from labctl.system.lock import locked
 
-if TYPE_CHECKING:  # read-only verbs need no narrator, which saves 60 modules
+if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.cluster.monitor import EventMonitor, Hooks, Show, StartPoint, Tails
     from labctl.events.cluster_state import NodeState
     from labctl.events.recorder import Recorder
@@ -43,7 +43,7 @@ class OpenLab:
         self.console = console
         self.ending = folder / "ending"  # `down` has begun
         self.changed: Callable[[], None] = lambda: None  # lets others change it
-        self.verb_id = ""  # of the latest verb
+        self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
         self.suffix = lab_option(topology.lab)
 
@@ -85,17 +85,17 @@ class OpenLab:
         return Recorder(self.topology.lab, self.folder)
 
     def record_command(
-        self, verb: str, words: Sequence[str], nodes: Sequence[int]
+        self, command: str, args: Sequence[str], nodes: Sequence[int]
     ) -> None:
         """Record a command, which becomes the cause of the lab's next events."""
         from labctl.events.lab_events import VerbGiven
 
-        event = VerbGiven(verb, tuple(words), tuple(nodes))
-        self.verb_id = self.recorder.record(event)
+        event = VerbGiven(command, tuple(args), tuple(nodes))
+        self.command_id = self.recorder.record(event)
 
     def record_event(self, event: Any) -> None:
         """Record an event that the latest command caused."""
-        self.recorder.record(event, *([self.verb_id] if self.verb_id else []))
+        self.recorder.record(event, *([self.command_id] if self.command_id else []))
         if isinstance(event, LabOpened):
             from labctl.events.quorum_rule import record_rule
 
@@ -108,7 +108,7 @@ class OpenLab:
             self.topology,
             token(self.folder),
             lambda sid: self.condition(sid) == UP,
-            way_to(self.runtime),
+            exchange_of(self.runtime),
         )
 
     def tails(self) -> "Tails":
@@ -141,7 +141,7 @@ class OpenLab:
         from labctl.cluster.monitor import (
             Hooks,
             StartPoint,
-            mute_peers,
+            eventless_peers,
             state_from_views,
         )
         from labctl.events.lab_events import NodeEnded
@@ -153,13 +153,13 @@ class OpenLab:
         eventless -= {*self.topology.java}  # their logs speak for them
 
         def poll_eventless() -> "dict[int, NodeState]":
-            peers = mute_peers(self.topology, self.look()) if eventless else {}
+            peers = eventless_peers(self.topology, self.look()) if eventless else {}
             return {sid: peer for sid, peer in peers.items() if sid in eventless}
 
         hooks = Hooks(
             show=show or (lambda line, _record: self.console.narrate(line)),
-            died=lambda sid: self.record_event(NodeEnded(sid, "died")),
-            mute=poll_eventless,
+            on_exit=lambda sid: self.record_event(NodeEnded(sid, "died")),
+            poll_eventless=poll_eventless,
         )
         cluster = state_from_views(self.topology, views)._replace(
             rule=self.changed_rule()
@@ -229,7 +229,7 @@ class OpenLab:
         return Text("next.break" if params["leader"] else "next.no-leader", params)
 
 
-def known(name: str, folder: Path) -> Topology | None:
+def find_topology(name: str, folder: Path) -> Topology | None:
     """Return the lab's description, from its folder or else from the engine."""
     topology = load(folder)
     if topology or not traits(default_runtime()).leaves_resources:
@@ -242,20 +242,20 @@ def known(name: str, folder: Path) -> Topology | None:
 def open_lab(name: str, console: Console) -> OpenLab:
     """Open the lab that exists under this name."""
     folder = lab_folder(name)
-    topology = known(name, folder)
+    topology = find_topology(name, folder)
     if topology is None:
         raise no_such_lab(name)
     return OpenLab.at(topology, folder, console)
 
 
 @contextmanager
-def changing(name: str, verb: str, console: Console) -> Iterator[OpenLab]:
+def changing(name: str, command: str, console: Console) -> Iterator[OpenLab]:
     """Open and lock a lab for a command that changes it.
 
-    A verb that has only narration left calls `lab.changed()` to release the lock.
+    A command that has only narration left calls `lab.changed()` to release the lock.
     """
     folder = lab_folder(name)
-    with locked(folder, verb) as lock:
+    with locked(folder, command) as lock:
         lab = open_lab(name, console)
         lab.ending.unlink(missing_ok=True)  # of a `down` that was killed
         lab.changed = lock.release

@@ -67,10 +67,12 @@ class Hooks(NamedTuple):
     """The callbacks of an event monitor."""
 
     show: Show = lambda _line, _record: None
-    heard: Callable[[Record], None] = lambda _record: None
-    died: Callable[[int], None] = lambda _sid: None  # a node ended by itself
+    on_record: Callable[[Record], None] = lambda _record: None
+    on_exit: Callable[[int], None] = lambda _sid: None  # a node ended by itself
     gone: Callable[[], bool] = lambda: False  # the lab was taken down
-    mute: Callable[[], Mapping[int, NodeState]] = dict  # nodes that only answer `srvr`
+    poll_eventless: Callable[[], Mapping[int, NodeState]] = (
+        dict  # nodes that only answer `srvr`
+    )
     java: JavaLog | None = None
     tap: Wiretap | None = None
 
@@ -183,7 +185,7 @@ class EventMonitor:
                 tails[record.event.sid] = self.runtime.events(record.event.sid)
             if line is not None:
                 self.hooks.show(line, record)
-            self.hooks.heard(record)
+            self.hooks.on_record(record)
 
     def _check_liveness(self) -> None:
         now = clock.monotonic()
@@ -191,7 +193,7 @@ class EventMonitor:
             return
         self.next_check_s = now + _LIVENESS_S
         self.cluster = self.cluster._replace(
-            peers={**self.cluster.peers, **self.hooks.mute()}
+            peers={**self.cluster.peers, **self.hooks.poll_eventless()}
         )
         down = [s for s in self.expected if self.runtime.run(s).condition == DOWN]
         for sid in sorted(down):
@@ -199,11 +201,13 @@ class EventMonitor:
             self.note(
                 sid, Text("NodeEnded.unasked"), Text("NodeEnded.unasked.why", params)
             )
-            self.hooks.died(sid)
+            self.hooks.on_exit(sid)
             self.mark_down(sid)
 
 
-def mute_peers(topology: Topology, views: Sequence[NodeView]) -> dict[int, NodeState]:
+def eventless_peers(
+    topology: Topology, views: Sequence[NodeView]
+) -> dict[int, NodeState]:
     """Return the state of nodes without event streams; no reply means LOOKING."""
     peers = state_from_views(topology, views).peers
     eventless = (view for view in views if view.answer is None or not view.answer.lab)

@@ -1,4 +1,4 @@
-"""Ask a node for its state, and trust the answer only if the node is ours.
+"""Query a node's state, and trust the answer only if the node is ours.
 
 The AdminServer's answer names the lab, the node and the boot nonce.  So a
 process of an earlier run, or of another program, on our port is not mistaken for
@@ -36,7 +36,7 @@ class NodeAnswer(NamedTuple):
     groups: str = ""  # the lines group.N and weight.N, if votes count by groups
 
 
-def ask(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
+def query_admin(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
     """Query a node's status; None if no lab node responds at its address."""
     document = look_at(node, LAB, exchange)
     try:
@@ -45,7 +45,7 @@ def ask(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
         return None
 
 
-def ask_words(node: Node, limit_s: float = LOOK_TIMEOUT_S) -> NodeAnswer | None:
+def query_srvr(node: Node, limit_s: float = LOOK_TIMEOUT_S) -> NodeAnswer | None:
     """Ask a node that has no AdminServer, using the four-letter word `srvr`.
 
     The answer names no lab and no boot: ask only a process known to be ours.  A

@@ -31,13 +31,13 @@ OF_A_LAB, LEFT_OVER, ELSEWHERE = "lab", "left-over", "elsewhere"
 class Inventory(NamedTuple):
     """The resources that were found, and the places that could not be searched."""
 
-    things: tuple[Resource, ...]
-    unasked: tuple[Text, ...] = ()
+    resources: tuple[Resource, ...]
+    warnings: tuple[Text, ...] = ()
 
     def left_over(self) -> tuple[Resource, ...]:
         """Return the resources that no lab needs any more."""
         return tuple(
-            resource for resource in self.things if ownership(resource) == LEFT_OVER
+            resource for resource in self.resources if ownership(resource) == LEFT_OVER
         )
 
 
@@ -46,19 +46,19 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
     if sys.platform == "emscripten":  # a browser tab has no processes and no engine
         return Inventory((), ())
     found = []
-    unasked = []
+    warnings = []
     try:
         found += [*_processes(), *_half_removed()]  # a hidden one may use them
     except LabError as error:
-        unasked.append(Text("unasked.processes", {"why": error.message}))
+        warnings.append(Text("unasked.processes", {"why": error.message}))
     searches = {"engine": _in_the_engine, "cluster": _in_clusters} if engine else {}
     for place, search in searches.items():
         try:
             found += search(lab)
         except LabError as error:
-            unasked.append(Text(f"unasked.{place}", {"why": error.message}))
+            warnings.append(Text(f"unasked.{place}", {"why": error.message}))
     resources = tuple(resource for resource in found if lab in ("", resource.lab))
-    return Inventory(resources, tuple(unasked))
+    return Inventory(resources, tuple(warnings))
 
 
 def ownership(resource: Resource) -> str:
@@ -139,7 +139,7 @@ def _half_removed() -> Iterator[Resource]:
             yield Resource("folder", str(path), "", str(path))
 
 
-def begun() -> int:
+def count_attempts() -> int:
     """Count the exercises that were started here; they are never pruned."""
     return sum(1 for path in home().glob("classroom/*/") if _has_attempt(path))
 

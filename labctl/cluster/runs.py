@@ -68,11 +68,11 @@ def archive(recording: Recording) -> Path:
         f"{time.strftime('%Y%m%d-%H%M%S', moment)}-{recording.name}"
         for moment in moments
     ]
-    newest = max({*ids[:-1]} & {*map(run_id, kept())}, default=None)
+    newest = max({*ids[:-1]} & {*map(run_id, saved_paths())}, default=None)
     path = folder() / f"{ids[ids.index(newest) + 1 if newest else 0]}{_SUFFIXES[0]}"
     path.parent.mkdir(parents=True, exist_ok=True)
     write(path, recording.records)
-    for old in kept()[:-KEPT]:
+    for old in saved_paths()[:-KEPT]:
         old.unlink(missing_ok=True)
     return path
 
@@ -97,7 +97,7 @@ def saved_ms(path: Path) -> float:
     return modified_s * 1000
 
 
-def kept() -> list[Path]:
+def saved_paths() -> list[Path]:
     """Return the files of all saved recordings, oldest first."""
     return sorted(path for suffix in _SUFFIXES for path in folder().glob(f"*{suffix}"))
 
@@ -113,8 +113,8 @@ def find(
     newest = name == LATEST
     if (newest or not name) and lab_folder(lab).joinpath("lab.json").exists():
         return current_recording(open_lab(lab, console), parser)
-    if newest and kept():
-        return load(kept()[-1])
+    if newest and saved_paths():
+        return load(saved_paths()[-1])
     if newest or not name:
         raise LabError.of("run.no-lab", NO_MATCH, _HINT, lab=lab)
     path = Path(name).expanduser()
@@ -165,7 +165,7 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
     """
     rows: list[RecordingSummary] = []
     unreadable: dict[str, Text] = {}
-    for path in kept():
+    for path in saved_paths():
         try:
             rows.append(_summary(load(path), str(path)))
         except LabError as error:
@@ -247,7 +247,7 @@ def _summary(recording: Recording, file: str) -> RecordingSummary:
 
 
 def _by_id(name: str) -> Recording:
-    paths = [path for path in kept() if run_id(path).startswith(name)]
+    paths = [path for path in saved_paths() if run_id(path).startswith(name)]
     if len(paths) > 1:
         ids = tuple(map(run_id, paths))
         raise LabError.of("run.several", USAGE, _HINT, name=name, ids=ids)

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from labctl.cluster import probe
-from labctl.cluster.admin import TIMEOUT_S, way_to
+from labctl.cluster.admin import TIMEOUT_S, exchange_of
 from labctl.config.selectors import SelectableNode
 from labctl.config.topology import Node, Topology
 from labctl.events.lab_events import QuorumRuleChanged
@@ -27,7 +27,7 @@ class NodeView(NamedTuple):
     node: Node
     run: NodeRun
     answer: probe.NodeAnswer | None  # None: it does not answer, or is not ours
-    stranger: bool = False  # somebody else holds its client port
+    stranger: bool = False  # another program holds its client port
 
     @property
     def up(self) -> bool:
@@ -41,7 +41,7 @@ class NodeView(NamedTuple):
 
     @property
     def state(self) -> str:
-        """What a person should see in the state column: one of STATES."""
+        """The word in the state column: one of STATES."""
         if self.run.condition != UP:
             return self.run.condition.upper()
         return self.answer.state if self.answer else "STARTING"
@@ -76,8 +76,8 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     if run.condition == PAUSED:
         return NodeView(node, run, None)
     if node.sid in topology.java and run.condition == UP:
-        return NodeView(node, run, probe.ask_words(node, TIMEOUT_S))  # a cold JVM
-    answer = probe.ask(node, way_to(runtime))
+        return NodeView(node, run, probe.query_srvr(node, TIMEOUT_S))  # a cold JVM
+    answer = probe.query_admin(node, exchange_of(runtime))
     if not traits(topology.runtime).has_ports:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
@@ -85,7 +85,7 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
         held = answer is not None or (foreign and is_port_in_use(node.client))
         return NodeView(node, run, None, stranger=held)
     if answer is None:
-        return NodeView(node, run, probe.ask_words(node))  # no AdminServer
+        return NodeView(node, run, probe.query_srvr(node))  # no AdminServer
     ours = (answer.lab, answer.node, answer.boot) == (topology.lab, node.sid, run.boot)
     return NodeView(node, run, answer if ours else None, stranger=not ours)
 

@@ -34,7 +34,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     if ctx.command.access is not Access.REWIND:
         ownership.record_command(owner, args)
     ctx.on_line = partial(_record_line, ctx.lab, args)
-    console.unsaid |= {key for key in CATALOG if key.startswith("next.")}
+    console.hidden_keys |= {key for key in CATALOG if key.startswith("next.")}
     code = run()
     if not console.quiet and (owner := ownership.owner_of(ctx.lab)):
         with suppress(LabError):  # the command itself has succeeded

@@ -177,11 +177,11 @@ def log(
     from labctl.clients.txn_logs import entries_in
     from labctl.config.selectors import select
     from labctl.narration.transactions import LogComparison, log_rows
-    from labctl.reports.why import people
+    from labctl.reports.why import selectable_nodes
 
     timeline = _timeline(ctx, run)
     state = timeline.at(timeline.end)
-    sids = select(targets or ["all"], people(state))
+    sids = select(targets or ["all"], selectable_nodes(state))
     entries = {}
     java_nodes: tuple[int, ...] = ()
     if not run:

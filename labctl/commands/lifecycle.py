@@ -53,11 +53,11 @@ def up(
     from labctl.cluster.status import status_of
     from labctl.config.topology import PATIENT, SIM, LabSpec
     from labctl.execution.simulated import run_in_virtual_time
-    from labctl.lifecycle.up import again, up
+    from labctl.lifecycle.up import replay_up, up
 
     console = ctx.console
     if ctx.caller.replaying:
-        again(ctx.lab, console, together=bool(together))
+        replay_up(ctx.lab, console, together=bool(together))
         return DONE
     where = None if runtime == "auto" else runtime
     spec = LabSpec(nodes, observers, where, base_port, config, dynamic, impl=impl)

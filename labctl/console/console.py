@@ -1,4 +1,4 @@
-"""The one way to the terminal: sentences for people, JSON for programs."""
+"""All terminal output: text for people, JSON for programs."""
 
 import json
 import math
@@ -19,7 +19,7 @@ from rich.text import Text as RichText
 from labctl.console.glyphs import STYLES, ascii_only
 from labctl.console.line import STORY, Line
 from labctl.console.spans import COLOURS, SpanStream
-from labctl.console.streams import shows
+from labctl.console.streams import can_encode
 from labctl.console.wrap import fold
 from labctl.errors import READER_LEFT, LabError
 from labctl.i18n.text import CHINESE, ENGLISH, Text, text
@@ -41,7 +41,7 @@ _LABEL = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
 
 
 class Pipe(TextIOBase):
-    """A stream whose reader may leave: the verb then finishes silently."""
+    """An output stream that discards writes once its reader has closed it."""
 
     def __init__(self, stream: TextIO) -> None:
         """Write to this stream until it breaks."""
@@ -51,14 +51,14 @@ class Pipe(TextIOBase):
 
     @property
     def encoding(self) -> str:  # type: ignore[override]  # read-only here
-        """The stream's own."""
+        """The encoding of the wrapped stream."""
         return self.stream.encoding or "ascii"
 
     def write(self, text: str) -> int:
         """Write, unless nobody reads any more."""
         self.lines_written += text.count("\n")
         if not self.broken:
-            with self._forgiving():
+            with self._ignoring_closed_pipe():
                 self.stream.write(text)
         return len(text)
 
@@ -68,7 +68,7 @@ class Pipe(TextIOBase):
         if buffer is None or self.isatty():
             self.write(text)
         elif not self.broken:
-            with self._forgiving():
+            with self._ignoring_closed_pipe():
                 self.stream.flush()
                 buffer.write(text.encode("utf-8", "surrogateescape"))
                 buffer.flush()
@@ -76,11 +76,11 @@ class Pipe(TextIOBase):
     def flush(self) -> None:
         """Flush, unless nobody reads any more."""
         if not self.broken:
-            with self._forgiving():
+            with self._ignoring_closed_pipe():
                 self.stream.flush()
 
     @contextmanager
-    def _forgiving(self) -> Iterator[None]:
+    def _ignoring_closed_pipe(self) -> Iterator[None]:
         try:
             yield
         except OSError as error:
@@ -93,12 +93,12 @@ class Pipe(TextIOBase):
         return self.stream.isatty()
 
     def fileno(self) -> int:
-        """The stream's own."""
+        """Return the file descriptor of the wrapped stream."""
         return self.stream.fileno()
 
 
 class Console:
-    """Shows phrases, story lines and documents in one language."""
+    """Prints texts, narration and JSON documents in one language."""
 
     def __init__(
         self,
@@ -109,7 +109,7 @@ class Console:
         bare: bool = False,
         out: TextIO | None = None,
     ) -> None:
-        """Speak this language.
+        """Print in this language.
 
         `plain` is for a screen reader or a log: no colour, no columns, one event to
         a line.  `bare` keeps to glyphs that every terminal has.
@@ -120,13 +120,13 @@ class Console:
         self.pipe = Pipe(out or sys.stdout)
         self.plain = plain
         self.bare = bare
-        self.ascii = bare or not shows(_GLYPHS, self.pipe.encoding)
-        self.quiet = False  # a program reads: no sentences
+        self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
+        self.quiet = False  # the output is JSON, so text is withheld
         self.has_document = False  # whether JSON was printed
         self._withheld: list[Text | RenderableType] = []  # while it was quiet
-        self.unsaid: frozenset[str] = frozenset()  # phrases that are left out
-        self.origin_ms = 0.0  # the story's t+0
-        self.release: Release | None = None  # whose log lines accompany the story
+        self.hidden_keys: frozenset[str] = frozenset()  # texts that are not printed
+        self.origin_ms = 0.0  # t+0 of the narration
+        self.release: Release | None = None  # whose log lines accompany the narration
         self.out = RichConsole(
             file=cast(TextIO, self.pipe),
             highlight=False,
@@ -146,34 +146,34 @@ class Console:
     @property
     def lacks_chinese(self) -> bool:
         """Whether Chinese was asked for, and people could not read it here."""
-        return self.page_lang == CHINESE and not shows(_HAN, self.pipe.encoding)
+        return self.page_lang == CHINESE and not can_encode(_HAN, self.pipe.encoding)
 
     @property
     def gone(self) -> bool:
-        """Whether nobody reads any more."""
+        """Whether the reader has closed the output."""
         return self.pipe.broken
 
-    def text(self, phrase: Text) -> str:
-        """Return the phrase in our language, with glyphs that the terminal has."""
-        return self.fit(text(phrase, self.lang, self.lab))
+    def text(self, message: Text) -> str:
+        """Return the text in our language, with glyphs that the terminal has."""
+        return self.fit(text(message, self.lang, self.lab))
 
-    def fit(self, words: str) -> str:
-        """Return the words with glyphs that the terminal has."""
-        return ascii_only(words) if self.ascii else words
+    def fit(self, content: str) -> str:
+        """Return a string with glyphs that the terminal has."""
+        return ascii_only(content) if self.ascii else content
 
-    def print(self, phrase: Text) -> None:
+    def print(self, message: Text) -> None:
         """Print one sentence."""
-        if phrase.key in self.unsaid:
+        if message.key in self.hidden_keys:
             return
         if self.quiet:
-            self._withheld.append(phrase)
+            self._withheld.append(message)
         else:
-            for words in (_MARGIN + self.text(phrase)).splitlines():
-                for line in self._folded(words):
+            for content in (_MARGIN + self.text(message)).splitlines():
+                for line in self._folded(content):
                     self._print(coloured(line))
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
-        """Print one line of the story, if it is of our level, or tagged.
+        """Print one line of narration, if its level is shown or it is tagged.
 
         The tag is the event's number; `src` the line of our source that saw it.
         """
@@ -204,8 +204,8 @@ class Console:
         head = f"{_MARGIN}t+{since:<6.2f} {number}{who:<4}"
         gap = " " * max(2, _WHAT_CELLS - cell_len(what)) if why else ""
         seen = f"  [{src}]" if src else ""
-        room = self.out.width if self.out.is_terminal else math.inf
-        if why or cell_len(head + what + seen) <= room:
+        width = self.out.width if self.out.is_terminal else math.inf
+        if why or cell_len(head + what + seen) <= width:
             self._columns(head + what + gap, why + seen)
         else:  # a long path is never broken
             self._columns(head + what, "")
@@ -217,8 +217,8 @@ class Console:
         for entry in line.java:
             place = logger(release, entry.place)
             if self.plain:
-                words = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
-                self._print(RichText(self.fit(f"{words} - {entry.message}")))
+                content = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
+                self._print(RichText(self.fit(f"{content} - {entry.message}")))
                 continue
             lead = f"{'':10}{f'n{line.node}':<4}{self.fit('┊')} {entry.level:<5} "
             hang = " " * (len(lead) + 2)
@@ -281,17 +281,17 @@ class Console:
         else:
             self.pipe.write(self.fit(line) + "\n")
 
-    def file(self, words: str) -> None:
-        """Print what would be a file elsewhere: as UTF-8, whatever a terminal has."""
-        shown = ascii_only(words) if self.bare else words
+    def file(self, content: str) -> None:
+        """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
+        shown = ascii_only(content) if self.bare else content
         if self.quiet:
             self._withheld.append(shown)
         else:
             self.pipe.write_utf8(shown.rstrip("\n") + "\n")
 
     def table(self, *columns: str, **style: Any) -> "Table":
-        """Return an empty table; `column.NAME` is the phrase of each heading."""
-        from rich.table import Table  # most verbs print none
+        """Return an empty table; `column.NAME` is the text of each heading."""
+        from rich.table import Table  # most commands print none
 
         table = Table(box=None, pad_edge=False, padding=(0, 1))
         for column in columns:
@@ -307,77 +307,77 @@ class Console:
 
     def fail(self, error: LabError) -> None:
         """Print what went wrong, and what to do about it."""
-        self._blame(self.fit("✕ "), "bold red", self.text(error.message))
+        self._print_error(self.fit("✕ "), "bold red", self.text(error.message))
         if error.hint is not None:
-            self._blame(self.fit("  → "), "", self.text(error.hint))
+            self._print_error(self.fit("  → "), "", self.text(error.hint))
 
-    def remark(self, phrase: Text) -> None:
-        """Print a sentence to standard error, outside the answer."""
+    def remark(self, message: Text) -> None:
+        """Print a sentence to standard error, apart from the result."""
         lang = ENGLISH if self.lacks_chinese else self.page_lang
-        self._blame("", "", self.fit(text(phrase, lang)))
+        self._print_error("", "", self.fit(text(message, lang)))
 
-    def _blame(self, lead: str, style: str, words: str) -> None:
+    def _print_error(self, lead: str, style: str, content: str) -> None:
         """Print to the error stream; on a terminal no word is broken."""
-        room = self.err.width - cell_len(lead)
-        folds = self.err.is_terminal and cell_len(words) > room
-        pieces = fold(words, room) if folds else [words]
+        width = self.err.width - cell_len(lead)
+        folds = self.err.is_terminal and cell_len(content) > width
+        pieces = fold(content, width) if folds else [content]
         for piece in pieces:
             line = RichText.assemble((lead, style), piece)
             _render(self.err, line, wrap=False)
             lead = " " * cell_len(lead)
 
     @property
-    def person(self) -> bool:
-        """Whether somebody is there to answer a question."""
+    def is_interactive(self) -> bool:
+        """Whether a user at a terminal can answer questions."""
         return sys.stdin.isatty() and self.out.is_terminal and not self.quiet
 
-    def asks(self, question: Text) -> bool:
-        """Ask a person; nobody there means no."""
-        if not self.person:
+    def confirm(self, question: Text) -> bool:
+        """Ask a yes-or-no question; without a terminal, the answer is no."""
+        if not self.is_interactive:
             return False
         self.out.print(_MARGIN + self.text(question) + " [y/N] ", end="")
         return sys.stdin.readline().strip().lower() in ("y", "yes", "是")
 
     def _columns(self, left: str, why: str) -> None:
         """Print what happened and then the reason with a hanging indent."""
-        room = self.out.width - cell_len(left)
-        if not self.out.is_terminal or cell_len(why) <= room or not why:
+        width = self.out.width - cell_len(left)
+        if not self.out.is_terminal or cell_len(why) <= width or not why:
             self._print(coloured(left + why))
             return
-        if room < _COLUMN_CELLS_MIN:
+        if width < _COLUMN_CELLS_MIN:
             self._stacked(left, why)
             return
-        for number, piece in enumerate(fold(why, room)):
+        for number, piece in enumerate(fold(why, width)):
             before = left if number == 0 else " " * cell_len(left)
             self._print(coloured(before + piece))
 
     def _stacked(self, left: str, why: str) -> None:
         """Print the reason below what happened, where there is no room beside it."""
         indent = " " * _STACKED_INDENT
-        room = max(self.out.width - _STACKED_INDENT, _COLUMN_CELLS_MIN)
-        first, *rest = fold(left[_STACKED_INDENT:].rstrip(), room)
+        width = max(self.out.width - _STACKED_INDENT, _COLUMN_CELLS_MIN)
+        first, *rest = fold(left[_STACKED_INDENT:].rstrip(), width)
         self._print(coloured(left[:_STACKED_INDENT] + first))
-        for piece in (*rest, *fold(why, room)):
+        for piece in (*rest, *fold(why, width)):
             self._print(coloured(indent + piece))
 
-    def _folded(self, words: str) -> list[str]:
+    def _folded(self, content: str) -> list[str]:
         """Return a sentence's lines; the later ones hang below its beginning."""
-        if not self.out.is_terminal or cell_len(words) <= self.out.width:
-            return [words]
-        match = _LABEL.match(words)
+        if not self.out.is_terminal or cell_len(content) <= self.out.width:
+            return [content]
+        match = _LABEL.match(content)
         label = match[0] if match else ""
-        lines = fold(words[len(label) :], self.out.width - cell_len(label))
+        lines = fold(content[len(label) :], self.out.width - cell_len(label))
         hang = " " * cell_len(label)
         return [label + lines[0], *(hang + line for line in lines[1:])]
 
-    def _print(self, words: RichText) -> None:
-        _render(self.out, words, wrap=False)
+    def _print(self, content: RichText) -> None:
+        _render(self.out, content, wrap=False)
 
 
 class MuteConsole(Console):
     """The console of a replayed command, whose questions were answered before."""
 
-    def print(self, phrase: Text) -> None:
+    def print(self, message: Text) -> None:
         """Print nothing."""
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
@@ -386,7 +386,7 @@ class MuteConsole(Console):
     def show(self, renderable: object) -> None:
         """Print nothing."""
 
-    def asks(self, question: Text) -> bool:
+    def confirm(self, question: Text) -> bool:
         """Return yes."""
         return True
 
@@ -412,9 +412,9 @@ def _style_names(style: Style) -> str:
     return " ".join(names)
 
 
-def coloured(words: str) -> RichText:
-    """Return the words with states in their colours, and the time dimmed."""
-    line = RichText(words)
+def coloured(content: str) -> RichText:
+    """Return a line with node states in their colours, and the time dimmed."""
+    line = RichText(content)
     for pattern, style in STYLES.items():
         line.highlight_regex(pattern, style)
     line.highlight_regex(r"^ t\+\S+", "dim")

@@ -1,4 +1,4 @@
-"""One line of the story: when, who, what happened, and why."""
+"""One line of narration: when, who, what happened, and why."""
 
 from typing import NamedTuple
 
@@ -21,7 +21,7 @@ class Line(NamedTuple):
     what: Text
     why: Text | None
     java: tuple[wording.Line, ...] = ()  # what ZooKeeper would have logged
-    bare: bool = False  # only that was asked for, the sentence was not
+    bare: bool = False  # show only the Java log lines
     below: tuple[str, ...] = ()
     turning: bool = False
 

@@ -16,8 +16,8 @@ _ERRORS = "labctl.escaped"
 _PLAIN_LOCALES = ("C", "POSIX")
 
 
-def settle(stream: TextIO) -> None:
-    """Let the stream take any text, in the encoding that its reader understands.
+def configure_stream(stream: TextIO) -> None:
+    """Choose the stream's encoding, and escape characters that it lacks.
 
     Python writes UTF-8 even under LC_ALL=C.  A terminal shows it all the same; the
     reader of a pipe, `less` for example, goes by that variable.
@@ -41,7 +41,7 @@ def redirected(stdin: str | TextIO, out: TextIO, err: TextIO) -> Iterator[None]:
         sys.stdin = original
 
 
-def shows(text: str, encoding: str) -> bool:
+def can_encode(text: str, encoding: str) -> bool:
     """Return whether a stream of this encoding has all of these characters."""
     try:
         text.encode(encoding)
@@ -54,15 +54,15 @@ def _escaped(error: UnicodeError) -> tuple[str, int]:
     """Return what stands for the characters that the encoding lacks."""
     if not isinstance(error, UnicodeEncodeError):
         raise error
-    lacks = error.object[error.start : error.end]
-    return "".join(map(_escape, lacks)), error.end
+    missing = error.object[error.start : error.end]
+    return "".join(map(_escape, missing)), error.end
 
 
 def _escape(character: str) -> str:
-    """Return a glyph's ASCII twin, else JSON's escape."""
+    """Return a glyph's ASCII form, or else its JSON escape."""
     from labctl.console.glyphs import ascii_only  # most streams never need it
 
-    if (twin := ascii_only(character)) != character:
-        return twin
+    if (replacement := ascii_only(character)) != character:
+        return replacement
     units = character.encode("utf-16-be", "surrogatepass")
     return "".join(f"\\u{units[i : i + 2].hex()}" for i in range(0, len(units), 2))

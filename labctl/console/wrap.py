@@ -18,12 +18,12 @@ _MEASURE = r"[\d.]+ (?:ms|s|min|MB|KiB)\b"
 _PIECE = rf" +|[{_NO_END}]*(?:{_MEASURE}|[{_WIDE}]|[^ {_WIDE}]+)[{_NO_BEGIN}]*"
 
 
-def fold(words: str, room: int) -> list[str]:
-    """Return the lines; none is wider than the room, unless one word is."""
+def fold(content: str, width: int) -> list[str]:
+    """Return the lines; none exceeds the width, unless one word is."""
     lines = []
     line = ""
-    for piece in _pieces(words):
-        if line.strip() and cell_len(line + piece.rstrip()) > room:
+    for piece in _pieces(content):
+        if line.strip() and cell_len(line + piece.rstrip()) > width:
             lines.append(line.rstrip())
             line = ""
         if line or not lines or piece.strip():
@@ -31,11 +31,11 @@ def fold(words: str, room: int) -> list[str]:
     return [*lines, line.rstrip()]
 
 
-def _pieces(words: str) -> Iterator[str]:
-    """Yield what no line may end within; spaces stand alone."""
+def _pieces(content: str) -> Iterator[str]:
+    """Yield the unbreakable pieces; a run of spaces is a piece of its own."""
     at = 0
-    for match in re.finditer(_PIECE, words):
-        yield words[at : match.end()]
+    for match in re.finditer(_PIECE, content):
+        yield content[at : match.end()]
         at = match.end()
-    if at < len(words):
-        yield words[at:]
+    if at < len(content):
+        yield content[at:]

@@ -30,7 +30,7 @@ class Caller(NamedTuple):
     replaying: bool = False  # a simulated lab is rebuilt from its script
     restoring: bool = False  # an exercise rebuilds its lab: not the student's work
     out: TextIO | None = None  # gets the output, instead of standard output
-    unsaid: frozenset[str] = frozenset()  # keys of texts that are not printed
+    hidden_keys: frozenset[str] = frozenset()  # keys of texts that are not printed
     settles: bool = True  # False: a change returns without waiting for its outcome
     settings: Mapping[str, str] = {}  # lines of every zoo.cfg of a new lab
 
@@ -93,7 +93,7 @@ class Context:
         console = console_class(
             lang, level, plain=options.plain, bare=options.ascii, out=self.caller.out
         )
-        console.unsaid = self.caller.unsaid
+        console.hidden_keys = self.caller.hidden_keys
         console.release = self._release()
         console.lab = lab_option(self.lab)
         console.quiet = output == "json" or "json" in self.invocation.given

@@ -4,7 +4,7 @@ import locale
 import os
 import sys
 
-from labctl.console.streams import shows
+from labctl.console.streams import can_encode
 from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES
 
 
@@ -20,5 +20,5 @@ def requested_language(option: str) -> str:
 def usable_language(option: str) -> str:
     """Return the requested language if we have it and standard output can show it."""
     lang = requested_language(option)
-    readable = lang != CHINESE or shows("中", sys.stdout.encoding or "ascii")
+    readable = lang != CHINESE or can_encode("中", sys.stdout.encoding or "ascii")
     return lang if lang in LANGUAGES and readable else ENGLISH

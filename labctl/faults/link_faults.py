@@ -140,7 +140,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     chosen = names if target in ("", "all") else [target]
     if not target:
         print_faults(lab.console, active)
-        if not lab.console.asks(Text("heal.sure")):
+        if not lab.console.confirm(Text("heal.sure")):
             raise LabError.of("heal.which", USAGE, hint="heal.hint")
     _heal(lab, Text("heal.done", {"faults": tuple(chosen)}), names=chosen)
 

@@ -1,1 +1,1 @@
-"""Verbs that change a lab as a whole: up, down, start, stop, kill, wait."""
+"""Commands that change a lab as a whole: up, down, start, stop, kill, wait."""

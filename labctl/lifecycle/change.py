@@ -33,14 +33,14 @@ STOP_LIMIT_S = 10.0  # then SIGTERM becomes SIGKILL
 
 def kill(lab: OpenLab, targets: Sequence[str]) -> None:
     """Kill nodes with SIGKILL; what they wrote survives in the page cache."""
-    _stop_or_kill(lab, targets, gently=False)
+    _stop_or_kill(lab, targets, graceful=False)
 
 
 def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
     """Cut the power to nodes: anything not yet synced is lost."""
     with lab.monitor() as monitor:
-        words = ("--torn-tail",) if torn else ()
-        chosen = _resolve_targets(lab, "crash", targets, monitor.before, words)
+        args = ("--torn-tail",) if torn else ()
+        chosen = _resolve_targets(lab, "crash", targets, monitor.before, args)
         living = cut_power(lab, monitor, chosen, torn=torn)
         _await_exit(lab, monitor, living)
         for sid in living:
@@ -50,7 +50,7 @@ def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
 
 def stop(lab: OpenLab, targets: Sequence[str]) -> None:
     """Shut nodes down cleanly, keeping their data."""
-    _stop_or_kill(lab, targets, gently=True)
+    _stop_or_kill(lab, targets, graceful=True)
 
 
 def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
@@ -87,8 +87,8 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
 def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
     """Start nodes that are down, in order."""
     with lab.monitor() as monitor:
-        words = ("--together",) if together else ()
-        chosen = _resolve_targets(lab, "start", targets, monitor.before, words)
+        args = ("--together",) if together else ()
+        chosen = _resolve_targets(lab, "start", targets, monitor.before, args)
         _start_down(lab, monitor, chosen, together=together)
         lab.changed()
         if lab.settles:
@@ -104,9 +104,9 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
             leader = verdict(monitor.before).leader
             sids = select(targets, candidates(monitor.before))
             batches = [[str(s)] for s in sorted(sids, key=lambda sid: sid == leader)]
-        for words in batches:
-            chosen = _resolve_targets(lab, "restart", words, monitor.before)
-            stop_nodes(lab, monitor, chosen, gently=True)
+        for args in batches:
+            chosen = _resolve_targets(lab, "restart", args, monitor.before)
+            stop_nodes(lab, monitor, chosen, graceful=True)
             if not skips_settling(lab, monitor):
                 settle(lab, monitor, blocked_links(lab))
             _start_down(lab, monitor, chosen, together=False)
@@ -115,28 +115,28 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
     lab.conclude()
 
 
-def _stop_or_kill(lab: OpenLab, targets: Sequence[str], *, gently: bool) -> None:
+def _stop_or_kill(lab: OpenLab, targets: Sequence[str], *, graceful: bool) -> None:
     with lab.monitor() as monitor:
         chosen = _resolve_targets(
-            lab, "stop" if gently else "kill", targets, monitor.before
+            lab, "stop" if graceful else "kill", targets, monitor.before
         )
-        stop_nodes(lab, monitor, chosen, gently=gently)
+        stop_nodes(lab, monitor, chosen, graceful=graceful)
         _settle(lab, monitor)
 
 
 def _resolve_targets(
     lab: OpenLab,
-    verb: str,
+    command: str,
     targets: Sequence[str],
     views: Sequence[NodeView],
-    words: Sequence[str] = (),
+    args: Sequence[str] = (),
 ) -> tuple[int, ...]:
     """Resolve the targets, print the selected nodes, and record the command."""
     chosen = select(targets, candidates(views))
     states = {view.node.sid: view.state for view in views}
     for sid in chosen:
         lab.console.print(Text(f"is.{states[sid]}", {"sid": sid}))
-    lab.record_command(verb, [*targets, *words], chosen)
+    lab.record_command(command, [*targets, *args], chosen)
     return chosen
 
 
@@ -156,7 +156,7 @@ def _start_down(
 
 
 def stop_nodes(
-    lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, gently: bool
+    lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, graceful: bool
 ) -> None:
     """Stop or kill the processes, and wait until they have exited."""
     running = lab.nodes(UP, PAUSED, among=chosen)
@@ -167,10 +167,10 @@ def stop_nodes(
     for sid in running:
         monitor.expect_exit(sid)
         monitor.note(
-            sid, Text("NodeEnded.terminating" if gently else "NodeEnded.killed")
+            sid, Text("NodeEnded.terminating" if graceful else "NodeEnded.killed")
         )
-        lab.record_event(NodeEnded(sid, "terminated" if gently else "killed"))
-        (lab.runtime.terminate if gently else lab.runtime.kill)(sid)
+        lab.record_event(NodeEnded(sid, "terminated" if graceful else "killed"))
+        (lab.runtime.terminate if graceful else lab.runtime.kill)(sid)
     if not _await_exit(lab, monitor, running):
         for sid in lab.nodes(UP, PAUSED, among=running):
             monitor.note(sid, Text("stop.slow", {"limit": int(STOP_LIMIT_S)}))

@@ -17,7 +17,7 @@ from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, innermost
 from labctl.i18n.text import Text
-from labctl.lifecycle.up import end_all, up
+from labctl.lifecycle.up import kill_nodes, up
 from labctl.results import Json, Result
 from labctl.runtimes.java.choice import parse
 from labctl.runtimes.java.distribution import is_image, locate
@@ -136,7 +136,7 @@ def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
         yield lab
     finally:
         with locked(lab.folder, "down") as lock:
-            end_all(lab, lab.topology.sids)
+            kill_nodes(lab, lab.topology.sids)
             lab.remove()
             lock.remove()
 
@@ -181,17 +181,17 @@ async def _tree(client: Client, sid: int) -> Outcome:
 
 def _describe_reply(call: Call, *, strict: bool) -> str:
     """Describe a reply without what varies by run: times, session ids, the epoch."""
-    words = [ERROR_NAMES.get(call.err, str(call.err))]
+    parts = [ERROR_NAMES.get(call.err, str(call.err))]
     if call.value:
-        words.append(repr(call.value))
+        parts.append(repr(call.value))
     if call.names:
-        words.append(repr([*call.names] if strict else sorted(call.names)))
+        parts.append(repr([*call.names] if strict else sorted(call.names)))
     if call.stat is not None:
         for name, value in call.stat._asdict().items():
             if name != "owner":
-                words.append(f"{name}={counter_of(value) if 'zxid' in name else value}")
-        words += ["ephemeral"] if call.stat.owner else []
-    return " ".join(words)
+                parts.append(f"{name}={counter_of(value) if 'zxid' in name else value}")
+        parts += ["ephemeral"] if call.stat.owner else []
+    return " ".join(parts)
 
 
 def _events(fired: Sequence[Event], *, strict: bool) -> str:

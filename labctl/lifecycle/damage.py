@@ -40,18 +40,18 @@ def inject(
     views = lab.look()
     sids = select(targets, candidates(views))
     lab.record_command(fault.kind, [*targets, fault.detail], sids)
-    with lab.monitor() as watch:
+    with lab.monitor() as monitor:
         fault_id = node_faults.set_node_fault(lab, sids, fault)
         for view in views:
             if view.node.sid in sids and view.answer is None:
                 lab.console.print(Text("fault.later", {"sid": view.node.sid}))
-        watch.until(lambda _state: True, _ARRIVAL_S, stable_s=_ARRIVAL_S / 3)
+        monitor.until(lambda _state: True, _ARRIVAL_S, stable_s=_ARRIVAL_S / 3)
         were_up = [view.node.sid for view in views if view.up and view.node.sid in sids]
-        died = tuple(sid for sid in were_up if sid not in watch.expected)
+        died = tuple(sid for sid in were_up if sid not in monitor.expected)
         if died:  # they had to write at once
-            if not skips_settling(lab, watch):
-                settle(lab, watch, blocked_links(lab))
-            print_outcome(lab, watch)
+            if not skips_settling(lab, monitor):
+                settle(lab, monitor, blocked_links(lab))
+            print_outcome(lab, monitor)
     params = {"fault": fault_id, "lab": lab.suffix, "s": f"{fault.for_ms / 1000:g}"}
     if died:
         lab.console.print(Text("fault.struck", {**params, "nodes": died}))

@@ -1,4 +1,4 @@
-"""`labctl down`: end the lab and delete it with its data; calling it twice is safe."""
+"""`labctl down`: stop the lab and delete it with its data; calling it twice is safe."""
 
 from pathlib import Path
 
@@ -11,8 +11,13 @@ from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import NodeEnded
 from labctl.i18n.text import Text
-from labctl.lifecycle.prune import clear, consents, print_resources, tidy
-from labctl.lifecycle.up import end_all
+from labctl.lifecycle.prune import (
+    confirmed,
+    print_resources,
+    remove_empty_folders,
+    remove_resources,
+)
+from labctl.lifecycle.up import kill_nodes
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
 from labctl.runtimes.registry import traits
@@ -35,15 +40,15 @@ def down(name: str, console: Console, *, sure: bool) -> None:
         _remove_orphans(name, console, sure=sure)
     elif gone and traits(topology.runtime).leaves_resources:
         _remove_superseded(folder, console)
-    tidy()
+    remove_empty_folders()
 
 
 def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     """Remove resources that carry the lab's name but have lost their folder."""
     possible = traits(default_runtime()).leaves_resources
     inventory = find(name) if possible else Inventory(())
-    for unasked in inventory.unasked:
-        console.print(unasked)
+    for warning in inventory.warnings:
+        console.print(warning)
     resources = inventory.left_over()
     if not resources:
         _refuse_other_owner(name, inventory)
@@ -51,8 +56,8 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
         return
     print_resources(resources, console)
     question = Text("prune.sure", {"n": len(resources)})
-    if consents(console, "down", question, sure=sure):
-        clear(resources, console)
+    if confirmed(console, "down", question, sure=sure):
+        remove_resources(resources, console)
     else:
         console.print(Text("down.kept", {"lab": name}))
 
@@ -65,7 +70,7 @@ def _refuse_other_owner(name: str, inventory: Inventory) -> None:
     folder = str(lab_folder(name))
     containers = [
         resource.name
-        for resource in inventory.things
+        for resource in inventory.resources
         if resource.kind == "container"
         and resource.folder == folder
         and not resource.ours
@@ -85,7 +90,7 @@ def _remove_superseded(folder: Path, console: Console) -> None:
     ]
     if resources:
         print_resources(resources, console)
-        clear(resources, console)
+        remove_resources(resources, console)
 
 
 def _take_down(
@@ -93,7 +98,7 @@ def _take_down(
 ) -> bool:
     name = topology.lab
     question = Text("down.sure", {"lab": name})
-    if not consents(console, "down", question, sure=sure):
+    if not confirmed(console, "down", question, sure=sure):
         console.print(Text("down.kept", {"lab": name}))
         return False
     lab = OpenLab.at(topology, folder, console)
@@ -104,7 +109,7 @@ def _take_down(
         lab.record_command("down", (), running)
         for sid in running:
             lab.record_event(NodeEnded(sid, "killed"))
-        end_all(lab, running)
+        kill_nodes(lab, running)
         record = archive_lab(lab)
         removed = lab.remove()
     except BaseException:

@@ -2,7 +2,7 @@
 
 A new server is started first and follows without a vote; once it has caught up,
 the ensemble agrees on the new members.  A leaving server is stopped after that. The
-ensemble has the last word on membership, so an interrupted verb can be run again.
+ensemble has the last word on membership, so an interrupted command can be run again.
 """
 
 import re
@@ -34,18 +34,18 @@ VOTERS_MIN = 2  # ZooKeeper's minimum
 ROLES: Mapping[str, str] = {"voter": VOTER, VOTER: VOTER, OBSERVER: OBSERVER}
 
 
-def add(lab: OpenLab, words: Sequence[str], *, observer: bool) -> None:
+def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     """Start new servers and make them members."""
     _check_dynamic(lab)
     current = _roles(lab.topology)
-    joining = _new_sids(words) or (max(current) + 1,)
+    joining = _new_sids(args) or (max(current) + 1,)
     if len({*current, *joining}) > MAX_NODES_UNCONFIRMED:
         raise LabError.of("add.many", USAGE, n=MAX_NODES_UNCONFIRMED)
     role = OBSERVER if observer else VOTER
     target = with_roles(
         lab.topology, {**current, **dict.fromkeys(joining, role)}, lab.folder
     )
-    lab.record_command("add", [*words, *(["--observer"] if observer else [])], joining)
+    lab.record_command("add", [*args, *(["--observer"] if observer else [])], joining)
     _check_quorum(lab.look())
     fresh = [sid for sid in joining if sid not in current]
     check_ports_free(target, fresh)
@@ -65,7 +65,7 @@ def add(lab: OpenLab, words: Sequence[str], *, observer: bool) -> None:
 
 
 def remove(lab: OpenLab, targets: Sequence[str]) -> None:
-    """Take servers out of the ensemble, then end them; their disks stay."""
+    """Take servers out of the ensemble, then stop them; their disks stay."""
     _check_dynamic(lab)
     with lab.monitor() as monitor:
         leaving = select(targets, candidates(monitor.before))
@@ -76,18 +76,18 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
         _check_quorum(monitor.before)
         target = with_roles(lab.topology, remaining, lab.folder)
         _reconfigure(lab, monitor, target)
-        stop_nodes(lab, monitor, leaving, gently=True)
+        stop_nodes(lab, monitor, leaving, graceful=True)
         lab.set_topology(target)
     lab.conclude()
 
 
-def change(lab: OpenLab, words: Sequence[str]) -> None:
+def change(lab: OpenLab, args: Sequence[str]) -> None:
     """Turn voters into observers and back: `4=observer 5=voter`."""
     _check_dynamic(lab)
     roles = _roles(lab.topology)
-    changes = _changes(words, roles)
+    changes = _changes(args, roles)
     _check_voters({**roles, **changes})
-    lab.record_command("reconfig", words, tuple(changes))
+    lab.record_command("reconfig", args, tuple(changes))
     target = with_roles(lab.topology, {**roles, **changes}, lab.folder)
     with lab.monitor() as monitor:
         _check_quorum(monitor.before)
@@ -155,9 +155,9 @@ def _roles(topology: Topology) -> dict[int, str]:
     return {node.sid: node.role for node in topology.nodes}
 
 
-def _new_sids(words: Sequence[str]) -> tuple[int, ...]:
+def _new_sids(args: Sequence[str]) -> tuple[int, ...]:
     sids: set[int] = set()
-    for word in filter(None, ",".join(words).split(",")):
+    for word in filter(None, ",".join(args).split(",")):
         span = re.fullmatch(r"n?(\d{1,3})(?:-n?(\d{1,3}))?", word.strip())
         ids = range(int(span[1]), int(span[2] or span[1]) + 1) if span else range(0)
         if not ids or ids[0] < 1 or ids[-1] > 255:
@@ -166,9 +166,9 @@ def _new_sids(words: Sequence[str]) -> tuple[int, ...]:
     return tuple(sorted(sids))
 
 
-def _changes(words: Sequence[str], roles: Mapping[int, str]) -> dict[int, str]:
+def _changes(args: Sequence[str], roles: Mapping[int, str]) -> dict[int, str]:
     changes: dict[int, str] = {}
-    for word in ",".join(words).split(","):
+    for word in ",".join(args).split(","):
         sid, _, role = word.strip().removeprefix("n").partition("=")
         if role not in ROLES or not sid.isdecimal() or int(sid) not in roles:
             raise LabError.of("reconfig.form", USAGE, word=word, nodes=tuple(roles))

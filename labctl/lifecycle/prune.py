@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from labctl.cluster.resources import begun, find, remove_all
+from labctl.cluster.resources import count_attempts, find, remove_all
 from labctl.console.console import Console
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
@@ -13,10 +13,10 @@ from labctl.system.home import home
 def prune(lab: str, console: Console, *, dry_run: bool, sure: bool) -> None:
     """List the leftovers of one lab or of all, and remove them once confirmed."""
     inventory = find(lab)
-    for unasked in inventory.unasked:
-        console.print(unasked)
+    for warning in inventory.warnings:
+        console.print(warning)
     resources = inventory.left_over()
-    if not lab and (exercises := begun()):
+    if not lab and (exercises := count_attempts()):
         params = {"n": exercises, "folder": home() / "classroom"}
         console.print(Text("prune.exercises", params))
     if not resources:
@@ -26,20 +26,20 @@ def prune(lab: str, console: Console, *, dry_run: bool, sure: bool) -> None:
     count = {"n": len(resources)}
     if dry_run:
         console.print(Text("prune.dry", count))
-    elif consents(console, "prune", Text("prune.sure", count), sure=sure):
-        clear(resources, console)
+    elif confirmed(console, "prune", Text("prune.sure", count), sure=sure):
+        remove_resources(resources, console)
     else:
         console.print(Text("prune.kept"))
 
 
-def consents(console: Console, verb: str, question: Text, *, sure: bool) -> bool:
+def confirmed(console: Console, command: str, question: Text, *, sure: bool) -> bool:
     """Return whether to proceed: `--yes` was passed, or the user confirms.
 
     Without a terminal to ask on, consent is never assumed.
     """
-    if not sure and not console.person:
-        raise LabError.of("consent.needed", USAGE, verb=verb)
-    return sure or console.asks(question)
+    if not sure and not console.is_interactive:
+        raise LabError.of("consent.needed", USAGE, verb=command)
+    return sure or console.confirm(question)
 
 
 def print_resources(resources: Sequence[Resource], console: Console) -> None:
@@ -55,7 +55,7 @@ def description(resource: Resource) -> Text:
     return Text("belonging.of", params) if resource.lab else kind
 
 
-def clear(resources: Sequence[Resource], console: Console) -> None:
+def remove_resources(resources: Sequence[Resource], console: Console) -> None:
     """Remove the resources, print their count, and delete empty state folders."""
     gone = 0
     try:
@@ -63,10 +63,10 @@ def clear(resources: Sequence[Resource], console: Console) -> None:
             gone += 1
     finally:
         console.print(Text("prune.done", {"n": gone}))
-        tidy()
+        remove_empty_folders()
 
 
-def tidy() -> None:
+def remove_empty_folders() -> None:
     """Remove the state directories that are empty."""
     classroom = home() / "classroom"
     if [path.name for path in classroom.glob("*")] == ["current"]:

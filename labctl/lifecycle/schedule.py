@@ -1,4 +1,4 @@
-"""A temporary lab on the runtime `sim`, driven by a schedule instead of a person.
+"""A temporary lab on the runtime `sim`, driven by a random schedule.
 
 The schedule chooses the faults; the lab injects and records them.
 """
@@ -78,7 +78,7 @@ class ScheduledLab(World):
         self.faults: defaultdict[Hashable, list[str]] = defaultdict(list)  # their ids
         self.remarks: list[Line] = []
         prepare(lab, lab.topology.sids, fresh=True, together=True)
-        lab.verb_id = ""  # no command causes what follows
+        lab.command_id = ""  # no command causes what follows
         for sid, host in self.hosts.items():
             with (lab.folder / f"n{sid}/zoo.cfg").open("a", encoding="utf-8") as file:
                 file.writelines(f"{k}={v}\n" for k, v in host.config.extra.items())

@@ -36,7 +36,7 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
                 continue
             prepare(lab.folder / f"n{sid}")  # watchers begin to read its log
             if sid not in down:
-                stop_nodes(lab, monitor, [sid], gently=True)
+                stop_nodes(lab, monitor, [sid], graceful=True)
                 settle(lab, monitor)
             lab.set_topology(assign(lab.topology, [sid], choice)._replace(blind=False))
             monitor.note(sid, Text("swap.now", params), Text("swap.now.why"))

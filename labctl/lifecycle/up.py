@@ -7,7 +7,7 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from labctl.cluster.lab import OpenLab, known, open_lab
+from labctl.cluster.lab import OpenLab, find_topology, open_lab
 from labctl.cluster.status import NodeView, connect_phrase, verdict
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
@@ -41,7 +41,7 @@ def up(
     folder = lab_folder(name)
     with locked(folder, "up"):
         local = traits(spec.runtime).local
-        existing = plans.load(folder) if local else known(name, folder)
+        existing = plans.load(folder) if local else find_topology(name, folder)
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
             lab.ending.unlink(missing_ok=True)  # of a `down` that was killed
@@ -90,7 +90,7 @@ def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
     count = (spec.nodes or 3) + (spec.observers or 0)
     if count <= MAX_NODES_UNCONFIRMED or sure:
         return
-    if console.quiet or not console.asks(Text("up.many.sure", {"n": count})):
+    if console.quiet or not console.confirm(Text("up.many.sure", {"n": count})):
         raise LabError.of("up.many", USAGE, n=count)
 
 
@@ -140,7 +140,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
     return OpenLab.at(topology, folder, console)
 
 
-def again(name: str, console: Console, *, together: bool) -> None:
+def replay_up(name: str, console: Console, *, together: bool) -> None:
     """Replay a simulated lab's `up`, using the topology in its folder."""
     lab = open_lab(name, console)
     is_first_command = clock.monotonic() == 0
@@ -279,10 +279,10 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
         prepare(lab, missing, fresh=fresh, together=together)
         with lab.monitor() as monitor:
             start_nodes(lab, monitor, missing, together=together)
-        judged = verdict(views := lab.look())
-        if not judged.quorum:
+        status = verdict(views := lab.look())
+        if not status.quorum:
             raise LabError.of(
-                "up.no-quorum", TIMED_OUT, have=len(judged.serving), need=judged.need
+                "up.no-quorum", TIMED_OUT, have=len(status.serving), need=status.need
             )
     except BaseException:
         with _ignoring_ctrl_c():
@@ -307,7 +307,7 @@ def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
     stamp = time.strftime("%Y%m%d-%H%M%S")
     log_folder = home() / "failed" / f"{lab.topology.lab}-{stamp}"
     try:
-        end_all(lab, started)
+        kill_nodes(lab, started)
         lab.runtime.save_logs(log_folder)
         if fresh:
             lab.remove()
@@ -318,7 +318,7 @@ def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
     lab.console.print(Text("up.rolled-back", {"folder": log_folder}))
 
 
-def end_all(lab: OpenLab, sids: Sequence[int]) -> None:
+def kill_nodes(lab: OpenLab, sids: Sequence[int]) -> None:
     """Kill these nodes and wait until they are gone; a LabError if one stays."""
     for sid in sids:
         lab.runtime.kill(sid)

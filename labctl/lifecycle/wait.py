@@ -51,7 +51,7 @@ def _pass_time(lab: OpenLab, seconds: float) -> None:
     """Narrate events for this long."""
     with lab.monitor() as monitor:
         poll_s = seconds / math.ceil(4 * seconds) + 1e-6
-        monitor.until(lambda _world: True, math.inf, stable_s=seconds, poll_s=poll_s)
+        monitor.until(lambda _cluster: True, math.inf, stable_s=seconds, poll_s=poll_s)
     lab.console.print(Text("wait.passed", {"seconds": f"{seconds:g}"}))
 
 
@@ -70,10 +70,10 @@ def _parse_condition(condition: str, lab: OpenLab) -> Condition:
     if state is None or state[2].upper() not in STATES:
         raise LabError.of("wait.unknown", USAGE, hint="wait.hint", condition=condition)
     sid = int(state[1])
-    wanted = state[2].upper()
+    expected = state[2].upper()
     if sid not in lab.topology.sids:
         params = {"term": state[1], "nodes": lab.topology.sids}
         raise LabError.of("target.unknown-id", NO_MATCH, "target.hint", **params)
     return lambda views: any(
-        view.node.sid == sid and view.state == wanted for view in views
+        view.node.sid == sid and view.state == expected for view in views
     )

@@ -1,1 +1,1 @@
-"""Renders the results of commands: tables, replays, explanations."""
+"""The results of commands: tables, replays, explanations."""

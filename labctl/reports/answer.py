@@ -1,4 +1,4 @@
-"""What `labctl explain` says of a term, a question, an error, a log line, a port."""
+"""`labctl explain`: answers about a term, an error, a log line or a port."""
 
 import os
 import re

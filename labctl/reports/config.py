@@ -1,4 +1,4 @@
-"""`labctl config N`: a node's files, with a word on every line; and any key's."""
+"""`labctl config N`: a node's files with a comment on every line, or one key."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,7 +12,7 @@ from labctl.i18n.text import Text
 from node.config_keys import find_key, nearest_key
 
 _COLUMN = 44
-_NARROW = 24  # cells that a comment gets at least
+_COMMENT_CELLS_MIN = 24  # cells that a comment gets at least
 
 
 def explain_key(name: str) -> Iterator[Text]:
@@ -41,23 +41,25 @@ def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     myid = Path(lab.topology.node(sid).data_dir) / "myid"
     yield ""
     yield f"# {myid}"
-    yield _beside(lab, str(sid), Text("set.myid")) if comments else str(sid)
+    yield _with_comment(lab, str(sid), Text("set.myid")) if comments else str(sid)
 
 
 def _commented(lab: OpenLab, line: str) -> str:
     key = line.partition("=")[0].strip()
     known = find_key(key) if key and not key.startswith("#") else None
-    return line if known is None else _beside(lab, line, Text(f"set.{known.name}"))
+    return (
+        line if known is None else _with_comment(lab, line, Text(f"set.{known.name}"))
+    )
 
 
-def _beside(lab: OpenLab, line: str, note: Text) -> str:
+def _with_comment(lab: OpenLab, line: str, note: Text) -> str:
     """Return the line with its comment, which a terminal shows in a column."""
     out = lab.console.out
-    words = lab.console.text(note)
+    comment = lab.console.text(note)
     gap = " " * max(2, _COLUMN - cell_len(line))
-    if not out.is_terminal or cell_len(line + gap + words) + 2 <= out.width:
-        return f"{line}{gap}# {words}"
-    pieces = fold(words, max(_NARROW, out.width - _COLUMN - 2))
+    if not out.is_terminal or cell_len(line + gap + comment) + 2 <= out.width:
+        return f"{line}{gap}# {comment}"
+    pieces = fold(comment, max(_COMMENT_CELLS_MIN, out.width - _COLUMN - 2))
     beside = pieces.pop(0) if cell_len(line) < _COLUMN else ""
     below = "".join(f"\n{'':{_COLUMN}}# {piece}" for piece in pieces)
     return (f"{line}{gap}# {beside}" if beside else line) + below

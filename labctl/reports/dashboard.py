@@ -8,7 +8,7 @@ from labctl.cluster.lab import OpenLab
 from labctl.console.line import Line
 from labctl.events.recording import Parser
 from labctl.i18n.text import Text
-from labctl.reports.replay import Part, lines_of
+from labctl.reports.replay import TimeRange, narrated_lines
 from labctl.reports.status import status_report
 from labctl.system import clock
 
@@ -26,7 +26,7 @@ def watch_status(lab: OpenLab, targets: Sequence[str], *, full_screen: bool) -> 
             recording = runs.find("", lab.topology.lab, console, parser)
             if len(recording.records) != seen:
                 seen = len(recording.records)
-                lines = lines_of(recording, console, Part())
+                lines = narrated_lines(recording, console, TimeRange())
                 console.origin_ms = recording.records[0].at_ms
             with console.out:  # one write for each frame
                 if full_screen:

@@ -1,4 +1,4 @@
-"""What `labctl ls` prints: the labs, and anything that belongs to none of them."""
+"""`labctl ls`: the labs, and any resource that belongs to none of them."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -30,7 +30,7 @@ class LabList(Result):
     @property
     def others(self) -> list[Resource]:
         """The resources that belong to no lab of this state folder."""
-        resources = self.inventory.things if self.inventory else ()
+        resources = self.inventory.resources if self.inventory else ()
         return [resource for resource in resources if not of_home(resource)]
 
     def show(self, console: Console) -> None:
@@ -42,7 +42,7 @@ class LabList(Result):
         elif not self.unread:
             console.print(Text("ls.none"))
         if self.inventory:
-            for warning in self.inventory.unasked:
+            for warning in self.inventory.warnings:
                 console.print(warning)
         for resource in self.others:
             bare = "" if resource.folder else ".bare"  # an image belongs to no one lab

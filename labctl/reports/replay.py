@@ -15,30 +15,34 @@ from labctl.narration.timeline import Timeline, narrated
 _IDLE_S = 3.0  # a longer time without events is shortened
 
 
-class Part(NamedTuple):
-    """Which part of a run, in seconds from its beginning."""
+class TimeRange(NamedTuple):
+    """A part of a run, in seconds from its beginning."""
 
     from_s: float = 0.0
     to_s: float = float("inf")
 
 
-def lines_of(run: Recording, console: Console, part: Part) -> list[tuple[int, Line]]:
-    """Return the numbered lines of the part that the screen's level shows."""
+def narrated_lines(
+    run: Recording, console: Console, time_range: TimeRange
+) -> list[tuple[int, Line]]:
+    """Return the numbered lines of a time range that the console's level shows."""
     began = run.records[0].at_ms
     java = java_log(console.release, brief=console.level == STORY)
     return [
         (number, line)
         for number, _, line in narrated(run, java)
         if (line.shows(console.level) or line.bare)
-        and part.from_s <= (line.at_ms - began) / 1000 <= part.to_s
+        and time_range.from_s <= (line.at_ms - began) / 1000 <= time_range.to_s
     ]
 
 
-def replay(run: Recording, console: Console, part: Part, speed: float) -> None:
-    """Narrate the part; `speed` 2 is twice as fast, 0 does not wait at all."""
-    _head(run, console)
+def replay(
+    run: Recording, console: Console, time_range: TimeRange, speed: float
+) -> None:
+    """Narrate a time range; `speed` 2 is twice as fast, 0 does not wait at all."""
+    _print_header(run, console)
     before = 0.0
-    for number, line in lines_of(run, console, part):
+    for number, line in narrated_lines(run, console, time_range):
         gap_s = (line.at_ms - before) / 1000 / speed if speed and before else 0.0
         if gap_s > _IDLE_S:
             console.print(Text("replay.idle", {"idle": f"{gap_s * speed:.0f}"}))
@@ -49,43 +53,43 @@ def replay(run: Recording, console: Console, part: Part, speed: float) -> None:
             return
 
 
-def step(run: Recording, console: Console, part: Part) -> None:
+def step(run: Recording, console: Console, time_range: TimeRange) -> None:
     """Show one line at each Enter; `b` goes back, and the nodes with it."""
     timeline = Timeline(run)
-    lines = lines_of(run, console, part)
-    _head(run, console)
+    lines = narrated_lines(run, console, time_range)
+    _print_header(run, console)
     console.print(Text("replay.step"))
-    at = -1
+    index = -1
     while True:
-        asked = "" if at < 0 else (sys.stdin.readline() or "q").strip().lower()
-        if asked == "q":
+        key = "" if index < 0 else (sys.stdin.readline() or "q").strip().lower()
+        if key == "q":
             return
-        if asked == "b":
-            at -= 1
-            if at < 0:
+        if key == "b":
+            index -= 1
+            if index < 0:
                 console.print(Text("replay.start"))
-                at = 0
-            console.print(Text("replay.back", {"number": lines[at][0]}))
+                index = 0
+            console.print(Text("replay.back", {"number": lines[index][0]}))
         else:
-            at += 1
-        if at >= len(lines):
+            index += 1
+        if index >= len(lines):
             console.print(Text("replay.end"))
             return
-        number, line = lines[at]
+        number, line = lines[index]
         console.narrate(line, tag=f"e{number}")
-        console.print(_nodes(timeline, number))
+        console.print(_states_line(timeline, number))
 
 
-def _nodes(timeline: Timeline, number: int) -> Text:
-    """Who is what at this moment, as one line of glyphs."""
+def _states_line(timeline: Timeline, number: int) -> Text:
+    """Return the nodes' states after an event, as one line of glyphs."""
     peers = timeline.at(number).peers
-    words = "   "
+    line = "   "
     for sid, peer in sorted(peers.items()):
-        words += f"  n{sid} {GLYPHS[peer.word]}"
-    return Text("as-is", {"text": words})
+        line += f"  n{sid} {GLYPHS[peer.word]}"
+    return Text("as-is", {"text": line})
 
 
-def _head(run: Recording, console: Console) -> None:
+def _print_header(run: Recording, console: Console) -> None:
     first = run.records[0].at_ms
     last = run.records[-1].at_ms
     console.origin_ms = first

@@ -1,4 +1,4 @@
-"""Run schedules on simulated labs: the story, the verdict, how to see it again."""
+"""`labctl sim`: runs random schedules, and reports whether a guarantee broke."""
 
 from collections.abc import Sequence
 from contextlib import nullcontext
@@ -14,7 +14,7 @@ from labctl.events.recording import Recording
 from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.lifecycle.schedule import ScheduledLab, scheduled
 from labctl.narration.guarantees import guarantee_text
-from labctl.reports.replay import Part, lines_of
+from labctl.reports.replay import TimeRange, narrated_lines
 from simulator.bugs.bug import Bug
 from simulator.bugs.plant import BUGS, planted
 from simulator.faults import KINDS
@@ -23,15 +23,15 @@ from simulator.world import Scenario
 
 
 class SimRequest(NamedTuple):
-    """What a person asked for."""
+    """The options of `labctl sim`."""
 
     seed: int
     nodes: int  # 0: drawn from the seed
     faults: str | None  # "kill,partition", "none"; None: drawn
     bug: str | None
     schedules: int
-    drills: bool  # steer the schedule toward what is rare
-    file: Path | None = None  # where the page goes that shows it
+    drills: bool  # make rare situations more likely
+    file: Path | None = None  # write the run as a page to this file
 
     def command(self, seed: int) -> str:
         """Return the command that runs one of the seeds again."""
@@ -48,33 +48,31 @@ class SimRequest(NamedTuple):
         return " ".join(parts)
 
 
-def simulate(wanted: SimRequest, console: Console) -> int:
-    """Run schedules until one breaks a promise; tell the story of a single one."""
-    kinds = _kinds(wanted.faults)
-    if wanted.bug is not None and wanted.bug not in BUGS:
-        raise LabError.of("sim.no-bug", USAGE, name=wanted.bug, names=tuple(BUGS))
-    console.print(Text("sim.plan", {"seed": wanted.seed}))
-    if wanted.bug is not None:
-        console.print(Text("sim.bug", _describe(BUGS[wanted.bug])))
+def simulate(request: SimRequest, console: Console) -> int:
+    """Run schedules until one breaks a guarantee; narrate a single schedule."""
+    kinds = _kinds(request.faults)
+    if request.bug is not None and request.bug not in BUGS:
+        raise LabError.of("sim.no-bug", USAGE, name=request.bug, names=tuple(BUGS))
+    console.print(Text("sim.plan", {"seed": request.seed}))
+    if request.bug is not None:
+        console.print(Text("sim.bug", _describe(BUGS[request.bug])))
     results = []
     verdicts: list[GuaranteeBroken] = []
-    with planted(wanted.bug) if wanted.bug is not None else nullcontext():
-        for seed in range(wanted.seed, wanted.seed + wanted.schedules):
-            chance = Random(seed)
-            with scheduled(
-                seed, Scenario.drawn(chance, wanted.nodes), console
-            ) as world:
-                if wanted.bug is not None:
-                    world.virtual.start_monitor()
-                results.append(play(world, chance, kinds, biased=wanted.drills))
-                verdicts = world.record_verdicts() if results[-1].broken else []
-                if wanted.file is not None:
-                    _draw(world.recording(), wanted.file, console)
-                elif wanted.schedules == 1:
-                    _narrate(world, console)
+    with planted(request.bug) if request.bug is not None else nullcontext():
+        for seed in range(request.seed, request.seed + request.schedules):
+            rng = Random(seed)
+            with scheduled(seed, Scenario.drawn(rng, request.nodes), console) as lab:
+                if request.bug is not None:
+                    lab.virtual.start_monitor()
+                results.append(play(lab, rng, kinds, biased=request.drills))
+                verdicts = lab.record_verdicts() if results[-1].broken else []
+                if request.file is not None:
+                    _draw(lab.recording(), request.file, console)
+                elif request.schedules == 1:
+                    _narrate(lab, console)
             if results[-1].broken:
                 break
-    return _conclude(wanted, results, verdicts, console)
+    return _conclude(request, results, verdicts, console)
 
 
 def _draw(run: Recording, file: Path, console: Console) -> None:
@@ -103,11 +101,11 @@ def _describe(bug: Bug) -> dict[str, object]:
     }
 
 
-def _narrate(world: ScheduledLab, console: Console) -> None:
-    run = world.recording()
+def _narrate(lab: ScheduledLab, console: Console) -> None:
+    run = lab.recording()
     console.origin_ms = run.records[0].at_ms
-    lines = (line for _, line in lines_of(run, console, Part()))
-    for line in merge(lines, world.remarks, key=lambda line: line.at_ms):
+    lines = (line for _, line in narrated_lines(run, console, TimeRange()))
+    for line in merge(lines, lab.remarks, key=lambda line: line.at_ms):
         console.narrate(line)
 
 
@@ -131,14 +129,14 @@ def _broken_rule(check: str) -> Text:
 
 
 def _conclude(
-    wanted: SimRequest,
+    request: SimRequest,
     results: Sequence[Result],
     verdicts: Sequence[GuaranteeBroken],
     console: Console,
 ) -> int:
     last = results[-1]
     if last.broken:
-        if wanted.bug is None:
+        if request.bug is None:
             console.print(Text("sim.broken", {"seed": last.seed, "why": last.broken}))
         else:
             harm = (
@@ -146,7 +144,7 @@ def _conclude(
             )
             console.print(Text("sim.broken", {"seed": last.seed, "why": harm}))
             console.print(Text("sim.check", {"check": last.broken}))
-        console.print(Text("sim.replay", {"command": wanted.command(last.seed)}))
+        console.print(Text("sim.replay", {"command": request.command(last.seed)}))
         return BROKEN
     params = {
         "schedules": len(results),
@@ -156,6 +154,6 @@ def _conclude(
         "answers": sum(result.operations for result in results),
     }
     console.print(Text("sim.clean", params))
-    if wanted.schedules == 1:
-        console.print(Text("sim.replay", {"command": wanted.command(last.seed)}))
+    if request.schedules == 1:
+        console.print(Text("sim.replay", {"command": request.command(last.seed)}))
     return DONE

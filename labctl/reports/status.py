@@ -1,4 +1,4 @@
-"""What `status` and `logs` print."""
+"""The output of `labctl status` and `labctl logs`."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -1,4 +1,4 @@
-"""`labctl watch`: the story as it happens, across restarts, until Ctrl-C."""
+"""`labctl watch`: narrates events as they happen, across restarts, until Ctrl-C."""
 
 from collections.abc import Sequence
 from contextlib import closing
@@ -22,7 +22,7 @@ _TIME_CELLS = 9
 
 
 class Watch:
-    """One lab on the screen, from now on."""
+    """Narrates a lab's events from now on."""
 
     def __init__(self, lab: OpenLab, topics: Sequence[str], *, columns: bool) -> None:
         """Follow every node and the lab; no topics means all of them."""
@@ -30,28 +30,28 @@ class Watch:
         self.topics = frozenset(topics)
         self.columns = columns
         brief = lab.console.level == STORY and not topics
-        _, self.follower = follow(lab, Hooks(self._show), brief=brief)
-        self.heads = ""
+        _, self.monitor = follow(lab, Hooks(self._show), brief=brief)
+        self.header = ""
 
     def run(self) -> None:
         """Narrate until the reader leaves, or the lab is gone."""
         console = self.lab.console
         console.origin_ms = clock.now_ms()
         if self.columns:
-            self._head()
+            self._print_header()
         else:
             console.print(Text("watch.head", {"lab": self.lab.topology.lab}))
-        with closing(self.follower):
-            self.follower.until(self._over, float("inf"))
+        with closing(self.monitor):
+            self.monitor.until(self._has_ended, float("inf"))
         if not console.gone:
             console.print(Text("watch.over", {"lab": self.lab.topology.lab}))
 
-    def _over(self, _world: ClusterState) -> bool:
+    def _has_ended(self, _cluster: ClusterState) -> bool:
         self.lab.console.pipe.flush()
         return self.lab.console.gone or not (self.lab.folder / "lab.json").exists()
 
     def _show(self, line: Line, record: Record | None) -> None:
-        if record is None or not self._wanted(record, line):
+        if record is None or not self._is_selected(record, line):
             return
         console = self.lab.console
         if console.quiet:  # one document for each event
@@ -69,7 +69,7 @@ class Watch:
         else:
             console.narrate(line, tag=" " if self.topics else "")
 
-    def _wanted(self, record: Record, line: Line) -> bool:
+    def _is_selected(self, record: Record, line: Line) -> bool:
         """Named topics are shown in full, regardless of the level."""
         if line.bare:
             return True
@@ -77,42 +77,42 @@ class Watch:
             return topic_of(record.event) in self.topics
         return line.shows(self.lab.console.level)
 
-    def _head(self) -> None:
-        """Print who is what, when that has changed."""
-        world = self.follower.cluster
-        width = _width(self.lab.console, len(world.peers))
-        cells = [head(world, sid, width) for sid in sorted(world.peers)]
+    def _print_header(self) -> None:
+        """Print the nodes' states, if they have changed."""
+        cluster = self.monitor.cluster
+        width = _width(self.lab.console, len(cluster.peers))
+        cells = [_column_header(cluster, sid, width) for sid in sorted(cluster.peers)]
         line = " " * _TIME_CELLS + "".join(cells)
-        if line != self.heads:
-            self.heads = line
+        if line != self.header:
+            self.header = line
             self.lab.console.raw(line.rstrip())
 
     def _in_column(self, line: Line) -> None:
         console = self.lab.console
         since = max(0.0, line.at_ms - console.origin_ms) / 1000
-        sids = sorted(self.follower.cluster.peers)
+        sids = sorted(self.monitor.cluster.peers)
         width = _width(console, len(sids))
         lead = f"t+{since:.2f}".ljust(_TIME_CELLS)
-        if line.node not in self.follower.cluster.peers:
+        if line.node not in self.monitor.cluster.peers:
             console.raw(lead + console.text(line.what))
             return
         before = " " * (width * sids.index(line.node))
         pieces = [] if line.bare else [console.text(line.what)]
         pieces += [console.fit(f"┊ {logged.message}") for logged in line.java]
-        for words in pieces:
-            for piece in RichText(words).wrap(console.out, width - 1):
+        for content in pieces:
+            for piece in RichText(content).wrap(console.out, width - 1):
                 console.raw(lead + before + str(piece))
                 lead = " " * _TIME_CELLS
-        self._head()
+        self._print_header()
 
 
-def head(world: ClusterState, sid: int, width: int) -> str:
-    """Return the head of a node's column: its name, glyph and state."""
-    peer = world.peers[sid]
-    words = f"n{sid} {GLYPHS[peer.word]} {peer.word}"
-    return words + " " * max(1, width - cell_len(words))
+def _column_header(cluster: ClusterState, sid: int, width: int) -> str:
+    """Return the header of a node's column: its name, glyph and state."""
+    peer = cluster.peers[sid]
+    content = f"n{sid} {GLYPHS[peer.word]} {peer.word}"
+    return content + " " * max(1, width - cell_len(content))
 
 
 def _width(console: Console, nodes: int) -> int:
-    room = console.out.width if console.out.is_terminal else 80
-    return max(12, (room - _TIME_CELLS) // max(1, nodes))
+    width_cells = console.out.width if console.out.is_terminal else 80
+    return max(12, (width_cells - _TIME_CELLS) // max(1, nodes))

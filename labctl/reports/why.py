@@ -1,4 +1,4 @@
-"""Show why: the votes as a table, the count, the rule, the chain of events."""
+"""The result of `labctl why`: the votes, the rule, and the chain of events."""
 
 import re
 from collections.abc import Sequence
@@ -32,7 +32,7 @@ _SELECTOR = re.compile(
 
 
 def is_question(targets: Sequence[str]) -> bool:
-    """Return whether these are a person's own words, rather than names of nodes."""
+    """Return whether the arguments are a question, rather than names of nodes."""
     if all(_SELECTOR.fullmatch(part.strip()) for part in ",".join(targets).split(",")):
         return False
     from labctl.glossary.explain import is_term
@@ -42,28 +42,29 @@ def is_question(targets: Sequence[str]) -> bool:
 
 
 def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reason]:
-    """Return the answers to what was asked: an event, some nodes, or the lab."""
+    """Return the explanations of an event, some nodes, or the lab."""
     if event:
         return [explain_event(timeline, event)]
-    world = timeline.at(timeline.end)
+    cluster = timeline.at(timeline.end)
     if targets:
         answers = [
-            explain_node(timeline, sid) for sid in select(targets, people(world))
+            explain_node(timeline, sid)
+            for sid in select(targets, selectable_nodes(cluster))
         ]
     else:
         answers = [explain_lab(timeline)]
     records = timeline.recording.records
     return [
-        answer._replace(failures=join_failures(world, records, answer.sid))
+        answer._replace(failures=join_failures(cluster, records, answer.sid))
         for answer in answers
     ]
 
 
-def people(world: ClusterState) -> list[SelectableNode]:
-    """Return what a selector can ask of a recorded world."""
+def selectable_nodes(cluster: ClusterState) -> list[SelectableNode]:
+    """Return a recorded cluster's nodes as selectors see them."""
     return [
         SelectableNode(peer.sid, peer.voter, peer.up, peer.state)
-        for _, peer in sorted(world.peers.items())
+        for _, peer in sorted(cluster.peers.items())
     ]
 
 
@@ -94,10 +95,10 @@ class Explanation(Result):
 
 
 def _show_reason(reason: Reason, console: Console) -> None:
-    """Print one answer for a person."""
+    """Print one reason as text."""
     console.print(reason.state)
     if reason.votes:
-        all_heard = all(cast.heard for cast in reason.votes)
+        all_heard = all(row.heard for row in reason.votes)
         console.print(Text("why.votes" if all_heard else "why.votes.some-unheard"))
         console.show(_table(reason.votes, console))
     if reason.tally is not None:
@@ -106,7 +107,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
         console.print(
             Text("why.rule" if number == 0 else "why.rule-more", {"it": rule})
         )
-    steps = _worth_showing(reason.chain, console)
+    steps = _steps_to_show(reason.chain, console)
     if steps:
         console.print(Text("why.chain"))
         console.origin_ms = steps[0].record.at_ms
@@ -118,8 +119,8 @@ def _show_reason(reason: Reason, console: Console) -> None:
         console.print(reason.repair)
 
 
-def _worth_showing(chain: Sequence[ChainStep], console: Console) -> list[ChainStep]:
-    """The root, the last, and between them what the level asks for."""
+def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainStep]:
+    """Return the first and last steps, and those between that the level shows."""
     if console.level != STORY or len(chain) < 2:
         return list(chain)
     first, *between, last = chain
@@ -130,14 +131,14 @@ def _table(votes: Sequence[CastVote], console: Console) -> Table:
     table = console.table(
         "voter", "votes-for", "epoch", "zxid", "round", "heard", no_wrap=True
     )
-    for cast in votes:
-        heard = Text("why.heard" if cast.heard else "why.unheard")
+    for row in votes:
+        heard = Text("why.heard" if row.heard else "why.unheard")
         table.add_row(
-            f"   n{cast.voter}",
-            f"n{cast.vote.leader}" if cast.vote.leader else "-",
-            str(cast.vote.epoch),
-            show(cast.vote.zxid),
-            str(cast.vote.round),
+            f"   n{row.voter}",
+            f"n{row.vote.leader}" if row.vote.leader else "-",
+            str(row.vote.epoch),
+            show(row.vote.zxid),
+            str(row.vote.round),
             console.text(heard),
         )
     return table
@@ -146,30 +147,30 @@ def _table(votes: Sequence[CastVote], console: Console) -> Table:
 def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
     """Return one answer for programs; keys are added, never changed."""
 
-    def worded(phrase: Text | None) -> str | None:
-        return text(phrase, lang, lab) if phrase else None
+    def translated(message: Text | None) -> str | None:
+        return text(message, lang, lab) if message else None
 
     return {
         "node": reason.sid or None,
         "event": reason.number or None,
-        "state": worded(reason.state),
+        "state": translated(reason.state),
         "votes": [
             {
-                "voter": cast.voter,
-                "leader": cast.vote.leader or None,
-                "epoch": cast.vote.epoch,
-                "zxid": show(cast.vote.zxid),
-                "round": cast.vote.round,
-                "heard": cast.heard,
+                "voter": row.voter,
+                "leader": row.vote.leader or None,
+                "epoch": row.vote.epoch,
+                "zxid": show(row.vote.zxid),
+                "round": row.vote.round,
+                "heard": row.heard,
             }
-            for cast in reason.votes
+            for row in reason.votes
         ],
-        "count": worded(reason.tally),
-        "rules": [worded(rule) for rule in reason.rules],
+        "count": translated(reason.tally),
+        "rules": [translated(rule) for rule in reason.rules],
         "chain": [_step(step, lang) for step in reason.chain],
-        "failures": [worded(failure) for failure in reason.failures],
-        "repair": worded(reason.repair),
-        "mend": worded(reason.repair),  # its older name
+        "failures": [translated(failure) for failure in reason.failures],
+        "repair": translated(reason.repair),
+        "mend": translated(reason.repair),  # its older name
     }
 
 

@@ -72,7 +72,7 @@ class Runtime(Protocol):
     def resume(self, sid: int) -> None:
         """Resume a node (SIGCONT)."""
 
-    def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
         """Apply exactly these impairments to a running node, from outside.
 
         See `labctl.runtimes.impairment`; a LabError where it is not possible.

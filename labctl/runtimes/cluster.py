@@ -1,7 +1,7 @@
 """A client for a Kubernetes cluster's API server, configured by kubeconfig.
 
 Only this module imports the client library, which logs in and knows the protocols of
-exec and port-forward.  Its typed methods would cost each verb two seconds of CPU, so
+exec and port-forward.  Its typed methods would cost each command two seconds of CPU, so
 paths are written here as the server's OpenAPI document has them.
 """
 
@@ -247,7 +247,7 @@ def connect(place: str = "") -> Cluster:
         client = config.new_client_from_config(paths, place, persist_config=False)
     except (config.ConfigException, OSError) as error:
         raise _no_cluster(str(error)) from error
-    client.configuration.retries = False  # else each try is a line on the screen
+    client.configuration.retries = False  # else each try is a line on stderr
     disable_warnings(InsecureRequestWarning)  # the kubeconfig asked for it
     client = ApiClient(client.configuration)
     return Cluster(client, place, contexts[place].get("namespace") or "default")

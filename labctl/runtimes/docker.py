@@ -110,22 +110,22 @@ class DockerRuntime(RemoteFiles):
         if container is not None and container.status == "paused":
             call(container.unpause)
 
-    def impair(self, sid: int, wanted: impairment.Impairments) -> None:
+    def impair(self, sid: int, impairments: impairment.Impairments) -> None:
         """Connect or disconnect the container; set its network rules and limits."""
         node = self._container(sid)
         if node is None or node.status != "running":
             return
-        unplug = any(one["action"] == impairment.UNPLUG for one in wanted)
+        unplug = any(one["action"] == impairment.UNPLUG for one in impairments)
         if unplug == bool(self._address(sid)):
             network = call(lambda: self.client.networks.get(self.prefix))
             if unplug:
                 call(lambda: network.disconnect(node))
             else:
                 call(lambda: network.connect(node, aliases=[f"n{sid}"]))
-        impairment.set_limits(self.client, node, wanted)
+        impairment.set_limits(self.client, node, impairments)
         if not unplug:
             impairment.set_rules(
-                self._run_once, node, impairment.script(wanted, self._address)
+                self._run_once, node, impairment.script(impairments, self._address)
             )
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
@@ -170,12 +170,14 @@ class DockerRuntime(RemoteFiles):
 
     def remove(self) -> list[str]:
         """Remove this lab's containers, network and volumes."""
-        things = resources(self.client, with_labels(self.labels))
-        for thing in things:
-            remove(self.client, thing)
+        found = resources(self.client, with_labels(self.labels))
+        for resource in found:
+            remove(self.client, resource)
         return [
-            thing.name if thing.kind == "container" else f"{thing.kind} {thing.name}"
-            for thing in things
+            resource.name
+            if resource.kind == "container"
+            else f"{resource.kind} {resource.name}"
+            for resource in found
         ]
 
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:

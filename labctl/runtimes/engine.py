@@ -34,7 +34,7 @@ _TIMEOUT_S = 20
 _LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a registry
 _HTTP_CONFLICT = 409
 _STEP_CELLS = 60
-# Engine messages, in lower case -> our phrase for each.
+# Engine messages, in lower case -> our text for each.
 _KNOWN: Mapping[str, str] = {
     "address pool": "docker.no-subnet",
     "no space left on device": "docker.no-space",

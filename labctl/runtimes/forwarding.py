@@ -88,8 +88,8 @@ def main(folder: Path) -> None:
         while _written(folder) == os.getpid():
             for listener in select.select([*listeners], [], [], _LOOK_S)[0]:
                 client, _ = listener.accept()
-                words = (cluster, client, *listeners[listener])
-                threading.Thread(target=_relay, args=words, daemon=True).start()
+                args = (cluster, client, *listeners[listener])
+                threading.Thread(target=_relay, args=args, daemon=True).start()
 
 
 def _listen(port: int) -> socket.socket:

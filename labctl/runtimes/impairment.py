@@ -32,13 +32,21 @@ _ENVIRONMENT = {
 Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
 
 
-def script(wanted: Impairments, address: Callable[[int], str]) -> str:
+def script(impairments: Impairments, address: Callable[[int], str]) -> str:
     """Return the commands that put a namespace into the wanted state from any other.
 
     `address` returns a peer's address, or "" if it currently has none.
     """
-    peers = {int(one["to"]): address(int(one["to"])) for one in wanted if one["to"]}
-    late = [one for one in wanted if one["action"] == DELAY and peers[one["to"]]]
+    peers = {
+        int(entry["to"]): address(int(entry["to"]))
+        for entry in impairments
+        if entry["to"]
+    }
+    late = [
+        entry
+        for entry in impairments
+        if entry["action"] == DELAY and peers[entry["to"]]
+    ]
     lines = [
         "set -e",
         f"iptables -w -N {_CHAIN} 2>/dev/null || iptables -w -F {_CHAIN}",
@@ -46,31 +54,31 @@ def script(wanted: Impairments, address: Callable[[int], str]) -> str:
         f" || iptables -w -I OUTPUT -j {_CHAIN}",
     ]
     lines += [
-        f"iptables -w -A {_CHAIN} -d {peers[one['to']]} -j DROP"
-        for one in wanted
-        if one["action"] == CUT and peers[one["to"]]
+        f"iptables -w -A {_CHAIN} -d {peers[entry['to']]} -j DROP"
+        for entry in impairments
+        if entry["action"] == CUT and peers[entry["to"]]
     ]
     lines.append("tc qdisc del dev eth0 root 2>/dev/null || true")
     if late:
         bands = _BANDS + len(late)
         lines.append(f"tc qdisc add dev eth0 root handle 1: prio bands {bands}")
-    for band, one in enumerate(late, _BANDS + 1):
-        wait = f"{one['delay_ms']}ms {one['jitter_ms']}ms"
+    for band, entry in enumerate(late, _BANDS + 1):
+        wait = f"{entry['delay_ms']}ms {entry['jitter_ms']}ms"
         lines += [
             f"tc qdisc add dev eth0 parent 1:{band} netem delay {wait}",
             "tc filter add dev eth0 parent 1: protocol ip u32"
-            f" match ip dst {peers[one['to']]}/32 flowid 1:{band}",
+            f" match ip dst {peers[entry['to']]}/32 flowid 1:{band}",
         ]
     return "\n".join(lines)
 
 
-def set_rules(run_once: Callable[..., bytes], node: Container, words: str) -> None:
+def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) -> None:
     """Run the commands in the node's network namespace, by the engine's own tools."""
 
     def run() -> None:
         try:
             run_once(
-                ["chroot", _ENGINES_ROOT, "/bin/sh", "-c", words],
+                ["chroot", _ENGINES_ROOT, "/bin/sh", "-c", commands],
                 user="0",
                 cap_add=["NET_ADMIN", "NET_RAW"],
                 network_mode=f"container:{node.id}",
@@ -83,12 +91,14 @@ def set_rules(run_once: Callable[..., bytes], node: Container, words: str) -> No
     call(run)
 
 
-def set_limits(client: DockerClient, node: Container, wanted: Impairments) -> None:
+def set_limits(client: DockerClient, node: Container, impairments: Impairments) -> None:
     """Set or lift the container's memory and CPU limits."""
-    limits = [one for one in wanted if one["action"] == LIMIT]
+    limits = [entry for entry in impairments if entry["action"] == LIMIT]
     whole = int(client.info()["MemTotal"])
-    memory = min((one["memory"] for one in limits if one["memory"]), default=whole)
-    cpus = min((one["cpus"] for one in limits if one["cpus"]), default=0.0)
+    memory = min(
+        (entry["memory"] for entry in limits if entry["memory"]), default=whole
+    )
+    cpus = min((entry["cpus"] for entry in limits if entry["cpus"]), default=0.0)
     quota = int(cpus * _PERIOD_US) or -1
     call(
         lambda: node.update(

@@ -119,9 +119,9 @@ class KubernetesRuntime(RemoteFiles):
             self._mark_paused(sid, None)
             self._signal(sid, "CONT")
 
-    def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
         """Refuse: a pod may not change its network, nor we its host's."""
-        if wanted:
+        if impairments:
             raise LabError.of("cluster.no-real", USAGE)
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
@@ -164,14 +164,14 @@ class KubernetesRuntime(RemoteFiles):
         ours = [
             one for one in belongings if one.ours and one.folder == str(self.folder)
         ]
-        for thing in ours:
-            objects.remove(self.cluster, thing)
+        for resource in ours:
+            objects.remove(self.cluster, resource)
         forwarding.end(self.folder)
-        return [thing.name for thing in ours]
+        return [resource.name for resource in ours]
 
-    def _apply(self, wanted: Object, marks: Mapping[str, str] = {}) -> None:
-        wanted["metadata"]["annotations"] = {**self.labels, **marks}
-        self.cluster.apply(wanted)
+    def _apply(self, desired: Object, marks: Mapping[str, str] = {}) -> None:
+        desired["metadata"]["annotations"] = {**self.labels, **marks}
+        self.cluster.apply(desired)
 
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)

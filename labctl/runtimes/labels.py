@@ -29,20 +29,20 @@ def labelled(client: DockerClient, lab: str = "") -> list[Resource]:
 
 def resources(client: DockerClient, ours: Any) -> list[Resource]:
     """Return the resources that match the filter, in order of removal."""
-    things = list(_of_the_swarm(client, ours))
+    found = list(_of_the_swarm(client, ours))
     containers = call(
         lambda: client.containers.list(all=True, filters=ours, ignore_removed=True)
     )
-    things += sorted(
+    found += sorted(
         resource_from_marks("container", str(c.name), c.labels) for c in containers
     )
     for kind in ("network", "volume"):
         listed = call(partial(getattr(client, f"{kind}s").list, filters=ours))
-        things += sorted(
+        found += sorted(
             resource_from_marks(kind, one.name, one.attrs.get("Labels") or {})
             for one in listed
         )
-    return things
+    return found
 
 
 def _of_the_swarm(client: DockerClient, ours: Any) -> Iterator[Resource]:
@@ -86,16 +86,16 @@ def old_images(client: DockerClient) -> Iterator[Resource]:
             yield Resource("image", name, "", "")
 
 
-def remove(client: DockerClient, thing: Resource) -> None:
+def remove(client: DockerClient, resource: Resource) -> None:
     """Remove one resource from the engine."""
-    if thing.kind == "container":
-        _remove_container(client, thing.name)
-    elif thing.kind == "image":
-        call(lambda: client.images.remove(thing.name))
-    elif thing.kind == "volume":
-        call(lambda: client.volumes.get(thing.name).remove(force=True))
+    if resource.kind == "container":
+        _remove_container(client, resource.name)
+    elif resource.kind == "image":
+        call(lambda: client.images.remove(resource.name))
+    elif resource.kind == "volume":
+        call(lambda: client.volumes.get(resource.name).remove(force=True))
     else:  # service, config, network
-        call(lambda: getattr(client, f"{thing.kind}s").get(thing.name).remove())
+        call(lambda: getattr(client, f"{resource.kind}s").get(resource.name).remove())
 
 
 def _remove_container(client: DockerClient, name: str) -> None:

@@ -20,16 +20,16 @@ def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
     """Return the objects of this lab, or of any lab, in order of removal."""
     return [
         resource_from_marks(
-            "object", f"{kind}/{thing['metadata']['name']}", marks_on(thing)
+            "object", f"{kind}/{item['metadata']['name']}", marks_on(item)
         )
         for kind in KINDS.values()
-        for thing in cluster.with_labels(kind, labels(lab))
+        for item in cluster.with_labels(kind, labels(lab))
     ]
 
 
-def remove(cluster: Cluster, thing: Resource) -> None:
+def remove(cluster: Cluster, item: Resource) -> None:
     """Delete an object; forget the cluster once our last one is gone."""
-    cluster.delete(*thing.name.split("/"))
+    cluster.delete(*item.name.split("/"))
     if not any(other.ours for other in resources(cluster)):
         _write(places() - {cluster.place})
 
@@ -39,20 +39,18 @@ def description(
 ) -> tuple[str, str]:
     """Return a lab's topology and its token, "" for what the cluster does not have."""
     configs, pods = (
-        [one for one in thing if marks.items() <= marks_on(one).items()]
-        for thing in (
-            cluster.with_labels(kind, labels(lab)) for kind in (CONFIGS, PODS)
-        )
+        [entry for entry in item if marks.items() <= marks_on(entry).items()]
+        for item in (cluster.with_labels(kind, labels(lab)) for kind in (CONFIGS, PODS))
     )
-    described = [marks_on(thing)[TOPOLOGY] for thing in configs]
-    variables = [one for pod in pods for one in pod["spec"]["containers"][0]["env"]]
-    tokens = [str(one["value"]) for one in variables if one["name"] == _TOKEN]
+    described = [marks_on(item)[TOPOLOGY] for item in configs]
+    variables = [entry for pod in pods for entry in pod["spec"]["containers"][0]["env"]]
+    tokens = [str(entry["value"]) for entry in variables if entry["name"] == _TOKEN]
     return next(iter(described), ""), next(iter(tokens), "")
 
 
-def marks_on(thing: Object) -> dict[str, str]:
+def marks_on(item: Object) -> dict[str, str]:
     """Return the ownership marks on a Kubernetes object."""
-    return thing["metadata"].get("annotations") or {}
+    return item["metadata"].get("annotations") or {}
 
 
 def remember(cluster: Cluster) -> None:
@@ -67,7 +65,7 @@ def places() -> set[str]:
 
 def _write(known: set[str]) -> None:
     if known:
-        _file().write_text("".join(f"{one}\n" for one in sorted(known)), "utf-8")
+        _file().write_text("".join(f"{entry}\n" for entry in sorted(known)), "utf-8")
     else:
         _file().unlink(missing_ok=True)
 

@@ -51,8 +51,8 @@ def launch(
         (folder / "node.log").open("ab") as log,
         (folder / "stderr.log").open("wb") as errors,
     ):
-        words = [*command, str(folder / "zoo.cfg")]
-        return spawn(words, environment, stdout=log, stderr=errors, cwd=folder)
+        args = [*command, str(folder / "zoo.cfg")]
+        return spawn(args, environment, stdout=log, stderr=errors, cwd=folder)
 
 
 class ProcessRuntime(LocalFiles):
@@ -94,8 +94,8 @@ class ProcessRuntime(LocalFiles):
         from labctl.runtimes.java.distribution import command, remove_empty_logs
 
         remove_empty_logs(self._data_folders(sid)[1])
-        words = command(self.topology.node(sid).distribution, self._folder(sid))
-        return lambda folder, variables: launch(folder, variables, words)
+        args = command(self.topology.node(sid).distribution, self._folder(sid))
+        return lambda folder, variables: launch(folder, variables, args)
 
     def terminate(self, sid: int) -> None:
         """Ask the node's process to shut down cleanly."""
@@ -113,10 +113,10 @@ class ProcessRuntime(LocalFiles):
         """Resume the node's process."""
         self._act(sid, table.resume)
 
-    def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
         """Refuse: a process shares its network and memory with all others."""
-        if wanted:
-            only = all(one["action"] == "limit" for one in wanted)
+        if impairments:
+            only = all(entry["action"] == "limit" for entry in impairments)
             hint = "real.process.limit" if only else "real.process.hint"
             raise LabError.of("real.process", USAGE, hint)
 
@@ -165,7 +165,7 @@ class ProcessRuntime(LocalFiles):
     def _ours(self, pid: int, sid: int) -> bool:
         """Return whether this process runs our node on our configuration.
 
-        Our own child is ours even in the instant before its command line shows.
+        A child of ours counts even before its command line is visible.
         """
         child = self.children.get(sid)
         if child is not None and child.pid == pid:

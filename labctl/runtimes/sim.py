@@ -1,7 +1,7 @@
 """Nodes in virtual time: no port, no process, no root, and the same node.
 
-They use the same files as real processes. While a verb runs, its clock holds their
-world; between verbs they stay as the last one left them.
+They use the same files as real processes. While a command runs, its clock holds their
+machine; between commands they stay as the last one left them.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -24,7 +24,7 @@ if TYPE_CHECKING:  # a command that only looks imports no server
     from simulator.lab.server import ServerProcess
 
 CONFIGS = "n*/zoo.cfg"
-_ASKED = [f"/commands/quorumlab{kind}" for kind in ("", "/active", "/step")]
+_CACHED_PATHS = [f"/commands/quorumlab{kind}" for kind in ("", "/active", "/step")]
 
 
 class SimRuntime(LocalFiles):
@@ -34,9 +34,9 @@ class SimRuntime(LocalFiles):
 
     @property
     def _clock(self) -> VirtualClock:
-        if (acting := virtual()) is None:
+        if (virtual_clock := virtual()) is None:
             raise LabError.of("sim.no-script", USAGE, hint="sim.anew")
-        return acting
+        return virtual_clock
 
     def create(self) -> Iterator[Text]:
         """Write the files once; the script keeps a copy, as the source may change."""
@@ -58,57 +58,57 @@ class SimRuntime(LocalFiles):
         self._clock.world.start(sid, self._folder(sid), environment(self.folder, sid))
 
     def terminate(self, sid: int) -> None:
-        """Ask it to shut down cleanly."""
-        if server := self._living(sid):
+        """Ask the node to shut down cleanly."""
+        if server := self._running(sid):
             server.terminate()
 
     def kill(self, sid: int) -> None:
-        """End it at once."""
-        if server := self._living(sid):
+        """Kill the node."""
+        if server := self._running(sid):
             server.kill()
 
     def pause(self, sid: int) -> None:
-        """Pause it."""
-        if server := self._living(sid):
+        """Pause the node."""
+        if server := self._running(sid):
             server.pause()
 
     def resume(self, sid: int) -> None:
-        """Resume it."""
-        if server := self._living(sid):
+        """Resume the node."""
+        if server := self._running(sid):
             server.resume()
 
-    def impair(self, sid: int, wanted: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
         """Refuse: there is no container."""
-        if wanted:
+        if impairments:
             raise LabError.of("sim.no-container", USAGE, hint="real.process.limit")
 
     def run(self, sid: int) -> NodeRun:
         """Return the state of the node's process."""
-        if acting := virtual():
-            return _run(acting.world.servers.get(sid))
+        if virtual_clock := virtual():
+            return _run(virtual_clock.world.servers.get(sid))
         return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
     def exchange(
         self,
         node: Node,
         _limit_s: float,
-        words: tuple[str, str],
+        request_line: tuple[str, str],
         body: bytes,
         _token: str,
     ) -> tuple[int, bytes]:
         """Ask a node's AdminServer; OSError if it does not answer."""
         sid = node.sid
-        method, target = words
+        method, target = request_line
         if not virtual():
             answers = read_cached_status(self.folder).answers.get(str(sid), {})
             if method != "GET" or target not in answers:
                 raise TimeoutError("virtual time stands still")
             return HTTPStatus.OK, answers[target].encode()
-        if server := self._living(sid):
+        if server := self._running(sid):
             return server.answer(method, target, body)
         raise ConnectionRefusedError("Connection refused")
 
-    def _living(self, sid: int) -> "ServerProcess | None":
+    def _running(self, sid: int) -> "ServerProcess | None":
         server = self._clock.world.servers.get(sid)
         return server if server and server.exit_code is None else None
 
@@ -124,7 +124,8 @@ def cached_status_of(world: "VirtualMachine", folder: Path) -> CachedStatus:
     for sid, server in world.servers.items():
         with suppress(OSError):
             answers[str(sid)] = {
-                path: server.answer("GET", path, b"")[1].decode() for path in _ASKED
+                path: server.answer("GET", path, b"")[1].decode()
+                for path in _CACHED_PATHS
             }
     return CachedStatus(world.now_ms, runs, answers, texts(folder, CONFIGS))
 

@@ -136,9 +136,9 @@ class SwarmRuntime(DockerRuntime):
         tasks = self._tasks(sid)
         for task in tasks:
             state = task["Status"]["State"]
-            wanted = task["DesiredState"] == "running"
+            is_desired = task["DesiredState"] == "running"
             placed = not task["Status"].get("Err")  # else it waits for its host
-            if state == "running" or (wanted and state in _BEGUN and placed):
+            if state == "running" or (is_desired and state in _BEGUN and placed):
                 container = self._container_of(task)
                 paused = container is not None and container.status == "paused"
                 pid = _container_status(task).get("PID") or 0

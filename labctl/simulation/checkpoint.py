@@ -1,7 +1,7 @@
 """Checkpoints of a simulated lab, so that a command need not replay the others.
 
 Reading it runs code.  So it is signed with a key that does not survive copying, and
-is bound to this code, this Python, this folder and the verbs that led to it.
+is bound to this code, this Python, this folder and the commands that led to it.
 """
 
 import hmac
@@ -20,17 +20,17 @@ from simulator.lab.machine import VirtualMachine
 KEPT = 4  # the newest ones, so that `undo` is quick too
 KEPT_IN_MEMORY = 12  # the same in memory, where they cost less
 Files = dict[str, bytes]  # by their paths in the lab
-# What verbs and servers write into a lab's folder.
+# What commands and servers write into a lab's folder.
 _WRITTEN = "lab.json* faults.json stepping wire load.log clients/* histories/* n*/**/*"
 _SIGNATURE_BYTES = 32
 _BLOCK_BYTES = 1 << 14
 
 
 class Checkpoint(NamedTuple):
-    """A world and its files after the first commands of a script."""
+    """A machine and its files after the first commands of a script."""
 
     commands: int
-    world: VirtualMachine
+    machine: VirtualMachine
     files: Files
 
 
@@ -44,15 +44,15 @@ class CheckpointCache:
     """A lab's newest checkpoints, in memory; their files share all equal blocks."""
 
     def __init__(self) -> None:
-        self._kept: list[_CachedCheckpoint] = []
+        self._entries: list[_CachedCheckpoint] = []
 
-    def save(self, folder: Path, script: Script, world: VirtualMachine) -> None:
-        """Keep the world as the whole script leaves it, if it can be pickled now."""
+    def save(self, folder: Path, script: Script, machine: VirtualMachine) -> None:
+        """Save the state after the whole script, if it can be pickled now."""
         from simulator.lab.pickling import dump_machine
 
         earlier = self._leading_to(script)
         if (earlier and earlier[-1].script == script) or not (
-            pickled := dump_machine(world)
+            pickled := dump_machine(machine)
         ):
             return
         files = earlier[-1].blocks.values() if earlier else ()
@@ -61,7 +61,7 @@ class CheckpointCache:
             name: [known.get(block, block) for block in _blocks(data)]
             for name, data in read_files(folder).items()
         }
-        self._kept = [*earlier, _CachedCheckpoint(script, pickled, blocks)][
+        self._entries = [*earlier, _CachedCheckpoint(script, pickled, blocks)][
             -KEPT_IN_MEMORY:
         ]
 
@@ -74,18 +74,18 @@ class CheckpointCache:
         return Checkpoint(len(prefix.commands), pickle.loads(pickled), files)  # noqa: S301
 
     def _leading_to(self, script: Script) -> list[_CachedCheckpoint]:
-        return [kept for kept in self._kept if script.begins_with(kept.script)]
+        return [entry for entry in self._entries if script.begins_with(entry.script)]
 
 
 def _blocks(data: bytes) -> list[bytes]:
     return [data[at : at + _BLOCK_BYTES] for at in range(0, len(data), _BLOCK_BYTES)]
 
 
-def save(folder: Path, script: Script, world: VirtualMachine) -> None:
-    """Keep the world as the whole script leaves it, if it can be pickled now."""
+def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
+    """Save the state after the whole script, if it can be pickled now."""
     from simulator.lab.pickling import dump_machine
 
-    if (pickled := dump_machine(world)) is not None:
+    if (pickled := dump_machine(machine)) is not None:
         body = pickle.dumps((pickled, read_files(folder)))
         count = len(script.commands)
         write_atomically(_path(folder, count), _signature(folder, script, body) + body)
@@ -99,10 +99,10 @@ def load(folder: Path, script: Script) -> Checkpoint | None:
         if _path(folder, count).exists():
             data = _path(folder, count).read_bytes()
             body = data[_SIGNATURE_BYTES:]
-            due = _signature(
+            expected = _signature(
                 folder, script._replace(commands=script.commands[:count]), body
             )
-            if hmac.compare_digest(data[:_SIGNATURE_BYTES], due):
+            if hmac.compare_digest(data[:_SIGNATURE_BYTES], expected):
                 pickled, files = pickle.loads(body)  # noqa: S301  (signed by us)
                 return Checkpoint(count, pickle.loads(pickled), files)  # noqa: S301
     return None
@@ -115,10 +115,10 @@ def _path(folder: Path, commands: int) -> Path:
 def _signature(folder: Path, script: Script, body: bytes) -> bytes:
     path = folder / "sim/key"
     key = load_or_create_secret(path)
-    made = path.stat()
-    if hasattr(os, "getuid") and made.st_uid != os.getuid():
+    key_stat = path.stat()
+    if hasattr(os, "getuid") and key_stat.st_uid != os.getuid():
         key = os.urandom(16).hex()  # its owner could sign anything
-    bound = (key, made.st_ino, made.st_ctime_ns, folder, script, _code())
+    bound = (key, key_stat.st_ino, key_stat.st_ctime_ns, folder, script, _code())
     return hmac.digest(repr(bound).encode(), body, "sha256")
 
 
@@ -130,7 +130,7 @@ def _code() -> tuple[str, str, int]:
 
 
 def read_files(folder: Path) -> Files:
-    """Return what verbs and servers have written."""
+    """Return what commands and servers have written."""
     return {
         path.relative_to(folder).as_posix(): path.read_bytes()
         for pattern in _WRITTEN.split()

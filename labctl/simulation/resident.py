@@ -41,7 +41,7 @@ class ResidentLabs:
     def machine(self, folder: Path) -> VirtualMachine | None:
         """Return the virtual machine of the lab in this folder, if it is in memory."""
         simulation = self.simulations.get(folder)
-        return simulation.world if simulation else None
+        return simulation.machine if simulation else None
 
     def timeline(self, lab: str, console: Console) -> Timeline:
         """Return a lab's timeline, reusing what the last one has in common with it."""

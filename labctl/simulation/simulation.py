@@ -1,7 +1,7 @@
-"""Runs a command in a simulated lab: restore the world, act on it, and save it.
+"""Runs a command in a simulated lab: restore the machine, act on it, and save it.
 
-The world comes back by replaying the lab's script, from a snapshot if there is one.
-A verb that fails has happened; a verb that is interrupted has not.
+Restoring replays the lab's script, from a checkpoint if there is one.
+A command that fails has happened; a command that is interrupted has not.
 """
 
 import io
@@ -52,20 +52,20 @@ _STREAMS = ("lab.jsonl", "n*/events.jsonl")
 _ADDED_FIELDS = re.compile(  # a release's digests were made without them
     rb',"requests":\[.*\],"sessions":\[[-\d,]*\]|,"reconfig_enabled":\w+'
 )
-_SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the story
+_SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the digest
 _RULE = re.compile(rb'(?m)^.*"QuorumRuleChanged".*\n')  # describes the run only
 _CONFIG = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
 
 class Simulation:
-    """The world of one lab, in step with its script and its folder."""
+    """The machine of one lab, in step with its script and its folder."""
 
     def __init__(self, folder: Path, replay: Replay) -> None:
         self.folder = folder
         self.replay = replay
         self.script = Script(0)
-        self.world: VirtualMachine | None = None
-        self.resident = False  # it stays in memory between verbs
+        self.machine: VirtualMachine | None = None
+        self.resident = False  # it stays in memory between commands
         self.cache = checkpoint.CheckpointCache()  # and so do its checkpoints then
         self.judged = False
         self.given_rules: StudentRules | None = None  # instead of the stored ones
@@ -93,15 +93,15 @@ class Simulation:
         self,
         script: Script,
         args: Sequence[str],
-        act: Callable[[], int],
+        action: Callable[[], int],
         console: Console,
     ) -> int:
         """Run a command on the lab that this script leads to; return its code."""
         edits = self._edits()
         with self._modified(script):
-            self._reach(script, console)
+            self._restore(script, console)
             try:
-                return self._act(ScriptEntry(tuple(args), files=edits), act)
+                return self._run_and_save(ScriptEntry(tuple(args), files=edits), action)
             except LabError:
                 raise
             except BaseException as error:
@@ -109,7 +109,7 @@ class Simulation:
                 if self.given_rules is not None:  # a trial: nobody needs its lab
                     raise
                 if self.script.commands and self.folder.exists():
-                    self._reach(self.script, console)
+                    self._restore(self.script, console)
                     self._write(edits)
                 if isinstance(error, TimeLimitExceeded):
                     raise LabError.of(
@@ -122,24 +122,24 @@ class Simulation:
     def rewind(self, script: Script, console: Console) -> None:
         """Make this the lab's script."""
         with self._modified(script):
-            self._reach(script, console)
+            self._restore(script, console)
             self._save()
 
     def cache_checkpoint(self) -> None:
         """Cache a checkpoint in memory, unless the lab's files were edited."""
-        if self.world is not None and self.script.commands and not self._edits():
+        if self.machine is not None and self.script.commands and not self._edits():
             with self._modified(self.script):
-                self.cache.save(self.folder, self.script, self.world)
+                self.cache.save(self.folder, self.script, self.machine)
 
     def close(self) -> None:
-        """Discard the world without letting its clients clean up."""
-        if self.world is not None:
-            files = self.world.living_clients() and checkpoint.read_files(self.folder)
-            with clock.using(clock.VirtualClock(self.world)):
-                self.world.close()
+        """Discard the machine without letting its clients clean up."""
+        if self.machine is not None:
+            files = self.machine.living_clients() and checkpoint.read_files(self.folder)
+            with clock.using(clock.VirtualClock(self.machine)):
+                self.machine.close()
             if files:
                 checkpoint.restore_files(self.folder, files)
-        self.world = None
+        self.machine = None
 
     @contextmanager
     def _modified(self, script: Script) -> Iterator[None]:
@@ -157,54 +157,60 @@ class Simulation:
             except CodeError as error:
                 raise student_rules.as_lab_error(error, script.rules) from None
 
-    def _act(self, entry: ScriptEntry, act: Callable[[], int]) -> int:
+    def _run_and_save(self, entry: ScriptEntry, action: Callable[[], int]) -> int:
         (self.folder / _BUSY).touch()
-        played, outcome = self._play(entry, act)
-        if (self.folder / "lab.json").exists() and played is not None:
-            self.script = self.script._replace(commands=(*self.script.commands, played))
+        finished, outcome = self._run(entry, action)
+        if (self.folder / "lab.json").exists() and finished is not None:
+            self.script = self.script._replace(
+                commands=(*self.script.commands, finished)
+            )
             self._save()
         (self.folder / _BUSY).unlink(missing_ok=True)
         if isinstance(outcome, LabError):
             raise outcome
         return outcome
 
-    def _play(
-        self, entry: ScriptEntry, act: Callable[[], int]
+    def _run(
+        self, entry: ScriptEntry, action: Callable[[], int]
     ) -> tuple[ScriptEntry | None, int | LabError]:
         """Return the command for the script (None if read-only), and how it ended."""
-        world = self.world
-        assert world is not None
+        machine = self.machine
+        assert machine is not None
         self._write(entry.files)
         sizes = {path: path.stat().st_size for path in self._streams()}
-        began_s = world.now_s
-        world.deadline_s = began_s + self.limit_s
-        virtual = clock.VirtualClock(world)
+        began_s = machine.now_s
+        machine.deadline_s = began_s + self.limit_s
+        virtual = clock.VirtualClock(machine)
         outcome: int | LabError
         with clock.using(virtual):
             try:
-                outcome = act()
+                outcome = action()
             except LabError as error:
                 outcome = error
-            if world.now_s == began_s or not self.folder.exists():
+            if machine.now_s == began_s or not self.folder.exists():
                 return None, outcome
-            world.run(TYPING_S)
-        world.scheduler.now_us += 1000  # without events: an exercise notes its own here
-        story = sha256()
+            machine.run(TYPING_S)
+        machine.scheduler.now_us += (
+            1000  # without events: an exercise notes its own here
+        )
+        events_hash = sha256()
         for path in self._streams():
             with path.open("rb") as stream:
                 stream.seek(sizes.get(path, 0))
                 published = _ADDED_FIELDS.sub(b"", stream.read())
-                story.update(_SOURCE.sub(b"", _RULE.sub(b"", published)))
+                events_hash.update(_SOURCE.sub(b"", _RULE.sub(b"", published)))
         if (self.folder / "lab.json").exists():
-            record_verdicts(world, self.folder)  # they only observe: not in the digest
-        typed = "".join(f"{line}\n" for line in virtual.typed)
+            record_verdicts(
+                machine, self.folder
+            )  # they only observe: not in the digest
+        stdin = "".join(f"{line}\n" for line in virtual.typed)
         files = {**entry.files, **virtual.files}
-        digest = story.hexdigest()[:16]
-        return ScriptEntry(entry.args, typed, files, digest, world.now_ms), outcome
+        digest = events_hash.hexdigest()[:16]
+        return ScriptEntry(entry.args, stdin, files, digest, machine.now_ms), outcome
 
-    def _reach(self, script: Script, console: Console) -> None:
-        """Bring world and folder to where this script leads."""
-        if self.world is not None and self.script == script:
+    def _restore(self, script: Script, console: Console) -> None:
+        """Restore the machine and the folder to the state after this script."""
+        if self.machine is not None and self.script == script:
             return
         self.close()
         (self.folder / "sim").mkdir(parents=True, exist_ok=True)
@@ -212,8 +218,8 @@ class Simulation:
             start = self.cache.load(script)
         else:
             start = checkpoint.load(self.folder, script)
-        start = start or checkpoint.Checkpoint(0, self._new_world(script), {})
-        self.world = start.world
+        start = start or checkpoint.Checkpoint(0, self._new_machine(script), {})
+        self.machine = start.machine
         self.script = script._replace(version=VERSION)
         if not script.commands:
             return
@@ -229,33 +235,33 @@ class Simulation:
             self._save()
         (self.folder / _BUSY).unlink(missing_ok=True)
 
-    def _new_world(self, script: Script) -> VirtualMachine:
-        world = VirtualMachine(script.seed, script.origin_ms)
+    def _new_machine(self, script: Script) -> VirtualMachine:
+        machine = VirtualMachine(script.seed, script.origin_ms)
         if script.bug or script.rules:
-            world.start_monitor()
-        if script.rules and world.monitor is not None:
-            world.monitor.demand_progress()
+            machine.start_monitor()
+        if script.rules and machine.monitor is not None:
+            machine.monitor.demand_progress()
         if self.judged:
             from simulator.lab.checked import CheckedProcess, LabChecker
 
-            world.lab_checker = LabChecker()
-            world.process = partial(CheckedProcess, world.lab_checker)
-        return world
+            machine.lab_checker = LabChecker()
+            machine.process = partial(CheckedProcess, machine.lab_checker)
+        return machine
 
     def _replay(self, entry: ScriptEntry) -> ScriptEntry:
-        def act() -> int:
+        def action() -> int:
             if (code := self.replay(entry.args)) == INTERRUPTED:
                 raise KeyboardInterrupt
             return code
 
         with redirected(entry.stdin, io.StringIO(), io.StringIO()):
-            played, _ = self._play(entry, act)
-        return played or entry._replace(digest="")
+            finished, _ = self._run(entry, action)
+        return finished or entry._replace(digest="")
 
     def _report_difference(
         self, script: Script, recorded: bytes, console: Console
     ) -> None:
-        """Say where the replay left the old story, which is kept as a recording."""
+        """Report where the replay diverged, and save the old run as a recording."""
         pairs = zip(script.commands, self.script.commands, strict=True)
         index = next(n for n, (old, new) in enumerate(pairs) if old != new)
         lines = recorded.decode("utf-8", "replace").splitlines()
@@ -269,14 +275,14 @@ class Simulation:
         console.remark(Text("sim.differs", params))
 
     def _save(self) -> None:
-        assert self.world is not None
+        assert self.machine is not None
         write_script(self.folder, self.script)
-        status = cached_status_of(self.world, self.folder)
+        status = cached_status_of(self.machine, self.folder)
         write_atomically(
             self.folder / CACHED_STATUS, json.dumps(status._asdict()).encode()
         )
         if not self.resident:
-            checkpoint.save(self.folder, self.script, self.world)
+            checkpoint.save(self.folder, self.script, self.machine)
 
     def _edits(self) -> dict[str, str]:
         """Return each zoo.cfg that somebody has changed since the last command."""

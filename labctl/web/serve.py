@@ -168,7 +168,7 @@ class LabStream:
         """Keep what is published from now on; `past` is what was before."""
         self.lab = lab
         self.over = over
-        self.past, self.follower = follow(lab, Hooks(heard=take), brief=False)
+        self.past, self.follower = follow(lab, Hooks(on_record=take), brief=False)
         self.stopped = Event()
         self.thread = Thread(target=self._run, daemon=True)
         self.next_look = 0.0
@@ -206,7 +206,7 @@ class LabStream:
             event = NodeEnded(sid, "died")
             name = f"{LAB}.seen.{sid}.{now_ms:.0f}"
             lab = self.lab.topology.lab
-            self.follower.hooks.heard(
+            self.follower.hooks.on_record(
                 Record(name, lab, LAB, "seen", 0, now_ms, (), "", event)
             )
             self.follower.mark_down(sid)

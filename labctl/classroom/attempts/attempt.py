@@ -49,7 +49,14 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.cluster.lab import open_lab
-from labctl.cluster.runs import current_recording, kept, load, run_id, saved_ms, write
+from labctl.cluster.runs import (
+    current_recording,
+    load,
+    run_id,
+    saved_ms,
+    saved_paths,
+    write,
+)
 from labctl.config.topology import SIM
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
@@ -176,7 +183,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     folder.mkdir(parents=True)
     path = str(Path(name).absolute()) if is_file_name(name) else ""
     began_ms = time.time() * 1000
-    earlier = [run_id(run) for run in kept()]
+    earlier = [run_id(run) for run in saved_paths()]
     attempt = Attempt(exercise, student, lab, began_ms, path, [], earlier, origin)
     head = {"exercise": exercise.id, "variant": variant, "student": attempt.student}
     head |= {"lab": lab, "path": path}
@@ -403,7 +410,7 @@ def resume(attempt: Attempt, *, restored: bool) -> None:
     note(attempt, AttemptResumed(restored))
     path = attempt.folder / "attempt.json"
     head = json.loads(path.read_bytes())
-    head["earlier_runs"] = [run_id(run) for run in kept()]
+    head["earlier_runs"] = [run_id(run) for run in saved_paths()]
     write_atomically(path, json.dumps(head).encode())
 
 
@@ -501,7 +508,7 @@ class AttemptClock(Clock):
 
 def _saved_runs(attempt: Attempt) -> Iterator[Recording]:
     """Yield its lab's saved runs that ended after the attempt began."""
-    for path in kept():
+    for path in saved_paths():
         if run_id(path)[_TIMESTAMP_LENGTH:] == f"-{attempt.lab}":
             with suppress(LabError):  # a damaged one hides no other
                 run = load(path)

@@ -144,7 +144,7 @@ def broken_guarantee(run: Simulated, seed: int) -> str:
     with ScriptedLab(seed, run.bug, judged=True) as stage:
         for line in run.do:
             stage.act(split_command(line, {})[1:])
-        cluster = stage.box.simulations[stage.box.folder].world
+        cluster = stage.box.machine(stage.box.folder)
         return cluster.verdict() if cluster else ""
 
 

@@ -33,9 +33,9 @@ def confirm_forfeit(active: Attempt, console: Console, *, sure: bool) -> None:
         "points": f"{sum(question.points for question in questions):g}",
         "form": answer_form(step, questions[0]),
     }
-    if sure or not console.person:
+    if sure or not console.is_interactive:
         console.remark(Text("ex.forfeit.warning", params))
-    elif not console.asks(Text("ex.forfeit.sure", params)):
+    elif not console.confirm(Text("ex.forfeit.sure", params)):
         raise LabError.of("ex.forfeit", CONFLICT, **params)
 
 

@@ -59,7 +59,7 @@ def take_lab(
         script = None  # the student continues in the existing lab
     params = {"name": owner.lab, "id": owner.exercise.id, "lab": lab_option(owner.lab)}
     must_ask = script is not None and has_real_servers and not sure
-    if must_ask and not console.asks(Text("ex.restore.sure", params)):
+    if must_ask and not console.confirm(Text("ex.restore.sure", params)):
         console.remark(Text("ex.restore.skipped", params))
         script = None
     if script is not None:

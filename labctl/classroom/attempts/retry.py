@@ -34,7 +34,7 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
         commands[0] += _runtime_and_port_options(active, records, console)
     if active.lab_is_up and step.needs_lab:
         warning = Text("ex.retry.sure", {"name": active.lab})
-        if not sure and not console.asks(warning):
+        if not sure and not console.confirm(warning):
             raise LabError(warning, Text("ex.retry.hint"), CONFLICT)
         commands.insert(0, ["labctl", "down", "--yes"])
     attempt.keep(active, records)

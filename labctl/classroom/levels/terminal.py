@@ -34,7 +34,7 @@ def confirm_lab_replacement(
             if 0 < origin_ms <= last.journal[-1].at_ms:
                 return
     warning = Text("level.replace", {"name": lab})
-    if not console.asks(warning):
+    if not console.confirm(warning):
         raise LabError(warning, Text("level.replace.hint"), CONFLICT)
 
 

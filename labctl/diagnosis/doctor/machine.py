@@ -180,7 +180,7 @@ def _check_leftovers() -> Iterator[Finding]:
     """Report resources that labs left behind, or that belong to other users."""
     counted = Counter(
         (ownership(resource), resource.kind, resource.lab)
-        for resource in find().things
+        for resource in find().resources
         if resource.lab and not of_home(resource)
     )
     for (owner, kind, lab), count in sorted(counted.items()):

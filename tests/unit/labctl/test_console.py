@@ -139,4 +139,4 @@ def test_json_list_is_streamed_item_by_item(
 
 
 def test_confirmation_is_declined_without_a_terminal() -> None:
-    assert not Console("en").asks(Text("down.sure", {"lab": "x"}))
+    assert not Console("en").confirm(Text("down.sure", {"lab": "x"}))

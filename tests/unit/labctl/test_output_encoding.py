@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from labctl.console.console import Console
-from labctl.console.streams import settle
+from labctl.console.streams import configure_stream
 from labctl.i18n.text import Text
 from tests.forked import ROOT
 
@@ -19,7 +19,7 @@ def printed_through(encoding: str, write: str) -> str:
     """Return the text as it comes out of a stream with this encoding."""
     behind = io.BytesIO()
     stream = io.TextIOWrapper(behind, encoding=encoding)
-    settle(stream)
+    configure_stream(stream)
     stream.write(write)
     stream.flush()
     return behind.getvalue().decode(encoding)

@@ -30,7 +30,7 @@ from labctl.narration.timeline import Timeline, fold
 from labctl.narration.transactions import log_rows
 from labctl.narration.votes import matrix
 from labctl.narration.why import explain_event, explain_lab, explain_node
-from labctl.reports.replay import Part, step
+from labctl.reports.replay import TimeRange, step
 from labctl.reports.why import document
 from node import events
 
@@ -261,7 +261,7 @@ def test_replay_can_step_backwards(
     monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setattr("sys.stdin", io.StringIO("\n\nb\nq\n"))
-    step(run("first-quorum"), Console("en"), Part(from_s=0.1))
+    step(run("first-quorum"), Console("en"), TimeRange(from_s=0.1))
     out = capsys.readouterr().out.splitlines()
     shown = [line.split()[1] for line in out if line.startswith(" t+")]
     assert shown[0] != shown[1] != shown[2]

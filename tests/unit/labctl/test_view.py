@@ -142,7 +142,7 @@ def test_response_while_our_process_is_down_is_marked_foreign(
 
 @pytest.mark.parametrize("body", [b"", b"[]", b"null", b"{}", b"\xff", b'{"lab": 1}'])
 def test_malformed_admin_response_is_ignored(servers: Any, body: bytes) -> None:
-    assert probe.ask(node_at(servers(ThreadingHTTPServer, admin(body)))) is None
+    assert probe.query_admin(node_at(servers(ThreadingHTTPServer, admin(body)))) is None
 
 
 def test_node_without_admin_server_is_probed_with_four_letter_words(
@@ -179,7 +179,7 @@ def test_newer_epoch_wins_when_two_nodes_report_leader_mode(
 
 def test_not_serving_response_is_read_as_looking(servers: Any) -> None:
     reply = b"This ZooKeeper instance is not currently serving requests\n"
-    answer = probe.ask_words(
+    answer = probe.query_srvr(
         node_at(servers(socketserver.ThreadingTCPServer, srvr_handler(reply)))
     )
     assert answer is not None
@@ -187,7 +187,7 @@ def test_not_serving_response_is_read_as_looking(servers: Any) -> None:
     noise = servers(
         socketserver.ThreadingTCPServer, srvr_handler(b"HTTP/1.1 400 Bad\r\n")
     )
-    assert probe.ask_words(node_at(noise)) is None
+    assert probe.query_srvr(node_at(noise)) is None
 
 
 def views_of(tmp_path: Path, states: str) -> list[NodeView]:
@@ -280,6 +280,6 @@ def test_leader_zxid_is_its_last_transaction_not_the_epoch_start(
     servers: Any, processed: int, shown: int
 ) -> None:
     body = json.dumps({**ANSWER, "processed_zxid": processed}).encode()
-    answer = probe.ask(node_at(servers(ThreadingHTTPServer, admin(body))))
+    answer = probe.query_admin(node_at(servers(ThreadingHTTPServer, admin(body))))
     assert answer is not None
     assert answer.zxid == shown
