@@ -27,14 +27,11 @@ from labctl.pictures.saving import blamed
 from labctl.shipped import SHIPPED
 
 _LIBRARIES = {  # module: distribution
-    "annotated_doc": "annotated-doc",
     "cloudpickle": "cloudpickle",
     "fastjsonschema": "fastjsonschema",
     "h11": "h11",
     "rich": "rich",
     "segno": "segno",
-    "shellingham": "shellingham",
-    "typer": "typer",
     "yaml": "PyYAML",
 }
 _UNUSED = shutil.ignore_patterns(".*", "__pycache__", "*.so", "*.pyd", "bundled")
