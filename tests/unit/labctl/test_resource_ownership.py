@@ -94,7 +94,7 @@ def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
     left_over = belongings.find(engine=False).left_over()
     (left,) = [thing for thing in left_over if thing.name.startswith(str(tmp_path))]
     assert left.name == str(half)
-    assert belongings.begun() == 1
+    assert belongings.count_attempts() == 1
     (half / "attempt.json").touch()  # it was begun meanwhile
     assert list(remove_all([left])) == []
     (half / "attempt.json").unlink()
