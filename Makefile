@@ -16,7 +16,7 @@ test: LANES = 4  # none of its tests starts a JVM or a browser
 # Without cached bytecode, each of thousands of processes would compile anew.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: up play down test test-external check fix bench bench-compiled bench-page bench-sim bench-site site bench-scale bench-steps stalls sim stories docs docs-site pictures torture mutants windows macos all clean
+.PHONY: up play down test test-external check fix bench bench-compiled bench-page bench-code bench-sim bench-site site bench-scale bench-steps stalls sim stories docs docs-site pictures torture mutants windows macos all clean
 
 up: $(READY)  ## three servers, a leader, and what to try next
 	$(BIN)/labctl up --nodes 3
@@ -70,6 +70,9 @@ bench-page: $(DEV)  ## how soon the page opens and tells, how smoothly it plays
 
 bench-sim: $(DEV)  ## what a verb costs in a simulated lab
 	$(BIN)/python -m bench.simulated $(ARGS)
+
+bench-code: $(DEV)  ## how long `labctl code check` takes, in a terminal and a browser
+	$(BIN)/python -m bench.code_check $(ARGS)
 
 bench-site: $(DEV)  ## the lab in a browser tab: start, answers, memory
 	$(BIN)/python -m bench.site $(ARGS)

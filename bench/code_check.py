@@ -1,0 +1,81 @@
+"""`make bench-code`: how long `labctl code check` takes, in a terminal and a browser.
+
+The mistake is the one in each starter file.  In the terminal every check is a process
+of its own, and includes opening the failing run.  In the browser the time runs from the
+click on Check until the lesson and the picture are there; Python has already started.
+"""
+
+import argparse
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+from labctl.code.check import TRACKS
+from labctl.execution.sandbox import Sandbox, environment
+from node import rules
+from tests.browser.site import hosted, reading
+
+_RIGHT = Path(__file__).parents[1] / "tests" / "data" / "recipes" / "right"
+SOLUTIONS = {
+    "rules": Path(rules.__file__),
+    "counter": _RIGHT / "counter-list.txt",
+    "lock": _RIGHT / "lock-queue.txt",
+    "fencing": _RIGHT / "fencing-sequence.txt",
+}
+
+
+def terminal_seconds(path: Path, exit_code: int) -> float:
+    """Check a file in a new process, and return the time that it took."""
+    command = [sys.executable, "-m", "labctl", "code", "check", str(path)]
+    began = time.perf_counter()
+    result = subprocess.run(command, capture_output=True, check=False)
+    assert (result.returncode, result.stderr) == (exit_code, b""), result
+    return time.perf_counter() - began
+
+
+def measure_terminal(folder: Path) -> None:
+    """Print the times for each track's mistake and solution."""
+    with environment(LABCTL_HOME=str(folder / "home")):
+        for track, solution in SOLUTIONS.items():
+            starter = folder / f"{track}.py"
+            starter.write_text(TRACKS[track].starter("en"), encoding="utf-8")
+            mistake_s = terminal_seconds(starter, 1)
+            pass_s = terminal_seconds(solution, 0)
+            print(f"terminal, {track}: mistake {mistake_s:.1f} s, pass {pass_s:.1f} s")
+
+
+def measure_browser(site: Path, folder: Path) -> None:
+    """Print the time for each track's mistake in Chromium."""
+    with hosted(site) as url, reading("chromium", folder) as reader:
+        reader.visit(f"{url}#code")
+        reader.page.evaluate("quorumlab.prepared")
+        for track in SOLUTIONS:
+            reader.click(f'[href="#code={track}"]')
+            reader.page.until("Boolean(quorumlab.app.screen.starter)")
+            began = time.perf_counter()
+            reader.click("#code-check")
+            mistake_s = time.perf_counter() - began
+            assert reader.texts("#lesson[data-status=failed]")
+            print(f"browser, {track}: mistake {mistake_s:.1f} s")
+
+
+def main() -> None:
+    """Measure both."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--site", type=Path, help="a site that is already built")
+    site = parser.parse_args().site
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        measure_terminal(folder)
+        if site is None:
+            site = folder / "lab"
+            with Sandbox() as box:
+                result = box.run(["site", str(site)])
+            assert result.code == 0, result.err
+        measure_browser(site.absolute(), folder)
+
+
+if __name__ == "__main__":
+    main()
