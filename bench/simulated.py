@@ -16,6 +16,7 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from labctl.browser.command import load as load_commands
 from labctl.execution.sandbox import Sandbox
 from tests.docs.pages import ENGLISH, commands
 
@@ -76,4 +77,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
+    load_commands()
     main()

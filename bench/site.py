@@ -18,6 +18,7 @@ from pathlib import Path
 
 import psutil
 
+from labctl.browser.command import load as load_commands
 from labctl.execution.sandbox import Sandbox
 from tests.browser.site import BROWSERS, Reader, hosted, reading
 
@@ -105,4 +106,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
+    load_commands()
     main()

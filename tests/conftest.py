@@ -14,13 +14,15 @@ from shutil import which
 import pytest
 from hypothesis import HealthCheck, settings
 
-import labctl.cli.run  # noqa: F401  (declares the commands, for every Sandbox)
+from labctl.browser.command import load
 from tests import sample
 from tests.browser import chromium, site
 from tests.cluster import own_cluster
 from tests.docker import engine, own_engine
 from tests.e2e import terminal
 from tests.interop import java
+
+load()  # the commands, for every Sandbox
 
 pytest_plugins = ["tests.systems.support", "tests.fixtures"]
 

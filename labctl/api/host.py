@@ -58,7 +58,9 @@ def main() -> None:
 
             cleanup.enter_context(fork_nodes())
         from labctl.api.hosted_lab import remove_all
+        from labctl.browser.command import load
 
+        load()
         cleanup.callback(remove_all)
         nowhere = cleanup.enter_context(Path(os.devnull).open("w", encoding="utf-8"))
         cleanup.enter_context(redirected(StringIO(), nowhere, nowhere))

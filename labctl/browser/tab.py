@@ -16,6 +16,7 @@ from pkgutil import iter_modules
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from labctl.browser import link, terminal
+from labctl.browser.command import load
 from labctl.browser.link import Command, Link
 from labctl.browser.terminal import Keyboard
 from labctl.cluster.lab import open_lab
@@ -62,6 +63,7 @@ class Tab:
 
     def __init__(self, root: Path) -> None:
         """Keep everything in `root`, a folder that is the tab's alone."""
+        load()
         self.root = root
         self.desk = root / "files"  # where the reader's commands run
         self.desk.mkdir(parents=True)

@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from labctl import commands
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.teacher import print_result
 from labctl.console.console import Console
@@ -16,6 +17,7 @@ def points(
     file that is missing, damaged or of another exercise raises ValueError, which
     nbgrader scores as zero.
     """
+    commands.load()  # grading a code exercise runs commands
     console = Console(lang)
     graded = grade(Path(file), console)
     if graded.why is not None:

@@ -4,6 +4,7 @@ import os
 import sys
 from typing import NoReturn
 
+from labctl.browser.command import load
 from labctl.console.streams import configure_stream
 from labctl.errors import READER_LEFT
 from labctl.execution.context import Caller
@@ -16,6 +17,7 @@ _COMPLETION_FLAGS = ("--install-completion", "--show-completion")
 
 def run() -> NoReturn:
     """Run the command line and exit."""
+    load()
     args = repair(sys.argv[1:])
     for stream in (sys.stdout, sys.stderr):
         configure_stream(stream)

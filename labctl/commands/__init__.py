@@ -4,13 +4,29 @@ Every start of labctl loads all of these modules, so a handler imports what it n
 its own body.
 """
 
-from importlib import import_module
-
-# In the order in which the help lists their commands.
-MODULES = "site admin classroom code data faults inspecting lifecycle timeline".split()
+from labctl.commands import (
+    admin,
+    classroom,
+    code,
+    data,
+    faults,
+    inspecting,
+    lifecycle,
+    timeline,
+)
+from labctl.execution.declaration import register
 
 
 def load() -> None:
-    """Run the declarations of all built-in commands."""
-    for name in MODULES:
-        import_module(f"{__name__}.{name}")
+    """Hand the commands to the inner layers; each entry point does this first."""
+    for module in (
+        admin,
+        classroom,
+        code,
+        data,
+        faults,
+        inspecting,
+        lifecycle,
+        timeline,
+    ):
+        register(vars(module).values())

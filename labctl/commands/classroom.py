@@ -9,7 +9,7 @@ from labctl.commands import completers
 from labctl.commands.common import PAGE_TEXT, BasePort, OutputFile, WebPort, format_of
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.execution.context import Context
-from labctl.execution.declaration import Command, add, command
+from labctl.execution.declaration import Command, command
 from labctl.execution.execute import CHANGE_HOOKS
 from labctl.execution.params import Argument, Option
 from labctl.system.home import has_attempts
@@ -44,7 +44,7 @@ def play(
     play(answer, base_port, ctx.console)
 
 
-add(Command(name="ex", example="labctl ex start first-quorum", topic="learn"))
+EX = Command(name="ex", example="labctl ex start first-quorum", topic="learn")
 
 
 @command("labctl ex ls", name="ex ls")

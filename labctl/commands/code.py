@@ -6,12 +6,12 @@ from typing import Annotated
 
 from labctl.errors import DONE
 from labctl.execution.context import Context
-from labctl.execution.declaration import Command, add, command
+from labctl.execution.declaration import Command, command
 from labctl.execution.params import Argument
 
 _ASSIGNMENTS = ("rules", "counter", "lock", "election", "watcher", "fencing")
 
-add(Command(name="code", example="labctl code new rules", topic="learn"))
+CODE = Command(name="code", example="labctl code new rules", topic="learn")
 
 
 @command("labctl code new rules", name="code new", unattended=False)

@@ -59,6 +59,12 @@ def why(
     run: RecordingOption = "",
 ) -> Result:
     """Explain the state of nodes or of the lab, or an event."""
+    return _why(ctx, targets, event, run)
+
+
+def _why(
+    ctx: Context, targets: list[str] | None, event: int = 0, run: str = ""
+) -> Result:
     from labctl.narration.client_timeline import healed_fault
     from labctl.reports.why import Explanation, is_question, reasons
 
@@ -240,7 +246,7 @@ def explain(
     question = " ".join(term or ())
     asks_why = re.search(r"(?i)^why\b|为什么|为何", question)
     if asks_why and ctx.has_lab and (servers := answer.servers_in(question)):
-        return why(ctx, servers)
+        return _why(ctx, servers)
     if term == ["-"]:
         question = sys.stdin.read(_QUESTION_MAX)
     return answer.explain(question, ctx) if term else TermList()

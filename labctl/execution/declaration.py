@@ -1,24 +1,24 @@
 """`@command` declares a command: its handler, its parameters and its traits.
 
-Everything that needs to know which commands exist calls `all_commands`.
+The outer layers pass their commands to `register`; everything that needs to know which
+commands exist calls `all_commands`.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
-from functools import cache, cached_property
-from typing import Any, Literal, TypeVar
+from functools import cached_property
+from typing import Any, Literal
 
 from labctl.execution.params import Option, Param, one_of, params_of
 from labctl.results import Result
 
 # Takes a Context. One that only narrates returns its exit code, or None for 0.
 Handler = Callable[..., Result | int | None]
-H = TypeVar("H", bound=Handler)
 
 # The sections of the help, in order.
 TOPICS = ("life", "break", "see", "time", "data", "learn", "admin")
-_DECLARED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
+_REGISTERED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
 
 
 class Access(Enum):
@@ -94,34 +94,31 @@ class Command:
         return self.access in (Access.QUERY, Access.CHANGE) and not self.real_only
 
 
-def command(example: str, **traits: Any) -> Callable[[H], H]:
-    """Declare the decorated function as a command; `traits` are fields of `Command`.
+def command(example: str, **traits: Any) -> Callable[[Handler], Command]:
+    """Turn the decorated function into a command; `traits` are fields of `Command`.
 
     The command is named after the function, unless `name` is given.
     """
 
-    def declare(handler: H) -> H:
-        traits.setdefault("name", handler.__name__)
-        add(Command(example=example, handler=handler, **traits))
-        return handler
+    def declare(handler: Handler) -> Command:
+        named = {"name": handler.__name__, **traits}
+        return Command(example=example, handler=handler, **named)
 
     return declare
 
 
-def add(declared: Command) -> None:
-    """Register a command, or a group of subcommands."""
-    assert declared.name not in _DECLARED, f"{declared.name} is declared twice"
-    _DECLARED[declared.name] = declared
+def register(objects: Iterable[object]) -> None:
+    """Make the commands among these objects available; repeating it is harmless."""
+    for declared in objects:
+        if isinstance(declared, Command):
+            first = _REGISTERED.setdefault(declared.name, declared)
+            assert first is declared, f"{declared.name} is declared twice"
 
 
-@cache
 def all_commands() -> dict[str, Command]:
-    """Return every command by its name, loading the declarations on first use."""
-    # The one import that points outward: commands such as `ex lint` run commands.
-    from labctl.commands import load
-
-    load()
-    return _DECLARED
+    """Return every registered command by its name."""
+    assert _REGISTERED, "an entry point must call labctl.commands.load() first"
+    return _REGISTERED
 
 
 def names_of(has_trait: Callable[[Command], bool]) -> set[str]:

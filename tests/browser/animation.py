@@ -7,6 +7,7 @@ from pathlib import Path
 
 from PIL import Image
 
+from labctl.browser.command import load as load_commands
 from labctl.browser.recording import record
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import whole
@@ -80,4 +81,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
+    load_commands()
     main()

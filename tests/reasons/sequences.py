@@ -9,6 +9,7 @@ import sys
 from random import Random
 from unittest.mock import patch
 
+from labctl.browser.command import load as load_commands
 from labctl.cluster import monitor as follower
 from labctl.errors import BUG
 from labctl.events import lab_events
@@ -130,4 +131,5 @@ def main(first, last):
 
 
 if __name__ == "__main__":
+    load_commands()
     sys.exit(main(int(sys.argv[1]), int(sys.argv[2])))

@@ -45,6 +45,7 @@ def commands() -> Iterator[str]:
 
 def _declared_commands() -> Iterator[str]:
     program = import_module("labctl.cli.run")
+    program.load()
     shared = import_module("labctl.execution.shared_options").SHARED_PARAMS
     yield from (f"option {flag}" for param in shared for flag in param.flags)
     yield from (f"option {flag}" for flag in ("--version", *program._COMPLETION_FLAGS))

@@ -6,6 +6,8 @@ from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from typing import TypeVar
 
+from labctl.commands import load
+
 LANES = min(4, os.cpu_count() or 1)
 
 Item = TypeVar("Item")
@@ -16,5 +18,5 @@ def side_by_side(
     work: Callable[[Item], Outcome], items: Iterable[Item]
 ) -> Iterator[Outcome]:
     """Yield `work(item)` for each item in order, computed in parallel."""
-    with ProcessPoolExecutor(LANES, get_context("spawn")) as lanes:
+    with ProcessPoolExecutor(LANES, get_context("spawn"), initializer=load) as lanes:
         yield from lanes.map(work, items)

@@ -49,7 +49,7 @@ def _run(track: str, folder: Path) -> None:
     variables = {name: variables[name] for name in _INHERITED if name in variables}
     variables |= dict.fromkeys(("HOME", "USERPROFILE", "TMPDIR"), str(folder))
     with subprocess.Popen(  # noqa: S603  (our own interpreter and module)
-        python("-m", __name__, track),
+        python("-m", "labctl.cli.check_worker", track),
         cwd=folder,
         env=variables,
         stdin=subprocess.DEVNULL,
@@ -86,14 +86,11 @@ def _limit_resources() -> None:
                 resource.setrlimit(kind, (limit, limit))
 
 
-def _main(track: str) -> None:
+def check_in_this_process(track: str) -> None:
+    """Check the file in the working directory, and write its answers beside it."""
     _limit_resources()
     source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
     answers_path = Path(_ANSWERS).absolute()
     report = TRACKS[track].check(source, no_progress)
     if report.status in (Status.PASSED, Status.FAILED):
         answers_path.write_text(json.dumps(dict(report.answers)), encoding="utf-8")
-
-
-if __name__ == "__main__":
-    _main(sys.argv[1])

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from labctl import commands as labctl_commands
 from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
@@ -12,6 +13,8 @@ from labctl.classroom.journal import EXERCISE_EVENTS, StepBegan, sealed
 from labctl.classroom.lint import perform, predicted
 from labctl.classroom.scoring.marking import mark
 from node.events import Record
+
+labctl_commands.load()  # tests/released/making.py uses this module without pytest
 
 
 def solved(

@@ -21,7 +21,7 @@ from tests.unit.tab.test_tab import ask, do
 
 DECLARATION = """
 from labctl.commands.common import Targets
-from labctl.execution.declaration import Access, command
+from labctl.execution.declaration import Access, command, register
 
 @command("labctl zap leader", topic="break", access=Access.CHANGE)
 def zap(ctx, targets: Targets):
@@ -29,6 +29,8 @@ def zap(ctx, targets: Targets):
 
     with ctx.changing() as lab:
         change.kill(lab, targets)
+
+register([zap])  # as `load` does for the modules of labctl.commands
 """
 
 
@@ -124,9 +126,12 @@ def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
     assert rerun(exercise, work.records, work.seed, 5).stopped is not None
 
 
-def test_sandbox_needs_no_prior_import():
+def test_grades_entry_point_loads_the_commands():
     program = (
+        "from contextlib import suppress\n"
+        "from labctl.classroom.grades import points\n"
         "from labctl.execution.sandbox import Sandbox\n"
+        "with suppress(ValueError): points('missing.sub.gz', 'write-rules')\n"
         "print(Sandbox().run('version').code)"
     )
     assert subprocess.check_output([sys.executable, "-c", program], text=True) == "0\n"
