@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from labctl.api.fault import Fault, FaultNotFiredError
     from labctl.api.lab import Lab
+    from labctl.console.results import NodeStatus, Output, Reply, Status
     from labctl.errors import LabError
-    from labctl.results import NodeStatus, Output, Reply, Status
 
 __all__ = [
     "Fault",
@@ -31,8 +31,8 @@ def __getattr__(name: str) -> object:
 
         return VERSION
     if name in __all__:
-        from labctl import results
         from labctl.api import fault, lab
+        from labctl.console import results
 
         return {**vars(results), **vars(fault), **vars(lab)}[name]
     raise AttributeError(f"module 'labctl' has no attribute {name!r}")

@@ -4,8 +4,8 @@ import warnings
 from collections.abc import Callable, Iterable
 from typing import Self, TypedDict
 
+from labctl.console.results import Output
 from labctl.errors import USAGE, LabError
-from labctl.results import Output
 
 # A container's events reach the lab a moment after the client has felt the fault.
 REPORT_S = 2.0

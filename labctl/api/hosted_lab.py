@@ -15,6 +15,7 @@ from labctl.cluster.runs import current_recording
 from labctl.config.fault_ledger import Ledger
 from labctl.config.topology import SIM, LabSpec, plan
 from labctl.console.console import Console
+from labctl.console.results import Json, Output
 from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
@@ -25,7 +26,6 @@ from labctl.faults.firings import has_fired
 from labctl.i18n.text import Text
 from labctl.lifecycle.up import kill_nodes
 from labctl.narration.client_timeline import client_timeline
-from labctl.results import Json, Output
 from labctl.system.home import lab_folder
 from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.config_keys import find_key, nearest_key

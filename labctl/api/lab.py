@@ -12,9 +12,9 @@ from typing import Any, Self, Unpack
 
 from labctl.api.connection import Host
 from labctl.api.fault import Fault, Selection, client_name, is_client, warn_of_unfired
+from labctl.console.results import Output, Reply, Status
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import ENGLISH
-from labctl.results import Output, Reply, Status
 
 Node = int | str  # an id, or a role such as "leader" and "follower:1"
 Client = int | str  # a session id, "owner:/path" or "clients"

@@ -21,6 +21,7 @@ from labctl.clients.zxid_order import Txn
 from labctl.cluster.lab import OpenLab
 from labctl.config.topology import Topology
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import (
     BROKEN,
     CONFLICT,
@@ -31,7 +32,6 @@ from labctl.errors import (
     LabError,
 )
 from labctl.i18n.text import Text
-from labctl.results import Json, Result
 from node.wire.txn import header_of
 from node.zxid import show
 

@@ -38,6 +38,7 @@ from labctl.clients.unawaited_write import WriteSpec, start_writer
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import NodeView
 from labctl.console.console import Console
+from labctl.console.results import Json, Reply, Result
 from labctl.errors import (
     ASKED_FALSE,
     DONE,
@@ -50,7 +51,6 @@ from labctl.errors import (
 from labctl.events.states import LEADING
 from labctl.faults.client_faults import trace_clients
 from labctl.i18n.text import Text
-from labctl.results import Json, Reply, Result
 from labctl.system import clock
 from node.zxid import show
 

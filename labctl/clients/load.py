@@ -23,9 +23,9 @@ from labctl.clients.endpoints import addresses, nodes_by_port
 from labctl.clients.history import READS, History
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.i18n.text import Text
-from labctl.results import Json, Result
 from labctl.system import clock
 from node.system.signals import on_stop_signal
 from node.wire.client import Err

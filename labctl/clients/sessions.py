@@ -6,10 +6,10 @@ from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.faults.active import Fault
 from labctl.faults.client_targets import ALL_CLIENTS
 from labctl.i18n.text import Text
-from labctl.results import Json, Result
 from node.zxid import show
 
 

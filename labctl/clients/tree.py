@@ -9,9 +9,9 @@ from labctl.clients.endpoints import client_session, select_nodes, with_timeout
 from labctl.clients.node_reads import inspect_znodes
 from labctl.cluster.lab import OpenLab
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
-from labctl.results import Json, Result
 from labctl.system import clock
 from node.wire.client import Err
 from node.zxid import show

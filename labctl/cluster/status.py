@@ -7,11 +7,11 @@ from labctl.cluster import probe
 from labctl.cluster.admin import TIMEOUT_S, exchange_of
 from labctl.config.selectors import SelectableNode
 from labctl.config.topology import Node, Topology
+from labctl.console.results import NodeStatus, Status
 from labctl.events.lab_events import QuorumRuleChanged
 from labctl.events.quorum import Quorum, rule_text
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
-from labctl.results import NodeStatus, Status
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
 from labctl.runtimes.registry import traits
 from labctl.system.ports import LOOPBACK, is_port_in_use

@@ -6,12 +6,12 @@ from typing import Annotated
 
 from labctl.commands import completers
 from labctl.commands.common import OutputFile
+from labctl.console.results import Result
 from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import TOPICS, command, subcommands
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
-from labctl.results import Result
 
 admin = partial(command, topic="admin")
 

@@ -8,11 +8,11 @@ from typing import Annotated
 
 from labctl.commands import completers
 from labctl.commands.common import PAGE_TEXT, BasePort
+from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
-from labctl.results import Result
 from labctl.system.durations import parse_duration_ms
 
 client = partial(command, topic="data", access=Access.CHANGE)

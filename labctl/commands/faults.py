@@ -5,11 +5,11 @@ from typing import TYPE_CHECKING, Annotated, Literal
 
 from labctl.commands import completers
 from labctl.commands.common import PAGE_LINK, PAGE_NODE, For, Targets, no_targets
+from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option, one_of
-from labctl.results import Result
 from labctl.system.durations import parse_duration_ms
 
 if TYPE_CHECKING:

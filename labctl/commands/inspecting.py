@@ -14,12 +14,12 @@ from labctl.commands.common import (
     WebPort,
     format_of,
 )
+from labctl.console.results import Result
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
-from labctl.results import Result
 
 if TYPE_CHECKING:
     from labctl.narration.timeline import Timeline

@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Annotated, Literal, get_args
 
 from labctl.commands import completers
 from labctl.commands.common import PAGE_NODE, BasePort, Targets
+from labctl.console.results import Result
 from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
-from labctl.results import Result
 from labctl.system.home import default_runtime, has_attempts
 
 if TYPE_CHECKING:

@@ -7,12 +7,12 @@ from typing import Annotated
 
 from labctl.commands import completers
 from labctl.commands.common import RecordingArgument
+from labctl.console.results import Result
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
-from labctl.results import Result
 from labctl.system.home import has_attempts
 
 timeline = partial(command, topic="time")

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from io import StringIO, TextIOBase
-from typing import TYPE_CHECKING, Any, TextIO, cast
+from typing import TYPE_CHECKING, Any, Protocol, TextIO, cast
 
 from rich.cells import cell_len
 from rich.color import ColorSystem
@@ -27,8 +27,6 @@ from node.wording.line import RELEASES, Release, logger
 
 if TYPE_CHECKING:
     from rich.table import Table
-
-    from labctl.results import Result
 
 _COLUMN_CELLS_MIN = 20
 _STACKED_INDENT = 10  # the width of the time column
@@ -95,6 +93,16 @@ class Pipe(TextIOBase):
     def fileno(self) -> int:
         """Return the file descriptor of the wrapped stream."""
         return self.stream.fileno()
+
+
+class _Result(Protocol):
+    """What `render` needs of a `labctl.console.results.Result`."""
+
+    @property
+    def code(self) -> int: ...
+    def check(self) -> None: ...
+    def show(self, console: "Console") -> None: ...
+    def document(self, console: "Console") -> Mapping[str, Any]: ...
 
 
 class Console:
@@ -230,7 +238,7 @@ class Console:
                     self._print(RichText(lead + piece, style="dim"))
                 lead = hang
 
-    def render(self, result: "Result") -> int:
+    def render(self, result: _Result) -> int:
         """Print a command's result as text or as JSON; return its exit code."""
         if self.quiet:
             self.document({"v": 1, **result.document(self)})

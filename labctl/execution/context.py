@@ -16,7 +16,7 @@ from labctl.system.home import lab_folder
 if TYPE_CHECKING:  # help and completion need none of these
     from labctl.cluster.lab import OpenLab
     from labctl.console.console import Console
-    from labctl.results import Result
+    from labctl.console.results import Result
     from labctl.simulation.resident import ResidentLabs
     from node.wording.line import Release
 

@@ -10,8 +10,8 @@ from enum import Enum, auto
 from functools import cached_property
 from typing import Any, Literal
 
+from labctl.console.results import Result
 from labctl.execution.params import Option, Param, one_of, params_of
-from labctl.results import Result
 
 # Takes a Context. One that only narrates returns its exit code, or None for 0.
 Handler = Callable[..., Result | int | None]

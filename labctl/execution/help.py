@@ -7,12 +7,12 @@ from pathlib import Path
 from shutil import get_terminal_size
 from typing import TYPE_CHECKING, TextIO
 
+from labctl.console.results import Json, Result
 from labctl.console.spans import Span, write_spans
 from labctl.execution.declaration import TOPICS, Command, subcommands
 from labctl.execution.params import Param
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.text import CATALOG, Text, text
-from labctl.results import Json, Result
 
 if TYPE_CHECKING:
     from labctl.console.console import Console

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import USAGE, LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import NodeEnded
@@ -20,7 +21,6 @@ from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
 from labctl.faults.outcome import RIPPLE_S, SETTLE_LIMIT_S, settle
 from labctl.faults.pausing import pause_nodes
 from labctl.i18n.text import Text
-from labctl.results import Json, Result
 from labctl.runtimes.base import DOWN, PAUSED, UP
 from labctl.system import clock
 from labctl.system.durations import duration_error

@@ -15,11 +15,11 @@ from labctl.cluster.monitor import EventMonitor
 from labctl.config.fault_ledger import STEPPING
 from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
+from labctl.console.results import Json, Result
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.peer_message import Message, content
-from labctl.results import Json, Result
 from labctl.runtimes.base import UP
 from labctl.system import clock
 from node.events import Record

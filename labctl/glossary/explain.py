@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.log_comparison import count, doomed
@@ -14,7 +15,6 @@ from labctl.events.recording import Recording
 from labctl.glossary.questions import best_term, matches
 from labctl.glossary.terms import EXPERIMENTS, TERMS, THEMES
 from labctl.i18n.text import LANGUAGES, Text, text, text_or_literal
-from labctl.results import Json, Result
 from node import events
 from node.zxid import counter_of, epoch_of, show
 

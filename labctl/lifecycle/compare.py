@@ -15,10 +15,10 @@ from labctl.clients.history import EVENT_NAMES, Call, Event
 from labctl.cluster.lab import OpenLab
 from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, innermost
 from labctl.i18n.text import Text
 from labctl.lifecycle.up import kill_nodes, up
-from labctl.results import Json, Result
 from labctl.runtimes.java.choice import parse
 from labctl.runtimes.java.distribution import is_image, locate
 from labctl.system import clock

@@ -9,10 +9,10 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState
 from labctl.events.log_comparison import Spans, fate, spans_contain, union_spans
 from labctl.i18n.text import Text
-from labctl.results import Json, Result
 from node.wire.client import Op
 from node.wire.jute import read_ustring
 from node.wire.txn import HEADER_BYTES, header_of

@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.events.ballots import VoteChange
 from labctl.events.cluster_state import ClusterState
 from labctl.events.participants import last_election
 from labctl.i18n.text import CATALOG, Text
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
-from labctl.results import Json, Result
 from node.zxid import show
 
 

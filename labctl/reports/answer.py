@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from labctl.cluster.runs import find
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.execution.context import Context
 from labctl.glossary.explain import (
     ExampleSource,
@@ -22,7 +23,6 @@ from labctl.glossary.passages import Passage, nearest
 from labctl.glossary.questions import CERTAIN, covers, matches
 from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.timeline import Timeline
-from labctl.results import Json, Result
 
 if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer

@@ -11,10 +11,10 @@ from labctl.cluster.resources import LEFT_OVER, Inventory, find, of_home, owners
 from labctl.cluster.status import status_of
 from labctl.config.topology import load
 from labctl.console.console import Console
+from labctl.console.results import Json, Result, Status
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 from labctl.lifecycle.prune import description
-from labctl.results import Json, Result, Status
 from labctl.runtimes.base import Resource
 from labctl.system.home import lab_folder, lab_names
 

@@ -5,11 +5,11 @@ from dataclasses import dataclass
 
 from labctl.cluster.runs import RecordingSummary
 from labctl.console.console import Console
+from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.events.recording import Recording
 from labctl.i18n.text import Text, text
 from labctl.narration.diff import Divergence, Milestone
-from labctl.results import Json, Result
 
 
 @dataclass

@@ -18,13 +18,13 @@ from labctl.cluster.status import (
 from labctl.config.selectors import select
 from labctl.console.console import Console, coloured
 from labctl.console.glyphs import shape
+from labctl.console.results import Json, Result, Status
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import document as fault_document
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import dated_verdicts, guarantee_text
-from labctl.results import Json, Result, Status
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -128,7 +128,7 @@ def _table(lab: OpenLab, views: Sequence[NodeView], active: Sequence[Fault]) -> 
         node = view.node
         state = shape(view.state)
         if view.stranger:
-            state += f" · {console.text(Text('stranger'))}"
+            state += " · " + console.text(Text("stranger"))
         cells: dict[str, str | RichText] = {
             "node": f"n{node.sid}",
             "state": coloured(console.fit(state)),

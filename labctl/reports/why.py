@@ -10,6 +10,7 @@ from rich.table import Table
 from labctl.config.selectors import SelectableNode, select
 from labctl.console.console import Console
 from labctl.console.line import STORY
+from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import Text, text
 from labctl.narration.failures import join_failures
@@ -22,7 +23,6 @@ from labctl.narration.why import (
     explain_lab,
     explain_node,
 )
-from labctl.results import Json, Result
 from node.zxid import show
 
 _SELECTOR = re.compile(

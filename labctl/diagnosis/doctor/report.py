@@ -7,6 +7,7 @@ from pathlib import Path
 
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
+from labctl.console.results import Json, Result
 from labctl.diagnosis.doctor import addresses, machine
 from labctl.diagnosis.doctor.checks.ensemble import examine
 from labctl.diagnosis.doctor.finding import (
@@ -23,7 +24,6 @@ from labctl.diagnosis.doctor.inputs import Inputs
 from labctl.diagnosis.doctor.model import Config, ensembles
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
-from labctl.results import Json, Result
 
 _GENERAL = ("no-purge", "words-few", "log-dir")  # they fit almost any file
 _OLDER_KEYS = {  # by today's key and, for what is left over, its kind

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from labctl.console.console import Console
 from labctl.console.line import STORY
+from labctl.console.results import Json, Result
 from labctl.diagnosis.logs.causes import OWN_ADDRESS
 from labctl.diagnosis.logs.explain import LogEntry, explain_log
 from labctl.diagnosis.logs.findings import LogFinding, find
@@ -26,7 +27,6 @@ from labctl.diagnosis.logs.verdicts import KINDS, LogVerdict
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
-from labctl.results import Json, Result
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, Dialect
 
 _MARKS = {"expected": " ", "act": "!", "depends": "?"}
