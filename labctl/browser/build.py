@@ -108,26 +108,27 @@ def write(files: dict[str, bytes], folder: Path) -> None:
 
 def _page(bundle_name: str, packed: bytes, lang: str) -> str:
     stories = [recorded(story) for story in STORIES]
+    contents = _bundled_contents(packed)
     data = {
         "lang": lang,
         "stories": stories,
-        "chapters": level_map(),
         "tracks": list(TRACKS),
+        "chapters": contents.pop("levels"),
         "openings": openings(stories),
-        "contents": _bundled_contents(packed),
+        "contents": contents,
         "bundle": bundle_name,
         "worker": read("workers/worker.js"),
     }
     return page("site", data, "quorumlab", _preview_tags(lang))
 
 
-def _bundled_contents(packed: bytes) -> object:
+def _bundled_contents(packed: bytes) -> dict[str, object]:
     """Return the bundle's course and exercise list, to be shown before Python runs."""
     index, _, files = gzip.decompress(packed).partition(b"\n")
     offset = 0
     for name, size in json.loads(index):
         if name == "contents.json":
-            return json.loads(files[offset : offset + size])
+            return dict(json.loads(files[offset : offset + size]))
         offset += size
     raise AssertionError("every bundle has contents.json")
 
@@ -145,12 +146,13 @@ def _preview_tags(lang: str) -> str:
 
 
 def _contents(own: Path | None) -> dict[str, object]:
-    """Return the chapters and the list of exercises, in each language."""
+    """Return the level map and, for each language, the course and the exercises."""
     if own and not any(own.glob("*.yaml")):
         raise LabError.of("site.exercises", NO_MATCH, path=own)
     with environment(LABCTL_EXERCISES=str(own or "")):
         exercises = [load(path) for path in library.files()]
-    return {
+        levels = level_map()
+    return {"levels": levels} | {
         lang: {
             "chapters": chapters(lang),
             "exercises": [
@@ -160,6 +162,7 @@ def _contents(own: Path | None) -> dict[str, object]:
                     "minutes": one.minutes,
                 }
                 for one in exercises
+                if not one.puzzle
             ],
         }
         for lang in LANGUAGES

@@ -6,9 +6,10 @@ from string import ascii_uppercase
 from typing import Any
 
 from labctl.browser.recording import record as record_commands
-from labctl.classroom.exercises import library
+from labctl.classroom.attempts.submission import file_name
+from labctl.classroom.exercises import folders, library
 from labctl.classroom.exercises.exercise import LEVEL_SEED, split_command
-from labctl.classroom.levels.level_map import chapters
+from labctl.classroom.levels.level_map import Chapter, chapters, level_ids
 from labctl.classroom.levels.marks import bilingual
 from labctl.classroom.levels.moves import available_moves, move_name
 from labctl.classroom.levels.terminal import claim_reply
@@ -25,6 +26,7 @@ class Game:
     def __init__(self, level_id: str, box: Sandbox) -> None:
         level = library.find(level_id)
         assert level.puzzle is not None
+        self.level_id = level_id
         self.puzzle = level.puzzle
         self.checks = level.steps[0].checks
         self.box = box
@@ -60,18 +62,49 @@ class Game:
             "solved": all(judge(check.form, state).passed for check in self.checks),
         }
 
+    def submission(
+        self, student: str, hints: int, claims: Sequence[int]
+    ) -> tuple[str, bytes]:
+        """Return the name and content of the game's file for `labctl grade`.
+
+        The game is repeated as a terminal attempt. `claims` index the level's reasons.
+        """
+        name = file_name(self.level_id, student)
+        with Sandbox() as box:
+            path = box.home / name
+            for args in (
+                ["ex", "start", self.level_id, f"--student={student}"],
+                *[["ex", "hint"]] * hints,
+                *self.played,
+                *(["ex", "claim", str(index + 1)] for index in claims),
+                ["ex", "submit", "--output", str(path)],
+            ):
+                error = box.run(args, mute=True).error
+                if error and args[0] == "ex":
+                    raise error
+            return name, path.read_bytes()
+
     def _available(self) -> list[str]:
         return available_moves(self.puzzle, self.played)
 
 
 def level_map() -> list[Json]:
-    """Return the chapters with all that the page shows before Python has started."""
+    """Return the chapters with all that the page shows before Python has started.
+
+    Levels among the user's own exercises form a last chapter.
+    """
+    own = tuple(
+        name
+        for name in folders.ids()
+        if library.find(name).puzzle and name not in level_ids()
+    )
+    extra = [Chapter(bilingual("tab.level.own"), own)] if own else []
     return [
         {
             "title": chapter.title,
             "levels": [_level(level_id) for level_id in chapter.levels],
         }
-        for chapter in chapters()
+        for chapter in (*chapters(), *extra)
     ]
 
 

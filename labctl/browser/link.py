@@ -2,6 +2,7 @@
 
 A link is a stranger's text.  It may hold a limited number of the verbs that act on a
 lab, and nothing else.  `in=` after a verb is what that verb reads from its input.
+`events=` is a digest of the run's events, which reveals a replay that differs.
 """
 
 import re
@@ -32,6 +33,7 @@ class Link(NamedTuple):
     seed: int = SEED
     commands: tuple[Command, ...] = ()
     origin_ms: float = 0.0  # where its clock starts, if an exercise has set that
+    events_digest: str = ""
 
     def __str__(self) -> str:
         fields = [("seed", str(self.seed))]
@@ -41,6 +43,8 @@ class Link(NamedTuple):
             fields.append(("do", join_command(words)))
             if stdin:
                 fields.append(("in", stdin))
+        if self.events_digest:
+            fields.append(("events", self.events_digest))
         return urlencode(fields, safe="/,")
 
 
@@ -52,19 +56,22 @@ def parse(fragment: str) -> Link:
         raise LabError.of("site.link.long", USAGE, verbs=VERBS_MAX, length=LENGTH_MAX)
     seed = SEED
     origin_ms = 0.0
+    events_digest = ""
     commands: list[Command] = []
     for name, value in fields:
         if name == "seed" and re.fullmatch(r"-?[0-9]{1,20}", value):
             seed = int(value)
         elif name == "clock" and re.fullmatch(r"[0-9]{1,13}(\.[0-9]+)?", value):
             origin_ms = float(value)
+        elif name == "events" and re.fullmatch(r"[0-9a-f]{8}", value):
+            events_digest = value
         elif name == "do":
             commands.append(Command(_words(value)))
         elif name == "in" and commands:
             commands[-1] = commands[-1]._replace(stdin=value)
         else:
             raise _refusal(f"{name}={value}")
-    return Link(seed, tuple(commands), origin_ms)
+    return Link(seed, tuple(commands), origin_ms, events_digest)
 
 
 def _words(line: str) -> tuple[str, ...]:

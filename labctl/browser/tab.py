@@ -29,8 +29,8 @@ from labctl.execution.sandbox import Sandbox, environment
 from labctl.faults import stepping
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
-from labctl.runtimes.sim_script import Script, read_script
-from labctl.shipped import SHIPPED, at_hand
+from labctl.runtimes.sim_script import Script, read_script, simulated
+from labctl.shipped import at_hand
 from labctl.simulation.checkpoint import KEPT, KEPT_IN_MEMORY
 from labctl.web.feed import Feed
 from labctl.web.guard import target_parts
@@ -99,10 +99,10 @@ class Tab:
             "restore": self._restore,
             "write": self._write,
             "prepare": lambda _: next(self.preparations, None),
-            "contents": self._contents,
             "exercise": self._exercise,
             "level": self._level,
             "code": self._code,
+            "submit-level": self._submit_level,
         }
         if name not in handlers:
             return self.feed.view(name, query, self.lang) or "null"
@@ -142,15 +142,18 @@ class Tab:
         stamps = self._stamps()
         display = SpanStream()
         keyboard = Keyboard(lines, display)
-        earlier = self.box.commands
+        earlier = self._stored_script()
         code = self.box.run(words, stdin=keyboard, out=display).code
-        pairs = zip(earlier, self.box.commands, strict=False)
         written = sorted(path for path, _ in self._stamps() - stamps)
         return _shown(display, code, keyboard.waits_at) | {
-            "differs": any(old.digest != new.digest for old, new in pairs),
+            "differs": _replays_differently(earlier, self._stored_script()),
             "waits": keyboard.waits_at is not None,
             "files": {path.name: _encoded(path.read_bytes()) for path in written},
         }
+
+    def _stored_script(self) -> Script:
+        folder = self.box.folder
+        return read_script(folder) if simulated(folder) else Script(self.seed)
 
     def _stamps(self) -> set[tuple[Path, int]]:
         paths = filter(Path.is_file, self.desk.rglob("*"))
@@ -203,7 +206,7 @@ class Tab:
         """Feed what the last verbs recorded; after `undo`, from a bookmark on."""
         folder = self.box.folder
         fed = self.script
-        self.script = read_script(folder) if self.box.commands else Script(self.seed)
+        self.script = self._stored_script()
         marks = [one for one in self.bookmarks if self.script.begins_with(one.script)]
         if not marks:
             self.offsets.clear()
@@ -244,10 +247,15 @@ class Tab:
 
     def _shareable(self, _request: Json) -> Json:
         """Return the link, unless whoever gets it would not see this run."""
-        fragment = str(link.parse(str(self._link())))
+        shared = self._link()._replace(events_digest=self._events_digest())
+        fragment = str(link.parse(str(shared)))
         if self._needs_own_files():
             raise LabError.of("site.link.files", USAGE)
         return {"link": fragment}
+
+    def _events_digest(self) -> str:
+        digests = " ".join(command.digest for command in self.box.commands)
+        return f"{zlib.crc32(digests.encode()):08x}"
 
     def _needs_own_files(self) -> bool:
         """Whether `up` read one of the reader's files, or a zoo.cfg was edited."""
@@ -263,7 +271,7 @@ class Tab:
     def _follow(self, request: Json) -> Json:
         """Start from nothing and do what a link says."""
         self._reset(link.SEED, {})
-        seed, commands, origin_ms = link.parse(request["link"])
+        seed, commands, origin_ms, events_digest = link.parse(request["link"])
         self._reset(seed, {})
         self.box.script = Script(seed, origin_ms=origin_ms)
         lines = []
@@ -272,7 +280,9 @@ class Tab:
                 self.box.checkpoint(self.box.folder)
             result = self.box.run(words, stdin=stdin, mute=True)
             lines.append(f"$ labctl {join_command(words)}\n{result.err}")
-        return _printed("".join(lines))
+        differs = events_digest not in ("", self._events_digest())
+        notice = text(Text("site.link.differs"), self.lang) if differs else ""
+        return _printed("".join(lines)) | {"notice": notice}
 
     def _save(self, _request: Json) -> Json:
         """Return all files.  The page asks for them once it has shown an answer."""
@@ -302,9 +312,6 @@ class Tab:
 
     # --- the course -------------------------------------------------------------
 
-    def _contents(self, _request: Json) -> object:
-        return json.loads((SHIPPED / "contents.json").read_bytes())[self.lang]
-
     def _level(self, request: Json) -> Json:
         """Start the level `id`, or make the move `args` in the current one."""
         from labctl.browser.levels import Game  # the classroom is not needed to start
@@ -323,6 +330,17 @@ class Tab:
         self.saved = {}
         return answer(request, self.box)
 
+    def _submit_level(self, request: Json) -> Json:
+        """Return the current level as a file for `labctl grade`."""
+        assert self.game is not None
+        try:
+            name, content = self.game.submission(
+                request["student"], request["hints"], request["claims"]
+            )
+        except LabError as error:
+            return {"error": text(error.message, self.lang)}
+        return {"name": name, "content": _encoded(content)}
+
     def _exercise(self, _request: Json) -> Json | None:
         from labctl.browser.card import card  # the classroom is not needed to start
 
@@ -339,6 +357,18 @@ def _preparations() -> Iterator[str]:
 
     for name in folders.ids():
         yield library.find(name).id
+
+
+def _replays_differently(old: Script, new: Script) -> bool:
+    """Return whether the same commands in the same lab led to other events."""
+    if (old.seed, old.origin_ms, old.rules) != (new.seed, new.origin_ms, new.rules):
+        return False
+    for before, after in zip(old.commands, new.commands, strict=False):
+        if before.args != after.args:
+            return False
+        if before.digest != after.digest:
+            return True
+    return False
 
 
 def _files(root: Path) -> Files:

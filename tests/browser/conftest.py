@@ -22,6 +22,9 @@ def site(tmp_path_factory) -> Path:
     own = tmp_path_factory.mktemp("exercises")
     exercise = (SHIPPED / "conf/exercises/first-quorum.yaml").read_text("utf-8")
     (own / "ours.yaml").write_text(exercise.replace("first-quorum", "ours"), "utf-8")
+    level = (SHIPPED / "conf/exercises/levels/next-leader.yaml").read_text("utf-8")
+    level = level.replace("next-leader", "our-level")
+    (own / "our-level.yaml").write_text(level, "utf-8")
     folder = tmp_path_factory.mktemp("host") / "lab"
     with Sandbox() as box:
         result = box.run(["site", str(folder), "--exercises", str(own)])

@@ -1,52 +1,24 @@
-"""Every level is played by clicking the picture."""
+"""The level screen: undo, hints, progress, challenge links, and handing in."""
+
+import json
 
 import pytest
 
-from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import split_command
-from labctl.classroom.levels.level_map import level_ids
-from labctl.classroom.levels.moves import move_name
+from labctl.execution.sandbox import Sandbox
 from tests.browser.axe import load_axe, serious
-from tests.browser.site import Reader
+from tests.browser.levels import click_move, settle, solve
+from tests.browser.site import Reader, reading
+from tests.waiting import wait_for
 
-pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(600)]
-IDLE = "document.body.dataset.busy === '0' && !quorumlab.player.playing"
-
-
-def settle(reader):
-    """Wait for Python, and skip the animation."""
-    reader.page.evaluate("quorumlab.session.idle.then(() => quorumlab.player.end())")
-    reader.page.until(IDLE)
-
-
-def click_move(reader, line):
-    args = split_command(line, {})[1:]
-    name = move_name(args)
-    if name in ("cut", "hold", "heal"):
-        reader.click(f'[data-key="l{args[1]}"]')
-    elif name not in ("write", "read", "send", "add"):
-        reader.click(f'[data-key="n{args[1]}"]')
-    reader.click(f'#moves [data-move="{name}"]')
-    settle(reader)
-
-
-def solve(reader, name):
-    level = library.find(name)
-    puzzle = level.puzzle
-    settle(reader)
-    assert not reader.texts(".success"), name
-    for line in level.steps[0].solve:
-        click_move(reader, line)
-    if puzzle.impossible:
-        reader.click("#level-impossible")
-        reader.click(f"#level-reason-{puzzle.reasons.index(puzzle.impossible)}")
-    assert "★" in "".join(reader.texts(".success h3")), name
+pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 
 
 def test_undo_hint_claim_progress_and_challenge_link(browser, url, tmp_path):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=next-leader&beat=3")
     settle(reader)
+    assert browser.evaluate("document.title") == "The next leader · quorumlab"
+    assert reader.texts(".levels .goal") == ["GoalMake n3 the leader."]
     assert reader.texts(".levels .count") == ["Moves: 0 · Par: 1 · Your challenger: 3"]
     for control in ("hint", "impossible", "reason-0"):
         reader.click(f"#level-{control}")
@@ -64,8 +36,29 @@ def test_undo_hint_claim_progress_and_challenge_link(browser, url, tmp_path):
     assert reader.texts(".tile[data-solved]") == ["2The next leader★ at par"]
 
 
-@pytest.mark.parametrize("name", level_ids())
-def test_level_is_solved_at_par(browser, url, tmp_path, name):
-    reader = Reader(browser, tmp_path)
-    reader.visit(f"{url}#level={name}")
-    solve(reader, name)
+def test_a_level_is_handed_in_and_graded(url, tmp_path):
+    with reading("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#level=two-of-three")
+        reader.click("#level-hint")
+        solve(reader, "two-of-three")
+        reader.click("#level-hand-in")
+        reader.fill("#level-student", "Ada")
+        reader.click("#level-submit")
+        file = reader.downloads / "two-of-three-Ada.sub.gz"
+        assert file.name in reader.texts(".hand-in p")[0]
+        wait_for(lambda: file.exists() and file.stat().st_size, "the download")
+    with Sandbox() as box:
+        result = box.run(["grade", str(file), "--format", "json", "--rerun"])
+    assert result.code == 0, result
+    (marks,) = json.loads(result.out)["submissions"]
+    assert (marks["student"], marks["score"]) == ("Ada", 4.5)
+
+
+def test_a_teachers_level_is_on_the_map(url, tmp_path):
+    with reading("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#levels")
+        assert reader.texts(".map h3")[-1] == "From your teacher"
+        reader.click('.tile[href="#level=our-level"]')
+        settle(reader)
+        click_move(reader, "labctl kill 2")
+        assert reader.texts(".success h3") == ["★ Solved!"]

@@ -161,7 +161,7 @@ def test_axe_finds_no_serious_violations_on_the_live_page(
 
 
 # What can be pressed and is smaller than a finger.
-SMALL = """[...document.querySelectorAll('button:not(.link), select')]
+SMALL = """[...document.querySelectorAll('button, select')]
   .filter((it) => it.offsetParent || it.ownerSVGElement)
   .filter((it) => { const { width, height } = it.getBoundingClientRect();
     return width && (width < 43.5 || height < 43.5); })

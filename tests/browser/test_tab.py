@@ -6,7 +6,6 @@ import shutil
 import pytest
 
 from labctl.browser import build
-from labctl.browser.tour import STORIES
 from labctl.errors import BUG, ENVIRONMENT
 from labctl.execution.declaration import subcommands
 from labctl.execution.sandbox import Sandbox
@@ -21,7 +20,6 @@ pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 
 FOLDED = "#chapter details:not([open]):has(.run:not(.inline)) > summary"
 COMMANDS = "#chapter .run:not(.inline)"
-CHOICES = "quorumlab.app.screen.story.choices"
 OVERFLOW = """[document.documentElement].flatMap((all) =>
   [all.scrollWidth > innerWidth, all.scrollHeight > innerHeight])"""
 
@@ -43,30 +41,6 @@ def answer(reader: Reader, choice: int) -> list[str]:
         reader.click("#forward")
         captions += reader.texts("#caption h2")
     return list(dict.fromkeys(captions))
-
-
-@pytest.mark.parametrize("lang", ["en", "zh"])
-@pytest.mark.parametrize("size", ["wide", "phone"])
-@pytest.mark.parametrize("browser", ALL_BROWSERS)
-def test_every_story_is_played_by_clicks(browser, size, lang, url, tmp_path):
-    with reading(browser, tmp_path) as reader:
-        reader.visit(url, SIZES[size])
-        if lang == "zh":
-            reader.click("#language")
-        if browser != "webkit":  # the page's policy keeps its driver from loading axe
-            load_axe(reader.page)
-        for index in range(len(STORIES)):
-            right = reader.page.evaluate(f"{CHOICES}.findIndex((one) => one.right)")
-            choice = right if index % 2 else int(right == 0)
-            reader.click(".choice", choice)
-            reader.click("#last")
-            (verdict,) = reader.texts("#telling .verdict")
-            assert verdict[0] == ("✓" if choice == right else "✕")
-            assert reader.page.evaluate(OVERFLOW)[0] is False
-            if browser != "webkit" and index in (0, 6):
-                assert serious(reader.page) == []
-            reader.click("#answers .primary")
-        assert reader.page.evaluate("document.body.dataset.screen") != "stories"
 
 
 def test_story_continues_in_the_lab_and_the_back_button_returns_to_it(reader, url):

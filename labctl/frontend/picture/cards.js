@@ -61,8 +61,10 @@ export class ServerCard {
     const { sid, element } = this;
     const server = serverIn(scene, sid);
     const blocks = scene.blocks[sid] ?? [];
-    const role = depth === STORY ? roleOf(sid, server) : `${server.state} ${server.zxid}`;
-    const epoch = server.epoch ? t("node.epoch", server) : "";
+    let role = roleOf(sid, server);
+    let epoch = server.epoch ? t("node.epoch", server) : "";
+    if (depth !== STORY) role = `${server.state} ${server.zxid}`;
+    if (depth !== STORY && layout.shape === "tall") [role, epoch] = [server.state, server.zxid]; // no room for all three
     place(element, /** @type {Box} */ (layout.boxes.get(sid)));
     element.dataset.state = server.state;
     element.toggleAttribute("data-crown", server.state === "LEADING" || server.leader === sid);

@@ -15,6 +15,11 @@ import { CLIENT } from "../core/timeline.js";
 const EM_MAX = 21;
 const MARGIN = { x: 1, top: 1.5, bottom: 0.9 }; // room for a crown and for outlines
 const STRETCH_MAX = 1.3;
+/** @type {Record<number, number[][]>} On a phone, a circle would leave no room between five or six cards. */
+const TALL_RINGS = {
+  5: [[0.06, 1], [0, 0.48], [0.5, 0], [1, 0.48], [0.94, 1]],
+  6: [[0.1, 1], [0, 0.5], [0.1, 0], [0.9, 0], [1, 0.5], [0.9, 1]],
+};
 
 /**
  * The size of a card and of the whole ring, in em.
@@ -27,7 +32,8 @@ function design(count, wide) {
     return { card: [3.4, 2.2], ring: [side, side], blocks: 0 };
   }
   if (count <= 2) return { card: wide ? [13.5, 6.4] : [10.6, 6.2], ring: [count * (wide ? 16 : 13), 10], blocks: 3 };
-  if (!wide) return { card: [10.2, 6.2], ring: count <= 4 ? [26, 17.5] : [31, 24], blocks: 3 };
+  if (!wide && count <= 4) return { card: [10.2, 6.4], ring: [26, 17.5], blocks: 3 };
+  if (!wide) return { card: [9.7, 6.6], ring: [27, 26], blocks: 3 };
   if (count <= 4) return { card: [13.5, 6.4], ring: [35, 20], blocks: 4 };
   return { card: [10.6, 6.4], ring: count <= 6 ? [38, 25] : [52, 33], blocks: 3 };
 }
@@ -35,9 +41,11 @@ function design(count, wide) {
 /**
  * Points on a circle, clockwise from the bottom left, scaled to fill a unit square.
  * @param {number} count
+ * @param {boolean} wide
  * @returns {Point[]}
  */
-function ringPoints(count) {
+function ringPoints(count, wide) {
+  if (!wide && TALL_RINGS[count]) return TALL_RINGS[count].map(([x, y]) => ({ x, y }));
   const angles = Array.from({ length: count }, (_, index) => Math.PI / 2 + (Math.PI * (2 * index + 1)) / count);
   /** @param {number[]} values */
   const scaled = (values) => {
@@ -72,7 +80,7 @@ export function layoutOf(width, height, sids) {
 
   /** @type {(x: number, y: number, size: number[]) => Box} */
   const box = (x, y, size) => ({ x: x * em, y: y * em, width: size[0] * em, height: size[1] * em });
-  const boxes = new Map(ringPoints(sids.length).map(({ x, y }, index) => [sids[index], box(
+  const boxes = new Map(ringPoints(sids.length, wide).map(({ x, y }, index) => [sids[index], box(
     left + reserved[0] + card[0] / 2 + x * (ringWidth - card[0]),
     top + reserved[1] + card[1] / 2 + y * (ringHeight - card[1]),
     card,

@@ -8,6 +8,8 @@ import { between, gapBetween } from "./layout.js";
 
 /** @type {Record<string, Parameters<typeof icon>[0]>} */
 const FAULT_ICONS = { cut: "cross", partition: "cross", hold: "pause", delay: "clock", lose: "scissors" };
+const HANDLE_PX = 44;
+const HANDLE_PLACES = [0.4, 0.6, 0.3, 0.7, 0.2, 0.8]; // fractions of a link, after its middle
 
 /** @typedef {{a: number, b: number, fault: Fault | undefined, ends: [Point, Point], middle: Point}} Link */
 
@@ -45,12 +47,33 @@ export function faultName(fault) {
  * @returns {Link[]}
  */
 export function linksOf(scene, layout, sids) {
-  const links = sids.flatMap((a, first) => sids.slice(first + 1).map((b, offset) => {
-    const ends = gapBetween(boxOf(layout, a), boxOf(layout, b));
-    const diameter = sids.length > 2 && 2 * (offset + 1) === sids.length; // diameters cross in the middle
-    return { a, b, fault: faultsBetween(scene, a, b)[0], ends, middle: between(...ends, diameter ? 0.28 : 0.5) };
-  }));
-  return layout.compact ? links.filter((link) => link.fault) : links;
+  const pairs = sids.flatMap((a, first) => sids.slice(first + 1).map((b) => ({ a, b, fault: faultsBetween(scene, a, b)[0] })));
+  const links = pairs.filter(({ fault }) => fault || !layout.compact).map((pair) => {
+    const ends = gapBetween(boxOf(layout, pair.a), boxOf(layout, pair.b));
+    return { ...pair, ends, middle: between(...ends, 0.5) };
+  });
+  if (!layout.compact) spreadHandles(links, sids.map((sid) => boxOf(layout, sid)));
+  return links;
+}
+
+/**
+ * Slide handles along their links until a finger can tell them from each other and from the cards.
+ * @param {Link[]} links
+ * @param {Box[]} cards
+ */
+function spreadHandles(links, cards) {
+  /** @type {(point: Point, link: Link) => number} */
+  const room = ({ x, y }, link) => Math.min(
+    HANDLE_PX,
+    ...links.filter((other) => other !== link).map(({ middle }) => Math.hypot(middle.x - x, middle.y - y)),
+    ...cards.map((card) => HANDLE_PX / 2 + 2 * Math.max(Math.abs(card.x - x) - card.width / 2, Math.abs(card.y - y) - card.height / 2)),
+  );
+  for (const link of [...links, ...links]) {
+    for (const fraction of HANDLE_PLACES) {
+      const point = between(...link.ends, fraction);
+      if (room(point, link) > room(link.middle, link) + 0.5) link.middle = point;
+    }
+  }
 }
 
 /**

@@ -100,6 +100,7 @@ export class Picture {
     element.style.fontSize = `${layout.em}px`;
     element.dataset.shape = layout.shape;
     element.toggleAttribute("data-compact", layout.compact);
+    element.toggleAttribute("data-crowded", sids.length > 4 && !layout.compact);
     if (sids.length && !this.#servers.size) performance.mark("picture"); // for bench/site.py
     this.#keepCards(sids);
     for (const [sid, card] of this.#servers) {

@@ -81,7 +81,7 @@ export class LabScreen {
     const from = this.#preview(link, !ownLab);
     const labs = ownLab && (lab.saved || lab.link) ? [lab.saved] : await savedLabs();
     if (visit !== this.#opened) return;
-    const saved = labs.find((candidate) => ownLab || candidate?.link === address) ?? null;
+    const saved = labs.find((candidate) => ownLab || candidate?.link === address.replace(/&events=\w+$/, "")) ?? null;
     if (saved?.preview) stage.load(saved.preview);
     if (saved) this.#drawLoading(t("loading.saved"), saved.history.slice(-1));
     lab.select(saved, saved?.link ?? link);

@@ -198,12 +198,12 @@ export class Lab extends EventTarget {
     const { link } = this;
     this.link = ""; // if it is stopped, it is not tried again
     const limit = setTimeout(() => python.stop(t("link.slow")), this.linkLimitMs);
-    const { code, spans } = await job.request("follow", { link }).finally(() => clearTimeout(limit));
+    const { code, spans, notice = "" } = await job.request("follow", { link }).finally(() => clearTimeout(limit));
     this.link ||= link;
     this.terminal.clear();
     this.terminal.print([[t("welcome"), "dim"]]);
     this.terminal.print(spans);
-    this.app.stage.notify(code ? plainText(spans).trim() : "");
+    this.app.stage.notify(code ? plainText(spans).trim() : notice);
   }
 
   /**

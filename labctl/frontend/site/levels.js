@@ -4,6 +4,7 @@
 /** @import {Status} from "./level-moves.js" */
 import { button, el, fill, singleClick } from "../core/dom.js";
 import { local, onLanguageChange, t } from "../core/i18n.js";
+import { download } from "./files.js";
 import { levelMoves } from "./level-moves.js";
 import { readSetting, writeSetting } from "./storage.js";
 
@@ -34,6 +35,8 @@ export class LevelsScreen {
   /** The number of moves to beat, from a challenge link. */
   challenge = 0;
   sharedLink = "";
+  /** @type {HTMLElement | null} The form that asks for the student's name. */
+  #handIn = null;
 
   /** @param {App} app */
   constructor(app) {
@@ -64,6 +67,7 @@ export class LevelsScreen {
     this.hintsShown = 0;
     this.result = 0;
     this.sharedLink = "";
+    this.#handIn = null;
     if (this.level) {
       this.app.remember(`level=${this.level.id}`);
       this.app.stage.configure({ idleCaption: () => t("level.loading") });
@@ -123,6 +127,29 @@ export class LevelsScreen {
   #share() {
     this.sharedLink = new URL(`#level=${this.level?.id}&beat=${this.result}`, location.href).href;
     navigator.clipboard?.writeText(this.sharedLink).catch(console.info); // the link is shown as well
+  }
+
+  #openHandIn() {
+    const attributes = { type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*", maxlength: 60 };
+    const field = el("input", { id: "level-student", ...attributes, value: readSetting("student") });
+    const outcome = el("p", { role: "status" });
+    /** @param {Event} event */
+    const onsubmit = (event) => {
+      event.preventDefault();
+      const student = field.value.trim();
+      const claims = this.claims.map((claim) => this.level?.reasons.indexOf(claim));
+      const body = { student, claims, hints: this.hintsShown };
+      writeSetting("student", student);
+      this.app.session.queue(async (job) => {
+        const { name, content, error } = await job.request("submit-level", body);
+        if (!error) download(name, content);
+        outcome.textContent = error ?? t("level.handed-in", { name });
+      });
+    };
+    this.#handIn = el("form", { class: "hand-in", onsubmit },
+      el("label", {}, t("level.student"), field), el("button", { id: "level-submit" }, t("do.ex.submit")), outcome);
+    this.#draw();
+    field.focus();
   }
 
   #draw() {
@@ -202,8 +229,10 @@ export class LevelsScreen {
       el("div", { class: "actions" },
         this.#action("next", () => this.app.navigate(next ? `level=${next.id}` : "levels"), false, t(next ? "level.next" : "level.map")),
         this.#action("again", () => this.app.navigate(`level=${level.id}`)),
-        this.#action("share", () => this.#share())),
-      this.sharedLink && el("input", { id: "level-link", readonly: true, value: this.sharedLink, "aria-label": t("level.share") }),
+        this.#action("share", () => this.#share()),
+        this.#action("hand-in", () => this.#handIn ?? this.#openHandIn())),
+      this.#handIn ?? el("div"),
+      this.sharedLink && el("input", { id: "level-link", type: "text", readonly: true, value: this.sharedLink, "aria-label": t("level.share") }),
     ];
   }
 

@@ -253,3 +253,23 @@ def test_read_only_server_prints_a_short_link_and_a_qr_code(capsys):
     printed = capsys.readouterr().out
     assert "http://teacher:8180\n" in printed
     assert "█ ▄▄▄▄▄ █" in printed
+
+
+def test_a_link_reports_when_its_events_differ(tab, other):
+    do(tab, "up")
+    link = ask(tab, "link")["link"]
+    assert ask(other, "follow", link=link)["notice"] == ""
+    other_events = link.replace("seed=7", "seed=8")
+    assert "events differ" in ask(other, "follow", link=other_events)["notice"]
+
+
+def test_a_claim_is_handed_in_and_a_wrong_one_misses_par(tab, tmp_path):
+    ask(tab, "level", id="any-one-crash")
+    ask(tab, "level", args=["kill", "2"])
+    file = ask(tab, "submit-level", student="-Ada 李", hints=0, claims=[0, 1])
+    path = tmp_path / file["name"]
+    path.write_bytes(base64.b64decode(file["content"]))
+    with Sandbox() as box:
+        result = box.run(["grade", str(path), "--format", "json"])
+    (marks,) = json.loads(result.out)["submissions"]
+    assert (marks["student"], marks["score"]) == ("-Ada 李", 4)

@@ -1,0 +1,36 @@
+"""Plays a level by clicking the picture."""
+
+from labctl.classroom.exercises import library
+from labctl.classroom.exercises.exercise import split_command
+from labctl.classroom.levels.moves import move_name
+from tests.browser.site import Reader
+
+
+def settle(reader: Reader) -> None:
+    """Wait for Python, and skip the animation."""
+    reader.page.evaluate("quorumlab.session.idle.then(() => quorumlab.player.end())")
+
+
+def click_move(reader: Reader, line: str) -> None:
+    args = split_command(line, {})[1:]
+    name = move_name(args)
+    if name in ("cut", "hold", "heal"):
+        reader.click(f'[data-key="l{args[1]}"]')
+    elif name not in ("write", "read", "send", "add"):
+        reader.click(f'[data-key="n{args[1]}"]')
+    reader.click(f'#moves [data-move="{name}"]')
+    settle(reader)
+
+
+def solve(reader: Reader, level_id: str) -> None:
+    """Play the open level's reference solution, which must earn the star for par."""
+    level = library.find(level_id)
+    puzzle = level.puzzle
+    settle(reader)
+    assert not reader.texts(".success"), level_id
+    for line in level.steps[0].solve:
+        click_move(reader, line)
+    if puzzle.impossible:
+        reader.click("#level-impossible")
+        reader.click(f"#level-reason-{puzzle.reasons.index(puzzle.impossible)}")
+    assert "★" in "".join(reader.texts(".success h3")), level_id

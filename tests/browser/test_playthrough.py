@@ -1,0 +1,91 @@
+"""Every story and level is played by real clicks, in each browser, size and language.
+
+A console error or a request to another host fails in `reading`. CI's sample is one
+combination, with two stories and two levels.
+"""
+
+import pytest
+
+from labctl.browser.tour import STORIES
+from labctl.classroom.levels.level_map import level_ids
+from tests import sample
+from tests.browser.axe import load_axe, serious
+from tests.browser.levels import solve
+from tests.browser.site import ALL_BROWSERS, Reader, reading
+from tests.browser.test_page import SIZES
+
+pytestmark = [
+    pytest.mark.browser,
+    pytest.mark.site,
+    pytest.mark.stories,
+    pytest.mark.timeout(1800),
+]
+
+RIGHT_CHOICE = "quorumlab.app.screen.story.choices.findIndex(({right}) => right)"
+# Steps through the frames on the stage, and lists what cannot be read in any of them.
+UNREADABLE = """(() => {
+  const { player } = quorumlab;
+  const problems = new Set();
+  const hasText = (part) => [...part.childNodes].some((node) => node.data?.trim());
+  for (const stop of [...player.timeline.stops(0), player.timeline.last]) {
+    player.seek(stop);
+    for (const part of document.querySelectorAll("#picture *")) {
+      if (!hasText(part) || !part.offsetParent) continue;
+      const pixels = parseFloat(getComputedStyle(part).fontSize);
+      if (pixels < 11.95) problems.add(`${pixels} px: ${part.textContent}`);
+    }
+    for (const part of document.querySelectorAll("#caption, #picture .card")) {
+      const bottom = Math.max(...[...part.children].map(
+        (child) => child.getBoundingClientRect().bottom));
+      if (bottom > part.getBoundingClientRect().bottom + 1) {
+        problems.add(`too tall: ${part.textContent}`);
+      }
+    }
+    for (const part of document.querySelectorAll("html, .card .role, .card .block b")) {
+      if (part.scrollWidth > part.clientWidth + 1) {
+        problems.add(`too wide: ${part.textContent.slice(0, 40)}`);
+      }
+    }
+  }
+  return [...problems];
+})()"""
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+@pytest.mark.parametrize("size", ["wide", "phone"])
+@pytest.mark.parametrize("browser", ALL_BROWSERS)
+def test_all_stories_and_levels_are_played(browser, size, lang, url, tmp_path):
+    with reading(browser, tmp_path) as reader:
+        page = reader.page
+        page.pointer = "touch" if size == "phone" else "mouse"
+        reader.visit(url, SIZES[size])
+        if lang == "zh":
+            reader.click("#language")
+        assert page.evaluate("innerWidth") == SIZES[size][0]
+        assert page.evaluate("document.documentElement.lang").startswith(lang)
+        load_axe(page)
+        problems = {"first screen": serious(page)}
+        for index in sorted(sample.some(range(len(STORIES)))):
+            play_story(reader, index)
+            problems[STORIES[index].name] = page.evaluate(UNREADABLE) + serious(page)
+            reader.click("#answers .primary")
+        reader.click("#to-levels")
+        problems["map"] = serious(page)
+        for level_id in sample.some(level_ids()):
+            reader.click(f'.tile[href="#level={level_id}"]')
+            solve(reader, level_id)
+            problems[level_id] = page.evaluate(UNREADABLE) + serious(page)
+            reader.click("#to-levels")
+        assert {place: found for place, found in problems.items() if found} == {}
+
+
+def play_story(reader: Reader, index: int) -> None:
+    """Answer every second story correctly, and skip to its rule."""
+    if reader.page.evaluate("quorumlab.app.screen.index") != index:
+        reader.click("#progress button", index)
+    right = reader.page.evaluate(RIGHT_CHOICE)
+    choice = right if index % 2 else int(right == 0)
+    reader.click(".choice", choice)
+    reader.click("#last")
+    (verdict,) = reader.texts("#telling .verdict")
+    assert verdict[0] == ("✓" if choice == right else "✕")
