@@ -4,7 +4,7 @@ import globals from "globals";
 const files = ["labctl/frontend/**/*.js", "tests/frontend/**/*.js"];
 
 export default [
-  { ignores: ["*", "!labctl/", "labctl/*", "!labctl/frontend/", "labctl/frontend/workers/", "!tests/", "tests/*", "!tests/frontend/"] },
+  { ignores: ["*", "!labctl/", "labctl/*", "!labctl/frontend/", "labctl/frontend/workers/offline.js", "!tests/", "tests/*", "!tests/frontend/"] },
   {
     files,
     languageOptions: { globals: globals.browser },

@@ -1,9 +1,8 @@
-"""`make bench-site`: how soon the lab in a browser starts and answers, and its memory.
+"""`make bench-site`: the browser lab's five targets, each beside its limit.
 
-The site is built and served on the loopback, so download time is not included.  Each
-browser visits it with an empty cache and again with a warm one, then runs 360 commands
-in one lab.  With `--pause 10` that is an hour of use.  Memory is read after every
-command: the USS of the browser's largest process.
+The site is built and served on the loopback, so download time is not included. Times
+are medians. `--commands 360` then runs that many commands in one lab, which with
+`--pause 10` is an hour of use, and reads the memory (USS) of the largest process.
 """
 
 import argparse
@@ -22,6 +21,10 @@ from labctl.browser.command import load as load_commands
 from labctl.execution.sandbox import Sandbox
 from tests.browser.site import BROWSERS, Reader, hosted, reading
 
+VISITS = 3
+SHARED_LINK = "#seed=7&do=up&do=kill+leader"
+FIVE_SERVERS = "#seed=7&do=up+--nodes+5"
+MOVES = ("write", "kill-leader", "write", "start-all")
 ROUND = (
     "kill leader",
     "status",
@@ -32,8 +35,33 @@ ROUND = (
     "votes",
     "heal --all",
 )
-STARTED = """["picture", "live"].map(
-  (name) => performance.getEntriesByName(name)[0].startTime)"""
+# The picture is drawn and painted.
+PICTURE_MS = """Math.max(...["picture", "first-contentful-paint"].map(
+  (name) => performance.getEntriesByName(name)[0]?.startTime ?? Infinity))"""
+LIVE_MS = "performance.getEntriesByName('live')[0].startTime"
+SNAPSHOT_CACHED = "caches.match('memory').then(Boolean)"
+# From the next click to the first frame with an animation in the picture, and to the
+# first frame of the servers' events; then the intervals between the frames that follow.
+WATCH_MOVE = """void (window.watched = new Promise((resolve) => {
+  const { player, stage } = quorumlab;
+  const result = { intervals: [] };
+  const onClick = ({ timeStamp }) => {
+    let previous;
+    const frame = (time) => {
+      const elapsed = performance.now() - timeStamp;
+      if (!result.animated && stage.picture.element.getAnimations({subtree: true})[0]) {
+        result.animated = elapsed;
+      }
+      if (result.events) result.intervals.push(time - previous);
+      else if (player.playing) result.events = elapsed;
+      previous = time;
+      if (result.events && (!player.playing || elapsed > 3000)) resolve(result);
+      else requestAnimationFrame(frame);
+    };
+    requestAnimationFrame(frame);
+  };
+  addEventListener("click", onClick, {once: true, capture: true});
+}))"""
 # From the command to its output, which is printed when its animation starts.
 ANSWERED = """async (line) => {
   const begun = performance.now();
@@ -47,8 +75,65 @@ ANSWERED = """async (line) => {
 }"""
 
 
+def row(name: str, times_ms: list[float], limit_ms: int = 0) -> str:
+    """Return a median with its range, and with its limit if it has one."""
+    median = statistics.median(times_ms)
+    line = f"{name}: {median:,.0f} ms ({min(times_ms):,.0f} to {max(times_ms):,.0f})"
+    if limit_ms:
+        line += f"; limit {limit_ms:,}: {'met' if median <= limit_ms else 'MISSED'}"
+    return line
+
+
+def first_picture(reader: Reader, site: Path, fragment: str) -> list[float]:
+    """Open the site with an empty cache each time: a new port is a new origin."""
+    times = []
+    for _ in range(VISITS):
+        with hosted(site) as url:
+            reader.page.reopen()
+            reader.page.size(1440, 900)
+            reader.page.open(url + fragment)
+            reader.page.until(f"{PICTURE_MS} < Infinity")
+            times.append(reader.page.evaluate(PICTURE_MS))
+            reader.page.until("quorumlab.session.python.running")  # it has the bundle
+    return times
+
+
+def live_servers(reader: Reader, url: str) -> Iterator[str]:
+    """Yield the time until a shared link's servers run."""
+    times = []
+    for _ in range(1 + VISITS):
+        reader.visit(url + SHARED_LINK)
+        times.append(reader.page.evaluate(LIVE_MS))
+        reader.page.until(SNAPSHOT_CACHED)
+    yield row("live servers, empty cache", times[:1])
+    yield row("live servers, warm cache", times[1:], 3000)
+
+
+def moves(reader: Reader, url: str) -> Iterator[str]:
+    """Yield how soon and how smoothly clicked moves are animated."""
+    page = reader.page
+    reader.visit(url + FIVE_SERVERS)
+    page.evaluate("quorumlab.prepared")  # a reader would be in a story meanwhile
+    results = []
+    for move in MOVES:
+        page.evaluate("quorumlab.player.end()")
+        page.until("document.getAnimations().length === 0")
+        page.evaluate(WATCH_MOVE)
+        reader.click(f"[data-move={move}]")
+        results.append(page.evaluate("watched"))
+    yield row("a move starts to animate", [one["animated"] for one in results], 100)
+    yield row("  its first event is drawn", [one["events"] for one in results])
+    intervals = [interval for one in results for interval in one["intervals"]]
+    rate = 1000 / statistics.mean(intervals)
+    verdict = "met" if round(rate) >= 60 else "MISSED"
+    yield (
+        f"five servers: {rate:.1f} frames/s over {len(intervals)} frames,"
+        f" the longest {max(intervals):.0f} ms; target 60: {verdict}"
+    )
+
+
 def megabytes(reader: Reader) -> float:
-    """The memory that the browser's largest process shares with no other."""
+    """Return the memory that the browser's largest process shares with no other."""
     sizes = []
     for child in psutil.Process(reader.page.process.pid).children(recursive=True):
         with suppress(psutil.NoSuchProcess):
@@ -56,40 +141,46 @@ def megabytes(reader: Reader) -> float:
     return max(sizes) / 1e6
 
 
-def measured(reader: Reader, url: str, commands: int, pause_s: float) -> Iterator[str]:
-    """Yield one browser's figures, a row at a time."""
+def long_use(reader: Reader, url: str, commands: int, pause_s: float) -> Iterator[str]:
+    """Yield the memory and the response times over many commands."""
     page = reader.page
-    for cache in ("empty", "warm"):
-        reader.visit(f"{url}#seed=7&do=up&do=kill+leader")
-        picture, quorum = page.evaluate(STARTED)
-        yield f"{cache} cache: picture {picture:,.0f} ms, live servers {quorum:,.0f} ms"
-        page.until("Boolean(navigator.serviceWorker.controller)")
-    page.evaluate(
-        "quorumlab.prepared"
-    )  # a reader would be in the first story meanwhile
+    reader.visit(url + SHARED_LINK)
+    page.evaluate("quorumlab.prepared")
     reader.type("start down")
-    times: dict[str, list[float]] = {line: [] for line in ROUND}
+    times: dict[str, list[float]] = {}
     memory = []
     for line in islice(cycle(ROUND), commands):
         time.sleep(pause_s)
-        times[line].append(page.evaluate(f"({ANSWERED})({json.dumps(line)})"))
+        elapsed = page.evaluate(f"({ANSWERED})({json.dumps(line)})")
+        times.setdefault(line, []).append(elapsed)
         assert reader.code == 0, reader.output
         memory.append(megabytes(reader))
         if len(memory) % 60 == 0 or len(memory) == commands:
             yield f"{len(memory)} commands: {memory[-1]:.0f} MB, peak {max(memory):.0f}"
-    for line, ms in times.items():
-        median = statistics.median(ms)
-        yield f"{line}: first {ms[0]:.0f} ms, median {median:.0f}, last {ms[-1]:.0f}"
-    undo = page.evaluate(f"({ANSWERED})('undo')")
-    yield f"undo: {undo:,.0f} ms"
+    for line, times_ms in times.items():
+        yield row(line, times_ms)
+    yield row("undo", [page.evaluate(f"({ANSWERED})('undo')")])
+
+
+def measure(reader: Reader, site: Path, options: argparse.Namespace) -> Iterator[str]:
+    """Yield one browser's figures."""
+    with hosted(site) as url:
+        # First, so that the browser has finished its own start before the short times.
+        yield from live_servers(reader, url)
+        yield from moves(reader, url)
+        if options.commands:
+            yield from long_use(reader, url, options.commands, options.pause)
+    for name, fragment in (("first visit", ""), ("shared link", SHARED_LINK)):
+        times = first_picture(reader, site, fragment)
+        yield row(f"first picture, {name}, empty cache", times, 500)
 
 
 def main() -> None:
     """Measure and print."""
     parser = argparse.ArgumentParser(description="Measure the lab in a browser.")
-    parser.add_argument("--commands", type=int, default=360)
+    parser.add_argument("--commands", type=int, default=0)
     parser.add_argument("--pause", type=float, default=0, help="seconds before each")
-    parser.add_argument("--browser", choices=BROWSERS)
+    parser.add_argument("--browser", choices=BROWSERS, default="chromium")
     parser.add_argument("--site", type=Path, help="one that is built already")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch, Sandbox() as box:
@@ -97,12 +188,11 @@ def main() -> None:
         if not options.site:
             result = box.run(["site", str(site)])
             print(result.out, result.err, end="")
-        size = sum(path.stat().st_size for path in site.iterdir())
-        print(f"the site: {size / 1e6:.1f} MB")
-        for browser in [options.browser] if options.browser else BROWSERS:
-            with hosted(site) as url, reading(browser, Path(scratch)) as reader:
-                for row in measured(reader, url, options.commands, options.pause):
-                    print(f"{browser}: {row}", flush=True)
+        size = sum(path.stat().st_size for path in site.iterdir()) / 1e6
+        print(f"the site: {size:.1f} MB; limit 15: {'met' if size < 15 else 'MISSED'}")
+        with reading(options.browser, Path(scratch), animated=True) as reader:
+            for line in measure(reader, site, options):
+                print(line, flush=True)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """Run by Pyodide when a site is built: compiles what a tab would compile each visit.
 
-A snapshot of the interpreter's memory could save the imports too, but it doubles the
-download.
+A snapshot of the interpreter's memory would double the download, so the page makes its
+own on the first visit.
 """
 
 import compileall

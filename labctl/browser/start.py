@@ -3,22 +3,33 @@
 import asyncio
 import gc
 import json
+import random
 import time
 from collections.abc import Callable
+from importlib import import_module
 from pathlib import Path
 
 Ask = Callable[[str, str], bytes]
 
 
+def preload() -> None:
+    """Import the lab.
+
+    The page keeps a snapshot of the memory after this, and later visits start from it.
+    """
+    gc.set_threshold(50_000)
+    import_module("labctl.browser.tab")
+
+
 def start() -> Ask:
     """Adapt this interpreter to the lab; return the function that answers requests."""
+    from labctl.browser.tab import Tab
+
     # The lab brings its own event loop, in virtual time.
     asyncio._set_running_loop(None)  # noqa: SLF001
     asyncio.run = asyncio.runners.run
     time.sleep = lambda _seconds: None  # output is shown whole; the page sets the pace
-    gc.set_threshold(50_000)
-    from labctl.browser.tab import Tab
-
+    random.seed()  # or every visit would continue from the snapshot's state
     tab = Tab(Path("/lab"))
     return lambda target, body: tab.ask(target, body).encode()
 

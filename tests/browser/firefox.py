@@ -20,7 +20,6 @@ _PREFERENCES = {
     "media.gmp-manager.updateEnabled": False,
     "browser.download.folderList": 2,
     "browser.download.alwaysOpenPanel": False,
-    "ui.prefersReducedMotion": 1,
 }
 
 
@@ -37,10 +36,13 @@ def geckodriver() -> str:
 class Firefox(Browser):
     """A tab in Firefox."""
 
-    def __init__(self, profile: Path, scheme: str = "light") -> None:
+    def __init__(
+        self, profile: Path, scheme: str = "light", *, animated: bool = False
+    ) -> None:
         super().__init__(profile)
         self.preferences = _PREFERENCES | {
             "layout.css.prefers-color-scheme.content-override": int(scheme == "light"),
+            "ui.prefersReducedMotion": int(not animated),
             "browser.download.dir": str(profile / "downloads"),
         }
 

@@ -138,16 +138,19 @@ class Reader:
 
 
 @contextmanager
-def reading(browser: str, folder: Path, scheme: str = "light") -> Iterator[Reader]:
+def reading(
+    browser: str, folder: Path, scheme: str = "light", *, animated: bool = False
+) -> Iterator[Reader]:
     """Open a browser; on exit, assert no console errors and no external requests."""
     profile = folder / browser
     if browser == "firefox":
-        page = Firefox(profile, scheme)
+        page = Firefox(profile, scheme, animated=animated)
     elif browser == "webkit":
         page = WebKit(profile)
     else:
         colours = f"--blink-settings=preferredColorScheme={int(scheme == 'light')}"
-        page = Page(profile, colours, "--force-prefers-reduced-motion")
+        motion = [] if animated else ["--force-prefers-reduced-motion"]
+        page = Page(profile, colours, *motion)
     with page:
         if isinstance(page, Page):
             page.download_to(profile / "downloads")

@@ -123,6 +123,22 @@ export class Picture {
     if (focused) this.focus(focused);
   }
 
+  /**
+   * Show at once where a move acts; Python needs a moment to say what comes of it.
+   * @param {string} key As `keyOf` gives it; for any other, all servers.
+   */
+  pulse(key) {
+    if (reducedMotion.matches) return;
+    const target = this.element.querySelector(`[data-key="${CSS.escape(key)}"]`);
+    for (const part of target ? [target] : this.cards.children) {
+      const { offsetLeft, offsetTop, offsetWidth, offsetHeight } = /** @type {HTMLElement} */ (part);
+      const style = `left:${offsetLeft}px;top:${offsetTop}px;width:${offsetWidth}px;height:${offsetHeight}px`;
+      const ring = el("div", { class: `pulse ${part.matches(".link") ? "round" : ""}`, style });
+      this.element.append(ring);
+      ring.animate({ transform: ["none", "scale(1.25)"], opacity: [1, 0] }, { duration: 450, easing: "ease-out" }).onfinish = () => ring.remove();
+    }
+  }
+
   /** @param {string} key As `keyOf` gives it. */
   focus(key) {
     /** @type {HTMLElement | null} */ (this.element.querySelector(`[data-key="${key}"]`))?.focus({ preventScroll: true });

@@ -1,13 +1,26 @@
 // Python in a worker. labctl/browser/tab.py answers the requests, in order.
-import { blobOf, decompress } from "../core/bytes.js";
+import { blobOf } from "../core/bytes.js";
 import { byId } from "../core/dom.js";
 import { language } from "../core/i18n.js";
+
+const SNAPSHOT = "memory"; // its name in the cache
+const PAINT_WAIT_MS = 300; // a hidden tab never paints
+
+/** Resolves once the page has been painted. */
+function painted() {
+  return new Promise((resolve) => {
+    requestAnimationFrame(() => setTimeout(resolve));
+    setTimeout(resolve, PAINT_WAIT_MS);
+  });
+}
 
 export class Python {
   /** @type {Worker | null} */
   #worker = null;
   /** @type {Blob | null} */
   #bundle = null;
+  /** @type {Blob | undefined} Python's memory with the lab imported, which halves the next start. */
+  #snapshot;
   /** @type {{resolve: (value: any) => void, reject: (error: Error) => void}[]} */
   #pending = [];
   /** @type {(share: number) => unknown} Called during a long request, with a number from 0 to 1. */
@@ -27,17 +40,20 @@ export class Python {
   }
 
   async start() {
-    this.#bundle ??= await this.#fetchBundle();
+    await painted(); // the picture comes first
+    const [bundle, snapshot] = await Promise.all([this.#bundle ?? this.#fetchBundle(), this.#snapshot ?? this.#cachedSnapshot()]);
+    this.#bundle = bundle;
+    this.#snapshot = snapshot;
     // A page that was opened as a file may start a module only from a data: address.
     const worker = new Worker(`data:text/javascript,${encodeURIComponent(this.workerSource)}`, { type: "module" });
-    worker.onerror = (event) => this.stop(event.message);
+    worker.onerror = (event) => this.#fail(event.message);
     worker.onmessage = ({ data }) => {
       if (typeof data === "number") this.onProgress(data);
-      else if (data.error) this.stop(data.error); // the interpreter may be beyond repair
+      else if (data.error) this.#fail(data.error);
+      else if (data.snapshot) this.#snapshot = new Blob([data.snapshot]);
       else this.#pending.shift()?.resolve(JSON.parse(new TextDecoder().decode(data.answer)));
     };
-    const files = await decompress(this.#bundle, "gzip").arrayBuffer();
-    worker.postMessage(files, [files]);
+    worker.postMessage({ bundle, snapshot });
     this.#worker = worker;
   }
 
@@ -65,9 +81,30 @@ export class Python {
   async keepOffline() {
     const name = this.bundleName;
     if (!name || !this.#bundle || !navigator.serviceWorker) return;
-    const cache = await caches.open(`quorumlab ${new URL(".", location.href)} ${name}`);
+    const cache = await this.#cache();
     if (!(await cache.match(name))) await cache.put(name, new Response(this.#bundle));
     await navigator.serviceWorker.register("offline.js");
+    if (this.#snapshot && !(await cache.match(SNAPSHOT))) await cache.put(SNAPSHOT, new Response(this.#snapshot));
+  }
+
+  /**
+   * The interpreter may be beyond repair, and so may the snapshot that it started from.
+   * @param {string} reason
+   */
+  #fail(reason) {
+    this.#snapshot = undefined;
+    this.#cache().then((cache) => cache.delete(SNAPSHOT)).catch(console.info);
+    this.stop(reason);
+  }
+
+  /** Each bundle has a cache of its own. Rejects where the browser offers none. */
+  async #cache() {
+    return caches.open(`quorumlab ${new URL(".", location.href)} ${this.bundleName}`);
+  }
+
+  async #cachedSnapshot() {
+    if (!this.bundleName) return undefined;
+    return this.#cache().then(async (cache) => (await cache.match(SNAPSHOT))?.blob()).catch(() => undefined);
   }
 
   async #fetchBundle() {

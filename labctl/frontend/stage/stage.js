@@ -31,6 +31,7 @@ import { Transport } from "./transport.js";
  */
 
 const HELD_MAX = 8; // messages offered in step mode
+const CLIENT_MOVES = ["write", "read", "send"];
 
 export class Stage {
   player = new Player();
@@ -242,6 +243,7 @@ export class Stage {
     this.notify("");
     this.player.end(); // a move acts on the present
     if (selected) this.picture.focus(selected);
+    this.picture.pulse(CLIENT_MOVES.includes(move.name) ? "client" : selected || `n${move.args[1]}`);
     this.options.onMove?.(move);
   }
 

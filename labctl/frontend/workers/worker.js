@@ -1,38 +1,78 @@
-// The tab's Python, in a worker of its own.  The first message is the bundle; each later one
-// is a request for labctl/browser/tab.py.  Nothing is fetched from here.
+// The tab's Python, in a worker of its own. The first message starts it; each later one
+// is a request for labctl/browser/tab.py. Nothing is fetched from here.
 
-function unpack(bytes) {
-  let at = bytes.indexOf(10) + 1;
-  const index = JSON.parse(new TextDecoder().decode(bytes.subarray(0, at)));
-  return new Map(index.map(([name, size]) => [name, bytes.subarray(at, (at += size))]));
+const IMPORT_LAB = `
+import sys
+sys.path[0] = "/app"  # not the folder with the reader's files
+from labctl.browser.start import preload, start
+preload()`;
+
+/**
+ * @param {Blob} bundle As labctl/browser/build.py packs it.
+ * @returns {Promise<Map<string, Uint8Array<ArrayBuffer>>>}
+ */
+async function unpack(bundle) {
+  const stream = bundle.stream().pipeThrough(new DecompressionStream("gzip"));
+  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+  let offset = bytes.indexOf(10) + 1;
+  /** @type {[string, number][]} */
+  const index = JSON.parse(new TextDecoder().decode(bytes.subarray(0, offset)));
+  return new Map(index.map(([name, size]) => [name, bytes.subarray(offset, (offset += size))]));
 }
 
-async function start(bundle) {
-  const files = unpack(new Uint8Array(bundle));
+/**
+ * @param {Map<string, Uint8Array<ArrayBuffer>>} files
+ * @param {ArrayBuffer | undefined} snapshot
+ */
+async function loadInterpreter(files, snapshot) {
+  /** @param {string} name */
   const runtime = (name) => files.get(`runtime/${name}`);
-  // WebKit refuses a blob: module in a data: worker.  sourceURL keeps stack traces short.
-  const source = (name) => `${new TextDecoder().decode(runtime(name))}\n//# sourceURL=${name}`;
-  const module = (name) => import(`data:text/javascript,${encodeURIComponent(source(name))}`);
-  self.fetch = async (url) => new Response(runtime(String(url).split("/").pop()), { headers: { "Content-Type": "application/wasm" } });
+  /** @param {string} name */
+  const module = (name) => {
+    // WebKit refuses a blob: module in a data: worker. sourceURL keeps stack traces short.
+    const source = `${new TextDecoder().decode(runtime(name))}\n//# sourceURL=${name}`;
+    return import(`data:text/javascript,${encodeURIComponent(source)}`);
+  };
+  self.fetch = async (url) => new Response(runtime(String(url).split("/").pop() ?? ""), { headers: { "Content-Type": "application/wasm" } });
   const [{ loadPyodide }, engine] = await Promise.all([module("pyodide.mjs"), module("pyodide.asm.mjs")]);
   const python = await loadPyodide({
     indexURL: "file:///runtime/",
     createPyodideModule: engine.default,
     env: { HOME: "/lab", USER: "student", PYTHONHASHSEED: "0", LABCTL_EXERCISES: "/app/exercises" },
+    // Pyodide calls these two experimental; its version is pinned.
+    _makeSnapshot: !snapshot,
+    _loadSnapshot: snapshot,
   });
+  const folders = new Set();
   for (const [name, content] of files) {
     if (name.startsWith("runtime/")) continue;
-    python.FS.mkdirTree(`/app/${name}`.replace(/\/[^/]*$/, ""));
+    const folder = `/app/${name}`.replace(/\/[^/]*$/, "");
+    if (!folders.has(folder)) python.FS.mkdirTree(folder);
+    folders.add(folder);
     python.FS.writeFile(`/app/${name}`, content);
   }
-  bundle.transfer?.(0); // Pyodide would keep all of it alive
-  return python.runPython(`
-import sys
-sys.path[0] = "/app"  # not the folder with the reader's files
-from labctl.browser.start import start
-start()`);
+  return python;
 }
 
+/**
+ * Start Python from a snapshot of its memory; without one, import the lab and send the page one.
+ * @param {{bundle: Blob, snapshot: Blob | undefined}} message
+ */
+async function start({ bundle, snapshot }) {
+  const [files, memory] = await Promise.all([unpack(bundle), snapshot?.arrayBuffer()]);
+  const python = await loadInterpreter(files, memory);
+  /** @type {any[]} Pyodide would keep these alive. */
+  const buffers = [files.values().next().value?.buffer, memory];
+  for (const buffer of buffers) buffer?.transfer?.(0);
+  if (!snapshot) {
+    python.runPython(IMPORT_LAB);
+    const { buffer } = python.makeMemorySnapshot();
+    postMessage({ snapshot: buffer }, { transfer: [buffer] });
+  }
+  return python.runPython("start()");
+}
+
+/** @type {Promise<any> | undefined} */
 let started;
 self.onmessage = async ({ data }) => {
   if (!started) return void (started = start(data));
@@ -41,8 +81,8 @@ self.onmessage = async ({ data }) => {
     const bytes = (await started)(data.target, data.body);
     const answer = bytes.toJs();
     bytes.destroy();
-    postMessage({ answer }, [answer.buffer]);
+    postMessage({ answer }, { transfer: [answer.buffer] });
   } catch (error) {
-    postMessage({ error: String(error.message ?? error) });
+    postMessage({ error: String(/** @type {Error} */ (error).message ?? error) });
   }
 };
