@@ -3,6 +3,7 @@
 import base64
 import gzip
 import json
+import re
 import shutil
 import tempfile
 from hashlib import sha256
@@ -21,7 +22,7 @@ from labctl.code.check import TRACKS
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
 from labctl.execution.sandbox import environment
-from labctl.i18n.text import LANGUAGES, Text, text
+from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
 from labctl.pictures.page import page, read
 from labctl.pictures.saving import blamed
 from labctl.shipped import SHIPPED
@@ -152,9 +153,12 @@ def _contents(own: Path | None) -> dict[str, object]:
     with environment(LABCTL_EXERCISES=str(own or "")):
         exercises = [load(path) for path in library.files()]
         levels = level_map()
+    course = {lang: chapters(lang) for lang in LANGUAGES}
+    taught = re.findall(r"labctl ex start ([\w-]+)", json.dumps(course[ENGLISH]))
+    exercises.sort(key=lambda exercise: [*taught, exercise.id].index(exercise.id))
     return {"levels": levels} | {
         lang: {
-            "chapters": chapters(lang),
+            "chapters": course[lang],
             "exercises": [
                 {
                     "id": one.id,

@@ -44,7 +44,7 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
                 "words": ["ex", "predict", "--question", question.id],
                 "options": [name.render(lang, params) for name in question.names],
                 "choices": _choices(question, step.brings_up or sids),
-                "answer": question.shown(predictions.get(question.id, ""), lang),
+                "answer": _shown_answer(question, predictions.get(question.id), lang),
             }
             for question in step.questions
         ],
@@ -63,6 +63,12 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
         "score": marks.score,
         "most": marks.max_score,
     }
+
+
+def _shown_answer(question: Question, answer: str | None, lang: str) -> str:
+    if answer and answer.isdigit() and question.kind == "node":
+        return f"n{answer}"  # as on its button
+    return question.shown(answer or "", lang)
 
 
 def _choices(question: Question, sids: tuple[int, ...]) -> list[str]:

@@ -16,6 +16,7 @@ from labctl.classroom.levels.terminal import claim_reply
 from labctl.classroom.scoring.marking import replay_states
 from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import Text, text
 
 Json = dict[str, Any]
 
@@ -40,12 +41,16 @@ class Game:
         """The player's moves so far."""
         return [command.args for command in self.box.commands[self.setup_length :]]
 
-    def play(self, args: Sequence[str]) -> str:
+    def play(self, args: Sequence[str], lang: str) -> str:
         """Make a move or undo one; return the error message if it fails."""
         is_undo = list(args) == ["undo"] and bool(self.played)
         if not is_undo and move_name(args) not in self._available():
             return ""
-        return self.box.run(list(args), mute=True).err.partition("\n")[0]
+        before = self.played
+        error = self.box.run(list(args), mute=True).err.partition("\n")[0]
+        if move_name(args) == "read" and self.played == before:
+            return text(Text("level.read.refused"), lang)
+        return error
 
     def status(self) -> Json:
         """Return the moves made and available, and whether the goal is reached."""
@@ -55,7 +60,9 @@ class Game:
         state = StepState(own, cluster, {}, records)
         used = " ".join(arg for command in self.box.commands for arg in command.args)
         unused = (value for value in ascii_uppercase if f"/x {value}" not in used)
+        dead_end = self.puzzle.dead_end
         return {
+            "deadEnd": bool(dead_end and judge(dead_end, state).passed),
             "played": [shlex.join(args) for args in self.played],
             "available": self._available(),
             "value": next(unused, "Z"),

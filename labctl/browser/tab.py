@@ -321,7 +321,7 @@ class Tab:
             self.game = Game(request["id"], self.box)
         assert self.game is not None
         self.saved = {}
-        error = self.game.play(request["args"]) if "args" in request else ""
+        error = self.game.play(request["args"], self.lang) if "args" in request else ""
         return self.game.status() | {"error": error}
 
     def _code(self, request: Json) -> Json | None:

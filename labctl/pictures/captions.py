@@ -208,15 +208,24 @@ def _of_lab(before: ClusterState, state: ClusterState, event: object) -> Caption
             if len(sides) == 2:
                 return caption("partition", one=sides[0], other=sides[1])
         case lab_events.FaultSet(kind=kind, links=links) if kind in _LINK_FAULTS:
-            ways = tuple(f"n{link.replace('>', ' → n')}" for link in links)
-            return caption(kind, links=ways)
-        case lab_events.FaultHealed(fault=fault) if not resumed:
-            return Caption(Text("caption.healed", {"fault": fault}), None)
+            return caption(kind, links=_directions(links))
+        case lab_events.FaultHealed() if not resumed:
+            return Caption(_repaired(healed), None)
         case lab_events.GuaranteeBroken():
             return Caption(Text("caption.verdict"), guarantee_text(event))
         case _:
             pass
     return None
+
+
+def _directions(links: tuple[str, ...]) -> tuple[str, ...]:
+    return tuple(f"n{link.replace('>', ' → n')}" for link in links)
+
+
+def _repaired(fault: lab_events.FaultSet | None) -> Text:
+    if fault and fault.kind in _LINK_FAULTS and fault.links:
+        return Text("caption.healed.links", {"links": _directions(fault.links)})
+    return Text("caption.healed")
 
 
 def _ended(before: ClusterState, state: ClusterState, sid: int) -> Caption:

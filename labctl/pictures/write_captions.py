@@ -68,7 +68,8 @@ def of_sync(
             dropped = [one for one in writes.held_by(sid, before) if one not in kept]
             if dropped:
                 why = "safe" if any(write.safe for write in dropped) else ""
-                return caption("dropped", why, node=sid, write=_named(dropped))
+                found = caption("dropped", why, node=sid, write=_named(dropped))
+                return found._replace(why=None) if state.changed_rule else found
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
             adopted = _named(writes.became_safe)
             why = "adopted" if adopted else ""
@@ -117,7 +118,7 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
     if not own or peer.state != LEADING or len(state.voters) == 1:
         return None
     found = caption("committed", node=sid, write=_named(own))
-    if all(write.safe for write in own):
+    if all(write.safe for write in own) and not state.changed_rule:
         return found
     return found._replace(why=None)  # a changed rule, or a disk that reports late
 

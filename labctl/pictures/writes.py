@@ -72,6 +72,8 @@ class Writes:
             self._add_acknowledged(event, state)
         elif isinstance(event, _DISK_CHANGES):
             self._mark_safe(state)
+        if isinstance(event, events.TxnsCommitted) and state.changed_rule:
+            self._mark_committed(event)
 
     def between(self, first: int, last: int) -> list[Write]:
         """Return the writes in this range of zxids."""
@@ -126,6 +128,11 @@ class Writes:
             ):
                 self.became_safe.append(write._replace(safe=True))
         self._add(self.became_safe)
+
+    def _mark_committed(self, event: events.TxnsCommitted) -> None:
+        """With a planted bug in the quorum rule, fewer disks count as a majority."""
+        committed = self.between(event.first, event.last)
+        self._add([write._replace(safe=True) for write in committed if not write.safe])
 
 
 _DISK_CHANGES = (

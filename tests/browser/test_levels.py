@@ -19,7 +19,9 @@ def test_undo_hint_claim_progress_and_challenge_link(browser, url, tmp_path):
     settle(reader)
     assert browser.evaluate("document.title") == "The next leader · quorumlab"
     assert reader.texts(".levels .goal") == ["GoalMake n3 the leader."]
-    assert reader.texts(".levels .count") == ["Moves: 0 · Par: 1 · Your challenger: 3"]
+    assert reader.texts(".levels .count") == [
+        "Moves: 0 · ★ for 1 or fewer · Your challenger: 3"
+    ]
     for control in ("hint", "impossible", "reason-0"):
         reader.click(f"#level-{control}")
     assert "can be done" in reader.texts(".levels .hint")[1]
@@ -33,7 +35,7 @@ def test_undo_hint_claim_progress_and_challenge_link(browser, url, tmp_path):
     assert not serious(browser)
     reader.click("#to-levels")
     reader.reload()
-    assert reader.texts(".tile[data-solved]") == ["2The next leader★ at par"]
+    assert reader.texts(".tile[data-solved]") == ["2The next leader★ fewest moves"]
 
 
 def test_a_level_is_handed_in_and_graded(url, tmp_path):

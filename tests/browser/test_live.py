@@ -192,7 +192,7 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
             run(browser, *line.split())
         assert "you predicted 1" in run(browser, "ex", "check")
         assert "✓ 2/2  n1, with the newer data, leads n3" in command_ended(browser)
-    assert browser.complaints == []
+        assert browser.complaints == []
 
 
 def run(page: Page, *words: str) -> str:

@@ -41,7 +41,8 @@ UNREADABLE = """(() => {
         problems.add(`too tall: ${part.textContent}`);
       }
     }
-    for (const part of document.querySelectorAll("html, .card .role, .card .block b")) {
+    const lines = "html, .card .role, .card .block b, .receipt > *";
+    for (const part of document.querySelectorAll(lines)) {
       if (part.scrollWidth > part.clientWidth + 1) {
         problems.add(`too wide: ${part.textContent.slice(0, 40)}`);
       }

@@ -1,7 +1,9 @@
 """The lab in a browser tab, built by `labctl site` and used in three browsers."""
 
+import base64
 import json
 import shutil
+import zlib
 
 import pytest
 
@@ -11,6 +13,7 @@ from labctl.execution.declaration import subcommands
 from labctl.execution.sandbox import Sandbox
 from tests.browser.axe import load_axe, serious
 from tests.browser.site import ALL_BROWSERS, BROWSERS, IDLE, Reader, hosted, reading
+from tests.browser.storage import saved_files
 from tests.browser.test_page import ROOT, SIZES, shown_in
 from tests.e2e.labs import labs
 from tests.released.test_browser import RECORD
@@ -395,3 +398,56 @@ def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path)
         reader.click("#last")
         reader.click("#depth-1")
         look("exercise")
+
+
+def test_a_reload_before_a_command_is_saved_returns_to_the_exercise(url, tmp_path):
+    with reading("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#do=up")
+        reader.type("kill 1")
+        reader.click("#tab-exercises")
+        reader.fill("#student", "Ada")
+        reader.click(".exercise[data-id=kill-leader]")
+        reader.click("#card form button")
+        reader.click("#card .run")
+        card = reader.texts("#card > *")
+        saved_address = reader.page.evaluate("location.hash")
+        reader.page.evaluate("void (quorumlab.lab.save = () => {})")
+        reader.click("#card .run", 1)
+        assert reader.page.evaluate("location.hash") != saved_address
+        reader.reload()
+        assert reader.texts("#card > *") == card
+        assert reader.page.evaluate("location.hash") == saved_address
+        reader.click("#labs")
+        reader.page.until("document.querySelector('dialog').open")
+        assert reader.texts(".saved-lab code") == ["The leader dies", "kill 1"]
+
+
+def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_path):
+    with reading("chromium", tmp_path) as reader:
+        reader.visit(f"{url}#do=up&events=00000000")
+        assert "the events differ" in reader.texts("#notice")[0]
+        record = json.loads(RECORD)
+        name = "home/labs/default/sim/script.json"
+        script = json.loads(saved_files(record["state"])[name])
+        script["verbs"][0]["digest"] = "0" * 16
+        packed = zlib.compress(json.dumps(script).encode())
+        record["state"]["files"][name] = base64.b64encode(packed).decode()
+        storage = "import('quorumlab/site/storage.js')"
+        save = f"(it) => it.saveLab({json.dumps(record)}, null)"
+        reader.page.evaluate(f"{storage}.then({save})")
+        reader.visit(f"{url}#lab")
+        reader.click("[data-move=kill-leader]")
+        assert "its events differ" in reader.texts("#notice")[0]
+
+
+@pytest.mark.parametrize("browser", ALL_BROWSERS)
+def test_a_second_visit_starts_from_the_memory_snapshot(browser, url, tmp_path):
+    link = f"{url}#do=up&do=kill+leader"
+    with reading(browser, tmp_path) as reader:
+        reader.visit(link)
+        events = reader.events
+        reader.page.until("caches.match('memory').then(Boolean)")
+        reader.visit(link)
+        assert reader.page.evaluate("quorumlab.session.python.restored")
+        assert reader.events == events
+        assert "leader n3" in reader.type("start 2")

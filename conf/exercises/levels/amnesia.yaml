@@ -26,6 +26,10 @@ steps:
     par: 5
     limits:
       wipe: 1
+    dead-end:
+      eventually:
+        event: NodeWiped
+        sid: 3
     wrong:
     - - labctl kill 2
       - labctl start 3

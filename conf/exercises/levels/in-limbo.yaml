@@ -25,6 +25,10 @@ steps:
     par: 3
     limits:
       send: 1
+    dead-end:
+      eventually:
+        event: TxnsLogged
+        node: [1, 3]
     wrong:
     - - labctl send
     - - labctl hold 1-2

@@ -27,6 +27,10 @@ steps:
     - start
     - read
     par: 3
+    dead-end:
+      eventually:
+        event: LeaderEstablished
+        node: [1, 3]
     wrong:
     - - labctl start 1
       - labctl start 3

@@ -27,6 +27,10 @@ steps:
     - start
     - read
     par: 3
+    dead-end:
+      eventually:
+        event: LeaderEstablished
+        node: 2
     wrong:
     - - labctl start 2
       - labctl start 1

@@ -22,6 +22,9 @@ steps:
     - start
     - wipe
     par: 8
+    dead-end:
+      not:
+        history: no-lost-writes
     wrong:
     - - labctl kill 1
       - labctl kill 2

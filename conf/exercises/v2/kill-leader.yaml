@@ -69,9 +69,10 @@ steps:
   - id: newer
     say:
       en: |
-        Now let their data differ. Start n{first} again, and kill {behind}; n{size} leads now. The
-        next write reaches only servers {ahead}. Then kill those, and start n{fresh} together
-        with {behind}. n{fresh} has the newer data, n{size} the highest id.
+        Now let their data differ. Start n{first} again. The command "kill {behind}" takes down the
+        current leader, n{size}, so the next write reaches only servers {ahead}. Kill those too, and
+        start n{fresh} together with what you killed first. n{fresh} has the newer data, n{size} the
+        highest id.
       zh: |
         现在让数据不同。重新启动 n{first}，杀掉 {behind} 号（现在的 leader 是 n{size}）：
         下一次写入只到达 {ahead} 号。然后杀掉它们，再同时启动 n{fresh} 和 {behind} 号。

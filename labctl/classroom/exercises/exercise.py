@@ -115,6 +115,7 @@ class Puzzle(NamedTuple):
     impossible: str  # the correct reason; "" if the goal can be reached
     bug: PlantedLine | None
     wrong: tuple[tuple[str, ...], ...]  # attempts that must not reach the goal
+    dead_end: Mapping[str, Any] | None = None  # a check: the goal is out of reach
 
 
 class Step(NamedTuple):

@@ -195,6 +195,7 @@ def _parse_puzzle(data: Mapping[str, Any]) -> Puzzle:
         impossible=data.get("impossible", ""),
         bug=bug,
         wrong=tuple(map(tuple, data.get("wrong", ()))),
+        dead_end=data.get("dead-end"),
     )
 
 

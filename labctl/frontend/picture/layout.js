@@ -66,7 +66,7 @@ function ringPoints(count, wide) {
 export function layoutOf(width, height, sids) {
   const wide = width >= 560 && width > 1.1 * height;
   const { card, ring, blocks } = design(sids.length, wide);
-  const client = wide ? [9, 9.6] : [Math.min(ring[0] + 12, 26), 3];
+  const client = wide ? [10.4, 9.6] : [Math.min(ring[0] + 12, 26), 3];
   const reserved = wide ? [client[0] + (sids.length > 1 ? 2.5 : 7), 0] : [0, client[1] + 1.6];
   const needed = [
     Math.max(ring[0] + reserved[0], client[0]) + 2 * MARGIN.x,

@@ -91,12 +91,13 @@ export function wireOf({ a, b, fault, ends }, scene) {
 /**
  * The control in the middle of a link; it shows the link's fault.
  * @param {Link} link
- * @param {{enabled: boolean, selected: boolean, onClick: () => void}} control
+ * @param {{enabled: boolean, onlyHolds: boolean, selected: boolean, onClick: () => void}} control
  */
-export function handleOf({ a, b, fault, middle }, { enabled, selected, onClick }) {
+export function handleOf({ a, b, fault, middle }, { enabled, onlyHolds, selected, onClick }) {
   if (!fault && !enabled) return null;
   const name = [t("link", { a, b }), fault && faultName(fault)].filter(Boolean).join(": ");
   const directions = fault?.links.filter((link) => link.includes(a) && link.includes(b)) ?? [];
+  const sign = onlyHolds ? "pause" : "scissors";
   const oneWay = directions.length === 1 && fault?.kind === "cut";
   return el("button", {
     type: "button",
@@ -108,7 +109,7 @@ export function handleOf({ a, b, fault, middle }, { enabled, selected, onClick }
     title: name,
     disabled: !enabled,
     onclick: onClick,
-  }, icon(fault ? FAULT_ICONS[fault.kind] ?? "cross" : "scissors"), oneWay && el("small", {}, directions[0].map((sid) => `n${sid}`).join("→")));
+  }, icon(fault ? FAULT_ICONS[fault.kind] ?? "cross" : sign), oneWay && el("small", {}, directions[0].map((sid) => `n${sid}`).join("→")));
 }
 
 /**

@@ -26,6 +26,8 @@ function messageElement(message, scene, depth) {
   let label = kind;
   if (purpose === "client" && !blocks.length) {
     label = contents;
+  } else if (depth === STORY && kind === "PROPOSAL" && blocks.length && blocks.every(({ safe }) => safe)) {
+    label = t("message.late");
   } else if (depth === STORY && hasPhrase(`message.${kind}`)) {
     label = t(`message.${kind}`, { write: message.blocks?.map((block) => block.label).join(", ") });
   } else if (kind === "NOTIFICATION") {
@@ -35,6 +37,22 @@ function messageElement(message, scene, depth) {
   return el("div", attributes,
     blocks.length > 0 && el("span", { class: "cargo" }, ...blocks.map(blockElement)),
     el("span", { class: "label" }, label));
+}
+
+/**
+ * Fill the blocks of drawn messages that a majority has saved meanwhile.
+ * @param {HTMLElement} messages
+ * @param {Scene} scene
+ * @param {number} depth
+ */
+export function markSaved(messages, scene, depth) {
+  const safe = new Set(Object.values(scene.blocks).flat().filter((block) => block.safe).map((block) => block.label));
+  for (const block of messages.querySelectorAll(".block")) {
+    if (safe.has(block.getAttribute("title") ?? "")) block.setAttribute("data-safe", "");
+  }
+  if (depth !== STORY) return;
+  const late = messages.querySelectorAll("[data-kind=PROPOSAL]:has(.block):not(:has(.block:not([data-safe]))) .label");
+  for (const label of late) label.textContent = t("message.late");
 }
 
 /**

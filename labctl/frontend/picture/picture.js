@@ -8,7 +8,7 @@ import { CLIENT } from "../core/timeline.js";
 import { ClientCard, ServerCard } from "./cards.js";
 import { layoutOf } from "./layout.js";
 import { handleOf, linksOf, majoritiesOf, votesOf, wireOf } from "./links.js";
-import { drawMessages } from "./messages.js";
+import { drawMessages, markSaved } from "./messages.js";
 
 /** @typedef {{kind: "server", sid: number} | {kind: "link", a: number, b: number} | {kind: "client"}} Target */
 
@@ -25,6 +25,8 @@ export class Picture {
   selection = null;
   /** @type {(target: Target) => boolean} Whether a part can be clicked. */
   isEnabled = () => false;
+  /** @type {(target: Target) => boolean} Whether a link can be held, but not cut. */
+  onlyHolds = () => false;
   /** @type {Map<number, ServerCard>} */
   #servers = new Map();
   /** @type {Step | null} */
@@ -83,10 +85,7 @@ export class Picture {
     const { scene } = this.player;
     this.#arrival = undefined;
     this.#drawScene(scene, layout, true);
-    const safe = new Set(Object.values(scene.blocks).flat().filter((block) => block.safe).map((block) => block.label));
-    for (const block of this.messages.querySelectorAll(".block")) {
-      if (safe.has(block.getAttribute("title") ?? "")) block.setAttribute("data-safe", "");
-    }
+    markSaved(this.messages, scene, this.player.depth);
   }
 
   /**
@@ -100,6 +99,7 @@ export class Picture {
     element.style.fontSize = `${layout.em}px`;
     element.dataset.shape = layout.shape;
     element.toggleAttribute("data-compact", layout.compact);
+    element.toggleAttribute("data-alone", sids.length === 1);
     element.toggleAttribute("data-crowded", sids.length > 4 && !layout.compact);
     if (sids.length && !this.#servers.size) performance.mark("picture"); // for bench/site.py
     this.#keepCards(sids);
@@ -118,7 +118,7 @@ export class Picture {
       /** @type {Target} */
       const target = { kind: "link", a: link.a, b: link.b };
       const selected = keyOf(target) === keyOf(this.selection);
-      return handleOf(link, { enabled: this.isEnabled(target), selected, onClick: () => this.onClick(target) });
+      return handleOf(link, { enabled: this.isEnabled(target), onlyHolds: this.onlyHolds(target), selected, onClick: () => this.onClick(target) });
     }));
     if (focused) this.focus(focused);
   }

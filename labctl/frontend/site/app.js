@@ -61,9 +61,10 @@ export class App {
   /**
    * Change the address without opening it.
    * @param {string} address
+   * @param {object | null} state Survives a reload, but is no part of a copied address.
    */
-  setAddress(address) {
-    history.replaceState(null, "", `#${address}`);
+  setAddress(address, state = null) {
+    history.replaceState(state, "", `#${address}`);
   }
 
   /**

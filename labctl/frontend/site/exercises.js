@@ -31,6 +31,7 @@ export class ExercisesPane {
   element = el("div", { class: "reading", tabindex: 0 }, this.#studentLabel, this.#card);
   #listing = false;
   #drawnStep = "";
+  #nextRefused = false;
 
   /**
    * @param {Lab} lab
@@ -43,7 +44,13 @@ export class ExercisesPane {
   }
 
   refresh() {
-    if (this.#listing || !this.#card.children.length) this.#draw(null);
+    const { exercise } = this.lab.place;
+    if (exercise && !this.#listing && !this.#card.children.length) {
+      this.#studentLabel.hidden = true;
+      this.#card.append(el("h2", {}, exercise, el("small", {}, t("loading.saved"))));
+    } else if (this.#listing || !this.#card.children.length) {
+      this.#draw(null);
+    }
     this.lab.queue(async (job) => this.#draw(this.#listing ? null : await job.request("exercise")));
   }
 
@@ -55,9 +62,12 @@ export class ExercisesPane {
     const { lab } = this;
     const field = this.#student;
     lab.queue(async (job) => {
-      field.value = field.value.trim() || ((await job.request("exercise"))?.student ?? "");
+      const current = await job.request("exercise");
+      field.value = field.value.trim() || (current?.student ?? "");
       this.#listing = !field.value;
       if (field.value) {
+        if (!current) lab.fork(); // the exercise replaces the reader's own servers
+        lab.place.exercise = this.#exercises.find((exercise) => exercise.id === id)?.title ?? id;
         await lab.execute(job, commandLine(["ex", "start", id, "--student", field.value]), { quiet: true });
         const card = await job.request("exercise");
         const running = lab.app.stage.player.timeline.sids.length > 0;
@@ -82,10 +92,13 @@ export class ExercisesPane {
     (same ?? this.element).focus({ preventScroll: true });
   }
 
+  /** @returns {{id: string, title: string, minutes: number}[]} */
+  get #exercises() {
+    return this.lab.app.data.contents[language()].exercises;
+  }
+
   #list() {
-    /** @type {{id: string, title: string, minutes: number}[]} */
-    const exercises = this.lab.app.data.contents[language()].exercises;
-    return exercises.map(({ id, title, minutes }) => button({ class: "exercise", "data-id": id }, () => this.start(id),
+    return this.#exercises.map(({ id, title, minutes }) => button({ class: "exercise", "data-id": id }, () => this.start(id),
       el("b", {}, title), el("small", {}, t("ex.minutes", { minutes }))));
   }
 
@@ -93,14 +106,23 @@ export class ExercisesPane {
   #stepOf(card) {
     const { lab } = this;
     /** @type {(name: string, label?: string) => HTMLElement} */
-    const action = (name, label = t(`do.ex.${name}`)) => button({ id: `ex-${name}` },
-      singleClick(() => lab.run(`labctl ex ${name}`, { quiet: name !== "check", download: name === "submit" })), label);
+    const action = (name, label = t(`do.ex.${name}`)) => {
+      /** @param {number} code */
+      const onExit = (code) => {
+        this.#nextRefused = name === "next" && code !== 0;
+      };
+      const options = { quiet: name !== "check", download: name === "submit", onExit };
+      return button({ id: `ex-${name}` }, singleClick(() => lab.run(`labctl ex ${name}`, options)), label);
+    };
     /** @type {(line: string, index: number) => HTMLElement} */
     const command = (line, index) => {
       const key = `${card.attempt} ${card.step} ${index} ${line}`;
       /** @param {number} code */
       const onExit = (code) => {
         lab.place.outcomes[key] = code === 0 ? "done" : "failed";
+        this.#nextRefused = false;
+        const { stage } = lab.app;
+        if (stage.player.playing) stage.element.scrollIntoView({ block: "nearest" }); // on a phone it is above
       };
       return button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, () => lab.run(line, { onExit }), line);
     };
@@ -124,6 +146,7 @@ export class ExercisesPane {
       el("div", { class: "buttons" },
         action("check"), card.cost !== null && action("hint", t("ex.hint", card)),
         card.step < card.steps && action("next"), action("submit")),
+      this.#nextRefused ? el("blockquote", { role: "status" }, t("ex.unfinished")) : "",
       storageNotice(),
     ];
   }

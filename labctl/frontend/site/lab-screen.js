@@ -11,12 +11,24 @@ import { Tabs } from "../stage/tabs.js";
 import { CoursePane } from "./course.js";
 import { ExercisesPane } from "./exercises.js";
 import { Lab } from "./lab.js";
-import { deleteLab, savedLabs, storageNotice } from "./storage.js";
+import { deleteLab, keyOf, savedLabs, storageNotice } from "./storage.js";
 
 /** @typedef {{link: string, recording: Recording}} Opening A link whose picture is known without Python. */
 
 /** @param {string} link */
 const commandsOf = (link) => new URLSearchParams(link).getAll("do");
+
+/**
+ * The reader's own lab behind an address: the one that this tab showed there, or one with the same commands.
+ * @param {SavedLab[]} labs
+ * @param {string} address
+ */
+function findSaved(labs, address) {
+  const link = address.replace(/&events=\w+$/, "");
+  const shownHere = labs.filter((saved) => keyOf(saved) === history.state?.lab);
+  const candidates = shownHere.length ? shownHere : labs;
+  return candidates.find((saved) => saved.link === link) ?? shownHere[0];
+}
 
 export class LabScreen {
   name = "lab";
@@ -79,9 +91,9 @@ export class LabScreen {
     });
     const link = ownLab ? lab.link || this.openings[0].link : address;
     const from = this.#preview(link, !ownLab);
-    const labs = ownLab && (lab.saved || lab.link) ? [lab.saved] : await savedLabs();
+    const labs = ownLab && (lab.saved || lab.link) ? [lab.saved].filter((own) => own !== null) : await savedLabs();
     if (visit !== this.#opened) return;
-    const saved = labs.find((candidate) => ownLab || candidate?.link === address.replace(/&events=\w+$/, "")) ?? null;
+    const saved = (ownLab ? labs[0] : findSaved(labs, address)) ?? null;
     if (saved?.preview) stage.load(saved.preview);
     if (saved) this.#drawLoading(t("loading.saved"), saved.history.slice(-1));
     lab.select(saved, saved?.link ?? link);
@@ -89,7 +101,7 @@ export class LabScreen {
     lab.queue(async (job) => {
       await job.show({ from: saved || ownLab ? undefined : from });
       if (!job.isCurrent()) return;
-      this.app.setAddress(session.link);
+      lab.showAddress();
       this.#drawEmpty();
     }).then(() => visit === this.#opened && stage.overlay.querySelector("#loading")?.remove());
   }
@@ -182,7 +194,7 @@ export class LabScreen {
         this.#listLabs();
       };
       return el("div", { class: "saved-lab" },
-        button({}, resume, el("b", {}, when), el("code", {}, saved.history.at(-1) ?? "")),
+        button({}, resume, el("b", {}, when), el("code", {}, saved.exercise || saved.history.at(-1))),
         button({ "aria-label": t("labs.delete", { when }) }, remove, "✕"));
     };
     const rows = (await savedLabs()).map(row);

@@ -8,7 +8,7 @@ import { button, closeDialog, el, openDialog } from "../core/dom.js";
 import { LANGUAGES, language, t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { base64Of, download } from "./files.js";
-import { requestPersistence, saveLab } from "./storage.js";
+import { keyOf, requestPersistence, saveLab } from "./storage.js";
 import { Terminal } from "./terminal.js";
 
 /**
@@ -33,10 +33,11 @@ export class Lab extends EventTarget {
   link = "";
   linkLimitMs = 60_000;
   /** Where the reader is in the course and the exercises; saved with the lab. */
-  place = { pane: "course", chapter: 0, card: 0, outcomes: /** @type {Record<string, string>} */ ({}) };
+  place = { pane: "course", chapter: 0, card: 0, exercise: "", outcomes: /** @type {Record<string, string>} */ ({}) };
   /** @type {{line: string, options: RunOptions} | null} The command that waits for input. */
   waiting = null;
   #loaded = false;
+  #key = Date.now();
 
   /** @param {App} app */
   constructor(app) {
@@ -71,7 +72,9 @@ export class Lab extends EventTarget {
     this.saved = saved;
     this.link = link;
     this.#loaded = false;
+    this.#key = saved ? keyOf(saved) : Date.now();
     this.waiting = null;
+    this.place.exercise = saved?.exercise ?? "";
     this.place.outcomes = saved?.outcomes ?? {};
     this.terminal.clear();
     if (!saved) return;
@@ -80,6 +83,16 @@ export class Lab extends EventTarget {
     this.terminal.setHistory(saved.history);
     for (const spans of saved.screen) this.terminal.print(spans);
     requestPersistence();
+  }
+
+  /** Put the link into the address bar. It may be ahead of the last save, so a reload goes by the key. */
+  showAddress() {
+    this.app.setAddress(this.app.session.link, { lab: this.#key });
+  }
+
+  /** Leave the last save in "My labs", and save what follows as another lab. */
+  fork() {
+    this.#key = Date.now();
   }
 
   /**
@@ -98,7 +111,7 @@ export class Lab extends EventTarget {
    */
   async execute(job, line, options = {}) {
     const { terminal } = this;
-    const { stage, session } = this.app;
+    const { stage } = this.app;
     const { input = [], output = terminal.echo(line) } = options;
     if (job.isCurrent()) stage.player.end();
     stage.notify("");
@@ -111,7 +124,7 @@ export class Lab extends EventTarget {
     terminal.prompt.textContent = result.waits ? ">" : "$";
     if (!result.waits) options.onExit?.(result.code);
     if (job.isCurrent()) {
-      this.app.setAddress(session.link);
+      this.showAddress();
       this.#present(result, output, before, options);
     }
     await this.save(job);
@@ -137,11 +150,12 @@ export class Lab extends EventTarget {
 
   /** @param {Job} job */
   async save(job) {
-    const previous = this.saved;
+    const previous = this.saved && keyOf(this.saved) === this.#key ? this.saved : null;
     const { voters, observers, latest } = this.app.stage.player.timeline;
     const preview = job.isCurrent() ? { voters, observers, scene: latest } : undefined;
     this.saved = {
       id: Date.now(),
+      key: this.#key,
       link: this.app.session.link,
       state: await job.request("save"),
       screen: this.terminal.outputs,

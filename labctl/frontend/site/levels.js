@@ -94,8 +94,10 @@ export class LevelsScreen {
         onMove: ({ args }) => this.#request({ args }),
         transport: true,
         live: true,
+        start: this.level?.recording.before,
+        idleCaption: () => t("level.your-move"),
       });
-      stage.notify(status.error);
+      stage.notify(status.deadEnd && !status.solved ? t("level.dead-end") : status.error);
       this.#draw();
       this.#finishIfSolved();
     });
@@ -220,11 +222,12 @@ export class LevelsScreen {
   #successView(level) {
     const next = this.levels[this.levels.indexOf(level) + 1];
     const atPar = this.result <= level.par;
-    const headline = this.claims.at(-1)?.correct ? "level.right" : "level.solved";
+    const claimed = this.claims.at(-1)?.correct;
+    const headline = claimed ? "level.right" : "level.solved";
     return [
       el("div", { class: "success", role: "status" },
         el("h3", {}, `${atPar ? "★" : "✓"} ${t(headline)}`),
-        el("p", { class: "count" }, t("level.count", { moves: this.result, par: level.par })),
+        !claimed && el("p", { class: "count" }, t("level.count", { moves: this.result, par: level.par })),
         el("p", {}, local(level.explanation))),
       el("div", { class: "actions" },
         this.#action("next", () => this.app.navigate(next ? `level=${next.id}` : "levels"), false, t(next ? "level.next" : "level.map")),

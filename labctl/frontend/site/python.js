@@ -21,6 +21,8 @@ export class Python {
   #bundle = null;
   /** @type {Blob | undefined} Python's memory with the lab imported, which halves the next start. */
   #snapshot;
+  /** Whether it was started from a snapshot. */
+  restored = false;
   /** @type {{resolve: (value: any) => void, reject: (error: Error) => void}[]} */
   #pending = [];
   /** @type {(share: number) => unknown} Called during a long request, with a number from 0 to 1. */
@@ -44,6 +46,7 @@ export class Python {
     const [bundle, snapshot] = await Promise.all([this.#bundle ?? this.#fetchBundle(), this.#snapshot ?? this.#cachedSnapshot()]);
     this.#bundle = bundle;
     this.#snapshot = snapshot;
+    this.restored = Boolean(snapshot);
     // A page that was opened as a file may start a module only from a data: address.
     const worker = new Worker(`data:text/javascript,${encodeURIComponent(this.workerSource)}`, { type: "module" });
     worker.onerror = (event) => this.#fail(event.message);

@@ -17,6 +17,8 @@ import { t } from "../core/i18n.js";
  * @property {string} [pane]
  * @property {Record<string, string>} [outcomes]
  * @property {number} [card]
+ * @property {number} [key] The same in every save of one lab.
+ * @property {string} [exercise] The title of the exercise that is under way.
  * @property {Recording} [preview] Shown until Python has started.
  */
 
@@ -84,6 +86,9 @@ export function saveLab(lab, previous) {
     return store.put(lab);
   });
 }
+
+/** @param {SavedLab} lab */
+export const keyOf = (lab) => lab.key ?? lab.id;
 
 /** @param {SavedLab} lab */
 export const deleteLab = (lab) => transact((store) => store.delete(lab.id));

@@ -28,6 +28,7 @@ import { Transport } from "./transport.js";
  * @property {boolean} [live] The end of the timeline is the present, so the past is labelled.
  * @property {(view: "rows" | "diagram") => Promise<any>} [fetchView] Supplies the Logs and Messages views.
  * @property {() => string} [idleCaption] Shown before the first turning point.
+ * @property {number} [start] The reader joins at this position, so the caption from before it is not shown.
  */
 
 const HELD_MAX = 8; // messages offered in step mode
@@ -85,6 +86,7 @@ export class Stage {
       if (options.moves) return options.moves(target, this.player.timeline.latest).length > 0;
       return target.kind === "server" && Boolean(options.onServer?.(target.sid));
     };
+    this.picture.onlyHolds = (target) => options.moves?.(target, this.player.timeline.latest)[0]?.name === "hold";
     this.notify("");
     if (!options.details && this.player.depth !== STORY) this.setDepth(STORY);
     this.draw();
@@ -165,8 +167,10 @@ export class Stage {
   }
 
   #drawCaption() {
-    const { caption, timeline, position, depth } = this.player;
+    const { timeline, position, depth } = this.player;
+    const { start = -1 } = this.options;
     const stop = timeline.stopAt(position, depth);
+    const caption = stop <= start && start <= position ? undefined : this.player.caption;
     const line = depth === STORY ? undefined : timeline.entry(stop)?.line;
     const causes = timeline.causes(stop).slice(-5);
     fill(this.#caption,
@@ -202,13 +206,16 @@ export class Stage {
     if (!moves) return;
     const { latest, sids } = this.player.timeline;
     const offered = [...(selection ? [] : this.#stepMoves()), ...(sids.length ? moves(selection, latest) : [])];
-    let subject = t(offered.length ? "moves.hint" : "moves.choose");
+    const servers = sids.some((sid) => moves({ kind: "server", sid }, latest).length);
+    const links = sids.some((a) => sids.some((b) => a < b && moves({ kind: "link", a, b }, latest).length));
+    const parts = t(servers === links ? "moves.any" : `moves.${servers ? "server" : "link"}`);
+    let subject = servers || links ? t(offered.length ? "moves.hint" : "moves.choose", { parts }) : "";
     if (selection?.kind === "server") subject = `n${selection.sid}`;
     if (selection?.kind === "link") subject = t("link", selection);
     if (selection?.kind === "client") subject = t("client");
     this.#moves.toggleAttribute("data-selected", Boolean(selection));
     fillKeepingFocus(this.#moves,
-      sids.length > 0 && el("span", { class: "subject" }, subject),
+      subject && el("span", { class: "subject" }, subject),
       ...offered.map((move) => button({ class: "move", "data-move": move.name }, () => this.#make(move),
         el("b", {}, move.label), el("code", {}, commandLine(move.args).replace("labctl ", "")))),
       selection && button({ class: "plain", "aria-label": t("close") }, () => this.select(null), icon("cross")));

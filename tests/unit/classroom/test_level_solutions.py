@@ -4,11 +4,13 @@ from itertools import combinations, product
 
 import pytest
 
+from labctl.browser.levels import Game
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import split_command
 from labctl.classroom.levels.level_map import level_ids
 from labctl.classroom.levels.moves import are_legal
 from labctl.classroom.levels.simulate import level_problems, play
+from labctl.execution.sandbox import Sandbox
 
 pytestmark = pytest.mark.stories
 SERVERS = "123"
@@ -24,6 +26,7 @@ MOVES = [
     ["send"],
 ]
 SHORT_LEVELS = [name for name in level_ids() if library.find(name).puzzle.par in (2, 3)]
+DEAD_END_LEVELS = [name for name in level_ids() if library.find(name).puzzle.dead_end]
 
 
 @pytest.mark.parametrize("name", level_ids())
@@ -33,6 +36,15 @@ def test_solution_is_at_par_and_wrong_attempts_fail(name):
     if not level.puzzle.impossible:
         solution = [split_command(line, {}) for line in level.steps[0].solve]
         assert len(solution) == level.puzzle.par
+
+
+@pytest.mark.parametrize("name", DEAD_END_LEVELS)
+def test_the_solution_meets_no_dead_end(name):
+    with Sandbox() as box:
+        game = Game(name, box)
+        for line in library.find(name).steps[0].solve:
+            game.play(words_of(line, {})[1:], "en")
+            assert not game.status()["deadEnd"], line
 
 
 @pytest.mark.parametrize("name", SHORT_LEVELS)

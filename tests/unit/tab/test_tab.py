@@ -273,3 +273,24 @@ def test_a_claim_is_handed_in_and_a_wrong_one_misses_par(tab, tmp_path):
         result = box.run(["grade", str(path), "--format", "json"])
     (marks,) = json.loads(result.out)["submissions"]
     assert (marks["student"], marks["score"]) == ("-Ada 李", 4)
+
+
+def test_a_read_that_no_server_answers_is_explained(tab):
+    ask(tab, "level", id="catch-up")
+    ask(tab, "level", args=["start", "3"])
+    status = ask(tab, "level", args=["call", "get /x"])
+    assert status["error"].startswith("No server answers")
+    assert status["played"] == ["start 3"]
+
+
+def test_a_dead_end_is_reported_until_it_is_undone(tab):
+    assert not ask(tab, "level", id="in-limbo")["deadEnd"]
+    assert ask(tab, "level", args=["send"])["deadEnd"]
+    assert not ask(tab, "level", args=["undo"])["deadEnd"]
+
+
+def test_a_write_saved_under_a_changed_quorum_rule_is_drawn_solid(tab):
+    ask(tab, "level", id="half-a-majority")
+    ask(tab, "level", args=["do", "set /x B"])
+    newest = tab.feed.entries.frames.scene["blocks"][3][-1]
+    assert (newest["label"], newest["safe"]) == ("x=B", True)
