@@ -81,12 +81,16 @@ def apply_changes(scene: Scene, changes: Scene) -> Scene:
 
 def _ensemble(state: ClusterState) -> Scene:
     leader = state.backed_leader()
+    if state.changed_rule:  # with a planted bug, fewer servers may be serving clients
+        leader = leader or state.leader()
     serving = [
         peer
         for peer in state.alive()
         if leader and peer.voter and peer.serving and peer.leader == leader.sid
     ]
     quorum = leader is not None and state.agree(peer.sid for peer in serving)
+    if state.changed_rule:
+        quorum = len(serving) >= state.servers_need
     return {
         "quorum": quorum,
         "voters": len(state.voters),

@@ -292,5 +292,7 @@ def test_a_dead_end_is_reported_until_it_is_undone(tab):
 def test_a_write_saved_under_a_changed_quorum_rule_is_drawn_solid(tab):
     ask(tab, "level", id="half-a-majority")
     ask(tab, "level", args=["do", "set /x B"])
-    newest = tab.feed.entries.frames.scene["blocks"][3][-1]
+    scene = tab.feed.entries.frames.scene
+    assert (scene["quorum"], scene["leader"]) == (True, 4)
+    newest = scene["blocks"][3][-1]
     assert (newest["label"], newest["safe"]) == ("x=B", True)
