@@ -57,7 +57,9 @@ class Page(Browser):
         options.set_capability("goog:loggingPrefs", logs)
         options.add_experimental_option("perfLoggingPrefs", {"enablePage": False})
         startup = {"restore_on_startup": 4, "startup_urls": ["data:,"]}  # no new tab
-        options.add_experimental_option("prefs", {"session": startup})
+        download = {"default_directory": str(self.profile / "downloads")}
+        preferences = {"session": startup, "download": download}
+        options.add_experimental_option("prefs", preferences)
         service = webdriver.ChromeService(shutil.which("chromedriver"))
         return webdriver.Chrome(options, service)
 
@@ -83,8 +85,13 @@ class Page(Browser):
 
     def download_to(self, folder: Path) -> None:
         """Save downloads to this directory without prompting."""
+        self.downloads = folder
         place = str(folder)
         self.ask("Browser.setDownloadBehavior", behavior="allow", downloadPath=place)
+
+    def reopen(self) -> None:
+        super().reopen()
+        self.download_to(self.downloads)  # the setting ends with its tab
 
     def evaluate(self, expression: str) -> Any:
         """Return the value of a script; DevTools is faster at it than WebDriver."""

@@ -152,8 +152,6 @@ def reading(
         motion = [] if animated else ["--force-prefers-reduced-motion"]
         page = Page(profile, colours, *motion)
     with page:
-        if isinstance(page, Page):
-            page.download_to(profile / "downloads")
         yield Reader(page, profile / "downloads")
         assert page.complaints == [], page.complaints
         own = ("http://127.0.0.1:", "data:", "blob:", "file:")

@@ -96,7 +96,6 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     reader.reload()
     assert "def watch_config" in reader.page.evaluate(f"{SOURCE}.value")
     assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 2.5 of 15 points"]
-    reader.page.download_to(reader.downloads)
     reader.click("#code-submit")
     path = reader.downloads / "write-recipes-Ann.sub.gz"
     wait_for(path.exists, "the download")
