@@ -1,1 +1,1 @@
-"""The lab in a browser tab: what runs there, and how its site is built."""
+"""The browser lab: the Python that runs in the tab, and the site builder."""

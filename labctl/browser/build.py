@@ -24,7 +24,7 @@ from labctl.errors import CONFLICT, NO_MATCH, LabError
 from labctl.execution.sandbox import environment
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
 from labctl.pictures.page import page, read
-from labctl.pictures.saving import blamed
+from labctl.pictures.saving import reporting_write_errors
 from labctl.shipped import SHIPPED
 
 _LIBRARIES = {  # module: distribution
@@ -40,7 +40,7 @@ _BUNDLES = "quorumlab-????????????.bin"
 
 
 def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> bytes:
-    """Return all that the tab's Python needs: a line of names and sizes, then files."""
+    """Return the gzipped bundle: a JSON line of names and sizes, then the files."""
     contents = _contents(exercises)
     python = pyodide.files(runtime)
     console.print(Text("site.building"))
@@ -67,26 +67,26 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
     return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 6, mtime=0)
 
 
-def site(packed: bytes, lang: str) -> dict[str, bytes]:
+def site(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
     """Return the files of a site around this bundle, by name; the page comes last."""
-    name = f"quorumlab-{sha256(packed).hexdigest()[:12]}.bin"
+    name = f"quorumlab-{sha256(bundle_bytes).hexdigest()[:12]}.bin"
     return {
-        name: packed,
+        name: bundle_bytes,
         "offline.js": read("workers/offline.js").replace("BUNDLE", name).encode(),
         "licenses.txt": _licenses().encode(),
-        "index.html": _page(name, packed, lang).encode(),
+        "index.html": _page(name, bundle_bytes, lang).encode(),
     }
 
 
-def single_file(packed: bytes, lang: str) -> bytes:
+def single_file(bundle_bytes: bytes, lang: str) -> bytes:
     """Return the page with the bundle at its end: it opens without a server."""
-    parts = {"licenses": _licenses(), "bundle": base64.b64encode(packed).decode()}
+    parts = {"licenses": _licenses(), "bundle": base64.b64encode(bundle_bytes).decode()}
     blocks = "".join(
         f'<script type="text/plain" id="{name}">{part}</script>\n'
         for name, part in parts.items()
     )
     return (
-        _page("", packed, lang).removesuffix("</html>\n") + blocks + "</html>\n"
+        _page("", bundle_bytes, lang).removesuffix("</html>\n") + blocks + "</html>\n"
     ).encode()
 
 
@@ -98,7 +98,7 @@ def check_target(folder: Path) -> None:
 
 def write(files: dict[str, bytes], folder: Path) -> None:
     """Write the files into a folder; a new site replaces the old one's bundle."""
-    with blamed(folder):
+    with reporting_write_errors(folder):
         folder.mkdir(parents=True, exist_ok=True)
         for name, content in files.items():
             (folder / name).write_bytes(content)
@@ -107,9 +107,9 @@ def write(files: dict[str, bytes], folder: Path) -> None:
                 old.unlink()
 
 
-def _page(bundle_name: str, packed: bytes, lang: str) -> str:
+def _page(bundle_name: str, bundle_bytes: bytes, lang: str) -> str:
     stories = [recorded(story) for story in STORIES]
-    contents = _bundled_contents(packed)
+    contents = _bundled_contents(bundle_bytes)
     data = {
         "lang": lang,
         "stories": stories,
@@ -123,9 +123,9 @@ def _page(bundle_name: str, packed: bytes, lang: str) -> str:
     return page("site", data, "quorumlab", _preview_tags(lang))
 
 
-def _bundled_contents(packed: bytes) -> dict[str, object]:
+def _bundled_contents(bundle_bytes: bytes) -> dict[str, object]:
     """Return the bundle's course and exercise list, to be shown before Python runs."""
-    index, _, files = gzip.decompress(packed).partition(b"\n")
+    index, _, files = gzip.decompress(bundle_bytes).partition(b"\n")
     offset = 0
     for name, size in json.loads(index):
         if name == "contents.json":
@@ -146,11 +146,11 @@ def _preview_tags(lang: str) -> str:
     )
 
 
-def _contents(own: Path | None) -> dict[str, object]:
+def _contents(own_folder: Path | None) -> dict[str, object]:
     """Return the level map and, for each language, the course and the exercises."""
-    if own and not any(own.glob("*.yaml")):
-        raise LabError.of("site.exercises", NO_MATCH, path=own)
-    with environment(LABCTL_EXERCISES=str(own or "")):
+    if own_folder and not any(own_folder.glob("*.yaml")):
+        raise LabError.of("site.exercises", NO_MATCH, path=own_folder)
+    with environment(LABCTL_EXERCISES=str(own_folder or "")):
         exercises = [load(path) for path in library.files()]
         levels = level_map()
     course = {lang: chapters(lang) for lang in LANGUAGES}
@@ -161,12 +161,12 @@ def _contents(own: Path | None) -> dict[str, object]:
             "chapters": course[lang],
             "exercises": [
                 {
-                    "id": one.id,
-                    "title": one.title.render(lang, {}),
-                    "minutes": one.minutes,
+                    "id": exercise.id,
+                    "title": exercise.title.render(lang, {}),
+                    "minutes": exercise.minutes,
                 }
-                for one in exercises
-                if not one.puzzle
+                for exercise in exercises
+                if not exercise.puzzle
             ],
         }
         for lang in LANGUAGES

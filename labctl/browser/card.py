@@ -1,4 +1,4 @@
-"""The present step of an exercise, with the command behind each of its buttons."""
+"""The current step of an exercise, with the command behind each of its buttons."""
 
 from pathlib import Path
 from typing import Any
@@ -13,26 +13,26 @@ from labctl.i18n.quoting import join_command
 
 
 def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
-    """Return what the student sees now; None if no exercise is under way."""
+    """Return the current step's card; None if no exercise is under way."""
     try:
-        mine = attempt.current()
+        active = attempt.current()
     except LabError:
         return None
-    exercise = mine.exercise
-    step = attempt.step_of(mine)
-    marks, _ = attempt.marks(mine, Console(lang))
+    exercise = active.exercise
+    step = attempt.step_of(active)
+    marks, _ = attempt.marks(active, Console(lang))
     params = marks.variables
     predictions = {
         record.event.question: record.event.answer
-        for record in attempt.journal_of_step(mine)
+        for record in attempt.journal_of_step(active)
         if isinstance(record.event, PredictionLocked)
     }
-    taken = attempt.hints_taken(mine)
+    taken = attempt.hints_taken(active)
     return {
         "id": exercise.id,
-        "attempt": mine.began_ms,
-        "student": "" if mine.student == DEFAULT_STUDENT else mine.student,
-        "untouched": len(mine.journal) == 1,
+        "attempt": active.began_ms,
+        "student": "" if active.student == DEFAULT_STUDENT else active.student,
+        "untouched": len(active.journal) == 1,
         "title": exercise.title.render(lang, {}),
         "step": exercise.steps.index(step) + 1,
         "steps": len(exercise.steps),
@@ -48,10 +48,13 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
             }
             for question in step.questions
         ],
-        "commands": commands(exercise, step, params, mine.lab),
+        "commands": commands(exercise, step, params, active.lab),
         "files": [
-            (path.relative_to(mine.files).as_posix(), join_command(("edit", str(path))))
-            for path in sorted(filter(Path.is_file, mine.files.rglob("*")))
+            (
+                path.relative_to(active.files).as_posix(),
+                join_command(("edit", str(path))),
+            )
+            for path in sorted(filter(Path.is_file, active.files.rglob("*")))
         ],
         "hints": [hint.text.render(lang, params) for hint in step.hints[:taken]],
         "cost": step.hints[taken].cost if taken < len(step.hints) else None,

@@ -1,7 +1,7 @@
-"""A run as the end of an address: `seed=7&do=up&do=kill+leader`.
+"""Encodes a run as a URL fragment: `seed=7&do=up&do=kill+leader`.
 
-A link is a stranger's text.  It may hold a limited number of the verbs that act on a
-lab, and nothing else.  `in=` after a verb is what that verb reads from its input.
+A link is untrusted input. It may hold only a limited number of commands that act on a
+lab. `in=` after a command is that command's standard input.
 `events=` is a digest of the run's events, which reveals a replay that differs.
 """
 
@@ -15,20 +15,20 @@ from labctl.execution import parser
 from labctl.i18n.quoting import join_command
 
 SEED = 7
-VERBS_MAX = 200
+COMMANDS_MAX = 200
 LENGTH_MAX = 16_000  # characters
 _CONTROL = re.compile(r"[\0-\x1f]")
 
 
 class Command(NamedTuple):
-    """A verb with its arguments, and its input."""
+    """A command's arguments and standard input."""
 
-    words: tuple[str, ...]
+    args: tuple[str, ...]
     stdin: str = ""
 
 
 class Link(NamedTuple):
-    """All that it takes to repeat a run."""
+    """Everything needed to repeat a run."""
 
     seed: int = SEED
     commands: tuple[Command, ...] = ()
@@ -39,8 +39,8 @@ class Link(NamedTuple):
         fields = [("seed", str(self.seed))]
         if self.origin_ms:
             fields.append(("clock", str(self.origin_ms)))
-        for words, stdin in self.commands:
-            fields.append(("do", join_command(words)))
+        for args, stdin in self.commands:
+            fields.append(("do", join_command(args)))
             if stdin:
                 fields.append(("in", stdin))
         if self.events_digest:
@@ -49,11 +49,13 @@ class Link(NamedTuple):
 
 
 def parse(fragment: str) -> Link:
-    """Return the run that an address names; LabError if it is not to be followed."""
+    """Parse a URL fragment; LabError if it is invalid or not allowed."""
     fields = parse_qsl(fragment[:LENGTH_MAX])
-    verbs = sum(name == "do" for name, _ in fields)
-    if len(fragment) > LENGTH_MAX or verbs > VERBS_MAX:
-        raise LabError.of("site.link.long", USAGE, verbs=VERBS_MAX, length=LENGTH_MAX)
+    count = sum(name == "do" for name, _ in fields)
+    if len(fragment) > LENGTH_MAX or count > COMMANDS_MAX:
+        raise LabError.of(
+            "site.link.long", USAGE, verbs=COMMANDS_MAX, length=LENGTH_MAX
+        )
     seed = SEED
     origin_ms = 0.0
     events_digest = ""
@@ -66,27 +68,27 @@ def parse(fragment: str) -> Link:
         elif name == "events" and re.fullmatch(r"[0-9a-f]{8}", value):
             events_digest = value
         elif name == "do":
-            commands.append(Command(_words(value)))
+            commands.append(Command(_checked_args(value)))
         elif name == "in" and commands:
             commands[-1] = commands[-1]._replace(stdin=value)
         else:
-            raise _refusal(f"{name}={value}")
+            raise _invalid_part(f"{name}={value}")
     return Link(seed, tuple(commands), origin_ms, events_digest)
 
 
-def _words(line: str) -> tuple[str, ...]:
+def _checked_args(line: str) -> tuple[str, ...]:
     try:
         invocation = parser.parse(shlex.split(line))
     except (ValueError, LabError):
-        raise _refusal(line) from None
+        raise _invalid_part(line) from None
     command = invocation.command
     if invocation.wants_help or not command or not command.scriptable:
-        raise _refusal(line)
+        raise _invalid_part(line)
     leaves_sandbox = invocation.shared.lab or command.needs_machine(invocation.values)
     if leaves_sandbox or _CONTROL.search(" ".join(invocation.args)):
-        raise _refusal(line)
+        raise _invalid_part(line)
     return tuple(invocation.args)
 
 
-def _refusal(part: str) -> LabError:
+def _invalid_part(part: str) -> LabError:
     return LabError.of("site.link.bad", USAGE, part=repr(part[:60]))

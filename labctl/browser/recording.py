@@ -22,9 +22,11 @@ def record(
         start = len(box.records())
         _run(box, action)
         records = box.records()
-    opened = next(one.event for one in records if isinstance(one.event, LabOpened))
+    opened = next(
+        record.event for record in records if isinstance(record.event, LabOpened)
+    )
     entries = Entries(initial_state(opened.voters, opened.observers))
-    earlier = [entries.add(one) for one in records[:start]]
+    earlier = [entries.add(record) for record in records[:start]]
     scene = _drawn(entries.frames.scene)
     recording = {
         "voters": opened.voters,
@@ -32,7 +34,7 @@ def record(
         "before": start,
         "scene": scene,
         "messages": _in_flight(earlier),
-        "entries": [_story_depth(entries.add(one)) for one in records[start:]],
+        "entries": [_story_depth(entries.add(record)) for record in records[start:]],
     }
     return recording, entries.frames.scene
 
@@ -65,6 +67,6 @@ def _story_depth(entry: Entry) -> Entry:
     parts = {
         "changes": _drawn(entry.get("changes", {})),
         "caption": entry.get("caption"),
-        "messages": [one for one in messages if one.get("purpose") != "election"],
+        "messages": [sent for sent in messages if sent.get("purpose") != "election"],
     }
     return {"ms": entry["ms"]} | {name: part for name, part in parts.items() if part}

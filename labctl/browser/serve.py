@@ -1,4 +1,4 @@
-"""`labctl site --serve`: the site from memory, for this machine or for a class."""
+"""`labctl site --serve`: serves the built site from memory."""
 
 import asyncio
 from collections.abc import Mapping
@@ -9,10 +9,10 @@ import segno
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.web.guard import target_parts
-from labctl.web.http import Answer, HttpRequest, HttpServer, plain
+from labctl.web.http import HttpRequest, HttpServer, Response, text_response
 from labctl.web.serve import Address, listen
 
-_KINDS = {
+_CONTENT_TYPES = {
     "html": "text/html; charset=utf-8",
     "js": "text/javascript",
     "txt": "text/plain; charset=utf-8",
@@ -21,13 +21,13 @@ _KINDS = {
 
 
 async def serve(files: Mapping[str, bytes], address: Address, console: Console) -> None:
-    """Serve the files until interrupted.  They hold no secret and command nothing."""
+    """Serve the files until interrupted.  They are public, so no token is needed."""
 
-    async def respond(request: HttpRequest) -> Answer:
+    async def respond(request: HttpRequest) -> Response:
         name = target_parts(request.target)[0].removeprefix("/") or "index.html"
         if request.method != "GET" or name not in files:
-            return plain(404, "not found")
-        return Answer(200, _KINDS[name.rpartition(".")[2]], files[name])
+            return text_response(404, "not found")
+        return Response(200, _CONTENT_TYPES[name.rpartition(".")[2]], files[name])
 
     server = HttpServer(respond)
     try:

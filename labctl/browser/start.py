@@ -19,6 +19,9 @@ def preload() -> None:
     """
     gc.set_threshold(50_000)
     import_module("labctl.browser.tab")
+    from labctl.browser.command import load
+
+    load()
 
 
 def start() -> Ask:
@@ -39,7 +42,7 @@ def try_command() -> None:
     ask = start()
     result = json.loads(ask("do", json.dumps({"line": "labctl up"})))
     if result["code"]:
-        output = "".join(words for words, _ in result["spans"])
+        output = "".join(text for text, _ in result["spans"])
         first_failure = output[max(0, output.find("✕")) :]
         raise RuntimeError(" ".join(first_failure.split()))
     ask("events", "{}")

@@ -1,7 +1,7 @@
-"""The lab behind the page, in the browser's own Python.
+"""Handles the page's requests inside the browser's Python.
 
-It answers what `labctl.web.site` answers over HTTP (window, events, rows, diagram, do),
-and what a terminal, the course and a link need besides.  Requests and answers are JSON.
+It offers the routes of `labctl.web.site` (window, events, rows, diagram, do), and more
+for the terminal, the course, levels and links. Requests and responses are JSON.
 """
 
 import base64
@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 Json = dict[str, Any]
 Files = dict[str, bytes]
 _LAB = "default"
-_PREPARED = (
+_WARM_UP_PACKAGES = (
     "labctl.faults",
     "labctl.clients",
     "labctl.lifecycle",
@@ -51,7 +51,7 @@ _PREPARED = (
 
 
 class _Bookmark(NamedTuple):
-    """The feed as a script left it, for `undo` to return to."""
+    """A copy of the feed after a script, which `undo` can return to."""
 
     script: Script
     feed: Feed
@@ -62,30 +62,30 @@ class Tab:
     """One simulated lab, its files, and the feed of its events."""
 
     def __init__(self, root: Path) -> None:
-        """Keep everything in `root`, a folder that is the tab's alone."""
+        """Keep everything in `root`, a folder that nothing else uses."""
         load()
         self.root = root
-        self.desk = root / "files"  # where the reader's commands run
-        self.desk.mkdir(parents=True)
+        self.work_dir = root / "files"  # where the reader's commands run
+        self.work_dir.mkdir(parents=True)
         self.lang = ENGLISH
         self.seed = link.SEED
         self.box = Sandbox(self.seed, root / "home")
         self.feed = Feed(_LAB, (), ())
-        self.script = Script(self.seed)  # as far as the feed has come
+        self.script = Script(self.seed)  # the commands that the feed covers
         self.offsets: dict[Path, int] = {}  # in the files of events
         self.bookmarks: list[_Bookmark] = []
-        self.preparations = _preparations()
+        self.warm_up_steps = _warm_up_steps()
         self.game: Game | None = None
-        self.before: Files = {}  # the last command, which may be run again
+        self.before: Files = {}  # the files before the last command, for a rerun
         self.saved: Files = {}  # as the last `save` read them; empty once they change
 
     def close(self) -> None:
-        """End the lab; its files stay."""
+        """Close the lab, keeping its files."""
         self.box.close()
         self.feed.close()
 
     def ask(self, target: str, body: str = "{}") -> str:
-        """Answer one request."""
+        """Handle one request and return the JSON response."""
         name, query = target_parts(target)
         request = query | json.loads(body)
         self.lang = request.get("lang", self.lang)
@@ -94,11 +94,11 @@ class Tab:
             "do": self._do,
             "complete": lambda request: terminal.complete(self.box, request["line"]),
             "follow": self._follow,
-            "link": self._shareable,
+            "link": self._shareable_link,
             "save": self._save,
             "restore": self._restore,
             "write": self._write,
-            "prepare": lambda _: next(self.preparations, None),
+            "prepare": lambda _: next(self.warm_up_steps, None),
             "exercise": self._exercise,
             "level": self._level,
             "code": self._code,
@@ -109,74 +109,76 @@ class Tab:
         columns = str(request.get("columns", 80))
         with (
             environment(LABCTL_LANG=self.lang, COLUMNS=columns, TERM="xterm"),
-            chdir(self.desk),
+            chdir(self.work_dir),
         ):
             try:
                 return json.dumps(handlers[name](request))
             except LabError as error:
                 with redirect_stderr(SpanStream()) as display:
                     Console(self.lang).fail(error)
-                return json.dumps(_shown(display, error.code))
+                return json.dumps(_output_response(display, error.code))
 
     # --- commands ---------------------------------------------------------------
 
     def _do(self, request: Json) -> Json:
         """Run a line; with `input`, run the last one again with what was typed."""
-        words = terminal.split(request["line"])
-        if words[:1] in (["help"], ["clear"], ["cat"], ["edit"], ["ls"]):
-            return self._builtin(*words)
-        if words[:1] == ["labctl"]:
-            del words[0]
-        invocation = _parsed(words)
+        args = terminal.split(request["line"])
+        if args[:1] in (["help"], ["clear"], ["cat"], ["edit"], ["ls"]):
+            return self._builtin(*args)
+        if args[:1] == ["labctl"]:
+            del args[0]
+        invocation = _parse_or_none(args)
         if invocation and invocation.name == "play":  # the first story is that game
-            return _printed("") | {"tour": True}
+            return _text_response("") | {"tour": True}
         command = invocation and invocation.command
         if invocation and command and command.needs_machine(invocation.values):
             raise LabError.of("site.inside", USAGE)
         lines = request.get("input", [])
         if not lines:
-            self.before = self.saved or _files(self.root)
-        elif self.before != _files(self.root):
+            self.before = self.saved or _read_files(self.root)
+        elif self.before != _read_files(self.root):
             self._reset(self.seed, self.before)
         self.saved = {}
-        stamps = self._stamps()
+        mtimes = self._file_mtimes()
         display = SpanStream()
         keyboard = Keyboard(lines, display)
         earlier = self._stored_script()
-        code = self.box.run(words, stdin=keyboard, out=display).code
-        written = sorted(path for path, _ in self._stamps() - stamps)
-        return _shown(display, code, keyboard.waits_at) | {
+        code = self.box.run(args, stdin=keyboard, out=display).code
+        written = sorted(path for path, _ in self._file_mtimes() - mtimes)
+        return _output_response(display, code, keyboard.waits_at) | {
             "differs": _replays_differently(earlier, self._stored_script()),
             "waits": keyboard.waits_at is not None,
-            "files": {path.name: _encoded(path.read_bytes()) for path in written},
+            "files": {path.name: _base64(path.read_bytes()) for path in written},
         }
 
     def _stored_script(self) -> Script:
         folder = self.box.folder
         return read_script(folder) if simulated(folder) else Script(self.seed)
 
-    def _stamps(self) -> set[tuple[Path, int]]:
-        paths = filter(Path.is_file, self.desk.rglob("*"))
+    def _file_mtimes(self) -> set[tuple[Path, int]]:
+        paths = filter(Path.is_file, self.work_dir.rglob("*"))
         return {(path, path.stat().st_mtime_ns) for path in paths}
 
-    def _builtin(self, verb: str, *names: str) -> Json:
-        """The few things besides `labctl` that the course needs of a shell."""
+    def _builtin(self, command: str, *names: str) -> Json:
+        """Run a shell built-in: ls, cat, edit, clear or help."""
         paths = [at_hand(Path(name).expanduser()) for name in names]
         try:
-            if verb == "ls":
-                folders = paths or [self.desk]
+            if command == "ls":
+                folders = paths or [self.work_dir]
                 entries = sorted(one.name for at in folders for one in at.iterdir())
-                return _printed("  ".join(entries))
-            if verb == "edit" and paths:
+                return _text_response("  ".join(entries))
+            if command == "edit" and paths:
                 content = paths[0].read_text("utf-8") if paths[0].exists() else ""
-                return _printed("") | {"edit": (str(paths[0]), content)}
-            if verb == "cat" and paths:
-                return _printed("".join(path.read_text("utf-8") for path in paths))
+                return _text_response("") | {"edit": (str(paths[0]), content)}
+            if command == "cat" and paths:
+                return _text_response(
+                    "".join(path.read_text("utf-8") for path in paths)
+                )
         except (OSError, UnicodeError) as error:
             raise _file_error(error) from None
-        if verb == "clear":
-            return _printed("") | {"clear": True}
-        return _printed(text(Text("site.help"), self.lang))
+        if command == "clear":
+            return _text_response("") | {"clear": True}
+        return _text_response(text(Text("site.help"), self.lang))
 
     def _write(self, request: Json) -> Json:
         self.saved = {}
@@ -185,34 +187,36 @@ class Tab:
         except OSError as error:
             raise _file_error(error) from None
         written = Text("picture.written", {"path": request["name"]})
-        return _printed(text(written, self.lang))
+        return _text_response(text(written, self.lang))
 
     # --- events -----------------------------------------------------------------
 
     def _events(self, request: Json) -> Json:
-        """Return what came after an entry; no entries if the page must load anew."""
-        self._catch_up()
+        """Return the entries after a given one; none if the page must reload them."""
+        self._feed_new_events()
         boot, _, number = request.get("after", "").partition("-")
         entries = self.feed.since(int(number)) if boot == self.feed.boot else None
         return {
             "entries": entries and json.loads(f"[{','.join(entries)}]"),
             "voters": self.feed.voters,
             "observers": self.feed.observers,
-            "waiting": self._waiting(),
+            "waiting": self._step_mode_status(),
             "link": str(self._link()),
         }
 
-    def _catch_up(self) -> None:
-        """Feed what the last verbs recorded; after `undo`, from a bookmark on."""
+    def _feed_new_events(self) -> None:
+        """Add new events to the feed; after `undo`, restart from a bookmark."""
         folder = self.box.folder
-        fed = self.script
+        previous = self.script
         self.script = self._stored_script()
-        marks = [one for one in self.bookmarks if self.script.begins_with(one.script)]
-        if not marks:
+        bookmarks = [
+            mark for mark in self.bookmarks if self.script.begins_with(mark.script)
+        ]
+        if not bookmarks:
             self.offsets.clear()
-        elif not self.script.begins_with(fed):
-            self.feed = marks[-1].feed.fork()
-            self.offsets = dict(marks[-1].offsets)
+        elif not self.script.begins_with(previous):
+            self.feed = bookmarks[-1].feed.fork()
+            self.offsets = dict(bookmarks[-1].offsets)
         lines = []
         for path in (*folder.glob("lab.jsonl"), *folder.glob("n*/events.jsonl")):
             with path.open("rb") as stream:
@@ -220,33 +224,38 @@ class Tab:
                 lines += stream.read().decode().splitlines()
                 self.offsets[path] = stream.tell()
         run = parse(_LAB, lines)
-        if not marks:
+        if not bookmarks:
             self.feed.close()
             self.feed = Feed(_LAB, run.voters, run.observers)
         for record in run.records:
-            self.feed.take(record)
-        if self.script.commands and not (marks and marks[-1].script == self.script):
-            marks.append(_Bookmark(self.script, self.feed.fork(), dict(self.offsets)))
-        self.bookmarks = marks[-KEPT_IN_MEMORY:]
+            self.feed.append(record)
+        bookmarked = bookmarks and bookmarks[-1].script == self.script
+        if self.script.commands and not bookmarked:
+            bookmarks.append(
+                _Bookmark(self.script, self.feed.fork(), dict(self.offsets))
+            )
+        self.bookmarks = bookmarks[-KEPT_IN_MEMORY:]
 
-    def _waiting(self) -> Json:
+    def _step_mode_status(self) -> Json:
         if self.script.commands:
             with self.box.entered():
                 lab = open_lab(_LAB, Console(self.lang))
                 if stepping.is_step_mode(lab):
-                    from labctl.web.serve import held
+                    from labctl.web.serve import step_mode_status
 
-                    return held(lab)
+                    return step_mode_status(lab)
         return {"stepping": False, "messages": []}
 
     # --- links and saved labs ---------------------------------------------------
 
     def _link(self) -> Link:
-        commands = (Command(verb.args, verb.stdin) for verb in self.script.commands)
+        commands = (
+            Command(command.args, command.stdin) for command in self.script.commands
+        )
         return Link(self.script.seed, tuple(commands), self.script.origin_ms)
 
-    def _shareable(self, _request: Json) -> Json:
-        """Return the link, unless whoever gets it would not see this run."""
+    def _shareable_link(self, _request: Json) -> Json:
+        """Return a link to this run; LabError if a link cannot reproduce it."""
         shared = self._link()._replace(events_digest=self._events_digest())
         fragment = str(link.parse(str(shared)))
         if self._needs_own_files():
@@ -259,51 +268,54 @@ class Tab:
 
     def _needs_own_files(self) -> bool:
         """Whether `up` read one of the reader's files, or a zoo.cfg was edited."""
-        for index, verb in enumerate(self.script.commands):
-            if index and verb.files and verb.args[0] != "add":
+        for index, command in enumerate(self.script.commands):
+            if index and command.files and command.args[0] != "add":
                 return True
-            for word in () if index else verb.args:
+            for word in () if index else command.args:
                 paths = terminal.paths(word.rpartition("=")[2])
                 if any(Path(one).absolute().is_relative_to(self.root) for one in paths):
                     return True
         return False
 
     def _follow(self, request: Json) -> Json:
-        """Start from nothing and do what a link says."""
+        """Run a link's commands in a new lab."""
         self._reset(link.SEED, {})
         seed, commands, origin_ms, events_digest = link.parse(request["link"])
         self._reset(seed, {})
         self.box.script = Script(seed, origin_ms=origin_ms)
         lines = []
-        for index, (words, stdin) in enumerate(commands):
+        for index, (args, stdin) in enumerate(commands):
             if index >= len(commands) - KEPT:
                 self.box.checkpoint(self.box.folder)
-            result = self.box.run(words, stdin=stdin, mute=True)
-            lines.append(f"$ labctl {join_command(words)}\n{result.err}")
+            result = self.box.run(args, stdin=stdin, mute=True)
+            lines.append(f"$ labctl {join_command(args)}\n{result.err}")
         differs = events_digest not in ("", self._events_digest())
         notice = text(Text("site.link.differs"), self.lang) if differs else ""
-        return _printed("".join(lines)) | {"notice": notice}
+        return _text_response("".join(lines)) | {"notice": notice}
 
     def _save(self, _request: Json) -> Json:
-        """Return all files.  The page asks for them once it has shown an answer."""
+        """Return all files, compressed, for the page to store."""
         self.box.work_ahead()
-        self.saved = _files(self.root)
+        self.saved = _read_files(self.root)
         files = self.saved.items()
-        packed = {name: _encoded(zlib.compress(data, 1)) for name, data in files}
+        packed = {name: _base64(zlib.compress(data, 1)) for name, data in files}
         return {"seed": str(self.seed), "files": packed}
 
     def _restore(self, request: Json) -> Json:
         packed = request["files"].items()
         files = {name: zlib.decompress(base64.b64decode(data)) for name, data in packed}
         self._reset(int(request["seed"]), files)
-        return _printed("")
+        return _text_response("")
 
     def _reset(self, seed: int, files: Files) -> None:
-        """Have these files and no others; the sandbox replays the lab among them."""
+        """Replace all files; the next command replays the lab that they hold."""
         self.box.unload()
         self.saved = {}
-        for path in {*self.root.iterdir(), *self.desk.iterdir()} - {self.desk}:
-            shutil.rmtree(path) if path.is_dir() else path.unlink()
+        for path in {*self.root.iterdir(), *self.work_dir.iterdir()} - {self.work_dir}:
+            if path.is_dir():
+                shutil.rmtree(path)
+            else:
+                path.unlink()
         for name, content in files.items():
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             (self.root / name).write_bytes(content)
@@ -339,7 +351,7 @@ class Tab:
             )
         except LabError as error:
             return {"error": text(error.message, self.lang)}
-        return {"name": name, "content": _encoded(content)}
+        return {"name": name, "content": _base64(content)}
 
     def _exercise(self, _request: Json) -> Json | None:
         from labctl.browser.card import card  # the classroom is not needed to start
@@ -348,9 +360,9 @@ class Tab:
             return card(self.lang, self.feed.sids)
 
 
-def _preparations() -> Iterator[str]:
-    """Load, a little at a time, what would delay a reader's first use of a verb."""
-    for package in map(import_module, _PREPARED):
+def _warm_up_steps() -> Iterator[str]:
+    """Import modules and load exercises one by one, to speed up later commands."""
+    for package in map(import_module, _WARM_UP_PACKAGES):
         for module in iter_modules(package.__path__, f"{package.__name__}."):
             yield import_module(module.name).__name__
     from labctl.classroom.exercises import folders, library
@@ -371,12 +383,12 @@ def _replays_differently(old: Script, new: Script) -> bool:
     return False
 
 
-def _files(root: Path) -> Files:
+def _read_files(root: Path) -> Files:
     paths = filter(Path.is_file, root.rglob("*"))
     return {path.relative_to(root).as_posix(): path.read_bytes() for path in paths}
 
 
-def _parsed(args: list[str]) -> parser.Invocation | None:
+def _parse_or_none(args: list[str]) -> parser.Invocation | None:
     """Return the invocation; None if running it only prints an error or help."""
     try:
         invocation = parser.parse(args)
@@ -385,17 +397,17 @@ def _parsed(args: list[str]) -> parser.Invocation | None:
     return None if invocation.wants_help else invocation
 
 
-def _printed(output: str) -> Json:
+def _text_response(output: str) -> Json:
     display = SpanStream()
     display.write(output)
-    return _shown(display, DONE)
+    return _output_response(display, DONE)
 
 
-def _shown(display: SpanStream, code: int, end: int | None = None) -> Json:
+def _output_response(display: SpanStream, code: int, end: int | None = None) -> Json:
     return {"code": code, "spans": terminal.visible_spans(display, end)}
 
 
-def _encoded(content: bytes) -> str:
+def _base64(content: bytes) -> str:
     return base64.b64encode(content).decode()
 
 

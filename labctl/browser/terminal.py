@@ -1,4 +1,4 @@
-"""What a terminal and a shell do for `labctl`: words, colours, input, completion."""
+"""The browser terminal's shell features: splitting, input, output and completion."""
 
 import glob
 import io
@@ -18,7 +18,7 @@ _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 
 
 class Keyboard(io.StringIO):
-    """The lines typed so far.  A worker cannot wait for more: it notes where it would.
+    """Standard input in a worker, which cannot block: records where it ran out.
 
     The command is then run again with one more line, from the same files and seed.
     """
@@ -71,19 +71,19 @@ def visible_spans(display: SpanStream, end: int | None = None) -> list[Span]:
 
 
 def complete(box: Sandbox, line: str) -> tuple[str, list[str]]:
-    """Return the line after Tab, and the choices left: `labctl` tells bash the same."""
-    head, blank, begun = line.rpartition(" ")
+    """Return the line after Tab, and the remaining choices, as in bash."""
+    head, space, prefix = line.rpartition(" ")
     words = head.removeprefix("labctl").split()
     with box.entered():
-        choices = list(completion.complete(words, begun))
-    if not head and "labctl".startswith(begun):
+        choices = list(completion.complete(words, prefix))
+    if not head and "labctl".startswith(prefix):
         choices.append("labctl")
-    choices = choices or paths(f"{glob.escape(begun)}*")
+    choices = choices or paths(f"{glob.escape(prefix)}*")
     if len(choices) == 1:
-        return f"{head}{blank}{choices[0]} ", []
-    return head + blank + (os.path.commonprefix(choices) or begun), choices  # noqa: RUF071
+        return f"{head}{space}{choices[0]} ", []
+    return head + space + (os.path.commonprefix(choices) or prefix), choices  # noqa: RUF071
 
 
 def paths(pattern: str) -> list[str]:
-    """Return the files that a pattern names."""
+    """Return the files that match a glob pattern."""
     return sorted(glob.glob(pattern))  # noqa: PTH207  (it may be absolute)

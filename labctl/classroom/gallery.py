@@ -13,7 +13,7 @@ from labctl.events.lab_events import LabOpened
 from labctl.events.recording import Recording
 from labctl.i18n.text import LANGUAGES
 from labctl.pictures.html import Names, html
-from labctl.pictures.saving import blamed, save
+from labctl.pictures.saving import reporting_write_errors, save
 from labctl.pictures.spacetime import whole
 from labctl.shipped import SHIPPED
 
@@ -54,7 +54,7 @@ def page_of(scene: Scene, lang: str) -> str:
 
 def write_gallery(folder: Path, console: Console) -> None:
     """Write a page for every scenario into this folder."""
-    with blamed(folder):
+    with reporting_write_errors(folder):
         folder.mkdir(parents=True, exist_ok=True)
     for scene in scenes():
         save(folder / f"{scene.id}.html", page_of(scene, console.page_lang), console)

@@ -1,1 +1,1 @@
-"""Pictures of a run: one model, many formats."""
+"""Draws a recording: as an interactive page, as SVG, or as text."""

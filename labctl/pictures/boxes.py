@@ -4,7 +4,7 @@ from typing import NamedTuple
 from unicodedata import east_asian_width
 
 _BUCKET = 64  # pixels
-_PAD = 6  # left and right of the words, together
+_PAD = 6  # left and right of the text, together
 
 
 class Box(NamedTuple):
@@ -15,7 +15,7 @@ class Box(NamedTuple):
     right: float
     bottom: float
 
-    def meets(self, other: "Box") -> bool:
+    def overlaps(self, other: "Box") -> bool:
         """Return whether the two overlap."""
         return (
             self.left < other.right
@@ -26,19 +26,21 @@ class Box(NamedTuple):
 
 
 class Boxes:
-    """All boxes that are taken."""
+    """The boxes placed so far, indexed by row."""
 
     def __init__(self) -> None:
         self.rows: dict[int, list[Box]] = {}
 
-    def free(self, box: Box) -> bool:
-        """Return whether it overlaps no box that is taken."""
+    def is_free(self, box: Box) -> bool:
+        """Return whether this box overlaps none of the placed ones."""
         return not any(
-            box.meets(other) for row in _rows(box) for other in self.rows.get(row, ())
+            box.overlaps(other)
+            for row in _rows(box)
+            for other in self.rows.get(row, ())
         )
 
-    def take(self, box: Box) -> None:
-        """Mark this box as taken."""
+    def add(self, box: Box) -> None:
+        """Add a placed box."""
         for row in _rows(box):
             self.rows.setdefault(row, []).append(box)
 
@@ -47,12 +49,12 @@ def _rows(box: Box) -> range:
     return range(int(box.top // _BUCKET), int(box.bottom // _BUCKET) + 1)
 
 
-def width_of(words: str) -> float:
+def width_of(text: str) -> float:
     """Return the maximum width of 12 px text, including padding."""
-    return _PAD + sum(map(_letter, words))
+    return _PAD + sum(map(_character_width, text))
 
 
-def _letter(char: str) -> float:
+def _character_width(char: str) -> float:
     if east_asian_width(char) in "WF":
         return 12.5
     if char in " ,.·()|Iil":

@@ -1,7 +1,7 @@
 """The turning points of a run, each in a sentence without jargon.
 
 The narrator has a line for every event of every server.  A caption speaks for the whole
-ensemble, once: when four servers change their votes alike, the first one is news.
+ensemble, once: if four servers change their votes alike, only the first gets one.
 """
 
 from typing import Any
@@ -69,11 +69,11 @@ class Captions:
             self.majorities = None
             self.marks = {}
         if isinstance(event, lab_events.NodeEnded):
-            return self._of_crash(before, event)
+            return self._caption_for_exit(before, event)
         found = (
-            _of_lab(before, state, event)
-            or self._of_election(record.node, event, writes)
-            or _of_server(state, record.node, event)
+            _lab_caption(before, state, event)
+            or self._election_caption(record.node, event, writes)
+            or _server_caption(state, record.node, event)
             or of_write(record, state, writes)
             or of_sync(record, before, state, writes)
         )
@@ -85,10 +85,10 @@ class Captions:
         ):
             return Caption(line.what, line.why)
         if found and record.node in before.peers:
-            return _unjustified(before, record, found)
+            return _with_deviation(before, record, found)
         return found
 
-    def _of_crash(
+    def _caption_for_exit(
         self, before: ClusterState, event: lab_events.NodeEnded
     ) -> Caption | None:
         """Describe servers that one command kills together, after the last of them."""
@@ -96,14 +96,16 @@ class Captions:
         if event.sid not in before.peers:
             return None
         if len(self.killed) < 2 or event.sid not in self.killed:
-            return _ended(before, state, event.sid)
+            return _crash_caption(before, state, event.sid)
         if any(state.peers[sid].up for sid in self.killed if sid in state.peers):
             return None
         nodes, self.killed = self.killed, ()
         have = sum(peer.voter for peer in state.alive())
         return caption("several-down", nodes=nodes, have=have, voters=len(state.voters))
 
-    def _of_election(self, sid: int, event: object, writes: Writes) -> Caption | None:
+    def _election_caption(
+        self, sid: int, event: object, writes: Writes
+    ) -> Caption | None:
         if len(self.state.peers) == 1:
             return None
         match event:
@@ -130,9 +132,9 @@ class Captions:
         state = self.state
         old, new = event.old_leader, event.new_leader
         rule = _RULES.get(reason_for(event))
-        side = _side(state, sid)
+        side = _reachable_voters(state, sid)
         matters = {sid, new} <= {*side} and state.agree(side)
-        if not (matters and rule and new != old and self._is_news(new)):
+        if not (matters and rule and new != old and self._is_first_report(new)):
             return None
         if rule == "zxid" and old in state.peers:
             held = writes.held_by(new, state)
@@ -161,12 +163,16 @@ class Captions:
         )
 
     def _looking(self, sid: int) -> Caption | None:
-        """Speak once two servers can compare votes, or a whole minority has none."""
+        """Caption an election once two servers vote, or once a minority is stuck."""
         state = self.state
-        side = _side(state, sid)
+        side = _reachable_voters(state, sid)
         looking = sum(state.peers[one].state == LOOKING for one in side)
         enough = min(2, len(side)) if state.agree(side) else len(side)
-        if looking < enough or leader_of(state, side) or not self._is_news(side):
+        if (
+            looking < enough
+            or leader_of(state, side)
+            or not self._is_first_report(side)
+        ):
             return None
         if state.agree(side):
             return caption("election")
@@ -177,13 +183,15 @@ class Captions:
         count = {"have": len(side), "voters": len(state.voters), "need": state.need}
         return caption("minority", nodes=side, **count)
 
-    def _is_news(self, subject: object) -> bool:
-        news = subject not in self.reported
+    def _is_first_report(self, subject: object) -> bool:
+        first = subject not in self.reported
         self.reported.add(subject)
-        return news
+        return first
 
 
-def _unjustified(state: ClusterState, record: events.Record, usual: Caption) -> Caption:
+def _with_deviation(
+    state: ClusterState, record: events.Record, usual: Caption
+) -> Caption:
     """Replace the usual reason if the server followed a changed rule."""
     found = deviation(state, record.node, record.event)
     if found is None:
@@ -193,7 +201,9 @@ def _unjustified(state: ClusterState, record: events.Record, usual: Caption) -> 
     return usual._replace(why=Text("caption.deviation", {"deviation": found}))
 
 
-def _of_lab(before: ClusterState, state: ClusterState, event: object) -> Caption | None:
+def _lab_caption(
+    before: ClusterState, state: ClusterState, event: object
+) -> Caption | None:
     healed = before.faults.get(getattr(event, "fault", ""))
     resumed = healed is not None and healed.kind == "pause"  # has a caption of its own
     match event:
@@ -228,20 +238,20 @@ def _repaired(fault: lab_events.FaultSet | None) -> Text:
     return Text("caption.healed")
 
 
-def _ended(before: ClusterState, state: ClusterState, sid: int) -> Caption:
+def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Caption:
     others_lead = any(
         peer.up and peer.state == LEADING for peer in state.peers.values()
     )
     if before.peers[sid].state == LEADING and not others_lead and len(state.peers) > 1:
         return caption("leader-down", node=sid)
     leader = state.backed_leader()
-    if leader and leader_of(state, _side(state, leader.sid)) == leader:
+    if leader and leader_of(state, _reachable_voters(state, leader.sid)) == leader:
         return caption("follower-down", node=sid, leader=leader.sid)
     have = sum(peer.voter for peer in state.alive())
     return caption("down", node=sid, have=have, voters=len(state.voters))
 
 
-def _of_server(state: ClusterState, sid: int, event: object) -> Caption | None:
+def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | None:
     match event:
         case events.NodeStarted():
             return caption(
@@ -253,7 +263,7 @@ def _of_server(state: ClusterState, sid: int, event: object) -> Caption | None:
             return None
 
 
-def _side(state: ClusterState, sid: int) -> tuple[int, ...]:
+def _reachable_voters(state: ClusterState, sid: int) -> tuple[int, ...]:
     """Return the running voters that this server can hear, itself included."""
     blocked = blocked_by(state)
     voters = (peer.sid for peer in state.alive() if peer.voter)

@@ -31,7 +31,9 @@ class Client:
         """Apply record `number`; return the messages that the client sent or got."""
         messages = []
         # A real server may publish a proposal after the client has the reply.
-        answered = [one["zxid"] for one in self.receipts if one["status"] == "ok"]
+        answered = [
+            receipt["zxid"] for receipt in self.receipts if receipt["status"] == "ok"
+        ]
         for write in proposed:
             if write.via and hex(write.zxid) not in answered:
                 messages += self._request(number, write, record.node)
@@ -68,11 +70,11 @@ class Client:
             return []
         messages = []
         if not pending:
-            asked = (
+            question = (
                 label if event.op in WRITE_OPS else f"{label_of(request_of(event))}?"
             )
             hop = (CLIENT, event.node)
-            messages.append(self._message("REQUEST", hop, number, asked))
+            messages.append(self._message("REQUEST", hop, number, question))
         answer = {"ok": "OK", "read": label}.get(status, event.result)
         messages.append(self._message("REPLY", (event.node, CLIENT), number, answer))
         return messages

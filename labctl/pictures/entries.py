@@ -93,8 +93,10 @@ class Entries:
 
     def _message(self, number: int, arrow: Arrow) -> dict[str, Any]:
         """Return a message when it is sent, and later only how it ended."""
-        if arrow.sent != self.number or arrow.got or arrow.lost:
-            ending = {"arrived": arrow.got} if arrow.got else {"lost": arrow.lost}
+        if arrow.sent != self.number or arrow.received or arrow.lost:
+            ending = (
+                {"arrived": arrow.received} if arrow.received else {"lost": arrow.lost}
+            )
             return {"number": number, "target": arrow.target, **ending}
         message = {
             "number": number,

@@ -90,7 +90,7 @@ def _ensemble(state: ClusterState) -> Scene:
     ]
     quorum = leader is not None and state.agree(peer.sid for peer in serving)
     if state.changed_rule:
-        quorum = len(serving) >= state.servers_need
+        quorum = len(serving) >= state.effective_quorum_size
     return {
         "quorum": quorum,
         "voters": len(state.voters),

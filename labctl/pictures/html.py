@@ -23,13 +23,13 @@ def html(
 ) -> str:
     """Return the page for this part of a run, open at record `at`.
 
-    It begins in this language; 0 is the last moment at which all had settled.  `name`
-    is what it is called in both languages, if not by the run's own name.
+    With `at` 0, it opens at the last moment when the cluster was settled. `name` is an
+    optional title in both languages.
     """
     last = min(scope.last, scope.first + EVENTS_MAX - 1)
-    cut = run._replace(records=run.records[:last])
+    truncated = run._replace(records=run.records[:last])
     title = text(Text("page.title", {"name": run.name}), lang)
-    document = _document(cut, Scope(scope.first, last), lang, at)
+    document = _document(truncated, Scope(scope.first, last), lang, at)
     if name[0]:
         title = name[LANGUAGES.index(lang)]
         document["title"] = name
@@ -55,14 +55,14 @@ def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any
 
 
 def opening_moment(run: Recording) -> int:
-    """Return the last record, before the lab's end, after which all had settled."""
+    """Return the last record, before the lab's end, with a settled cluster."""
     end = last_before_down(run)
-    calm = [
+    settled_numbers = [
         number
-        for number, (_, world) in enumerate(fold(run), start=1)
-        if number <= end and world.alive() and settled(world, blocked_by(world))
+        for number, (_, state) in enumerate(fold(run), start=1)
+        if number <= end and state.alive() and settled(state, blocked_by(state))
     ]
-    return calm[-1] if calm else end
+    return settled_numbers[-1] if settled_numbers else end
 
 
 def rows(log: LogRows) -> list[tuple[int, str]]:
@@ -70,30 +70,30 @@ def rows(log: LogRows) -> list[tuple[int, str]]:
     return [(row.last, row.label) for row in log.rows()]
 
 
-def diagram(drawn: Layout, lang: str, before: int = 0) -> dict[str, Any]:
-    """Return the space-time diagram in pieces, so that a browser draws what is seen.
+def diagram(placed: Layout, lang: str, before: int = 0) -> dict[str, Any]:
+    """Return the space-time diagram in pieces; a browser draws only visible ones.
 
-    `before` is the number of the record before the first one that it knows.
+    `before` is the number of the record before the diagram's first.
     """
-    narrow = narrowed(drawn)
+    narrow = narrowed(placed)
     return {
         "before": before,
-        "height": drawn.height,
-        "y": drawn.y_of,
-        **_across(drawn, lang),
-        "narrow": narrow and _across(narrow, lang),
+        "height": placed.height,
+        "y": placed.y_of,
+        **_width_dependent_parts(placed, lang),
+        "narrow": narrow and _width_dependent_parts(narrow, lang),
     }
 
 
-def _across(drawn: Layout, lang: str) -> dict[str, Any]:
+def _width_dependent_parts(placed: Layout, lang: str) -> dict[str, Any]:
     """Return the parts of a diagram that depend on its width."""
     return {
-        "width": drawn.width,
-        "lanes": drawn.lanes,
-        "pieces": [tuple(piece) for piece in pieces(drawn, lang)],
+        "width": placed.width,
+        "lanes": placed.lanes,
+        "pieces": [tuple(piece) for piece in pieces(placed, lang)],
     }
 
 
 def _packed(data: object) -> str:
-    """Compress what would be most of the file."""
+    """Return the data as compressed JSON in base64."""
     return base64.b64encode(zlib.compress(json.dumps(data).encode())).decode()

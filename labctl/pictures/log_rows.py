@@ -1,4 +1,4 @@
-"""The rows of the log comparison: single transactions, or runs with the same fate."""
+"""The rows of the log comparison: single transactions, or ranges of equal status."""
 
 import itertools
 from typing import NamedTuple
@@ -12,34 +12,34 @@ _SPANS_MAX = 400
 
 
 class LogSpan(NamedTuple):
-    """One row: a transaction, or several with the same fate on every node."""
+    """One row: a transaction, or several with the same status on every node."""
 
     first: int  # zxids
     last: int
 
     @property
     def label(self) -> str:
-        """Epoch and counter, as people say them."""
-        here = f"{epoch_of(self.first)}·{counter_of(self.first)}"
+        """The epoch and counter, such as `1·3` or `1·3–7`."""
+        start = f"{epoch_of(self.first)}·{counter_of(self.first)}"
         end = counter_of(self.last)
-        return here if self.first == self.last else f"{here}–{end}"
+        return start if self.first == self.last else f"{start}–{end}"
 
 
 class LogRows:
-    """Collects the spans of all logs, world by world; the newest ones are kept."""
+    """Collects the zxid ranges of all logs, and keeps the newest."""
 
     def __init__(self) -> None:
         self.spans: set[tuple[int, int]] = set()
         self.last: ClusterState | None = None
 
-    def update(self, world: ClusterState) -> None:
-        """Note the spans of every log that changed since the last world."""
-        for sid, peer in world.peers.items():
+    def update(self, state: ClusterState) -> None:
+        """Add the ranges of every log that changed since the previous state."""
+        for sid, peer in state.peers.items():
             before = self.last.peers.get(sid) if self.last else None
             if before is None or peer.log is not before.log:
                 for spans in (peer.log.logged, peer.log.committed, peer.log.cut):
                     self.spans.update(spans)
-        self.last = world
+        self.last = state
         if len(self.spans) > 2 * _SPANS_MAX:
             newest = sorted(self.spans, key=lambda span: span[1])[-_SPANS_MAX:]
             self.spans = set(newest)

@@ -23,9 +23,9 @@ ELECTION = "election"
 SYNC = "sync"
 BROADCAST = "broadcast"
 NOTIFICATION = "NOTIFICATION"
-_OPEN_MAX = 4_000  # messages on their way; older ones never arrive
-_ENDS = (events.NodeStopped, lab_events.NodeEnded)
-_LEAVINGS = (events.LeaderLost, events.LeadershipLost, events.NodeStarted)
+_IN_FLIGHT_MAX = 4_000  # messages on their way; older ones never arrive
+_NODE_EXITS = (events.NodeStopped, lab_events.NodeEnded)
+_DISCONNECTS = (events.LeaderLost, events.LeadershipLost, events.NodeStarted)
 _last_zxid = attrgetter("last")  # of a group commit
 
 
@@ -35,80 +35,82 @@ class Arrow(NamedTuple):
     kind: str  # NOTIFICATION, LEADERINFO, DIFF, PROPOSAL, …
     purpose: str  # election | sync | broadcast
     source: int  # sid
-    target: int  # sid; 0 if nobody ever learnt who it was
+    target: int  # sid; 0 if unknown
     sent: int  # the number of the record, e1 is 1
-    got: int  # 0: it never arrived
+    received: int  # 0: it never arrived
     label: str  # at most 48 characters
     ids: tuple[int, ...]  # all numbers that this arrow stands for
-    times: int = 1  # how many were folded
+    repeats: int = 1  # how many were folded
     lost: int = 0  # the record with which its connection ended; 0: not lost
     zxids: tuple[int, int] | None = None  # first and last, of a group commit
 
 
 _Link = tuple[int, int, str]  # from, to, purpose: one connection, in its order
-Numbered = tuple[int, Arrow]  # the message's number, and how it is now
+NumberedArrow = tuple[int, Arrow]  # the message's number, and its current state
 
 
 class Messages:
-    """All messages of a stream of records, each under a number of its own."""
+    """Derives numbered messages from a stream of records."""
 
     def __init__(self) -> None:
         self.count = 0
-        self.recorded: dict[str, Numbered] = {}  # on their way, by the record's id
+        self.in_flight: dict[str, NumberedArrow] = {}  # by the record's id
         self.queues: dict[_Link, dict[str, None]] = {}  # their ids, oldest first
         self.batches: list[_Batch] = []  # by their last zxid
 
     def update(
-        self, at: int, record: Record, world: ClusterState
-    ) -> Iterator[Numbered]:
-        """Yield each message that record `at` sends, receives or loses."""
+        self, record_number: int, record: Record, state: ClusterState
+    ) -> Iterator[NumberedArrow]:
+        """Yield each message that record `record_number` sends, receives or loses."""
         match record.event:
             case events.NotificationSent() | events.PacketSent():
-                arrow = _sent(at, record)
+                arrow = _sent(record_number, record)
                 numbered = self._number(arrow)
-                self.recorded[record.id] = numbered
+                self.in_flight[record.id] = numbered
                 self.queues.setdefault(_link(arrow), {})[record.id] = None
                 yield numbered
-                if len(self.recorded) > _OPEN_MAX:
-                    self._pop(next(iter(self.recorded)))
+                if len(self.in_flight) > _IN_FLIGHT_MAX:
+                    self._pop(next(iter(self.in_flight)))
             case events.NotificationReceived() | events.PacketReceived():
                 for cause in record.cause:
-                    if cause in self.recorded:
-                        yield from self._overtaken(at, cause)
+                    if cause in self.in_flight:
+                        yield from self._lose_earlier(record_number, cause)
                         number, arrow = self._pop(cause)
-                        yield number, _arrived(arrow, at, record.node)
+                        yield number, _arrived(arrow, record_number, record.node)
             case events.TxnsProposed():
-                yield from self._propose(at, record, world)
+                yield from self._propose(record_number, record, state)
             case events.TxnsLogged(first=first, last=last):
                 for batch in self._covered(first, last):
-                    yield from self._logged(batch, at, record.node)
+                    yield from self._logged(batch, record_number, record.node)
             case events.TxnsCommitted(first=first, last=last):
                 for batch in self._covered(first, last):
-                    yield from self._committed(batch, at, record.node)
+                    yield from self._committed(batch, record_number, record.node)
             case _:
-                yield from self._broken(at, record)
+                yield from self._lose_on_disconnect(record_number, record)
 
-    def _number(self, arrow: Arrow) -> Numbered:
+    def _number(self, arrow: Arrow) -> NumberedArrow:
         self.count += 1
         return self.count, arrow
 
-    def _pop(self, name: str) -> Numbered:
-        numbered = self.recorded.pop(name)
-        self.queues[_link(numbered[1])].pop(name)
+    def _pop(self, record_id: str) -> NumberedArrow:
+        numbered = self.in_flight.pop(record_id)
+        self.queues[_link(numbered[1])].pop(record_id)
         return numbered
 
-    def _overtaken(self, at: int, name: str) -> Iterator[Numbered]:
+    def _lose_earlier(
+        self, record_number: int, record_id: str
+    ) -> Iterator[NumberedArrow]:
         """Mark earlier messages as lost: a connection delivers in order."""
-        link = _link(self.recorded[name][1])
+        link = _link(self.in_flight[record_id][1])
         if not link[1]:
-            return  # whom it was sent to is not known, nor on which connection
+            return  # its receiver and connection are unknown
         queue = self.queues[link]
-        while (oldest := next(iter(queue))) != name:
+        while (oldest := next(iter(queue))) != record_id:
             number, arrow = self._pop(oldest)
-            yield number, arrow._replace(lost=at)
+            yield number, arrow._replace(lost=record_number)
 
     def _covered(self, first: int, last: int) -> list["_Batch"]:
-        """Return the group commits up to there: the last implies all before it.
+        """Return the group commits up to `last`, which implies all earlier ones.
 
         Those of older epochs were another leader's.
         """
@@ -118,67 +120,73 @@ class Messages:
         return self.batches[begin:end]
 
     def _propose(
-        self, at: int, record: Record, world: ClusterState
-    ) -> Iterator[Numbered]:
-        batch = _Batch(record, world)
+        self, record_number: int, record: Record, state: ClusterState
+    ) -> Iterator[NumberedArrow]:
+        batch = _Batch(record, state)
         insort(self.batches, batch, key=_last_zxid)
-        if len(self.batches) > _OPEN_MAX:
+        if len(self.batches) > _IN_FLIGHT_MAX:
             del self.batches[0]
         for learner in sorted(batch.voters):
-            yield self._send("PROPOSAL", batch, (record.node, learner), at)
+            yield self._send("PROPOSAL", batch, (record.node, learner), record_number)
 
     def _send(
-        self, kind: str, batch: "_Batch", ends: tuple[int, int], at: int
-    ) -> Numbered:
+        self, kind: str, batch: "_Batch", ends: tuple[int, int], record_number: int
+    ) -> NumberedArrow:
         label = f"{kind} {batch.label}"
-        arrow = Arrow(kind, BROADCAST, *ends, at, 0, label, (at,))
+        arrow = Arrow(kind, BROADCAST, *ends, record_number, 0, label, (record_number,))
         numbered = self._number(arrow._replace(zxids=(batch.first, batch.last)))
         batch.open[kind, *ends] = numbered
         return numbered
 
-    def _logged(self, batch: "_Batch", at: int, sid: int) -> Iterator[Numbered]:
+    def _logged(
+        self, batch: "_Batch", record_number: int, sid: int
+    ) -> Iterator[NumberedArrow]:
         if sid in batch.observers:
             return
-        yield from batch.arrive("PROPOSAL", (batch.leader, sid), at)
+        yield from batch.arrive("PROPOSAL", (batch.leader, sid), record_number)
         if sid in batch.waiting and not batch.committed:  # later, none is needed
             batch.waiting.discard(sid)
-            yield self._send("ACK", batch, (sid, batch.leader), at)
+            yield self._send("ACK", batch, (sid, batch.leader), record_number)
 
-    def _committed(self, batch: "_Batch", at: int, sid: int) -> Iterator[Numbered]:
+    def _committed(
+        self, batch: "_Batch", record_number: int, sid: int
+    ) -> Iterator[NumberedArrow]:
         if sid == batch.leader and not batch.committed:
             batch.committed = True
             for learner in sorted(batch.voters):
-                yield from batch.arrive("ACK", (learner, sid), at)
+                yield from batch.arrive("ACK", (learner, sid), record_number)
             for learner in sorted(batch.voters | batch.observers):
                 kind = "COMMIT" if learner in batch.voters else "INFORM"
-                yield self._send(kind, batch, (sid, learner), at)
+                yield self._send(kind, batch, (sid, learner), record_number)
                 if learner in batch.ahead:
-                    yield from batch.arrive(kind, (sid, learner), at)
+                    yield from batch.arrive(kind, (sid, learner), record_number)
         elif sid != batch.leader:
             # A quorum may be quicker than this disk: then COMMIT is seen first.  And a
             # learner may publish that it has committed before its leader does.
             if not batch.committed:
                 batch.ahead.add(sid)
             for kind in ("PROPOSAL", "COMMIT", "INFORM"):
-                yield from batch.arrive(kind, (batch.leader, sid), at)
+                yield from batch.arrive(kind, (batch.leader, sid), record_number)
         if batch.committed and not batch.open:
             self.batches.remove(batch)
 
-    def _broken(self, at: int, record: Record) -> Iterator[Numbered]:
+    def _lose_on_disconnect(
+        self, record_number: int, record: Record
+    ) -> Iterator[NumberedArrow]:
         """Drop the messages in flight to or from a node that left its leader."""
         event = record.event
-        ended = isinstance(event, _ENDS)
-        if not ended and not isinstance(event, _LEAVINGS):
+        ended = isinstance(event, _NODE_EXITS)
+        if not ended and not isinstance(event, _DISCONNECTS):
             return
         sid = event.sid if isinstance(event, lab_events.NodeEnded) else record.node
-        for name, (number, arrow) in list(self.recorded.items()):
-            hit = sid in (arrow.source, arrow.target)
-            if hit and (ended or arrow.purpose != ELECTION):
-                self._pop(name)
-                yield number, arrow._replace(lost=at)
+        for record_id, (number, arrow) in list(self.in_flight.items()):
+            affected = sid in (arrow.source, arrow.target)
+            if affected and (ended or arrow.purpose != ELECTION):
+                self._pop(record_id)
+                yield number, arrow._replace(lost=record_number)
         for batch in list(self.batches):
             for number, arrow in batch.drop(sid):
-                yield number, arrow._replace(lost=at)
+                yield number, arrow._replace(lost=record_number)
             if sid == batch.leader or not (batch.voters | batch.observers):
                 self.batches.remove(batch)
 
@@ -186,27 +194,29 @@ class Messages:
 class _Batch:
     """One group commit that a leader proposed, and which messages carry it now."""
 
-    def __init__(self, record: Record, world: ClusterState) -> None:
+    def __init__(self, record: Record, state: ClusterState) -> None:
         self.leader = record.node
         self.first = record.event.first  # zxid
         self.last = record.event.last
         self.label = show(record.event.first)
         if record.event.first != self.last:
             self.label += f"…{counter_of(self.last):x}"
-        learners = world.peers[self.leader].learners
-        self.voters = {sid for sid in learners if world.peers[sid].voter}
+        learners = state.peers[self.leader].learners
+        self.voters = {sid for sid in learners if state.peers[sid].voter}
         self.observers = set(learners) - self.voters
-        self.waiting = set(self.voters)  # who has not logged it
-        self.committed = False  # the leader said so
-        self.ahead = set[int]()  # learners that said so before
-        self.open: dict[tuple[str, int, int], Numbered] = {}
+        self.waiting = set(self.voters)  # followers that have not logged it
+        self.committed = False  # by the leader
+        self.ahead = set[int]()  # learners that committed before it
+        self.open: dict[tuple[str, int, int], NumberedArrow] = {}
 
-    def arrive(self, kind: str, ends: tuple[int, int], at: int) -> Iterator[Numbered]:
+    def arrive(
+        self, kind: str, ends: tuple[int, int], record_number: int
+    ) -> Iterator[NumberedArrow]:
         pending = self.open.pop((kind, *ends), None)
         if pending is not None:
-            yield pending[0], _arrived(pending[1], at, ends[1])
+            yield pending[0], _arrived(pending[1], record_number, ends[1])
 
-    def drop(self, sid: int) -> list[Numbered]:
+    def drop(self, sid: int) -> list[NumberedArrow]:
         """Forget a node; return the messages that are lost as a result."""
         keys = [key for key in self.open if sid in key[1:]]
         self.voters.discard(sid)
@@ -215,7 +225,7 @@ class _Batch:
         return [self.open.pop(key) for key in keys]
 
 
-def _sent(at: int, record: Record) -> Arrow:
+def _sent(record_number: int, record: Record) -> Arrow:
     event = record.event
     if isinstance(event, events.NotificationSent):
         label = f"{NOTIFICATION} {_vote(event)}"
@@ -225,15 +235,26 @@ def _sent(at: int, record: Record) -> Arrow:
         kind = event.type
         purpose = SYNC
         label = f"{kind} {show(event.zxid)}" if event.zxid > 0 else kind
-    return Arrow(kind, purpose, record.node, max(event.to, 0), at, 0, label, (at,))
+    return Arrow(
+        kind,
+        purpose,
+        record.node,
+        max(event.to, 0),
+        record_number,
+        0,
+        label,
+        (record_number,),
+    )
 
 
 def _link(arrow: Arrow) -> _Link:
     return arrow.source, arrow.target, arrow.purpose
 
 
-def _arrived(arrow: Arrow, at: int, sid: int) -> Arrow:
-    return arrow._replace(got=at, target=sid, ids=(arrow.sent, at))
+def _arrived(arrow: Arrow, record_number: int, sid: int) -> Arrow:
+    return arrow._replace(
+        received=record_number, target=sid, ids=(arrow.sent, record_number)
+    )
 
 
 def _vote(event: events.NotificationSent) -> str:
@@ -249,11 +270,15 @@ def arrows(run: Recording) -> tuple[Arrow, ...]:
     """
     messages = Messages()
     by_number: dict[int, Arrow] = {}
-    for at, (record, world) in enumerate(fold(run), start=1):
-        by_number.update(messages.update(at, record, world))
+    for record_number, (record, state) in enumerate(fold(run), start=1):
+        by_number.update(messages.update(record_number, record, state))
     inferred = ("ACK", "COMMIT", "INFORM")
-    sure = [one for one in by_number.values() if one.got or one.kind not in inferred]
-    return tuple(sorted(sure, key=lambda arrow: (arrow.sent, arrow.got)))
+    certain = [
+        arrow
+        for arrow in by_number.values()
+        if arrow.received or arrow.kind not in inferred
+    ]
+    return tuple(sorted(certain, key=lambda arrow: (arrow.sent, arrow.received)))
 
 
 def folded(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
@@ -264,10 +289,12 @@ def folded(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
     """
     kept: dict[object, Arrow] = {}
     for number, arrow in enumerate(messages):
-        vote = (arrow.source, arrow.target, arrow.label, not arrow.got)
+        vote = (arrow.source, arrow.target, arrow.label, not arrow.received)
         key = vote if arrow.kind == NOTIFICATION else number
         if first := kept.get(key):
-            kept[key] = first._replace(times=first.times + 1, ids=first.ids + arrow.ids)
+            kept[key] = first._replace(
+                repeats=first.repeats + 1, ids=first.ids + arrow.ids
+            )
         else:
             kept[key] = arrow
     return tuple(kept.values())

@@ -9,15 +9,15 @@ from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 
 
-def save(file: Path, drawn: str, console: Console) -> None:
+def save(file: Path, content: str, console: Console) -> None:
     """Write a file; LabError if it cannot be written."""
-    with blamed(file):
-        file.write_text(drawn, encoding="utf-8")
+    with reporting_write_errors(file):
+        file.write_text(content, encoding="utf-8")
     console.print(Text("picture.written", {"path": str(file)}))
 
 
 @contextmanager
-def blamed(path: Path) -> Iterator[None]:
+def reporting_write_errors(path: Path) -> Iterator[None]:
     """Turn an OSError into a LabError that names this path."""
     try:
         yield

@@ -1,8 +1,8 @@
 """The layout of a space-time diagram: lanes, arrows, bands, ribbons.
 
-Time runs downwards.  It is ordinal unless asked otherwise: a row is taken when a
-node does something after what it did before, or after what it received, so every
-arrow falls and nothing is drawn to the scale of a clock.  All functions are pure.
+Time runs downwards.  By default it is logical time: each event is drawn below its
+node's previous event and below the sending of what it received, so every arrow points
+down. All functions are pure.
 """
 
 from collections.abc import Mapping, Sequence
@@ -21,14 +21,14 @@ _PHONE = 350  # pixels
 _PHONE_LEFT = 26  # pixels
 _PHONE_LANE_MIN = 44  # pixels
 EVENTS_MAX = 10_000
-_LED_TO = 30  # records before a moment that are drawn with it
-_ENDS_MAX = 4  # links or nodes of a fault that are named
+_CONTEXT_RECORDS = 30  # records before a moment that are drawn with it
+_FAULT_TARGETS_MAX = 4  # links or nodes of a fault that are named
 _GAP_MAX = 10 * ROW  # of real time: a longer silence is cut to this
 _MS_PER_ROW = 20.0
 
 
 class Mark(NamedTuple):
-    """A node's state from here on: glyph and word."""
+    """A change of a node's state, drawn as a glyph and its name."""
 
     number: int
     sid: int
@@ -37,7 +37,7 @@ class Mark(NamedTuple):
 
 
 class Band(NamedTuple):
-    """A stretch of a lane, or of all lanes if sid is 0."""
+    """A shaded time span on one lane, or on all lanes if sid is 0."""
 
     kind: str  # down | paused | fault | election | discovery | … | epoch
     sid: int
@@ -46,8 +46,8 @@ class Band(NamedTuple):
     label: str = ""
 
 
-class Drawn(NamedTuple):
-    """An arrow in its place; one that was lost ends in the air."""
+class PlacedArrow(NamedTuple):
+    """An arrow with its coordinates; a lost one stops short of its target."""
 
     arrow: Arrow
     x1: int
@@ -63,7 +63,7 @@ class Layout(NamedTuple):
     height: int
     lanes: Mapping[int, int]  # sid: x
     y_of: Sequence[int]  # of each record; [0] is the beginning
-    arrows: tuple[Drawn, ...]
+    arrows: tuple[PlacedArrow, ...]
     marks: tuple[Mark, ...]
     bands: tuple[Band, ...]
     times: tuple[tuple[int, float], ...]  # y, seconds since the beginning
@@ -73,32 +73,35 @@ class Layout(NamedTuple):
 
 
 class Scope(NamedTuple):
-    """Which part of a run: the numbers of its first and last record."""
+    """A part of a run: the numbers of its first and last record."""
 
     first: int
     last: int
 
 
 def whole(run: Recording) -> Scope:
-    """Return the scope that leaves nothing out."""
+    """Return the scope that covers all records."""
     return Scope(1, len(run.records))
 
 
 def around(run: Recording, number: int) -> Scope:
-    """Return the scope of one moment: a record, and what led to it."""
-    return Scope(max(1, number - _LED_TO), min(len(run.records), number + 1))
+    """Return the scope of one record and those shortly before it."""
+    return Scope(max(1, number - _CONTEXT_RECORDS), min(len(run.records), number + 1))
 
 
 def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
-    """Return the diagram of this part of a run; `real`: by the clock."""
+    """Return the diagram of this part of a run; `real` scales it by time."""
     last = min(scope.last, scope.first + EVENTS_MAX - 1)
     messages = [
         arrow for arrow in folded(arrows(run)) if scope.first <= arrow.sent <= last
     ]
-    messages = [a if a.got <= last else a._replace(got=0) for a in messages]
-    worlds = [start_state(run), *(world for _, world in fold(run))]
+    messages = [
+        arrow if arrow.received <= last else arrow._replace(received=0)
+        for arrow in messages
+    ]
+    states = [start_state(run), *(state for _, state in fold(run))]
     span = Scope(scope.first, last)
-    y_of = _rows(run, span, messages, worlds, real=real)
+    y_of = _rows(run, span, messages, states, real=real)
     sids = sorted((*run.voters, *run.observers))
     lanes = {sid: LEFT + LANE // 2 + at * LANE for at, sid in enumerate(sids)}
     bottom = y_of[last] + 2 * ROW
@@ -107,9 +110,13 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
         height=bottom + ROW,
         lanes=lanes,
         y_of=y_of,
-        arrows=tuple(filter(_falls, (_drawn(a, lanes, y_of) for a in messages))),
-        marks=tuple(_marks(worlds, y_of, span)),
-        bands=tuple(_bands(worlds, y_of, span, bottom)),
+        arrows=tuple(
+            filter(
+                _points_down, (_place_arrow(arrow, lanes, y_of) for arrow in messages)
+            )
+        ),
+        marks=tuple(_marks(states, y_of, span)),
+        bands=tuple(_bands(states, y_of, span, bottom)),
         times=tuple(_times(run, y_of, span)),
         left_out=scope.last - last,
     )
@@ -121,13 +128,16 @@ def narrowed(wide: Layout) -> Layout | None:
     if lane < _PHONE_LANE_MIN:
         return None
 
-    def moved(x: int) -> int:
+    def narrow_x(x: int) -> int:
         return _PHONE_LEFT + (x - LEFT) * lane // LANE
 
     return wide._replace(
         width=_PHONE,
-        lanes={sid: moved(x) for sid, x in wide.lanes.items()},
-        arrows=tuple(a._replace(x1=moved(a.x1), x2=moved(a.x2)) for a in wide.arrows),
+        lanes={sid: narrow_x(x) for sid, x in wide.lanes.items()},
+        arrows=tuple(
+            arrow._replace(x1=narrow_x(arrow.x1), x2=narrow_x(arrow.x2))
+            for arrow in wide.arrows
+        ),
         times=(),
         left=_PHONE_LEFT,
         lane=lane,
@@ -138,38 +148,38 @@ def _rows(
     run: Recording,
     scope: Scope,
     messages: list[Arrow],
-    worlds: list[ClusterState],
+    states: list[ClusterState],
     *,
     real: bool,
 ) -> list[int]:
-    """Return the y of every record; what is not drawn shares its neighbour's."""
-    shown = {end for a in messages for end in (a.sent, a.got) if end}
+    """Return the y of every record; an undrawn one has its predecessor's."""
+    shown = {end for arrow in messages for end in (arrow.sent, arrow.received) if end}
     sender: dict[int, list[int]] = {}
     for arrow in messages:
-        if arrow.got:
-            sender.setdefault(arrow.got, []).append(arrow.sent)
+        if arrow.received:
+            sender.setdefault(arrow.received, []).append(arrow.sent)
     y_of = [TOP] * (len(run.records) + 1)
-    mine: dict[int, int] = {}
+    last_y: dict[int, int] = {}
     y = TOP
     before = run.records[scope.first - 1].at_ms
     for number in range(scope.first, scope.last + 1):
         record = run.records[number - 1]
-        changed = _changed(worlds[number - 1], worlds[number])
+        changed = _changed_node(states[number - 1], states[number])
         if number in shown or changed:
-            who = changed or record.node
-            least = [y, mine.get(who, TOP) + ROW]
-            least += [y_of[sent] + ROW for sent in sender.get(number, ())]
+            sid = changed or record.node
+            lower_bounds = [y, last_y.get(sid, TOP) + ROW]
+            lower_bounds += [y_of[sent] + ROW for sent in sender.get(number, ())]
             if real:
-                passed = (record.at_ms - before) / _MS_PER_ROW * ROW
-                least.append(y + min(max(0, int(passed)), _GAP_MAX))
-            y = max(least)
+                elapsed = (record.at_ms - before) / _MS_PER_ROW * ROW
+                lower_bounds.append(y + min(max(0, int(elapsed)), _GAP_MAX))
+            y = max(lower_bounds)
             before = record.at_ms
-            mine[who] = y
+            last_y[sid] = y
         y_of[number] = y
     return y_of
 
 
-def _changed(before: ClusterState, after: ClusterState) -> int:
+def _changed_node(before: ClusterState, after: ClusterState) -> int:
     """Return the node whose state changed; 0 if none."""
     for sid, peer in after.peers.items():
         if peer is not before.peers[sid] and peer.word != before.peers[sid].word:
@@ -177,35 +187,37 @@ def _changed(before: ClusterState, after: ClusterState) -> int:
     return 0
 
 
-def _drawn(arrow: Arrow, lanes: Mapping[int, int], y_of: Sequence[int]) -> Drawn:
+def _place_arrow(
+    arrow: Arrow, lanes: Mapping[int, int], y_of: Sequence[int]
+) -> PlacedArrow:
     x1 = lanes[arrow.source]
     y1 = y_of[arrow.sent]
     x2 = lanes.get(arrow.target, x1 + LANE // 2)
-    if arrow.got:
-        return Drawn(arrow, x1, y1, x2, y_of[arrow.got])
+    if arrow.received:
+        return PlacedArrow(arrow, x1, y1, x2, y_of[arrow.received])
     short = x1 + (LANE * 2 // 5 if x2 > x1 else -LANE * 2 // 5)
-    return Drawn(arrow, x1, y1, short, y1 + ROW // 2)
+    return PlacedArrow(arrow, x1, y1, short, y1 + ROW // 2)
 
 
 def _marks(
-    worlds: Sequence[ClusterState], y_of: Sequence[int], scope: Scope
+    states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope
 ) -> list[Mark]:
     return [
-        Mark(number, sid, y_of[number], worlds[number].peers[sid].word)
+        Mark(number, sid, y_of[number], states[number].peers[sid].word)
         for number in range(scope.first, scope.last + 1)
-        if (sid := _changed(worlds[number - 1], worlds[number]))
+        if (sid := _changed_node(states[number - 1], states[number]))
     ]
 
 
 def _bands(
-    worlds: Sequence[ClusterState], y_of: Sequence[int], scope: Scope, bottom: int
+    states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
-    """Return stretches of down, paused, phase, fault and epoch."""
+    """Return the bands for downtime, pauses, phases, faults and epochs."""
     began: dict[tuple[str, int, str], int] = {}
     out: list[Band] = []
     for number in range(scope.first - 1, scope.last + 1):
         y = y_of[number] if number >= scope.first else TOP
-        now = _active(worlds[number])
+        now = _active_bands(states[number])
         for key in [key for key in began if key not in now]:
             kind, sid, label = key
             out.append(Band(kind, sid, began.pop(key), y, label))
@@ -216,28 +228,28 @@ def _bands(
     return sorted(kept, key=lambda band: (band.top, band.kind, band.sid))
 
 
-def _active(world: ClusterState) -> list[tuple[str, int, str]]:
+def _active_bands(state: ClusterState) -> list[tuple[str, int, str]]:
     bands = []
-    for sid, peer in world.peers.items():
-        state = peer.word
-        if state in ("DOWN", "PAUSED"):
-            bands.append((state.lower(), sid, ""))
+    for sid, peer in state.peers.items():
+        if peer.word in ("DOWN", "PAUSED"):
+            bands.append((peer.word.lower(), sid, ""))
         elif peer.phase:
             bands.append((peer.phase, sid, ""))
-    for name, fault in world.faults.items():
+    for name, fault in state.faults.items():
         ends = [*fault.links] or [f"n{sid}" for sid in fault.nodes]
-        more = f" +{len(ends) - _ENDS_MAX}" if len(ends) > _ENDS_MAX else ""
-        where = ", ".join(ends[:_ENDS_MAX]) + more
+        where = ", ".join(ends[:_FAULT_TARGETS_MAX])
+        if len(ends) > _FAULT_TARGETS_MAX:
+            where += f" +{len(ends) - _FAULT_TARGETS_MAX}"
         bands.append(("fault", 0, f"{name} {fault.kind} {where}"))
-    leader = world.leader()
+    leader = state.leader()
     if leader is not None:
         bands.append(("epoch", 0, f"{leader.epoch} n{leader.sid}"))
     return bands
 
 
-def _falls(drawn: Drawn) -> bool:
+def _points_down(placed: PlacedArrow) -> bool:
     """Whether an arrow points down; those of a large batch may form a cycle."""
-    return not drawn.arrow.got or drawn.y2 > drawn.y1
+    return not placed.arrow.received or placed.y2 > placed.y1
 
 
 def _times(
@@ -246,6 +258,6 @@ def _times(
     out: list[tuple[int, float]] = []
     for number in range(scope.first, scope.last + 1):
         if not out or y_of[number] >= out[-1][0] + 2 * ROW:
-            passed = (run.records[number - 1].at_ms - run.records[0].at_ms) / 1000
-            out.append((y_of[number], passed))
+            elapsed = (run.records[number - 1].at_ms - run.records[0].at_ms) / 1000
+            out.append((y_of[number], elapsed))
     return out

@@ -1,7 +1,7 @@
 """The space-time diagram as SVG: for slides, a README, and, in pieces, the page.
 
-Every word has a box of its own, so no two overlap, and is drawn on a plate,
-so no arrow strikes through it.  A label that finds no room is shortened, then left
+Labels never overlap, and each has an opaque background, so that no arrow strikes
+through it.  A label that finds no room is shortened, then left
 out; its arrow keeps its title.
 """
 
@@ -13,12 +13,12 @@ from typing import NamedTuple
 from labctl.console.glyphs import GLYPHS, shape
 from labctl.i18n.text import Text, text, text_or_literal
 from labctl.pictures.boxes import Box, Boxes, width_of
-from labctl.pictures.spacetime import LANE, ROW, Band, Drawn, Layout, Mark
+from labctl.pictures.spacetime import LANE, ROW, Band, Layout, Mark, PlacedArrow
 
 _STYLE = Path(__file__).parents[1] / "frontend" / "stage" / "diagram.css"
-_COLUMN = 150  # how wide a phase's shade is
-_LINE = 16  # how high a line of text is
-_PARTS = (0.5, 0.35, 0.65, 0.25, 0.75)  # of an arrow: where its label may stand
+_PHASE_WIDTH = 150  # how wide a phase's shade is
+_LINE_HEIGHT = 16  # how high a line of text is
+_LABEL_POSITIONS = (0.5, 0.35, 0.65, 0.25, 0.75)  # fractions of an arrow
 
 
 class Piece(NamedTuple):
@@ -31,14 +31,14 @@ class Piece(NamedTuple):
 
 
 class Label(NamedTuple):
-    """Words and their position; the text is empty if there was no room."""
+    """A text and its position; the text is empty if there was no room."""
 
     text: str
     box: Box
 
 
-class Words(NamedTuple):
-    """All words of a diagram in their places."""
+class Labels(NamedTuple):
+    """The placed labels of a diagram."""
 
     arrows: tuple[Label, ...]  # in the order of the layout's
     marks: tuple[Label, ...]
@@ -50,10 +50,12 @@ def svg(layout: Layout, title: str, lang: str) -> str:
     size = f'viewBox="0 0 {layout.width} {layout.height}"'
     head = f'<svg xmlns="http://www.w3.org/2000/svg" {size} class="spacetime"'
     name = escape(title)
-    say = escape(text(Text("picture.desc", {"arrows": len(layout.arrows)}), lang))
+    description = escape(
+        text(Text("picture.desc", {"arrows": len(layout.arrows)}), lang)
+    )
     parts = [
         f'{head} width="{layout.width}" height="{layout.height}" role="img"',
-        f' aria-label="{name}"><title>{name}</title><desc>{say}</desc>',
+        f' aria-label="{name}"><title>{name}</title><desc>{description}</desc>',
         MARKERS,
         f"<style>{_STYLE.read_text(encoding='utf-8')}</style>",
         '<rect class="paper" width="100%" height="100%"/>',
@@ -85,22 +87,22 @@ def _lanes(layout: Layout) -> Iterator[str]:
 def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Piece]:
     """Yield everything but the lanes, each part with the rows that it covers.
 
-    `described` arrows say in a sentence what they mean; in the page the story does.
+    With `described`, each arrow gets a description for screen readers.
     """
-    labels = words(layout, lang)
+    labels = place_labels(layout, lang)
     for band, label in zip(layout.bands, labels.bands, strict=True):
         yield Piece(0, band.top, band.bottom, _band(band, label, layout, lang))
-    for y, passed in layout.times:
-        markup = f'<text class="time" x="14" y="{y + 4}">t+{passed:.2f}</text>'
+    for y, elapsed in layout.times:
+        markup = f'<text class="time" x="14" y="{y + 4}">t+{elapsed:.2f}</text>'
         yield Piece(0, y - ROW, y + ROW, markup)
-    for drawn, label in zip(layout.arrows, labels.arrows, strict=True):
-        top, bottom = sorted((drawn.y1, drawn.y2))
-        numbers = " ".join(map(str, drawn.arrow.ids))
-        sense = _meaning(drawn, lang) if described else ""
-        yield Piece(1, top - ROW, bottom + ROW, _arrow(drawn, numbers, sense))
+    for placed, label in zip(layout.arrows, labels.arrows, strict=True):
+        top, bottom = sorted((placed.y1, placed.y2))
+        numbers = " ".join(map(str, placed.arrow.ids))
+        description = _description(placed, lang) if described else ""
+        yield Piece(1, top - ROW, bottom + ROW, _arrow(placed, numbers, description))
         if label.text:
-            kind = f"label {drawn.arrow.purpose}"
-            plate = _plate(label, kind, f' data-n="{numbers}"')
+            kind = f"label {placed.arrow.purpose}"
+            plate = _label_markup(label, kind, f' data-n="{numbers}"')
             yield Piece(3, int(label.box.top), int(label.box.bottom), plate)
     for mark, label in zip(layout.marks, labels.marks, strict=True):
         x = layout.lanes[mark.sid]
@@ -113,66 +115,66 @@ def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Pi
         yield Piece(3, y - ROW, y, markup)
 
 
-def words(layout: Layout, lang: str) -> Words:
-    """Find a place for every word: states first, then faults, then messages."""
+def place_labels(layout: Layout, lang: str) -> Labels:
+    """Place every label: states first, then faults, then messages."""
     taken = Boxes()
     if layout.lane < LANE:  # on a phone, words could run over the edges
-        taken.take(Box(-LANE, 0, 0, layout.height))
-        taken.take(Box(layout.width, 0, layout.width + LANE, layout.height))
+        taken.add(Box(-LANE, 0, 0, layout.height))
+        taken.add(Box(layout.width, 0, layout.width + LANE, layout.height))
     for x in layout.lanes.values():
-        taken.take(Box(x - 40, 12, x + 40, 36))  # the names of the nodes
+        taken.add(Box(x - 40, 12, x + 40, 36))  # the names of the nodes
     for mark in layout.marks:
         x = layout.lanes[mark.sid]
-        taken.take(Box(x - 10, mark.y - 10, x + 10, mark.y + 10))
-    marks = [_beside(mark, layout.lanes[mark.sid], taken) for mark in layout.marks]
-    bands = [_of_band(band, layout.left, taken, lang) for band in layout.bands]
-    arrows = [_of_arrow(drawn, layout.lane, taken) for drawn in layout.arrows]
-    return Words(tuple(arrows), tuple(marks), tuple(bands))
+        taken.add(Box(x - 10, mark.y - 10, x + 10, mark.y + 10))
+    marks = [_mark_label(mark, layout.lanes[mark.sid], taken) for mark in layout.marks]
+    bands = [_band_label(band, layout.left, taken, lang) for band in layout.bands]
+    arrows = [_arrow_label(placed, layout.lane, taken) for placed in layout.arrows]
+    return Labels(tuple(arrows), tuple(marks), tuple(bands))
 
 
-def _beside(mark: Mark, x: int, taken: Boxes) -> Label:
-    wide = width_of(mark.state)
-    sides = (x + 14 + wide / 2, x - 14 - wide / 2)
+def _mark_label(mark: Mark, x: int, taken: Boxes) -> Label:
+    width = width_of(mark.state)
+    sides = (x + 14 + width / 2, x - 14 - width / 2)
     return _first_free([(mark.state, side, mark.y) for side in sides], taken)
 
 
 def _first_free(places: Iterable[tuple[str, float, float]], taken: Boxes) -> Label:
-    """Take the first place that is free; each is a text and its centre."""
+    """Use the first free candidate; each is a text and its centre."""
     for caption, x, y in places:
         half = width_of(caption) / 2
-        box = Box(x - half, y - _LINE / 2, x + half, y + _LINE / 2)
-        if taken.free(box):
-            taken.take(box)
+        box = Box(x - half, y - _LINE_HEIGHT / 2, x + half, y + _LINE_HEIGHT / 2)
+        if taken.is_free(box):
+            taken.add(box)
             return Label(caption, box)
     return Label("", Box(0, 0, 0, 0))
 
 
-def _of_band(band: Band, left: int, taken: Boxes, lang: str) -> Label:
+def _band_label(band: Band, left: int, taken: Boxes, lang: str) -> Label:
     """Name a fault once, at its beginning; the other bands have only a title."""
     if band.kind != "fault":
         return Label("", Box(0, 0, 0, 0))
     name = band_name(band, lang)
     x = left + 8 + width_of(name) / 2
-    places = [(name, x, band.top + 12 + row * _LINE) for row in range(3)]
+    places = [(name, x, band.top + 12 + row * _LINE_HEIGHT) for row in range(3)]
     return _first_free(places, taken)
 
 
-def _of_arrow(drawn: Drawn, lane: int, taken: Boxes) -> Label:
-    arrow, x1, y1, x2, y2 = drawn
-    times = f" ×{arrow.times}" if arrow.times > 1 else ""
+def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
+    arrow, x1, y1, x2, y2 = placed
+    times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
     span = abs(x2 - x1) / lane or 1
     near = (0.5 / span, 1 - 0.5 / span)  # in the first gap, in the last
     narrow = lane < LANE  # there a label would hide its arrow: short, and above it
     places = (
         (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * narrow)
         for caption in (arrow.label, arrow.kind)[narrow:]
-        for part in ((*near, *_PARTS) if span > 1 else _PARTS)
+        for part in ((*near, *_LABEL_POSITIONS) if span > 1 else _LABEL_POSITIONS)
     )
     return _first_free(places, taken)
 
 
 def band_name(band: Band, lang: str) -> str:
-    """Return what a band stands for."""
+    """Return a band's label."""
     if band.kind == "epoch":
         epoch, _, leader = band.label.partition(" ")
         return text(Text("picture.epoch", {"epoch": epoch, "leader": leader}), lang)
@@ -187,15 +189,15 @@ def band_name(band: Band, lang: str) -> str:
 def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
     height = band.bottom - band.top
     name = band_name(band, lang)
-    inside = _plate(label, "why") if label.text else ""
+    inside = _label_markup(label, "why") if label.text else ""
     if band.kind == "epoch":
         x = layout.left - 24
         width = 18
-        turn = f'transform="translate({x + 13},{band.top + height / 2})rotate(-90)"'
+        rotation = f'transform="translate({x + 13},{band.top + height / 2})rotate(-90)"'
         if height > width_of(name):
-            inside = f'<text class="ribbon" {turn}>{escape(name)}</text>'
+            inside = f'<text class="ribbon" {rotation}>{escape(name)}</text>'
     elif band.sid:
-        width = _COLUMN * layout.lane // LANE
+        width = _PHASE_WIDTH * layout.lane // LANE
         x = layout.lanes[band.sid] - width // 2
     else:
         x = layout.left
@@ -214,42 +216,42 @@ def _mark(mark: Mark, x: int, label: Label) -> str:
         f"<title>n{mark.sid} {escape(shape(word))} · e{mark.number}</title>"
         f'<circle cx="{x}" cy="{mark.y}" r="10"/>'
         f'<text class="glyph" x="{x}" y="{mark.y + 4}">{GLYPHS[word]}</text>'
-        f"{_plate(label, 'word') if label.text else ''}</g>"
+        f"{_label_markup(label, 'word') if label.text else ''}</g>"
     )
 
 
-def _plate(label: Label, kind: str, more: str = "") -> str:
-    """Draw words exactly as wide as their box, whatever the reader's font."""
+def _label_markup(label: Label, kind: str, attributes: str = "") -> str:
+    """Draw a label exactly as wide as its box, whatever the reader's font."""
     box = label.box
-    wide = box.right - box.left
-    size = f'width="{wide:.0f}" height="{_LINE}"'
+    width = box.right - box.left
+    size = f'width="{width:.0f}" height="{_LINE_HEIGHT}"'
     return (
-        f'<g class="plate {kind}"{more}>'
+        f'<g class="plate {kind}"{attributes}>'
         f'<rect x="{box.left:.0f}" y="{box.top:.0f}" {size} rx="3"/>'
         f'<text x="{box.left + 3:.0f}" y="{box.bottom - 4:.0f}"'
-        f' textLength="{wide - 6:.0f}">'
+        f' textLength="{width - 6:.0f}">'
         f"{escape(label.text)}</text></g>"
     )
 
 
-def _meaning(drawn: Drawn, lang: str) -> str:
-    arrow = drawn.arrow
+def _description(placed: PlacedArrow, lang: str) -> str:
+    arrow = placed.arrow
     params = {"from": arrow.source, "to": arrow.target, "what": arrow.label}
-    key = "picture.arrow" if arrow.got else "picture.lost"
-    meaning = text(Text(key, params), lang)
-    return f"<desc>{escape(meaning)} · e{arrow.sent}</desc>"
+    key = "picture.arrow" if arrow.received else "picture.lost"
+    description = text(Text(key, params), lang)
+    return f"<desc>{escape(description)} · e{arrow.sent}</desc>"
 
 
-def _arrow(drawn: Drawn, numbers: str, meaning: str) -> str:
-    arrow = drawn.arrow
-    lost = "" if arrow.got else " lost"
-    tip = drawn.x2 - (2 if drawn.x2 > drawn.x1 else -2)  # short of the lane's line
+def _arrow(placed: PlacedArrow, numbers: str, description: str) -> str:
+    arrow = placed.arrow
+    lost = "" if arrow.received else " lost"
+    tip = placed.x2 - (2 if placed.x2 > placed.x1 else -2)  # short of the lane's line
     cross = ""
     if lost:
-        cross = f'<text class="cross" x="{drawn.x2}" y="{drawn.y2 + 4}">✕</text>'
+        cross = f'<text class="cross" x="{placed.x2}" y="{placed.y2 + 4}">✕</text>'
     return (
         f'<g class="arrow {arrow.purpose}{lost}" data-n="{numbers}">'
-        f"<title>{escape(arrow.label)}</title>{meaning}"
-        f'<path d="M{drawn.x1} {drawn.y1}L{tip} {drawn.y2}"'
+        f"<title>{escape(arrow.label)}</title>{description}"
+        f'<path d="M{placed.x1} {placed.y1}L{tip} {placed.y2}"'
         f' marker-end="url(#to-{arrow.purpose})"/>{cross}</g>'
     )

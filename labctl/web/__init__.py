@@ -1,1 +1,1 @@
-"""A lab that is up, as a page: served to browsers, one or a whole class."""
+"""The HTTP server behind `labctl watch --web`, the live page of a running lab."""

@@ -1,7 +1,6 @@
-"""Runs the commands that the declarations allow the live page to run.
+"""Runs commands for the live page; only those declared with `page_args`.
 
-A click is the command that it shows: `labctl` itself runs it, so it is checked,
-carried out and recorded like one that was typed.
+Each runs as a `labctl` subprocess, so it is validated and recorded like a typed one.
 """
 
 import asyncio
@@ -15,57 +14,57 @@ from labctl.i18n.text import LANGUAGES
 from labctl.shipped import our_environment, python
 
 LIMIT_S = 90.0
-_AT_ONCE = 4
-_SHOWN = 20_000  # characters
+_CONCURRENT_MAX = 4
+_OUTPUT_MAX = 20_000  # characters
 
 
-class Asked(NamedTuple):
-    """A command, and the language of the answer."""
+class CommandRequest(NamedTuple):
+    """A command, and the language of its output."""
 
-    words: tuple[str, ...]
+    args: tuple[str, ...]
     lang: str
 
 
-def asked(body: bytes) -> Asked | None:
+def parse_request(body: bytes) -> CommandRequest | None:
     """Return the command in a request's body; None if a page may not run it.
 
     The body is `{"words": ["kill", "2"], "lang": "en"}`.
     """
     try:
         request: Any = json.loads(body)
-        words = tuple(request["words"])
+        args = tuple(request["words"])
         lang = request["lang"]
     except (ValueError, TypeError, KeyError, RecursionError):
         return None
-    if lang not in LANGUAGES or not all(isinstance(word, str) for word in words):
+    if lang not in LANGUAGES or not all(isinstance(word, str) for word in args):
         return None
-    return Asked(words, lang) if is_allowed(words) else None
+    return CommandRequest(args, lang) if is_allowed(args) else None
 
 
-def is_allowed(words: Sequence[str]) -> bool:
-    """Return whether a page may give this command."""
+def is_allowed(args: Sequence[str]) -> bool:
+    """Return whether a page may run this command."""
     for command in all_commands().values():
         if command.page_args is not None:
             patterns = (*command.name.split(), *command.page_args)
-            if len(patterns) == len(words) and all(map(re.fullmatch, patterns, words)):
+            if len(patterns) == len(args) and all(map(re.fullmatch, patterns, args)):
                 return True
     return False
 
 
-class Commands:
+class CommandRunner:
     """Runs `labctl` for the page."""
 
     def __init__(self, lab: str) -> None:
         self.lab = lab
-        self.free = asyncio.Semaphore(_AT_ONCE)
+        self.slots = asyncio.Semaphore(_CONCURRENT_MAX)
 
-    async def run(self, asked: Asked) -> dict[str, object]:
+    async def run(self, request: CommandRequest) -> dict[str, object]:
         """Return a command's exit code and output; it is killed after LIMIT_S."""
-        more = ("--lab", self.lab, "--lang", asked.lang, "--yes")
-        words = python("-m", "labctl", *asked.words, *more)
-        async with self.free:
+        options = ("--lab", self.lab, "--lang", request.lang, "--yes")
+        argv = python("-m", "labctl", *request.args, *options)
+        async with self.slots:
             process = await asyncio.create_subprocess_exec(
-                *words,
+                *argv,
                 stdin=asyncio.subprocess.DEVNULL,
                 stdout=asyncio.subprocess.PIPE,
                 stderr=asyncio.subprocess.STDOUT,
@@ -79,5 +78,5 @@ class Commands:
                     process.kill()
                     await process.wait()
                 raise
-        printed = output.decode("utf-8", "replace").rstrip()[:_SHOWN]
-        return {"code": process.returncode, "said": printed}
+        shown_output = output.decode("utf-8", "replace").rstrip()[:_OUTPUT_MAX]
+        return {"code": process.returncode, "said": shown_output}

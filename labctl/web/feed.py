@@ -1,8 +1,8 @@
-"""Everything that was published of a lab, as the page takes it, in bounded memory.
+"""A lab's events as timeline entries for the page, in bounded memory.
 
 Entries are numbered from 1 and kept in chunks.  The newest chunks are in memory,
-older ones in a temporary file.  A watcher holds nothing but the number of the last
-entry that it has, so a slow one costs nothing: when that entry is no longer in
+older ones in a temporary file.  A client keeps only the number of its last
+entry, so a slow one costs nothing: when that entry is no longer in
 memory, it is asked to load the page's window again.
 """
 
@@ -35,13 +35,13 @@ _ANY_BOOT = "BOOT"  # a placeholder in the file, which outlasts a boot
 
 
 class Chunk:
-    """Some entries in a row, and how everything was before them."""
+    """Consecutive entries, with the scene and cluster state before the first."""
 
-    def __init__(self, before: int, scene: str, world: ClusterState) -> None:
+    def __init__(self, before: int, scene: str, state: ClusterState) -> None:
         """`before` is the number of the last entry before it."""
         self.before = before
         self.scene = scene
-        self.world = world
+        self.state = state
         self.entries: list[str] = []
         self.records: list[Record] = []
 
@@ -52,7 +52,7 @@ class Chunk:
 
 
 class Feed:
-    """Takes records; gives entries, windows and pictures.  For one event loop."""
+    """Turns records into entries and views. Use it from one event loop only."""
 
     def __init__(
         self, name: str, voters: tuple[int, ...], observers: tuple[int, ...]
@@ -60,21 +60,21 @@ class Feed:
         self.name = name
         self.voters = voters
         self.observers = observers
-        self.boot = secrets.token_hex(4)  # numbers of another boot mean nothing here
-        world = initial_state(voters, observers)
-        self.entries = Entries(world, causes_max=_CAUSES)
-        self.chunks: deque[Chunk] = deque([Chunk(0, "{}", world)])
+        self.boot = secrets.token_hex(4)  # identifies this numbering of the entries
+        state = initial_state(voters, observers)
+        self.entries = Entries(state, causes_max=_CAUSES)
+        self.chunks: deque[Chunk] = deque([Chunk(0, "{}", state)])
         self.file = SpooledTemporaryFile(max_size=1 << 16)  # noqa: SIM115
-        self.places: list[tuple[int, int]] = []  # of older chunks: offset, bytes
+        self.archived: list[tuple[int, int]] = []  # of older chunks: offset, bytes
         self.waiting = ""  # what step mode holds back, as JSON
         self.over = False  # the lab is gone
         self.version = 0
-        self.news = asyncio.Event()
-        self.drawn: tuple[tuple[int, str], str] = ((0, ""), "")
+        self.updated = asyncio.Event()
+        self.diagram_cache: tuple[tuple[int, str], str] = ((0, ""), "")
 
     @property
     def sids(self) -> tuple[int, ...]:
-        """Who is drawn."""
+        """The ids of all nodes in the picture."""
         return self.voters + self.observers
 
     @property
@@ -82,50 +82,50 @@ class Feed:
         """The number of the newest entry."""
         return self.entries.number
 
-    def take(self, record: Record) -> None:
-        """Take the next record; for a new node every page is drawn again."""
+    def append(self, record: Record) -> None:
+        """Add the next record; a new node makes every page reload."""
         if isinstance(record.event, NodeAdded) and record.event.sid not in self.sids:
-            self._draw_too(record.event.sid)
+            self._add_node(record.event.sid)
         chunk = self.chunks[-1]
         if len(chunk.entries) == CHUNK:
-            scene = _dense(self.entries.frames.scene)
+            scene = _compact_json(self.entries.frames.scene)
             chunk = Chunk(self.newest, scene, self.entries.state)
             self.chunks.append(chunk)
-            self._put_away()
-        chunk.entries.append(_dense(self.entries.add(record)))
+            self._archive_old_chunks()
+        chunk.entries.append(_compact_json(self.entries.add(record)))
         chunk.records.append(record)
         self._notify()
 
-    def _draw_too(self, sid: int) -> None:
-        """Give a new node its place, also in the moments before it came."""
+    def _add_node(self, sid: int) -> None:
+        """Add a new node to the picture, including its earlier scenes."""
         self.observers += (sid,)
         self.boot = secrets.token_hex(4)
         for chunk in self.chunks:
-            if sid not in chunk.world.peers:
-                chunk.world = with_peer(chunk.world, NodeState(sid, voter=False))
+            if sid not in chunk.state.peers:
+                chunk.state = with_peer(chunk.state, NodeState(sid, voter=False))
 
     def fork(self) -> Self:
-        """Return a copy that goes on by itself; both append to the same file."""
-        twin = copy(self)
-        twin.boot = secrets.token_hex(4)
-        twin.entries = self.entries.fork()
-        twin.chunks = deque(_joined([chunk]) for chunk in self.chunks)
-        twin.places = [*self.places]
-        return twin
+        """Return an independent copy; both append to the same file."""
+        fork = copy(self)
+        fork.boot = secrets.token_hex(4)
+        fork.entries = self.entries.fork()
+        fork.chunks = deque(_merge_chunks([chunk]) for chunk in self.chunks)
+        fork.archived = [*self.archived]
+        return fork
 
     def close(self) -> None:
-        """Forget what is in the file."""
+        """Delete the file of archived chunks."""
         self.file.close()
 
     def set_waiting(self, waiting: Any) -> None:
-        """Take note of what step mode holds back."""
-        text = _dense(waiting)
+        """Record which messages step mode holds back."""
+        text = _compact_json(waiting)
         if text != self.waiting:
             self.waiting = text
             self._notify()
 
     def end(self) -> None:
-        """Take note that the lab is gone."""
+        """Mark the lab as removed."""
         self.over = True
         self._notify()
 
@@ -139,7 +139,7 @@ class Feed:
         return joined
 
     def view(self, name: str, query: dict[str, str], lang: str) -> str | None:
-        """Return what the page asks for by this name; None if there is no such view."""
+        """Return the named view as JSON; None if there is no such view."""
         if name == "window":
             return self.window(entry_number(query.get("before", "0")))
         if name == "diagram" and lang in LANGUAGES and self.newest:
@@ -147,69 +147,69 @@ class Feed:
         return self.rows() if name == "rows" else None
 
     def window(self, before: int = 0) -> str | None:
-        """Return the chunk that ends before this entry; 0: the newest, of some size."""
+        """Return the chunk that ends before this entry; with 0, the newest two."""
         if not before:
-            return _joined([*self.chunks][-2:]).text(self.boot)
+            return _merge_chunks([*self.chunks][-2:]).text(self.boot)
         index = (before - 2) // CHUNK
         if index < 0 or before - 1 > self.newest:
             return None
-        if index < len(self.places):
-            offset, size = self.places[index]
+        if index < len(self.archived):
+            offset, size = self.archived[index]
             self.file.seek(offset)
             return self.file.read(size).decode().replace(_ANY_BOOT, self.boot, 1)
-        return self.chunks[index - len(self.places)].text(self.boot)
+        return self.chunks[index - len(self.archived)].text(self.boot)
 
     def rows(self) -> str:
         """Return the rows of the log comparison."""
-        return _dense(rows(self.entries.rows))
+        return _compact_json(rows(self.entries.rows))
 
     def diagram(self, lang: str) -> str:
         """Return the space-time diagram of the newest entries."""
         key = (self.newest, lang)
-        if self.drawn[0] != key:
-            chunk = _joined([*self.chunks][-2:])
+        if self.diagram_cache[0] != key:
+            chunk = _merge_chunks([*self.chunks][-2:])
             run = Recording(
                 self.name,
                 tuple(chunk.records),
                 self.voters,
                 self.observers,
-                before=chunk.world,
+                before=chunk.state,
             )
-            made = diagram(layout(run, whole(run)), lang, chunk.before)
-            self.drawn = (key, _dense(made))
-        return self.drawn[1]
+            drawing = diagram(layout(run, whole(run)), lang, chunk.before)
+            self.diagram_cache = (key, _compact_json(drawing))
+        return self.diagram_cache[1]
 
-    def _put_away(self) -> None:
+    def _archive_old_chunks(self) -> None:
         while len(self.chunks) > IN_MEMORY:
             data = self.chunks.popleft().text(_ANY_BOOT).encode()
             offset = self.file.seek(0, 2)
             self.file.write(data)
-            self.places.append((offset, len(data)))
+            self.archived.append((offset, len(data)))
 
     def _notify(self) -> None:
         self.version += 1
-        self.news.set()
-        self.news = asyncio.Event()
+        self.updated.set()
+        self.updated = asyncio.Event()
 
     async def changed(self, seen: int) -> int:
-        """Wait until there is something after version `seen`; return the version."""
+        """Wait until the version differs from `seen`; return the new one."""
         while self.version == seen:
-            await self.news.wait()
+            await self.updated.wait()
         return self.version
 
 
-def entry_number(word: str) -> int:
-    """Return the number that a request names; -1 if it is not a number."""
-    return int(word) if word.isascii() and word.isdecimal() and len(word) < 12 else -1
+def entry_number(text: str) -> int:
+    """Parse an entry number from a request; -1 if it is invalid."""
+    return int(text) if text.isascii() and text.isdecimal() and len(text) < 12 else -1
 
 
-def _joined(chunks: list[Chunk]) -> Chunk:
-    joined = Chunk(chunks[0].before, chunks[0].scene, chunks[0].world)
+def _merge_chunks(chunks: list[Chunk]) -> Chunk:
+    joined = Chunk(chunks[0].before, chunks[0].scene, chunks[0].state)
     for chunk in chunks:
         joined.entries += chunk.entries
         joined.records += chunk.records
     return joined
 
 
-def _dense(value: Any) -> str:
+def _compact_json(value: Any) -> str:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))

@@ -1,4 +1,4 @@
-"""Who may ask: the right name, the right origin, the right token.
+"""Checks each request's Host, Origin and token.
 
 A page of some other site can send requests here, and, by pointing a name of its own at
 this machine (DNS rebinding), even read the answers.  So the Host must be an address
@@ -14,14 +14,14 @@ from pathlib import Path
 from urllib.parse import parse_qs
 
 from labctl.system.atomic import load_or_create_secret
-from labctl.web.http import Answer, HttpRequest, plain
+from labctl.web.http import HttpRequest, Response, text_response
 
 _PORT_DIGITS = 5
 FILE = "web-token"  # in the lab's folder: a link outlives a restart of `watch --web`
 
 
 class Guard:
-    """Decides for one server."""
+    """Accepts or rejects the requests to one server."""
 
     def __init__(self, token: str, port: int, *, exposed: bool) -> None:
         """`exposed`: the server listens beyond the loopback."""
@@ -34,28 +34,28 @@ class Guard:
         self.port = port
         self.cookie = f"quorumlab-{port}"  # cookies do not know ports
 
-    def refusal(self, request: HttpRequest) -> Answer | None:
-        """Return the answer that refuses this request; None if it may pass."""
+    def rejection(self, request: HttpRequest) -> Response | None:
+        """Return the error response for this request; None if it is allowed."""
         host = request.headers.get("host", "")
         origin = request.headers.get("origin", "")
         cookie = request.headers.get("cookie", "")
-        if not self._is_ours(host):
-            return plain(421, "Host is no name of this server")
-        own = f"http://{host}"
-        if origin and origin != own:
-            return plain(403, "Origin is another page")
+        if not self._is_own_host(host):
+            return text_response(421, "Host is no name of this server")
+        own_origin = f"http://{host}"
+        if origin and origin != own_origin:
+            return text_response(403, "Origin is another page")
         if request.method != "GET" and not origin:
-            return plain(403, "Origin is missing")
-        if not (self.brings_token(request) or self._has_cookie(cookie)):
-            return plain(403, "open the link that `labctl watch --web` printed")
+            return text_response(403, "Origin is missing")
+        if not (self.has_token_in_url(request) or self._has_cookie(cookie)):
+            return text_response(403, "open the link that `labctl watch --web` printed")
         return None
 
-    def brings_token(self, request: HttpRequest) -> bool:
-        """Return whether the address itself carries the token: the printed link."""
-        return self._same(target_parts(request.target)[1].get("token", ""))
+    def has_token_in_url(self, request: HttpRequest) -> bool:
+        """Return whether the query carries the token, as the printed link does."""
+        return self._matches_token(target_parts(request.target)[1].get("token", ""))
 
-    def _is_ours(self, host: str) -> bool:
-        name, port = _split(host.lower())
+    def _is_own_host(self, host: str) -> bool:
+        name, port = _split_host(host.lower())
         if port != self.port:
             return False
         if name == "localhost" or _is_address(name, loopback=not self.exposed):
@@ -67,14 +67,14 @@ class Guard:
             cookie = SimpleCookie(header).get(self.cookie)
         except CookieError:
             return False
-        return cookie is not None and self._same(cookie.value)
+        return cookie is not None and self._matches_token(cookie.value)
 
-    def _same(self, token: str) -> bool:
+    def _matches_token(self, token: str) -> bool:
         return bool(token) and hmac.compare_digest(token.encode(), self.token.encode())
 
 
-def token_of(folder: Path) -> str:
-    """Return the token of the page of the lab in this folder."""
+def lab_token(folder: Path) -> str:
+    """Return the access token for this lab's page, creating it if needed."""
     return load_or_create_secret(folder / FILE)
 
 
@@ -84,7 +84,7 @@ def target_parts(target: str) -> tuple[str, dict[str, str]]:
     return path, {name: values[-1] for name, values in parse_qs(query).items()}
 
 
-def _split(host: str) -> tuple[str, int]:
+def _split_host(host: str) -> tuple[str, int]:
     """Return name and port; a missing port is 80, an invalid one 0."""
     if host.startswith("["):
         name, _, rest = host[1:].partition("]")
@@ -93,8 +93,8 @@ def _split(host: str) -> tuple[str, int]:
         name, _, port = host.partition(":")
     if not port:
         return name, 80
-    known = port.isascii() and port.isdecimal() and len(port) <= _PORT_DIGITS
-    return name, int(port) if known else 0
+    valid = port.isascii() and port.isdecimal() and len(port) <= _PORT_DIGITS
+    return name, int(port) if valid else 0
 
 
 def _is_address(name: str, *, loopback: bool) -> bool:

@@ -1,7 +1,7 @@
-"""HTTP for browsers that may be slow, many, or hostile: h11 on asyncio, with limits.
+"""A small HTTP server (h11 on asyncio) with limits on size, time and connections.
 
 h11 parses for the AdminServer already; starlette and uvicorn would bring five packages
-and no limit on how long a caller may take to send its headers.
+and no limit on how long a client may take to send its headers.
 """
 
 import asyncio
@@ -14,8 +14,8 @@ import h11
 
 HEADERS_MAX = 1 << 14  # bytes
 BODY_MAX = 1 << 12
-REQUEST_S = 10.0  # to send a whole request, or the next one
-DRAIN_S = 30.0  # to take in what was written
+REQUEST_TIMEOUT_S = 10.0  # to send a whole request, or the next one
+DRAIN_TIMEOUT_S = 30.0  # for the client to read what was written
 CONNECTIONS_MAX = 300
 _WRITE_AHEAD = 1 << 16  # bytes that wait for a slow reader
 
@@ -31,24 +31,24 @@ class HttpRequest(NamedTuple):
     body: bytes
 
 
-class Answer(NamedTuple):
-    """A whole answer."""
+class Response(NamedTuple):
+    """A complete response."""
 
     status: int
-    kind: str
+    content_type: str
     body: bytes
-    more: Headers = ()
+    headers: Headers = ()
 
 
 class Stream(NamedTuple):
-    """An answer that goes on: server-sent events."""
+    """A streaming response of server-sent events."""
 
     parts: AsyncIterator[bytes]
 
 
-Respond = Callable[[HttpRequest], Awaitable[Answer | Stream]]
+Handler = Callable[[HttpRequest], Awaitable[Response | Stream]]
 
-_ALWAYS = (
+_COMMON_HEADERS = (
     ("Cache-Control", "no-store"),
     ("X-Content-Type-Options", "nosniff"),
     ("Referrer-Policy", "no-referrer"),
@@ -58,9 +58,9 @@ _ALWAYS = (
 
 
 class HttpServer:
-    """Listens, and hands whole requests to `respond`."""
+    """Accepts connections and passes complete requests to `respond`."""
 
-    def __init__(self, respond: Respond) -> None:
+    def __init__(self, respond: Handler) -> None:
         self.respond = respond
         self.server: asyncio.Server | None = None
         self.idle: dict[asyncio.StreamWriter, None] = {}  # the oldest first
@@ -70,11 +70,11 @@ class HttpServer:
     async def listen(self, host: str, port: int) -> None:
         """Listen; OSError if the port is taken."""
         self.server = await asyncio.start_server(
-            self._connected, host, port, limit=HEADERS_MAX
+            self._handle_connection, host, port, limit=HEADERS_MAX
         )
 
     async def close(self) -> None:
-        """Stop listening and end what is open."""
+        """Stop listening and close all connections."""
         if self.server is not None:
             self.server.close()
         for writer in self.open:
@@ -84,7 +84,7 @@ class HttpServer:
             task.cancel()
         await asyncio.gather(*tasks)
 
-    async def _connected(
+    async def _handle_connection(
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
     ) -> None:
         if not self._make_room():
@@ -98,15 +98,18 @@ class HttpServer:
         try:
             await self._serve(connection)
         except (OSError, TimeoutError, h11.ProtocolError, asyncio.CancelledError):
-            pass  # the caller has gone or is too slow, or the server closes
+            pass  # the client has left or is too slow, or the server is closing
         finally:
             self.tasks.discard(task)
             self.open.discard(writer)
             self.idle.pop(writer, None)
-            writer.transport.abort() if connection.broken else writer.close()
+            if connection.broken:
+                writer.transport.abort()
+            else:
+                writer.close()
 
     def _make_room(self) -> bool:
-        """Whether one more fits; the longest idle connection is closed for it."""
+        """Close the oldest idle connection if needed; False if none can be closed."""
         if len(self.open) < CONNECTIONS_MAX:
             return True
         if not self.idle:
@@ -120,25 +123,25 @@ class HttpServer:
     async def _serve(self, connection: "Connection") -> None:
         while True:
             self.idle[connection.writer] = None
-            async with asyncio.timeout(REQUEST_S):
+            async with asyncio.timeout(REQUEST_TIMEOUT_S):
                 request = await connection.request()
             self.idle.pop(connection.writer, None)
             if request is None:
                 return
-            if isinstance(request, Answer):  # it could not be understood
+            if isinstance(request, Response):  # it could not be understood
                 await connection.send(request, close=True)
                 return
-            answer = await self.respond(request)
-            if isinstance(answer, Stream):
-                await connection.stream(answer)
+            response = await self.respond(request)
+            if isinstance(response, Stream):
+                await connection.stream(response)
                 return
-            await connection.send(answer)
-            if not connection.again():
+            await connection.send(response)
+            if not connection.prepare_next_request():
                 return
 
 
 class Connection:
-    """One connection: requests come in whole, answers go out whole or in parts."""
+    """Reads requests from one client and writes the responses."""
 
     def __init__(
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
@@ -148,15 +151,15 @@ class Connection:
         self.http = h11.Connection(h11.SERVER, max_incomplete_event_size=HEADERS_MAX)
         self.broken = False
 
-    async def request(self) -> HttpRequest | Answer | None:
+    async def request(self) -> HttpRequest | Response | None:
         """Return the next request, an error for a malformed one, or None at the end."""
         try:
             return await self._request()
         except h11.RemoteProtocolError as error:
             status = error.error_status_hint
-            return plain(status, HTTPStatus(status).phrase)
+            return text_response(status, HTTPStatus(status).phrase)
 
-    async def _request(self) -> HttpRequest | Answer | None:
+    async def _request(self) -> HttpRequest | Response | None:
         head: h11.Request | None = None
         body = b""
         while True:
@@ -168,72 +171,76 @@ class Connection:
             elif isinstance(event, h11.Data):
                 body += event.data
                 if len(body) > BODY_MAX:
-                    return plain(413, "commands are short")
+                    return text_response(413, "commands are short")
             elif isinstance(event, h11.EndOfMessage) and head is not None:
-                names = {n.decode(): v.decode("latin-1") for n, v in head.headers}
+                headers = {n.decode(): v.decode("latin-1") for n, v in head.headers}
                 target = head.target.decode("latin-1")
-                return HttpRequest(head.method.decode(), target, names, body)
+                return HttpRequest(head.method.decode(), target, headers, body)
             else:
                 return None
 
-    async def send(self, answer: Answer, *, close: bool = False) -> None:
-        """Send a whole answer."""
+    async def send(self, response: Response, *, close: bool = False) -> None:
+        """Send a complete response."""
         headers = [
-            ("Content-Type", answer.kind),
-            ("Content-Length", str(len(answer.body))),
-            *_ALWAYS,
-            *answer.more,
+            ("Content-Type", response.content_type),
+            ("Content-Length", str(len(response.body))),
+            *_COMMON_HEADERS,
+            *response.headers,
         ]
         if close or self.http.our_state is h11.MUST_CLOSE:
             headers.append(("Connection", "close"))
-        await self._write(h11.Response(status_code=answer.status, headers=headers))
-        for at in range(0, len(answer.body), _WRITE_AHEAD):  # DRAIN_S for each part
-            await self._write(h11.Data(data=answer.body[at : at + _WRITE_AHEAD]))
+        await self._write(h11.Response(status_code=response.status, headers=headers))
+        for offset in range(
+            0, len(response.body), _WRITE_AHEAD
+        ):  # DRAIN_S for each part
+            await self._write(
+                h11.Data(data=response.body[offset : offset + _WRITE_AHEAD])
+            )
         await self._write(h11.EndOfMessage())
 
     async def stream(self, stream: Stream) -> None:
-        """Send parts until there are no more, or the reader is gone.
+        """Send parts until there are no more, or the client disconnects.
 
-        A whole answer ends with a mark: without it a browser takes the connection for
-        broken, and may drop what came last.
+        Without the final chunk, a browser treats the connection as broken and may drop
+        the last events.
         """
         headers = [
             ("Content-Type", "text/event-stream"),
             ("Connection", "close"),
-            *_ALWAYS,
+            *_COMMON_HEADERS,
         ]
         await self._write(h11.Response(status_code=200, headers=headers))
-        gone = asyncio.create_task(self._gone())
+        disconnected = asyncio.create_task(self._wait_for_disconnect())
         self.broken = True
         try:
             async for part in stream.parts:
-                if gone.done():
+                if disconnected.done():
                     return
                 await self._write(h11.Data(data=part))
             await self._write(h11.EndOfMessage())
             self.broken = False
         finally:
-            gone.cancel()
+            disconnected.cancel()
 
-    def again(self) -> bool:
-        """Make ready for another request; False if this connection ends."""
+    def prepare_next_request(self) -> bool:
+        """Prepare for another request; False if the connection must close."""
         if self.http.our_state is not h11.DONE or self.http.their_state is not h11.DONE:
             return False
         self.http.start_next_cycle()
         return True
 
-    async def _gone(self) -> None:
-        """Return when the reader has closed; anything it sends is ignored."""
+    async def _wait_for_disconnect(self) -> None:
+        """Return when the client disconnects; anything it sends is ignored."""
         with suppress(OSError):
             while await self.reader.read(1 << 12):
                 pass
 
     async def _write(self, event: h11.Event) -> None:
         self.writer.write(self.http.send(event) or b"")
-        async with asyncio.timeout(DRAIN_S):
+        async with asyncio.timeout(DRAIN_TIMEOUT_S):
             await self.writer.drain()
 
 
-def plain(status: int, words: str) -> Answer:
-    """Return an answer of one line."""
-    return Answer(status, "text/plain; charset=utf-8", f"{words}\n".encode())
+def text_response(status: int, message: str) -> Response:
+    """Return a one-line plain text response."""
+    return Response(status, "text/plain; charset=utf-8", f"{message}\n".encode())

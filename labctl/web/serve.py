@@ -22,22 +22,22 @@ from labctl.faults import stepping
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN
 from labctl.system import clock
-from labctl.web.commands import Commands
+from labctl.web.commands import CommandRunner
 from labctl.web.feed import Feed
-from labctl.web.guard import Guard, token_of
+from labctl.web.guard import Guard, lab_token
 from labctl.web.http import HttpServer
 from labctl.web.site import Site
 from node.events import Record
 
 PORT = 8180
-_TRIED = 20  # ports after it, if none was asked for
-_LIVES_S = 0.5  # between checks for a process that exited by itself
-_WAITING_S = 0.3  # between two looks at what step mode holds back
-_FAREWELL_S = 10.0  # for a page that is slow to take in the last events
+_PORTS_TRIED = 20  # ports after it, if none was asked for
+_PROCESS_POLL_S = 0.5  # between checks for a process that exited by itself
+_STEP_POLL_S = 0.3  # between polls of the messages that step mode holds back
+_FAREWELL_S = 10.0  # for a page that is slow to read the last events
 
 
 class Address(NamedTuple):
-    """Where to listen, and who may do what."""
+    """The host and port to listen on, and whether the page is read-only."""
 
     host: str
     port: int  # 0: the first one free from PORT on
@@ -55,12 +55,12 @@ class Address(NamedTuple):
 
     def link(self, port: int) -> str:
         """Return the URL under which a browser finds this port."""
-        host = reachable() if self.host in ("0.0.0.0", "::") else self.host
+        host = local_address() if self.host in ("0.0.0.0", "::") else self.host
         return f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
 
 
 def serve(lab: OpenLab, address: Address) -> None:
-    """Serve the page until the lab is gone or somebody interrupts."""
+    """Serve the page until the lab is removed or the user interrupts."""
     asyncio.run(_serve(lab, address))
 
 
@@ -69,22 +69,22 @@ async def _serve(lab: OpenLab, address: Address) -> None:
     loop = asyncio.get_running_loop()
     feed = Feed(topology.lab, topology.voters, topology.observers)
 
-    def take(record: Record) -> None:
-        loop.call_soon_threadsafe(feed.take, record)
+    def on_record(record: Record) -> None:
+        loop.call_soon_threadsafe(feed.append, record)
 
-    commands = None if address.read_only else Commands(topology.lab)
-    guard = Guard(token_of(lab.folder), address.port, exposed=address.exposed)
+    commands = None if address.read_only else CommandRunner(topology.lab)
+    guard = Guard(lab_token(lab.folder), address.port, exposed=address.exposed)
     site = Site(feed, guard, lab.console.page_lang, commands)
     server = HttpServer(site.respond)
     guard.use_port(await listen(server, address))
-    _say_link(lab, address, guard)
-    # After hours, the past takes seconds to read; whoever follows the link waits.
-    stream = LabStream(lab, take, lambda: loop.call_soon_threadsafe(feed.end))
+    _print_link(lab, address, guard)
+    # After hours, the history takes seconds to read; early requests wait.
+    stream = LabStream(lab, on_record, lambda: loop.call_soon_threadsafe(feed.end))
     for record in stream.past.records:
-        feed.take(record)
+        feed.append(record)
     stream.thread.start()
     try:
-        await _until_over(lab, feed, site)
+        await _serve_until_lab_ends(lab, feed, site)
     finally:
         stream.stop()
         await server.close()
@@ -93,7 +93,7 @@ async def _serve(lab: OpenLab, address: Address) -> None:
 
 async def listen(server: HttpServer, address: Address) -> int:
     """Listen; return the port."""
-    ports = [address.port] if address.port else range(PORT, PORT + _TRIED + 1)
+    ports = [address.port] if address.port else range(PORT, PORT + _PORTS_TRIED + 1)
     for port in ports:
         try:
             await server.listen(address.host, port)
@@ -111,7 +111,7 @@ async def listen(server: HttpServer, address: Address) -> int:
     return port
 
 
-def _say_link(lab: OpenLab, address: Address, guard: Guard) -> None:
+def _print_link(lab: OpenLab, address: Address, guard: Guard) -> None:
     link = f"{address.link(guard.port)}/?token={guard.token}"
     lab.console.print(Text("web.link", {"link": link}))
     if address.read_only:
@@ -122,8 +122,8 @@ def _say_link(lab: OpenLab, address: Address, guard: Guard) -> None:
     lab.console.pipe.flush()
 
 
-def reachable() -> str:
-    """Return the address by which others find this machine; nothing is sent."""
+def local_address() -> str:
+    """Return this machine's address on its network, without sending a packet."""
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:
         try:
             probe.connect(("192.0.2.1", 9))
@@ -132,12 +132,12 @@ def reachable() -> str:
             return socket.gethostname()
 
 
-async def _until_over(lab: OpenLab, feed: Feed, site: Site) -> None:
-    """Poll what step mode holds back, as long as somebody watches."""
+async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
+    """Run until the lab ends; poll step mode while a page is connected."""
     while not feed.over:
-        await asyncio.sleep(_WAITING_S)
+        await asyncio.sleep(_STEP_POLL_S)
         if site.watchers and stepping.is_step_mode(lab):
-            feed.set_waiting(await asyncio.to_thread(held, lab))
+            feed.set_waiting(await asyncio.to_thread(step_mode_status, lab))
         elif feed.waiting:
             feed.set_waiting({"stepping": False, "messages": []})
     lab.console.print(Text("watch.over", {"lab": lab.topology.lab}))
@@ -146,7 +146,7 @@ async def _until_over(lab: OpenLab, feed: Feed, site: Site) -> None:
             await site.unwatched.wait()  # every page learns that the lab is gone
 
 
-def held(lab: OpenLab) -> dict[str, object]:
+def step_mode_status(lab: OpenLab) -> dict[str, object]:
     """Return the messages that step mode holds back."""
     try:
         queues = stepping.held_messages(lab)
@@ -160,45 +160,48 @@ def held(lab: OpenLab) -> dict[str, object]:
 
 
 class LabStream:
-    """Follows the lab in a thread of its own, which waits for no reader."""
+    """Reads the lab's events in a background thread that never waits for a page."""
 
     def __init__(
-        self, lab: OpenLab, take: Callable[[Record], None], over: Callable[[], object]
+        self,
+        lab: OpenLab,
+        on_record: Callable[[Record], None],
+        on_end: Callable[[], object],
     ) -> None:
-        """Keep what is published from now on; `past` is what was before."""
+        """Pass new records to `on_record`; `past` holds the earlier ones."""
         self.lab = lab
-        self.over = over
-        self.past, self.follower = follow(lab, Hooks(on_record=take), brief=False)
+        self.on_end = on_end
+        self.past, self.monitor = follow(lab, Hooks(on_record=on_record), brief=False)
         self.stopped = Event()
         self.thread = Thread(target=self._run, daemon=True)
-        self.next_look = 0.0
+        self.next_check = 0.0
         self.missed: frozenset[int] = frozenset()
 
     def stop(self) -> None:
-        """End the thread."""
+        """Stop the thread."""
         self.stopped.set()
         self.thread.join()
-        self.follower.close()
+        self.monitor.close()
 
     def _run(self) -> None:
         try:
             with suppress(LabError):  # the lab was taken down
-                self.follower.until(self._done, float("inf"))
+                self.monitor.until(self._done, float("inf"))
         finally:
-            self.over()
+            self.on_end()
 
-    def _done(self, world: ClusterState) -> bool:
-        if time.monotonic() >= self.next_look:
-            self.next_look = time.monotonic() + _LIVES_S
-            self._look(world)
+    def _done(self, state: ClusterState) -> bool:
+        if time.monotonic() >= self.next_check:
+            self.next_check = time.monotonic() + _PROCESS_POLL_S
+            self._detect_exited_nodes(state)
         gone = not (self.lab.folder / "lab.json").exists()
         return gone or self.stopped.is_set()
 
-    def _look(self, world: ClusterState) -> None:
-        """Notice a process that ended by itself; a verb would have recorded it."""
+    def _detect_exited_nodes(self, state: ClusterState) -> None:
+        """Record nodes that exited by themselves, which no command reports."""
         missed = frozenset(
             sid
-            for sid, peer in world.peers.items()
+            for sid, peer in state.peers.items()
             if peer.up and self.lab.condition(sid) == DOWN
         )
         for sid in missed & self.missed:
@@ -206,8 +209,8 @@ class LabStream:
             event = NodeEnded(sid, "died")
             name = f"{LAB}.seen.{sid}.{now_ms:.0f}"
             lab = self.lab.topology.lab
-            self.follower.hooks.on_record(
+            self.monitor.hooks.on_record(
                 Record(name, lab, LAB, "seen", 0, now_ms, (), "", event)
             )
-            self.follower.mark_down(sid)
+            self.monitor.mark_down(sid)
         self.missed = missed

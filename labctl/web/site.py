@@ -1,4 +1,4 @@
-"""The page and what it asks for: its window, its events, its pictures, its commands."""
+"""The live page's routes: the page, its event stream, its views and its commands."""
 
 import asyncio
 import json
@@ -7,23 +7,23 @@ from collections.abc import AsyncIterator
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text, text
 from labctl.pictures.page import page
-from labctl.web.commands import Commands, asked
+from labctl.web.commands import CommandRunner, parse_request
 from labctl.web.feed import Feed, entry_number
 from labctl.web.guard import Guard, target_parts
-from labctl.web.http import Answer, HttpRequest, Stream, plain
+from labctl.web.http import HttpRequest, Response, Stream, text_response
 
-GATHER_S = 0.05  # what comes within that goes out together
-BEAT_S = 15.0  # a sign of life, so that a reader who has gone is noticed
-_BATCH = 200  # entries in one event
+GATHER_S = 0.05  # entries within this time are sent together
+BEAT_S = 15.0  # between heartbeats, which detect a disconnected client
+_ENTRIES_PER_EVENT = 200  # entries in one event
 
 
 class Site:
-    """Answers the requests of one lab's page."""
+    """Handles the requests of one lab's page."""
 
     def __init__(
-        self, feed: Feed, guard: Guard, lang: str, commands: Commands | None
+        self, feed: Feed, guard: Guard, lang: str, commands: CommandRunner | None
     ) -> None:
-        """Serve this feed; `commands` is None when watching is all that is allowed."""
+        """Serve this feed; `commands` is None for a read-only page."""
         self.feed = feed
         self.guard = guard
         self.lang = lang
@@ -32,32 +32,32 @@ class Site:
         self.unwatched = asyncio.Event()
         self.unwatched.set()
 
-    async def respond(self, request: HttpRequest) -> Answer | Stream:
-        """Return the answer to one request."""
-        if refused := self.guard.refusal(request):
-            return refused
+    async def respond(self, request: HttpRequest) -> Response | Stream:
+        """Return the response to one request."""
+        if rejection := self.guard.rejection(request):
+            return rejection
         path, query = target_parts(request.target)
         if request.method == "POST" and path == "/do":
-            return await self._do(request.body)
+            return await self._run_command(request.body)
         if request.method != "GET":
-            return plain(405, "GET, or POST /do")
-        if path == "/" and self.guard.brings_token(request):
+            return text_response(405, "GET, or POST /do")
+        if path == "/" and self.guard.has_token_in_url(request):
             cookie = f"{self.guard.cookie}={self.guard.token}"
             cookie += "; Path=/; HttpOnly; SameSite=Lax"
-            more = [("Location", "/"), ("Set-Cookie", cookie)]
-            return Answer(303, "text/plain", b"", more)
+            headers = [("Location", "/"), ("Set-Cookie", cookie)]
+            return Response(303, "text/plain", b"", headers)
         if path == "/events":
             after = request.headers.get("last-event-id") or query.get("after", "")
             return Stream(self._events(after))
         return self._get(path, query)
 
-    def _get(self, path: str, query: dict[str, str]) -> Answer:
+    def _get(self, path: str, query: dict[str, str]) -> Response:
         if path == "/":
-            return Answer(200, "text/html; charset=utf-8", self._page().encode())
+            return Response(200, "text/html; charset=utf-8", self._page().encode())
         view = self.feed.view(path[1:], query, query.get("lang", self.lang))
         if view is None:
-            return plain(404, "not found")
-        return Answer(200, "application/json", view.encode())
+            return text_response(404, "not found")
+        return Response(200, "application/json", view.encode())
 
     def _page(self) -> str:
         feed = self.feed
@@ -73,46 +73,48 @@ class Site:
         }
         return page("live", document, title)
 
-    async def _do(self, body: bytes) -> Answer:
+    async def _run_command(self, body: bytes) -> Response:
         if self.commands is None:
-            return plain(403, "this page only watches")
-        command = asked(body)
+            return text_response(403, "this page only watches")
+        command = parse_request(body)
         if command is None:
-            return plain(400, "no command that a page may give")
+            return text_response(400, "no command that a page may give")
         try:
-            done = await self.commands.run(command)
+            result = await self.commands.run(command)
         except TimeoutError:
-            return plain(504, "it took too long")
-        return Answer(200, "application/json", json.dumps(done).encode())
+            return text_response(504, "it took too long")
+        return Response(200, "application/json", json.dumps(result).encode())
 
     async def _events(self, after: str) -> AsyncIterator[bytes]:
-        """Yield what comes after an entry, as server-sent events, until the end."""
+        """Stream the entries after `after` as server-sent events."""
         feed = self.feed
         boot, _, number = after.partition("-")
-        at = entry_number(number)
-        seen = -1
+        position = entry_number(number)
+        version = -1
         waiting = ""
         self.watchers += 1
         self.unwatched.clear()
         try:
             while True:
-                entries = feed.since(at) if boot == feed.boot else None
+                entries = feed.since(position) if boot == feed.boot else None
                 if entries is None:
-                    yield _event("reload", "{}")
+                    yield _server_sent_event("reload", "{}")
                     return
-                for first in range(0, len(entries), _BATCH):
-                    part = entries[first : first + _BATCH]
-                    at += len(part)
-                    yield _event("", f"[{','.join(part)}]", f"{feed.boot}-{at}")
+                for first in range(0, len(entries), _ENTRIES_PER_EVENT):
+                    part = entries[first : first + _ENTRIES_PER_EVENT]
+                    position += len(part)
+                    yield _server_sent_event(
+                        "", f"[{','.join(part)}]", f"{feed.boot}-{position}"
+                    )
                 if feed.waiting != waiting:
                     waiting = feed.waiting
-                    yield _event("waiting", waiting)
+                    yield _server_sent_event("waiting", waiting)
                 if feed.over:
-                    yield _event("over", "{}")
+                    yield _server_sent_event("over", "{}")
                     return
                 try:
                     async with asyncio.timeout(BEAT_S):
-                        seen = await feed.changed(seen)
+                        version = await feed.changed(version)
                 except TimeoutError:
                     yield b":\n\n"
                 await asyncio.sleep(GATHER_S)
@@ -122,7 +124,7 @@ class Site:
                 self.unwatched.set()
 
 
-def _event(name: str, data: str, id_: str = "") -> bytes:
+def _server_sent_event(name: str, data: str, id_: str = "") -> bytes:
     lines = [f"event: {name}\n"] if name else []
     lines += [f"id: {id_}\n"] if id_ else []
     return "".join((*lines, f"data: {data}\n\n")).encode()

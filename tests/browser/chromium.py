@@ -83,16 +83,6 @@ class Page(Browser):
         self.complaints.clear()
         self.requests.clear()
 
-    def download_to(self, folder: Path) -> None:
-        """Save downloads to this directory without prompting."""
-        self.downloads = folder
-        place = str(folder)
-        self.ask("Browser.setDownloadBehavior", behavior="allow", downloadPath=place)
-
-    def reopen(self) -> None:
-        super().reopen()
-        self.download_to(self.downloads)  # the setting ends with its tab
-
     def evaluate(self, expression: str) -> Any:
         """Return the value of a script; DevTools is faster at it than WebDriver."""
         answer = self.ask(

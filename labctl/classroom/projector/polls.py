@@ -17,7 +17,7 @@ import segno
 
 from labctl.classroom.projector.slides import OTHER, Part, catalog_html, deck, page
 from labctl.system.atomic import write_atomically
-from labctl.web.http import Answer, HttpRequest, plain
+from labctl.web.http import HttpRequest, Response, text_response
 
 PHONES_MAX = 2000
 
@@ -51,24 +51,24 @@ class Polls:
             saved = json.loads(file.read_text(encoding="utf-8"))
             self.votes = {poll: dict(votes) for poll, votes in saved.items()}
 
-    async def respond(self, request: HttpRequest) -> Answer:
+    async def respond(self, request: HttpRequest) -> Response:
         """Handle a request from a phone or from the presenter's page."""
         path = request.target.partition("?")[0][1:]
         presenter = secrets.compare_digest(path.encode(), self.secret.encode())
         if path and not presenter:
-            return plain(404, "not found")
+            return text_response(404, "not found")
         if request.method == "POST":
             form = dict(parse_qsl(request.body.decode(errors="replace")))
             state = (
                 self._presenter_state(form) if presenter else self._phone_state(form)
             )
-            return Answer(200, "application/json", json.dumps(state).encode())
+            return Response(200, "application/json", json.dumps(state).encode())
         html = (
             deck(self.parts, self.lang, self._invitation())
             if presenter
             else page("phone.html", self.lang)
         )
-        return Answer(200, "text/html; charset=utf-8", html.encode())
+        return Response(200, "text/html; charset=utf-8", html.encode())
 
     def _invitation(self) -> str:
         if not self.link:

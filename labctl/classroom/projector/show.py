@@ -15,7 +15,7 @@ from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.web.http import HttpServer
-from labctl.web.serve import Address, listen, reachable
+from labctl.web.serve import Address, listen, local_address
 
 
 class Show(NamedTuple):
@@ -65,7 +65,7 @@ def serve(show: Show, host: str, port: int, console: Console, *, again: bool) ->
 async def _serve(polls: Polls, address: Address, console: Console) -> None:
     server = HttpServer(polls.respond)
     port = await listen(server, address)
-    host = reachable() if address.host in ("0.0.0.0", "::") else address.host
+    host = local_address() if address.host in ("0.0.0.0", "::") else address.host
     link = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
     polls.link = link if address.exposed else ""
     console.print(Text("slides.link", {"link": f"{link}/{polls.secret}"}))

@@ -37,7 +37,11 @@ async function loadInterpreter(files, snapshot) {
   const [{ loadPyodide }, engine] = await Promise.all([module("pyodide.mjs"), module("pyodide.asm.mjs")]);
   const python = await loadPyodide({
     indexURL: "file:///runtime/",
-    createPyodideModule: engine.default,
+    createPyodideModule: async (/** @type {object} */ settings) => {
+      const instance = await engine.default(settings);
+      if (snapshot) instance._malloc(snapshot.byteLength); // grows the memory, which the snapshot then overwrites
+      return instance;
+    },
     env: { HOME: "/lab", USER: "student", PYTHONHASHSEED: "0", LABCTL_EXERCISES: "/app/exercises" },
     // Pyodide calls these two experimental; its version is pinned.
     _makeSnapshot: !snapshot,

@@ -43,7 +43,7 @@ def test_the_solution_meets_no_dead_end(name):
     with Sandbox() as box:
         game = Game(name, box)
         for line in library.find(name).steps[0].solve:
-            game.play(words_of(line, {})[1:], "en")
+            game.play(split_command(line, {})[1:], "en")
             assert not game.status()["deadEnd"], line
 
 

@@ -121,11 +121,11 @@ def test_no_picture_shows_a_commit_above_its_proposal(name: str) -> None:
 def check_pictures(run: Recording) -> None:
     """PROPOSAL, ACK, COMMIT: in this order from top to bottom, in every format."""
     drawn = layout(run, whole(run)).arrows
-    assert all(one.y2 > one.y1 for one in drawn if one.arrow.got)
+    assert all(one.y2 > one.y1 for one in drawn if one.arrow.received)
     proposed: dict[tuple[int, str], int] = {}
     for one in sorted(drawn, key=lambda one: (one.y2, one.y1)):
         kind, _, label = one.arrow.label.partition(" ")
-        if kind == "PROPOSAL" and one.arrow.got:
+        if kind == "PROPOSAL" and one.arrow.received:
             proposed.setdefault((one.arrow.target, label), one.y2)
         elif kind == "COMMIT":
             assert proposed.get((one.arrow.target, label), 0) <= one.y2

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from labctl.pictures.spacetime import layout, whole
-from labctl.pictures.svg import svg, words
+from labctl.pictures.svg import place_labels, svg
 from tests.unit.pictures.generated import seeded_run
 
 SEEDS, TOGETHER = 200, 20
@@ -23,7 +23,7 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     for seed in range(first, first + TOGETHER):
         run = seeded_run(seed, EVENTS)
         drawn = layout(run, whole(run))
-        found = words(drawn, "zh" if seed % 2 else "en")
+        found = place_labels(drawn, "zh" if seed % 2 else "en")
         labels = [
             label for label in (*found.arrows, *found.marks, *found.bands) if label.text
         ]
@@ -32,7 +32,7 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
             for other in labels[at + 1 :]:
                 if other.box.top >= one.box.bottom:
                     break
-                assert not one.box.meets(other.box), (seed, one, other)
+                assert not one.box.overlaps(other.box), (seed, one, other)
         arrows += len(found.arrows)
         named += sum(bool(label.text) for label in found.arrows)
     assert named > 0.8 * arrows, "a picture without words says nothing"

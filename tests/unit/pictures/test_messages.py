@@ -48,4 +48,4 @@ def test_arrows_are_delivered_regardless_of_event_publication_order(
             found.update(messages.update(at, record, world))
     first = [arrow for arrow in found.values() if show(make_zxid(1, 1)) in arrow.label]
     assert {(one.kind, one.target) for one in first} >= {("PROPOSAL", 1), ("COMMIT", 1)}
-    assert [one for one in first if not one.got] == []
+    assert [one for one in first if not one.received] == []

@@ -36,7 +36,7 @@ def test_delivered_arrows_point_downward_between_different_nodes(
     for found in drawn:
         assert found.arrow.source != found.arrow.target
         assert len(found.arrow.label) <= 48
-        if found.arrow.got:
+        if found.arrow.received:
             assert found.y2 > found.y1
 
 

@@ -99,7 +99,7 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
     do(tab, "start down")
     ask(other, "follow", **ask(tab, "link"))
     other.feed.boot = tab.feed.boot
-    assert tab.feed.places
+    assert tab.feed.archived
     assert tab.feed.rows() == other.feed.rows()
     for before in range(0, other.feed.newest, 20):
         assert tab.feed.window(before) == other.feed.window(before)

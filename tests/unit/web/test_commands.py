@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.web.commands import asked, is_allowed
+from labctl.web.commands import is_allowed, parse_request
 
 
 @pytest.mark.parametrize(
@@ -63,10 +63,10 @@ def test_client_command_may_not_contain_options_or_several_lines(
     [b"", b"[]", b"{}", b'{"words": "go", "lang": "en"}', b'{"words": [1], "lang":""}'],
 )
 def test_malformed_command_body_is_rejected(body: bytes) -> None:
-    assert asked(body) is None
+    assert parse_request(body) is None
 
 
 def test_command_body_is_parsed() -> None:
-    found = asked(b'{"words": ["kill", "2"], "lang": "zh"}')
+    found = parse_request(b'{"words": ["kill", "2"], "lang": "zh"}')
     assert found is not None
     assert found == (("kill", "2"), "zh")

@@ -16,7 +16,7 @@ def feed_with_events(events: int) -> Feed:
     run = big_run(3, events)
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
-        feed.take(record)
+        feed.append(record)
     return feed
 
 
@@ -24,7 +24,7 @@ def test_live_feed_has_the_same_entries_as_the_export() -> None:
     run = load(RUNS / "pictures-snap.jsonl.gz")
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
-        feed.take(record)
+        feed.append(record)
     whole = Entries(initial_state(run.voters, run.observers))
     held = json.loads(json.dumps([whole.add(record) for record in run.records]))
     entries = feed.since(0)
@@ -67,7 +67,7 @@ def test_new_record_wakes_a_waiting_subscriber() -> None:
         seen = feed.version
         waits = asyncio.create_task(feed.changed(seen))
         await asyncio.sleep(0)
-        feed.take(run.records[0])
+        feed.append(run.records[0])
         await waits
         feed.close()
         return feed.since(0)
@@ -81,7 +81,7 @@ def test_added_node_is_drawn_and_forces_pages_to_reload() -> None:
     coming = (
         big_run(3, 10).records[-1]._replace(id="0.x.99", node=0, event=NodeAdded(9))
     )
-    feed.take(coming)
+    feed.append(coming)
     assert feed.sids[-1] == 9
     assert feed.boot != before
     assert "n9" in feed.diagram("en")

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from labctl.web.commands import Commands
+from labctl.web.commands import CommandRunner
 from labctl.web.feed import Feed
-from labctl.web.guard import FILE, Guard, token_of
+from labctl.web.guard import FILE, Guard, lab_token
 from labctl.web.http import CONNECTIONS_MAX, HttpRequest, HttpServer
 from labctl.web.site import Site
 from tests.unit.pictures.generated import big_run
@@ -58,10 +58,10 @@ async def serving(*, hands: bool = False) -> AsyncIterator[Served]:
     run = big_run(3, 300)
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
-        feed.take(record)
+        feed.append(record)
     guard = Guard(TOKEN, 0, exposed=False)
     server = HttpServer(
-        Site(feed, guard, "en", Commands("x") if hands else None).respond
+        Site(feed, guard, "en", CommandRunner("x") if hands else None).respond
     )
     await server.listen("127.0.0.1", 0)
     assert server.server is not None
@@ -241,7 +241,7 @@ def test_empty_token_never_authorizes() -> None:
     for target in ("/", "/?token="):
         headers = {"host": "localhost", "cookie": f"{nobody.cookie}="}
         asked = HttpRequest("GET", target, headers, b"")
-        assert nobody.refusal(asked) is not None
+        assert nobody.rejection(asked) is not None
 
 
 def test_token_is_created_once_and_atomically(
@@ -249,11 +249,11 @@ def test_token_is_created_once_and_atomically(
 ) -> None:
     monkeypatch.setattr(Path, "replace", interrupted)
     with pytest.raises(KeyboardInterrupt):
-        token_of(tmp_path)
+        lab_token(tmp_path)
     monkeypatch.undo()
-    made = token_of(tmp_path)
+    made = lab_token(tmp_path)
     assert len(made) == 32
-    assert token_of(tmp_path) == made
+    assert lab_token(tmp_path) == made
     assert (tmp_path / FILE).stat().st_mode & 0o077 == 0
 
 

@@ -41,7 +41,7 @@ def test_stalled_viewer_does_not_affect_fifty_others() -> None:
             asyncio.create_task(watch(web, end, after=start)) for _ in range(WATCHERS)
         ]
         for at, record in enumerate(run.records[300:]):
-            web.feed.take(record)  # returns at once, whoever reads or not
+            web.feed.append(record)  # returns at once, whoever reads or not
             if at % 100 == 99:
                 await asyncio.sleep(0.06)
         for seen in await asyncio.gather(*watchers):
@@ -55,7 +55,7 @@ def test_stalled_viewer_does_not_affect_fifty_others() -> None:
 def test_viewer_with_a_stale_position_is_told_to_reload() -> None:
     async def scene(web: Served) -> None:
         for record in big_run(3, (IN_MEMORY + 2) * CHUNK).records[300:]:
-            web.feed.take(record)
+            web.feed.append(record)
         for asked in (f"{web.feed.boot}-10", "another-10", "x"):
             reader, writer = await asyncio.open_connection("127.0.0.1", web.port)
             line = f"GET /events?after={asked} HTTP/1.1"
