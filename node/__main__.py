@@ -88,7 +88,10 @@ async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) ->
         return _print_error(1, _corrupt_data_message(config, str(error)))
     except OSError as error:
         where = config.where("dataDir")
-        return _print_error(EXIT_DATA_DIR, f"{where}: dataDir: {error}")
+        message = f"{where}: dataDir: {error}"
+        if isinstance(error, PermissionError):
+            message += "; the user that runs the server must own these files"
+        return _print_error(EXIT_DATA_DIR, message)
     # What exists now lives as long as the process: keep it out of every
     # collection, and collect seldom, for the garbage of requests has no cycles.
     gc.freeze()

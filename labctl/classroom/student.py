@@ -165,6 +165,8 @@ def start(
         levels.set_up(active, perform)
     if not fresh:
         console.print(Text("ex.resumed", {"student": active.student}))
+    elif not options.student and active.student != DEFAULT_STUDENT:
+        console.print(Text("ex.same-name", {"student": active.student}))
     marks, records = attempt.marks(active, console)
     if attempt.can_reseed(active) and library.has_cases(options.name):
         console.print(Text("ex.common", {"id": options.name}))

@@ -262,16 +262,20 @@ def config(
     comments: bool = True,
 ) -> None:
     """Show a node's zoo.cfg and myid, or explain one key."""
+    from labctl.cluster.status import candidates
+    from labctl.config.selectors import select
     from labctl.reports.config import explain, explain_key
 
     if node == "explain" and key:
         for sentence in explain_key(key):
             ctx.console.print(sentence)
         return
-    if not node.isdecimal() or key:
+    if node == "explain" or key:
         raise LabError.of("config.form", USAGE, words=f"{node} {key}".strip())
-    lines = explain(ctx.open_lab(), int(node), comments=comments)
-    ctx.console.file("\n".join(lines))
+    lab = ctx.open_lab()
+    sids = [int(node)] if node.isdecimal() else select([node], candidates(lab.look()))
+    files = ("\n".join(explain(lab, sid, comments=comments)) for sid in sids)
+    ctx.console.file("\n\n".join(files))
 
 
 def _timeline(ctx: Context, run: str) -> "Timeline":

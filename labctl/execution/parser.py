@@ -121,6 +121,8 @@ def find_command(name: str) -> Command:
         raise LabError.of("usage.request", USAGE, verb=name)
     group = name.rpartition(" ")[0]
     similar = _similar(name, (known.name for known in subcommands(group).values()))
+    if name == "ps":  # as in Docker
+        similar = ("status", "ls")
     key = "usage.no-verb.near" if similar else "usage.no-verb"
     raise LabError.of(key, USAGE, verb=name, names=similar)
 
@@ -150,7 +152,8 @@ def _assign(args: Sequence[str], invocation: Invocation) -> None:
         raise LabError.of(key, USAGE, option=flag, names=similar)
     if extra and "help" not in invocation.given:
         words = " ".join(invocation.words[int(arg[1:])] for arg in extra)
-        raise LabError.of("usage.extra", USAGE, words=words)
+        example = invocation.command.example if invocation.command else "labctl up"
+        raise LabError.of("usage.extra", USAGE, words=words, example=example)
 
 
 def _marked(args: Sequence[str], invocation: Invocation) -> Iterator[str]:

@@ -77,6 +77,8 @@ def _without_params(key: str, lang: str, lab: str) -> str:
 
 @cache
 def _template(key: str, lang: str) -> str:
+    if key not in CATALOG:
+        raise KeyError(f"there is no text {key}: add it to a file in labctl/i18n")
     return CATALOG[key][LANGUAGES.index(lang)]
 
 

@@ -9,6 +9,7 @@ from labctl.cluster.lab import OpenLab
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
+from labctl.runtimes.registry import traits
 from node.config_keys import find_key, nearest_key
 
 _COLUMN = 44
@@ -38,9 +39,11 @@ def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     yield f"# {path}"
     for line in path.read_text(encoding="utf-8").splitlines():
         yield _commented(lab, line) if comments else line
-    myid = Path(lab.topology.node(sid).data_dir) / "myid"
     yield ""
-    yield f"# {myid}"
+    if traits(lab.topology.runtime).local:
+        yield f"# {Path(lab.topology.node(sid).data_dir) / 'myid'}"
+    else:
+        yield f"# quorumlab-{lab.topology.lab}-{sid}:/data/myid"
     yield _with_comment(lab, str(sid), Text("set.myid")) if comments else str(sid)
 
 

@@ -239,7 +239,13 @@ def _printable(student: str) -> str:
 def _conflict_error(attempt: Attempt) -> LabError:
     begun = attempt.exercise
     name = begun.id + (f" --variant {begun.variant}" if begun.variant else "")
-    return LabError.of("ex.other", CONFLICT, name=name, student=attempt.student)
+    return LabError.of(
+        "ex.other",
+        CONFLICT,
+        name=name,
+        student=attempt.student,
+        id=attempt.path or begun.id,
+    )
 
 
 def _copy_files(attempt: Attempt) -> None:

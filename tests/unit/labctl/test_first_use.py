@@ -1,0 +1,48 @@
+"""Mistakes that new users make get an answer that they can act on."""
+
+import pytest
+
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import Text, text
+
+
+@pytest.fixture
+def box(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("LABCTL_LANG", "en")
+    with Sandbox() as sandbox:
+        yield sandbox
+
+
+def test_config_accepts_a_role(box):
+    box.run("up", mute=True)
+    assert box.run("config leader").out == box.run("config 2").out
+    assert box.run("config followers").out.count("myid\n") == 2
+
+
+def test_extra_argument_gets_the_command_example(box):
+    assert 'labctl cut "3->1"' in box.run("cut 2 1").err
+
+
+def test_ps_suggests_status(box):
+    assert "status" in box.run("ps").err
+
+
+def test_second_student_is_told_how_to_start(box):
+    box.run("ex start first-quorum --student Lin")
+    assert "Lin, as in the last exercise" in box.run("ex start even-numbers").out
+    refusal = " ".join(box.run("ex submit --student Bo").err.split())
+    command = refusal[refusal.index("labctl ex start") :].replace("NAME", "Bo")
+    assert box.run(command).code == 0
+    assert box.run("ex submit --student Bo").code == 0
+
+
+def test_grading_an_unknown_exercise_names_the_variable(box):
+    for line in ("ex new mine", "ex start mine.yaml", "ex submit -o work.sub.gz"):
+        assert box.run(line).code == 0
+    assert "LABCTL_EXERCISES" in box.run("grade work.sub.gz").out
+
+
+def test_missing_text_says_where_to_add_it():
+    with pytest.raises(KeyError, match="add it to a file in labctl/i18n"):
+        text(Text("help.where"), "en")
