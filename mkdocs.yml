@@ -6,6 +6,8 @@ use_directory_urls: false
 repo_url: !ENV [QUORUMLAB_REPOSITORY, ""]
 edit_uri: ""
 hooks: [conf/docs_site.py]
+extra_css: [assets/manual.css]
+extra_javascript: [assets/search.js]
 
 theme:
   name: material

@@ -11,6 +11,8 @@ _DOCS = _ROOT / "docs"
 _INDEXES = {"English": "README.md", "简体中文": "README.zh.md"}
 _INDEX_ENTRY = re.compile(r"^- \[(.+)\]\((.+)\)$", re.MULTILINE)
 _RELATIVE_LINK = re.compile(r"\[([^\]]*)\]\((\.\./[^)]+)\)")
+_INLINE_CODE = re.compile(r"(?<!</span>)<code>[^<]*</code>")
+_EMPTY_HEADING = re.compile(r"<thead>\s*<tr>(\s*<th></th>)+\s*</tr>\s*</thead>")
 
 
 def on_config(config: Any) -> None:
@@ -34,18 +36,41 @@ def _language(path: str) -> str:
 
 
 def on_page_markdown(markdown: str, page: Any, config: Any, **_: Any) -> str:
+    """Adapt a page to the site."""
+    source = _DOCS / page.file.src_uri
+    markdown = _with_language_link(markdown, source.name)
+    return _with_repository_links(markdown, source.parent, config.repo_url)
+
+
+def on_page_content(html: str, **_: Any) -> str:
+    """Unescape `|` in a table's code, as GitHub does, and drop empty table headings."""
+    html = _INLINE_CODE.sub(lambda code: code[0].replace(r"\|", "|"), html)
+    return _EMPTY_HEADING.sub("", html)
+
+
+def _with_language_link(markdown: str, name: str) -> str:
+    """Link a generated page to its translation; the other pages have the link."""
+    if _language(name) == "zh":
+        link = f"[English]({name.replace('.zh.md', '.md')})"
+    else:
+        link = f"[简体中文]({name.replace('.md', '.zh.md')})"
+    if link in markdown:
+        return markdown
+    return markdown.replace("\n", f"\n\n*{link}*\n", 1)
+
+
+def _with_repository_links(markdown: str, folder: Path, repository: str) -> str:
     """Point links that leave docs/ at the repository; without one, keep their text."""
-    folder = (_DOCS / page.file.src_uri).parent
 
     def rewrite(link: re.Match[str]) -> str:
         text, target = link.groups()
         path = (folder / target).resolve()
         if path.is_relative_to(_DOCS):
             return link[0]
-        if not config.repo_url:
+        if not repository:
             return text
         source = path.relative_to(_ROOT).as_posix()
-        return f"[{text}]({config.repo_url.rstrip('/')}/blob/main/{source})"
+        return f"[{text}]({repository.rstrip('/')}/blob/main/{source})"
 
     return _RELATIVE_LINK.sub(rewrite, markdown)
 
