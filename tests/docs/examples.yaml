@@ -81,12 +81,12 @@ simulated:
 # Commands that need real servers, containers or other programs.  The test of a group
 # gets its lines from the pages, with `documented(GROUP)` or `scripts_of(GROUP)`.
 groups:
-  backup: [labctl start 1]
+  backup: [labctl start 1, labctl start all]
   snapshot: ["curl -H *"]
   container_faults: ["labctl * --real", "labctl limit *"]
-  image_build: ["docker build *"]
+  image_build: ["docker build -t quorumlab:*"]
+  grader: [done]  # the loop over submissions
   image_tools: ["python3 -m node.image *", "nc *", "curl -f *", zkServer.sh status]
-  container_backup: ["docker cp *"]
   compose: ["COMPOSE_PROJECT_NAME=* docker compose up"]
   kubernetes: [labctl up --runtime kubernetes]
   swarm: [labctl restart all --rolling]
@@ -113,7 +113,7 @@ groups:
   dry_run: ["make *"]
 
   # The prose names these commands, and does not tell the reader to type them as shown.
-  named: [docker run, docker stop, docker inspect, docker save, docker load,
+  named: [docker run, docker cp, docker stop, docker inspect, docker save, docker load,
     docker logs -t, docker stack deploy, docker volume ls, kubectl logs --prefix,
     helm template, pip install, labctl prune, python -m http.server]
 

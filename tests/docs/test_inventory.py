@@ -11,7 +11,7 @@ from tests.docs.examples import PLAN, SCRIPTS
 
 LINES = {line: page for script, page in SCRIPTS.items() for line in script}
 # Blocks in these languages are file contents or output.
-DATA = {"text", "yaml", "properties", "jaas", "json"}
+DATA = {"text", "yaml", "properties", "jaas", "json", "dockerfile"}
 CHECKED_HERE = {"ci", "dry_run", "named"}
 
 
@@ -36,8 +36,8 @@ def test_every_pattern_matches_a_documented_command():
 
 def test_every_group_is_read_by_a_test():
     sources = [path.read_text("utf-8") for path in pages.ROOT.glob("tests/*/test_*.py")]
-    used = re.findall(r'\bdocumented\("(\w+)"\)', "".join(sources))
-    assert set(used) | CHECKED_HERE == set(PLAN["groups"])
+    used = re.findall(r'\b(?:documented|scripts_of)\("(\w+)"\)', "".join(sources))
+    assert set(used) | CHECKED_HERE == {"simulated", *PLAN["groups"]}
 
 
 def test_every_python_example_is_on_a_page_that_a_test_reads():

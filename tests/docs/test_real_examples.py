@@ -4,19 +4,22 @@ Only ports, addresses and names are changed, so that tests can run side by side.
 """
 
 import os
+import re
 import shutil
 import signal
 import subprocess
 import sys
+import tarfile
 from contextlib import contextmanager
 from pathlib import Path
 from urllib.request import HTTPCookieProcessor, build_opener
 
 import pytest
 
+from labctl.runtimes.build_context import BuildContext
 from tests.docker import engine
 from tests.docs import examples
-from tests.docs.examples import documented, words
+from tests.docs.examples import documented, scripts_of, words
 from tests.docs.pages import ROOT
 from tests.docs.shell import activated, run
 from tests.e2e.ensemble import Ensemble
@@ -35,11 +38,18 @@ def data_directory(cli, node):
     return Path(setting.split()[0].removeprefix("dataDir="))
 
 
+def backup_scripts():
+    """Return the page's blocks: copy a folder, copy a volume, restore the volumes."""
+    scripts = ["\n".join(script) for script in scripts_of("backup")]
+    return sorted(scripts, key=lambda script: script.count("docker"))
+
+
 def test_copied_data_directory_restores_the_old_tree(cli, tmp_path):
     cli.up()
     cli.ok("do", "--node", "1", "create /a old")
-    for line in documented("backup"):
-        run(words(line, DATADIR=data_directory(cli, 1)), tmp_path, cli.environment)
+    copy, _, _ = backup_scripts()
+    copy = copy.replace("DATADIR", str(data_directory(cli, 1)))
+    run(["bash", "-ec", copy], tmp_path, cli.environment)
     cli.ok("do", "set /a new")
 
     cli.ok("stop", "all")
@@ -48,6 +58,22 @@ def test_copied_data_directory_restores_the_old_tree(cli, tmp_path):
         current.rename(tmp_path / f"aside-{node}")
         shutil.copytree(tmp_path / "backup/version-2", current)
     cli.ok("start", "all")
+    assert "/a = old" in cli.ok("do", "get /a")
+
+
+@pytest.mark.docker
+def test_copied_volume_restores_the_old_tree(cli, tmp_path):
+    cli.runtime = "docker"
+    cli.up()
+    prefix = f"quorumlab-{cli.environment['LABCTL_LAB']}"
+    _, copy, restore = (
+        script.replace("quorumlab-default", prefix) for script in backup_scripts()
+    )
+    assert f"# {prefix}-1:/data/myid" in cli.ok("config", "1")
+    cli.ok("do", "--node", "1", "create /a old")
+    run(["bash", "-ec", copy], tmp_path, cli.environment)
+    cli.ok("do", "set /a new")
+    run(["bash", "-ec", restore], tmp_path, cli.environment)
     assert "/a = old" in cli.ok("do", "get /a")
 
 
@@ -79,11 +105,14 @@ def test_container_fault_is_listed_and_healed(line, cli):
 
 
 @pytest.mark.docker
-def test_image_builds_and_its_tools_and_backup_work(cli, tmp_path):
+def test_image_builds_and_its_tools_work(cli, tmp_path):
+    """The build is offline, in a copy of the files that includes the wheels."""
+    with tarfile.open(fileobj=BuildContext.collect().as_tar()) as tar:
+        tar.extractall(tmp_path / "project", filter="data")
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
     (build,) = documented("image_build")
     offline = ["--network", "none", "--build-arg", f"BASE_IMAGE={engine.base_image()}"]
-    run([*words(build, **{"quorumlab:local": name}), *offline], ROOT)
+    run([*words(build, **{"quorumlab:local": name}), *offline], tmp_path / "project")
     try:
         run(["docker", "run", "-d", "--name", name, name], ROOT)
         health = ["docker", "exec", name, "zkServer.sh", "status"]
@@ -92,12 +121,31 @@ def test_image_builds_and_its_tools_and_backup_work(cli, tmp_path):
         for line in documented("image_tools"):
             tool = words(line, HOST="localhost", PORT=2181)
             run(["docker", "exec", name, *tool], ROOT)
-        (copy,) = documented("container_backup")
-        run(words(copy, CONTAINER=name), tmp_path)
-        assert (tmp_path / "backup/version-2").is_dir()
     finally:
         run(["docker", "rm", "-fv", name], ROOT)
         run(["docker", "rmi", name], ROOT)
+
+
+@pytest.mark.docker
+def test_submission_is_graded_in_a_container(cli, tmp_path):
+    """Offline, so this checkout is mounted instead of installed into the image."""
+    name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
+    (dockerfile,) = examples.blocks("docs/course/grading.md", "dockerfile")
+    settings = re.findall(r"(?m)^(?:ENV|USER) .*", dockerfile)
+    path = f"ENV PATH={ROOT}/.venv/bin:/usr/bin"
+    lines = [f"FROM {engine.base_image()}", path, *settings]
+    (tmp_path / "Dockerfile").write_text("\n".join(lines))
+    script = "\n".join(documented("grader")).replace(" grader", f" {name}")
+    script = script.replace("docker run", f"docker run -v {ROOT}:{ROOT}:ro")
+
+    environment = {**cli.environment, "LABCTL_RUNTIME": "sim"}
+    for line in ("start first-quorum", "predict 2", "submit -o handed-in/a.sub.gz"):
+        run(["labctl", "ex", *line.split()], tmp_path, environment)
+    try:
+        run(["bash", "-ec", script], tmp_path)
+    finally:
+        run(["docker", "rmi", name], tmp_path)
+    assert "first-quorum" in (tmp_path / "handed-in/a.sub.gz.json").read_text()
 
 
 @pytest.mark.interop

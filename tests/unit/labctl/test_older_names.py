@@ -27,7 +27,7 @@ from labctl.reports import why
 from labctl.runtimes.base import Resource
 from labctl.system.ephemeral_ports import EphemeralRange
 
-PAGES = ("docs/guides/testing.md", "docs/guides/testing.zh.md")
+PAGES = ("docs/reference/json.md", "docs/reference/json.zh.md")
 
 
 def printed_json(capsys: pytest.CaptureFixture[str]) -> Any:
