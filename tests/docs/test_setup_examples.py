@@ -36,7 +36,7 @@ def user(tmp_path):
 def test_shell_command_works_and_leaves_labctl_usable(line, user):
     before = "make up" if line == "make down" else "true"
     script = f"{before} && {line} && labctl version"
-    assert "quorumlab" in run(["bash", "-c", script], ROOT, user, typed="3\n\n\n")
+    assert "labctl 0." in run(["bash", "-c", script], ROOT, user, typed="3\n\n\n")
 
 
 @pytest.mark.parametrize("line", documented("tool_install"))
