@@ -2,6 +2,7 @@
 
 Three real nodes run in one thread, on real files.  This module stands in for their
 event loops, sockets and clocks, so every run takes the same steps in the same order.
+Only the allocations vary, by one or two.
 
     calls         of Python functions in the package `node`
     bytecodes     executed in them

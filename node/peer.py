@@ -76,9 +76,8 @@ class Peer:
         self.role: Leader | Learner | None = None
         self.serving = False
         self.read_only = False  # serving reads while LOOKING
-        self.master_attempts = (
-            0  # how many times we, as an observer, have tried a voter
-        )
+        # How many times we, as an observer, have tried a voter.
+        self.master_attempts = 0
         self.election = election.Election(member.membership, member.election_timeouts)
 
     @property

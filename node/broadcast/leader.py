@@ -142,9 +142,8 @@ class Leader:
         match event:
             case on.Received() if learner := self.learners.get(event.link):
                 effects = self._receive(learner, event.batch)
-                learner.record_activity(
-                    self.half_ticks, self.limits
-                )  # its stage may be new
+                # Afterwards, because the packet may have begun a new stage.
+                learner.record_activity(self.half_ticks, self.limits)
                 return effects
             case on.Propose():
                 if len(event.proposals) > self.agreement.zxids_left:

@@ -84,9 +84,8 @@ class Learner:
         self.tries = 0
         self.rejection_reason = ""  # why the leader or we closed the link
         self.epoch = 0
-        self.truncated_tail: Tail | None = (
-            None  # what TRUNC removed, until it completes
-        )
+        # What TRUNC removed, until it completes.
+        self.truncated_tail: Tail | None = None
         self.tree_zxid = -1  # zxid of the snapshot waiting to be installed
         self.config = LearnerConfig(membership, leader, observer=observer)
         self.accepted = False  # NEWLEADER is acknowledged: log at once from here on
@@ -138,9 +137,8 @@ class Learner:
                 return self._leader_lost(why)
             case on.CannotTruncate():
                 if self.truncated_tail is not None:
-                    self.history.undo_cut(
-                        self.truncated_tail
-                    )  # our next vote claims it all
+                    # Our next vote claims the whole log.
+                    self.history.undo_cut(self.truncated_tail)
                 self.history.needs_tree = True
                 return self._leader_lost("cannot-truncate")
             case TimerFired("redial") if self.tries:

@@ -72,9 +72,8 @@ class LearnerHandler:
         self.observer = False
         self.accepted_epoch = 0
         self.last_zxid = 0
-        self.from_log: tuple[
-            Proposal, ...
-        ] = ()  # from our log, starting at its last zxid
+        # Transactions read from our log, starting at the learner's last zxid.
+        self.from_log: tuple[Proposal, ...] = ()
         self.log_reads = 0
         self.receiving_snap = False  # our tree is being sent to it
         self.synced_to = -1  # the last committed zxid that it got before NEWLEADER

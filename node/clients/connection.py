@@ -140,9 +140,8 @@ class Connection:
         self.unsent_bytes = 0  # bytes in `out`; small replies are not counted
         self.reserved_bytes = 0  # bytes of replies to the reads in `pending`, estimated
         self.largest_write = 0  # size of the largest write in `pending`
-        self.has_backlog = (
-            False  # complete requests are buffered until `out` is written
-        )
+        # Complete requests are buffered until `out` is written.
+        self.has_backlog = False
         self.closing = False  # write what is in `out`, then close
         self.paused = False  # stop reading for now
         self.command = ""  # a four-letter word, which the shell answers
@@ -172,6 +171,12 @@ class Connection:
         self.last_zxid = -1
         self.last_response_ms = 0
         self.latency.reset()
+
+    def update_back_pressure(self) -> None:
+        """Stop taking requests while too many requests or reply bytes are queued."""
+        self.paused |= len(self.pending) > PENDING_MAX
+        queued = self.unsent_bytes + self.reserved_bytes
+        self.has_backlog = queued > UNSENT_BYTES_HIGH and not self.closing
 
     def last_op_name(self) -> str:
         """Return the last operation as `cons` shows it."""

@@ -35,8 +35,9 @@ from node.wire.jute import MalformedRecord, pack, read
 # In a multi, any create that returns a Stat is reported as create2.
 _SHOWN_TYPES = {Op.CREATE_CONTAINER: Op.CREATE2, Op.CREATE_TTL: Op.CREATE2}
 
+_SESSION_TYPES = frozenset((Op.CREATE_SESSION, Op.CLOSE_SESSION))
 # The writes whose body begins with a path.
-_WITH_PATH = COMMITTED - {Op.MULTI, Op.RECONFIG, Op.CREATE_SESSION, Op.CLOSE_SESSION}
+_WITH_PATH = COMMITTED - _SESSION_TYPES - {Op.MULTI, Op.RECONFIG}
 
 _WATCHED = {
     EventType.NODE_CREATED: "node_created_watch_count",
@@ -72,11 +73,8 @@ class FinalProcessor:
             conn = state.by_session.get(applied.session)
             if conn and conn.pending and _is_result_of(conn.pending[0], applied):
                 self._complete(conn, applied, now_ms)
-            if applied.type == Op.CREATE_SESSION:
-                state.upgrading.discard(applied.session)
-                self.opened(applied.session)
-            elif applied.type == Op.CLOSE_SESSION:
-                self._session_closed(applied)
+            if applied.type in _SESSION_TYPES:
+                self._session_changed(applied)
             if state.throttled:
                 state.send_throttled()
         if self.took_ms:
@@ -105,9 +103,7 @@ class FinalProcessor:
                 self.took_ms.append(now_ms - request.at_ms)
                 conn.latency.add(now_ms - request.at_ms)
             return
-        if applied.err == Err.SESSION_MOVED or (
-            applied.results and _refused_as_moved(applied)
-        ):
+        if (applied.err or applied.results) and _refused_as_moved(applied):
             # The session has moved to another server, so this connection must
             # send nothing more to its client (ZOOKEEPER-710).
             self.state.close(conn)
@@ -164,6 +160,14 @@ class FinalProcessor:
                 if allowed and not conn.closing:
                     state.put(conn, frame)
 
+    def _session_changed(self, applied: Applied) -> None:
+        """Handle a session that was opened or closed, here or at another server."""
+        if applied.type == Op.CLOSE_SESSION:
+            self._session_closed(applied)
+        else:
+            self.state.upgrading.discard(applied.session)
+            self.opened(applied.session)
+
     def _session_closed(self, applied: Applied) -> None:
         """Close the connection of a session that has ended, if it is here."""
         state = self.state
@@ -195,9 +199,10 @@ def _is_result_of(request: Pending, applied: Applied) -> bool:
     return applied.path.startswith(path)  # a sequential node's name is longer
 
 
-def _refused_as_moved(multi: Applied) -> bool:
-    """Return whether a Java leader refused a multi because its session has moved."""
-    return any(result.err == Err.SESSION_MOVED for result in multi.results or ())
+def _refused_as_moved(applied: Applied) -> bool:
+    """Return whether the leader refused a write because its session has moved."""
+    results = [applied, *(applied.results or ())]  # Java refuses a multi's operations
+    return any(result.err == Err.SESSION_MOVED for result in results)
 
 
 def write_reply(request: Pending, applied: Applied) -> bytes:

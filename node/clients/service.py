@@ -17,7 +17,6 @@ from node.clients.auth import certify
 from node.clients.connection import (
     CONNECTING,
     OPEN,
-    PENDING_MAX,
     UNSENT_BYTES_HIGH,
     Connection,
     Pending,
@@ -255,13 +254,13 @@ class Service:
         zxid, end = tree.processed_zxid, len(chunk)
         at = answered = others = 0
         xid, op = conn.last_cxid, conn.last_op
-        while (
-            left := end - at
-        ) >= 12 and conn.unsent_bytes + conn.reserved_bytes <= UNSENT_BYTES_HIGH:
-            if left >= 16:
+        while conn.unsent_bytes + conn.reserved_bytes <= UNSENT_BYTES_HIGH:
+            if end - at >= 16:
                 length, xid, op, path_bytes = _head(chunk, at)
-            else:
+            elif end - at >= 12:
                 length, xid, op, path_bytes = *_short_head(chunk, at), -1
+            else:
+                break
             stop = at + 4 + length
             if stop > end or length < HEAD_BYTES:
                 break
@@ -290,15 +289,10 @@ class Service:
             at = stop
             if conn.closing:
                 break
-        conn.paused |= len(pending) > PENDING_MAX
-        conn.has_backlog = (
-            conn.unsent_bytes + conn.reserved_bytes > UNSENT_BYTES_HIGH
-            and not conn.closing
-        )
+        conn.update_back_pressure()
         if answered or others:
             conn.last_op = op
-            if xid >= 0:  # a ping's xid is negative, and not recorded
-                conn.last_cxid = xid
+            conn.last_cxid = xid if xid >= 0 else conn.last_cxid  # a ping's is negative
             self._count(conn, answered, others, now_ms)
         return at
 

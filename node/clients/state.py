@@ -116,9 +116,7 @@ class ClientState:
         # Output queues, drained by the I/O layer.
         self.requests: list[Request] = []
         self.revalidations: list[tuple[int, int]] = []  # session, timeout in ms
-        self.pending_revalidations: Counter[int] = (
-            Counter()
-        )  # revalidations, by session
+        self.pending_revalidations: Counter[int] = Counter()  # by session
         self.dirty: dict[Connection, None] = {}  # with output, or closing
         self.notes: list[Any] = []  # of node.events
         self.outstanding = 0  # writes and syncs in flight

@@ -97,15 +97,11 @@ class Election:
         self.started_ms = 0
         self.resend_ms = timeouts.resend_min_ms
         self.agreed = False  # a quorum holds our vote; the finalize timer runs
-        self.joined_older_round = (
-            False  # to an older round, since we last repeated our vote
-        )
-        self.ballots: dict[
-            int, VoteReceived
-        ] = {}  # LOOKING servers and same-round deciders
-        self.decisions: dict[
-            int, VoteReceived
-        ] = {}  # servers that already have a leader
+        self.joined_older_round = False  # since we last repeated our vote
+        # LOOKING servers and same-round deciders.
+        self.ballots: dict[int, VoteReceived] = {}
+        # Servers that already have a leader.
+        self.decisions: dict[int, VoteReceived] = {}
 
     @property
     def quorum(self) -> Majority:
@@ -261,17 +257,15 @@ class Election:
             return []  # one of us lost its history (ZOOKEEPER-261): it may not vote
         if notification.round < self.round:
             if self.sid in self.candidates:
-                return [
-                    self._send_vote(received.sender)
-                ]  # it lags; show it the newer round
+                # It lags; show it the newer round.
+                return [self._send_vote(received.sender)]
             if self.joined_older_round:
                 return []  # with two live rounds we would alternate forever
             self.joined_older_round = True
         theirs = Vote(notification.leader, notification.zxid, notification.peer_epoch)
         effects: list[Effect] = []
-        if (
-            notification.round != self.round
-        ):  # a server that cannot win has no round of its own
+        # A server that cannot win has no round of its own.
+        if notification.round != self.round:
             effects.append(
                 note(RoundJoined(self.round, notification.round, received.sender))
             )

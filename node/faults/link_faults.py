@@ -266,9 +266,8 @@ class FaultyTransport:
         if self._ignoring != any(fault.action == "ignore" for fault in self._mine):
             self._ignoring = not self._ignoring
             self._update_reading()
-            _loop().call_soon(
-                self._update_reading
-            )  # a busy link resumes once by itself
+            # A busy link resumes once by itself.
+            _loop().call_soon(self._update_reading)
 
     def _update_reading(self) -> None:
         if self.unheard or self.is_closing():

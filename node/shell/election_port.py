@@ -98,9 +98,8 @@ class ElectionPort:
         self.me = config.servers.get(self.sid)  # None: standalone
         self.sockets.greeting = greeting_of(self.me)
         self.connect_s = config.number("cnxTimeout", 5000, least=1) / 1000
-        self.bind_tries = config.number(
-            "electionPortBindRetry", 3, least=0
-        )  # 0: for ever
+        # With 0 there is no limit.
+        self.bind_tries = config.number("electionPortBindRetry", 3, least=0)
         self.keepalive = config.flag("tcpKeepAlive")
         self.links: dict[int, _Link] = {}  # the one connection per peer
         self.last: dict[int, tuple[Notification, tuple[str, ...]]] = {}

@@ -69,7 +69,7 @@ class TxnLog:
     def take(self) -> LogBatch | None:
         """Return everything appended since the last time; None if nothing was."""
         items = self._waiting
-        entries = [item for item in items if item is not None]
+        entries = list(filter(None, items))
         if not entries:
             return None
         self._waiting = []

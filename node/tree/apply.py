@@ -152,9 +152,8 @@ def reply_body(applied: Applied) -> bytes:
 def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     # The most common transaction: fields are sliced out here, not by the codec.
     (length,) = _int(entry, at)
-    at += 4
-    end = at + length
-    path = entry[at:end].decode("utf-8", "replace")
+    end = at + 4 + length
+    path = entry[at + 4 : end].decode("utf-8", "replace")
     (size,) = _int(entry, end)
     at = end + 4
     end = at + size if size > 0 else at

@@ -15,9 +15,8 @@ from collections import deque
 from collections.abc import Mapping
 from typing import NamedTuple, Protocol
 
-HISTORY_INTERVAL = (
-    128  # remember the digest after every zxid that is a multiple of this
-)
+# Remember the digest after every zxid that is a multiple of this.
+HISTORY_INTERVAL = 128
 HISTORY_MAX = 1024
 CACHE_MAX = 10_000  # checksums of nodes that were written recently
 FUZZY_MARGIN = 1000  # transactions after the last that left its zxid in a snapshot

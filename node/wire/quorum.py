@@ -231,9 +231,9 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
             stop = max(stop, at + 16)
             raw_authinfo = buffer[stop:after]
             at = after
+            if authinfo is not None:  # fill in for earlier packets without one
+                authinfos += [None] * (len(pairs) - 1 - len(authinfos))
         if authinfo is not None:
-            while len(authinfos) < len(pairs) - 1:
-                authinfos.append(None)
             authinfos.append(authinfo)
         if kind not in BROADCAST_TYPES:
             break

@@ -1,0 +1,27 @@
+"""The steps of one write, on three real nodes that `bench.steps` runs in one thread."""
+
+import asyncio
+
+from bench import steps
+from node.admin.view import View
+from node.wire.client import Op
+from tests.unit.clients.asking import set_data
+
+
+def test_one_write_takes_one_system_call_per_message_and_four_for_the_log(monkeypatch):
+    monkeypatch.setattr(steps, "ROUNDS", 1)
+    tallies = steps.count("set", 1, steps.FOLLOWER)
+    calls = {sid: tally.counts["system calls"] for sid, tally in tallies.items()}
+    log = 4  # wake the thread, write, sync, wake the loop
+    assert calls == {steps.LEADER: log + 7, steps.FOLLOWER: log + 6, 2: log + 3}
+
+
+def test_metrics_are_up_to_date_without_an_event_stream(tmp_path):
+    try:
+        cluster = steps.Cluster(tmp_path, steps.FOLLOWER)  # a session and a create
+        cluster.write(Op.SET_DATA, [set_data("/key")] * 3)
+        metrics = View(cluster.hosts[steps.LEADER].node).monitor()
+    finally:
+        asyncio._set_running_loop(None)
+    names = ("proposal_count", "commit_count", "cnt_quorum_ack_latency")
+    assert [metrics[name] for name in names] == [5, 5, 5]
