@@ -48,7 +48,7 @@ LABLESS = {
 # What a term means, a stranger's log, a submission; and a sentence about a verb.
 OF_NO_LAB = (
     *("term.herd-effect", "cause.log-crc.repair", "grade.why", "consent.needed"),
-    "With --async: wait for `labctl send`.",
+    "option.do.later",
 )
 _AS_SHOWN = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
 
@@ -83,6 +83,7 @@ def of_help() -> Iterator[tuple[str, str]]:
 def of_pages() -> Iterator[tuple[str, str]]:
     for path in sorted(path for pages in PAGES for path in ROOT.glob(pages)):
         page = path.read_text(encoding="utf-8")
+        page = re.sub(r"(?ms)^for .*?^done$", "", page)  # loops are for bash only
         whole = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
         found = [line or span for line, span in whole.findall(page)]
         found += suggested_commands(whole.sub("", page))
