@@ -25,7 +25,6 @@ from labctl.system.ports import describe_listener, is_port_in_use
 from node.system.durable import sync_data
 from node.system.resources import file_limits
 
-_PYTHON = (3, 11)
 _PORTS = {"client": 2181, "quorum": 2888, "election": 3888, "admin": 8081}
 _FREE_MB = 1024  # three nodes reserve 64 MB each for their logs
 _SLOW_SYNC_MS = 50.0
@@ -42,9 +41,7 @@ def examine() -> list[Finding]:
 
 
 def _check_python() -> Iterator[Finding]:
-    version = platform.python_version()
-    good = sys.version_info >= _PYTHON
-    yield Finding(FINE if good else FIX, "python", "", {"version": version})
+    yield Finding(FINE, "python", "", {"version": platform.python_version()})
     for name in ("h11",) if sys.platform == "win32" else ("uvloop", "h11"):
         if importlib.util.find_spec(name) is None:
             yield Finding(FIX if name == "h11" else CONSIDER, f"no-{name}")
@@ -158,12 +155,9 @@ def _file_system(folder: Path) -> str:
         mounts = Path("/proc/mounts").read_text(encoding="utf-8").splitlines()
     except OSError:
         return ""
-    best, kind = "", ""
-    for mount in mounts:
-        point, system = mount.split()[1:3]
-        if folder.is_relative_to(point) and len(point) >= len(best):
-            best, kind = point, system
-    return kind
+    kinds = dict(mount.split()[1:3] for mount in mounts)  # by mount point
+    innermost = max(filter(folder.is_relative_to, kinds), key=len, default="")
+    return kinds.get(innermost, "")
 
 
 def _check_file_limit() -> Iterator[Finding]:

@@ -58,7 +58,9 @@ class Diagnosis(Result):
         """Print the findings and the verdict."""
         specific = [item for item in self.findings if item.key not in _GENERAL]
         _show_all(console, specific)
-        _show_general(console, [item for item in self.findings if item.key in _GENERAL])
+        general = {item.key: item for item in self.findings if item.key in _GENERAL}
+        if line := " · ".join(item.brief(console.lang) for item in general.values()):
+            console.print(Text("doctor.sum.general", {"text": line}))
         if self.of_files:
             console.print(Text("doctor.sum.scope"))
         if names := tuple(map(console.text, self.unread)):
@@ -99,13 +101,6 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
         key=lambda item: ([*GLYPHS].index(item.severity), item.key in _GENERAL)
     )
     return Diagnosis(findings, unread, bool(files), lacks_settings)
-
-
-def _show_general(console: Console, findings: Sequence[Finding]) -> None:
-    """Print the remarks that fit almost any file, in one line."""
-    remarks = {item.key: item.brief(console.lang) for item in findings}
-    if line := " · ".join(remarks.values()):
-        console.print(Text("doctor.sum.general", {"text": line}))
 
 
 def refuse_faults(console: Console, files: Sequence[Path]) -> None:

@@ -45,7 +45,7 @@ _LEVELS = {"WARNING": "WARN", "SEVERE": "ERROR", "CRITICAL": "FATAL", "NOTICE": 
 _UNNAMED = "no-class"
 _DATED = "%Y %b %d %H:%M:%S"
 _NAMED = "%d-%b-%Y %H:%M:%S"
-_GROUPS = ("at", "myid", "level", "thread", "cls", "srcline", "message")
+_GROUPS = ("at", "myid", "level", "thread", "cls", "message")
 _STAMP = len("2024-02-11 08:20:10,101")
 _FRACTION = re.compile(r"[.,:](\d{1,9})")
 
@@ -59,7 +59,6 @@ class LogLine(NamedTuple):
     level: str  # INFO, WARN, …; empty if the layout has none
     thread: str
     cls: str  # the class without its package: QuorumCnxManager$Listener
-    srcline: int  # of Java's source, or ours; 0 if unknown
     message: str
     raw: str
     more: tuple[str, ...] = ()  # the stack trace that followed
@@ -252,8 +251,7 @@ def _parser_for(layout: Layout) -> LineParser:
                 rest, _, trace = rest.partition("\n")
         if (match := pattern.fullmatch(rest)) is None:
             return None
-        groups = pick((*match.groups(""), ""))
-        stamp, myid, level, thread, cls, srcline, message = groups
+        stamp, myid, level, thread, cls, message = pick((*match.groups(""), ""))
         return LogLine(
             number,
             parse_time(stamp or prefix_stamp),
@@ -261,7 +259,6 @@ def _parser_for(layout: Layout) -> LineParser:
             _level(level),
             thread,
             class_name(cls) or own,
-            int(srcline) if srcline.isdecimal() and len(srcline) < 9 else 0,
             message.strip(),
             text,
             _trim_trace(trace) if trace else (),
@@ -286,7 +283,6 @@ def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | No
         level=_level(record.level),
         thread=record.thread,
         cls=class_name(record.logger),
-        srcline=0,
         message=message.strip(),
         raw=text,
         more=_trim_trace(trace),
@@ -303,7 +299,7 @@ def _unparsed(text: str, number: int, outers: tuple[str, ...]) -> LogLine:
     more = _trim_trace(below)
     stamp = _STAMP_INSIDE.search(text, 0, _PREFIX_MAX)
     at_ms = parse_time(stamp[0]) if stamp else None
-    return LogLine(number, at_ms, None, "", "", "", 0, rest, text, more, source)
+    return LogLine(number, at_ms, None, "", "", "", rest, text, more, source)
 
 
 @lru_cache(maxsize=64)

@@ -30,7 +30,7 @@ _PARTS: Mapping[str, str] = {
     **dict.fromkeys(("p", "level", "le"), rf" *(?P<level>{LEVELS}) *"),
     **dict.fromkeys(("t", "thread"), r"(?P<thread>.*?)"),
     **dict.fromkeys(("c", "logger", "lo", "C", "class", "F", "file"), _CLASS),
-    **dict.fromkeys(("L", "line"), r"(?P<srcline>\d+|\?)"),
+    **dict.fromkeys(("L", "line"), r"(?:\d+|\?)"),
     **dict.fromkeys(("m", "msg", "message"), r"(?P<message>.*)"),
     **dict.fromkeys(("x", "NDC", "pid", "processId"), r"\S*"),
     **dict.fromkeys(("n", "ex", "xEx", "throwable"), ""),
@@ -46,14 +46,14 @@ _RAW: Mapping[str, str] = {  # what varies too much for one conversion pattern
     "zookeeper": _AT
     + _MYID
     + _LEVEL
-    + r"\[(?P<thread>.*?):(?P<cls>[A-Za-z_][\w.$]*)@(?P<srcline>\d+|\?)\]"
+    + r"\[(?P<thread>.*?):(?P<cls>[A-Za-z_][\w.$]*)@(?:\d+|\?)\]"
     + r"(?:\[[^\]]*\])?\s+-(?:\s+(?P<message>.*))?",
     "simple": _AT
     + _MYID
     + rf"\[(?P<thread>.*?)\]\s+(?P<level>{LEVELS})\s+"
     + r"(?P<cls>[A-Za-z_][\w.$]*)\s+--?(?:\s+(?P<message>.*))?",
     "c-client": rf"(?P<at>{STAMP}):\d+(?:\((?P<thread>\w+)\))?:(?P<cls>ZOO)_"
-    + rf"(?P<level>{LEVELS})@\w+(?:@(?P<srcline>\d+))?: (?P<message>.*)",
+    + rf"(?P<level>{LEVELS})@\w+(?:@\d+)?: (?P<message>.*)",
     "solr": rf"(?P<at>{STAMP})\s+(?P<level>{LEVELS})\s+\((?P<thread>.*?)\)"
     rf" \[[^\]]*\]\s+{_CLASS}\s+(?P<message>.*)",
     "logback": rf"(?P<at>{STAMP})\s+(?P<level>{LEVELS})\s+\[(?P<thread>[^\]]*)\]"

@@ -64,16 +64,12 @@ def _by_class() -> Mapping[str, list[Template]]:
 @lru_cache(maxsize=4096)
 def _candidates(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ...]:
     """Compile the class's templates that could match a message with this start."""
-    return tuple(
-        (compiled(template.text), template.theme)
-        for template in _by_class().get(cls, ())
-        if may_begin(re.split("<>| ", template.text, maxsplit=1)[0], start)
-    )
-
-
-def may_begin(plain: str, start: str) -> bool:
-    """Return whether a template's literal prefix is compatible with this start."""
-    return start.startswith(plain) or plain.startswith(start)
+    candidates = []
+    for _, text, theme in _by_class().get(cls, ()):
+        first_word = re.split("<>| ", text, maxsplit=1)[0]
+        if start.startswith(first_word) or first_word.startswith(start):
+            candidates.append((compiled(text), theme))
+    return tuple(candidates)
 
 
 @cache

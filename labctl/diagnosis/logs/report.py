@@ -5,7 +5,7 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
-from functools import cache, lru_cache
+from functools import lru_cache
 from itertools import groupby, islice
 from operator import attrgetter
 from typing import Any, NamedTuple
@@ -23,7 +23,7 @@ from labctl.diagnosis.logs.prefixes import PREFIXES
 from labctl.diagnosis.logs.routine_errors import is_understood
 from labctl.diagnosis.logs.sources import read_sources
 from labctl.diagnosis.logs.templates import FOLDED, has_second_entry
-from labctl.diagnosis.logs.verdicts import KINDS, LogVerdict
+from labctl.diagnosis.logs.verdicts import KINDS
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
@@ -115,24 +115,36 @@ class LogReport(Result):
         self.findings = find(entries)
         self.images = _images(entries)
         self.totals = summary(entries)
+        layouts = Counter(entry.line.layout for entry in entries if entry.line.layout)
+        self.layouts = dict(layouts.most_common(3))
         self.unclear = _not_understood(entries, self.findings)
         self.mistake = None if self.findings else _not_a_log(entries)
 
     def check(self) -> None:
-        """Raise LabError if the logs do not suffice for a verdict."""
+        """Raise LabError if too little was understood to call the logs healthy."""
         if self.mistake:
             raise LabError.of(self.mistake, INCONCLUSIVE)
-        _refuse_unreadable(self.entries, self.findings)
-        if self.unclear and not any(
-            item.act and not item.unsure for item in self.findings
-        ):
+        known = self.totals["known"]
+        params = {"known": known, "lines": len(self.entries)}
+        if not known and not self.findings:
+            if any(entry.line.layout and entry.line.level for entry in self.entries):
+                raise LabError.of("read.other-messages", INCONCLUSIVE, **params)
+            sample = self.entries[0].line.raw
+            params |= {"text": sample[:120], "layout": guess_pattern(sample)}
+            raise LabError.of("read.stranger", INCONCLUSIVE, **params)
+        urgent = [finding for finding in self.findings if finding.act]
+        if known < _KNOWN_MIN * len(self.entries) and not urgent:
+            raise LabError.of("read.few", INCONCLUSIVE, **params)
+        if self.unclear and all(finding.unsure for finding in urgent):
             raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unclear))
 
     def show(self, console: Console) -> None:
         """Print the lines, the summary and the findings."""
         if self.mistake:
             return
-        console.print(_layout(self.entries))
+        names = ", ".join(f"{name} {count}" for name, count in self.layouts.items())
+        key = "read.layout" if names else "read.no-layout"
+        console.print(Text(key, {"names": names, "lines": len(self.entries)}))
         lines = _narrated(console, self.chosen)
         while batch := list(islice(lines, _BATCH_LINES)):
             console.raw("\n".join(batch))
@@ -140,9 +152,7 @@ class LogReport(Result):
         if any(self.totals["verdicts"].values()):
             console.print(Text("read.verdicts", self.totals["verdicts"]))
         for finding in self.findings:
-            _show_finding(
-                console, finding, self.images, first=finding is self.findings[0]
-            )
+            self._show_finding(console, finding)
         for item in self.unclear[:_QUOTED_MAX]:
             causes = [line for line in item.line.more if "Caused by" in line]
             quoted = " | ".join(
@@ -157,13 +167,45 @@ class LogReport(Result):
     def document(self, console: Console) -> Json:
         """Return the lines, the summary and the findings."""
         return {
-            "layout": dict(_layouts(self.entries)),
+            "layout": self.layouts,
             "lines": (_entry_json(console, item) for item in self.chosen),
-            "findings": [
-                _finding_json(console, item, self.images) for item in self.findings
-            ],
+            "findings": [self._finding_json(console, item) for item in self.findings],
             "summary": self.totals,
             "not_understood": [item.line.number for item in self.unclear],
+        }
+
+    def _show_finding(self, console: Console, finding: LogFinding) -> None:
+        urgency = "first" if finding is self.findings[0] else "act"
+        label = "then" if finding.after else urgency if finding.act else "see"
+        console.print(Text(f"read.found.{label}", _finding_params(finding)))
+        if finding.after is not None:
+            console.print(Text("read.found.after", _finding_params(finding.after)))
+        if finding.keep is not None:
+            console.print(Text("read.found.keep", {"text": finding.keep}))
+        candidates = finding.failure.candidates() if finding.failure else []
+        for rank, candidate in enumerate(candidates, 1):
+            params = {"rank": rank, "text": candidate.phrase}
+            console.print(Text("read.found.maybe", params))
+        if not candidates:
+            console.print(Text("read.found.repair", {"text": finding.repair}))
+        by_image = _variables(finding.key, console.text(finding.repair), self.images)
+        for image, variables in by_image.items():
+            console.print(Text("read.found.image", {"image": image, "text": variables}))
+
+    def _finding_json(self, console: Console, finding: LogFinding) -> Json:
+        candidates = finding.failure.candidates() if finding.failure else []
+        repair = console.text(finding.repair)
+        return {
+            "key": finding.key,
+            "who": finding.who or None,
+            "line": finding.line,
+            "act": finding.act,
+            "what": console.text(finding.what),
+            "keep": console.text(finding.keep) if finding.keep else None,
+            "repair": repair,
+            "variables": _variables(finding.key, repair, self.images),
+            "follows": finding.after.key if finding.after else None,
+            "candidates": [row._asdict() for row in candidates],
         }
 
 
@@ -197,20 +239,6 @@ def _not_understood(
         if unclear or (entry.verdict and line.number in unsure):
             distinct.setdefault(re.sub(r"\d+", "", line.message), entry)
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
-
-
-def _refuse_unreadable(entries: list[LogEntry], findings: list[LogFinding]) -> None:
-    """Refuse a log that was not understood, so that it does not look healthy."""
-    known = sum(entry.known is not None for entry in entries)
-    params: dict[str, Any] = {"known": known, "lines": len(entries)}
-    if not known and not findings:
-        if any(entry.line.layout and entry.line.level for entry in entries):
-            raise LabError.of("read.other-messages", INCONCLUSIVE, **params)
-        sample = entries[0].line.raw
-        params |= {"text": sample[:120], "layout": guess_pattern(sample)}
-        raise LabError.of("read.stranger", INCONCLUSIVE, **params)
-    if known < _KNOWN_MIN * len(entries) and not any(item.act for item in findings):
-        raise LabError.of("read.few", INCONCLUSIVE, **params)
 
 
 def _narrated(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
@@ -250,57 +278,6 @@ def _variables(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
 def _finding_params(finding: LogFinding) -> dict[str, object]:
     who = f"{finding.who} " if finding.who else ""
     return {"who": who, "line": finding.line, "what": finding.what}
-
-
-def _show_finding(
-    console: Console, finding: LogFinding, images: list[Dialect], *, first: bool
-) -> None:
-    urgency = "first" if first else "act"
-    label = "then" if finding.after else urgency if finding.act else "see"
-    console.print(Text(f"read.found.{label}", _finding_params(finding)))
-    if finding.after is not None:
-        console.print(Text("read.found.after", _finding_params(finding.after)))
-    if finding.keep is not None:
-        console.print(Text("read.found.keep", {"text": finding.keep}))
-    candidates = finding.failure.candidates() if finding.failure else []
-    for rank, candidate in enumerate(candidates, 1):
-        params = {"rank": rank, "text": candidate.phrase}
-        console.print(Text("read.found.maybe", params))
-    if not candidates:
-        console.print(Text("read.found.repair", {"text": finding.repair}))
-    by_image = _variables(finding.key, console.text(finding.repair), images)
-    for image, variables in by_image.items():
-        console.print(Text("read.found.image", {"image": image, "text": variables}))
-
-
-def _layouts(entries: list[LogEntry]) -> list[tuple[str, int]]:
-    counted = Counter(entry.line.layout for entry in entries if entry.line.layout)
-    return counted.most_common(3)
-
-
-def _layout(entries: list[LogEntry]) -> Text:
-    if not (layouts := _layouts(entries)):
-        return Text("read.no-layout")
-    names = ", ".join(f"{name} {count}" for name, count in layouts)
-    return Text("read.layout", {"names": names, "lines": len(entries)})
-
-
-def _finding_json(
-    console: Console, finding: LogFinding, images: list[Dialect]
-) -> dict[str, Any]:
-    candidates = finding.failure.candidates() if finding.failure else []
-    return {
-        "key": finding.key,
-        "who": finding.who or None,
-        "line": finding.line,
-        "act": finding.act,
-        "what": console.text(finding.what),
-        "keep": console.text(finding.keep) if finding.keep else None,
-        "repair": console.text(finding.repair),
-        "variables": _variables(finding.key, console.text(finding.repair), images),
-        "follows": finding.after.key if finding.after else None,
-        "candidates": [row._asdict() for row in candidates],
-    }
 
 
 def summary(entries: list[LogEntry]) -> dict[str, Any]:
@@ -355,17 +332,9 @@ def _format_entry(console: Console, entry: LogEntry) -> str:
     sentence = text(_meaning(entry), console.lang)
     if entry.why is not None:
         sentence += " | " + text(entry.why, console.lang)
-    if (verdict := entry.verdict) is not None:
-        key, params = verdict.how
-        plain = _plain_verdict(verdict.kind, key, console.lang) if not params else ""
-        sentence += " | " + (plain or text(verdict.phrase(), console.lang))
+    if entry.verdict is not None:
+        sentence += " | " + text(entry.verdict.phrase(), console.lang)
     return _line_prefix(entry) + sentence  # `Console.raw` adapts the glyphs
-
-
-@cache
-def _plain_verdict(kind: str, key: str, lang: str) -> str:
-    """Render a verdict that has no parameters; there are few, so they are cached."""
-    return text(LogVerdict(kind, Text(key)).phrase(), lang)
 
 
 def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:

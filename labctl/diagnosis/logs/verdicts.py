@@ -8,7 +8,6 @@ import re
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Sequence
-from functools import cache
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.causes import NOT_LOGGED, caller_in, cause_of
@@ -56,7 +55,7 @@ STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
 STALL_MS = 2000  # the usual tick
 _FIRST = "0x1"  # what a learner expects before its first proposal
 
-Who = tuple[int, str]  # id and host, as in Spoken.who
+Who = tuple[int, str]  # id and host, as in NodeLine.who
 
 
 class LogVerdict(NamedTuple):
@@ -91,11 +90,11 @@ def _needs_verdict(line: LogLine, key: str) -> bool:
     """Return whether a line needs a verdict, by its level or else by its text."""
     if line.level or not key:
         return line.level in _SERIOUS or key in _ALWAYS
-    if key == "exception" or key in _ALWAYS or f"act.{key}" in _advice():
+    if key == "exception" or key in _ALWAYS or f"act.{key}" in CATALOG:
         return True
     if level := _LEVEL.search(line.raw):
         return level[0] in _SERIOUS
-    return f"depends.{key}" in _advice() or key == "lost"
+    return f"depends.{key}" in CATALOG or key == "lost"
 
 
 def _confirmed(verdict: LogVerdict, line: LogLine) -> LogVerdict:
@@ -106,11 +105,6 @@ def _confirmed(verdict: LogVerdict, line: LogLine) -> LogVerdict:
     if supported or verdict.kind == "act":
         return verdict
     return LogVerdict("depends", Text("read.look"))
-
-
-@cache
-def _advice() -> frozenset[str]:
-    return frozenset(key for key in CATALOG if key.startswith(KINDS))
 
 
 class LogJudge:
@@ -211,7 +205,7 @@ class LogJudge:
             how = Text(f"depends.{key}")
             return LogVerdict("act", Text("read.often", {"count": count, "how": how}))
         for advice in (f"expected.{key}", f"act.{key}", f"depends.{key}"):
-            if advice in _advice():
+            if advice in CATALOG:
                 return LogVerdict(advice.partition(".")[0], Text(advice))
         return LogVerdict("depends", Text("read.look"))
 
