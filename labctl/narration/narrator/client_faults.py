@@ -1,6 +1,5 @@
 """Narrates faults between clients and servers, and traced writes and watches."""
 
-from labctl.events.cluster_state import ClusterState
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -12,23 +11,17 @@ from node import fault_events
 from node.wire.operations import WRITE_NAMES
 
 
-def _isolated(
-    _state: ClusterState, _sid: int, event: fault_events.ClientIsolated
-) -> Narration:
+def _isolated(event: fault_events.ClientIsolated) -> Narration:
     what = "ClientIsolated" if event.session else "ClientIsolated.new"
     return story(what, "ClientIsolated.why")
 
 
-def _delayed(
-    _state: ClusterState, _sid: int, event: fault_events.MessageDelayed
-) -> Narration:
+def _delayed(event: fault_events.MessageDelayed) -> Narration:
     why = "MessageDelayed.late" if event.delay_ms else "MessageDelayed.held"
     return story("MessageDelayed.{messages}", why)
 
 
-def _reply_lost(
-    _state: ClusterState, _sid: int, event: fault_events.ReplyLost
-) -> Narration:
+def _reply_lost(event: fault_events.ReplyLost) -> Narration:
     if event.result == "unknown":
         return turning("ReplyLost", "ReplyLost.unknown")
     if event.op not in WRITE_NAMES.values():
@@ -37,9 +30,7 @@ def _reply_lost(
     return turning("ReplyLost", why)
 
 
-def _wrote(
-    _state: ClusterState, _sid: int, event: fault_events.ClientWrote
-) -> Narration:
+def _wrote(event: fault_events.ClientWrote) -> Narration:
     request = f"{event.op} {event.path}"
     if event.value:
         request += f" {event.value!r}"

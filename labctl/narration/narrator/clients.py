@@ -1,6 +1,5 @@
 """Narrates how a server treats its clients: sessions, logins, limits."""
 
-from labctl.events.cluster_state import ClusterState
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -11,26 +10,20 @@ from labctl.narration.narrator.narration import (
 from node import events, login_events, service_events
 
 
-def _opened(
-    _cluster: ClusterState, _sid: int, event: events.SessionOpened
-) -> Narration:
+def _opened(event: events.SessionOpened) -> Narration:
     """Narrate a session that was opened, or moved to this server."""
     if event.reattached:
         return story("SessionOpened.moved", "SessionOpened.moved.why")
     return detail("SessionOpened")
 
 
-def _login_refused(
-    _cluster: ClusterState, _sid: int, event: login_events.ClientLoginRefused
-) -> Narration:
+def _login_refused(event: login_events.ClientLoginRefused) -> Narration:
     """Narrate a client's failed or missing login."""
     what = "ClientLoginRefused" if event.user else "ClientLoginRefused.nobody"
     return story(what, "ClientLoginRefused.{why}")
 
 
-def _quota_exceeded(
-    _cluster: ClusterState, _sid: int, event: service_events.QuotaExceeded
-) -> Narration:
+def _quota_exceeded(event: service_events.QuotaExceeded) -> Narration:
     """Narrate a write that exceeds a quota."""
     what = "QuotaExceeded.bytes" if event.what == "bytes" else "QuotaExceeded.count"
     return story(what, "QuotaExceeded.refused" if event.hard else "QuotaExceeded.told")

@@ -10,6 +10,7 @@ from labctl.narration.failures import failure_reason
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
+    WithState,
     detail,
     story,
     turning,
@@ -33,7 +34,7 @@ def _started(
     return story("ElectionStarted", "ElectionStarted.self", **quorum)
 
 
-def _notification(_cluster: ClusterState, _sid: int, event: Notification) -> Narration:
+def _notification(event: Notification) -> Narration:
     """Narrate a vote that was sent or received."""
     key = "ballot.none" if event.leader == NO_VOTE else "ballot"
     return detail(type(event).__name__, vote=Text(key, {"leader": event.leader}))
@@ -48,17 +49,13 @@ def _vote_changed(
     return story("VoteChanged", f"VoteChanged.{reason_for(event).replace(' ', '-')}")
 
 
-def _round_joined(
-    _cluster: ClusterState, _sid: int, event: events.RoundJoined
-) -> Narration:
+def _round_joined(event: events.RoundJoined) -> Narration:
     """Narrate a move to a peer's election round, which may be an older one."""
     newer = event.new_round > event.old_round
     return story("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
 
 
-def _grouped(
-    _cluster: ClusterState, _sid: int, event: events.QuorumGrouped
-) -> Narration:
+def _grouped(event: events.QuorumGrouped) -> Narration:
     """Narrate a change to or from counting votes by groups."""
     groups = parse_groups(event.lines)
     if groups is None:
@@ -106,7 +103,7 @@ def _decided(
     return turning(what, why, have=len(event.votes))
 
 
-def _peer_lost(_cluster: ClusterState, _sid: int, event: events.PeerLost) -> Narration:
+def _peer_lost(event: events.PeerLost) -> Narration:
     """Narrate the loss of an election connection to a peer."""
     return detail("PeerLost", why=text_or_literal(f"PeerLost.{event.why}", event.why))
 
@@ -124,9 +121,7 @@ def _unreachable(
     return detail("PeerUnreachable", "PeerUnreachable.again")
 
 
-def _peer_refused(
-    _cluster: ClusterState, _sid: int, event: events.PeerRefused
-) -> Narration:
+def _peer_refused(event: events.PeerRefused) -> Narration:
     """Narrate a connection that was refused before it identified a valid server."""
     what = "PeerRefused.sid" if event.sid >= 0 else "PeerRefused"
     if event.why == "silent":
@@ -135,18 +130,18 @@ def _peer_refused(
 
 
 NARRATORS: Narrators = {
-    events.ElectionStarted: _started,
+    events.ElectionStarted: WithState(_started),
     events.NotificationSent: _notification,
     events.NotificationReceived: _notification,
     events.NotificationTimedOut: detail("NotificationTimedOut"),
-    events.VoteChanged: _vote_changed,
+    events.VoteChanged: WithState(_vote_changed),
     events.RoundJoined: _round_joined,
     events.QuorumGrouped: _grouped,
-    events.QuorumAgreed: _agreed,
-    events.ElectionDecided: _decided,
+    events.QuorumAgreed: WithState(_agreed),
+    events.ElectionDecided: WithState(_decided),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
-    events.PeerUnreachable: _unreachable,
+    events.PeerUnreachable: WithState(_unreachable),
     events.PeerRefused: _peer_refused,
     events.ConnectionYielded: detail("ConnectionYielded", "ConnectionYielded.why"),
 }

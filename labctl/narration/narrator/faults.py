@@ -1,31 +1,24 @@
 """Narrates faults: of a link, a disk, a clock, the power, and step mode."""
 
-from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator.narration import Narration, Narrators, detail, story
 from node import fault_events
 
 
-def _link_set(
-    _cluster: ClusterState, _sid: int, event: fault_events.LinkFaultSet
-) -> Narration:
+def _link_set(event: fault_events.LinkFaultSet) -> Narration:
     """Narrate a link that is now blocked or slowed."""
     what = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
     return detail(what, fault=event.fault.partition(">")[0])
 
 
-def _link_cleared(
-    _cluster: ClusterState, _sid: int, event: fault_events.LinkFaultCleared
-) -> Narration:
+def _link_cleared(event: fault_events.LinkFaultCleared) -> Narration:
     """Narrate a restored link; only as a detail if the user just healed it."""
     level = detail if event.why == "asked" else story
     fault = event.fault.partition(">")[0]
     return level("LinkFaultCleared", "LinkFaultCleared.{why}", fault=fault)
 
 
-def _node_set(
-    _cluster: ClusterState, _sid: int, event: fault_events.NodeFaultSet
-) -> Narration:
+def _node_set(event: fault_events.NodeFaultSet) -> Narration:
     """Narrate the start of a disk or clock fault."""
     why = text_or_literal(
         f"NodeFaultSet.{event.action}.why", event.fault, event._asdict()
@@ -33,25 +26,19 @@ def _node_set(
     return story("NodeFaultSet.{action}", why, s=f"{event.ms / 1000:+g}")
 
 
-def _node_cleared(
-    _cluster: ClusterState, _sid: int, event: fault_events.NodeFaultCleared
-) -> Narration:
+def _node_cleared(event: fault_events.NodeFaultCleared) -> Narration:
     """Narrate the end of a disk or clock fault."""
     name = text_or_literal(f"NodeFaultCleared.name.{event.action}", event.action)
     return story("NodeFaultCleared", "NodeFaultCleared.{why}", what=name)
 
 
-def _power_lost(
-    _cluster: ClusterState, _sid: int, event: fault_events.PowerLost
-) -> Narration:
+def _power_lost(event: fault_events.PowerLost) -> Narration:
     """Narrate a power cut, and the unsynced writes that it lost."""
     loss = Text("PowerLost.txns" if event.txns else "PowerLost.none", event._asdict())
     return story("PowerLost", "PowerLost.torn" if event.torn else loss, why=loss)
 
 
-def _stepping(
-    _cluster: ClusterState, _sid: int, event: fault_events.SteppingChanged
-) -> Narration:
+def _stepping(event: fault_events.SteppingChanged) -> Narration:
     """Narrate a node entering or leaving step mode."""
     what = "SteppingChanged.on" if event.on else "SteppingChanged.off"
     return detail(what, f"{what}.why")

@@ -8,15 +8,14 @@ from labctl.narration.guarantees import guarantee_text
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
+    WithState,
     detail,
     story,
     turning,
 )
 
 
-def _opened(
-    _cluster: ClusterState, _sid: int, event: lab_events.LabOpened
-) -> Narration:
+def _opened(event: lab_events.LabOpened) -> Narration:
     """Narrate the creation of a lab."""
     return story(
         "LabOpened.observers" if event.observers else "LabOpened",
@@ -26,9 +25,7 @@ def _opened(
     )
 
 
-def _command(
-    _cluster: ClusterState, _sid: int, event: lab_events.VerbGiven
-) -> Narration:
+def _command(event: lab_events.VerbGiven) -> Narration:
     """Narrate a command that the user ran."""
     keep_args = event.verb == "do"  # its last word is a client's line
     arguments = event.words if keep_args else " ".join(event.words).split()
@@ -37,9 +34,7 @@ def _command(
     )
 
 
-def _fault_set(
-    _cluster: ClusterState, _sid: int, event: lab_events.FaultSet
-) -> Narration:
+def _fault_set(event: lab_events.FaultSet) -> Narration:
     """Narrate an injected fault."""
     where = ", ".join(event.links) or " ".join(f"n{sid}" for sid in event.nodes)
     until = "FaultSet.for" if event.for_ms else "FaultSet.until"
@@ -56,16 +51,12 @@ def _healed(
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind if fault else "")
 
 
-def _client_request(
-    _cluster: ClusterState, _sid: int, event: lab_events.ClientDid
-) -> Narration:
+def _client_request(event: lab_events.ClientDid) -> Narration:
     """Narrate a client request that finished, or lost its response."""
     return detail("ClientDid", took=f"{event.took_ms:.0f}")
 
 
-def _guarantee_broken(
-    _cluster: ClusterState, _sid: int, event: lab_events.GuaranteeBroken
-) -> Narration:
+def _guarantee_broken(event: lab_events.GuaranteeBroken) -> Narration:
     """Narrate a guarantee that a planted bug has broken."""
     return turning("GuaranteeBroken", guarantee_text(event))
 
@@ -80,7 +71,7 @@ NARRATORS: Narrators = {
     lab_events.NodeResumed: turning("NodeResumed", "NodeResumed.why"),
     lab_events.NodeWiped: story("NodeWiped.{what}"),
     lab_events.FaultSet: _fault_set,
-    lab_events.FaultHealed: _healed,
+    lab_events.FaultHealed: WithState(_healed),
     lab_events.ClientDid: _client_request,
     lab_events.GuaranteeBroken: _guarantee_broken,
     lab_events.QuorumRuleChanged: detail("QuorumRuleChanged"),

@@ -18,7 +18,7 @@ from labctl.narration.narrator import (
     reconfig,
     zab,
 )
-from labctl.narration.narrator.narration import Narrators, Wording
+from labctl.narration.narrator.narration import Narrators, WithState, Wording
 from labctl.narration.narrator.wire import message_tapped
 from node import events
 from node.zxid import show
@@ -32,7 +32,7 @@ NARRATORS: Narrators = {
     **faults.NARRATORS,
     **client_faults.NARRATORS,
     **lab.NARRATORS,
-    events.MessageTapped: message_tapped,
+    events.MessageTapped: WithState(message_tapped),
 }
 _HEX_FIELDS = frozenset(  # session ids and zxids
     """
@@ -49,9 +49,10 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     if narrator is None or not (is_lab_event or record.node in cluster.peers):
         return None
     event = with_epoch(cluster, record).event
-    narration = (
-        narrator(cluster, record.node, event) if callable(narrator) else narrator
-    )
+    if isinstance(narrator, WithState):
+        narration = narrator.narrate(cluster, record.node, event)
+    else:
+        narration = narrator(event) if callable(narrator) else narrator
     params = {"me": record.node, **_fields(event), **narration.params}
     return Line(
         record.at_ms,

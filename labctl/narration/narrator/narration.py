@@ -25,9 +25,14 @@ class Narration(NamedTuple):
     turning: bool = False  # a turning point: beginners see it too
 
 
-# An event that is not always told the same way has a pure function of the state before
-# the event, the node, and the event.
-Narrators = dict[type, Narration | Callable[[ClusterState, int, Any], Narration]]
+class WithState(NamedTuple):
+    """A narrator that needs the state before the event, and the node's id."""
+
+    narrate: Callable[[ClusterState, int, Any], Narration]
+
+
+# For each type of event: a fixed narration, or a pure function of the event.
+Narrators = dict[type, Narration | Callable[[Any], Narration] | WithState]
 
 
 def turning(

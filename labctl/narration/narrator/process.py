@@ -1,6 +1,5 @@
 """Narrates a server process: its start and exit, its ports and its disk."""
 
-from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import text_or_literal
 from labctl.narration.narrator.narration import (
     Narration,
@@ -12,21 +11,19 @@ from labctl.narration.narrator.narration import (
 from node import events, login_events
 
 
-def _started(_cluster: ClusterState, _sid: int, event: events.NodeStarted) -> Narration:
+def _started(event: events.NodeStarted) -> Narration:
     """Narrate the start of a server process."""
     why = "NodeStarted.observer" if event.role == "observer" else "NodeStarted.voter"
     return turning("NodeStarted", why)
 
 
-def _stopped(_cluster: ClusterState, _sid: int, event: events.NodeStopped) -> Narration:
+def _stopped(event: events.NodeStopped) -> Narration:
     """Narrate a clean shutdown."""
     why = "NodeStopped.why" if event.exit_code else "NodeStopped.asked"
     return story("NodeStopped", why)
 
 
-def _state_changed(
-    _cluster: ClusterState, _sid: int, event: events.StateChanged
-) -> Narration:
+def _state_changed(event: events.StateChanged) -> Narration:
     """Narrate a state change, such as from LOOKING to FOLLOWING."""
     old = text_or_literal(f"shape.{event.old}", event.old)
     new = text_or_literal(f"shape.{event.new}", event.new)
@@ -34,16 +31,14 @@ def _state_changed(
     return detail(what, "StateChanged.{why}", old=old, new=new)
 
 
-def _port_taken(
-    _cluster: ClusterState, _sid: int, event: events.PortUnavailable
-) -> Narration:
+def _port_taken(event: events.PortUnavailable) -> Narration:
     """Narrate that a port for learners, observers or clients is in use."""
     callers = {"observer master": "observers", "client": "clients", "election": "votes"}
     what = f"PortUnavailable.{callers.get(event.port_of, 'learners')}"
     return story(what, f"{what}.why")
 
 
-def _recovered(_cluster: ClusterState, _sid: int, event: events.Recovered) -> Narration:
+def _recovered(event: events.Recovered) -> Narration:
     """Narrate what a node recovered from its disk."""
     if event.torn:
         return story("Recovered", "Recovered.torn")

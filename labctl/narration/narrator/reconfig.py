@@ -6,6 +6,7 @@ from labctl.i18n.text import Text
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
+    WithState,
     detail,
     story,
     turning,
@@ -33,9 +34,7 @@ def _config(
     return level(what, why, members=members, count=len(event.voters))
 
 
-def _unwritten(
-    _cluster: ClusterState, _sid: int, event: events.ConfigUnwritten
-) -> Narration:
+def _unwritten(event: events.ConfigUnwritten) -> Narration:
     """Narrate an unsaved membership, which matters only after a reconfig."""
     if event.reconfigured:
         return story("ConfigUnwritten", "ConfigUnwritten.why")
@@ -54,8 +53,8 @@ def _designated(
 
 
 NARRATORS: Narrators = {
-    events.ConfigProposed: _config,
-    events.ConfigActivated: _config,
+    events.ConfigProposed: WithState(_config),
+    events.ConfigActivated: WithState(_config),
     events.ConfigUnwritten: _unwritten,
-    events.LeaderDesignated: _designated,
+    events.LeaderDesignated: WithState(_designated),
 }

@@ -9,6 +9,7 @@ from labctl.narration.failures import failure_reason
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
+    WithState,
     detail,
     story,
     turning,
@@ -21,24 +22,20 @@ Txns = events.TxnsProposed | events.TxnsLogged | events.TxnsCommitted
 _JOINING = ("discovery", "synchronization")  # initLimit applies, not syncLimit
 
 
-def _phase_changed(
-    _cluster: ClusterState, _sid: int, event: events.PhaseChanged
-) -> Narration:
+def _phase_changed(event: events.PhaseChanged) -> Narration:
     """Narrate a server entering discovery, synchronization or broadcast."""
     key = f"PhaseChanged.{event.phase}"
     why = text_or_literal(f"{key}.why", "")
     return detail("PhaseChanged", why, phase=text_or_literal(key, ""))
 
 
-def _oracle_heard(
-    _cluster: ClusterState, _sid: int, event: events.OracleHeard
-) -> Narration:
+def _oracle_heard(event: events.OracleHeard) -> Narration:
     """Narrate the oracle's answer on whether the other of two servers is down."""
     what = "OracleHeard.alone" if event.alone else "OracleHeard.both"
     return story(what, f"{what}.why")
 
 
-def _packet(_cluster: ClusterState, _sid: int, event: Packet) -> Narration:
+def _packet(event: Packet) -> Narration:
     """Narrate a discovery or synchronization packet that was sent or received."""
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
     who = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
@@ -46,9 +43,7 @@ def _packet(_cluster: ClusterState, _sid: int, event: Packet) -> Narration:
     return detail(type(event).__name__, who=who, zxid=zxid)
 
 
-def _joined(
-    _cluster: ClusterState, _sid: int, event: events.LearnerJoined
-) -> Narration:
+def _joined(event: events.LearnerJoined) -> Narration:
     """Narrate a learner's FOLLOWERINFO or OBSERVERINFO."""
     packet = "OBSERVERINFO" if event.observer else "FOLLOWERINFO"
     return detail("LearnerJoined", "LearnerJoined.why", packet=packet)
@@ -67,17 +62,13 @@ def _epoch_proposed(
     )
 
 
-def _epoch_accepted(
-    _cluster: ClusterState, _sid: int, event: events.EpochAccepted
-) -> Narration:
+def _epoch_accepted(event: events.EpochAccepted) -> Narration:
     """Narrate a server's promise to follow no older epoch."""
     why = "EpochAccepted.again" if event.already else "EpochAccepted.why"
     return detail("EpochAccepted", why)
 
 
-def _sync_planned(
-    _cluster: ClusterState, _sid: int, event: events.SyncPlanned
-) -> Narration:
+def _sync_planned(event: events.SyncPlanned) -> Narration:
     """Narrate the leader's choice of DIFF, TRUNC or SNAP, with its reason."""
     what = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
     return story(what, "SyncPlanned.{because}")
@@ -94,9 +85,7 @@ def _established(
     return story("LeaderEstablished", why, have=len(event.sids))
 
 
-def _synced(
-    _cluster: ClusterState, _sid: int, event: events.LearnerSynced
-) -> Narration:
+def _synced(event: events.LearnerSynced) -> Narration:
     """Narrate that the leader sent UPTODATE to a learner."""
     return detail("LearnerSynced", kind=_role(event))
 
@@ -109,7 +98,7 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
     return story(what, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
-def _txns(_cluster: ClusterState, _sid: int, event: Txns) -> Narration:
+def _txns(event: Txns) -> Narration:
     """Narrate transactions that were proposed, logged or committed."""
     ends = {"first": show(event.first), "last": show(event.last)}
     which = ends["first"] if event.first == event.last else Text("txns.span", ends)
@@ -194,7 +183,7 @@ NARRATORS: Narrators = {
     events.PacketSent: _packet,
     events.PacketReceived: _packet,
     events.LearnerJoined: _joined,
-    events.EpochProposed: _epoch_proposed,
+    events.EpochProposed: WithState(_epoch_proposed),
     events.EpochAccepted: _epoch_accepted,
     events.EpochAcked: detail("EpochAcked"),
     events.SyncPlanned: _sync_planned,
@@ -202,15 +191,15 @@ NARRATORS: Narrators = {
     events.EpochSaved: detail("EpochSaved", "EpochSaved.why"),
     events.NewLeaderReceived: detail("NewLeaderReceived", "NewLeaderReceived.why"),
     events.NewLeaderAcked: detail("NewLeaderAcked"),
-    events.LeaderEstablished: _established,
+    events.LeaderEstablished: WithState(_established),
     events.LearnerSynced: _synced,
-    events.UpToDate: _up_to_date,
+    events.UpToDate: WithState(_up_to_date),
     events.ServingClients: detail("ServingClients"),
     events.TxnsProposed: _txns,
     events.TxnsLogged: _txns,
     events.TxnsCommitted: _txns,
     events.ServingStopped: detail("ServingStopped", "ServingStopped.{why}"),
-    events.LeaderLost: _leader_lost,
-    events.LearnerLost: _learner_lost,
-    events.LeadershipLost: _stepped_down,
+    events.LeaderLost: WithState(_leader_lost),
+    events.LearnerLost: WithState(_learner_lost),
+    events.LeadershipLost: WithState(_stepped_down),
 }
