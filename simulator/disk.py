@@ -213,11 +213,5 @@ class SimWorker:
         """Do nothing: there is no thread to end."""
 
     def _complete(self, job: Job, done: DoneCallback) -> None:
-        if self.job is not job:
-            return  # done by `finish`
-        try:
-            self.finish()
-        except OSError as error:
-            done(error)
-        else:
-            done(None)
+        if self.job is job:  # or else `finish` has run it already
+            run_now(self.finish, done)

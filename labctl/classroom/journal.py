@@ -139,25 +139,9 @@ class AttemptResumed(NamedTuple):
 
 
 EXERCISE_EVENTS: dict[str, Any] = {
-    kind.__name__: kind
-    for kind in (
-        StepBegan,
-        StepDone,
-        StepRetried,
-        StudentNamed,
-        PredictionLocked,
-        HintTaken,
-        SolutionShown,
-        LogRead,
-        LogChange,
-        RunJudged,
-        CodeChecked,
-        CodeAttached,
-        CommandGiven,
-        CommandsUndone,
-        AttemptPaused,
-        AttemptResumed,
-    )
+    name: kind
+    for name, kind in list(globals().items())
+    if isinstance(kind, type) and kind.__module__ == __name__
 }
 KNOWN = {**LAB_EVENTS, **EXERCISE_EVENTS}
 Event = TypeVar("Event")

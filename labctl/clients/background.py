@@ -33,7 +33,7 @@ class BackgroundClient(NamedTuple):
     pid: int  # 0 in a simulated lab
     what: str  # load | async
     detail: str
-    stage: str = ""  # async: OPEN, ASKED or SENT
+    stage: str = ""  # async: OPEN, SEND_REQUESTED or SENT
 
 
 class ClientProcess(Protocol):

@@ -61,16 +61,11 @@ class CheckResult(NamedTuple):
     doubts: list[Text]
 
     @property
-    def broken(self) -> bool:
-        """Whether a checker found a violated guarantee."""
-        return bool(self.by_order or self.by_zxid)
-
-    @property
     def code(self) -> int:
         """The command's exit code."""
-        if self.broken and not self.doubts:
-            return BROKEN
-        return INCONCLUSIVE if self.doubts else DONE
+        if self.doubts:
+            return INCONCLUSIVE
+        return BROKEN if self.by_order or self.by_zxid else DONE
 
 
 def newest_history(lab: OpenLab) -> Path:

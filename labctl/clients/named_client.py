@@ -38,6 +38,7 @@ from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, TIMED_OUT, USAGE, LabError
 from labctl.faults.client_targets import CLIENT_NAME, NAMED, session_name
+from labctl.runtimes.base import wait_until
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -79,14 +80,9 @@ def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
 
 
 def _wait_until_idle(path: Path, spec: ClientSpec) -> None:
-    deadline = clock.monotonic() + LIMIT_S
-    while stage_of(path) != _IDLE:
-        if clock.monotonic() > deadline:
-            nodes = tuple(spec.sids)
-            raise LabError.of(
-                "data.silent", TIMED_OUT, nodes=nodes, limit=f"{LIMIT_S:g}"
-            )
-        clock.sleep(_POLL_S)
+    if not wait_until(lambda: stage_of(path) == _IDLE, LIMIT_S, _POLL_S):
+        nodes = tuple(spec.sids)
+        raise LabError.of("data.silent", TIMED_OUT, nodes=nodes, limit=f"{LIMIT_S:g}")
 
 
 async def _serve(spec: ClientSpec) -> None:

@@ -74,7 +74,7 @@ async def _walk(client: Client, sid: int, root: str) -> Tree:
 
 
 def list_tree(lab: OpenLab, root: str, node: str | None) -> "TreeListing":
-    """Read first node's tree."""
+    """Read one node's tree."""
     tree = fetch(lab, select_nodes(lab, node)[0], root)
     if not tree.znodes:
         raise LabError.of("data.tree.none", NO_MATCH, path=root, node=tree.node)
@@ -89,7 +89,7 @@ class TreeListing(Result):
     root: str
 
     def show(self, console: Console) -> None:
-        """Print first line for each znode."""
+        """Print one line for each znode."""
         tree = self.tree
         params = {"node": tree.node, "zxid": show(tree.zxid), "count": len(tree.znodes)}
         console.print(Text("data.tree.head", params))

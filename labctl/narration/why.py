@@ -239,18 +239,16 @@ def repair_advice(cluster: ClusterState) -> Text | None:
 
 def _quorum_text(cluster: ClusterState) -> Text:
     alive = [peer.sid for peer in cluster.alive() if peer.voter]
-    params = {"have": len(alive), "voters": len(cluster.voters), "need": cluster.need}
+    params: dict[str, object] = {"have": len(alive), "voters": len(cluster.voters)}
+    params["need"] = cluster.need
     key = "why.no-leader" if cluster.agree(alive) else "why.no-quorum"
     if leader := cluster.backed_leader():
         params |= {"leader": leader.sid, "epoch": leader.epoch}
         key = "why.quorum"
     if rule := cluster.changed_rule:
         key = "why.quorum.changed-rule" if leader else "why.no-quorum.changed-rule"
-        return _with_leaders(cluster, Text(key, {**params, "rule": rule_text(rule)}))
-    return _with_leaders(cluster, Text(key, params))
-
-
-def _with_leaders(cluster: ClusterState, quorum: Text) -> Text:
+        params["rule"] = rule_text(rule)
+    quorum = Text(key, params)
     leaders = tuple(peer.sid for peer in cluster.leaders())
     if len(leaders) > 1:
         return Text("verdict.leaders", {"quorum": quorum, "leaders": leaders})

@@ -67,7 +67,7 @@ class Failure(NamedTuple):
 
     key: str  # of its finding
     phase: str  # session | election | join (the leader's quorum port) | sync
-    how: str  # one of HOWS, UNKNOWN, or "late"
+    how: str  # one of FAILURE_KINDS, UNKNOWN, or "late"
     address: str  # an address, as logged; "" if there is none
     evidence: set[str]
     what: Text
