@@ -74,7 +74,7 @@ bench-sim: $(DEV)  ## what a verb costs in a simulated lab
 bench-code: $(DEV)  ## how long `labctl code check` takes, in a terminal and a browser
 	$(BIN)/python -m bench.code_check $(ARGS)
 
-bench-site: $(DEV)  ## the lab in a browser tab: start, answers, memory
+bench-site: $(DEV)  ## the lab in a browser tab: start, animation, size
 	$(BIN)/python -m bench.site $(ARGS)
 
 site: $(READY)  ## the lab in a browser tab, served from this machine

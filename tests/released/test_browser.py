@@ -67,3 +67,27 @@ def test_the_page_learns_whether_a_saved_lab_replays_differently(tab, changed):
         verbs = (script.commands[0]._replace(digest="0" * 16), *script.commands[1:])
         write_script(tab.box.folder, script._replace(commands=verbs))
     assert ask(tab, "do", line="kill 1")["differs"] is changed
+
+
+# A link of 7d925a5f has no digest of its events, so the page cannot notice a change.
+# These are the digests that the release computed, command by command.
+RELEASED_DIGESTS = {
+    "up": "bdbdce12a9f3f503",
+    'do "create /a 1"': "a2e8399454cec70b",
+    "kill leader": "f179679c7c897126",
+    'do "set /a 2"': "d5f9e71e49a965cd",
+    "start down": "40d7adddb993bcf4",
+    "pause leader": "11f578e68ef13c20",
+    "resume all": "ba1cb62d9d632bfd",
+    "cut 1-2": "ba82ec85f2f7626a",
+    "heal --all": "17890aa53fdf5c86",
+    "kill all": "9186d94d935f2cff",
+    "wipe 1": "938160864f76289c",
+    "start all": "997453dea27185c2",
+}
+
+
+def test_link_with_every_common_move_gives_the_released_events(tab):
+    ask(tab, "follow", link="&".join(f"do={line}" for line in RELEASED_DIGESTS))
+    digests = [command.digest for command in tab.box.commands]
+    assert digests == list(RELEASED_DIGESTS.values())
