@@ -27,7 +27,6 @@ PathSet: TypeAlias = dict[str, None]  # an ordered set, so runs are reproducible
 
 # czxid mzxid pzxid ctime mtime, version cversion aversion, owner
 _CHECKSUM_FIELDS = struct.Struct(">qqqqqiiiq")
-_new = object.__new__
 
 
 class Znode:
@@ -68,7 +67,7 @@ class Znode:
     @staticmethod
     def restored(data: bytes | None, fields: tuple[int, ...]) -> "Znode":
         """Return a node with the fields that a snapshot holds, in their order there."""
-        node = _new(Znode)
+        node = Znode.__new__(Znode)
         (
             node.acl,
             czxid,

@@ -32,7 +32,7 @@ def our_start(config: Path) -> StartupOutcome:
     """Start our server as the command line does."""
     zxids = []
 
-    async def start(node: Node) -> None:
+    async def start(node: Node, _client_sockets: object) -> None:
         zxids.append(node.peer.history.last_zxid)
         node.stop("judged")
 
