@@ -1,4 +1,4 @@
-"""`labctl`: Ctrl-C ends it silently, even during its imports."""
+"""The `labctl` entry point; Ctrl-C exits silently, even during imports."""
 
 import gc
 import sys

@@ -68,7 +68,7 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
 
 
 def site(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
-    """Return the files of a site around this bundle, by name; the page comes last."""
+    """Return the site's files by name, given its bundle; the HTML page is last."""
     name = f"quorumlab-{sha256(bundle_bytes).hexdigest()[:12]}.bin"
     return {
         name: bundle_bytes,
@@ -79,7 +79,7 @@ def site(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
 
 
 def single_file(bundle_bytes: bytes, lang: str) -> bytes:
-    """Return the page with the bundle at its end: it opens without a server."""
+    """Return one HTML page with the bundle appended; it opens without a server."""
     parts = {"licenses": _licenses(), "bundle": base64.b64encode(bundle_bytes).decode()}
     blocks = "".join(
         f'<script type="text/plain" id="{name}">{part}</script>\n'
@@ -91,7 +91,7 @@ def single_file(bundle_bytes: bytes, lang: str) -> bytes:
 
 
 def check_target(folder: Path) -> None:
-    """Refuse a folder in which somebody else's page would be overwritten."""
+    """Refuse an output folder whose index page was not written by labctl."""
     if (folder / "index.html").exists() and not any(folder.glob(_BUNDLES)):
         raise LabError.of("site.taken", CONFLICT, path=folder / "index.html")
 
@@ -147,7 +147,7 @@ def _preview_tags(lang: str) -> str:
 
 
 def _contents(own_folder: Path | None) -> dict[str, object]:
-    """Return the level map and, for each language, the course and the exercises."""
+    """Return the level map, and the course and exercises in each language."""
     if own_folder and not any(own_folder.glob("*.yaml")):
         raise LabError.of("site.exercises", NO_MATCH, path=own_folder)
     with environment(LABCTL_EXERCISES=str(own_folder or "")):

@@ -1,4 +1,4 @@
-"""Run by Pyodide when a site is built: compiles what a tab would compile each visit.
+"""Precompiles bytecode in Pyodide at build time, so that browsers need not.
 
 A snapshot of the interpreter's memory would double the download, so the page makes its
 own on the first visit.

@@ -13,7 +13,7 @@ from labctl.i18n.quoting import join_command
 
 
 def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
-    """Return the current step's card; None if no exercise is under way."""
+    """Return the UI card of the current exercise step; None without an exercise."""
     try:
         active = attempt.current()
     except LabError:
@@ -75,7 +75,7 @@ def _shown_answer(question: Question, answer: str | None, lang: str) -> str:
 
 
 def _choices(question: Question, sids: tuple[int, ...]) -> list[str]:
-    """Return the answers that one click can give; other questions get a text field."""
+    """Return the answers to offer as buttons; none for a free-text question."""
     if question.kind == "node":
         return [f"n{sid}" for sid in sids]
     count = len(question.options) if question.kind == "choice" else 0

@@ -43,7 +43,7 @@ def chapters(lang: str) -> list[dict[str, Any]]:
 
 
 def chapter(path: Path) -> dict[str, Any]:
-    """Return a chapter's title and cards; the terminal replaces its sample output."""
+    """Parse a chapter into its title and cards, omitting its sample output."""
     title, _, body = path.read_text(encoding="utf-8").partition("\n")
     body = _TERMINAL_ONLY.sub("", _NAVIGATION.sub("", body))
     cards = []
@@ -83,7 +83,7 @@ def _blocks(tokens: list[Token]) -> Iterator[list[Token]]:
 
 
 def _fill_cards(blocks: list[str]) -> list[str]:
-    """Distribute a section's blocks; a colon keeps one with the next."""
+    """Split a section's blocks into cards; a colon ties a block to the next."""
     cards: list[str] = []
     for block in blocks:
         introduced = cards and _plain(cards[-1]).rstrip().endswith((":", "："))
@@ -126,7 +126,7 @@ def _inline(code: re.Match[str]) -> str:
 
 
 def _button(line: str, style: str) -> str:
-    """Return a command's button. `up` replaces the lab, so any card can be started."""
+    """Return a command's button. `up` first replaces any existing lab."""
     match shlex.split(line)[1:]:
         case ["ex", "start", exercise]:
             data = f' data-exercise="{escape(exercise)}"'
@@ -144,7 +144,7 @@ def _choices(comment: re.Match[str]) -> str:
 
 
 def _link(link: re.Match[str]) -> str:
-    """Keep links to chapters and to the web; the rest of the manual is not here."""
+    """Keep links to chapters and to the web; drop links to other manual pages."""
     if other := _CHAPTER.fullmatch(link[1]):
         return f'<a href="#" data-chapter="{int(other[1]) - 1}">{link[2]}</a>'
     return link[0] if link[1].startswith("https://") else link[2]

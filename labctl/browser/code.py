@@ -1,4 +1,4 @@
-"""Answers the Code screen: starter files, checks, and the exercise that scores them."""
+"""Backend of the Code screen: starter files, checks, and the scoring exercise."""
 
 import base64
 import json
@@ -24,7 +24,7 @@ Json = dict[str, Any]
 
 
 def answer(request: Json, box: Sandbox) -> Json | None:
-    """Answer a request about the track `track`; `action` says which."""
+    """Handle a request from the Code screen; its `action` field says which."""
     if request["action"] == "editor":
         return json.loads((SHIPPED / "editor.json").read_bytes())  # type: ignore[no-any-return]
     track = request["track"]
@@ -45,14 +45,14 @@ def answer(request: Json, box: Sandbox) -> Json | None:
 
 
 def exercise_of(track: str) -> str:
-    """Return the id of the bundled exercise that scores a track; "" if none does."""
+    """Return the id of the exercise that scores a coding assignment, or ""."""
     exercises = (library.find(str(path)) for path in library.code_files())
     ids = (exercise.id for exercise in exercises if track in exercise.tracks)
     return next(ids, "")
 
 
 def _check(track: str, code: str, box: Sandbox) -> Json:
-    """Check the editor's text, and repeat a failing run in the tab's lab."""
+    """Check the editor's code, and replay a failing run in the browser's lab."""
     source = Source(code, f"{track}.py")
     if len(code.encode(errors="replace")) > SIZE_MAX:
         kb = SIZE_MAX // 1024
@@ -72,7 +72,7 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
 
 
 def _post_progress(done: int, total: int) -> None:
-    """Tell the page, which cannot ask while the worker is busy."""
+    """Post the check's progress to the page, which cannot poll a busy worker."""
     if sys.platform == "emscripten":
         import js  # type: ignore[import-not-found]
 
@@ -104,7 +104,7 @@ def _failure(failure: Failure) -> Json:
 
 
 def _current_step() -> Json:
-    """Return the current step of the current attempt, with its marks."""
+    """Return the current exercise step with its scores."""
     active, step, marks, _ = attempt.current_state(Console(ENGLISH))
     steps = active.exercise.steps
     taken = attempt.hints_taken(active)
@@ -126,7 +126,7 @@ def _current_step() -> Json:
 
 
 def _packed(folder: Path, root: Path) -> dict[str, str]:
-    """Return a folder's files as the tab's `restore` takes them."""
+    """Serialize a folder's files in the format of the `restore` request."""
     files = {}
     for path in filter(Path.is_file, folder.rglob("*")):
         content = base64.b64encode(zlib.compress(path.read_bytes()))

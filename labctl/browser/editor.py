@@ -66,7 +66,7 @@ def _is_pinned(archive: bytes) -> bool:
 
 
 def _add_module(package: tarfile.TarFile, name: str, modules: dict[str, str]) -> None:
-    """Add a module after those that it imports, which it then names `editor:NAME`."""
+    """Add a JS module after its imports, rewriting those to `editor:NAME`."""
 
     def add_imported(statement: re.Match[str]) -> str:
         path = posixpath.normpath(posixpath.join(posixpath.dirname(name), statement[2]))

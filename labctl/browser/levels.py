@@ -22,7 +22,7 @@ Json = dict[str, Any]
 
 
 class Game:
-    """One level, played in a sandbox that has no lab yet."""
+    """One puzzle level being played, in a sandbox that starts without a lab."""
 
     def __init__(self, level_id: str, box: Sandbox) -> None:
         level = library.find(level_id)
@@ -74,7 +74,8 @@ class Game:
     ) -> tuple[str, bytes]:
         """Return the name and content of the game's file for `labctl grade`.
 
-        The game is repeated as a terminal attempt. `claims` index the level's reasons.
+        The moves are replayed as a command-line attempt. `claims` are indexes
+        into the level's list of reasons why the goal is impossible.
         """
         name = file_name(self.level_id, student)
         with Sandbox() as box:
@@ -96,7 +97,7 @@ class Game:
 
 
 def level_map() -> list[Json]:
-    """Return the chapters with all that the page shows before Python has started.
+    """Return the level list by chapter, for display before Python has loaded.
 
     Levels among the user's own exercises form a last chapter.
     """

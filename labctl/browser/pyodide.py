@@ -30,7 +30,7 @@ _HINT = Text("site.pyodide.hint", {"version": VERSION})
 
 
 def files(folder: Path | None) -> dict[str, bytes]:
-    """Return Pyodide's files from this folder; without one, npm fetches them once."""
+    """Return Pyodide's files from a folder, or else from a cached npm download."""
     if folder is None:
         folder = home() / f"pyodide-{VERSION}"
         if _mismatch(folder):
@@ -42,7 +42,7 @@ def files(folder: Path | None) -> dict[str, bytes]:
 
 
 def _mismatch(folder: Path) -> Path | None:
-    """Return the first file that is missing, or is not the pinned one."""
+    """Return the first Pyodide file that is missing or has the wrong hash."""
     for name, digest in SHA256.items():
         path = folder / name
         if not path.is_file() or sha256(path.read_bytes()).hexdigest() != digest:

@@ -16,7 +16,7 @@ _UNUSED = ("votes", "logs")  # only the protocol views show these
 def record(
     setup: Sequence[str], action: Sequence[str] = (), seed: int = SEED
 ) -> tuple[dict[str, Any], Scene]:
-    """Return a recording that starts after `setup`, and its last scene."""
+    """Return a recording of `action` after `setup`, and its final scene."""
     with Sandbox(seed) as box:
         _run(box, setup)
         start = len(box.records())
@@ -62,7 +62,7 @@ def _in_flight(entries: Sequence[Entry]) -> list[dict[str, Any]]:
 
 
 def _story_depth(entry: Entry) -> Entry:
-    """Keep what the picture shows at its first depth."""
+    """Filter feed entries down to the picture's lowest level of detail."""
     messages = entry.get("messages", ())
     parts = {
         "changes": _drawn(entry.get("changes", {})),

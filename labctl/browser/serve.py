@@ -38,7 +38,7 @@ async def serve(files: Mapping[str, bytes], address: Address, console: Console) 
 
 
 def announce(address: Address, console: Console) -> None:
-    """Print the link; for a class, as a QR code too."""
+    """Print the site's URL, with a QR code if other devices can reach it."""
     link = address.link(address.port)
     if address.exposed and not console.plain:
         code = StringIO()

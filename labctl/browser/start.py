@@ -13,7 +13,7 @@ Ask = Callable[[str, str], bytes]
 
 
 def preload() -> None:
-    """Import the lab.
+    """Import labctl's modules ahead of time.
 
     The page keeps a snapshot of the memory after this, and later visits start from it.
     """

@@ -51,7 +51,7 @@ _WARM_UP_PACKAGES = (
 
 
 class _Bookmark(NamedTuple):
-    """A copy of the feed after a script, which `undo` can return to."""
+    """A saved copy of the event feed, restored when `undo` goes back to it."""
 
     script: Script
     feed: Feed
@@ -121,7 +121,7 @@ class Tab:
     # --- commands ---------------------------------------------------------------
 
     def _do(self, request: Json) -> Json:
-        """Run a line; with `input`, run the last one again with what was typed."""
+        """Run a command line; with `input`, rerun the last one with that input."""
         args = terminal.split(request["line"])
         if args[:1] in (["help"], ["clear"], ["cat"], ["edit"], ["ls"]):
             return self._builtin(*args)
@@ -192,7 +192,7 @@ class Tab:
     # --- events -----------------------------------------------------------------
 
     def _events(self, request: Json) -> Json:
-        """Return the entries after a given one; none if the page must reload them."""
+        """Return the feed entries after a given one; none if a reload is needed."""
         self._feed_new_events()
         boot, _, number = request.get("after", "").partition("-")
         entries = self.feed.since(int(number)) if boot == self.feed.boot else None
@@ -205,7 +205,7 @@ class Tab:
         }
 
     def _feed_new_events(self) -> None:
-        """Add new events to the feed; after `undo`, restart from a bookmark."""
+        """Add new events to the feed; after `undo`, restart from a saved copy."""
         folder = self.box.folder
         previous = self.script
         self.script = self._stored_script()
@@ -267,7 +267,7 @@ class Tab:
         return f"{zlib.crc32(digests.encode()):08x}"
 
     def _needs_own_files(self) -> bool:
-        """Whether `up` read one of the reader's files, or a zoo.cfg was edited."""
+        """Whether the lab depends on the user's own files or an edited zoo.cfg."""
         for index, command in enumerate(self.script.commands):
             if index and command.files and command.args[0] != "add":
                 return True
@@ -278,7 +278,7 @@ class Tab:
         return False
 
     def _follow(self, request: Json) -> Json:
-        """Run a link's commands in a new lab."""
+        """Open a shared link: run its commands in a new lab."""
         self._reset(link.SEED, {})
         seed, commands, origin_ms, events_digest = link.parse(request["link"])
         self._reset(seed, {})
@@ -308,7 +308,7 @@ class Tab:
         return _text_response("")
 
     def _reset(self, seed: int, files: Files) -> None:
-        """Replace all files; the next command replays the lab that they hold."""
+        """Replace all files; the next command rebuilds the lab from them."""
         self.box.unload()
         self.saved = {}
         for path in {*self.root.iterdir(), *self.work_dir.iterdir()} - {self.work_dir}:
@@ -343,7 +343,7 @@ class Tab:
         return answer(request, self.box)
 
     def _submit_level(self, request: Json) -> Json:
-        """Return the current level as a file for `labctl grade`."""
+        """Return the current level's submission file for `labctl grade`."""
         assert self.game is not None
         try:
             name, content = self.game.submission(
@@ -372,7 +372,7 @@ def _warm_up_steps() -> Iterator[str]:
 
 
 def _replays_differently(old: Script, new: Script) -> bool:
-    """Return whether the same commands in the same lab led to other events."""
+    """Return whether replaying the same commands produced different events."""
     if (old.seed, old.origin_ms, old.rules) != (new.seed, new.origin_ms, new.rules):
         return False
     for before, after in zip(old.commands, new.commands, strict=False):
@@ -389,7 +389,7 @@ def _read_files(root: Path) -> Files:
 
 
 def _parse_or_none(args: list[str]) -> parser.Invocation | None:
-    """Return the invocation; None if running it only prints an error or help."""
+    """Parse a command line; None if it would only print an error or help."""
     try:
         invocation = parser.parse(args)
     except LabError:

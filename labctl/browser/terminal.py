@@ -18,7 +18,7 @@ _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 
 
 class Keyboard(io.StringIO):
-    """Standard input in a worker, which cannot block: records where it ran out.
+    """Non-blocking standard input for a web worker; records when input runs out.
 
     The command is then run again with one more line, from the same files and seed.
     """
@@ -31,7 +31,7 @@ class Keyboard(io.StringIO):
         self.waits_at: int | None = None  # in the output
 
     def isatty(self) -> bool:
-        """Let commands ask questions."""
+        """Claim to be a terminal, so that commands may prompt the user."""
         return True
 
     def readline(self, size: int = -1, /) -> str:  # type: ignore[override]
@@ -63,7 +63,7 @@ def split(line: str) -> list[str]:
 
 
 def visible_spans(display: SpanStream, end: int | None = None) -> list[Span]:
-    """Return the output up to a position; very long output loses its beginning."""
+    """Return the output up to a position, dropping the start if it is very long."""
     end = display.tell() if end is None else end
     if end <= SHOWN_MAX:
         return display.spans(0, end)

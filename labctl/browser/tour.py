@@ -1,4 +1,4 @@
-"""The stories that the page opens with: one question and one rule each.
+"""The introductory lessons on the start page: one question and one rule each.
 
 They are recorded when the site is built, so the page shows them before Python has
 loaded. The right answer is read from the recording.
@@ -18,7 +18,7 @@ NOBODY = 0
 
 
 class Question(NamedTuple):
-    """The answers to choose from, and how to read the right one from the last scene."""
+    """A lesson's answer choices, and how to derive the correct one from its run."""
 
     kind: str  # its texts are tour.KIND.choice and tour.KIND.outcome
     choices: tuple[int, ...]
@@ -26,7 +26,7 @@ class Question(NamedTuple):
 
 
 class Story(NamedTuple):
-    """The commands before the question, and those that answer it."""
+    """A lesson: the setup commands, and the commands that answer its question."""
 
     name: str
     setup: tuple[str, ...]
@@ -48,7 +48,7 @@ def _survives(label: str) -> Question:
 
 
 def _who_commits(scene: Scene) -> int:
-    """Return the leader of the epoch whose write the client saw succeed last."""
+    """Return the leader of the epoch in which the last write was acknowledged."""
     last = [one for one in scene["receipts"] if one["status"] == "ok"][-1]
     return int(scene["leader"]) if last["epoch"] == scene["epoch"] else NOBODY
 
@@ -128,7 +128,7 @@ STORIES = (
 
 
 def recorded(story: Story) -> dict[str, Any]:
-    """Run a story; return it as the page plays it."""
+    """Run a lesson, and return its recording in the page's playback format."""
     recording, last_scene = record(story.setup, story.action)
     question = story.question
     answer = int(question.answer(last_scene))
@@ -151,7 +151,7 @@ def recorded(story: Story) -> dict[str, Any]:
 
 
 def openings(stories: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Return pictures for links to show while Python starts; the first is a new lab."""
+    """Return the preview scenes shown while Python loads; the first is a new lab."""
     known = [
         {"link": link_of([line]), "recording": record([line])[0]}
         for line in ("up", "up --nodes 5")

@@ -11,7 +11,7 @@ from labctl.console.console import Console
 def points(
     file: str | Path, exercise: str, *, out_of: float | None = None, lang: str = "en"
 ) -> float:
-    """Print a submission's marks and return its score, scaled to `out_of` if given.
+    """Print a submission's results; return its score, scaled to `out_of` if given.
 
     nbgrader takes a cell's result as its score, so end the cell with this call.  A
     file that is missing, damaged or of another exercise raises ValueError, which

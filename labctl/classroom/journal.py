@@ -1,6 +1,6 @@
 """The attempt's journal: student actions, recorded as events beside the lab's.
 
-Each carries a seal: a digest of its own fields and the previous seal. Changing or
+Each carries a seal: a hash of its own fields and the previous seal. Changing or
 moving a prediction breaks the chain. This detects accidents but not forgery: anyone
 who can write the file can rewrite the whole chain.
 
@@ -153,7 +153,7 @@ def is_journal_record(record: Record) -> bool:
 
 
 def is_sealed(event: Any) -> bool:
-    """Return whether this kind of event is part of the chain of seals."""
+    """Return whether this kind of event is part of the journal's hash chain."""
     return "seal" in event._fields
 
 
@@ -170,7 +170,7 @@ def events_of(kind: type[Event], records: Iterable[Record]) -> list[Event]:
 
 
 def sealed(event: Any, previous_seal: str, seed: int) -> Any:
-    """Return the event with its seal, which depends on the one before."""
+    """Return the event with its seal: a hash chained to the previous event's."""
     if not is_sealed(event):
         return event
     fields = [seed, previous_seal, type(event).__name__, *event[:-1]]
@@ -178,7 +178,7 @@ def sealed(event: Any, previous_seal: str, seed: int) -> Any:
 
 
 def seals_are_valid(records: Iterable[Record], seed: int) -> bool:
-    """Return whether every seal is valid."""
+    """Return whether the journal's hash chain is intact."""
     previous_seal = ""
     for event in filter(is_sealed, (record.event for record in records)):
         if sealed(event, previous_seal, seed) != event:
@@ -188,7 +188,7 @@ def seals_are_valid(records: Iterable[Record], seed: int) -> bool:
 
 
 def later_name(records: Iterable[Record]) -> str:
-    """Return the name that was given after the start; empty if none was."""
+    """Return the student name given after the attempt began, or ""."""
     return next((event.name for event in events_of(StudentNamed, records)), "")
 
 

@@ -1,4 +1,4 @@
-"""`ex lint`: proves that an exercise can be solved and is marked as it claims.
+"""`ex lint`: proves that an exercise is solvable and is scored as specified.
 
 The reference solution scores everything, doing nothing scores less, and each listed
 misconception scores what the exercise says, in the simulator, for several seeds.
@@ -47,12 +47,12 @@ class Problem(NamedTuple):
 
     @property
     def warning(self) -> bool:
-        """Whether the exercise may well be right: lint just cannot tell."""
+        """Whether this is only a warning: lint could not verify the exercise."""
         return self.what.key.startswith("lint.doubt.")
 
 
 def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
-    """Yield problems and warnings; `real`: solve it once on processes, too."""
+    """Yield an exercise's problems; with `real`, also solve it on real processes."""
     first = load(path)
     for what in _unknown_terms(first):
         yield Problem(first.name, what)
@@ -92,7 +92,7 @@ def predicted(
     variables: Variables,
     instead: tuple[str, str, str] = ("", "", ""),
 ) -> list[Record]:
-    """Return the records with the right predictions in them, or one that is wrong.
+    """Return the records with correct predictions inserted, or with one wrong.
 
     `instead` is a step, a question of it, and what is predicted there.
     """
@@ -164,7 +164,7 @@ def _run_problems(
 
 
 def _stated_answers(exercise: Exercise) -> Iterator[str]:
-    """Yield the questions whose answer is fixed and names no basis."""
+    """Yield the questions with a hard-coded answer that no check verifies."""
     captured = {capture.name for step in exercise.steps for capture in step.captures}
     for step in exercise.steps:
         for question in step.questions:
@@ -192,7 +192,7 @@ def _races(records: Sequence[Record]) -> Iterator[Text]:
 
 
 def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator[Text]:
-    """Yield what is wrong with the marks of a solution, simulated or real.
+    """Yield the scoring errors found in a recording of the reference solution.
 
     The records hold no predictions: right and wrong ones are put in here.
     """

@@ -25,7 +25,7 @@ _SERVERS = ("1", "2", "3")
 
 
 def play(prediction: str, base_port: int | None, console: Console) -> None:
-    """Play one game, and take its lab down whatever happens."""
+    """Play one game, and always remove its lab afterwards."""
     if prediction and _sid(prediction) not in _SERVERS:
         raise LabError.of("play.no-server", USAGE, said=prediction)
     lab = f"play-{secrets.token_hex(3)}"
@@ -62,7 +62,7 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
 
 
 def _ask_prediction(prediction: str, leader: int, console: Console) -> str:
-    """Ask for a prediction; ask once more if it names neither survivor."""
+    """Prompt for the next leader; ask again if the answer is no surviving node."""
     first, second = (sid for sid in (1, 2, 3) if sid != leader)
     params = {"leader": leader, "one": first, "other": second}
     console.print(Text("play.ask", params))

@@ -297,7 +297,7 @@ def advance(console: Console, *, skip: bool) -> int:
 
 
 def hint(console: Console) -> None:
-    """Show this step's next hint, and charge for it."""
+    """Show the step's next hint, and deduct its cost from the score."""
     active, step, marks, _ = attempt.current_state(console)
     taken = attempt.hints_taken(active)
     if taken == len(step.hints):

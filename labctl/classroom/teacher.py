@@ -42,7 +42,7 @@ class GradeOptions(NamedTuple):
 
 
 def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) -> int:
-    """Grade and report; exit 9 if a submission was refused or belongs to nobody."""
+    """Grade and report; exit 9 if a submission is invalid or matches no student."""
     form, output, fresh, _, run_code = options
     roster = _checked_roster(options)
     with Downloads(paths) as downloads:
@@ -106,7 +106,7 @@ def _write(content: str, output: Path | None, console: Console) -> None:
 def _write_gradebook(
     book: Gradebook, graded: Sequence[Graded], options: GradeOptions, console: Console
 ) -> None:
-    """Write the file, and report whatever the teacher should look at."""
+    """Write the gradebook file, and print warnings for the teacher."""
     layout = options.form
     if layout not in LAYOUTS:
         layout = "canvas" if book.roster.from_canvas else "moodle"
@@ -164,7 +164,7 @@ def _print_all(
 
 
 def print_result(result: Graded, path: Path, console: Console, *, full: bool) -> None:
-    """Print a submission's score; with `full`, print each mark as well."""
+    """Print a submission's score; with `full`, print each scored item too."""
     if result.marks is None:
         console.print(Text("grade.refused", {"file": result.file, "why": result.why}))
         return

@@ -15,7 +15,7 @@ class _Completion(NamedTuple):
 
 
 class _AnyCommandLine(TyperCommand):
-    """Takes the args unparsed: the declarations know what may follow them."""
+    """A command that accepts any arguments, leaving their parsing to labctl."""
 
     def get_params(self, ctx: Any) -> list[Any]:
         return []
@@ -30,7 +30,7 @@ class _AnyCommandLine(TyperCommand):
 
 
 def run_typer(*, completing: bool) -> NoReturn:
-    """Answer a TAB, or else `--install-completion` or `--show-completion`."""
+    """Handle a completion request, `--install-completion` or `--show-completion`."""
     app = typer.Typer()
     app.command(cls=_AnyCommandLine if completing else None)(lambda: None)
     app(prog_name="labctl")

@@ -81,7 +81,7 @@ def registered(folder: Path, what: str, detail: str, name: str = "") -> Iterator
 
 
 def set_stage(path: Path, stage: str, **more: str) -> None:
-    """Record the stage of an unawaited write in its status file."""
+    """Record an asynchronous write's progress in its status file."""
     if entry := read_status(path):
         with contextlib.suppress(OSError):
             write_atomically(
@@ -97,7 +97,7 @@ def read_status(path: Path) -> dict[str, Any]:
 
 
 def stage_of(path: Path) -> str:
-    """Return a background client's stage; "" if it has been cancelled."""
+    """Return the progress in a client's status file; "" if it was cancelled."""
     return str(read_status(path).get("stage", ""))
 
 

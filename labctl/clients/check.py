@@ -1,6 +1,6 @@
 """`labctl check history`: two independent checkers, and a count of stale reads.
 
-The zxid checker holds the servers to the zxids that they gave out, against their own
+The zxid checker verifies the zxids in the servers' replies against their own
 logs.  The other checker knows no zxids and looks for any order that explains the
 answers.  Stale reads are allowed; they are counted and one is shown.
 """

@@ -65,7 +65,7 @@ class Client:
         timeout_ms: int = 2000,
         dead: Callable[[int], bool] | None = None,
     ):
-        """`dead` tells whether the server process behind a port has exited."""
+        """`dead(port)` returns whether the server process on that port has exited."""
         self.number = number
         self.addresses = list(addresses)
         self.history = history
@@ -134,7 +134,7 @@ class Client:
         return self.replies[xid]
 
     async def leave(self, limit_s: float = 2.0) -> None:
-        """Close the session cleanly, so that its ephemerals go at once."""
+        """Close the session, so that its ephemeral znodes are deleted at once."""
         if self.writer is not None:
             with contextlib.suppress(ConnectionLost, AllServersDown, TimeoutError):
                 async with asyncio.timeout(limit_s):
@@ -226,7 +226,7 @@ class Client:
             self._write(wire.Xid.SET_WATCHES, Op.SET_WATCHES, pack(request))
 
     async def _ping(self, writer: asyncio.StreamWriter) -> None:
-        """Keep the session alive, and give up on a silent server."""
+        """Send keep-alive pings, and disconnect from an unresponsive server."""
         while self.writer is writer:
             await asyncio.sleep(self.timeout_ms / 4000)
             if self.writer is not writer:
@@ -239,7 +239,7 @@ class Client:
     async def _watch_process(
         self, writer: asyncio.StreamWriter, dead: Callable[[int], bool]
     ) -> None:
-        """Give up on a server that has exited, even if the socket is still open."""
+        """Disconnect when the server process exits, even if the socket stays open."""
         while self.writer is writer:
             await asyncio.sleep(_PROCESS_CHECK_S)
             if self.writer is writer and dead(self.endpoint):
@@ -346,7 +346,7 @@ def request_body(call: Call | Command) -> bytes:
 
 
 def _with_reply(call: Call, body: bytes) -> Call:
-    """Return the call with the fields of its reply's body."""
+    """Return the history record with the reply's fields filled in."""
     offset = _REPLY_HEAD.size
     match call.kind:
         case "create":

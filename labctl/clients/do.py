@@ -88,7 +88,7 @@ class SessionReplies(Result):
 
 
 def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
-    """Carry out each line in one session."""
+    """Execute each client command in one session."""
     commands = [parse_command(line) for line in options.lines]
     sids = nodes_to_try(lab, options.node)
     for line, command in zip(options.lines, commands, strict=True):
@@ -99,7 +99,7 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
 
 
 def do_as(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
-    """Carry out each line in the lasting session of a named client."""
+    """Execute each client command in the persistent session of a named client."""
     for line in options.lines:
         parse_command(line)
     sids = nodes_to_try(lab, options.node)
@@ -209,7 +209,7 @@ def send(lab: OpenLab) -> None:
 def _session_of(
     writer: ClientProcess, path: Path, stages: Sequence[str], node: int
 ) -> str:
-    """Wait until the writer reaches one of these stages; return its session id."""
+    """Wait until the background writer reaches a stage; return its session id."""
     deadline = clock.monotonic() + LIMIT_S
     while (entry := read_status(path)).get("stage") not in stages:
         if clock.monotonic() > deadline:

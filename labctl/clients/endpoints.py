@@ -57,7 +57,7 @@ def nodes_to_try(lab: OpenLab, target: str | None) -> tuple[int, ...]:
 
 
 def exit_check(lab: OpenLab) -> Callable[[int], bool]:
-    """Return a test for whether the process behind a port has exited."""
+    """Return a predicate: has the server process on a given port exited?"""
     nodes = nodes_by_port(lab)
     return lambda port: lab.condition(nodes[port]) == DOWN
 

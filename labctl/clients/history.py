@@ -16,7 +16,7 @@ EVENT_NAMES = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 
 
 class ZnodeStat(NamedTuple):
-    """The fields of a Stat that the history determines: no times or ACL version."""
+    """The Stat fields that the checkers can verify: no times or ACL version."""
 
     czxid: int
     mzxid: int

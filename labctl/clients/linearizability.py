@@ -35,7 +35,7 @@ Step = Callable[[S, Operation], S]
 
 
 class ImpossibleReply(Exception):
-    """The reply does not follow from the state."""
+    """A reply that the znode's current state could not have produced."""
 
 
 def check(history: History) -> list[str]:
@@ -68,7 +68,7 @@ def by_znode(history: History) -> dict[str, list[Operation]]:
 
 
 def step(state: Znode, operation: Operation) -> Znode:
-    """Return a znode's state after a call; ImpossibleReply if it cannot be."""
+    """Apply a call to a znode's state; ImpossibleReply if its reply does not fit."""
     call = operation.call
     err, after = _expected(state, call)
     if operation.returned == math.inf:
@@ -149,7 +149,7 @@ def _choose(
 
 
 def _equivalence_keys(operations: Sequence[Operation]) -> list[Hashable]:
-    """Return a key for each operation; data counts only if it was ever read."""
+    """Return a key per operation, equal for interchangeable operations."""
     read = {
         operation.call.value for operation in operations if operation.call.kind == "get"
     }
@@ -184,7 +184,7 @@ class _EventList:
         self.before = [(position - 1) % size for position in range(size)]
 
     def candidates(self) -> list[int]:
-        """Return the candidates, with the best (those that returned) last.
+        """Return the calls that may be linearized next, completed ones last.
 
         Among indistinguishable unanswered operations, only the oldest is tried.
         """

@@ -89,7 +89,7 @@ class Journal:
         self.calls = self.events = 0
 
     def save(self) -> None:
-        """Write what is new."""
+        """Append the calls and events recorded since the last save."""
         lines = self.history.lines(self.calls, self.events)
         self.calls = len(self.history.calls)
         self.events = len(self.history.events)

@@ -17,7 +17,7 @@ Result = tuple[int, str | None, ZnodeStat | None]  # err, path made, stat
 
 
 class ZnodeHistory:
-    """Every state of every znode, by zxid."""
+    """Every state that each znode has had, indexed by zxid."""
 
     def __init__(self) -> None:
         self.zxids: dict[str, list[int]] = defaultdict(list)
@@ -27,7 +27,7 @@ class ZnodeHistory:
         self.children: dict[str, list[tuple[int, str, bool]]] = defaultdict(list)
 
     def explains_read(self, call: Call, since: int) -> bool:
-        """Return whether a read's reply was true between `since` and its zxid."""
+        """Return whether a read matches some state between `since` and its zxid."""
         zxids = self.zxids[call.path]
         views = self.views[call.path]
         first = bisect_right(zxids, since) - 1
@@ -56,7 +56,7 @@ class ZnodeHistory:
 
 
 class Model:
-    """The tree; each write returns what a correct server must answer."""
+    """A reference model of the tree; each write returns the correct reply."""
 
     def __init__(self, znodes: ZnodeHistory) -> None:
         self.nodes = {"/": ("", _new_stat(0, 0))}

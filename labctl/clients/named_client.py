@@ -56,7 +56,7 @@ class ClientSpec(NamedTuple):
 
 
 def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
-    """Let the client send one request; it is started first if need be."""
+    """Send one request through a named client, starting the client if needed."""
     if not re.fullmatch(CLIENT_NAME, spec.name):
         raise LabError.of("data.client.name", USAGE, name=spec.name)
     path = status_path(lab.folder, NAMED, spec.name)
@@ -86,7 +86,7 @@ def _wait_until_idle(path: Path, spec: ClientSpec) -> None:
 
 
 async def _serve(spec: ClientSpec) -> None:
-    """Send each request that `do` leaves, until the status file is removed."""
+    """Send each request found in the status file, until that file is removed."""
     lab = open_lab(spec.lab, Console("en"))
     client = Client(0, addresses(lab, spec.sids), History(), spec.timeout_ms)
     with registered(lab.folder, NAMED, spec.name, spec.name) as path:

@@ -1,4 +1,4 @@
-"""Read a node's tree as a client connected there would, without being one.
+"""Read a node's tree without opening a client session.
 
 Opening a session is a write: it would change the state being observed, and is
 impossible while a COMMIT is held back. For nodes without an AdminServer we fall back to

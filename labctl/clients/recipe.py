@@ -1,4 +1,4 @@
-"""`labctl recipe lock`: a naive lock and a good one, and what each costs.
+"""`labctl recipe lock`: compares the cost of a naive lock and a queue lock.
 
 Naive: every client watches the one lock, and a release wakes the whole herd. Good: each
 takes a number and watches its predecessor, so a release wakes one. Each holder keeps
@@ -142,7 +142,7 @@ def lock(lab: OpenLab, count: int, *, good: bool) -> "LockCost":
 
 @dataclass
 class LockCost(Result):
-    """What one round of a lock recipe has cost."""
+    """The result of `labctl recipe lock`: the measured cost of one round."""
 
     name: str  # good or bad
     count: int  # of clients

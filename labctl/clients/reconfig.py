@@ -30,7 +30,7 @@ _TRANSIENT_ERRORS = (  # a retry may succeed
 
 
 class Members(NamedTuple):
-    """The configuration that is in force."""
+    """The ensemble's active membership configuration."""
 
     version: int
     roles: Mapping[int, str]  # participant | observer, by sid

@@ -20,7 +20,7 @@ _DATA_SHOWN = 40  # characters
 
 
 class Znode(NamedTuple):
-    """A znode as one node has it."""
+    """One node's copy of a znode."""
 
     data: str
     version: int
@@ -145,7 +145,7 @@ class TreeDiff(Result):
         return ASKED_FALSE if differences(self.one, self.other) else DONE
 
     def show(self, console: Console) -> None:
-        """Print where they differ."""
+        """Print the znodes that differ between the two trees."""
         one, other = self.one, self.other
         differing = differences(one, other)
         params: dict[str, object] = {

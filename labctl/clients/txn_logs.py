@@ -1,6 +1,6 @@
 """Merge the servers' transaction logs into the final, committed history.
 
-Read by code of our own, not the node's: a checker must not share a bug with what
+The logs are parsed independently of node/: a checker must not share a bug with what
 it checks.
 """
 
@@ -65,7 +65,7 @@ def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
 
 
 def _contiguous_runs(zxids: Sequence[int]) -> list[list[int]]:
-    """Split a log where something is missing between two transactions."""
+    """Split a log's zxids into runs without gaps."""
     runs: list[list[int]] = []
     last = None
     for zxid in zxids:

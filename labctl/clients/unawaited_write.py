@@ -103,7 +103,7 @@ async def _keep_alive(
 ) -> bool:
     """Keep the session alive for this long, while `should_continue` holds.
 
-    Return whether there still is one: it may expire, or the lab end without `down`.
+    Return whether the session survived: it may expire, or the lab may be gone.
     """
     session = client.session
     deadline = clock.monotonic() + seconds

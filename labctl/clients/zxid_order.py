@@ -1,4 +1,4 @@
-"""The zxid checker: zxids name a total order, and every answer must agree with it.
+"""The zxid checker: zxids define a total order, and every reply must agree with it.
 
 Every reply carries a zxid.  Taken together they claim one history; these are the
 seven things that must be true of it, for all sessions, reads and watches.  What
@@ -118,7 +118,7 @@ def _replay(
 
 
 def _check_reads(calls: list[Call], znodes: ZnodeHistory) -> Iterator[str]:
-    """Rule 4: a read shows a state not older than the session, not beyond its zxid."""
+    """Rule 4: a read returns a state between the session's last zxid and its own."""
     highest = 0
     for call in calls:
         if call.kind in READS and not znodes.explains_read(call, highest):
@@ -141,7 +141,7 @@ def _check_monotonic(calls: list[Call]) -> Iterator[str]:
 def _check_watches(
     history: History, sessions: dict[int, list[Call]], znodes: ZnodeHistory
 ) -> Iterator[str]:
-    """Rule 6: the event comes before anything that is newer than the change."""
+    """Rule 6: a watch event arrives before any reply newer than its change."""
     watched: dict[tuple[int, str], list[Event]] = defaultdict(list)
     for event in history.events:
         watched[event.session, event.path].append(event)
@@ -189,7 +189,7 @@ def _watched_change(call: Call, znodes: ZnodeHistory) -> int | None:
 
 
 def _check_durability(history: History, txns: list[Txn]) -> Iterator[str]:
-    """Rule 7: what was acknowledged is there, at its zxid; nothing is there twice."""
+    """Rule 7: each acknowledged write is in the log at its zxid, and only once."""
     logged_zxids: dict[tuple[int, int], list[int]] = defaultdict(list)
     for txn in txns:
         if txn.type > 0 or txn.type == Op.ERROR:

@@ -76,7 +76,7 @@ def over_tcp(
 def look_at(
     node: Node, command: str, exchange: Exchange = over_tcp
 ) -> dict[str, Any] | None:
-    """Return what `/commands/COMMAND` answers; None unless it is valid JSON."""
+    """Return the JSON response to `/commands/COMMAND`; None if it is invalid."""
     if not node.admin:
         return None
     try:
@@ -105,7 +105,7 @@ class AdminClient:
     exchange: Exchange = over_tcp
 
     def look_at(self, sid: int, command: str) -> dict[str, Any] | None:
-        """Return what a node answers to an AdminServer command, if it does."""
+        """Return a node's response to an AdminServer command, or None."""
         return look_at(self.topology.node(sid), command, self.exchange)
 
     def send(self, sid: int, kind: str, body: object) -> Any:
@@ -160,7 +160,7 @@ class AdminClient:
     def _exchange(
         self, sid: int, request_line: tuple[str, str], body: bytes
     ) -> tuple[int, bytes]:
-        """Send one request; one that changes the node waits for it to listen.
+        """Send one request; a modifying request waits for the port to open.
 
         A node that has just started opens its port a little later.
         """

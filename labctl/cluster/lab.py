@@ -49,7 +49,7 @@ class OpenLab:
 
     @classmethod
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":
-        """Return the lab in this folder, on the runtime that its topology names."""
+        """Open the lab in this folder, using the runtime named in its topology."""
         return cls(topology, make_runtime(topology, folder), folder, console)
 
     def condition(self, sid: int) -> str:
@@ -68,7 +68,7 @@ class OpenLab:
         vars(self).pop("admin", None)  # it knows where the old ones listen
 
     def remove(self) -> list[str]:
-        """Delete the lab, whose nodes must be down; return what the runtime removed."""
+        """Delete the stopped lab; return the runtime resources that were removed."""
         removed = self.runtime.remove()
         rmtree(self.folder, ignore_errors=True)
         return removed

@@ -78,7 +78,7 @@ class Hooks(NamedTuple):
 
 
 class EventMonitor:
-    """Follows one lab from now on, until the condition of its caller holds."""
+    """Streams and narrates a lab's events until the caller's condition holds."""
 
     def __init__(
         self, lab: str, runtime: Runtime, start: StartPoint, hooks: Hooks
@@ -114,7 +114,7 @@ class EventMonitor:
         stable_s: float = 0.0,
         poll_s: float = _POLL_S,
     ) -> bool:
-        """Narrate until `done` holds for a while; False at the time limit.
+        """Narrate until `done` has held for `stable_s`; False on timeout.
 
         LabError if somebody takes the lab down meanwhile.
         """
@@ -157,7 +157,7 @@ class EventMonitor:
         self.cluster = with_pause(self.cluster, sid, paused=paused)
 
     def close(self) -> None:
-        """Stop following."""
+        """Stop monitoring, and close the event streams."""
         for tail in self.start.tails.values():
             tail.close()
 

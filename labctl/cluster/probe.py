@@ -1,4 +1,4 @@
-"""Query a node's state, and trust the answer only if the node is ours.
+"""Query a node's state, verifying that the responder belongs to this lab.
 
 The AdminServer's answer names the lab, the node and the boot nonce.  So a
 process of an earlier run, or of another program, on our port is not mistaken for

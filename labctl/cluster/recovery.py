@@ -1,4 +1,4 @@
-"""Rebuilds a lab's lost state folder from what the engine or cluster still has.
+"""Rebuilds a lab's lost state folder from its Docker or Kubernetes resources.
 
 A label holds the whole description, the nodes' environment the token.  What only the
 folder knew is lost: the lab's own events, and faults of nodes that are down.
@@ -17,7 +17,7 @@ from labctl.system.home import home
 
 
 def recovered(name: str, folder: Path) -> Topology | None:
-    """Recreate the folder; None if no trace of the lab is left."""
+    """Recreate a lab's state folder; None if none of its resources remain."""
     for search in (_from_engine, _from_kubernetes):
         try:
             topology, token = search(name, folder)

@@ -42,7 +42,7 @@ class Inventory(NamedTuple):
 
 
 def find(lab: str = "", *, engine: bool = True) -> Inventory:
-    """Search this machine, the engine and the clusters, for one lab or for all."""
+    """Search local processes, Docker and Kubernetes for one lab's resources or all."""
     if sys.platform == "emscripten":  # a browser tab has no processes and no engine
         return Inventory((), ())
     found = []
@@ -62,7 +62,7 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
 
 
 def ownership(resource: Resource) -> str:
-    """Return whether a resource is a lab's, left over, or somebody else's."""
+    """Classify a resource as in use by a lab, left over, or somebody else's."""
     if not resource.ours or (resource.kind != "image" and not resource.folder):
         return ELSEWHERE
     if resource.kind == "image" or _marked_for_deletion(Path(resource.name)):
@@ -74,7 +74,7 @@ def ownership(resource: Resource) -> str:
 
 
 def of_home(resource: Resource) -> bool:
-    """Return whether a resource belongs to a lab that `labctl ls` lists anyway."""
+    """Return whether a resource belongs to a lab that `labctl ls` already lists."""
     below = resource.folder == str(home() / "labs" / resource.lab)
     return below and ownership(resource) == OF_A_LAB
 
@@ -100,7 +100,7 @@ def remove_all(resources: Iterable[Resource]) -> Iterator[Resource]:
 
 
 def remove(resource: Resource) -> None:
-    """End a process, delete a folder, or let the engine remove what it holds."""
+    """Kill a process, delete a folder, or remove a container resource."""
     if resource.kind == "process":
         from labctl.system.processes import table
 
@@ -129,7 +129,7 @@ def _processes() -> Iterator[Resource]:
 
 
 def _half_removed() -> Iterator[Resource]:
-    """Yield the incomplete folders that a killed command left in our home."""
+    """Yield the incomplete folders that a killed command left in LABCTL_HOME."""
     for path in sorted(home().glob("labs/*/")):
         if _marked_for_deletion(path) or not (path / "lab.json").exists():
             name = path.name.removeprefix(".").removesuffix(".gone")
@@ -190,7 +190,7 @@ def _in_clusters(lab: str) -> list[Resource]:
 
 
 def _recorded_boots(resource: Resource) -> Iterator[str]:
-    """Yield the nonces of the boots that the lab's folder records."""
+    """Yield the boot nonces (per-start process ids) saved in the lab's folder."""
     for path in Path(resource.folder).glob("n*/run.json"):
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             yield str(json.loads(path.read_text(encoding="ascii"))["boot"])

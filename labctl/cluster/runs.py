@@ -1,7 +1,7 @@
 """Saved recordings: one compressed file for each lab that was taken down.
 
 LABCTL_HOME/runs/ID.jsonl.gz holds the records in order of time, one JSON object
-per line; ID is the moment of `down` and the lab's name.  The newest twenty stay.
+per line; ID is the time of `down` and the lab's name. The newest twenty are kept.
 """
 
 import gzip
@@ -62,7 +62,7 @@ def archive_lab(lab: OpenLab) -> Path | None:
 
 
 def archive(recording: Recording) -> Path:
-    """Save a recording; if its id is taken, use that of a later second."""
+    """Save a recording; if its timestamp id is taken, use the next free second."""
     moments = (time.localtime(time.time() + ahead) for ahead in range(_MAX_ID_SHIFT_S))
     ids = [
         f"{time.strftime('%Y%m%d-%H%M%S', moment)}-{recording.name}"
@@ -182,7 +182,7 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
 
 
 def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
-    """Return what was recorded of a lab that still exists."""
+    """Return the recording so far of a lab that still exists."""
     lines: list[str] = []
     path = lab.folder / FILE
     if path.exists():
@@ -217,7 +217,7 @@ def follow(
 
 
 def _unrecorded_exits(lab: OpenLab, recording: Recording) -> Iterator[Record]:
-    """Yield an exit record for each node that is down without one."""
+    """Yield a synthetic exit record for each down node that recorded no exit."""
     alive: set[int] = set()
     for record in recording.records:
         match record.event:

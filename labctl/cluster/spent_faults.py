@@ -1,4 +1,4 @@
-"""Faults that have run out by themselves, with nothing left to drop.
+"""Detects faults that have reached their message count and are no longer active.
 
 The node knows this, but the ledger does not. A stale entry would be injected again when
 a node starts, and offered for healing.
@@ -14,12 +14,12 @@ _LINKS = "link-faults"
 
 
 def unspent(ledger: Ledger, admin: AdminClient) -> list[Entry]:
-    """Return the faults that are active, by the ledger and by the nodes."""
+    """Return the ledger's active faults, except those the nodes have exhausted."""
     return [entry for entry in ledger.active() if not _spent(entry, admin)]
 
 
 def forget_spent(ledger: Ledger, admin: AdminClient) -> None:
-    """Remove spent faults from the ledger; the caller must hold the lab's lock."""
+    """Remove exhausted faults from the ledger; the caller must hold the lab's lock."""
     for entry in ledger.active():
         if _spent(entry, admin):
             ledger.drop(entry.id)
@@ -38,7 +38,7 @@ def full_disk(entries: Iterable[Entry], sid: int) -> str:
 def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[str]:
     """Return the client faults that have reached their count and hold no message.
 
-    One node's word is enough: a node that has restarted may not know the count yet.
+    One node's report suffices: a restarted node may not know the count yet.
     """
     listed = [row for kinds in listings for row in (kinds or {}).get(CLIENT_FAULTS, [])]
     used_up = {row["id"] for row in listed if row.get("used_up")}

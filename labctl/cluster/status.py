@@ -1,4 +1,4 @@
-"""A lab's current state: each node's answer, and the overall verdict."""
+"""A lab's current state: each node's status, and whether there is a quorum."""
 
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
@@ -91,7 +91,7 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
 
 
 def _with_leader(view: NodeView, epoch: int, leader: int) -> NodeView:
-    """Fill in the leader of a node that serves under one but did not name it."""
+    """Fill in the leader for a serving node whose status does not report one."""
     answer = view.answer
     if answer is None or answer.lab or not answer.serving:
         return view
@@ -153,7 +153,7 @@ def verdict_phrase(
 def _under_changed_rule(
     views: Sequence[NodeView], most: int, rule: QuorumRuleChanged
 ) -> Text:
-    """Say that no majority serves; `most` voters serve under any one leader."""
+    """Describe a missing majority when a planted bug changed the quorum rule."""
     voters = [view for view in views if view.node.voter]
     down = tuple(view.node.sid for view in voters if not view.up)
     serving = sum(view.serving for view in voters)
@@ -173,14 +173,14 @@ def _under_changed_rule(
 
 
 def connect_phrase(topology: Topology) -> Text:
-    """Say how a client reaches the lab."""
+    """Return the text that shows how to connect a client to the lab."""
     if not traits(topology.runtime).has_ports:
         return Text("sim.connect")
     return Text("connect", {"string": topology.connection})
 
 
 def candidates(views: Iterable[NodeView]) -> list[SelectableNode]:
-    """Return the nodes as selectors see them."""
+    """Convert node statuses into the form that node selectors match against."""
     return [
         SelectableNode(
             view.node.sid,

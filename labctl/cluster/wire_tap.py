@@ -1,4 +1,4 @@
-"""Keep the nodes' taps open for as long as somebody watches the wire."""
+"""Keeps message capture enabled on the nodes while a user is watching it."""
 
 from contextlib import suppress
 from pathlib import Path
@@ -14,7 +14,7 @@ _RETRY_S = 0.1
 
 
 class Wiretap:
-    """Asks every node that runs to publish each message with its bytes."""
+    """Asks every running node to publish each protocol message with its bytes."""
 
     def __init__(self, admin: AdminClient, runtime: Runtime, folder: Path) -> None:
         # Retry later rather than wait for a node: the other taps would expire.
@@ -25,7 +25,7 @@ class Wiretap:
         self.mark_s = 0.0
 
     def renew(self) -> None:
-        """Renew the taps that are about to expire; silent nodes are retried."""
+        """Renew capture on nodes where it is about to expire, or was not confirmed."""
         now_s = clock.monotonic()
         if now_s >= self.mark_s:
             self.mark_s = now_s + _RENEW_S

@@ -1,4 +1,4 @@
-"""What `labctl code new` and `labctl code check` do."""
+"""Implements `labctl code new` and `labctl code check`."""
 
 from collections.abc import Callable
 from io import StringIO
@@ -40,7 +40,7 @@ def write_starter(ctx: Context, name: str) -> None:
 
 
 def check_file(ctx: Context, path: Path, source: Source, on_report: OnReport) -> int:
-    """Check a file, report, and leave a failing run open; return the exit code."""
+    """Check a file, report, and replay any failure in a lab; return the exit code."""
     with show.progress_bar(ctx.console) as progress:
         report = check(source, progress)
     _show_report(ctx, path, source, report, on_report)
@@ -80,7 +80,7 @@ def _check_until_saved(ctx: Context, path: Path, source: Source) -> Report:
 
 
 def _reread(path: Path, last: Source) -> Source:
-    """Return the file; `last` while an editor's save has it missing or empty."""
+    """Reread the file; return `last` if it is missing or empty during a save."""
     try:
         source = read_source(path)
     except LabError as error:
@@ -110,7 +110,7 @@ def _shows_code(script: Script) -> bool:
 
 
 def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:
-    """Repeat the failing run in a lab; only an earlier run of code is replaced."""
+    """Replay the failing run in a lab; only a lab from an earlier check is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)
     folder = lab_folder(name)
     commands = failure.lab_commands(str(path))

@@ -1,4 +1,4 @@
-"""Finds the track that a file belongs to, and checks the file."""
+"""Finds the assignment that a student's file belongs to, and checks the file."""
 
 from difflib import get_close_matches
 
@@ -14,7 +14,7 @@ TRACKS = {track.name: track for track in _TRACKS}
 
 
 def track_of(source: Source) -> Track:
-    """Return the track whose functions the file defines; CodeError if there is none."""
+    """Return the assignment whose functions the file defines, or raise CodeError."""
     defined = source.functions()
     matches = [track for track in _TRACKS if defined.keys() & set(track.functions)]
     if matches:

@@ -1,4 +1,4 @@
-"""The result of checking a student's file: the same types for every track."""
+"""The result of checking a student's file, common to all assignments."""
 
 import shlex
 from collections.abc import Mapping
@@ -31,7 +31,7 @@ class Step(NamedTuple):
 
 
 class Call(NamedTuple):
-    """The student's call that mattered."""
+    """The call in the student's code that caused the failure."""
 
     text: Text  # with its arguments and result
     line: int  # in the student's file; 0 if unknown
@@ -72,6 +72,6 @@ class Report(NamedTuple):
 
 
 def error_report(error: CodeError, written: tuple[str, ...] = ()) -> Report:
-    """Return the report for a program that failed."""
+    """Return the report for student code that failed with an error."""
     failure = Failure("error", error.message, hint=error.hint, line=error.line)
     return Report(Status.ERROR, written, failure=failure)

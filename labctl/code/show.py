@@ -36,7 +36,7 @@ def progress_bar(console: Console) -> Iterator[Progress]:
 
 
 def lines(report: Report, source: Source) -> Iterator[Text]:
-    """Yield the report for a person."""
+    """Yield the lines of the human-readable report."""
     if report.status is Status.EMPTY:
         yield Text("code.empty", {"file": source.filename})
     elif report.failure is None:
@@ -66,7 +66,7 @@ def _failure_lines(failure: Failure, source: Source) -> Iterator[Text]:
 
 
 def document(report: Report, console: Console) -> dict[str, Any]:
-    """Return the report for a program."""
+    """Return the report as a JSON object."""
     failure = report.failure
     details = None
     if failure is not None:

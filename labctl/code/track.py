@@ -1,4 +1,4 @@
-"""What a kind of assignment provides, so that commands and graders can use it."""
+"""The interface of a coding assignment, used by commands and graders."""
 
 from collections.abc import Callable
 from typing import NamedTuple

@@ -18,7 +18,7 @@ from labctl.execution.declaration import register
 
 
 def load() -> None:
-    """Hand the commands to the inner layers; each entry point does this first."""
+    """Register all commands; each entry point calls this first."""
     for module in (
         admin,
         classroom,

@@ -101,7 +101,7 @@ def ex_predict(
     answer: Annotated[str, Argument(metavar="[ANSWER]")] = "",
     question: Annotated[str, Option(metavar="NAME")] = "",
 ) -> int:
-    """Lock a prediction."""
+    """Record a prediction, which cannot be changed afterwards."""
     from labctl.classroom import student
 
     return student.predict(answer, question, ctx.console)

@@ -1,4 +1,4 @@
-"""What TAB offers for each kind of value, given the lab's folder.
+"""Tab completions for each kind of argument, given the lab's folder.
 
 Each reads a file or a table in a few milliseconds; none waits for a server.
 """
@@ -24,7 +24,7 @@ def node_ids(folder: Path) -> list[str]:
 
 
 def nodes(folder: Path) -> Iterable[str]:
-    """Return the ids and the roles."""
+    """Return the node ids and the role selectors, such as `leader`."""
     return (*node_ids(folder), *ROLES)
 
 
@@ -35,7 +35,7 @@ def new_roles(folder: Path) -> Iterable[str]:
 
 
 def links(folder: Path) -> Iterable[str]:
-    """Return the two-way links; `3->1` needs quotes, which no shell adds."""
+    """Return the two-way links; one-way links (`3->1`) would need shell quoting."""
     sids = node_ids(folder)
     return [f"{a}-{b}" for a in sids for b in sids if a < b]
 

@@ -112,7 +112,7 @@ def crash(
     _lose_unsynced: Annotated[bool, Option("--lose-unsynced")] = True,
     torn_tail: bool = False,
 ) -> None:
-    """Cut the power to nodes, so that they lose what they have not synced."""
+    """Simulate a power loss on nodes, discarding data that was not fsynced."""
     from labctl.lifecycle import change
 
     with ctx.changing() as lab:
@@ -255,7 +255,7 @@ def disconnect(ctx: Context, client: Client) -> None:
 
 
 def _names_client(ctx: Context, target: str, *client_options: str) -> bool:
-    """Return whether the target is a client; for a link, refuse these options."""
+    """Return whether the target is a client; reject client-only options on a link."""
     from labctl.faults.client_targets import is_client_target
 
     if is_client_target(target):
@@ -300,7 +300,7 @@ def disk(
 
 @fault_command("labctl clock 2 +30s")
 def clock(ctx: Context, targets: Targets, duration: For = "") -> None:
-    """Skew the wall clocks of nodes; the offset is among the targets."""
+    """Skew the wall clocks of nodes; one of the arguments is the offset."""
     from labctl.faults.node_faults import NodeFaultSpec
     from labctl.lifecycle.damage import inject
 

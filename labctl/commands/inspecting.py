@@ -179,7 +179,7 @@ def log(
     lines: Annotated[int, Option("--lines -n", min=1)] = 20,
     run: RecordingOption = "",
 ) -> Result:
-    """Show each transaction: which disks hold it, and what became of it."""
+    """Show each transaction, which nodes logged it, and whether it committed."""
     from labctl.clients.txn_logs import entries_in
     from labctl.config.selectors import select
     from labctl.narration.transactions import LogComparison, log_rows

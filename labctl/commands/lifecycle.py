@@ -116,7 +116,7 @@ def _new_script(ctx: Context, seed: int | None, bug: str | None) -> "Script":
 
 
 def _with_rules(ctx: Context, script: "Script", path: Path | None) -> "Script":
-    """Return the script with the rules of this file, or those of the sandbox."""
+    """Attach student rules to the simulation script, from a file or the sandbox."""
     from labctl.simulation.student_rules import keep
     from labctl.usercode.source import read_source
 
@@ -128,7 +128,7 @@ def _with_rules(ctx: Context, script: "Script", path: Path | None) -> "Script":
 
 
 def _check_seed_and_bug(folder: Path, seed: int | None, bug: str | None) -> None:
-    """Refuse a seed or a bug that this lab does not have."""
+    """Reject a --seed or --bug that differs from the existing lab's."""
     from labctl.runtimes.sim_script import read_script, simulated
 
     if seed is None and bug is None:

@@ -23,7 +23,7 @@ def step(
     ctx: Context,
     count: Annotated[int | None, Argument(metavar="[N]", min=0, max=10_000)] = None,
 ) -> Result:
-    """Hold all peer messages; from then on deliver the oldest ones."""
+    """Enter step mode, which holds all peer messages; or deliver the oldest ones."""
     from labctl.faults import stepping
 
     with ctx.changing() as lab:

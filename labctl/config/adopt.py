@@ -1,4 +1,4 @@
-r"""Build a lab from existing `zoo.cfg` files, such as the article's three.
+r"""Build a lab from existing `zoo.cfg` files, one for each server.
 
 Every line of the files stays.  Two things must differ on this machine: a data
 folder that cannot exist here (`D:\\zookeeper\\data1` without a D:) is mapped below
@@ -34,7 +34,7 @@ class _ConfigFile(NamedTuple):
 
 
 def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
-    """Return the topology that the files describe."""
+    """Build a lab topology from existing zoo.cfg files."""
     files = [_read(path) for path in matches(spec.config or "")]
     nodes = [_node(file, folder) for file in files]
     sids = [node.sid for node in nodes]
@@ -114,7 +114,7 @@ def check(path: Path) -> None:
 
 
 def _read(path: Path) -> _ConfigFile:
-    """Read a file; the members in its dynamicConfigFile become lines of its own."""
+    """Read a zoo.cfg, inlining the members from its dynamicConfigFile."""
     try:
         lines = tuple(decode_settings(path.read_bytes()).splitlines())
     except (OSError, UnicodeDecodeError) as error:
@@ -181,7 +181,7 @@ def _needs_mapping(data_dir: str) -> bool:
 
 
 def _sid(file: _ConfigFile, data_dir: str, members: Mapping[int, str]) -> int:
-    """Return this file's server id: its myid, or else the number in its names."""
+    """Return a config's server id: its myid, or else the number in its paths."""
     myid = Path(data_dir) / "myid"
     if not _needs_mapping(data_dir) and myid.is_file():
         return int(myid.read_text(encoding="ascii").strip())

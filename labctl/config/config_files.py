@@ -33,7 +33,7 @@ _SUPER_DIGEST_KEY = "DigestAuthenticationProvider.superDigest"
 
 
 def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
-    """Return the configuration of a node that runs as a process here.
+    """Return the zoo.cfg of a node that runs as a local process.
 
     `folder` is the lab's.
     """
@@ -143,7 +143,7 @@ def _full_config(
 
 
 def _reconfig_lines(folder: Path) -> list[str]:
-    """Allow the lab to change the membership, as ZooKeeper's superuser."""
+    """Return the zoo.cfg lines that let labctl reconfig as the superuser."""
     credentials = f"super:{token(folder)}".encode("ascii")
     digest = base64.b64encode(hashlib.sha1(credentials).digest()).decode()  # noqa: S324  (ZooKeeper's)
     return ["reconfigEnabled=true", f"{_SUPER_DIGEST_KEY}=super:{digest}"]

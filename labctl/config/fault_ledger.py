@@ -46,11 +46,11 @@ class Entry(NamedTuple):
 
     @property
     def client_commands(self) -> list[dict[str, Any]]:
-        """Its commands if it is a client fault, which are the same for every node."""
+        """The per-node commands of a client fault; all nodes get the same ones."""
         return next(iter(self.commands.values()), {}).get(CLIENT_FAULTS, [])
 
     def commands_of(self, sid: int) -> Commands:
-        """Return a node's part; a client fault also reaches nodes added later."""
+        """Return a node's fault commands; client faults also apply to new nodes."""
         if self.client_commands:
             return {CLIENT_FAULTS: self.client_commands}
         return self.commands.get(sid, {})
@@ -85,7 +85,7 @@ class Ledger:
             self.number = int(document["number"])
 
     def active(self) -> list[Entry]:
-        """Return the faults whose time is not up."""
+        """Return the faults that have not expired."""
         return [entry for entry in self.entries if not entry.over]
 
     def next_id(self, ids_in_use: Iterable[str] = ()) -> str:
@@ -115,7 +115,7 @@ class Ledger:
         self._update(fault, lambda entry: _without_command(entry, sid, command_id))
 
     def unapplied(self) -> list[Entry]:
-        """Return the faults whose command exited before all nodes received them."""
+        """Return the faults that an interrupted command did not send to all nodes."""
         return [entry for entry in self.active() if not entry.applied]
 
     def commands_for(self, sid: int) -> Commands:
@@ -154,7 +154,7 @@ class Ledger:
 
 
 def is_wire_watched(folder: Path, *, now: bool = False) -> bool:
-    """Return whether the wire is being watched; `now` marks it as watched."""
+    """Return whether message capture is in use; `now` first marks it as in use."""
     marker = folder / "wire"
     with suppress(OSError, ValueError):
         if now:

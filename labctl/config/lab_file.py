@@ -1,4 +1,4 @@
-"""A lab in a file: `labctl up -f lab.yaml`.
+"""Parses the lab definition file of `labctl up -f lab.yaml`.
 
 apiVersion: labctl/v1
 kind: Lab
@@ -30,7 +30,7 @@ class LabFile(NamedTuple):
 
 
 def read_lab_file(path: Path, options: LabSpec) -> LabFile:
-    """Return the file's lab, overridden by command-line options."""
+    """Parse a lab file; command-line options override its values."""
     file = CheckedYaml(at_hand(path), SCHEMA, Text("lab-file.hint"))
     settings = {
         key: _setting_value(v) for key, v in file.data.get("settings", {}).items()
@@ -51,7 +51,7 @@ def _setting_value(value: object) -> str:
 
 
 def _setting_problem(key: str) -> Text | None:
-    """Return why a line cannot go into every zoo.cfg; None if it can."""
+    """Return why a key cannot be set in every zoo.cfg; None if it can."""
     if key in (*LOCAL_KEYS, "reconfigEnabled") or key.startswith(LOCAL_PREFIXES):
         return Text("lab-file.ours")
     if known_key(key) is None:

@@ -44,7 +44,7 @@ class Node(NamedTuple):
     distribution: str = ""  # of Java, a folder or an image; kept for a swap back
 
     def listens(self, runtime: str) -> tuple[int, ...]:
-        """Return its ports on this machine; containers' peers meet on a network."""
+        """Return the ports that the node uses on the host, for this runtime."""
         if self.host != LOOPBACK or runtime == SIM:
             return ()
         ports: tuple[int, ...] = (self.client, self.admin)
@@ -54,7 +54,7 @@ class Node(NamedTuple):
 
     @property
     def voter(self) -> bool:
-        """Whether it votes."""
+        """Whether the node is a voter rather than an observer."""
         return self.role == VOTER
 
 
@@ -106,7 +106,7 @@ class Topology(NamedTuple):
 
     @property
     def forwarded(self) -> bool:
-        """Whether the lab's forwarder holds its ports, even for nodes that are down."""
+        """Whether a port forwarder binds the lab's ports, even for stopped nodes."""
         return self.runtime == "kubernetes"
 
     @property

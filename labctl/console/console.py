@@ -53,7 +53,7 @@ class Pipe(TextIOBase):
         return self.stream.encoding or "ascii"
 
     def write(self, text: str) -> int:
-        """Write, unless nobody reads any more."""
+        """Write text; discard it if the reader has closed the pipe."""
         self.lines_written += text.count("\n")
         if not self.broken:
             with self._ignoring_closed_pipe():
@@ -61,7 +61,7 @@ class Pipe(TextIOBase):
         return len(text)
 
     def write_utf8(self, text: str) -> None:
-        """Write bytes, if that is possible and this is not a terminal."""
+        """Write text as UTF-8 where possible, except to a terminal."""
         buffer = getattr(self.stream, "buffer", None)
         if buffer is None or self.isatty():
             self.write(text)
@@ -72,7 +72,7 @@ class Pipe(TextIOBase):
                 buffer.flush()
 
     def flush(self) -> None:
-        """Flush, unless nobody reads any more."""
+        """Flush the stream, ignoring a closed pipe."""
         if not self.broken:
             with self._ignoring_closed_pipe():
                 self.stream.flush()
@@ -96,7 +96,7 @@ class Pipe(TextIOBase):
 
 
 class _Result(Protocol):
-    """What `render` needs of a `labctl.console.results.Result`."""
+    """The part of the `Result` interface that `render` uses."""
 
     @property
     def code(self) -> int: ...
@@ -148,12 +148,12 @@ class Console:
 
     @property
     def lang(self) -> str:
-        """The language of what is shown: English where a stream has no Chinese."""
+        """The output language; English if the stream cannot encode Chinese."""
         return ENGLISH if self.lacks_chinese and not self.quiet else self.page_lang
 
     @property
     def lacks_chinese(self) -> bool:
-        """Whether Chinese was asked for, and people could not read it here."""
+        """Whether Chinese was requested but the output cannot display it."""
         return self.page_lang == CHINESE and not can_encode(_HAN, self.pipe.encoding)
 
     @property
@@ -162,11 +162,11 @@ class Console:
         return self.pipe.broken
 
     def text(self, message: Text) -> str:
-        """Return the text in our language, with glyphs that the terminal has."""
+        """Return a localized message, using only glyphs the terminal supports."""
         return self.fit(text(message, self.lang, self.lab))
 
     def fit(self, content: str) -> str:
-        """Return a string with glyphs that the terminal has."""
+        """Replace glyphs that the terminal does not support with ASCII."""
         return ascii_only(content) if self.ascii else content
 
     def print(self, message: Text) -> None:
@@ -220,7 +220,7 @@ class Console:
             self._print(RichText(" " * cell_len(head) + seen.strip()))
 
     def java(self, line: Line) -> None:
-        """Print below a line what ZooKeeper would have logged."""
+        """Print the equivalent Java ZooKeeper log line below a narration line."""
         release = self.release or RELEASES[-1]
         for entry in line.java:
             place = logger(release, entry.place)
@@ -262,7 +262,7 @@ class Console:
         self.pipe.flush()
 
     def withheld_lines(self) -> list[str]:
-        """Return the text that was not printed because a program reads the output."""
+        """Return the text lines that were suppressed in JSON mode."""
         plain = RichConsole(file=StringIO(), width=_WIDE, color_system=None)
         lines = []
         for item in self._withheld:
@@ -325,7 +325,7 @@ class Console:
         self._print_error("", "", self.fit(text(message, lang)))
 
     def _print_error(self, lead: str, style: str, content: str) -> None:
-        """Print to the error stream; on a terminal no word is broken."""
+        """Print to standard error, wrapping at word boundaries on a terminal."""
         width = self.err.width - cell_len(lead)
         folds = self.err.is_terminal and cell_len(content) > width
         pieces = fold(content, width) if folds else [content]
@@ -347,7 +347,7 @@ class Console:
         return sys.stdin.readline().strip().lower() in ("y", "yes", "是")
 
     def _columns(self, left: str, why: str) -> None:
-        """Print what happened and then the reason with a hanging indent."""
+        """Print an event and its reason side by side, with a hanging indent."""
         width = self.out.width - cell_len(left)
         if not self.out.is_terminal or cell_len(why) <= width or not why:
             self._print(coloured(left + why))
@@ -360,7 +360,7 @@ class Console:
             self._print(coloured(before + piece))
 
     def _stacked(self, left: str, why: str) -> None:
-        """Print the reason below what happened, where there is no room beside it."""
+        """Print the reason below the event, for narrow terminals."""
         indent = " " * _STACKED_INDENT
         width = max(self.out.width - _STACKED_INDENT, _COLUMN_CELLS_MIN)
         first, *rest = fold(left[_STACKED_INDENT:].rstrip(), width)
@@ -369,7 +369,7 @@ class Console:
             self._print(coloured(indent + piece))
 
     def _folded(self, content: str) -> list[str]:
-        """Return a sentence's lines; the later ones hang below its beginning."""
+        """Wrap a sentence into lines with a hanging indent."""
         if not self.out.is_terminal or cell_len(content) <= self.out.width:
             return [content]
         match = _LABEL.match(content)
@@ -383,7 +383,7 @@ class Console:
 
 
 class MuteConsole(Console):
-    """The console of a replayed command, whose questions were answered before."""
+    """A silent console for replayed commands; it confirms every prompt."""
 
     def print(self, message: Text) -> None:
         """Print nothing."""

@@ -1,4 +1,4 @@
-"""State as a glyph and a word, never as colour alone; ASCII where needed."""
+"""Node states as a symbol plus a word, never colour alone; with ASCII fallbacks."""
 
 from collections.abc import Mapping
 
@@ -51,5 +51,5 @@ def ascii_only(text: str) -> str:
 
 
 def shape(state: str) -> str:
-    """Return glyph and word of a state."""
+    """Return the symbol and the label for a node state."""
     return f"{GLYPHS.get(state, '?')} {state}"

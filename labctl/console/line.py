@@ -13,7 +13,7 @@ LEVELS = (BRIEF, STORY, PROTOCOL, WIRE)  # each shows all that those before it s
 
 
 class Line(NamedTuple):
-    """A narrated event in its place; node 0 is the lab itself."""
+    """A narration line with its time and node; node 0 is the lab itself."""
 
     at_ms: float
     node: int
@@ -26,7 +26,7 @@ class Line(NamedTuple):
     turning: bool = False
 
     def shows(self, level: str) -> bool:
-        """Whether it is shown to a reader who asked for this level."""
+        """Whether the line is shown at this verbosity level."""
         if level == BRIEF:
             return self.turning
         return LEVELS.index(self.level) <= LEVELS.index(level)

@@ -17,7 +17,7 @@ Json = dict[str, Any]
 
 
 class Result:
-    """What a command found out. Narration is not part of it: that is streamed."""
+    """A command's result. It excludes narration, which is streamed separately."""
 
     @property
     def code(self) -> int:
@@ -26,14 +26,14 @@ class Result:
 
     @property
     def value(self) -> object:
-        """Its form in the Python API, if it has one."""
+        """The value that the Python API returns for this result, if any."""
         return None
 
     def check(self) -> None:
-        """Raise LabError if it is incomplete; this is called after rendering it."""
+        """Raise LabError if the result is incomplete; called after rendering."""
 
     def show(self, console: "Console") -> None:
-        """Print it for people; by default, the narration has said everything."""
+        """Print the result as text; by default, nothing follows the narration."""
 
     def document(self, console: "Console") -> Json:
         """Return its JSON fields; keys are added, never changed."""
@@ -54,7 +54,7 @@ class Output:
 
 @dataclass(frozen=True)
 class NodeStatus:
-    """One server. What only the server knows is None while it does not answer."""
+    """One server's status; self-reported fields are None if it does not respond."""
 
     id: int
     role: str
@@ -75,7 +75,7 @@ class NodeStatus:
 
 @dataclass(frozen=True)
 class Status(Result):
-    """The ensemble. `leader` and `epoch` are None without a quorum."""
+    """The ensemble's status. `leader` and `epoch` are None without a quorum."""
 
     lab: str
     runtime: str

@@ -26,7 +26,7 @@ class SpanStream(io.StringIO):
         self._spans: list[Span] = []
 
     def isatty(self) -> bool:
-        """Ask for colours and wrapped lines."""
+        """Claim to be a terminal, to get colours and line wrapping."""
         return True
 
     def write(self, text: str, style: str = "") -> int:
@@ -36,7 +36,7 @@ class SpanStream(io.StringIO):
         return super().write(text)
 
     def spans(self, start: int = 0, end: int | None = None) -> list[Span]:
-        """Return the output between two positions; neighbours differ in style."""
+        """Return the output between two positions, merging spans of equal style."""
         end = self.tell() if end is None else end
         merged: list[Span] = []
         position = 0

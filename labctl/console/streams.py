@@ -1,4 +1,4 @@
-r"""Streams whose encoding lacks some characters: Windows' code pages, LC_ALL=C.
+r"""Handles streams that cannot encode all characters: Windows code pages, LC_ALL=C.
 
 Nothing that is written fails for that, and nothing gets lost: what a stream cannot
 show is escaped as JSON does it (`\u4e2d`), which a reader of the text can undo.
@@ -51,7 +51,7 @@ def can_encode(text: str, encoding: str) -> bool:
 
 
 def _escaped(error: UnicodeError) -> tuple[str, int]:
-    """Return what stands for the characters that the encoding lacks."""
+    """Codec error handler: return escapes for the unencodable characters."""
     if not isinstance(error, UnicodeEncodeError):
         raise error
     missing = error.object[error.start : error.end]

@@ -19,7 +19,7 @@ _PIECE = rf" +|[{_NO_END}]*(?:{_MEASURE}|[{_WIDE}]|[^ {_WIDE}]+)[{_NO_BEGIN}]*"
 
 
 def fold(content: str, width: int) -> list[str]:
-    """Return the lines; none exceeds the width, unless one word is."""
+    """Wrap text to a width; only a single long word may exceed it."""
     lines = []
     line = ""
     for piece in _pieces(content):

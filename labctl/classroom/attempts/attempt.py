@@ -104,7 +104,7 @@ class Attempt(NamedTuple):
 
     @property
     def student(self) -> str:
-        """The student's name, whenever it was given."""
+        """The student's name, whether given at the start or later."""
         return later_name(self.journal) or self.begun_as
 
     @property
@@ -157,7 +157,7 @@ def begin(options: StartOptions) -> tuple[Attempt, bool]:
 
 
 def can_reseed(attempt: Attempt) -> bool:
-    """Return whether the attempt is untouched, so a name may still seed it."""
+    """Return whether no work is done yet, so the seed may still be changed."""
     untouched = len(attempt.journal) == 1 and bool(attempt.origin.token)
     edited = bool(attempt.exercise.files)  # edits of its files leave no event
     return not attempt.origin.personal and untouched and not edited
@@ -203,7 +203,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
 
 
 def _new_origin(folder: Path) -> Origin:
-    """Return a new attempt's origin, which remembers the attempt that it replaces."""
+    """Return a new attempt's metadata, with the history of the one it replaces."""
     token = secrets.token_hex(8)
     if not folder.exists():
         return Origin(token)
@@ -223,7 +223,7 @@ def _new_origin(folder: Path) -> Origin:
 
 
 def sign(attempt: Attempt, student: str) -> None:
-    """Name an unnamed attempt; LabError if it belongs to another student."""
+    """Set the attempt's student name; LabError if it already has another."""
     if _printable(student) in ("", attempt.student):
         return
     if attempt.student != DEFAULT_STUDENT:
@@ -274,7 +274,7 @@ def _set_current(name: str) -> None:
 
 
 def begun() -> dict[str, Attempt]:
-    """Return every readable attempt, by its exercise."""
+    """Return all readable stored attempts, keyed by exercise."""
     attempts = {}
     for path in sorted(classroom().glob("*/attempt.json")):
         with suppress(LabError):  # `ex start` reports the damage
@@ -298,7 +298,7 @@ def unfinished(lab: str, *, paused: bool = True) -> Iterator[Attempt]:
 
 
 def uses_lab(attempt: Attempt, lab: str) -> bool:
-    """Return whether the attempt has work left to do on this lab."""
+    """Return whether the attempt is unfinished and runs in this lab."""
     on_a_lab = not attempt.exercise.tracks
     return on_a_lab and attempt.lab == lab and not is_complete(attempt)
 
@@ -330,7 +330,7 @@ def _damaged_error(folder: Path) -> LabError:
 
 
 def note(attempt: Attempt, event: Any) -> None:
-    """Record and seal a student's action."""
+    """Append a student's action to the attempt's hash-chained journal."""
     seals = [record.event.seal for record in attempt.journal if is_sealed(record.event)]
     event = sealed(event, seals[-1] if seals else "", attempt.seed)
     with clock.using(AttemptClock(attempt)):
@@ -406,13 +406,13 @@ def _all_records(attempt: Attempt, console: Console) -> list[Record]:
 
 
 def pause(attempt: Attempt, console: Console) -> None:
-    """Keep the lab's events so far, and ignore those that follow."""
+    """Pause the attempt: save the lab's events so far, and ignore later ones."""
     keep(attempt, _all_records(attempt, console))
     note(attempt, AttemptPaused())
 
 
 def resume(attempt: Attempt, *, restored: bool) -> None:
-    """Count the lab's events again, except for labs that ended during the pause."""
+    """Resume the attempt, ignoring labs that ended while it was paused."""
     note(attempt, AttemptResumed(restored))
     path = attempt.folder / "attempt.json"
     head = json.loads(path.read_bytes())
@@ -475,20 +475,20 @@ def merged(lab: Sequence[Record], journal: Sequence[Record]) -> list[Record]:
 
 
 def marks(attempt: Attempt, console: Console) -> tuple[Marks, list[Record]]:
-    """Return the marks of the attempt, and the records that show them."""
+    """Return the attempt's scores, and the records that they are based on."""
     recording = records(attempt, console)
     marks = mark(attempt.exercise, recording, attempt.seed, str(attempt.files))
     return marks, recording
 
 
 def current_state(console: Console) -> tuple[Attempt, Step, Marks, list[Record]]:
-    """Return the current attempt, its step, its marks and its records."""
+    """Return the current attempt with its step, scores and event records."""
     attempt = current()
     return attempt, step_of(attempt), *marks(attempt, console)
 
 
 class AttemptClock(Clock):
-    """A clock that dates a journal event after everything recorded so far."""
+    """A clock that timestamps journal events later than all recorded events."""
 
     def __init__(self, attempt: Attempt) -> None:
         folder = lab_folder(attempt.lab)
@@ -513,7 +513,7 @@ class AttemptClock(Clock):
 
 
 def _saved_runs(attempt: Attempt) -> Iterator[Recording]:
-    """Yield its lab's saved runs that ended after the attempt began."""
+    """Yield the lab's saved recordings that ended after the attempt began."""
     for path in saved_paths():
         if run_id(path)[_TIMESTAMP_LENGTH:] == f"-{attempt.lab}":
             with suppress(LabError):  # a damaged one hides no other

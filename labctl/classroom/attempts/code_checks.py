@@ -1,4 +1,4 @@
-"""Counts the result of `labctl code check` for the student's exercise."""
+"""Records the result of `labctl code check` in the student's exercise attempt."""
 
 from contextlib import suppress
 
@@ -18,7 +18,7 @@ from labctl.usercode.source import CodeError, Source
 def record_check(source: Source, report: Report) -> Attempt | None:
     """Record a check in the current attempt, and return that attempt.
 
-    Return None if the attempt is finished, or is not about this file's track.
+    Return None if the attempt is finished, or is for another coding assignment.
     """
     with suppress(LabError, CodeError):  # no attempt, or a file without a track
         active = attempt.current()
@@ -36,7 +36,7 @@ def record_check(source: Source, report: Report) -> Attempt | None:
 
 
 def record_and_show(console: Console, source: Source, report: Report) -> None:
-    """Record a check, then print the step's marks and what to do next."""
+    """Record a code check, then print the step's scores and the next action."""
     active = record_check(source, report)
     if active is None:
         return

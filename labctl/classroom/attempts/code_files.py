@@ -1,6 +1,6 @@
 """The student's checked files, as an attempt stores them and a submission carries them.
 
-Each is kept with the answers that it gave during its check, so that a grader can repeat
+Each is kept with the results that its functions returned, so that a grader can repeat
 the check without running it.  Nothing here runs student code.
 """
 
@@ -22,7 +22,7 @@ _UNPACKED_MAX = 8 << 20
 
 
 class CheckedFile(NamedTuple):
-    """A student's source, and what it answered during its check."""
+    """A student's source file, and the results its code returned when checked."""
 
     source: str
     answers: dict[str, Any]
@@ -38,7 +38,7 @@ def store(folder: Path, file: CheckedFile) -> str:
 
 
 def decisive_checks(records: Sequence[Record]) -> list[CodeChecked]:
-    """Return the checks that passed a stage which no later check did, newest first."""
+    """Return the latest code check that passed each stage, newest first."""
     covered: set[tuple[str, str]] = set()
     checks = []
     for check in reversed(events_of(CodeChecked, records)):
@@ -50,7 +50,7 @@ def decisive_checks(records: Sequence[Record]) -> list[CodeChecked]:
 
 
 def attachments(folder: Path, records: Sequence[Record]) -> Iterator[Record]:
-    """Yield the records that carry an attempt's files in its submission."""
+    """Yield the records that embed an attempt's code files in its submission."""
     last = records[-1]
     for check in decisive_checks(records):
         packed = (folder / "code" / check.digest).read_text(encoding="ascii")

@@ -14,7 +14,7 @@ from node.events import Record
 
 
 class RecordedCommand(NamedTuple):
-    """One command as the student gave it."""
+    """One command as the student typed it."""
 
     words: tuple[str, ...]
     lines: list[str]  # typed into `sh`
@@ -27,12 +27,12 @@ class RecordedCommand(NamedTuple):
 
     @property
     def confirmed(self) -> tuple[str, ...]:
-        """The command with its questions answered: it has been run before."""
+        """The command with confirmation prompts pre-answered, for replaying it."""
         return (self.words[0], "--yes", *self.words[1:])
 
 
 def given_commands(records: Sequence[Record]) -> dict[str, RecordedCommand]:
-    """Return the attempt's commands in order, by the id of the record of each."""
+    """Return the attempt's commands in order, keyed by record id."""
     commands: dict[str, RecordedCommand] = {}
     last: RecordedCommand | None = None
     same_session = False

@@ -1,4 +1,4 @@
-"""What a step shows before its prediction: third-party logs, or a simulated run.
+"""Evidence shown before a prediction: third-party logs, or a simulated run.
 
 `labctl ex look` shows it without comment. `labctl ex reveal` explains it: the logs line
 by line, the run through the checkers that verify the guarantees at every step. Only
@@ -47,7 +47,7 @@ _RECORDING_FILE = "run.jsonl.gz"
 
 
 def look(console: Console) -> None:
-    """Show the step's logs as they were written, or its run without a verdict."""
+    """Print the step's raw logs, or its simulated run without the verdict."""
     active, step, variables = _current_exhibit(console)
     for path in log_files(active.exercise, step, variables):
         console.print(Text("ex.look.log", {"file": path.name}))
@@ -131,7 +131,7 @@ def simulated(run: Simulated, seed: int) -> list[Part]:
 
 
 def _hide_bug(records: Sequence[Record]) -> Iterator[Record]:
-    """Drop the verdicts, and mark the run so that no narration points out the bug."""
+    """Remove checker verdicts, and flag the run so narration hides the bug."""
     for record in records:
         if not isinstance(record.event, GuaranteeBroken | QuorumRuleChanged):
             yield record
@@ -149,7 +149,7 @@ def broken_guarantee(run: Simulated, seed: int) -> str:
 
 
 def _selected_run(step: Step, variables: Variables) -> Simulated:
-    """Return the run with the bug that was drawn for this student."""
+    """Return the simulated run whose planted bug was selected for this student."""
     return next(run for run in step.simulated if run.bug == variables["bug"])
 
 

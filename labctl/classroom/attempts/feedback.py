@@ -1,4 +1,4 @@
-"""Prints an exercise for the student: steps, marks, and the evidence for each."""
+"""Prints an exercise for the student: steps, scores, and the evidence for each."""
 
 import os
 from collections.abc import Iterator, Mapping, Sequence
@@ -39,7 +39,7 @@ _EVIDENCE_SHOWN_MAX = 3  # events per mark
 
 
 class Evidence(NamedTuple):
-    """An event that supports a mark: its name (eN) and its description."""
+    """An event cited as evidence for a score: its label (e12) and description."""
 
     name: str
     words: str
@@ -87,7 +87,7 @@ def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> Non
 
 
 def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:
-    """Return the commands that clear an obstacle, as this student types them."""
+    """Return the commands that unblock a step, with this student's variables."""
     lines = [
         as_typed(attempt.exercise, command, attempt.lab) for command in obstacle.repair
     ]
@@ -95,7 +95,7 @@ def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:
 
 
 def hint_offer(attempt: Attempt, step: Step) -> Text:
-    """Return how to run the check, and how to get the next hint if there is one."""
+    """Return the text that offers `ex check`, and `ex hint` if a hint remains."""
     taken = hints_taken(attempt)
     if taken >= len(step.hints) or is_finished(attempt.journal):
         return Text("as-is", {"text": "labctl ex check"})
@@ -146,7 +146,7 @@ def commands(
 
 
 def as_typed(exercise: Exercise, command: Command, lab: str) -> str:
-    """Return one command for this lab, in any shell.
+    """Return an exercise's command with the options needed for this lab.
 
     `up` defaults to containers when Docker is there, so an exercise may opt out.
     """
@@ -165,7 +165,7 @@ def show_marks(
     console: Console,
     moments: Mapping[str, Moment] | None = None,
 ) -> None:
-    """Print each mark with what was predicted, what happened, and why."""
+    """Print each scored item with the prediction, the outcome and the reason."""
     for mark in lines:
         console.print(_headline(mark, marks.variables, console))
         for message in outcome(mark, console.lang):
@@ -194,7 +194,7 @@ def _headline(mark: Mark, variables: Variables, console: Console) -> Text:
 
 
 def outcome(mark: Mark, lang: str) -> Iterator[Text]:
-    """Yield what was predicted and what happened; nothing for a check."""
+    """Yield the prediction and the actual outcome; nothing for a check."""
     prediction = mark.shown(mark.predicted, lang)
     params = {"said": prediction, "true": mark.shown(mark.correct_answer, lang)}
     if mark.timing:
@@ -206,7 +206,7 @@ def outcome(mark: Mark, lang: str) -> Iterator[Text]:
 
 
 def compared(mark: Mark) -> Text:
-    """Return a mark's result in the recording and in the rerun."""
+    """Return an item's result in the submitted recording and in the rerun."""
     shown = {"recorded": mark.recorded, "rerun": mark.rerun}
     params = {name: Text(f"rerun.{word}") for name, word in shown.items()}
     return Text("rerun.words", params)
@@ -229,7 +229,7 @@ def evidence_of(
     numbers: Mapping[str, int],
     console: Console,
 ) -> dict[str, Evidence]:
-    """Return the narration of the events that the marks cite."""
+    """Return the narration of the events cited as evidence for the scores."""
     cited_ids = {name for mark in marks for name in mark.evidence}
     evidence: dict[str, Evidence] = {}
     for cluster, record, _ in replay_states(records):

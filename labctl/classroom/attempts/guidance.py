@@ -18,7 +18,7 @@ _CHECK = "labctl ex check"
 
 
 def confirm_forfeit(active: Attempt, console: Console, *, sure: bool) -> None:
-    """Ask before an action makes open predictions late; scripts only get a warning."""
+    """Confirm an action that forfeits unanswered questions; scripts get a warning."""
     step = attempt.step_of(active)
     questions = [
         question for question in attempt.unanswered(active, step) if question.points

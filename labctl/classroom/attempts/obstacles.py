@@ -28,7 +28,7 @@ _DOWN_COMMAND = ("labctl", "down", "--yes")
 
 
 class Obstacle(NamedTuple):
-    """A cause and its repair; without commands, the step has to start over."""
+    """A reason why a step is blocked, and the commands (if any) that fix it."""
 
     cause: Text
     repair: Sequence[Command] = ()
@@ -42,7 +42,7 @@ def obstacle(
     *,
     lab_is_up: bool,
 ) -> Obstacle:
-    """Return the first thing that stands in the way of a step that is not done."""
+    """Return the first problem that blocks an unfinished step."""
     commands = [split_command(line, variables) for line in step.do]
     if step.track:
         cause = Text("blocked.code", {"track": step.track})
@@ -98,7 +98,7 @@ def _not_started(
 
 
 def _timed_out(records: Sequence[Record]) -> bool:
-    """Whether a server gave up on held messages, or a background client left."""
+    """Whether a server timed out on held messages, or a background client quit."""
     held = expired = False
     client_exit_ms = float("inf")
     for record in records:
@@ -119,7 +119,7 @@ def _timed_out(records: Sequence[Record]) -> bool:
 
 
 def _unfired_fault(records: Sequence[Record]) -> FaultSet | None:
-    """Return a fault that was to lose a client's request or reply, and lost none."""
+    """Return a fault that should have dropped a client message but never fired."""
     fired = {loss.fault for loss in events_of(RequestLost, records)}
     fired |= {loss.fault for loss in events_of(ReplyLost, records)}
     for fault in events_of(FaultSet, records):

@@ -1,4 +1,4 @@
-"""Exercises share a lab, but a command counts only for the attempt that is open.
+"""Exercises share a lab, but a command counts only for the active attempt.
 
 Before a command changes the lab, every other attempt in that lab is paused: it keeps
 its events so far, and ignores all later ones. When a paused attempt gives its next
@@ -26,7 +26,7 @@ _COMMAND_LENGTH_MAX = 5000
 
 
 def owner_of(lab: str) -> Attempt | None:
-    """Return the attempt that commands in this lab count for, if there is one."""
+    """Return the attempt that this lab's commands are credited to, if any."""
     with suppress(LabError):  # a damaged attempt must not block the lab
         current = attempt.current()
         if attempt.uses_lab(current, lab):
@@ -35,7 +35,7 @@ def owner_of(lab: str) -> Attempt | None:
 
 
 def pause_others(lab: str, owner: Attempt | None, console: Console) -> None:
-    """Pause every unfinished attempt in this lab but the owner."""
+    """Pause every unfinished attempt in this lab except `owner`."""
     for other in attempt.unfinished(lab, paused=False):
         if owner is None or other.folder != owner.folder:
             with suppress(LabError):
@@ -45,7 +45,7 @@ def pause_others(lab: str, owner: Attempt | None, console: Console) -> None:
 def take_lab(
     owner: Attempt, command_name: str, perform: Perform, console: Console, *, sure: bool
 ) -> None:
-    """Resume a paused attempt before its command, in its own lab if possible."""
+    """Resume a paused attempt before a command, rebuilding its lab if possible."""
     if not is_paused(owner.journal):
         return
     script = commands_of_last_lab(attempt.records(owner, console))
@@ -84,7 +84,7 @@ def _rebuild(
 
 
 def record_command(owner: Attempt, words: Sequence[str], line: str = "") -> None:
-    """Record a command, or one line that was typed into it."""
+    """Record a command, or one line of its interactive input."""
     if is_paused(owner.journal):
         return
     kept = [word[:_ARG_LENGTH_MAX] for word in words[:_ARGS_MAX]]

@@ -15,7 +15,7 @@ _CLIENT_OPERATIONS = ("create", "set", "get", "sync")
 
 
 class Action(NamedTuple):
-    """The effect of a command, in the detail that a recording has."""
+    """A command's effect, reduced to what a recording can show."""
 
     verb: str  # a lab command or a client operation
     values: str = ""  # arguments that may differ between students

@@ -49,7 +49,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
     """Runs commands on successive simulated labs, and keeps all their records."""
 
     def __init__(self, seed: int, bug: str = "", *, judged: bool = False) -> None:
-        """With `judged`, the simulator's checkers watch the run."""
+        """With `judged`, the simulator's invariant checkers are enabled."""
         self.box = Sandbox()
         self.box.script = Script(seed, bug, EPOCH_MS)
         self.box.judged = judged
@@ -79,7 +79,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
             return verdict(open_lab(self.box.folder.name, Console("en")).look()).leader
 
     def note(self, event: Any) -> None:
-        """Record an event of the exercise."""
+        """Record an exercise journal event."""
         at_ms = max([self.now_ms, *(note.at_ms + NOTE_MS for note in self.notes[-1:])])
         seq = len(self.notes) + 1
         lab = self.box.folder.name
@@ -144,7 +144,7 @@ class ScriptedProcessLab(ScriptedLab):
 
     @property
     def now_ms(self) -> float:
-        """The real time."""
+        """The wall-clock time in milliseconds."""
         return clock.now_ms()
 
     def _run(self, args: list[str], stdin: str = "") -> Captured:
@@ -167,7 +167,7 @@ class ScriptedProcessLab(ScriptedLab):
         return Captured(done.returncode, done.stdout, done.stderr)
 
     def _present(self) -> Sequence[Record]:
-        """A Java server's events are not in its folder: they come from its log."""
+        """Read the current recording, parsing Java servers' events from logs."""
         folder = self.box.folder
         if (topology := load(folder)) is None:
             return ()

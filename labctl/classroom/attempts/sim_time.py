@@ -1,8 +1,8 @@
 """Keeps an attempt's journal in order with a simulated lab's virtual time.
 
-Marks depend on the order of the student's notes and the lab's events.  So a lab that
+Scores depend on the order of journal events and the lab's events.  So a lab that
 comes up during an attempt begins after all that the attempt has recorded, and the
-attempt dates its notes by the lab (`AttemptClock`).
+attempt uses the lab's clock (`AttemptClock`).
 """
 
 from labctl.classroom.attempts import attempt
@@ -25,7 +25,7 @@ _IRREVERSIBLE_EVENTS = PredictionLocked | StepBegan | StepDone | AttemptResumed
 
 
 def origin_of_next_lab(lab: str) -> float:
-    """Return the start time for a new simulated lab of this name; 0: the default."""
+    """Return the start time of a new simulated lab; 0 selects the default."""
     ends_ms = [other.journal[-1].at_ms for other in attempt.unfinished(lab)]
     if owner := owner_of(lab):
         ends_ms.append(AttemptClock(owner).now_ms())
@@ -33,7 +33,7 @@ def origin_of_next_lab(lab: str) -> float:
 
 
 def rewind_journal(lab: str, at_ms: float, count: int) -> None:
-    """Rewind the journal for an `undo`; LabError if it passes a prediction or step."""
+    """Rewind the journal for `undo`; LabError if that crosses a prediction or step."""
     if (active := owner_of(lab)) is None:
         return
     if any(

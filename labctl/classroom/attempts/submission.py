@@ -1,4 +1,4 @@
-"""A submission: one compressed file of lines, the first of which names the student.
+"""A submission: a compressed JSON Lines file whose header names the student.
 
 It contains no file names, so nothing can be unpacked elsewhere. It is untrusted, so it
 is read only up to a limit, every event is checked against its type, and nothing in it
@@ -133,7 +133,7 @@ def parse(content: bytes) -> Submission:
 
 
 def packed(path: Path) -> bytes:
-    """Return the file's content, read no further than the limit."""
+    """Return the file's bytes, reading no more than the size limit."""
     flags = os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
     try:
         handle = os.open(path, flags)

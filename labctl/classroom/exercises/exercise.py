@@ -52,7 +52,7 @@ class Question(NamedTuple):
     basis: str = ""  # the check that proves a fixed answer, or "reasoning"
 
     def shown(self, answer: str, lang: str) -> str:
-        """Return an answer as it is displayed in this language."""
+        """Return an answer's display text in the given language."""
         names = dict(zip(self.options, self.names, strict=True))
         parts = answer.split(",") if self.kind == "order" else [answer]
         return ", ".join(
@@ -90,7 +90,7 @@ class Simulated(NamedTuple):
 
 
 class Hint(NamedTuple):
-    """Help that may cost points."""
+    """A hint, which may cost points."""
 
     cost: float
     text: Bilingual
@@ -105,7 +105,7 @@ class PlantedLine(NamedTuple):
 
 
 class Puzzle(NamedTuple):
-    """The rules of a level. Its goal is the checks of its only step."""
+    """The rules of a puzzle level, whose goal is to pass its step's checks."""
 
     setup: tuple[str, ...]  # commands that lead to the starting state, `up` first
     moves: tuple[str, ...]
@@ -159,7 +159,7 @@ class Step(NamedTuple):
 
     @property
     def track(self) -> str:
-        """The track of `labctl code` that the step's checks are about, if any."""
+        """The `labctl code` assignment that the step checks, if any."""
         specs = (check.form["code"] for check in self.checks if "code" in check.form)
         return next((spec["track"] for spec in specs), "")
 
@@ -221,12 +221,12 @@ class Exercise(NamedTuple):
 
     @property
     def puzzle(self) -> Puzzle | None:
-        """The rules, if this exercise is a level."""
+        """The puzzle rules if this exercise is a puzzle level, or else None."""
         return self.steps[0].puzzle
 
     @property
     def tracks(self) -> set[str]:
-        """The tracks of `labctl code`, if the student writes code in this exercise."""
+        """The `labctl code` assignments that this exercise includes."""
         return {step.track for step in self.steps if step.track}
 
     @property
@@ -271,7 +271,7 @@ class Exercise(NamedTuple):
         return lines[up_indexes[-1] :] if up_indexes else ["labctl up", *lines]
 
     def drawn(self, seed: int) -> dict[str, Any]:
-        """Return the variables that this seed selects."""
+        """Return the exercise variables that this seed selects."""
         return {
             name: options[_stable_hash(f"{seed}:{name}") % len(options)]
             for name, options in self.choices.items()
@@ -279,12 +279,12 @@ class Exercise(NamedTuple):
 
 
 def seed_of(student: str, exercise: str) -> int:
-    """Return the seed of one student in one exercise."""
+    """Return the random seed for one student and one exercise."""
     return _stable_hash(f"{student}:{exercise}")
 
 
 def case_of(seed: int, cases: int) -> int:
-    """Return the index of the case that this seed selects."""
+    """Return which of an exercise's alternative cases this seed selects."""
     return _stable_hash(f"{seed}:case") % cases if cases else 0
 
 

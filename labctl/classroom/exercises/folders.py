@@ -21,7 +21,7 @@ def is_file_name(name: str) -> bool:
 
 
 def by_id() -> dict[str, Path]:
-    """Return every exercise's file, unread; the user's take precedence."""
+    """Map exercise ids to paths; the user's own override the bundled ones."""
     paths = (
         path for folder in reversed(folders()) for path in sorted(folder.glob("*"))
     )

@@ -14,26 +14,26 @@ from labctl.shipped import SHIPPED
 
 
 def files() -> list[Path]:
-    """Return all exercise files, easiest first; the user's take precedence."""
+    """Return all exercise files, easiest first; the user's override bundled ones."""
     return sorted(
         by_id().values(), key=lambda path: (_load_cached(path).level, path.stem)
     )
 
 
 def code_files() -> list[Path]:
-    """Return the bundled exercises in which the student writes code, rules first."""
+    """Return the bundled coding exercises, the `rules` assignment first."""
     return sorted(SHIPPED.glob("conf/exercises/code/*.yaml"), reverse=True)
 
 
 def find(name: str, variant: str = "") -> Exercise:
-    """Return the exercise with this id or path, as an unnamed student gets it."""
+    """Load the exercise with this id or path, without personalization."""
     return _load_cached(
         versions(path_of(name))[newest_version(name, personal=False)], variant
     )
 
 
 def newest_version(name: str, *, personal: bool) -> int:
-    """Return the version that a new attempt gets.
+    """Return the exercise version to use for a new attempt.
 
     Without a name or a seed, that is the newest one that is the same for everybody.
     """
@@ -46,7 +46,7 @@ def newest_version(name: str, *, personal: bool) -> int:
 
 
 def attempted(name: str, variant: str, origin: Origin, seed: int) -> Exercise:
-    """Return the version and the case that an attempt began with."""
+    """Load the exercise in the version and case that an attempt began with."""
     path = versions(path_of(name)).get(origin.version)
     if path is None:
         raise LabError.of("ex.no-version", NO_MATCH, name=name, version=origin.version)
@@ -57,7 +57,7 @@ def attempted(name: str, variant: str, origin: Origin, seed: int) -> Exercise:
 
 
 def has_cases(name: str) -> bool:
-    """Return whether students who give their names get different cases."""
+    """Return whether the exercise is personalized by the student's name."""
     return (
         _load_cached(versions(path_of(name))[newest_version(name, personal=True)]).cases
         > 1

@@ -32,7 +32,7 @@ from labctl.i18n.text import Text
 
 
 def load(path: Path, variant: str = "", case: int = 0) -> Exercise:
-    """Return the exercise in this file, or one variant of it, for one of its cases."""
+    """Load an exercise file, applying the given variant and per-student case."""
     file = ExerciseFile(path)
     if file.errors:
         raise file.errors[0]
@@ -44,7 +44,7 @@ def load(path: Path, variant: str = "", case: int = 0) -> Exercise:
 
 
 def _apply_case(data: Any, values: Mapping[str, Any]) -> Any:
-    """Substitute a case's values; a lone `{name}` keeps its value's type."""
+    """Substitute per-student values; a lone `{name}` keeps its value's type."""
     if isinstance(data, dict):
         return {key: _apply_case(value, values) for key, value in data.items()}
     if isinstance(data, list):
@@ -61,7 +61,7 @@ def _apply_case(data: Any, values: Mapping[str, Any]) -> Any:
 
 
 def _apply_variant(data: Mapping[str, Any], variant: str, path: Path) -> dict[str, Any]:
-    """Return the data with the steps of this variant."""
+    """Return the exercise data with this variant's steps applied."""
     if not variant:
         return {**data, "variant": ""}
     for entry in data.get("variants", ()):

@@ -1,4 +1,4 @@
-"""How an attempt began. It is stored with the attempt and handed in with it."""
+"""Metadata about how an attempt began, stored with it and in its submission."""
 
 from typing import Any, NamedTuple, get_type_hints
 
@@ -22,7 +22,7 @@ class Origin(NamedTuple):
 
 
 def origin_from(stored: Any) -> Origin:
-    """Return the origin in this JSON object; TypeError if it is not one."""
+    """Parse an `Origin` from a JSON object; TypeError if it is malformed."""
     origin = Origin(**stored)
     for name, kind in get_type_hints(Origin).items():
         if not isinstance(getattr(origin, name), kind):

@@ -51,7 +51,7 @@ class ExerciseFile(CheckedYaml):
     def _run_check(
         self, check: Callable[[Field, Any], None], where: Field, data: Any
     ) -> None:
-        """Run a check, unless its part is malformed: the schema has reported that."""
+        """Run a validation, skipping malformed data that the schema has reported."""
         try:
             check(where, data)
         except (LookupError, TypeError, AttributeError, ValueError):
@@ -152,7 +152,7 @@ class ExerciseFile(CheckedYaml):
             self._add_error((*location, "impossible"), "level.file.reason")
 
     def _check_code(self, where: Field, step: Any) -> None:
-        """Check that an exercise is about code throughout, or not at all."""
+        """Check that an exercise does not mix coding steps with other steps."""
         first_check = self.data["steps"][0]["expect"][0]
         for location, check in _entries(where, step, "expect"):
             if ("code" in check) != ("code" in first_check):
@@ -305,7 +305,7 @@ def _server_list_fields(kind: Any) -> list[str]:
 
 
 def option_of(data: Any) -> Mapping[str, str]:
-    """Return an option as a mapping; a bare word is its id and its label."""
+    """Normalize an answer option; a plain string is both its id and its label."""
     if isinstance(data, Mapping):
         return data
     return dict.fromkeys(("id", "en", "zh"), str(data))

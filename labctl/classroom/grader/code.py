@@ -1,7 +1,7 @@
-"""Confirms the stages that a submission's code is recorded to have passed.
+"""Verifies the code checks that a submission claims to have passed.
 
-By default no submitted code runs: each check is repeated on the answers that the file
-gave.  That proves that those answers pass, but not that the source gives them.
+By default no submitted code runs: each check is replayed from the code's recorded
+return values. That proves that those values pass, not that the source returns them.
 """
 
 import json
@@ -26,7 +26,7 @@ _REPLAY_CPU_S = 300.0  # a full pass takes about a tenth of this
 
 
 class SubmittedFile(NamedTuple):
-    """A student's source, for the teacher to read."""
+    """A student's source file, attached for the teacher to read."""
 
     track: str
     stages: tuple[str, ...]  # those that were confirmed
@@ -34,7 +34,7 @@ class SubmittedFile(NamedTuple):
 
 
 class Confirmed(NamedTuple):
-    """A submission's records, in which only confirmed stages remain."""
+    """A submission's records, with unverified code check results removed."""
 
     records: list[Record]
     remarks: tuple[Text, ...]
@@ -44,7 +44,7 @@ class Confirmed(NamedTuple):
 def confirm(
     exercise: Exercise, records: Sequence[Record], *, run_code: bool
 ) -> Confirmed:
-    """Repeat the checks that earned points; with `run_code`, from their source."""
+    """Replay the code checks that earned points; `run_code` runs the source."""
     checks = [c for c in decisive_checks(records) if c.track in exercise.tracks]
     checks_max = sum(len(TRACKS[track].stages) for track in exercise.tracks)
     files = []
@@ -68,7 +68,7 @@ def confirm(
 def _repeat(
     check: CodeChecked, records: Sequence[Record], *, run_code: bool
 ) -> tuple[SubmittedFile, Text | None]:
-    """Return a check's file, and why it does not pass what it claims, if so."""
+    """Replay one code check; return its file, and the reason if it now fails."""
     file = SubmittedFile(check.track, (), "")
     try:
         source, answers = attached(records, check.digest)

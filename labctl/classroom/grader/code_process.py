@@ -30,7 +30,7 @@ _ANSWERS = "answers.json"
 
 
 def answers_of(track: str, source: str) -> dict[str, Any]:
-    """Check a source in a new process; LabError if it fails or exceeds a limit."""
+    """Run a code check in a subprocess; LabError if it fails or exceeds a limit."""
     with TemporaryDirectory(prefix="labctl-", ignore_cleanup_errors=True) as name:
         folder = Path(name)
         (folder / _SOURCE).write_text(source, encoding="utf-8")
@@ -87,7 +87,7 @@ def _limit_resources() -> None:
 
 
 def check_in_this_process(track: str) -> None:
-    """Check the file in the working directory, and write its answers beside it."""
+    """Check the file in the working directory, and save its recorded results."""
     _limit_resources()
     source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
     answers_path = Path(_ANSWERS).absolute()

@@ -49,7 +49,7 @@ def conduct_of(submission: Submission) -> Conduct:
 
 
 def fingerprints(submission: Submission) -> frozenset[str]:
-    """Return values that only copies of this work have in common with it.
+    """Return fingerprints for detecting copies of this submission.
 
     A simulated lab's events are not used, because the same commands reproduce them.
     """

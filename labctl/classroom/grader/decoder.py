@@ -46,11 +46,11 @@ class Decoder:
         self.asked: set[int] = set()  # the nodes that it has asked
 
     def end_command(self) -> None:
-        """Note that whatever follows belongs to another command."""
+        """Mark a command boundary: later events belong to the next command."""
         self.call = ()
 
     def decode(self, record: Record, cluster: ClusterState) -> Iterator[ReplayEntry]:
-        """Yield the commands that this event shows."""
+        """Yield the commands that can be inferred from this event."""
         event = record.event
         blank = ReplayEntry(record.at_ms, (), (), cluster)
         if isinstance(event, ClientDid):
@@ -81,7 +81,7 @@ class Decoder:
             yield blank._replace(words=self._announced_args(operation), nodes=nodes)
 
     def _announced_args(self, operation: ClientDid) -> tuple[str, ...]:
-        """Prefer the line that was announced: it has the flags and the version."""
+        """Return a request's arguments, preferring the recorded command line."""
         for index, (command, words) in enumerate(self.announced):
             same_data = not command.data or command.data == operation.value
             if (command.kind, command.path) == (
@@ -94,7 +94,7 @@ class Decoder:
 
 
 def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
-    """The command behind an event of the lab; () if there is none."""
+    """Return the command that caused a lab event; () if there is none."""
     match event:
         case VerbGiven(verb="up", words=words):
             voters = sum(peer.voter for peer in cluster.peers.values())
@@ -125,7 +125,7 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
 
 
 def _fault_words(event: Any) -> tuple[str, ...]:
-    """Return the command behind a fault's event; () if there is none."""
+    """Return the command that caused a fault event; () if there is none."""
     match event:
         case FaultHealed(fault, "time-up"):  # of a pause; the others have their --for
             return ("heal", fault)
@@ -156,7 +156,7 @@ def _flags(words: Sequence[str]) -> tuple[str, ...]:
 
 
 def _client_command(operation: ClientDid) -> str:
-    """Reconstruct a client's command from what it did."""
+    """Reconstruct a client command from its recorded operation."""
     verb = "ls" if operation.op == "children" else operation.op
     if operation.op not in ("create", "set"):
         return f"{verb} {_quoted(operation.path)}"

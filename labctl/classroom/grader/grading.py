@@ -32,7 +32,7 @@ CPU_LIMIT_S = 20.0  # per submission; a normal one takes far less than a second
 
 
 class Graded(NamedTuple):
-    """One submission with its marks, or the reason why it has none."""
+    """One submission with its scores, or the reason why it was not graded."""
 
     file: str
     student: str
@@ -51,7 +51,7 @@ class Graded(NamedTuple):
 
     @property
     def score(self) -> float:
-        """The points; none for a submission that was changed."""
+        """The points earned; zero if the submission was tampered with."""
         return self.marks.score if self.marks and not self.why else 0.0
 
     @property
@@ -66,7 +66,7 @@ class Graded(NamedTuple):
 
     @property
     def lines(self) -> Sequence[Mark]:
-        """The individual marks; none counts if the submission was changed."""
+        """The scored items; none counts if the submission was tampered with."""
         marks = self.marks.marks if self.marks else ()
         if self.why:
             return [line._replace(score=0.0, passed=None) for line in marks]
@@ -74,17 +74,17 @@ class Graded(NamedTuple):
 
     @property
     def variables(self) -> Variables:
-        """The variables that were drawn for this student or captured."""
+        """The student's exercise variables, both seeded and captured."""
         return self.marks.variables if self.marks else {}
 
     @property
     def is_common(self) -> bool:
-        """Whether the student could have had their own case, but began unnamed."""
+        """Whether the student got the default case by starting without a name."""
         unnamed = bool(self.origin.token) and not self.origin.personal
         return unnamed and library.has_cases(self.exercise)
 
     def remarks(self) -> list[Text]:
-        """Return the refusal, the rerun's outcome, and notes on conduct."""
+        """Return remarks on rejection, the rerun, and hints or restarts used."""
         remarks = [remark for remark in (self.why, self.remark) if remark]
         remarks += self.code_remarks
         remarks += self.conduct.remarks()
@@ -112,7 +112,7 @@ def grade(
     *,
     run_code: bool = False,
 ) -> Graded:
-    """Return the marks of the submission in this file."""
+    """Grade the submission in this file."""
     found = SubmissionFile(path.name, str(path), partial(packed, path))
     return grade_found(found, console, cpu_limit_s, fresh, run_code=run_code)
 
@@ -207,7 +207,7 @@ def _grade_submission(
 
 
 def with_copies(graded: Sequence[Graded]) -> list[Graded]:
-    """Return the submissions, each naming other students' files with the same work."""
+    """Annotate each submission with other students' files that duplicate it."""
     holders: dict[str, list[Graded]] = {}
     for result in graded:
         for fingerprint in result.fingerprints:

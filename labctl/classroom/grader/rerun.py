@@ -39,14 +39,14 @@ _NODE = re.compile(r"(?<![\w:.#])(n?)(\d+)(?![\w.])")
 
 
 class Pace(NamedTuple):
-    """How fast commands follow one another."""
+    """The timing with which a rerun replays recorded commands."""
 
     scale: float  # virtual time of a recorded millisecond
     gap_ms_max: int  # of virtual time; 0: as soon as the last has settled
 
 
 class Rerun(NamedTuple):
-    """The marks of the second run, and where it stopped if it ended early."""
+    """The scores of a replayed submission, and where it stopped if it ended early."""
 
     marks: Marks
     stopped: Text | None
@@ -63,7 +63,7 @@ def repeatable(exercise: Exercise) -> bool:
 
 
 def _rerun_mode(name: str) -> str:
-    """Return how a command is repeated; an unknown one is refused when it runs."""
+    """Return a command's replay mode; unknown commands are rejected when run."""
     command = all_commands().get(name)
     if command is None:
         return "given"
@@ -97,7 +97,7 @@ def rerun(
 
 
 def confirmed(first: Marks, second: Marks) -> Marks:
-    """Return the recording's marks, each worth no more than the rerun shows."""
+    """Return the recording's scores, each capped at its score in the rerun."""
     outcomes = {True: "passed", False: "failed", None: "unreached"}
     marks = tuple(
         recorded._replace(
@@ -112,7 +112,7 @@ def confirmed(first: Marks, second: Marks) -> Marks:
 
 
 def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
-    """Yield the student's commands as they were given, and the notes between them.
+    """Yield the student's recorded commands, and the journal events between them.
 
     Commands are decoded from events only where none were recorded: in an older
     submission, and in a lab that the attempt found running.
@@ -186,7 +186,7 @@ def _perform(lab: ScriptedLab, script: Sequence[ReplayEntry], pace: Pace) -> Non
 
 
 def _scale(records: Sequence[Record]) -> float:
-    """Return how long a recorded millisecond lasts in the rerun, by their ticks."""
+    """Return the rerun's time scale: its tick time over the recording's."""
     for record in records:
         if isinstance(record.event, NodeStarted):
             return TICK_MS / max(1, record.event.tick_ms)
@@ -194,7 +194,7 @@ def _scale(records: Sequence[Record]) -> float:
 
 
 def _scaled(words: Sequence[str], scale: float) -> list[str]:
-    """Return the arguments with the durations of a `do` scaled to this pace."""
+    """Return the arguments with `labctl do` durations multiplied by `scale`."""
 
     def scale_duration(param: Param, value: str) -> str:
         return (
@@ -242,7 +242,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
 
 
 def _retargeted(command: Sequence[str], swap: dict[int, int]) -> list[str]:
-    """Return a command that was recorded as given, with these node ids exchanged."""
+    """Return a recorded command with its node ids remapped by `swap`."""
     invocation = parse_allowed(command)
     declared = invocation.command
     if not (declared and declared.changes_lab) or declared.rerun == "events":

@@ -1,4 +1,4 @@
-"""The bundled levels, in the order of the map."""
+"""The bundled puzzle levels, grouped into chapters in playing order."""
 
 from functools import cache
 from typing import NamedTuple
@@ -10,7 +10,7 @@ from labctl.shipped import SHIPPED
 
 
 class Chapter(NamedTuple):
-    """A group of levels on the map."""
+    """A group of puzzle levels in the level list."""
 
     title: Bilingual
     levels: tuple[str, ...]
@@ -18,7 +18,7 @@ class Chapter(NamedTuple):
 
 @cache
 def chapters() -> list[Chapter]:
-    """Return the map's chapters, easiest first."""
+    """Return the chapters of puzzle levels, easiest first."""
     entries = yaml.safe_load((SHIPPED / "conf" / "levels.yaml").read_bytes())
     return [
         Chapter(Bilingual(**entry["title"]), tuple(entry["levels"]))

@@ -1,4 +1,4 @@
-"""Scores a level: its goal or the claim that it is impossible, and its par."""
+"""Scores a puzzle level: its goal (or an impossibility claim), and the move count."""
 
 from collections.abc import Sequence
 
@@ -26,7 +26,7 @@ def played_moves(records: Sequence[Record]) -> list[tuple[str, ...]]:
 def level_marks(
     puzzle: Puzzle, records: Sequence[Record], tries: Sequence[Record], goal: list[Mark]
 ) -> list[Mark]:
-    """Return the marks of the goal's checks, followed by the mark for par.
+    """Return the scores for the level's goal, then for meeting the move target.
 
     `records` are those of the last try, and `tries` those of all tries.
     """

@@ -29,7 +29,7 @@ _NEUTRAL_OPTIONS = "--yes -y --brief -v --plain --ascii --out-of-model".split()
 
 
 def move_name(args: Sequence[str]) -> str:
-    """Return the move that a command makes, or "" if it is not a move."""
+    """Return the puzzle move that a command makes, or "" if it is not a move."""
     line = " ".join(arg for arg in args if arg not in _NEUTRAL_OPTIONS)
     for name, pattern in _PATTERNS.items():
         if re.fullmatch(pattern, line):
@@ -38,7 +38,7 @@ def move_name(args: Sequence[str]) -> str:
 
 
 def available_moves(puzzle: Puzzle, played: Sequence[Sequence[str]]) -> list[str]:
-    """Return the level's moves that are not used up after these commands."""
+    """Return the level's moves that are still allowed after these commands."""
     used = Counter(map(move_name, played))
     return [name for name in puzzle.moves if used[name] != puzzle.limits.get(name)]
 

@@ -53,7 +53,7 @@ def rerun_level(level: Exercise, records: Sequence[Record]) -> Marks:
 
 
 def level_problems(level: Exercise) -> Iterator[Text]:
-    """Yield what is wrong with a level's solution, par and wrong attempts."""
+    """Yield errors in a level's solution, move target and listed wrong attempts."""
     try:
         yield from _problems(level)
     except LabError as error:

@@ -1,4 +1,4 @@
-"""Plays a level in the terminal: its setup, its moves and claims, and its result."""
+"""Plays a puzzle level in the terminal: setup, moves, impossibility claims, result."""
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
@@ -23,7 +23,7 @@ from labctl.system.home import lab_folder
 def confirm_lab_replacement(
     name: str, lab: str, console: Console, *, sure: bool
 ) -> None:
-    """Ask before a level replaces a lab, unless that lab is the last level's."""
+    """Ask before replacing a lab, unless the previous level created it."""
     folder = lab_folder(lab)
     if sure or not library.find(name).puzzle or not (folder / "lab.json").exists():
         return
@@ -66,7 +66,7 @@ def require_move(active: Attempt, args: Sequence[str], console: Console) -> None
 
 
 def show_rules(level: Exercise, puzzle: Puzzle, console: Console) -> None:
-    """Print a level's planted bug, goal, moves and par."""
+    """Print a level's planted bug, goal, allowed moves and target move count."""
     if puzzle.bug:
         for line in (f"- {puzzle.bug.correct}", f"+ {puzzle.bug.planted}"):
             console.print(Text("ex.text", {"text": line}))

@@ -60,7 +60,7 @@ class Skipped(NamedTuple):
 
 
 def uploader_of(name: str) -> Uploader | None:
-    """Return who uploaded the file with this path in a download, if it says so."""
+    """Return the uploader that an LMS encoded in this file path, if any."""
     parts = PurePosixPath(name).parts
     for part in parts:
         if match := _MOODLE.match(part):

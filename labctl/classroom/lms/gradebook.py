@@ -115,7 +115,7 @@ class Gradebook:
             row.remarks.append(Text(key, {"ids": absent}))
 
     def _exercise_of(self, result: Graded) -> str:
-        """Return a damaged file's exercise, by its content or its name; else ""."""
+        """Infer a damaged submission's exercise from its content or name, or ""."""
         name = result.file.rpartition("/")[2]
         named = [exercise_id for exercise_id in self.exercises if exercise_id in name]
         return result.exercise or max(named, key=len, default="")
@@ -131,7 +131,7 @@ class Gradebook:
         ]
 
     def _scaled_score(self, result: Graded) -> float:
-        """Scale a score to the exercise's maximum; its variants' may differ."""
+        """Scale a score to the exercise's maximum, which variants may not share."""
         if not result.max_score:
             return 0.0
         return round(result.score * self.maxima[result.exercise] / result.max_score, 2)

@@ -1,4 +1,4 @@
-"""Matches a file to students on the roster, without guessing between namesakes."""
+"""Matches a submission to roster entries; ambiguous names are never guessed."""
 
 import re
 import unicodedata
@@ -37,7 +37,7 @@ class Directory:
         return [student for student in named if student in signers] or named or signers
 
     def signers(self, signed: str) -> list[Student]:
-        """Return the students meant by an id, a name, or both: "张伟 007"."""
+        """Return the students matching an id, a name, or both, as in "张伟 007"."""
         words = _normalize(signed).split()
         for word in (" ".join(words), *re.split(r"[\s_(),]+", " ".join(words))):
             is_id = len(words) == 1 or not word.isalpha()

@@ -54,7 +54,7 @@ class Student(NamedTuple):
 
     @property
     def label(self) -> str:
-        """The name with an id, which tells namesakes apart."""
+        """The name plus an id, to distinguish students with the same name."""
         known = next(filter(None, map(self.get, IDS)), "")
         return self.name if known in ("", self.name) else f"{self.name} ({known})"
 
@@ -74,7 +74,7 @@ class Roster(NamedTuple):
 
 
 def plain(text: str) -> str:
-    """Return only the letters and digits of a text, in one case and width."""
+    """Normalize text for matching: only letters and digits, case and width folded."""
     return re.sub(r"[\W_]+", "", unicodedata.normalize("NFKC", text).casefold())
 
 

@@ -1,1 +1,1 @@
-"""An exercise on the projector: slides, and predictions by hand or by phone."""
+"""Presents an exercise to a class: slides, and votes by show of hands or phone."""

@@ -32,7 +32,7 @@ class Polls:
         file: Path,
         handed_in: Callable[[str], Counter[str]],
     ) -> None:
-        """`handed_in` counts the predictions in submissions, for the id of a poll."""
+        """`handed_in` maps a poll id to the prediction counts in submissions."""
         self.parts = parts
         self.lang = lang
         self.file = file

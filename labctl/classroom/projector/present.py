@@ -73,7 +73,7 @@ class Page(NamedTuple):
 
 
 class Position(NamedTuple):
-    """The presenter's position, and the votes counted by hand."""
+    """The current page of a presentation, and the manually entered votes."""
 
     variant: str
     page: int
@@ -111,7 +111,7 @@ def present(
 
 
 def pages_of(talk: Talk) -> list[Page]:
-    """Return the pages in their order."""
+    """Return the presentation's pages in order."""
     pages = []
     for index, step in enumerate(talk.exercise.steps):
         numbers = range(len(step.questions))
@@ -298,7 +298,7 @@ def _save_position(exercise: Exercise, position: Position) -> None:
 
 
 def _load_position(exercise: Exercise, variant: str) -> Position:
-    """Return where the presenter left off; the first page if that is unreadable."""
+    """Load the saved presentation position; the first page if it is unreadable."""
     try:
         saved = json.loads(_position_file(exercise).read_text(encoding="utf-8"))
         counted = {

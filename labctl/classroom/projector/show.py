@@ -19,7 +19,7 @@ from labctl.web.serve import Address, listen, local_address
 
 
 class Show(NamedTuple):
-    """Slides, and the exercises behind them."""
+    """A slide deck, and the exercises that it was built from."""
 
     name: str
     talks: list[Talk]

@@ -20,7 +20,7 @@ _GLYPHS = {"LEADING": "▲", "FOLLOWING": "●", "OBSERVING": "◇", "DOWN": "�
 
 
 class Poll(NamedTuple):
-    """A question that is answered with one tap; its texts are HTML."""
+    """A multiple-choice question for the audience; its texts are HTML."""
 
     id: str
     ask: str
@@ -70,7 +70,7 @@ def page(name: str, lang: str, **parts: str) -> str:
 
 
 def deck(parts: Sequence[Part], lang: str, invitation: str = "") -> str:
-    """Return the slides' HTML; with an invitation, the page polls its server."""
+    """Return the slides' HTML; with `invitation`, the page fetches live votes."""
     sections = [
         f'<section class="{slide.kind}" data-part="{number}" '
         f'data-poll="{slide.poll.id if slide.poll else ""}" hidden>'
@@ -152,7 +152,7 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
 
 
 def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> list[str]:
-    """Return the answers to offer: all there are, or the likely ones and "other"."""
+    """Return a poll's options: all possible answers, or likely ones and "other"."""
     if question.kind == "choice":
         return list(question.options)
     if question.kind == "node" and talk.servers(step.id):
@@ -241,7 +241,7 @@ EXERCISES = ("first-quorum", "even-numbers", "split-brain-impossible")
 
 
 def lesson(talks: Sequence[Talk]) -> list[Part]:
-    """Return the lesson around its three exercises."""
+    """Return the slides of the built-in lesson, including its three exercises."""
     first, even, split = map(part_of, talks)
     opening = [_slide("title"), *_poll("copies", "123", "2"), _slide("majority")]
     return [

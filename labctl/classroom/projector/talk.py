@@ -38,7 +38,7 @@ class Talk(NamedTuple):
     folder: Path | None  # of submissions
 
     def servers(self, step: str) -> tuple[int, ...]:
-        """Return the servers that an answer may name; none if that is not known."""
+        """Return the server ids that are valid answers in a step; empty if unknown."""
         beats = self.stories.get(step)
         return tuple(sorted(beats[-1].cluster.peers)) if beats else ()
 

@@ -1,4 +1,4 @@
-"""Grades as one JSON document, with the full details of every mark."""
+"""Grades as one JSON document, with the full details of every scored item."""
 
 import json
 from collections.abc import Mapping, Sequence
@@ -49,7 +49,7 @@ def _submission_entry(result: Graded, lang: str) -> dict[str, Any]:
 
 
 def document(marks: Marks, student: str, lang: str = "en") -> dict[str, Any]:
-    """Return one attempt's marks as a JSON object."""
+    """Return one attempt's scores as a JSON object."""
     return {
         "v": VERSION,
         "exercise": marks.exercise.id,
@@ -62,7 +62,7 @@ def document(marks: Marks, student: str, lang: str = "en") -> dict[str, Any]:
 
 
 def _graded_mark_entry(mark: Mark, result: Graded, lang: str) -> dict[str, Any]:
-    """Return a mark with its evidence and the command that draws it."""
+    """Return a scored item as JSON, with its evidence and a command to draw it."""
     entry = _mark_entry(mark, result.variables, lang)
     entry["rationale"] = reasons(mark, result, lang)
     entry["events"] = [
@@ -98,9 +98,9 @@ def _mark_entry(mark: Mark, variables: Variables, lang: str) -> dict[str, Any]:
 
 
 def reasons(mark: Mark, result: Graded, lang: str, *, picture: bool = False) -> str:
-    """Return the explanation of a graded mark, and how to view its moment.
+    """Return the explanation of a scored item, and how to view the key event.
 
-    With `picture`, the moment is drawn as text, for programs without images.
+    With `picture`, the event is drawn as text, for programs without images.
     """
     parts = [rationale(mark, result.variables, result.evidence, lang)]
     if mark.rerun:
@@ -115,7 +115,7 @@ def reasons(mark: Mark, result: Graded, lang: str, *, picture: bool = False) -> 
 def rationale(
     mark: Mark, variables: Variables, evidence: Mapping[str, Evidence], lang: str
 ) -> str:
-    """Explain a mark: the prediction, the observation and the rule."""
+    """Explain a score: the prediction, the observation and the rule."""
     parts = [text(message, lang).strip() for message in outcome(mark, lang)]
     parts += [
         ": ".join(filter(None, shown))  # a log that was read has no number

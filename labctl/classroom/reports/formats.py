@@ -21,7 +21,7 @@ TIMEOUT_MIN = 2
 
 
 def as_junit(graded: Sequence[Graded], lang: str) -> str:
-    """Return JUnit's XML: a suite for each submission, a case for each mark."""
+    """Return JUnit XML: a suite per submission, a test case per scored item."""
     root = ET.Element("testsuites")
     for result in graded:
         _add_suite(root, result, lang)
@@ -68,7 +68,7 @@ def _xml_safe(content: str) -> str:
 
 
 def as_csv(graded: Sequence[Graded], lang: str) -> str:
-    """Return a row for each submission, with its lost marks and their events."""
+    """Return CSV: a row per submission, with its failed items and their events."""
     out = io.StringIO()
     writer = csv.writer(out, lineterminator="\n")
     writer.writerow(_COLUMNS)
@@ -88,12 +88,12 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
 
 
 def safe_cell(cell: str) -> str:
-    """Return a cell that no spreadsheet takes for a formula."""
+    """Escape a CSV cell so that spreadsheets do not run it as a formula."""
     return f"'{cell}" if cell.startswith(_FORMULA_PREFIXES) else cell
 
 
 def as_markdown(graded: Sequence[Graded], lang: str) -> str:
-    """Return a row for each submission, with the marks that it lost."""
+    """Return a Markdown table: a row per submission, with its failed items."""
     columns = ("student", "file", "exercise", "points", "lost")
     rows = [[text(Text(f"grade.page.{name}"), lang) for name in columns]]
     rows.append(["---"] * len(columns))
@@ -111,7 +111,7 @@ def _escape_markdown(cell: str) -> str:
 
 
 def as_gradescope(graded: Sequence[Graded], lang: str) -> str:
-    """Return results.json for the one submission that Gradescope hands over."""
+    """Return Gradescope's results.json for a single submission."""
     (result,) = graded
     report: dict[str, Any] = {
         "score": result.score,
@@ -164,7 +164,7 @@ def as_github(graded: Sequence[Graded], lang: str) -> str:
 
 
 def as_nbgrader(graded: Sequence[Graded], lang: str) -> str:
-    """Return the reasons and, on the last line, the points as a bare number."""
+    """Return nbgrader output: explanations, then the score alone on the last line."""
     (result,) = graded
     lines = result.notes(lang)
     for line in result.lines:

@@ -62,7 +62,7 @@ def render(graded: Sequence[Graded], lang: str) -> str:
 
 
 def _row(result: Graded, lang: str) -> str:
-    """Return two table rows: a student's score, then the details of the marks."""
+    """Return two HTML table rows: a student's total, then each scored item."""
     points = (
         f"{result.score:g}/{result.max_score:g} ({result.percent:g} %)"
         if result.max_score
@@ -80,7 +80,7 @@ def _row(result: Graded, lang: str) -> str:
 
 
 def _summary(result: Graded, lang: str) -> list[str]:
-    """List the failed marks and count the unreached ones, or say all passed."""
+    """List the failed items and count the unreached ones, or say all passed."""
     if result.marks is None:
         return []
     lost = [line for line in result.lines if line.passed is False]
@@ -101,7 +101,7 @@ def _mark_details(result: Graded, line: Mark, lang: str) -> str:
 
 
 def _picture(moment: Moment | None, lang: str) -> str:
-    """Draw the moment as an image, in which untrusted text is inert."""
+    """Draw the key event as an image, in which untrusted text cannot execute."""
     if moment is None or not (drawn := moment.svg(lang)):
         return ""
     data = b64encode(drawn.encode()).decode()
@@ -132,7 +132,7 @@ def _histograms(graded: Sequence[Graded], lang: str) -> str:
 
 
 def _scenario(exercise: Exercise) -> str:
-    """Return a histogram's name; each case has its own answers and histogram."""
+    """Return a histogram's title; each per-student case has its own histogram."""
     return f"{exercise.name} ({exercise.case + 1})" if exercise.cases else exercise.name
 
 

@@ -41,7 +41,7 @@ def lost_write(records: Iterable[Record], cluster: ClusterState) -> tuple[str, .
 
 
 class _Writes:
-    """The acknowledged writes of one path, since it was last deleted."""
+    """The acknowledged writes to one path since it was last deleted."""
 
     def __init__(self) -> None:
         self.records: list[Record] = []

@@ -25,5 +25,5 @@ class Mark(NamedTuple):
     rerun: str = ""  # what the rerun shows
 
     def shown(self, answer: str, lang: str) -> str:
-        """Return an answer as it is displayed in this language."""
+        """Return an answer's display text in the given language."""
         return self.question.shown(answer, lang) if self.question else answer

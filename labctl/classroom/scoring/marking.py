@@ -41,7 +41,7 @@ ON_TIME, LATE, UNSAID, SHOWN = "on-time", "late", "unsaid", "shown"
 
 
 class Marks(NamedTuple):
-    """All marks of one attempt."""
+    """The scores of all predictions and checks in one attempt."""
 
     exercise: Exercise
     variables: Mapping[str, Any]
@@ -72,7 +72,7 @@ class Marks(NamedTuple):
         }
 
     def of(self, step: str) -> list[Mark]:
-        """Return the marks of one step."""
+        """Return the scored items of one step."""
         return [mark for mark in self.marks if mark.id.partition("/")[0] == step]
 
 
@@ -89,7 +89,7 @@ class Window(NamedTuple):
 def mark(
     exercise: Exercise, records: Sequence[Record], seed: int, files: str = ""
 ) -> Marks:
-    """Return the marks for these records, which are in chronological order.
+    """Score an attempt from its records, which are in chronological order.
 
     `files` is where the student's copy of the exercise's files is.
     """
@@ -135,7 +135,7 @@ def mark(
 
 
 def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
-    """Return the window of each step that was begun."""
+    """Split the records into one slice for each step that was begun."""
     known = {step.id for step in exercise.steps}
     windows: dict[str, Window] = {}
     cluster = initial_state((), ())
@@ -200,7 +200,7 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
 def _window(
     records: Sequence[Record], cluster: ClusterState, lab_records: Sequence[Record]
 ) -> Window:
-    """Build a step's window, without the events that rebuilt the lab for a retry."""
+    """Collect a step's records, omitting those that rebuilt the lab for a retry."""
     tries: list[Record] = []
     latest = 0
     rebuilding = False
@@ -230,7 +230,7 @@ def replay_states(
 
 
 def _unreached_mark(step: Step, item: Question | Check) -> Mark:
-    """Return the mark of a question or a check that was not reached."""
+    """Return the score entry for a question or check that was not reached."""
     name = f"{step.id}/{item.id}"
     if isinstance(item, Check):
         return Mark(name, CHECK, item.say, None, 0, item.points, rule=item.rule)
@@ -266,7 +266,7 @@ def _capture(
 
 
 def _without_captures(step: Step, step_state: StepState) -> StepState:
-    """Hide what an unfinished step captured: it is not the step's outcome yet."""
+    """Remove the variables captured by an unfinished step; they are not final."""
     captured = {capture.name for capture in step.captures}
     variables = {
         name: fact
@@ -325,7 +325,7 @@ def _mark_prediction(
 
 
 def _is_unproven(step: Step, question: Question, checks: Sequence[Mark]) -> bool:
-    """Return whether the check behind a fixed answer has not passed."""
+    """Return whether the check that verifies a hard-coded answer has not passed."""
     basis = f"{step.id}/{question.basis}"
     return any(check.id == basis and not check.passed for check in checks)
 
@@ -371,7 +371,7 @@ def _prerequisites(step: Step, check_id: str) -> set[str]:
 
 
 def _mark_checks(step: Step, step_state: StepState) -> Iterator[Mark]:
-    """Yield each check's mark; it is not reached until its prerequisites pass."""
+    """Yield each check's score; it is "not reached" until its prerequisites pass."""
     verdicts = {check.id: judge(check.form, step_state) for check in step.checks}
     for check in step.checks:
         passed, evidence = verdicts[check.id]

@@ -77,7 +77,7 @@ def fits(expected: Any, value: Any) -> bool:
 
 
 def compares(symbol: str, value: Any, limit: Any) -> bool:
-    """Return whether the comparison of a value with the limit holds."""
+    """Apply the comparison operator `symbol` to a value and a limit."""
     compare = _COMPARISONS[symbol]
     left = _as_number(value)
     right = _as_number(limit)

@@ -1,4 +1,4 @@
-"""Finds and draws the event that explains a lost mark.
+"""Finds and draws the event that explains why points were lost.
 
 An event of a submission is called eN, as `labctl why --run FILE --event N` and
 `labctl export FILE --at eN` call it: the N-th of its lab's events.
@@ -31,7 +31,7 @@ class Moment(NamedTuple):
 
     @property
     def command(self) -> str:
-        """The command that draws this moment."""
+        """The `labctl` command that draws this event."""
         return join_command(("labctl", "export", self.file, "--at", self.name))
 
     def title(self, lang: str) -> str:
@@ -68,7 +68,7 @@ def numbers(records: Sequence[Record]) -> dict[str, int]:
 def moments(
     marks: Sequence[Mark], records: Sequence[Record], file: str
 ) -> dict[str, Moment]:
-    """Return the moment of each mark that was lost, by the mark's id."""
+    """Return the key event for each item that lost points, keyed by item id."""
     lost: dict[str, Moment] = {}
     known = numbers(records)
     runs = list(_split_by_lab(_lab_events(records)))
@@ -86,7 +86,7 @@ def moments(
 
 
 def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:
-    """Yield each lab's run, with the number of events before it."""
+    """Yield each lab's recording, with the number of events before it."""
     starts = [
         index
         for index, record in enumerate(records)

@@ -47,7 +47,7 @@ class Verdict(NamedTuple):
 
 
 def is_action(record: Record) -> bool:
-    """Return whether a person did something to the lab, or had the answer shown.
+    """Return whether a record is a user's action on the lab, or an answer reveal.
 
     Ending a lab does not count: it only makes room for the next one, and `ex start`
     asks for it.
@@ -103,7 +103,7 @@ def _evaluate(form: Form, step_state: StepState) -> Verdict:
 
 
 def _code(spec: Any, step_state: StepState) -> Verdict:
-    """Look for a file that passed a stage; one from an earlier step counts too."""
+    """Check that the student's code passed a stage, in this or an earlier step."""
     for record in step_state.lab_records:
         match record.event:
             case CodeChecked(track=track, stages=stages) if track == spec["track"]:
@@ -147,7 +147,7 @@ def _before(spec: Any, step_state: StepState) -> Verdict:
 
 
 def _state(spec: Any, step_state: StepState) -> Verdict:
-    """Compare one node, or the whole lab, as it is at the step's end."""
+    """Check the state of one node, or of the lab, at the end of the step."""
     expected = {
         name: resolved(value, step_state.variables) for name, value in spec.items()
     }

@@ -1,4 +1,4 @@
-"""The recipes track: a search over the runs of a student's ZooKeeper clients.
+"""The recipe assignments: a model checker for a student's ZooKeeper clients.
 
 A client is a function from the replies so far to its next action (`behavior`), found by
 running the student's code again on those replies (`process`), so no thread is needed.

@@ -1,4 +1,4 @@
-"""What a client does next, and the reply that it gets."""
+"""A recipe client's actions, and the replies to them."""
 
 from typing import Any, NamedTuple
 
@@ -28,7 +28,7 @@ StatFields = tuple[tuple[str, int], ...]  # by kazoo's names
 
 
 class Action(NamedTuple):
-    """One thing that a client does."""
+    """One action of a recipe client, such as a request or a wait."""
 
     kind: str
     command: Command | None = None  # of a request
@@ -50,7 +50,7 @@ History = tuple[tuple[Action, Reply], ...]
 
 
 def session_id(name: str, expiries: int) -> int:
-    """Return the id of a client's session after so many have expired."""
+    """Return a client's session id after `expiries` session expirations."""
     return (ord(name[0]) << 48) + expiries
 
 
@@ -60,7 +60,7 @@ def client_of(session: int) -> str:
 
 
 def as_text(data: bytes) -> str:
-    """Return any bytes as a `Command` holds data."""
+    """Decode arbitrary bytes losslessly into the text that a `Command` holds."""
     return data.decode("latin-1")
 
 

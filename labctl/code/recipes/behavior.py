@@ -21,7 +21,7 @@ _CONFIRMING_ROUNDS = 3
 
 
 class Point:
-    """A client after one history, about to perform `action`."""
+    """A node of a client's behavior tree: a reply history and the next action."""
 
     def __init__(self, decide: Decide, name: str, history: History = ()) -> None:
         self.name = name
@@ -31,7 +31,7 @@ class Point:
         self._next: dict[Reply, Point] = {}
 
     def after(self, reply: Reply) -> "Point":
-        """Return where the client is once its action has got this reply."""
+        """Return the tree node that follows when the action gets this reply."""
         point = self._next.get(reply)
         if point is None:
             history = (*self.history, (self.action, reply))
@@ -40,7 +40,7 @@ class Point:
 
     @cached_property
     def polling_loop(self) -> History:
-        """The actions that the client will repeat for as long as their replies do.
+        """The cycle of actions that the client repeats while replies stay the same.
 
         Empty if there are none.  Such a client is waiting, like one with a watch.
         """

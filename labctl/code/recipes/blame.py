@@ -1,4 +1,4 @@
-"""Finds the call that mattered in a harmful run, and the hint that goes with it."""
+"""Finds the call that caused a recipe's violation, and the matching hint."""
 
 from collections.abc import Sequence
 
@@ -61,7 +61,7 @@ def blame(found: Counterexample) -> tuple[Happening | None, str]:
 def _blame_fault(
     fault: Happening, calls: Sequence[Happening], last_request: Happening | None
 ) -> Happening | None:
-    """Return the request that a fault hit, or that left a znode behind a crash."""
+    """Return the request that a fault hit, or whose znode outlived a crash."""
     if fault.reply is not None:
         return fault
     if fault.move == CRASH:

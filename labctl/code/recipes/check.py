@@ -1,4 +1,4 @@
-"""Checks a student's recipe, or repeats a check from its record."""
+"""Checks a student's recipe, or replays a recorded check."""
 
 from labctl.code.recipes.actions import ERROR, Action, History
 from labctl.code.recipes.lesson import lesson, summary
@@ -34,7 +34,7 @@ def check(name: str, source: Source, progress: Progress) -> Report:
 
 
 def replay(name: str, answers: Answers, progress: Progress) -> Report:
-    """Repeat a check from its record; ValueError unless that is complete."""
+    """Replay a recorded check; ValueError if the record is incomplete."""
     spec = SPECS[name]
     recorded = RecordedRecipe(spec, answers)
     result = search(World(spec, recorded.next_action, recorded.stat_fields), progress)

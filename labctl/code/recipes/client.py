@@ -35,7 +35,7 @@ _RETRIED = tuple(BY_CODE[code] for code in _INTERRUPTIONS)
 
 
 class ZnodeStat:
-    """A znode's Stat, with the fields that the student's file mentions."""
+    """A znode's Stat, limited to the fields that the student's code uses."""
 
     def __init__(self, fields: StatFields) -> None:
         self._fields = fields
@@ -71,7 +71,7 @@ class KazooClient:
         )
 
     def __getattr__(self, name: str) -> NoReturn:
-        """Refuse the rest of kazoo."""
+        """Reject kazoo attributes that this stand-in does not support."""
         message = Text("recipes.unavailable", {"name": f"zk.{name}"})
         self._process.fail(message, Text("recipes.unavailable.methods"))
 
@@ -96,7 +96,7 @@ class KazooClient:
             self._process.listeners.remove(listener)
 
     def retry(self, function: Callable[..., Any], *args: Any, **options: Any) -> Any:
-        """Call a function until no lost connection or session interrupts it."""
+        """Call a function, retrying on connection loss or session expiry."""
         for _ in range(100):  # far more than a run has faults
             with suppress(*_RETRIED):
                 return function(*args, **options)

@@ -1,4 +1,4 @@
-"""Names that others need without importing the search."""
+"""Recipe constants that can be imported without loading the search."""
 
 STAGES = ("interleavings", "connections", "sessions")
 SETUP_COMMAND = ("do", "--client", "admin")  # follows `up` in every counterexample

@@ -1,4 +1,4 @@
-"""Words a harmful run: what a client saw, each step, and the call that mattered."""
+"""Explains a failing run: what a client observed, each step, and the faulty call."""
 
 from labctl.code.recipes.actions import (
     ERROR,
@@ -29,12 +29,12 @@ _ENDLESS_STEPS = 10  # shown of a run that never ends
 
 
 def summary(harm: Harm) -> Text:
-    """Return what a client saw."""
+    """Return a one-line description of the violation that a client observed."""
     return Text(f"recipes.harm.{harm.kind}", harm.params)
 
 
 def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
-    """Return the explanation of a harmful run."""
+    """Return the explanation of a run that violates the recipe's guarantee."""
     harm = found.harm
     last = found.steps[-1].client.point if found.steps else None
     shown = [step for step in found.steps if _is_shown(step)]
@@ -67,7 +67,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
 
 
 def _is_shown(step: Happening) -> bool:
-    """Leave out what the summary says, and what changes nothing."""
+    """Whether to list a step: not if it repeats the summary or has no effect."""
     action = step.client.point.action
     if step.reply is None:
         return True
@@ -152,6 +152,6 @@ def _call(
 
 
 def _line(source: Source, action: Action) -> int:
-    """Return the line that names the method, rather than one in a retry helper."""
+    """Return the source line that made the call, skipping retry helpers."""
     naming = (line for line in action.stack if method_of(action) in source.line(line))
     return next(naming, action.stack[0] if action.stack else 0)

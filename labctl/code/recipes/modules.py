@@ -1,4 +1,4 @@
-"""Stand-ins for the modules that a recipe imports: none blocks, and all repeat."""
+"""Deterministic, non-blocking stand-ins for the modules that a recipe imports."""
 
 import queue
 import uuid
@@ -23,20 +23,20 @@ class Event:
         self._is_set = False
 
     def set(self) -> None:
-        """Wake whoever waits."""
+        """Set the flag, waking any waiter."""
         self._is_set = True
 
     def clear(self) -> None:
-        """Forget that it was set, even if that was a moment ago."""
+        """Reset the flag."""
         self._process.poll(CLEAR)
         self._is_set = False
 
     def is_set(self) -> bool:
-        """Return whether it is set."""
+        """Return whether the flag is set."""
         return self.wait(0)
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Block until it is set."""
+        """Block until the flag is set."""
         return self._process.wait_for(lambda: self._is_set, timeout)
 
 
@@ -47,12 +47,12 @@ class Lock:
         self._process = process
 
     def acquire(self, *_: object, **_options: object) -> bool:
-        """Take it."""
+        """Acquire the lock."""
         self._process.locks_held += 1
         return True
 
     def release(self, *_: object) -> None:
-        """Give it back."""
+        """Release the lock."""
         self._process.locks_held -= 1
         self._process.run_callbacks()
 
@@ -79,7 +79,7 @@ class Queue:
 
 
 class _Module:
-    """A module with some of the real one's names; the others are an error."""
+    """A stand-in module with a subset of the real names; others raise an error."""
 
     def __init__(self, process: Process, name: str, /, **members: object) -> None:
         self._process = process
@@ -97,7 +97,7 @@ class _Module:
 
 
 def stand_ins(process: Process, client_type: type) -> dict[str, object | None]:
-    """Return the modules by dotted name; None refuses one."""
+    """Return the stand-in modules by dotted name; None marks a forbidden one."""
 
     def sleep(seconds: float) -> None:
         process.seconds += seconds

@@ -1,4 +1,4 @@
-"""One run of a client's code, from its start to the first action that has no reply yet.
+"""Replays a client's code from the start, up to its first action without a reply.
 
 As in kazoo, watch callbacks run one at a time, a broken connection fires every watch
 with an event of type NONE, and an expired session is replaced by a new one.
@@ -45,7 +45,7 @@ class WatchedEvent(NamedTuple):
 
 
 class NextAction(Suspend):
-    """The code has reached an action that is not in its history."""
+    """Raised when the student's code reaches an action with no recorded reply."""
 
     def __init__(self, action: Action) -> None:
         super().__init__()
@@ -79,7 +79,7 @@ class Process:
         command: Command | None = None,
         watch: Callback | None = None,
     ) -> Reply:
-        """Return an action's reply, or leave the student's code if it has none yet."""
+        """Return an action's recorded reply; raise NextAction if it has none."""
         if self.program is None:
             self.fail(Text("recipes.top-level"))
         earlier, reply = next(self._history, (None, None))
@@ -96,12 +96,12 @@ class Process:
         return reply
 
     def poll(self, kind: str = POLL) -> None:
-        """Let events arrive, if any code is listening for them."""
+        """Deliver pending events, if the client has a watch or listener."""
         if self._watchers or self.listeners:
             self.perform(kind)
 
     def wait_for(self, ready: Callable[[], object], timeout: float | None) -> bool:
-        """Block until a callback makes `ready` true; a timeout may end at any time."""
+        """Block until a callback makes `ready` true; a timeout may fire any time."""
         if timeout is not None and not ready():
             self.seconds += timeout
             self.poll()
@@ -161,7 +161,7 @@ class Process:
 
 
 def _student_lines() -> tuple[int, ...]:
-    """Return the lines of the student's code that have called us, innermost first."""
+    """Return the student's line numbers on the call stack, innermost first."""
     lines = []
     frame = currentframe()
     while frame is not None:

@@ -1,4 +1,4 @@
-"""A recipe's actions in the order in which the search asked for them, as JSON.
+"""Serializes a recipe's actions as JSON, in the order the search requested them.
 
 The search is deterministic, so this record repeats it without the student's code.
 """
@@ -35,7 +35,7 @@ _REQUESTS = frozenset(
 
 
 def encode(spec: Spec, fields: frozenset[str], actions: Sequence[Action]) -> Answers:
-    """Return the record of a search."""
+    """Serialize the actions that a search requested, for later replay."""
     numbers: dict[Action, int] = {}
     order = [numbers.setdefault(action, len(numbers)) for action in actions]
     packed = zlib.compress(json.dumps([list(numbers), order]).encode())
@@ -48,7 +48,7 @@ def encode(spec: Spec, fields: frozenset[str], actions: Sequence[Action]) -> Ans
 
 
 class RecordedRecipe:
-    """Gives a search the recorded actions; ValueError if they are not a full record."""
+    """Replays recorded actions to a search; ValueError if they are incomplete."""
 
     def __init__(self, spec: Spec, answers: Answers) -> None:
         try:
@@ -73,7 +73,7 @@ class RecordedRecipe:
         return action
 
     def require_finished(self) -> None:
-        """Refuse a record that belongs to a longer search."""
+        """Raise an error if recorded actions remain unused after the search."""
         if next(self._actions, None) is not None:
             raise ValueError("the recorded actions go on after the search has ended")
 

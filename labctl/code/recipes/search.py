@@ -1,4 +1,4 @@
-"""Tries the orders of the clients' actions and faults, in rounds of growing size.
+"""Explores interleavings of client actions and faults, with increasing bounds.
 
 A round is a breadth-first search that visits each state once, so the first harmful run
 that it finds has the fewest moves within its bounds.  The largest rounds also bound how
@@ -39,7 +39,7 @@ class Round(NamedTuple):
 
 
 class _Visit(NamedTuple):
-    """A state, and how freely the search may go on from it."""
+    """A search state, with the scheduling constraints for continuing from it."""
 
     state: State
     switches_left: int | None
@@ -62,14 +62,14 @@ ROUNDS = (
 
 
 class Counterexample(NamedTuple):
-    """A run that ends in harm."""
+    """A run that violates the recipe's guarantee."""
 
     harm: Harm
     steps: tuple[Happening, ...]
 
 
 class Result(NamedTuple):
-    """What a search has found, and how much it has tried."""
+    """A search's counterexample, if any, and how much it explored."""
 
     counterexample: Counterexample | None
     stages: tuple[str, ...]  # that have passed
@@ -78,7 +78,7 @@ class Result(NamedTuple):
 
 
 def search(world: World, progress: Progress) -> Result:
-    """Run the rounds until one finds harm."""
+    """Search with increasing bounds until a violation is found."""
     rounds = [bounds for bounds in ROUNDS if bounds.clients > bool(world.spec.admin)]
     total = 100
     states = cut_short = 0
@@ -100,7 +100,7 @@ def search(world: World, progress: Progress) -> Result:
 def _explore(
     world: World, bounds: Round, report: Callable[[int], None]
 ) -> tuple[Counterexample | None, int]:
-    """Return the shortest harmful run, if any, and the number of states visited."""
+    """Return the shortest violating run, if any, and the number of states visited."""
     start = _Visit(world.start(bounds.clients, bounds.faults), bounds.switches)
     reached_by: dict[_Visit, tuple[_Visit, Move] | None] = {start: None}
     frontier = deque([start])
@@ -127,7 +127,7 @@ def _explore(
 
 
 def _successor(world: World, visit: _Visit, move: Move) -> _Visit | None:
-    """Return where a move leads; None if it needs one switch too many."""
+    """Return the state after a move; None if it exceeds the context switch bound."""
     state, switches_left, busy = visit
     if switches_left is None:
         return _Visit(world.after(state, move), None)

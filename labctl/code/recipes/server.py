@@ -1,4 +1,4 @@
-"""The states of the server that a search has met, and its replies in each of them.
+"""Caches the server states that a search reaches, and the replies in each state.
 
 Equal states are one object, and each request is executed only once in a state.
 """
@@ -23,7 +23,7 @@ _WRITES = {"create": Op.CREATE2, "set": Op.SET_DATA, "delete": Op.DELETE}
 
 
 class Outcome(NamedTuple):
-    """What a request, or the end of a session, does."""
+    """The effects of a request or of a session's end."""
 
     reply: Reply
     tree: "TreeState"

@@ -26,7 +26,7 @@ Recipe = Callable[..., Any]  # the student's function, with `zk` filled in
 
 
 class Spec:
-    """A recipe's promise.  What it observes is an immutable part of each `State`."""
+    """A recipe's specification; its observations are stored in each `State`."""
 
     name: str
     function: str
@@ -41,15 +41,15 @@ class Spec:
         raise NotImplementedError
 
     def observe(self, state: State, client: ClientState, action: Action) -> Any:
-        """Return what is observed once a client has acted; raise Harm if it is bad."""
+        """Update the observations after an action; raise Harm on a violation."""
         raise NotImplementedError
 
     def session_ended(self, observed: Any, _name: str) -> Any:
-        """Return what is observed once a client's session has ended."""
+        """Update the observations after a client's session has ended."""
         return observed
 
     def check_at_rest(self, state: State) -> None:
-        """Raise Harm unless it is fine that none of the student's clients can act."""
+        """Raise Harm if the state is invalid once no student client can act."""
         for client in state.clients:
             if client.running:
                 raise Harm("stuck", client.point.name)
@@ -61,7 +61,7 @@ class _Counted(NamedTuple):
 
 
 class Counter(Spec):
-    """The calls return 1, 2, 3 in some order that agrees with real time."""
+    """Counter spec: the calls return 1, 2, 3 in an order consistent with real time."""
 
     name = "counter"
     function = "increment"
@@ -71,7 +71,7 @@ class Counter(Spec):
     value_types = MappingProxyType({RETURN: int})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> int:
-        """Return the new count."""
+        """Call the student's counter function, and return the new count."""
         return _checked_int(process, recipe(name), "recipes.type.count")
 
     def observe(self, state: State, client: ClientState, action: Action) -> _Counted:
@@ -100,7 +100,7 @@ class _Locked(NamedTuple):
 
 
 class Lock(Spec):
-    """Each client works once, and never beside another whose session is alive."""
+    """Lock spec: each client calls `work` once, never while a live session does."""
 
     name = "lock"
     function = "run_locked"
@@ -110,7 +110,7 @@ class Lock(Spec):
     value_types = MappingProxyType({WORK: type(None)})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
-        """Give the recipe its `work`."""
+        """Call the student's lock function with a `work` callback."""
 
         def work() -> None:
             process.perform(WORK)
@@ -129,7 +129,7 @@ class Lock(Spec):
         return _Locked(holder, worked)
 
     def session_ended(self, observed: _Locked, name: str) -> _Locked:
-        """Excuse the holder: no lock can stop one that has lost its session."""
+        """Stop counting a holder whose session ended: no lock can exclude it."""
         return observed._replace(holder="") if observed.holder == name else observed
 
 
@@ -141,7 +141,7 @@ class _Stored(NamedTuple):
 
 
 class Fencing(Spec):
-    """A storage that refuses old tokens loses no update, and refuses no true holder."""
+    """Fencing spec: with stale tokens rejected, no update or valid holder is lost."""
 
     name = "fencing"
     function = "run_fenced"
@@ -151,7 +151,7 @@ class Fencing(Spec):
     value_types = MappingProxyType({WORK: int, WRITE: int})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
-        """Give the recipe its `work`, which reads the storage and then writes it."""
+        """Call the recipe with a `work` callback that reads, then writes storage."""
 
         def work(token: object) -> None:
             checked = _checked_int(process, token, "recipes.type.token")
@@ -161,7 +161,7 @@ class Fencing(Spec):
         recipe(name, work)
 
     def observe(self, state: State, client: ClientState, action: Action) -> _Stored:
-        """Play the storage."""
+        """Simulate the external storage, which rejects stale fencing tokens."""
         name = client.point.name
         stored: _Stored = state.observed
         stored = stored._replace(worked=_once_each(stored.worked, name, action))
@@ -188,7 +188,7 @@ class _Elected(NamedTuple):
 
 
 class Election(Spec):
-    """At most one client leads, and in the end all know a leader that is alive."""
+    """Election spec: at most one leader, and finally all agree on a live one."""
 
     name = "election"
     function = "elect"
@@ -198,7 +198,7 @@ class Election(Spec):
     value_types = MappingProxyType({ANNOUNCE: str | None})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
-        """Give the recipe its `announce`; callbacks go on if it returns."""
+        """Call the recipe with `announce`; its watches stay active on return."""
 
         def announce(leader: object) -> None:
             if leader is not None and leader not in tuple(NAMES):
@@ -209,7 +209,7 @@ class Election(Spec):
         process.wait_for(lambda: False, None)
 
     def observe(self, state: State, client: ClientState, action: Action) -> _Elected:
-        """Count a client as leading from its own name until its next announcement."""
+        """Count a client as leader while its latest announcement names itself."""
         elected: _Elected = state.observed
         if action.kind != ANNOUNCE:
             return elected
@@ -222,11 +222,11 @@ class Election(Spec):
         return _Elected(leader, _replaced(elected.announced, name, action.value))
 
     def session_ended(self, observed: _Elected, name: str) -> _Elected:
-        """Give a leader that has lost its session time to find out."""
+        """Stop counting a leader whose session ended; it cannot know that yet."""
         return observed._replace(leader="") if observed.leader == name else observed
 
     def check_at_rest(self, state: State) -> None:
-        """Require that the living clients agree on one of them."""
+        """Require all live clients to agree on a live leader."""
         announced = dict(zip(NAMES, state.observed.announced, strict=True))
         living = [client.point.name for client in state.clients if client.running]
         for name in living:
@@ -257,7 +257,7 @@ class Watcher(Spec):
     value_types = MappingProxyType({APPLY: str})
 
     def run(self, recipe: Recipe, _name: str, process: Process) -> None:
-        """Give the recipe its `apply`; callbacks go on if it returns."""
+        """Call the recipe with `apply`; its watches stay active on return."""
 
         def apply(data: object) -> None:
             if not isinstance(data, bytes):
@@ -282,7 +282,7 @@ class Watcher(Spec):
         return _replaced(state.observed, name, action.value)
 
     def check_at_rest(self, state: State) -> None:
-        """Require the current configuration at every living client."""
+        """Require every live client to have the current configuration."""
         if self.setup.path not in state.tree.znodes:
             return
         current = as_text(state.tree.znodes[self.setup.path][0])
@@ -297,7 +297,7 @@ SPECS = {
 
 
 def _once_each(worked: frozenset[str], name: str, action: Action) -> frozenset[str]:
-    """Return who has called `work`; each client must do so exactly once."""
+    """Return the clients that have called `work`; each must call it exactly once."""
     if action.kind == RETURN and name not in worked:
         raise Harm("no-work", name)
     if action.kind != WORK:

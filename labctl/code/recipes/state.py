@@ -19,7 +19,7 @@ class ClientState(NamedTuple):
 
 
 class State(NamedTuple):
-    """Everything that decides how a run can go on."""
+    """A search state: everything that determines how a run can continue."""
 
     tree: TreeState
     clients: tuple[ClientState, ...]
@@ -28,10 +28,10 @@ class State(NamedTuple):
 
 
 class Harm(Exception):
-    """A run has broken the recipe's promise."""
+    """A run has violated the recipe's guarantee."""
 
     def __init__(self, kind: str, client: str, **params: object) -> None:
-        """`client` did or suffered it; the text recipes.harm.KIND takes `params`."""
+        """`client` is the client involved; `params` fill recipes.harm.KIND."""
         super().__init__(kind)
         self.kind = kind
         self.client = client

@@ -31,7 +31,7 @@ class StudentRecipe:
         self._process.program = self._program
 
     def next_action(self, name: str, history: History) -> Action:
-        """Run a client from the start of the file; return its first new action."""
+        """Replay a client on these replies, and return its first new action."""
         self._process.begin(name, history)
         try:
             self._program.restart()

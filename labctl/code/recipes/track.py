@@ -1,4 +1,4 @@
-"""The five recipes, as `labctl code` sees them.  The search is imported when needed."""
+"""Registers the five recipe assignments; the search is imported lazily."""
 
 from functools import partial
 from pathlib import Path
@@ -18,7 +18,7 @@ _FUNCTIONS = {
 
 
 def _starter(name: str, lang: str) -> str:
-    """Return the recipe's own text, followed by the notes on `zk` that all share."""
+    """Return a recipe's starter file, followed by the shared notes on `zk`."""
     folder = Path(__file__).with_name("starters")
     parts = (folder / f"{part}.{lang}.txt" for part in (name, "kazoo"))
     return "\n\n".join(path.read_text("utf-8") for path in parts)

@@ -1,4 +1,4 @@
-"""The moves of a run: a client acts, or suffers a fault."""
+"""State transitions of the recipe search: a client acts, or a fault hits it."""
 
 from collections.abc import Iterator
 from functools import lru_cache
@@ -65,13 +65,13 @@ class World:
         self._admins = [_new_client(scripted(spec.admin), ADMIN)] if spec.admin else []
 
     def start(self, clients: int, faults: int) -> State:
-        """Return the state in which none of so many clients has begun."""
+        """Return the initial state for this many clients and allowed faults."""
         students = self._clients[: clients - len(self._admins)]
         everyone = (*students, *self._admins)
         return State(self._tree, everyone, self.spec.nothing_observed, faults)
 
     def moves(self, state: State, faults: frozenset[str]) -> Iterator[Move]:
-        """Yield what may happen next; Harm if the clients are stuck."""
+        """Yield the possible next moves; raise Harm if the clients are stuck."""
         ready = [i for i, client in enumerate(state.clients) if _can_act(state, client)]
         if all(state.clients[index].point.name == ADMIN for index in ready):
             self.spec.check_at_rest(state)
@@ -87,7 +87,7 @@ class World:
                         yield index, fault
 
     def after(self, state: State, move: Move) -> State:
-        """Return the state after a move; Harm if it breaks the recipe's promise."""
+        """Return the state after a move; raise Harm if it violates the spec."""
         index, kind = move
         if kind != ACT:
             state = state._replace(faults_left=state.faults_left - 1)
@@ -158,7 +158,7 @@ class World:
         return _applied(state, outcome)
 
     def _ended(self, client: ClientState) -> ClientState:
-        """Return a client that has stopped.  Its history no longer matters."""
+        """Return the state of a stopped client, with its history discarded."""
         if client.point.name != ADMIN:
             client = self._clients[NAMES.index(client.point.name)]
         return ClientState(client.point, client.session, running=False)
@@ -222,7 +222,7 @@ def _faults(state: State, client: ClientState, *, ready: bool) -> Iterator[str]:
 
 
 def is_busy(state: State, index: int) -> bool:
-    """Return whether letting another client go next would interrupt this one."""
+    """Return whether scheduling another client would preempt this one."""
     client = state.clients[index]
     if not _can_act(state, client):
         return False
@@ -250,7 +250,7 @@ def _with(state: State, index: int, client: ClientState) -> State:
 
 
 def _applied(state: State, outcome: Outcome) -> State:
-    """Return the state with a write's tree, and its events sent to the watchers."""
+    """Return the state after a write: the tree updated, watch events queued."""
     if not outcome.triggers:
         return state
     clients = []

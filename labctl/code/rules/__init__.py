@@ -1,1 +1,1 @@
-"""The rules track: the student writes the decisions of the real server."""
+"""The rules assignment: the student implements the real server's decision rules."""

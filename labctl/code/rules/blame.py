@@ -1,6 +1,6 @@
-"""Finds the student's call that mattered, by letting our rules answer the others.
+"""Finds the student's faulty call, by substituting the reference rules for the rest.
 
-Comparing with our answers only explains a failure.  It never decides one.
+Comparing with the reference only explains a failure.  It never decides one.
 """
 
 from bisect import bisect_left
@@ -11,7 +11,7 @@ from labctl.usercode.rules import OURS, Question, StudentRules
 
 
 def differs(student: StudentRules, question: Question) -> bool:
-    """Return whether the student answered a call differently from us."""
+    """Return whether the student's result differs from the reference rule's."""
     ours = OURS[question.name](*question.args)
     if isinstance(ours, tuple):
         ours = list(ours)
@@ -19,7 +19,7 @@ def differs(student: StudentRules, question: Question) -> bool:
 
 
 def is_suspect(student: StudentRules, question: Question) -> bool:
-    """Return whether an answer differs in more than a matter of taste."""
+    """Return whether a result differs from the reference in a way that matters."""
     answer = student.answers[question.text]
     return differs(student, question) and not _is_free_choice(question, answer)
 
@@ -39,10 +39,10 @@ def _is_free_choice(question: Question, answer: Any) -> bool:
 
 
 def blame(student: StudentRules, trial: Trial) -> Question | None:
-    """Return the call that turns this run from harmless to harmful.
+    """Return the student's call that makes this run fail.
 
-    The student's suspect answers are let in one after another, in the order in which
-    they were asked; ours stand in for the rest.
+    The student's suspect answers are enabled one by one, in the order in which
+    they were asked; the reference rules answer the rest.
     """
     asked = {q.text: q for step in trial.played for q in step.asked}.values()
     suspects = [question for question in asked if is_suspect(student, question)]

@@ -1,4 +1,4 @@
-"""Words a failing trial: what a client saw, each step, and the call that mattered."""
+"""Explains a failing trial: what a client observed, each step, and the faulty call."""
 
 from labctl.code.report import Call, Failure, Step
 from labctl.code.rules.blame import blame
@@ -11,7 +11,7 @@ from node.zxid import show
 
 
 def summary(trial: Trial) -> Text:
-    """Return what a client saw."""
+    """Return a one-line description of the failure that a client observed."""
     assert trial.harm is not None
     if trial.harm.kind in WITHOUT_LAB:
         return Text(f"rules.{trial.harm.kind}")
@@ -46,7 +46,7 @@ def _steps(trial: Trial) -> tuple[Step, ...]:
 
 
 def _remark(played: Played, previous: Played | None) -> Text | None:
-    """Return what a command changed: a write's outcome, or who leads."""
+    """Describe a command's effect: a write's outcome, or a change of leader."""
     if played.command.startswith("do ") and "--async" not in played.command:
         return Text("rules.step.written" if played.succeeded else "rules.step.refused")
     if previous is not None and previous.leaders == played.leaders:

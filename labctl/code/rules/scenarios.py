@@ -17,7 +17,7 @@ _HELD_MESSAGES = ("PROPOSAL", "PROPOSAL", "ACK", "LEADERINFO", "NEWLEADER", "ACK
 
 
 class Scenario(NamedTuple):
-    """One run."""
+    """A list of commands that tests the student's rules in one situation."""
 
     name: str
     tests: frozenset[str]  # the rules that decide it; only used to order the search
@@ -36,12 +36,12 @@ def _prepare(node: str, path: str) -> str:
 
 
 def _leader_only(leader: str, path: str) -> str:
-    """Make a write that reaches no disk but the leader's."""
+    """Return commands for a write that only the leader logs."""
     return f'{_prepare(leader, path)}; hold "{leader}->*" --from PROPOSAL; send'
 
 
 def _disk_fills(syncs: int) -> Iterator[Scenario]:
-    """A follower's disk fills up at each point of its synchronization in turn."""
+    """Yield scenarios that fill a follower's disk at each stage of its sync."""
     fill = f"disk {{B}} --full-after {syncs}"
     yield _scenario(
         f"a follower that missed a write fails while synchronizing ({syncs})",

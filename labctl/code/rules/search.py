@@ -35,7 +35,7 @@ def check(source: Source, progress: Progress) -> Report:
 
 
 def replay(answers: Answers, progress: Progress) -> Report:
-    """Repeat a check from its recorded answers; ValueError if they do not suffice."""
+    """Replay a check from recorded rule results; ValueError if any is missing."""
     student = StudentRules.recorded(answers)
     if not student.written:
         return Report(Status.EMPTY)
@@ -51,7 +51,7 @@ def replay(answers: Answers, progress: Progress) -> Report:
 
 
 def _search(student: StudentRules, progress: Progress) -> tuple[Trial | None, int]:
-    """Return the first harmful trial, if any, and how many commands were played."""
+    """Return the first failing trial, if any, and how many commands were run."""
     scenarios = [*_most_promising_first(student), *RANDOM]
     commands = 0
     for done, scenario in enumerate(scenarios):
@@ -79,7 +79,7 @@ def _passed(student: StudentRules, commands: int) -> Report:
 
 
 def _most_promising_first(student: StudentRules) -> list[Scenario]:
-    """Begin with the scenarios for rules that answer a sample call unlike ours."""
+    """Order scenarios so that rules that differ from the reference come first."""
     suspects = set()
     for name, args in _sample_calls():
         if name in student.written:

@@ -1,4 +1,4 @@
-"""Delta debugging: drops commands for as long as the same kind of harm remains."""
+"""Delta debugging: drops commands as long as the same kind of failure remains."""
 
 from labctl.code.rules.trial import Trial, play
 from labctl.usercode.rules import StudentRules

@@ -1,4 +1,4 @@
-"""The rules track, as `labctl code` sees it."""
+"""Registers the rules assignment with `labctl code`."""
 
 from pathlib import Path
 

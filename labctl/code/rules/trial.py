@@ -23,7 +23,7 @@ _NOT_YET_HARM = frozenset({"two-leaders"})
 
 
 class Played(NamedTuple):
-    """One command of a trial, and what came of it."""
+    """One command of a trial, and its outcome."""
 
     command: str
     succeeded: bool
@@ -32,7 +32,7 @@ class Played(NamedTuple):
 
 
 class Trial(NamedTuple):
-    """The commands up to the first harm, or all of them."""
+    """One scenario run: its commands up to the first violation, or all of them."""
 
     played: tuple[Played, ...]
     harm: Verdict | None
@@ -44,7 +44,7 @@ class Trial(NamedTuple):
 
 
 def play(student: StudentRules, commands: Sequence[str]) -> Trial:
-    """Play until a client is harmed; CodeError if the student's program fails."""
+    """Run commands until a violation; CodeError if the student's code fails."""
     with Sandbox() as sandbox:
         sandbox.script = Script(SEED, origin_ms=EPOCH_MS, rules="trial")
         sandbox.rules = student
@@ -79,7 +79,7 @@ class _Player:
         return Trial(tuple(played), None)
 
     def _run(self, command: str) -> bool:
-        """Return whether a command succeeded; a run that did not happen is no pass."""
+        """Run a command; return whether it succeeded, or raise if it cannot run."""
         result = self.sandbox.run(command, mute=True)
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
@@ -90,7 +90,7 @@ class _Player:
         return result.code == DONE
 
     def _recovers(self) -> bool:
-        """Give a stall time to end: a correct rule may need several elections."""
+        """Wait for service to resume: a correct rule may need several elections."""
         self._run(_RETRIES)
         machine = self.sandbox.machine(self.sandbox.folder)
         if not self._leaders() or machine is None or machine.monitor is None:

@@ -56,7 +56,7 @@ class ArchivePath:
             yield ArchivePath(self._archive, path)
 
     def open(self, _mode: str) -> BytesIO:
-        """Open the bytes that were kept; FileNotFoundError if it is missing."""
+        """Open the file's stored bytes; FileNotFoundError if it is missing."""
         try:
             return BytesIO(self._archive.files[self._path])
         except KeyError:

@@ -10,7 +10,7 @@ Resolver = Callable[[str], Sequence[str]]
 
 
 def is_here(config: Config, resolve: Resolver) -> bool:
-    """Return whether a config lists this machine by name, or all servers on it."""
+    """Return whether a config names this host, or puts all servers on localhost."""
     hosts = [member.line.host for member in config.members.values()]
     local = [host for host in hosts if any(map(_is_local, resolve(host)))]
     named = [h for h in local if not is_loopback(h) and h.strip("0.:[]")]  # not 0.0.0.0
@@ -33,7 +33,7 @@ def unresolved(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding
 
 
 def addresses_of(host: str) -> Sequence[str]:
-    """Return the addresses that this machine knows for a name; none if unknown."""
+    """Resolve a host name to its addresses; empty if it does not resolve."""
     try:
         answers = socket.getaddrinfo(host, None)
     except (OSError, UnicodeError):

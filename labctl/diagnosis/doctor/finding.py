@@ -35,7 +35,7 @@ class Finding(NamedTuple):
         return self._text("why", lang)
 
     def repair(self, lang: str) -> str | None:
-        """Return what to do about it, in the notation of the reader's files."""
+        """Return the suggested fix, in the syntax of the user's config format."""
         advice = self._text("repair", lang)
         if advice and self.notation.place and settings_in(advice):
             key, params = self.notation.place
@@ -43,7 +43,7 @@ class Finding(NamedTuple):
         return advice and self.notation.rewrite(advice)
 
     def brief(self, lang: str) -> str:
-        """Return a general remark in a few words, with the setting that it advises."""
+        """Return a one-line form of the finding, with the setting it recommends."""
         return self.notation.rewrite(self._text("brief", lang) or "")
 
     def _text(self, part: str, lang: str) -> str | None:

@@ -42,12 +42,12 @@ _LOG_LINE = re.compile(
 
 
 class Inputs:
-    """The servers that some paths describe, and findings that need no model."""
+    """The servers parsed from the input paths, and the problems found in parsing."""
 
     def __init__(
         self, paths: Sequence[Path], is_here: Callable[[Config], bool]
     ) -> None:
-        """Read everything; LabError if nothing in it is about ZooKeeper."""
+        """Read all paths; LabError if none holds a ZooKeeper configuration."""
         self.servers: list[Server] = []
         self.findings: list[Finding] = []
         self.named: set[AnyPath] = {*paths}

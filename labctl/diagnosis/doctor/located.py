@@ -22,7 +22,7 @@ _DEPTH_MAX = 60
 
 @dataclass(frozen=True)
 class Located:
-    """A value with its file and line; an absent one is empty and false."""
+    """A parsed value with its source file and line; falsy if the value is absent."""
 
     value: "Value" = ""
     path: str = ""
@@ -95,7 +95,7 @@ def read_file(path: AnyPath) -> Located:
 
 
 def first_file(*paths: AnyPath | None) -> Located:
-    """Return the first of these that is a readable file, if any is."""
+    """Return the first of the given paths that is a readable file, if any."""
     for path in paths:
         try:
             if path is not None and path.is_file():

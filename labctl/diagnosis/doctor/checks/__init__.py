@@ -1,1 +1,1 @@
-"""The checks of an ensemble; they read the model, never a file."""
+"""Ensemble configuration checks; they work on the parsed model, not on files."""

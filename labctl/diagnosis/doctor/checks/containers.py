@@ -36,7 +36,7 @@ def _variable_keys(dialect: Dialect) -> dict[str, str]:
 
 
 def _check_variables(server: Server) -> Iterator[Finding]:
-    """Report variables that resemble the image's own but have no effect."""
+    """Report environment variables that resemble the image's but have no effect."""
     dialect = server.dialect
     if dialect is None:
         return
@@ -172,7 +172,7 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
 
 
 def _check_callers(server: Server) -> Iterator[Finding]:
-    """Report containers that call this one at the port published on the host."""
+    """Report containers that connect to this one by its host-published port."""
     own = server.own.line.client_port if server.own else 0
     correct = server.config.number("clientPort", own)
     others = ("secureClientPort", "admin.serverPort", "metricsProvider.httpPort")

@@ -71,7 +71,7 @@ def _standalone(server: Server) -> bool:
 
 
 def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
-    """Return whether a host should be one of these containers, but matches none."""
+    """Return whether a host name should refer to a container but matches none."""
     if any(peer.answers_to(host) for peer in ensemble):
         return False
     if server.pods and re.match(rf"{re.escape(server.name)}-\d+(?:\.|$)", host):
@@ -88,7 +88,7 @@ def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
 
 
 def _check_hosts(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding]:
-    """Report entries that lead to no container, or to the wrong one."""
+    """Report server.N entries whose host is no container, or the wrong one."""
     running = sum(peer.copies for peer in ensemble) >= len(server.config.members)
     for sid, (line, where) in server.config.members.items():
         host = line.host

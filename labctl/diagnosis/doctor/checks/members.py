@@ -47,7 +47,7 @@ def _check_id(server: Server) -> Iterator[Finding]:
 
 
 def _first_by_default(server: Server) -> bool:
-    """Return whether the default id of most images, 1, is right for this server."""
+    """Return whether server id 1, the default in most images, suits this server."""
     first = server.config.members.get(1)
     if len(server.config.members) == 1:
         return True

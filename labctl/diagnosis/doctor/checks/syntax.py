@@ -14,7 +14,7 @@ _LOOKALIKE = re.compile("[\xa0\u3000\uff1a]")
 
 
 def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
-    """Yield the faults of syntax that the other findings do not cover."""
+    """Yield the syntax errors that other findings do not already cover."""
     config = server.config
     faulty = {other.where for other in others if other.severity == FIX}
     refused = {config.at(key): why for key, why in _refusals(server)}
@@ -37,7 +37,7 @@ def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
 
 
 def lookalike(line: str) -> Text | None:
-    """Name the first character that only looks like a space or a colon."""
+    """Name the first Unicode look-alike of a space or a colon in a line."""
     if sign := _LOOKALIKE.search(line):
         return Text(f"ex.sign.{ord(sign[0]):04x}", {"column": sign.end()})
     return None

@@ -64,7 +64,7 @@ class Project:
         return servers
 
     def _file(self, name: str) -> Located:
-        """Read a file of the project; an absolute path would be another machine's."""
+        """Read a project file; absolute paths refer to another host and are skipped."""
         if name.startswith("/"):
             return ABSENT
         file = first_file(self.folder / posixpath.normpath(name.replace("\\", "/")))
@@ -82,7 +82,7 @@ class Project:
         return self.parsed[name]
 
     def _extended(self, service: Located) -> Located:
-        """Return a service with its bases; `extends` stays if one is not here."""
+        """Resolve a service's `extends`; it is kept if the base is unavailable."""
         document = self.raw
         for _ in range(_EXTENDS_MAX):
             own = dict(service.entries)
@@ -205,7 +205,7 @@ def _names(name: str, service: Located, copies: int) -> set[str]:
 
 
 def _external_names(service: Located) -> set[str]:
-    """Return the names that a service is told about besides those of the project."""
+    """Return the host names that a service declares outside its compose project."""
     lists = [service.get(key) for key in ("extra_hosts", "links", "external_links")]
     words = " ".join(value.text or " ".join(value.entries) for value in lists)
     return set(re.split("[ :=]", words.lower()))

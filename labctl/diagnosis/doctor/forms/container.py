@@ -119,7 +119,7 @@ def set_config(server: Server, config: Config) -> None:
 
 
 def pod_members(name: str, count: int, where: str, first: int = 1) -> list[Setting]:
-    """Return the member list that charts and start scripts make from a number."""
+    """Return the member list that Helm charts derive from a replica count."""
     return [
         Setting(f"server.{first + pod}", f"{name}-{pod}:2888:3888", where)
         for pod in range(count if count > 1 else 0)
@@ -135,7 +135,7 @@ def _counted_members(server: Server) -> list[Setting]:
 
 
 def _dialect(server: Server) -> Dialect | None:
-    """Return the image's variable dialect, by its name or else by its variables."""
+    """Return the image's environment variable convention, such as Bitnami's."""
     for dialect, pattern in _IMAGES:
         if re.search(pattern, server.image):
             return dialect
@@ -158,7 +158,7 @@ def _read(server: Server, path: str) -> Located:
 
 
 def _follow_scripts(server: Server, preparation: str) -> None:
-    """Add the mounted scripts that the command calls, and note those that are not."""
+    """Add the mounted scripts that the command calls, and note unavailable ones."""
     command = server.script
     server.script = f"{preparation}\n{command}".strip()
     for path in dict.fromkeys(re.findall(r"[\w./-]+", server.script)):
@@ -231,7 +231,7 @@ def _generated(server: Server) -> Iterator[Setting]:
 
 
 def _identify(server: Server, *, id_unread: bool) -> None:
-    """Work out the id: from a script, a myid on a volume, or a variable."""
+    """Determine the server id from a script, a mounted myid, or a variable."""
     dialect = server.dialect or OFFICIAL
     path = f"{server.config.value('dataDir') or dialect.data_dir}/myid"
     written = _read(server, path) or server.variable(dialect.my_id)

@@ -1,4 +1,4 @@
-"""Variables as compose reads them: .env files, `environment`, and ${NAME}.
+"""Parses compose variables: .env files, `environment`, and ${NAME} substitution.
 
 A variable that no file sets may come from the shell, so it stays as written.
 """

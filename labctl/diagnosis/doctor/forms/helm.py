@@ -1,6 +1,6 @@
-"""A chart's values, or an operator's resource: Bitnami, Confluent, Pravega, Strimzi.
+"""Parses Helm values and operator resources: Bitnami, Confluent, Pravega, Strimzi.
 
-All of them derive ids and the member list from the number of copies.  Their templates
+All of them derive ids and the member list from the replica count.  Their templates
 and defaults are not here, so only what the values set is checked.
 """
 

@@ -17,7 +17,7 @@ _VALUE_MAX = 20_000  # characters of a variable once $(OTHER) is filled in
 
 
 def servers(objects: Sequence[Located]) -> list[Server]:
-    """Return the ZooKeeper servers, and one for each zoo.cfg that none mounts."""
+    """Return the servers in the manifests, plus one for each unmounted zoo.cfg."""
     running = [
         server
         for obj in objects
@@ -68,7 +68,7 @@ class _Workload:
         self.pod = self.template.get("spec")
 
     def servers(self) -> Iterator[Server]:
-        """Yield its server, if it runs one; later containers are sidecars."""
+        """Yield the workload's ZooKeeper server, if any, ignoring sidecars."""
         name = _name(self.workload) or self.workload.get("kind").text
         for container in self.pod.get("containers").items:
             server = Server(name, container.where, image=container.get("image").text)
@@ -82,7 +82,7 @@ class _Workload:
                 return
 
     def _of_kind(self, kind: str) -> list[Located]:
-        """Return the objects of a kind in its namespace, its own file's first."""
+        """Return the objects of a kind in this namespace, same-file ones first."""
         near = [
             obj
             for obj in self.objects
@@ -126,7 +126,7 @@ class _Workload:
             server.variables[name] = mapped or written.with_value(text[:_VALUE_MAX])
 
     def _describe_pod(self, server: Server, container: Located) -> None:
-        """Fill in copies, names, volumes and probes."""
+        """Fill in the server's replica count, host names, volumes and probes."""
         copies = self.spec.get("replicas")
         server.copies = copies.number(1)
         server.network = f"namespace {self.namespace}"

@@ -1,4 +1,4 @@
-"""A systemd unit: the variables that it sets, and the program that it gives them to.
+"""Parses a systemd unit: its environment variables and the command that it runs.
 
 Only an image's own script turns ZOO_SERVERS and the like into a zoo.cfg. Nothing reads
 them in a unit that starts ZooKeeper's scripts or another program.
@@ -24,7 +24,7 @@ _VARIABLE = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
 
 
 def read(file: Located) -> tuple[list[Server], list[Finding]]:
-    """Return the server that a unit runs as a container, and what else is wrong."""
+    """Return the containerized server that a unit runs, and any other findings."""
     variables: Variables = {}
     findings: list[Finding] = []
     unit = file.with_value({key: value for key, value in _settings(file) if value.text})

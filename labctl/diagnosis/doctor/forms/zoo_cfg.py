@@ -59,7 +59,7 @@ def parse(file: Located, read: Callable[[str], Located] | None = None) -> Config
 
 
 def on_host(path: AnyPath, file: Located, is_here: Callable[[Config], bool]) -> Server:
-    """Return the server of a zoo.cfg that no container mounts.
+    """Return the server described by a zoo.cfg that no container mounts.
 
     A myid or dynamic file beside it wins: the files may come from another machine,
     and whatever is at the same paths here may be another server's.
