@@ -62,7 +62,7 @@ from tests.mutation.mutants import of_file, plant
 lanes.ENDLESS_CPU_S = 0.3
 mutants = of_file(Path("thing.py"))
 source = Path("thing.py").read_text()
-it = lanes.Lanes(
+it = lanes.MutantRunner(
     mutants, lambda m: ["test_thing.py"], lambda m: plant(m.file, source, m.edit)
 )
 code = pytest.main(
@@ -149,7 +149,7 @@ def test_report_combines_results_with_recorded_verdicts(
     monkeypatch.setattr(report, "PAGE", tmp_path / "mutation.md")
     said = {"equivalent": {mutants[1].key: "it makes no difference"}}
     (tmp_path / "verdicts.yml").write_text(json.dumps(said))
-    monkeypatch.setattr(report, "judged", report.load_verdicts.__wrapped__)
+    monkeypatch.setattr(report, "load_verdicts", report.load_verdicts.__wrapped__)
     report.save_run("election", 7, outcomes)
     assert not report.write(), "one of two is less than the bar"
     page = (tmp_path / "mutation.md").read_text()
