@@ -82,7 +82,7 @@ class SessionList(Result):
     faults: Sequence[Fault]
 
     def is_isolated(self, info: SessionInfo) -> bool:
-        """Return whether a fault lets nothing pass between this client and a server."""
+        """Return whether a fault fully cuts this client off from the servers."""
         targets = (info.session, ALL_CLIENTS)
         return any(f.kind == "isolate" and f.detail in targets for f in self.faults)
 

@@ -173,7 +173,7 @@ def _members(file: _ConfigFile) -> dict[int, str]:
 
 
 def _needs_mapping(data_dir: str) -> bool:
-    """Return whether the folder must be mapped: it is relative, or on no drive here."""
+    """Return whether dataDir must move: it is relative, or its drive is missing."""
     if os.name != "nt" and _WINDOWS.search(data_dir):
         return True
     path = Path(data_dir)

@@ -2,7 +2,7 @@
 
 `!2` is short for `not:2`, in shells where ! is not special.
 
-A selector is resolved once, against the nodes' current state, and the verb prints the
+A selector is resolved once, against the nodes' current state, and labctl prints the
 result. There is no default selection.
 """
 

@@ -1,4 +1,4 @@
-"""Break a sentence into lines, as a reader of English or of Chinese expects.
+"""Line wrapping that follows English and Chinese line-breaking rules.
 
 Between two Chinese characters a line may end anywhere; only no line begins with a
 mark that closes.  Everywhere else it ends at a space, but not between a number and

@@ -1,4 +1,4 @@
-"""Advice in the reader's own notation.
+"""Rewrites configuration advice in the syntax of the user's config format.
 
 Repairs are written for zoo.cfg, as `syncLimit=5`.  Someone who has no such file needs
 `ZOO_SYNC_LIMIT=5`, or `syncLimit: 5` in a chart's values.
@@ -21,7 +21,7 @@ def settings_in(advice: str) -> list[str]:
 
 
 class Notation(NamedTuple):
-    """How settings are written in one place; by default, as in zoo.cfg."""
+    """The syntax for settings in one config format; by default, zoo.cfg's."""
 
     dialect: Dialect | None = None
     values: Mapping[str, str] = {}  # key of zoo.cfg → key of a chart's values

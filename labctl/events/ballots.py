@@ -21,7 +21,7 @@ class Ballot(NamedTuple):
     state: str = LOOKING  # of the voter
 
     def advantage_over(self, other: "Ballot") -> str:
-        """Return the comparison that this vote wins by; "" if it is not better."""
+        """Return the criterion by which this vote beats `other`; "" if it does not."""
         if self.epoch != other.epoch:
             return "newer epoch" if self.epoch > other.epoch else ""
         if self.zxid != other.zxid:
@@ -55,7 +55,7 @@ class Ballots(NamedTuple):
     seen: frozenset[tuple[int, int, int]] | None = None
 
     def never_received(self, sid: int, votes: Iterable[int]) -> tuple[int, ...]:
-        """Return which of these voters never sent node `sid` the vote that it holds."""
+        """Return the voters whose current vote never reached node `sid`."""
         if self.seen is None or self.vote is None:
             return ()
         vote = (self.vote.round, self.vote.leader)

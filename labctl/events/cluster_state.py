@@ -22,7 +22,7 @@ _NO_FAULTS: Mapping[str, lab_events.FaultSet] = {}
 
 
 class NodeState(NamedTuple):
-    """One node as its events describe it."""
+    """One node's state, as reconstructed from its events."""
 
     sid: int
     voter: bool
@@ -77,7 +77,7 @@ class ClusterState(NamedTuple):
 
     @property
     def changed_rule(self) -> lab_events.QuorumRuleChanged | None:
-        """The quorum rule of a planted bug, if it applies to the present voters."""
+        """The quorum rule changed by a planted bug, if it applies to these voters."""
         return Quorum(self.voters, self.groups).applicable(self.rule)
 
     @property
@@ -165,7 +165,7 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
 
 
 def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
-    """Fill in the epoch that a Java learner does not log: it is its leader's."""
+    """Fill in a Java learner's epoch, which it does not log, from its leader's."""
     event = record.event
     if not isinstance(event, _SERVING) or event.epoch:
         return record

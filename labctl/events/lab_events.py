@@ -1,4 +1,4 @@
-"""The lab's own events, in the same envelope as a node's: a stable, stored format.
+"""The lab's own events, stored in the same stable record format as node events.
 
 Node 0 is the lab. Its events are recorded among those of the nodes, so that a picture
 or `why` can say "because you cut this link".

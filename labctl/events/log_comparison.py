@@ -1,4 +1,4 @@
-"""The log comparison: which transactions each node holds, and what became of them.
+"""Tracks which transactions each node has logged, and whether they committed.
 
 Logs are spans of zxids, so a hundred thousand writes are one pair of numbers
 per epoch.  All functions are pure.
@@ -19,7 +19,7 @@ BEFORE = "before"  # in the snapshot that came by SNAP: not a record of its own
 
 
 class NodeLog(NamedTuple):
-    """One node's log as its events describe it; it outlives the process."""
+    """One node's transaction log, reconstructed from events; it survives restarts."""
 
     logged: Spans = ()
     committed: Spans = ()  # agreed, as far as this node knows
@@ -126,7 +126,7 @@ def truncated(log: NodeLog, zxid: int) -> NodeLog:
 
 
 def recovered(log: NodeLog, last: int) -> NodeLog:
-    """Return the log as a starting node found it on its disk."""
+    """Return the log state after a restart recovered up to zxid `last`."""
     if last <= log.last:
         return truncated(log, last)
     previous_last = log.last
@@ -141,13 +141,13 @@ def recovered(log: NodeLog, last: int) -> NodeLog:
 
 
 def doomed(log: NodeLog, agreed: Spans, epoch: int) -> Spans:
-    """Return the logged zxids that `epoch` began without, which will be dropped."""
+    """Return the logged zxids that the new epoch's history lacks and will drop."""
     rest = subtract_spans(log.logged, union_spans(agreed, log.committed))
     return tuple(span for span in rest if epoch_of(span[1]) < epoch)
 
 
 def fate(log: NodeLog, zxid: int, agreed: Spans, epoch: int) -> str:
-    """Return what became of this zxid on this node; "" if it never had it."""
+    """Return this zxid's status in a node's log; "" if it was never logged."""
     if spans_contain(log.logged, zxid):
         if spans_contain(log.committed, zxid):
             return COMMITTED

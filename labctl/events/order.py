@@ -83,7 +83,7 @@ class ReorderBuffer:
 
 
 def _causes(by_time: Sequence[Record]) -> list[set[int]]:
-    """Return, for each record, the indices of what must come before it."""
+    """Return, for each record, the indices of the records that must precede it."""
     index_by_id = {record.id: index for index, record in enumerate(by_time)}
     published, leaders = _index_batches(by_time)
     last_of: dict[tuple[int, str], int] = {}

@@ -41,7 +41,7 @@ def _round(peer: NodeState) -> int:
 
 
 def _began_ms(cluster: ClusterState, sid: int) -> float:
-    """Return when a node's election began; one that joins shares its leader's."""
+    """Return when a node's election began; a late joiner gets its leader's time."""
     own = cluster.peers[sid].ballots
     began_ms = own.changes[0].at_ms if own.changes else 0
     leader = cluster.peers.get(own.decided.leader) if own.decided else None

@@ -25,7 +25,7 @@ class Origin(NamedTuple):
 
 
 class Recorder:
-    """Appends events to `lab.jsonl`; concurrent commands do not mix their lines."""
+    """Appends events to `lab.jsonl`; concurrent commands never interleave lines."""
 
     def __init__(self, lab: str, folder: Path) -> None:
         self.lab = lab

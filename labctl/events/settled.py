@@ -24,7 +24,7 @@ def serving(cluster: ClusterState) -> tuple[int, ...]:
 
 
 def settled(cluster: ClusterState, blocked: Blocked = NONE_BLOCKED) -> bool:
-    """Return whether the ensemble will stay as it is without further commands.
+    """Return whether the ensemble has reached a stable state.
 
     An island with a majority: one leader, and every living node serves under it.
     Without one: no living voter serves any more, because none may.
@@ -36,7 +36,7 @@ def settled(cluster: ClusterState, blocked: Blocked = NONE_BLOCKED) -> bool:
 
 
 def blocked_by(cluster: ClusterState) -> Blocked:
-    """Return the directions that the faults of this state block."""
+    """Return the one-way links that the active faults block."""
     cuts = [f for f in cluster.faults.values() if f.kind in ("cut", "partition")]
     links = [link.split(">") for fault in cuts for link in fault.links]
     return frozenset((int(source), int(target)) for source, target in links)
@@ -68,7 +68,7 @@ def leader_of(cluster: ClusterState, island: Iterable[int]) -> NodeState | None:
 
 
 def fingerprint(cluster: ClusterState) -> object:
-    """Return what must stay the same before a partial partition counts as settled."""
+    """Return the state summary that must stop changing in a partial partition."""
     leader = cluster.leader()
     return (leader.sid, leader.epoch) if leader else None, serving(cluster)
 
@@ -99,7 +99,7 @@ def _has_single_leader(alive: list[NodeState]) -> bool:
 
 
 def _is_steady(cluster: ClusterState) -> bool:
-    """Return whether one leader has its majority, or nobody serves at all."""
+    """Return whether one leader has a quorum, or no node is serving."""
     leaders = cluster.leaders()
     if not leaders:
         return not serving(cluster)

@@ -1,4 +1,4 @@
-"""What TAB offers, according to the declarations."""
+"""Tab completion, derived from the command declarations."""
 
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

@@ -22,7 +22,7 @@ if TYPE_CHECKING:  # help and completion need none of these
 
 
 class Caller(NamedTuple):
-    """Says on whose behalf a command runs. The defaults describe a terminal."""
+    """The environment that invokes a command; the defaults describe a terminal."""
 
     lab: str = ""  # if the command line names none
     sandbox: "ResidentLabs | None" = None  # every lab is simulated, and kept here
@@ -36,7 +36,7 @@ class Caller(NamedTuple):
 
 
 class Outcome(NamedTuple):
-    """How a command line ended."""
+    """The outcome of running a command line."""
 
     code: int
     error: LabError | None = None

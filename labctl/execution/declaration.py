@@ -56,7 +56,7 @@ class Command:
 
     @cached_property
     def params(self) -> list[Param]:
-        """Its own arguments and options."""
+        """The command's own arguments and options."""
         params = params_of(self.handler) if self.handler else []
         own_flags = {flag for param in params for flag in param.flags}
         if self.json and "--format" not in own_flags:
@@ -69,17 +69,17 @@ class Command:
 
     @property
     def help_key(self) -> str:
-        """The key of its summary."""
+        """The catalog key of the command's help summary."""
         return f"help.{self.name.replace(' ', '.')}"
 
     @property
     def changes_lab(self) -> bool:
-        """Whether it can change what the lab records."""
+        """Whether the command can change the lab and add to its recording."""
         return self.access in (Access.CHANGE, Access.REWIND)
 
     @cached_property
     def takes_nodes(self) -> bool:
-        """Whether it changes the nodes that its arguments select."""
+        """Whether the command acts on nodes selected by its arguments."""
         selects = any(p.positional and p.label == "NODES" for p in self.params)
         return selects and self.changes_lab
 
@@ -90,7 +90,7 @@ class Command:
 
     @property
     def scriptable(self) -> bool:
-        """Whether a simulated lab's script, and so a link, may hold it."""
+        """Whether the command may appear in a simulation script or a shared link."""
         return self.access in (Access.QUERY, Access.CHANGE) and not self.real_only
 
 
@@ -122,7 +122,7 @@ def all_commands() -> dict[str, Command]:
 
 
 def names_of(has_trait: Callable[[Command], bool]) -> set[str]:
-    """Return the names of the commands that have a trait."""
+    """Return the names of the commands for which the predicate is true."""
     return {name for name, declared in all_commands().items() if has_trait(declared)}
 
 

@@ -1,4 +1,4 @@
-"""The one path that every command takes, whoever calls it."""
+"""Executes a command; every caller (CLI, API, browser) goes through here."""
 
 import re
 import sys
@@ -37,7 +37,7 @@ def execute(invocation: Invocation, caller: Caller) -> Outcome:
 
 
 def _default_document(ctx: Context) -> dict[str, object]:
-    """Return the JSON of a command that has none of its own: what it would print."""
+    """Return the fallback JSON output of a command: the text it would print."""
     console = ctx.console
     document: dict[str, object] = {"v": 1, "command": ctx.command.name}
     document["output"] = console.withheld_lines()
@@ -52,7 +52,7 @@ def _default_document(ctx: Context) -> dict[str, object]:
 
 
 def _warn_of_format_as_file(ctx: Context) -> None:
-    """Warn about `-o json` on a command whose `-o` names a file."""
+    """Warn if `-o json` was given to a command whose `-o` expects a file name."""
     for position, param in ctx.invocation.owners.items():
         flag, name = ctx.invocation.words[position - 1], ctx.invocation.words[position]
         names_file = flag in ("-o", "--output") and param.type is Path

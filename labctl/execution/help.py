@@ -151,7 +151,7 @@ def param_rows(
 
 
 def help_key(param: Param, command: str) -> str:
-    """Return the key of a parameter's help: the command's own, or the shared one."""
+    """Return a parameter's help key: the command-specific one, or the shared one."""
     name = param.name.lstrip("_")
     key = ".".join(["option", *command.split(), name])
     return key if key in CATALOG else f"option.{name}"

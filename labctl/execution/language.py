@@ -9,7 +9,7 @@ from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES
 
 
 def requested_language(option: str) -> str:
-    """Return the language of `--lang`, else of the environment; it may be unknown."""
+    """Return the language from `--lang` or the environment, without validating it."""
     if language := option or os.environ.get("LABCTL_LANG"):
         return language.split("_")[0].split(".")[0].lower()
     system = os.environ.get("LC_ALL") or os.environ.get("LANG") or ""

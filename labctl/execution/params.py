@@ -62,17 +62,17 @@ class Param:
 
     @property
     def positional(self) -> bool:
-        """Whether it is an argument."""
+        """Whether the parameter is a positional argument."""
         return isinstance(self.spec, Argument)
 
     @property
     def required(self) -> bool:
-        """Whether it has no default."""
+        """Whether the parameter has no default value."""
         return self.default is inspect.Parameter.empty
 
     @property
     def flags(self) -> list[str]:
-        """The flags that set it."""
+        """The command-line flags that set this option."""
         return self.spec.flags.partition("/")[0].split()
 
     @property
@@ -92,13 +92,13 @@ class Param:
 
     @property
     def label(self) -> str:
-        """Its name in messages."""
+        """The parameter's name in error messages."""
         if self.positional:
             return (self.spec.metavar or self.name).strip("[]").upper()
         return self.flags[0]
 
     def convert(self, text: str) -> Any:
-        """Return one typed value; LabError if it is invalid."""
+        """Convert a string to the parameter's type; LabError if it is invalid."""
         if self.spec.names_nodes and not text.isascii():  # full-width digits
             text = text.translate(_HALF_WIDTH)
         if self.spec.in_seconds and text.endswith(("s", "m", "h")):
@@ -159,6 +159,6 @@ def _param(parameter: inspect.Parameter) -> Param:
 
 
 def one_of(choices: str, flags: str = "") -> Option:
-    """Return an option whose help shows, and TAB offers, choices such as `en|zh`."""
+    """Return an option with choices such as `en|zh`, for help and completion."""
     complete = tuple(choices.split("|"))
     return Option(flags, metavar=choices, complete=complete)

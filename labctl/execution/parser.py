@@ -45,7 +45,7 @@ class Invocation:
 
     @property
     def wants_help(self) -> bool:
-        """Whether it asks for help, or names nothing that can be run."""
+        """Whether the command line asks for help, or names no runnable command."""
         return self.shared.help or not (self.command and self.command.handler)
 
     @property
@@ -133,7 +133,7 @@ def _is_name(before: str, arg: str, invocation: Invocation) -> bool:
 
 
 def _assign(args: Sequence[str], invocation: Invocation) -> None:
-    """Let argparse fill in `given` and `owners`; translate its errors."""
+    """Assign the arguments to parameters with argparse, translating its errors."""
     namespace = Namespace()
     invocation.given = vars(namespace)
     marked = list(_marked(args, invocation))
@@ -157,7 +157,7 @@ def _assign(args: Sequence[str], invocation: Invocation) -> None:
 
 
 def _marked(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
-    """Fill in `words`, and yield them with a mark in place of each value."""
+    """Fill in `words`, and yield them with a placeholder for each value."""
     flags = invocation.flags
     free_text = any(param.spec.free_text for param in invocation.params)
     words = invocation.words = []
@@ -182,7 +182,7 @@ def _marked(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
 
 
 def _parser(invocation: Invocation) -> ArgumentParser:
-    """Return a parser that stores only what is given; errors and help are ours."""
+    """Return an argparse parser without defaults, built-in help or error output."""
 
     def unmarked(param: Param, arg: str) -> str:
         if not arg.startswith(_MARK):  # the 5 of `-n5`

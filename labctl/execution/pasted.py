@@ -9,7 +9,7 @@ _CLOSING = {"“": "”", "‘": "’"}
 
 
 def repair(args: Sequence[str]) -> list[str]:
-    """Drop a prompt, honour curly quotes, and split at full-width spaces."""
+    """Strip a pasted shell prompt, and fix curly quotes and full-width spaces."""
     pending = [piece for arg in args for piece in _split(arg)]
     for prefix in ("$", "labctl"):
         if pending[:1] == [prefix]:

@@ -37,7 +37,7 @@ from node.events import Record
 
 
 class Captured(NamedTuple):
-    """How a command ended, and what it printed."""
+    """A command's exit code and captured output."""
 
     code: int
     out: str
@@ -46,7 +46,7 @@ class Captured(NamedTuple):
 
 
 class Capture(io.StringIO):
-    """A stream that takes any character."""
+    """An output capture stream that accepts any Unicode character."""
 
     encoding = "utf-8"
 
@@ -73,11 +73,11 @@ class Sandbox(ResidentLabs):
         return self
 
     def __exit__(self, *_: object) -> None:
-        """Close it."""
+        """Close the sandbox."""
         self.close()
 
     def close(self) -> None:
-        """Release its labs."""
+        """Release the sandbox's simulated labs."""
         self._cleanup.close()
 
     def run(
@@ -126,7 +126,7 @@ class Sandbox(ResidentLabs):
         return self.parser.parse(self.folder.name, lines).records
 
     def work_ahead(self) -> None:
-        """Use a pause between commands to prepare `undo`, `why`, `votes` and `log`."""
+        """Use idle time to precompute what `undo`, `why`, `votes` and `log` need."""
         self.checkpoint(self.folder)
         # Whatever is wrong with the lab, the next command will report it.
         with self.entered(), suppress(LabError, OSError, ValueError):
@@ -134,7 +134,7 @@ class Sandbox(ResidentLabs):
 
     @contextmanager
     def entered(self) -> Iterator[None]:
-        """Make labctl's own functions see this sandbox, for reading only."""
+        """Make this sandbox the current one temporarily, for read-only access."""
         with self._environment(), clock.using(CachedClock(self.folder)):
             yield
 

@@ -16,7 +16,7 @@ _WORDING = Option(
 
 @dataclass
 class SharedOptions:
-    """Their values. If an option is given twice, the later value wins."""
+    """The values of the shared options; if one is repeated, the last value wins."""
 
     lab: Annotated[str, _LAB] = ""
     lang: Annotated[str, one_of("en|zh")] = ""

@@ -25,7 +25,7 @@ Action = Callable[[], int]  # returns the exit code
 
 
 class _WouldBlock(Exception):
-    """A command waits for other commands, but a sandbox runs only one at a time."""
+    """Raised when a command would wait for another; a sandbox runs one at a time."""
 
 
 class _NonBlockingClock(CachedClock):
@@ -36,7 +36,7 @@ class _NonBlockingClock(CachedClock):
 
 
 class _RewindAwareClock(CachedClock):
-    """The clock of a command that follows a lab which `undo` may take back in time."""
+    """The clock of a command that monitors a lab which `undo` may rewind."""
 
     latest_ms = 0.0
     rewound = False
@@ -50,7 +50,7 @@ class _RewindAwareClock(CachedClock):
 
 
 def run_simulated(ctx: Context, action: Action) -> int:
-    """Run a command by the clock of its simulated lab."""
+    """Run a command using its simulated lab's virtual clock."""
     command = ctx.command
     if ctx.caller.replaying:  # the virtual clock is running already
         return action() if command.scriptable else USAGE
@@ -102,7 +102,7 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
 
 @contextmanager
 def _printing_verdicts(ctx: Context) -> Iterator[None]:
-    """Print the verdicts that a command led to; `down` repeats all of them."""
+    """Print the guarantee violations that a command caused; `down` prints all."""
     from labctl.narration.guarantees import recorded_verdicts, verdict_line
 
     before = recorded_verdicts(ctx.folder)

@@ -10,7 +10,7 @@ from labctl.runtimes.base import PAUSED, UP
 
 
 class FaultRow(NamedTuple):
-    """One node's part of a fault."""
+    """The part of a fault that applies to one node."""
 
     fault: str
     sid: int  # the node that it is set in
@@ -43,7 +43,7 @@ class Fault(NamedTuple):
 
 
 def fault_rows(lab: OpenLab) -> list[FaultRow]:
-    """Return every part of every fault."""
+    """Return every active fault, split into its per-node rows."""
     ledger = Ledger(lab.folder)
     parts: list[FaultRow] = []
     listings = []
@@ -113,7 +113,7 @@ def _pause_row(ledger: Ledger, sid: int) -> FaultRow:
 
 
 def _unapplied(ledger: Ledger, sid: int, applied: Container[str]) -> Iterator[FaultRow]:
-    """Yield the parts that never reached a node because the command was killed."""
+    """Yield the fault rows that an interrupted command never sent to a node."""
     for entry in ledger.unapplied():
         if sid in entry.paused:
             row = FaultRow(entry.id, sid, "", "pause", entry.detail, entry.left_ms)

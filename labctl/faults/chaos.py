@@ -104,7 +104,7 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
 
 @dataclass
 class ChaosPlan(Result):
-    """The plan of a run; it was printed before it was carried out."""
+    """The fault plan of a chaos run, already printed before it ran."""
 
     spec: ChaosSpec
     steps: Sequence[ChaosStep]

@@ -44,7 +44,7 @@ class RequestFilter(NamedTuple):
 
     @property
     def detail(self) -> str:
-        """Its description in the list of faults."""
+        """The filter's description in the fault list."""
         parts = [self.op, self.path]
         if self.limit > 1:
             parts.append(f"× {self.limit}")
@@ -54,7 +54,7 @@ class RequestFilter(NamedTuple):
 
 
 class ClientFaultSpec(NamedTuple):
-    """A client fault, before it has an id."""
+    """The parameters of a client fault that has not been injected yet."""
 
     action: str  # isolate | delay | hold | lose
     client: str  # clients | 0x… | owner:/path
@@ -106,7 +106,7 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
 
 
 def expire_sessions(lab: OpenLab, client: str) -> list[str]:
-    """End sessions now, as their timeout would; return their ids once they are gone."""
+    """Expire sessions immediately; return their ids once they are closed."""
     lab.topology.require_python(lab.topology.sids, "expire")
     session = resolve_client(lab, client)
     ephemerals = live_sessions(lab)
@@ -134,7 +134,7 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
 
 
 def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
-    """Drop connections once; return the ids of their sessions."""
+    """Drop the clients' connections once; return their session ids."""
     lab.topology.require_python(lab.topology.sids, "disconnect")
     session = resolve_client(lab, client)
     by_node: dict[int, list[int]] = {}
@@ -163,7 +163,7 @@ def trace_clients(lab: OpenLab) -> None:
 def _send_sessions(
     lab: OpenLab, sid: int, action: str, sessions: list[int]
 ) -> list[int]:
-    """Send a list of sessions in pieces that fit a command; return those affected."""
+    """Send session ids to a node in batches; return the sessions affected."""
     affected: list[int] = []
     for start in range(0, len(sessions), COUNT_MAX):
         chunk = sessions[start : start + COUNT_MAX]

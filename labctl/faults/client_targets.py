@@ -30,7 +30,7 @@ def session_name(session: int) -> str:
 
 
 def resolve_client(lab: OpenLab, target: str) -> int:
-    """Return the session that a target selects now, or EVERY_CLIENT."""
+    """Resolve a client selector to a session id, or to EVERY_CLIENT."""
     if target in (ALL_CLIENTS, "all"):
         return EVERY_CLIENT
     if target.startswith(f"{_OWNER}/"):
@@ -79,7 +79,7 @@ def _from_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]
 
 
 def _session_of_named(lab: OpenLab, name: str) -> str:
-    """Return the session id that a named client has left in its status file."""
+    """Return a named client's session id, read from its status file."""
     with suppress(OSError, ValueError, KeyError):
         status = (lab.folder / "clients" / f"{NAMED}-{name}.json").read_bytes()
         return str(json.loads(status)["session"])

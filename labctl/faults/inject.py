@@ -20,7 +20,7 @@ Bodies = Mapping[int, list[dict[str, Any]]]  # the commands for each node
 
 
 class LinkFaultSpec(NamedTuple):
-    """A fault on links, before it has an id."""
+    """The parameters of a link fault that has not been injected yet."""
 
     kind: str  # partition | cut | unplug | hold | delay | lose
     links: tuple[Link, ...]
@@ -49,7 +49,7 @@ def next_id(lab: OpenLab) -> str:
 
 
 def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
-    """Send each node its part of a fault; if one refuses, none keeps its part.
+    """Send a fault's commands to the nodes; roll all back if one node refuses.
 
     A node that is down or paused gets its part when it starts or resumes.
     """
@@ -78,7 +78,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
 
 
 def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
-    """Clear a node's part of a fault that was removed from the ledger."""
+    """Clear a fault on one node, after it was removed from the ledger."""
     if command == CONTAINER_FAULTS:
         enforce(lab, [sid])
     elif lab.condition(sid) == UP:
@@ -114,14 +114,14 @@ def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:
 
 
 def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
-    """Make these nodes' containers match the faults in the ledger."""
+    """Apply the ledger's network and resource faults to these nodes' containers."""
     ledger = Ledger(lab.folder)
     for sid in lab.nodes(UP, among=sids):
         lab.runtime.impair(sid, ledger.parts_of(sid).get(CONTAINER_FAULTS, []))
 
 
 def enforce_again(lab: OpenLab) -> None:
-    """Impair all containers again after one was started: addresses may have changed."""
+    """Reapply all container faults after a start, since addresses may change."""
     parts = (part for entry in Ledger(lab.folder) for part in entry.commands.values())
     if any(CONTAINER_FAULTS in part for part in parts):
         enforce(lab, lab.topology.sids)
@@ -169,7 +169,7 @@ def resume_process(lab: OpenLab, sid: int) -> None:
 
 
 def reconcile(lab: OpenLab, sid: int) -> None:
-    """Send a node the changes to faults that it missed while it was unreachable."""
+    """Send a node the fault changes that it missed while it was unreachable."""
     expected = Ledger(lab.folder).commands_for(sid)
     ledger_ids = {entry.id for entry in Ledger(lab.folder)}
     active = lab.admin.active_faults(sid) or {}
@@ -230,7 +230,7 @@ def _time_is_up(name: str, fault: str) -> None:
 
 
 def expire(lab: OpenLab, entry: Entry) -> None:
-    """Record that a fault's time is up, and resume the nodes that it paused."""
+    """Record that a timed fault has expired, and resume the nodes it paused."""
     paused = lab.nodes(PAUSED, among=entry.paused)
     for sid in paused:
         resume_process(lab, sid)

@@ -57,7 +57,7 @@ def partition(
 
 
 def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
-    """Cut links, and report which nodes notice."""
+    """Cut links, and report which nodes detect the failure."""
     links = grammar.parse_links(link, _candidates(lab))
     spec = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
     params = {"links": _format_arrows(links)}
@@ -77,7 +77,7 @@ def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
 
 
 def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
-    """Lose single messages, which TCP never does."""
+    """Drop individual messages, which real TCP would never do."""
     links = grammar.parse_links(link, _candidates(lab))
     kind = parse_message_type(kind)
     detail = f"{times} × {kind}"
@@ -169,7 +169,7 @@ def parse_message_type(argument: str) -> str:
 
 
 def _candidates(lab: OpenLab) -> list[SelectableNode]:
-    """Return the nodes with their current roles, and print which one leads."""
+    """Return the nodes with their current roles, and print the leader."""
     views = lab.look()
     if leader := verdict(views).leader:
         lab.console.print(Text("leader.is", {"sid": leader}))

@@ -26,7 +26,7 @@ _UNITS = {"k": 10, "m": 20, "g": 30}
 
 
 class NodeFaultSpec(NamedTuple):
-    """A fault of one node, before it has an id."""
+    """The parameters of a node fault that has not been injected yet."""
 
     kind: str  # disk | clock
     action: str  # fsync-delay | full | torn-tail | clock
@@ -36,7 +36,7 @@ class NodeFaultSpec(NamedTuple):
 
     @property
     def detail(self) -> str:
-        """Its description in the list of faults."""
+        """The fault's description in the fault list."""
         if self.action == "clock":
             return f"{self.ms / 1000:+g} s"
         if self.after_syncs:
@@ -131,7 +131,7 @@ class Limits(NamedTuple):
 
     @property
     def detail(self) -> str:
-        """Its description in the list of faults."""
+        """The limits as described in the fault list."""
         memory = f"{self.memory >> 20} MB" if self.memory else ""
         cpus = f"{self.cpus:g} CPU" if self.cpus else ""
         return " · ".join(filter(None, (memory, cpus)))

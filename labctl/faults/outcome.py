@@ -45,7 +45,7 @@ class SettledCheck:
         self.unsettled: ClusterState | None = None  # no need to check it again
 
     def __call__(self, cluster: ClusterState) -> bool:
-        """Return whether the lab has settled; in a partial partition, is unchanged."""
+        """Return whether the lab has settled (in a partial partition: is unchanged)."""
         if cluster is self.unsettled or not settled(cluster, self.blocked):
             self.unsettled = cluster
             return False
@@ -85,7 +85,7 @@ def _detection_rule(event: Any, sync_limit_s: float) -> Text:
 def refresh_resumed_nodes(
     lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]
 ) -> None:
-    """Ask resumed nodes for their state; what they learn later comes as events."""
+    """Query resumed nodes for their state; later changes arrive as events."""
     end = clock.monotonic() + 5.0
     while clock.monotonic() < end:
         views = lab.look()

@@ -48,7 +48,7 @@ def resume_node(lab: OpenLab, sid: int) -> None:
 
 
 def forget_pause(lab: OpenLab, sid: int) -> None:
-    """End the fault that paused this node, unless it still pauses another."""
+    """Remove this node's pause fault, unless it still pauses another node."""
     ledger = Ledger(lab.folder)
     for entry in ledger:
         if sid in entry.paused and not lab.nodes(PAUSED, among=entry.paused):

@@ -254,7 +254,7 @@ def _parse_message(sender: int, listed: Mapping[str, Any]) -> Message:
 
 
 def _first_on_link(waiting: tuple[Message, ...], message: Message) -> str:
-    """Return which message of the same connection has to be delivered first."""
+    """Return the earliest pending message on this message's connection."""
     link = (message.sender, message.to)
     older = [m for m in waiting if m.first and (m.sender, m.to) == link]
     vote = message.kind == "NOTIFICATION"

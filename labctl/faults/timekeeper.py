@@ -22,7 +22,7 @@ _RETRY_S = 0.2
 
 
 def main(folder: Path, fault: str) -> None:
-    """Wait until the fault's time is up, or until there is nothing to wait for."""
+    """Wait until the fault expires and heal it; exit early if it is already gone."""
     topology = load(folder)
     if topology is None:
         return

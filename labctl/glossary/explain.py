@@ -32,7 +32,7 @@ def is_term(word: str) -> bool:
 
 
 def find_term(word: str, other_names: Iterable[str] = ()) -> str:
-    """Return the term's name for a name, an alias, or either in another case.
+    """Resolve a name or alias, ignoring case, to the glossary term's name.
 
     `other_names` are names that are explained elsewhere: one may be what was meant.
     """
@@ -52,7 +52,7 @@ def find_term(word: str, other_names: Iterable[str] = ()) -> str:
 
 
 def suggestion(name: str) -> dict[str, Any]:
-    """Return the params of a "did you mean" line."""
+    """Return the text parameters of a "did you mean" suggestion."""
     return {"term": name, "title": text_or_literal(f"heading.{name}", name)}
 
 
@@ -100,7 +100,7 @@ class TermEntry(Result):
     also: Sequence[Text] = ()  # other terms that the question may mean
 
     def show(self, console: Console) -> None:
-        """Print the definition, an experiment and where to read on."""
+        """Print the definition, an experiment to try, and further reading."""
         term = TERMS[self.name]
         console.print(Text(f"heading.{self.name}"))
         console.print(Text(f"term.{self.name}"))

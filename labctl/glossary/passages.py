@@ -29,7 +29,7 @@ _NOT_PROSE = ("|", "![", "*[", "<")
 
 
 class Passage(NamedTuple):
-    """A piece of text that can be read by itself."""
+    """A self-contained passage of the glossary or the documentation."""
 
     title: str
     text: str
@@ -38,7 +38,7 @@ class Passage(NamedTuple):
 
 
 def nearest(question: str, lang: str) -> list[Passage]:
-    """Return the two nearest passages; none if the question is off the subject.
+    """Return the two most relevant passages; none if the question is off topic.
 
     The glossary's best match comes first, unless another entry has all of the
     question's words.

@@ -87,7 +87,7 @@ def asked_words(question: str) -> Words:
 
 
 def _score(words: Words, term: str) -> float:
-    """Score a term: mostly by its closest wording, partly by its whole entry."""
+    """Score a term against a query, mostly by its best-matching phrasing."""
     forms = _index()[term]
     closest = max(
         _weight(words & form) / math.sqrt(_weight(words) * _weight(form))

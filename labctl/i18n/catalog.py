@@ -66,7 +66,7 @@ class Catalog(Mapping[str, Translations]):
         return sum(1 for _ in self)
 
     def below(self, prefix: str) -> list[str]:
-        """Return what follows the prefix in all keys that begin with it."""
+        """Return the suffixes of all catalog keys that begin with the prefix."""
         return [key.removeprefix(prefix) for key in self if key.startswith(prefix)]
 
     def _read_one(self) -> bool:

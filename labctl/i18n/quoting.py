@@ -23,7 +23,7 @@ def requote(line: str) -> str:
 
 
 def lab_option(name: str) -> str:
-    """Return the option that points a command at this lab."""
+    """Return the `--lab` option that selects this lab."""
     return "" if name == "default" else f" --lab {_quote(name)}"
 
 

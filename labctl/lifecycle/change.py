@@ -54,7 +54,7 @@ def stop(lab: OpenLab, targets: Sequence[str]) -> None:
 
 
 def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
-    """Pause nodes, perhaps for a time; say who notices, and after how long."""
+    """Pause nodes, optionally for a duration; report who detects it, and when."""
     with lab.monitor() as monitor:
         chosen = _resolve_targets(lab, "pause", targets, monitor.before)
         awake = lab.nodes(UP, among=chosen)
@@ -193,7 +193,7 @@ def _settle(
     stable_s: float = 0.0,
     pause: Entry | None = None,
 ) -> None:
-    """Narrate until the lab settles, and again if a timed pause ends; then conclude."""
+    """Narrate until the lab settles (again after a timed pause); print the status."""
 
     def resumed() -> bool:
         return bool(pause and pause.over and not lab.nodes(PAUSED, among=pause.paused))

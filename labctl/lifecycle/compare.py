@@ -34,7 +34,7 @@ Outcome = dict[tuple[str, str], str]  # kind and place -> what was seen there
 
 
 class Difference(NamedTuple):
-    """One place where the ensembles disagree."""
+    """One result on which the compared ensembles disagree."""
 
     kind: str
     place: str
@@ -63,7 +63,7 @@ def compare(
 
 
 def read_script(path: Path) -> Script:
-    """Read commands as `labctl sh` takes them; a mistake names its line."""
+    """Parse a script of `labctl sh` commands; an error names its line."""
     try:
         lines = path.read_text(encoding="utf-8-sig").splitlines()
     except (OSError, ValueError) as error:
@@ -87,7 +87,7 @@ def read_script(path: Path) -> Script:
 
 
 def differences(outcomes: Mapping[str, Outcome]) -> Iterator[Difference]:
-    """Yield each place where one ensemble saw something else, or nothing."""
+    """Yield each result that differs, or is missing, between the ensembles."""
     for key in dict.fromkeys(key for outcome in outcomes.values() for key in outcome):
         seen = {ensemble: outcome.get(key) for ensemble, outcome in outcomes.items()}
         if len(set(seen.values())) > 1:
@@ -96,13 +96,13 @@ def differences(outcomes: Mapping[str, Outcome]) -> Iterator[Difference]:
 
 @dataclass
 class Comparison(Result):
-    """What each ensemble answered."""
+    """The result of `labctl compare`: each ensemble's responses to the script."""
 
     outcomes: Mapping[str, Outcome]
 
     @property
     def counts(self) -> dict[str, int]:
-        """How many places of each kind were compared."""
+        """The number of compared results of each kind."""
         keys = {key for outcome in self.outcomes.values() for key in outcome}
         return {kind: sum(key[0] == kind for key in keys) for kind in KINDS}
 
@@ -180,7 +180,7 @@ async def _tree(client: Client, sid: int) -> Outcome:
 
 
 def _describe_reply(call: Call, *, strict: bool) -> str:
-    """Describe a reply without what varies by run: times, session ids, the epoch."""
+    """Describe a reply without run-specific values: times, session ids, the epoch."""
     parts = [ERROR_NAMES.get(call.err, str(call.err))]
     if call.value:
         parts.append(repr(call.value))

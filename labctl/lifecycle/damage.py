@@ -36,7 +36,7 @@ def wipe(
 def inject(
     lab: OpenLab, targets: Sequence[str], fault: node_faults.NodeFaultSpec
 ) -> None:
-    """Inject a fault, narrate the nodes' reaction, and say what to expect."""
+    """Inject a fault, narrate the nodes' reaction, and print what to expect."""
     views = lab.look()
     sids = select(targets, candidates(views))
     lab.record_command(fault.kind, [*targets, fault.detail], sids)

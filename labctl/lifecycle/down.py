@@ -63,9 +63,9 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
 
 
 def _refuse_other_owner(name: str, inventory: Inventory) -> None:
-    """Raise LabError if containers name this lab's folder, but another machine.
+    """Raise LabError if this lab's containers are labelled with another host.
 
-    Without the folder nothing tells this machine's former name from another machine's.
+    Without the folder, a renamed host cannot be told apart from another host.
     """
     folder = str(lab_folder(name))
     containers = [

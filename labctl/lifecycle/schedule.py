@@ -84,7 +84,7 @@ class ScheduledLab(World):
                 file.writelines(f"{k}={v}\n" for k, v in host.config.extra.items())
 
     def run(self, for_ms: int) -> None:
-        """Let the servers and the schedule take turns, a millisecond each.
+        """Advance the servers and the fault schedule alternately, 1 ms at a time.
 
         Each has its own scheduler: injecting a fault runs the servers' scheduler, and
         the next fault must not start in the middle of that.
@@ -102,24 +102,24 @@ class ScheduledLab(World):
             ]
 
     def heal_oldest(self, key: Hashable) -> None:
-        """Heal the oldest fault that was filed under this key, if there is one."""
+        """Heal the oldest fault stored under this key, if there is one."""
         if self.faults[key]:
             heal(self.lab, [self.faults[key].pop(0)])
 
     def record_verdicts(self) -> list[GuaranteeBroken]:
-        """Record what clients could notice of a planted bug, and return it."""
+        """Record and return the client-visible violations caused by a planted bug."""
         record_verdicts(self.virtual, self.lab.folder)
         return recorded_verdicts(self.lab.folder)
 
     def recording(self) -> Recording:
-        """Return what the lab has recorded."""
+        """Return the lab's event recording."""
         for server in self.virtual.servers.values():
             server.save()
         return current_recording(self.lab)
 
 
 class _LabNetwork(Network):
-    """Applies faults between servers as lab faults; clients are simulated apart."""
+    """Injects a schedule's server-to-server network faults as lab faults."""
 
     def __init__(self, world: ScheduledLab) -> None:
         rng = world.network.rng
@@ -171,7 +171,7 @@ class _LabNetwork(Network):
 
 
 class _LabHost(Host):
-    """A host whose process the lab starts, ends and impairs."""
+    """A simulated host whose process is started, stopped and impaired via the lab."""
 
     world: ScheduledLab
 

@@ -2,7 +2,7 @@
 
 The order is event-driven: each voter starts once the previous one is looking for a
 leader or, after a majority is up, once all running nodes are serving. That is why the
-highest id in the first majority leads, as in the article: n2 of three.
+highest id in the first majority leads: n2 of three.
 """
 
 from collections.abc import Sequence
@@ -37,7 +37,7 @@ def start_nodes(
 
 
 def _stalled_by_bug() -> bool:
-    """Return whether a verdict explains the wait; more nodes may still end it."""
+    """Return whether a detected guarantee violation explains the stalled start."""
     monitor = clock.current().monitor()
     return monitor is not None and "stalled" in monitor.verdicts
 

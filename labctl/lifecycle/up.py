@@ -72,7 +72,7 @@ def _planned_lab(
 
 
 def _may_use_processes(spec: LabSpec, failed: OpenLab) -> bool:
-    """Return whether processes can replace containers that did not start.
+    """Return whether to fall back to processes after containers failed to start.
 
     They cannot if the user asked for containers, or if the rollback left the lab's
     folder, which `down` needs to find what remains.
@@ -95,7 +95,7 @@ def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
 
 
 def _converge(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[NodeView]:
-    """Start the nodes that are down; refuse a spec that describes another lab."""
+    """Start an existing lab's stopped nodes; refuse a spec that differs from it."""
     existing = lab.topology
     console = lab.console
     if changes := plans.differences(spec, existing):
@@ -151,7 +151,7 @@ def replay_up(name: str, console: Console, *, together: bool) -> None:
 
 
 def _print_differences(differences: Sequence[Text], console: Console) -> None:
-    """Say why a lab is refused; with JSON output this goes to stderr."""
+    """Print how the existing lab differs from the request; to stderr with JSON."""
     for difference in differences:
         (console.remark if console.quiet else console.print)(difference)
 
@@ -238,7 +238,7 @@ def _print_java(topology: Topology, console: Console) -> None:
 
 
 def warn_of_ephemeral_ports(topology: Topology, console: Console) -> None:
-    """Warn if the system may give one of these ports to an outgoing connection."""
+    """Warn if any of the lab's ports is in the system's ephemeral port range."""
     kernel = ephemeral_range()
     if kernel is not None and (risky := kernel.of(topology.ports)):
         params = kernel.params(risky)
@@ -271,7 +271,7 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
 
 
 def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
-    """Create and start; roll back on any failure or on Ctrl-C."""
+    """Create and start the nodes; roll back on any failure or on Ctrl-C."""
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
     new = fresh and not any(lab.folder.glob("n*/data/version-2"))
@@ -303,7 +303,7 @@ def _ignoring_ctrl_c() -> Iterator[None]:
 
 
 def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
-    """Stop what we started; keep the logs; remove a lab that never ran."""
+    """Stop the nodes just started, save their logs, and remove a brand-new lab."""
     stamp = time.strftime("%Y%m%d-%H%M%S")
     log_folder = home() / "failed" / f"{lab.topology.lab}-{stamp}"
     try:
@@ -319,7 +319,7 @@ def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
 
 
 def kill_nodes(lab: OpenLab, sids: Sequence[int]) -> None:
-    """Kill these nodes and wait until they are gone; a LabError if one stays."""
+    """Kill these nodes and wait for them to exit; LabError if one does not."""
     for sid in sids:
         lab.runtime.kill(sid)
     if not wait_until(

@@ -27,7 +27,7 @@ _CONDITIONS: dict[str, Condition] = {
 
 
 def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
-    """Return as soon as the condition holds; raise (exit 6) when time is up."""
+    """Wait until the condition holds; LabError (exit 6) on timeout."""
     if re.fullmatch(r"[\d.]+[a-z]+", condition):
         _pass_time(lab, parse_duration_ms(condition) / 1000)
         return
@@ -48,7 +48,7 @@ def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
 
 
 def _pass_time(lab: OpenLab, seconds: float) -> None:
-    """Narrate events for this long."""
+    """Narrate events for the given number of seconds."""
     with lab.monitor() as monitor:
         poll_s = seconds / math.ceil(4 * seconds) + 1e-6
         monitor.until(lambda _cluster: True, math.inf, stable_s=seconds, poll_s=poll_s)

@@ -1,4 +1,4 @@
-"""A recording as its clients saw it: sessions, writes, watches and faults."""
+"""Narrates a recording from the clients' side: sessions, writes, watches, faults."""
 
 from collections.abc import Iterator
 

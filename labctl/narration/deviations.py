@@ -45,14 +45,14 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
 
 
 def with_deviation(cluster: ClusterState, count: Text, problem: Text) -> Text:
-    """Return a bare count and its deviation; an exercise gets only the count."""
+    """Describe a vote count and its rule violation; exercises hide the violation."""
     if cluster.bug_hidden:
         return count
     return Text("deviation", {"count": count, "deviation": problem})
 
 
 def _miscount(cluster: ClusterState, have: int, need: int, voters: int) -> Text | None:
-    """Return how a count that the server accepted as a quorum is wrong, if it is."""
+    """Describe why a vote count accepted as a quorum is wrong; None if it is right."""
     if wrong := _wrong_quorum_size(cluster, need, voters):
         return wrong
     if _is_simple_majority(cluster) and have < need:

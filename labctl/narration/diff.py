@@ -1,8 +1,8 @@
 """`labctl diff A B`: where two recordings first differ.
 
-What two runs can never share is left out: times, pids, ports, sessions, and
+Values that vary between runs are ignored: times, pids, ports, sessions, and
 which of two nodes was a millisecond earlier.  So each node's own steps are
-compared, and the verbs', and the earliest difference counts.
+compared, and the commands, and the earliest difference counts.
 """
 
 from collections.abc import Mapping

@@ -1,4 +1,4 @@
-"""Explain failed connections between servers, and which nodes they keep out."""
+"""Explains failed connections between servers that keep a node from serving."""
 
 import re
 from collections.abc import Sequence
@@ -71,7 +71,7 @@ def _failures_of(
 def _own_failure(
     cluster: ClusterState, own_sid: int, event: Any
 ) -> tuple[int, Text | None]:
-    """Return the peer (0 if unknown) and the failure that this event reports."""
+    """Return the peer (0 if unknown) and the connection failure in this event."""
     match event:
         case events.LeaderLost(leader=peer, why=why) if why not in _ROUTINE:
             return peer, _failure("why.failed.leader", own_sid, why, peer=peer)
@@ -92,7 +92,7 @@ def _own_failure(
 
 
 def _refusal(peer: int, own_sid: int, event: Any) -> Text | None:
-    """Return why another server turned this one away, if the event says so."""
+    """Return why a peer rejected this server's connection, if the event says so."""
     if not isinstance(event, events.PeerRefused | events.LearnerLost):
         return None
     if event.sid != own_sid or event.why in _ROUTINE:

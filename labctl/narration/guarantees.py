@@ -31,12 +31,12 @@ def verdict_line(event: GuaranteeBroken) -> Text:
 
 
 def recorded_verdicts(folder: Path) -> list[GuaranteeBroken]:
-    """Return the verdicts in a lab's recording, oldest first."""
+    """Return the guarantee violations in a lab's recording, oldest first."""
     return [event for _, event in dated_verdicts(folder)]
 
 
 def dated_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
-    """Return the recorded verdicts, each with its seconds since the lab opened."""
+    """Return the recorded violations, each with its time since the lab opened."""
     records = read_events(folder, _BOOT, "LabOpened")
     opened_ms = next((r.at_ms for r in records if isinstance(r.event, LabOpened)), 0)
     return [
@@ -47,7 +47,7 @@ def dated_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
 
 
 def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
-    """Append the monitor's new verdicts, each with the time at which it was found.
+    """Record the monitor's new violations, each at the time it was detected.
 
     A `Recorder` would use the present time, and advance the virtual clock.
     """

@@ -17,7 +17,7 @@ _OPS = {number: name.lower() for name, number in vars(Op).items() if name.isuppe
 
 
 class Message(NamedTuple):
-    """One message held at its sender."""
+    """A peer message that step mode is holding at its sender."""
 
     sender: int
     to: int

@@ -48,7 +48,7 @@ def narrated(
 ) -> Iterator[tuple[int, Record, Line]]:
     """Yield each record that has a narration line, with its number from 1.
 
-    With `java` a line brings what ZooKeeper would have logged.
+    With `java`, each line includes the equivalent Java ZooKeeper log lines.
     """
     before = start_state(recording)
     for number, (record, cluster) in enumerate(fold(recording), start=1):

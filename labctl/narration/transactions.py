@@ -1,4 +1,4 @@
-"""`labctl log`: each transaction, which nodes hold it, and its fate on each.
+"""`labctl log`: each transaction, and its status on each node.
 
 The recording knows who logged and who committed; the files on disk know what
 the transactions were.
@@ -37,7 +37,7 @@ _WITH_PATH = (
 
 
 class LogRow(NamedTuple):
-    """One zxid across all nodes."""
+    """The status of one zxid on every node."""
 
     zxid: int
     what: str  # create, set-data, … ; "" if no disk at hand holds it
@@ -89,7 +89,7 @@ def _status_by_node(
 
 
 def describe_txn(entry: bytes | None) -> tuple[str, str]:
-    """Return the transaction's type and its path, as far as it has them."""
+    """Return the transaction's type and, if it has one, its path."""
     if entry is None:
         return "", ""
     head = header_of(entry)
@@ -104,7 +104,7 @@ def describe_txn(entry: bytes | None) -> tuple[str, str]:
 
 @dataclass
 class LogComparison(Result):
-    """The newest transactions, and what became of each on these nodes."""
+    """The newest transactions, with their status on each of these nodes."""
 
     rows: Sequence[LogRow]
     sids: Sequence[int]

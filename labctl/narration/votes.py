@@ -15,7 +15,7 @@ from node.zxid import show
 
 
 class VoteRow(NamedTuple):
-    """One vote change, with every voter's candidate at that moment."""
+    """One vote change, with every voter's candidate at that time."""
 
     at_ms: float
     round: int
@@ -41,7 +41,7 @@ def matrix(cluster: ClusterState) -> list[VoteRow]:
 
 @dataclass
 class VoteMatrix(Result):
-    """The last election of a cluster."""
+    """The last election's votes, as a matrix of vote changes by voter."""
 
     cluster: ClusterState
 

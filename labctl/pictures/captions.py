@@ -1,7 +1,7 @@
-"""The turning points of a run, each in a sentence without jargon.
+"""Plain-language captions for the key events of a run.
 
-The narrator has a line for every event of every server.  A caption speaks for the whole
-ensemble, once: if four servers change their votes alike, only the first gets one.
+The narrator has a line for every event of every server.  A caption covers the
+whole ensemble, once: if four servers change their votes alike, only the first gets one.
 """
 
 from typing import Any
@@ -40,7 +40,7 @@ _AFTER_ELECTION = (events.LeaderEstablished, events.SyncPlanned)
 
 
 class Captions:
-    """Picks the turning points of a run, record by record."""
+    """Selects the key events of a run for captions, record by record."""
 
     def __init__(self, state: ClusterState) -> None:
         self.state = state
@@ -91,7 +91,7 @@ class Captions:
     def _caption_for_exit(
         self, before: ClusterState, event: lab_events.NodeEnded
     ) -> Caption | None:
-        """Describe servers that one command kills together, after the last of them."""
+        """Caption the servers killed by one command, once the last has exited."""
         state = self.state
         if event.sid not in before.peers:
             return None
@@ -145,7 +145,7 @@ class Captions:
         return caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
 
     def _overlap(self, leader: int, writes: Writes) -> Caption | None:
-        """Show why the new leader has the last saved write, if some voter lacks it."""
+        """Explain why the new leader has the last committed write that others lack."""
         state = self.state
         decided = state.peers[leader].ballots.decided
         saved = [write for write in writes.held_by(leader, state) if write.safe]
@@ -163,7 +163,7 @@ class Captions:
         )
 
     def _looking(self, sid: int) -> Caption | None:
-        """Caption an election once two servers vote, or once a minority is stuck."""
+        """Caption an election once two servers vote, or a minority cannot elect."""
         state = self.state
         side = _reachable_voters(state, sid)
         looking = sum(state.peers[one].state == LOOKING for one in side)
@@ -192,7 +192,7 @@ class Captions:
 def _with_deviation(
     state: ClusterState, record: events.Record, usual: Caption
 ) -> Caption:
-    """Replace the usual reason if the server followed a changed rule."""
+    """Replace the usual reason if a planted bug changed the server's rule."""
     found = deviation(state, record.node, record.event)
     if found is None:
         return usual
@@ -264,7 +264,7 @@ def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | N
 
 
 def _reachable_voters(state: ClusterState, sid: int) -> tuple[int, ...]:
-    """Return the running voters that this server can hear, itself included."""
+    """Return the running voters that can reach this server, itself included."""
     blocked = blocked_by(state)
     voters = (peer.sid for peer in state.alive() if peer.voter)
     return tuple(voter for voter in voters if (voter, sid) not in blocked)

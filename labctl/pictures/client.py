@@ -1,4 +1,4 @@
-"""The client in the picture: what it asked, what it was told, and its messages.
+"""Tracks the client shown in the picture: its requests, replies and messages.
 
 All of a lab's clients are drawn as one.
 """
@@ -19,7 +19,7 @@ Message = dict[str, Any]
 
 
 class Client:
-    """Keeps one receipt per request: waiting, ok, read, unknown or error."""
+    """Tracks each client request's status: waiting, ok, read, unknown or error."""
 
     def __init__(self) -> None:
         self.receipts: list[Receipt] = []
@@ -80,7 +80,7 @@ class Client:
         return messages
 
     def _pending(self, event: ClientDid, zxid: int) -> Receipt | None:
-        """Return the receipt that this reply settles."""
+        """Return the pending request that this reply answers."""
         for receipt in self.receipts:
             if receipt["status"] != "waiting" or event.op not in WRITE_OPS:
                 continue

@@ -92,7 +92,7 @@ class Entries:
         return entry | {name: part for name, part in optional.items() if part}
 
     def _message(self, number: int, arrow: Arrow) -> dict[str, Any]:
-        """Return a message when it is sent, and later only how it ended."""
+        """Serialize a message in full when sent; afterwards, only its outcome."""
         if arrow.sent != self.number or arrow.received or arrow.lost:
             ending = (
                 {"arrived": arrow.received} if arrow.received else {"lost": arrow.lost}
@@ -112,7 +112,7 @@ class Entries:
         return message
 
     def _carried(self, arrow: Arrow) -> list[dict[str, Any]]:
-        """Return the writes that a message carries, or that it is about."""
+        """Return the writes that a protocol message carries or refers to."""
         if arrow.zxids:
             return blocks(self.writes.between(*arrow.zxids))
         if arrow.target not in self.state.peers:

@@ -1,4 +1,4 @@
-"""The scene after each event, sent to the page as changes to the scene before.
+"""Computes the picture's state after each event, as a diff against the previous.
 
 The page computes no state of its own. A scene depends only on earlier events, so a
 running lab gives the same scenes as its recording. `frontend/core/types.js` describes
@@ -35,7 +35,7 @@ class Frames:
         self.scene: Scene = {name: {} for name in PER_SERVER}
 
     def update(self, state: ClusterState, writes: Writes, extras: Scene) -> Scene:
-        """Move to this state; return the changes. `extras` are further fields."""
+        """Advance to a new cluster state; return the scene diff, with `extras`."""
         fields = _ensemble(state) | extras
         changes = {
             name: value
@@ -53,7 +53,7 @@ class Frames:
         return changes
 
     def _per_server(self, state: ClusterState, writes: Writes) -> Scene:
-        """Recompute the parts that may have changed."""
+        """Recompute the per-server scene fields that may have changed."""
         previous = self.previous
         parts: Scene = {name: {} for name in PER_SERVER}
         committed = (state.agreed, state.epoch) != (previous.agreed, previous.epoch)
@@ -131,7 +131,7 @@ def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
 
 
 def _vote(peer: NodeState) -> Ballot | None:
-    """Return its present vote: none between losing a leader and the next election."""
+    """Return a server's current vote; none between leader loss and the election."""
     outdated = peer.state == LOOKING and peer.ballots.decided is not None
     return peer.ballots.vote if peer.up and not outdated else None
 

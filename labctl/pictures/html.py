@@ -1,4 +1,4 @@
-"""The exported page: one file that plays a recording forwards and back."""
+"""Exports a recording as one HTML file that plays forwards and backwards."""
 
 import base64
 import json
@@ -55,7 +55,7 @@ def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any
 
 
 def opening_moment(run: Recording) -> int:
-    """Return the last record, before the lab's end, with a settled cluster."""
+    """Return the last record before `down` at which the cluster was stable."""
     end = last_before_down(run)
     settled_numbers = [
         number
@@ -71,7 +71,7 @@ def rows(log: LogRows) -> list[tuple[int, str]]:
 
 
 def diagram(placed: Layout, lang: str, before: int = 0) -> dict[str, Any]:
-    """Return the space-time diagram in pieces; a browser draws only visible ones.
+    """Return the space-time diagram in tiles; a browser draws only visible ones.
 
     `before` is the number of the record before the diagram's first.
     """

@@ -1,4 +1,4 @@
-"""The messages of a run, as arrows from one moment to another.
+"""The messages of a run, as arrows from the send event to the receive event.
 
 Votes and packets are matched by the id that both ends know.  PROPOSAL, ACK, COMMIT
 and INFORM flow too fast to be recorded one by one: they are derived from what each
@@ -30,7 +30,7 @@ _last_zxid = attrgetter("last")  # of a group commit
 
 
 class Arrow(NamedTuple):
-    """One message, or several equal ones folded into the first."""
+    """One message arrow, or several identical ones merged into the first."""
 
     kind: str  # NOTIFICATION, LEADERINFO, DIFF, PROPOSAL, …
     purpose: str  # election | sync | broadcast
@@ -110,7 +110,7 @@ class Messages:
             yield number, arrow._replace(lost=record_number)
 
     def _covered(self, first: int, last: int) -> list["_Batch"]:
-        """Return the group commits up to `last`, which implies all earlier ones.
+        """Return the batches up to zxid `last`; acknowledgements are cumulative.
 
         Those of older epochs were another leader's.
         """
@@ -192,7 +192,7 @@ class Messages:
 
 
 class _Batch:
-    """One group commit that a leader proposed, and which messages carry it now."""
+    """One batch of proposals from a leader, and its messages still in flight."""
 
     def __init__(self, record: Record, state: ClusterState) -> None:
         self.leader = record.node
@@ -217,7 +217,7 @@ class _Batch:
             yield pending[0], _arrived(pending[1], record_number, ends[1])
 
     def drop(self, sid: int) -> list[NumberedArrow]:
-        """Forget a node; return the messages that are lost as a result."""
+        """Remove a node from the batch; return the messages lost as a result."""
         keys = [key for key in self.open if sid in key[1:]]
         self.voters.discard(sid)
         self.observers.discard(sid)
@@ -282,7 +282,7 @@ def arrows(run: Recording) -> tuple[Arrow, ...]:
 
 
 def folded(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
-    """Return the messages with repeated votes folded into one.
+    """Return the messages with repeated identical votes merged into one.
 
     A vote that is sent again to the same peer, with the same contents, adds
     nothing to a picture: the first that arrived stands for all, with a count.

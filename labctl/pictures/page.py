@@ -80,6 +80,6 @@ def _phrases(prefix: str) -> dict[str, list[str]]:
 
 
 def _embedded(data: Mapping[str, Any]) -> str:
-    """Return JSON that cannot close the element around it."""
+    """Serialize data as JSON, escaped for embedding in a script element."""
     compact = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
     return compact.replace("<", "\\u003c")

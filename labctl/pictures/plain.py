@@ -68,7 +68,7 @@ def _arrow_text(ends: tuple[int, int], label: str, *, lost: bool) -> tuple[int, 
 
 
 def mermaid(run: Recording, scope: Scope, lang: str) -> str:
-    """Return a sequenceDiagram for an issue or a note."""
+    """Return the run as a Mermaid sequence diagram."""
     diagram = layout(run, scope)
     arrivals = sorted(diagram.arrows, key=lambda placed: (placed.y2, placed.y1))
     out = ["sequenceDiagram"]

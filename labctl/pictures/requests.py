@@ -1,4 +1,4 @@
-"""Splits a client's recorded operation into what it asked and what it was told.
+"""Splits a recorded client operation into its request and its reply.
 
 `ClientDid.value` holds either: the data of a write, or part of the reply.
 """

@@ -1,4 +1,4 @@
-"""The layout of a space-time diagram: lanes, arrows, bands, ribbons.
+"""Lays out a space-time diagram: a lane per node, message arrows, shaded spans.
 
 Time runs downwards.  By default it is logical time: each event is drawn below its
 node's previous event and below the sending of what it received, so every arrow points
@@ -73,7 +73,7 @@ class Layout(NamedTuple):
 
 
 class Scope(NamedTuple):
-    """A part of a run: the numbers of its first and last record."""
+    """A range of a recording: the numbers of its first and last record."""
 
     first: int
     last: int
@@ -123,7 +123,7 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
 
 
 def narrowed(wide: Layout) -> Layout | None:
-    """Return the diagram for a phone, without the times; None if it cannot fit."""
+    """Return a narrow layout for phones, without times; None if it cannot fit."""
     lane = (_PHONE - _PHONE_LEFT) // max(1, len(wide.lanes))
     if lane < _PHONE_LANE_MIN:
         return None
@@ -152,7 +152,7 @@ def _rows(
     *,
     real: bool,
 ) -> list[int]:
-    """Return the y of every record; an undrawn one has its predecessor's."""
+    """Return each record's y coordinate; an undrawn one gets the previous one's."""
     shown = {end for arrow in messages for end in (arrow.sent, arrow.received) if end}
     sender: dict[int, list[int]] = {}
     for arrow in messages:
@@ -212,7 +212,7 @@ def _marks(
 def _bands(
     states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
-    """Return the bands for downtime, pauses, phases, faults and epochs."""
+    """Return the shaded spans for downtime, pauses, phases, faults and epochs."""
     began: dict[tuple[str, int, str], int] = {}
     out: list[Band] = []
     for number in range(scope.first - 1, scope.last + 1):

@@ -22,7 +22,7 @@ _LABEL_POSITIONS = (0.5, 0.35, 0.65, 0.25, 0.75)  # fractions of an arrow
 
 
 class Piece(NamedTuple):
-    """A part of the drawing that can be drawn alone."""
+    """An SVG fragment that can be rendered independently of the rest."""
 
     layer: int  # 0 bands, 1 lines, 2 marks, 3 labels
     top: int
@@ -46,7 +46,7 @@ class Labels(NamedTuple):
 
 
 def svg(layout: Layout, title: str, lang: str) -> str:
-    """Return the diagram with its own colours and background."""
+    """Return the diagram as a standalone SVG, with colours and background."""
     size = f'viewBox="0 0 {layout.width} {layout.height}"'
     head = f'<svg xmlns="http://www.w3.org/2000/svg" {size} class="spacetime"'
     name = escape(title)
@@ -85,7 +85,7 @@ def _lanes(layout: Layout) -> Iterator[str]:
 
 
 def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Piece]:
-    """Yield everything but the lanes, each part with the rows that it covers.
+    """Yield the SVG fragments (except lanes), each with its vertical range.
 
     With `described`, each arrow gets a description for screen readers.
     """
@@ -139,7 +139,7 @@ def _mark_label(mark: Mark, x: int, taken: Boxes) -> Label:
 
 
 def _first_free(places: Iterable[tuple[str, float, float]], taken: Boxes) -> Label:
-    """Use the first free candidate; each is a text and its centre."""
+    """Place a label at the first candidate position that overlaps nothing."""
     for caption, x, y in places:
         half = width_of(caption) / 2
         box = Box(x - half, y - _LINE_HEIGHT / 2, x + half, y + _LINE_HEIGHT / 2)
@@ -150,7 +150,7 @@ def _first_free(places: Iterable[tuple[str, float, float]], taken: Boxes) -> Lab
 
 
 def _band_label(band: Band, left: int, taken: Boxes, lang: str) -> Label:
-    """Name a fault once, at its beginning; the other bands have only a title."""
+    """Label a fault's shaded span at its start; other spans get only a tooltip."""
     if band.kind != "fault":
         return Label("", Box(0, 0, 0, 0))
     name = band_name(band, lang)
@@ -174,7 +174,7 @@ def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
 
 
 def band_name(band: Band, lang: str) -> str:
-    """Return a band's label."""
+    """Return the label of a shaded time span."""
     if band.kind == "epoch":
         epoch, _, leader = band.label.partition(" ")
         return text(Text("picture.epoch", {"epoch": epoch, "leader": leader}), lang)

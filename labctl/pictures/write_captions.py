@@ -22,7 +22,7 @@ class Caption(NamedTuple):
 
 
 def caption(name: str, why: str = "", /, **params: object) -> Caption:
-    """Return the caption of this name; `why` picks another reason than its usual."""
+    """Return the named caption; `why` overrides its default reason."""
     reason = f"caption.{name}.{why or 'why'}"
     return Caption(Text(f"caption.{name}", params), Text(reason, params))
 
@@ -30,7 +30,7 @@ def caption(name: str, why: str = "", /, **params: object) -> Caption:
 def of_write(
     record: events.Record, state: ClusterState, writes: Writes
 ) -> Caption | None:
-    """Return the caption if this record moves a write forward."""
+    """Return a caption if this record is a step in a write's replication."""
     sid = record.node
     match record.event:
         case events.TxnsProposed() if writes.proposed:
@@ -57,7 +57,7 @@ def of_write(
 def of_sync(
     record: events.Record, before: ClusterState, state: ClusterState, writes: Writes
 ) -> Caption | None:
-    """Return the caption if this record changes the writes of a returning server."""
+    """Return a caption if this record changes a rejoining server's log."""
     sid = record.node
     match record.event:
         case events.PacketSent(type="DIFF" | "TRUNC" | "SNAP" as mode, to=learner):
@@ -97,7 +97,7 @@ def _sync_sent(
 def _logged(
     sid: int, logged: list[Write], state: ClusterState, writes: Writes
 ) -> Caption | None:
-    """Describe each disk up to the one that makes a majority."""
+    """Caption each server's logging of a write, until a majority has logged it."""
     if not logged or not state.peers[sid].voter or not state.peers[sid].serving:
         return None
     write = logged[-1]

@@ -40,7 +40,7 @@ class Write(NamedTuple):
     safe: bool = False  # a majority has had it on disk
 
     def block(self) -> Block:
-        """Return the write as the page draws it."""
+        """Return the write as JSON data for the page to draw."""
         return {
             "zxid": hex(self.zxid),
             "path": self.path,
@@ -106,7 +106,7 @@ class Writes:
             del self.by_zxid[next(iter(self.by_zxid))]
 
     def _forget_from(self, zxid: int) -> None:
-        """Drop writes whose zxids are used again, as after wiping every disk."""
+        """Forget writes whose zxids are being reused, as after wiping every disk."""
         for old in list(self.by_zxid):
             if old >= zxid and epoch_of(old) == epoch_of(zxid):
                 del self.by_zxid[old]
@@ -119,7 +119,7 @@ class Writes:
             self._mark_safe(state)
 
     def _mark_safe(self, state: ClusterState) -> None:
-        """A proposal of an earlier epoch counts only once a leader has adopted it."""
+        """Mark writes as safe; those of older epochs only once a leader adopts them."""
         for write in list(self.by_zxid.values()):
             if write.safe or not state.agree(holders(write, state)):
                 continue
@@ -130,7 +130,7 @@ class Writes:
         self._add(self.became_safe)
 
     def _mark_committed(self, event: events.TxnsCommitted) -> None:
-        """With a planted bug in the quorum rule, fewer disks count as a majority."""
+        """Mark committed writes as safe, even if a planted bug lowered the quorum."""
         committed = self.between(event.first, event.last)
         self._add([write._replace(safe=True) for write in committed if not write.safe])
 
@@ -149,7 +149,7 @@ def holders(write: Write, state: ClusterState) -> tuple[int, ...]:
 
 
 def blocks(writes: list[Write]) -> list[Block]:
-    """Return the newest of these writes as the page draws them."""
+    """Return the newest of these writes as JSON data for the page to draw."""
     return [write.block() for write in writes[-BLOCKS_MAX:]]
 
 

@@ -13,7 +13,7 @@ Files = Mapping[str, str]  # path below the folder -> text
 
 
 class Blueprint(NamedTuple):
-    """Everything that a format needs to know about a lab."""
+    """A lab's description, as input to the deployment file generators."""
 
     topology: Topology
     settings: Mapping[int, Mapping[str, str]]  # sid -> zoo.cfg, without its place

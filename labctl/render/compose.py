@@ -98,7 +98,7 @@ def _services(
 
 
 def variables(settings: Mapping[str, str]) -> dict[str, str]:
-    """Return the image's variables that mean these settings of zoo.cfg."""
+    """Convert zoo.cfg settings into the image's environment variables."""
     values = {
         VARIABLES[key]: text for key, text in settings.items() if key in VARIABLES
     }

@@ -19,7 +19,7 @@ FORMATS: Mapping[str, Callable[[Blueprint], Files]] = {
 
 
 def show(lab: OpenLab, format_name: str) -> Iterator[str]:
-    """Yield the lines of all files, as they would be in the present folder."""
+    """Yield the lines of all generated files, as if written to the current folder."""
     files = FORMATS[format_name](blueprint(lab, Path.cwd()))
     for name, text in files.items():
         if len(files) > 1:

@@ -36,7 +36,7 @@ _OF_DATA = ("stale-read", "durability", "ephemeral", "session", "client")
 
 @dataclass
 class NearestPassages(Result):
-    """Passages of the manual that may not answer the question."""
+    """The closest documentation passages, shown when no exact answer is found."""
 
     passages: list[Passage]
     term: str | None  # the question's likely topic
@@ -60,7 +60,7 @@ class LogAnswer(Result):
     answer: "Answer"
 
     def show(self, console: Console) -> None:
-        """Print the answer and the reason why it is this one."""
+        """Print the answer, and how it was matched."""
         console.print(self.answer.title)
         console.print(self.answer.what)
         if self.answer.keep is not None:
@@ -70,7 +70,7 @@ class LogAnswer(Result):
         console.print(Text("ask.because", {"why": self.answer.because}))
 
     def document(self, console: Console) -> Json:
-        """Return each part in both languages."""
+        """Return the answer's fields in both languages."""
         fields: Json = {"key": self.answer.what.key}
         for name in ("title", "what", "because", "keep", "repair"):
             part = getattr(self.answer, name)
@@ -79,7 +79,7 @@ class LogAnswer(Result):
 
 
 def explain(question: str, ctx: Context) -> Result:
-    """Answer from the glossary; the knowledge of logs is loaded only if needed."""
+    """Answer from the glossary; load the log message catalog only if needed."""
     _adopt_language(question, ctx)
     if is_term(question):
         return _entry(find_term(question), ctx)

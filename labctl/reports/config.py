@@ -17,7 +17,7 @@ _COMMENT_CELLS_MIN = 24  # cells that a comment gets at least
 
 
 def explain_key(name: str) -> Iterator[Text]:
-    """Yield what a key of zoo.cfg means, its default, and what our node does."""
+    """Yield a zoo.cfg key's meaning, its default, and how our server treats it."""
     key = find_key(name)
     if key is None:
         near = nearest_key(name)

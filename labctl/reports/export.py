@@ -32,7 +32,7 @@ class Moments(NamedTuple):
 def draw(
     run: Recording, moments: Moments, file_format: str, lang: str, *, real_time: bool
 ) -> str:
-    """Return the drawing."""
+    """Render the selected part of a recording in the given format."""
     first, last, at = moments
     start = _event_number(run, first) if first else 1
     end = _event_number(run, last, is_end=True) if last else len(run.records)
@@ -53,7 +53,7 @@ def draw(
 
 
 def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:
-    """Return the first event at a moment or, for an end, the last one before it."""
+    """Resolve a time or event label to the first (`is_end`: last) event number."""
     total = len(run.records)
     if event := re.fullmatch(r"e(\d+)", moment):
         if 1 <= int(event[1]) <= total:

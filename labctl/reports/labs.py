@@ -21,7 +21,7 @@ from labctl.system.home import lab_folder, lab_names
 
 @dataclass
 class LabList(Result):
-    """The labs on this machine and, if asked for, what belongs to none of them."""
+    """The labs on this machine and, optionally, resources that belong to no lab."""
 
     labs: list[Status]
     unread: dict[str, Text]  # why a lab could not be read, by its name
@@ -91,7 +91,7 @@ def _table(labs: Sequence[Status], console: Console) -> Table:
 
 
 def _row(thing: Resource) -> dict[str, Any]:
-    """Return a stray item as JSON data."""
+    """Return a resource that belongs to no lab as JSON data."""
     folder = thing.folder or None
     named = {"kind": thing.kind, "name": thing.name, "lab": thing.lab or None}
     return {**named, "folder": folder, "whose": ownership(thing)}

@@ -1,4 +1,4 @@
-"""`labctl replay`: narrate a recorded run again, at any pace, forwards or back."""
+"""`labctl replay`: narrate a recorded run again, at any speed or step by step."""
 
 import sys
 import time
@@ -54,7 +54,7 @@ def replay(
 
 
 def step(run: Recording, console: Console, time_range: TimeRange) -> None:
-    """Show one line at each Enter; `b` goes back, and the nodes with it."""
+    """Show one line per Enter; `b` steps back, also in the node states shown."""
     timeline = Timeline(run)
     lines = narrated_lines(run, console, time_range)
     _print_header(run, console)

@@ -92,7 +92,7 @@ def list_bugs(console: Console) -> None:
 
 
 def _describe(bug: Bug) -> dict[str, object]:
-    """Return a bug's name, and its description and source as translatable phrases."""
+    """Return a bug's name, with its description and source as translatable text."""
     source_name = bug.source.replace(",", "").replace(" ", "-")
     return {
         "name": bug.name,
@@ -110,7 +110,7 @@ def _narrate(lab: ScheduledLab, console: Console) -> None:
 
 
 def _kinds(faults: str | None) -> Sequence[str] | None:
-    """Return the kinds of fault that were asked for; None if the seed decides."""
+    """Parse the requested fault kinds; None lets the seed choose them."""
     if faults is None:
         return None
     names = tuple(name.strip() for name in faults.split(",") if name.strip())
@@ -123,7 +123,7 @@ def _kinds(faults: str | None) -> Sequence[str] | None:
 
 
 def _broken_rule(check: str) -> Text:
-    """Put a checker's finding into plain words, by the rule's name before its colon."""
+    """Describe a checker's violation in plain words, by its rule name prefix."""
     key = f"sim.rule.{check.partition(':')[0]}"
     return Text(key if key in CATALOG else "sim.rule")
 

@@ -95,7 +95,7 @@ def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]
 
 
 def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> None:
-    """Print the ends of the logs; then, if asked, what comes, across restarts."""
+    """Print the last lines of the logs; with `follow`, tail them across restarts."""
     chosen = select(targets, candidates(lab.look()))
     tails = {}
     for sid in chosen:

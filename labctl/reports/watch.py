@@ -34,7 +34,7 @@ class Watch:
         self.header = ""
 
     def run(self) -> None:
-        """Narrate until the reader leaves, or the lab is gone."""
+        """Narrate until the output is closed or the lab is removed."""
         console = self.lab.console
         console.origin_ms = clock.now_ms()
         if self.columns:
@@ -70,7 +70,7 @@ class Watch:
             console.narrate(line, tag=" " if self.topics else "")
 
     def _is_selected(self, record: Record, line: Line) -> bool:
-        """Named topics are shown in full, regardless of the level."""
+        """Whether to show a record; selected topics ignore the verbosity level."""
         if line.bare:
             return True
         if self.topics and line.level != WIRE:

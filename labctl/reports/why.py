@@ -61,7 +61,7 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
 
 
 def selectable_nodes(cluster: ClusterState) -> list[SelectableNode]:
-    """Return a recorded cluster's nodes as selectors see them."""
+    """Return a recorded cluster's nodes in the form that node selectors match."""
     return [
         SelectableNode(peer.sid, peer.voter, peer.up, peer.state)
         for _, peer in sorted(cluster.peers.items())
@@ -77,7 +77,7 @@ class Explanation(Result):
     remarks: list[Text]
 
     def show(self, console: Console) -> None:
-        """Print each reason; repeat the conclusions if they have scrolled away."""
+        """Print each explanation; repeat the conclusions after long output."""
         for reason in self.reasons:
             _show_reason(reason, console)
         for remark in self.remarks:
@@ -120,7 +120,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
 
 
 def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainStep]:
-    """Return the first and last steps, and those between that the level shows."""
+    """Return a causal chain's first and last steps, and others the level shows."""
     if console.level != STORY or len(chain) < 2:
         return list(chain)
     first, *between, last = chain
@@ -145,7 +145,7 @@ def _table(votes: Sequence[CastVote], console: Console) -> Table:
 
 
 def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
-    """Return one answer for programs; keys are added, never changed."""
+    """Return one explanation as JSON; keys may be added but never changed."""
 
     def translated(message: Text | None) -> str | None:
         return text(message, lang, lab) if message else None

@@ -25,7 +25,7 @@ class NodeRun(NamedTuple):
 
 
 class Resource(NamedTuple):
-    """A lab's resource, found without the lab's folder."""
+    """A process, container or other resource of a lab, found by discovery."""
 
     kind: str  # process | container | network | volume | image | folder
     name: str  # a pid, the engine's name, or a path
@@ -52,13 +52,13 @@ class Runtime(Protocol):
     topology: Topology
 
     def create(self) -> Iterator[Text]:
-        """Make what nodes need before they start; yield progress to show."""
+        """Create the resources that nodes need to start; yield progress messages."""
 
     def configure(self, sid: int) -> None:
         """Rewrite one node's files with the current members."""
 
     def start(self, sid: int) -> None:
-        """Start one node with a fresh boot nonce."""
+        """Start one node with a fresh boot nonce (a random id for this start)."""
 
     def terminate(self, sid: int) -> None:
         """Ask a node to stop (SIGTERM); a paused one is resumed to get the signal."""
@@ -73,7 +73,7 @@ class Runtime(Protocol):
         """Resume a node (SIGCONT)."""
 
     def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
-        """Apply exactly these impairments to a running node, from outside.
+        """Set exactly these network and resource faults on a node's container.
 
         See `labctl.runtimes.impairment`; a LabError where it is not possible.
         """
@@ -82,13 +82,13 @@ class Runtime(Protocol):
         """Delete files of a node that is down, by patterns; return how many."""
 
     def run(self, sid: int) -> NodeRun:
-        """Return the state of the node's process, never that of an unrelated one."""
+        """Return the state of the node's process, ignoring a reused pid or name."""
 
     def events(self, sid: int) -> LineTail:
         """Follow the node's events from now on, across restarts."""
 
     def to_local_time(self, events: list[str]) -> list[str]:
-        """Return these event lines with their stamps in this machine's time."""
+        """Convert the timestamps in these event lines to the local clock."""
 
     def history(self, sid: int) -> list[str]:
         """Return the lines of all events that the node has written so far."""
@@ -103,7 +103,7 @@ class Runtime(Protocol):
         """Return the last line that the node wrote before it exited, or ""."""
 
     def save_logs(self, to: Path) -> None:
-        """Copy every node's log there, as evidence of a failed bring-up."""
+        """Copy every node's log to a folder, to diagnose a failed start."""
 
     def remove(self) -> list[str]:
         """Delete everything of this lab; return what was removed."""

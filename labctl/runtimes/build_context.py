@@ -1,4 +1,4 @@
-"""What an image is built from: the Dockerfile, the node's source, the wheels it needs.
+"""The Docker build context: the Dockerfile, the node's source and its wheels.
 
 A container may have no access to a package registry. The node's dependencies are pure
 Python and installed beside labctl, so they are taken from there.
@@ -18,7 +18,7 @@ _SOURCE = SHIPPED / "node"
 
 
 class BuildContext(NamedTuple):
-    """The files that a build is given: path inside the context -> content."""
+    """The files of a Docker build, as a mapping from path to content."""
 
     files: dict[str, bytes]
 
@@ -47,7 +47,7 @@ class BuildContext(NamedTuple):
         return whole.hexdigest()[:16]
 
     def as_tar(self) -> io.BytesIO:
-        """Return the context as the engine reads it."""
+        """Return the build context as a tar archive for the Docker engine."""
         target = io.BytesIO()
         with tarfile.open(fileobj=target, mode="w") as tar:
             for name, content in self.files.items():

@@ -51,7 +51,7 @@ _UNREACHABLE = (OSError, HTTPError, ApiException)
 
 
 class Cluster:
-    """One namespace of one cluster."""
+    """A Kubernetes API client for one namespace of one cluster."""
 
     def __init__(self, client: ApiClient, place: str, namespace: str) -> None:
         """Use this client; `place` is the kubeconfig's context."""
@@ -60,7 +60,7 @@ class Cluster:
         self.namespace = namespace
 
     def path(self, kind: str, *below: str) -> str:
-        """Return the path of a collection, an object, or a subresource."""
+        """Return the API path of a collection, an object, or a subresource."""
         api = "apis/networking.k8s.io/v1" if kind == POLICIES else "api/v1"
         return "/".join(("", api, "namespaces", self.namespace, kind, *below))
 
@@ -106,13 +106,13 @@ class Cluster:
         return parsedate_to_datetime(answer.response.headers["Date"]).timestamp()
 
     def log(self, pod: str) -> Iterator[bytes]:
-        """Yield what the pod has written."""
+        """Yield the lines of a pod's log."""
         return self._log(pod, [], _READ_TIMEOUT_S)
 
     def follow(
         self, pod: str, since: float | None, runs: Callable[[], bool]
     ) -> Iterator[bytes]:
-        """Yield each line of the pod once, while it `runs`; a proxy may cut the stream.
+        """Follow a pod's log while `runs` is true, reconnecting without duplicates.
 
         After a cut the log is asked for again, and time stamps tell what is new.
         """
@@ -134,7 +134,7 @@ class Cluster:
                 return
 
     def _stamped(self, pod: str, since: float | None) -> Iterator[bytes]:
-        """Yield whole lines with their time stamps, until the stream ends or is cut."""
+        """Yield timestamped log lines until the stream ends or is interrupted."""
         query = [("follow", "true"), ("timestamps", "true")]
         if since is not None:
             query.append(("sinceSeconds", str(max(1, int(time.time() - since) + 1))))
@@ -227,7 +227,7 @@ class Cluster:
 
 
 def connect(place: str = "") -> Cluster:
-    """Return the cluster and namespace of this context, else the current or only one.
+    """Connect using this kubeconfig context, or else the current or only one.
 
     A LabError if there is no kubeconfig, or no such context in it.
     """

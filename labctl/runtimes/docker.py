@@ -61,7 +61,7 @@ class DockerRuntime(RemoteFiles):
         self.image = ""  # "": the one that the node ran before
 
     def create(self) -> Iterator[Text]:
-        """Build the image on first use, make the network, write the files."""
+        """Build the image on first use, create the network, and write the configs."""
         self.image = yield from ready(self.client)
         self._connect()
         for sid in self.topology.sids:
@@ -91,11 +91,11 @@ class DockerRuntime(RemoteFiles):
         call(container.start)
 
     def terminate(self, sid: int) -> None:
-        """SIGTERM; a paused node is resumed so that it gets the signal."""
+        """Send SIGTERM; a paused node is resumed so that it gets the signal."""
         self._signal(sid, "SIGTERM")
 
     def kill(self, sid: int) -> None:
-        """SIGKILL."""
+        """Send SIGKILL to the node's container."""
         self._signal(sid, "SIGKILL")
 
     def pause(self, sid: int) -> None:
@@ -129,7 +129,7 @@ class DockerRuntime(RemoteFiles):
             )
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
-        """Delete from the node's volume, in a container of the same image."""
+        """Delete files from the node's volume, using a temporary container."""
         volumes = {f"{self.prefix}-{sid}-data": {"bind": "/data", "mode": "rw"}}
         output = call(
             lambda: self._run_once(
@@ -139,7 +139,7 @@ class DockerRuntime(RemoteFiles):
         return len(output.splitlines())
 
     def run(self, sid: int) -> NodeRun:
-        """Return the state of the container with our labels."""
+        """Return the state of the node's container."""
         container = self._container(sid)
         if container is None:
             return NodeRun(DOWN)
@@ -160,7 +160,7 @@ class DockerRuntime(RemoteFiles):
         return [] if packed is None else logs_in(packed)
 
     def last_words(self, sid: int) -> str:
-        """Return the last line of its output that is not an event."""
+        """Return the container's last output line that is not a JSON event."""
         container = self._container(sid)
         if container is None:
             return ""
@@ -217,7 +217,7 @@ class DockerRuntime(RemoteFiles):
         )
 
     def _connect(self) -> None:
-        """Make the lab's network, unless it is there; its label describes the lab."""
+        """Create the lab's network if it is missing, labelled with the topology."""
         similar: Any = call(lambda: self.client.networks.list(names=[self.prefix]))
         named = [network for network in similar if network.name == self.prefix]
         for network in named:
@@ -291,7 +291,7 @@ class DockerRuntime(RemoteFiles):
     def _replace(self, sid: int) -> bytes:
         """Remove the node's container; return /conf if a reconfig may have changed it.
 
-        What it wrote is kept, and its volume.
+        The container's output and its volume are kept.
         """
         old = self._named(sid)
         if old is None:
@@ -310,12 +310,12 @@ class DockerRuntime(RemoteFiles):
         return files
 
     def _container(self, sid: int) -> Container | None:
-        """The container that has our name and our labels, freshly inspected."""
+        """Return the node's container, freshly inspected, if it has our labels."""
         container = self._named(sid)
         return container if container and self._is_ours(container, sid) else None
 
     def _named(self, sid: int) -> Container | None:
-        """The container that has the node's name, whoever made it."""
+        """Return the container with the node's name, even if it is not ours."""
         return find(lambda: self.client.containers.get(f"{self.prefix}-{sid}"))
 
     def _is_ours(self, container: Container, sid: int) -> bool:
@@ -339,7 +339,7 @@ def follow(
 
 
 def _end_of_log(container: Container) -> float | None:
-    """Return the position after a container's last line: the engine's stamp on it."""
+    """Return the timestamp of a container's last log line, to resume after it."""
     last = find(lambda: container.logs(tail=1, timestamps=True))
     if not last:
         return None
@@ -359,7 +359,7 @@ def _name_taken_error(
 
 
 def _packed(files: Mapping[str, bytes]) -> bytes:
-    """Return a tar with these files, which belong to the image's user."""
+    """Return a tar archive of these files, owned by the image's user."""
     buffer = io.BytesIO()
     with tarfile.open(fileobj=buffer, mode="w") as tar:
         for name, content in files.items():

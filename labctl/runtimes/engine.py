@@ -46,7 +46,7 @@ _FULL_ID = re.compile(r"\b([0-9a-f]{12})[0-9a-f]{52}\b")
 
 
 def connect(url: str = "") -> DockerClient:
-    """Return a client of this engine, else of the one that `endpoint` finds.
+    """Return a Docker client for this URL, or for the default endpoint.
 
     A LabError if it does not answer.
     """
@@ -63,7 +63,7 @@ def connect(url: str = "") -> DockerClient:
 
 
 def address() -> str:
-    """Return the address of published ports: this machine, or the engine's host."""
+    """Return the host on which published container ports are reachable."""
     place = urlsplit(endpoint())
     if place.scheme in ("unix", "npipe") or place.hostname in (None, "localhost"):
         return LOOPBACK
@@ -71,9 +71,9 @@ def address() -> str:
 
 
 def endpoint() -> str:
-    """Return the engine's URL; the SDK would take an unknown context for the local one.
+    """Return the Docker engine's URL, rejecting an unknown Docker context.
 
-    A lab keeps it: another terminal may name another engine, or none.
+    A lab stores the URL, since another terminal may use a different engine.
     """
     named = os.environ.get("DOCKER_HOST")
     if url := named or ContextAPI.kwargs_from_context().get("base_url", ""):
@@ -134,7 +134,7 @@ def run_once(client: DockerClient, image: str, **options: Any) -> bytes:
 
 
 def _refusal(error: Exception) -> LabError:
-    """Report the engine's message; a conflict means that a name is taken."""
+    """Convert a Docker API error to a LabError; a conflict means a name is taken."""
     if not isinstance(error, docker.errors.APIError):
         return _no_engine(error)
     explanation = " ".join(str(error.explanation or error).split())
@@ -200,7 +200,7 @@ def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
 
 
 def _cause(output: str, error: str) -> str:
-    """Return a failing step's own output, or else the engine's message."""
+    """Return a failed build step's output, or else Docker's error message."""
     return output if output.startswith("quorumlab: ") else error
 
 

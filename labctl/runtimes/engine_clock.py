@@ -27,14 +27,14 @@ _STAMP = re.compile(r'(?<="at_ms":)[0-9.]+')
 
 
 class Reading(NamedTuple):
-    """The time that an engine reported."""
+    """A clock reading from a Docker engine or Kubernetes cluster."""
 
     at_ms: float
     resolution_ms: float = 0.0  # the true time may be up to this much later
 
 
 class Offset(NamedTuple):
-    """From this engine time on, the engine's clock is this far ahead of ours."""
+    """The Docker engine's clock offset from ours, valid from a given engine time."""
 
     since_ms: float
     ahead_ms: float
@@ -50,7 +50,7 @@ class EngineClock:
         self.valid_until = -math.inf
 
     def to_local(self, lines: Iterable[str]) -> list[str]:
-        """Return these event lines with their stamps in this machine's time."""
+        """Convert the timestamps in these event lines to the local clock."""
         self.synchronize()
         if not self.offsets:
             return list(lines)
@@ -62,7 +62,7 @@ class EngineClock:
         return [_STAMP.sub(convert, line, count=1) for line in lines]
 
     def synchronize(self) -> None:
-        """Measure the offset unless that was just done, and store it if it changed."""
+        """Measure the clock offset unless just measured, and store it if it changed."""
         if time.monotonic() < self.valid_until:
             return
         self.valid_until = time.monotonic() + _VALID_S
@@ -82,7 +82,7 @@ class EngineClock:
         return reading.at_ms, reading.at_ms - received_ms, latest_ms - sent_ms
 
     def _refine(self, low_ms: float, high_ms: float) -> float:
-        """Narrow the bounds and return the lower one.
+        """Narrow the bounds of the clock offset, and return the lower bound.
 
         With it a node's events appear slightly late, never before their cause.
         """
@@ -110,7 +110,7 @@ class EngineClock:
 
 
 def local_ms(engine_ms: float, offsets: Sequence[Offset]) -> float:
-    """Return this machine's time for a time of the engine.
+    """Convert a Docker engine timestamp to the local clock.
 
     An offset may have changed before it was measured.  So an event is never placed
     after the first measurement that followed it.

@@ -1,4 +1,4 @@
-"""Nodes forked from a process that has imported them: each starts in milliseconds.
+"""A fork server that preloads the node's modules, so nodes start in milliseconds.
 
     an API host ── a request on each line ──▶  fork server  ── fork ──▶  nodes
                 ◀── its answer ─────────────
@@ -30,7 +30,7 @@ class ForkServer:
     """Starts the fork server and sends requests to it."""
 
     def __init__(self) -> None:
-        """Start the server; it imports the node while we go on."""
+        """Start the fork server, which imports the node in the background."""
         command = python("-m", FORK_SERVER)
         self.process = spawn(command, stdin=PIPE, stdout=PIPE, stderr=None, cwd="/")
         self.lock = threading.Lock()  # one request at a time is on the pipe
@@ -55,7 +55,7 @@ class ForkServer:
 
 @contextlib.contextmanager
 def fork_nodes() -> Iterator[None]:
-    """Fork the nodes of every lab that this process starts; all end with the block."""
+    """Start nodes through a fork server inside this block; kill them on exit."""
     server = ForkServer()
     ProcessRuntime.launcher = server.launch
     try:
@@ -67,7 +67,7 @@ def fork_nodes() -> Iterator[None]:
 
 @dataclass
 class ForkedNode:
-    """A node that the server started; it can be polled like a `Popen`."""
+    """A node started by the fork server; it can be polled like a `Popen`."""
 
     server: ForkServer
     pid: int
@@ -78,7 +78,7 @@ class ForkedNode:
 
 
 def serve() -> dict[str, Any] | None:
-    """Answer requests; return None at EOF, or in a forked child its request."""
+    """Serve fork requests; return the request in a child, or None at EOF."""
     exit_codes: dict[int, int | None] = {}  # by pid
     for line in sys.stdin:
         request: dict[str, Any] = json.loads(line)
@@ -97,7 +97,7 @@ def serve() -> dict[str, Any] | None:
 
 
 def become(folder: Path, environment: Mapping[str, str]) -> None:
-    """Take on a node's environment, working directory and streams."""
+    """Set up a forked child with a node's environment, directory and streams."""
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(folder)

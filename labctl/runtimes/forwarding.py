@@ -48,28 +48,28 @@ def ensure(folder: Path) -> None:
 
 
 def end(folder: Path) -> None:
-    """Release the ports."""
+    """Stop the port forwarder, releasing the lab's local ports."""
     if pid := _pid(folder):
         table.terminate(pid)
         wait_until(lambda: not _pid(folder), _END_S, _POLL_S)
 
 
 def _pid(folder: Path) -> int:
-    """Return the process that holds the lab's ports; 0: none does."""
+    """Return the pid of the lab's running port forwarder; 0 if there is none."""
     command = table.find(pid) if (pid := _written(folder)) else None
     ours = command and command.endswith(f"{__name__} {folder}")
     return pid if ours else 0
 
 
 def _written(folder: Path) -> int:
-    """Return which process the folder names; 0: none, or there is no folder."""
+    """Return the forwarder pid recorded in the lab's folder; 0 if there is none."""
     with suppress(OSError, ValueError):
         return int((folder / _FILE).read_text(encoding="ascii"))
     return 0
 
 
 def main(folder: Path) -> None:
-    """Hold the ports for as long as the lab's folder names us."""
+    """Forward the lab's ports while its folder records this process's pid."""
     topology = load(folder)
     if topology is None:
         return
@@ -93,7 +93,7 @@ def main(folder: Path) -> None:
 
 
 def _listen(port: int) -> socket.socket:
-    """Bind a port; a lost lab's forwarder may need a moment to release it."""
+    """Bind a port, retrying while a removed lab's forwarder still holds it."""
     until = time.monotonic() + 2 * _LOOK_S
     while True:
         try:
@@ -105,7 +105,7 @@ def _listen(port: int) -> socket.socket:
 
 
 def _relay(cluster: Cluster, client: socket.socket, pod: str, port: int) -> None:
-    """Carry bytes both ways until one side ends."""
+    """Relay bytes between a client and a pod's port until either side closes."""
     with (
         client,
         suppress(LabError, OSError),

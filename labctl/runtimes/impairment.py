@@ -33,7 +33,7 @@ Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
 
 
 def script(impairments: Impairments, address: Callable[[int], str]) -> str:
-    """Return the commands that put a namespace into the wanted state from any other.
+    """Return the iptables and tc commands that set exactly these network faults.
 
     `address` returns a peer's address, or "" if it currently has none.
     """
@@ -73,7 +73,7 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
 
 
 def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) -> None:
-    """Run the commands in the node's network namespace, by the engine's own tools."""
+    """Run commands in the node's network namespace, with the Docker host's tools."""
 
     def run() -> None:
         try:
@@ -111,7 +111,7 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
 
 
 def _impossible(error: docker.errors.ContainerError) -> LabError:
-    """Say what the engine's machine lacks."""
+    """Return the error that names the tool or feature the Docker host lacks."""
     stderr = error.stderr or ""
     line = (stderr.strip().splitlines() or [str(error)])[-1]
     kernel = "qdisc" in stderr and ("unknown" in stderr or "not found" in stderr)

@@ -59,7 +59,7 @@ class KubernetesRuntime(RemoteFiles):
             forwarding.ensure(folder)
 
     def create(self) -> Iterator[Text]:
-        """Make the files, names, rules and disks that the pods will need."""
+        """Create the ConfigMap, Services, network policy and volumes for the pods."""
         place = {"place": self.cluster.place, "namespace": self.cluster.namespace}
         yield Text("cluster.at", place)
         held = self.cluster.get(cluster.CONFIGS, self.prefix)
@@ -97,30 +97,30 @@ class KubernetesRuntime(RemoteFiles):
         self._await(pod["metadata"]["name"])
 
     def terminate(self, sid: int) -> None:
-        """SIGTERM; a paused node is resumed so that it gets the signal."""
+        """Send SIGTERM; a paused node is resumed so that it gets the signal."""
         self._signal(sid, "TERM")
         self.resume(sid)
 
     def kill(self, sid: int) -> None:
-        """SIGKILL; a pod that is still pending is deleted."""
+        """Send SIGKILL; a pod that is still pending is deleted."""
         pod = self._pod(sid)
         if pod is not None and _ended(pod) is None and "running" not in _state(pod):
             self._remove_pod(f"{self.prefix}-{sid}")
         self._signal(sid, "KILL")
 
     def pause(self, sid: int) -> None:
-        """SIGSTOP."""
+        """Pause the node with SIGSTOP."""
         self._signal(sid, "STOP")
         self._mark_paused(sid, "yes")
 
     def resume(self, sid: int) -> None:
-        """SIGCONT."""
+        """Resume the node with SIGCONT."""
         if self.run(sid).condition == PAUSED:
             self._mark_paused(sid, None)
             self._signal(sid, "CONT")
 
     def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
-        """Refuse: a pod may not change its network, nor we its host's."""
+        """Raise LabError: network and resource faults are unsupported on pods."""
         if impairments:
             raise LabError.of("cluster.no-real", USAGE)
 
@@ -141,25 +141,25 @@ class KubernetesRuntime(RemoteFiles):
         return NodeRun(PAUSED if _PAUSED in marks_on(pod) else UP, boot)
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
-        """Follow the log first: fetching a pod's whole output can take seconds."""
+        """Return the log's last lines and a tail, which is started first."""
         _, tail = super().log(sid, last=0)
         return self._lines(sid, events=False)[-last:] if last else [], tail
 
     def txn_logs(self, sid: int) -> list[bytes]:
-        """Fetch the log files from the node's disk, skipping their holes."""
+        """Fetch the node's transaction logs, skipping their sparse regions."""
         pack = "cd /data/version-2 && ls | grep ^log | tar -cSf - -T -"
         with self._disk(sid) as pod:
             return logs_in(self.cluster.run(pod, ["sh", "-c", pack]))
 
     def last_words(self, sid: int) -> str:
-        """Return the last non-event line, or else why the cluster stopped it."""
+        """Return the pod's last log line, or else why Kubernetes stopped it."""
         lines = [line.strip() for line in self._lines(sid, events=False) if line]
         ended = _ended(self._pod(sid) or {}) or {}
         why = ended.get("message") or ended.get("reason") or ""
         return lines[-1] if lines else str(why)
 
     def remove(self) -> list[str]:
-        """Delete everything of this lab from the cluster, disks too."""
+        """Delete all of this lab's Kubernetes objects, including its volumes."""
         belongings = objects.resources(self.cluster, self.topology.lab)
         ours = [
             one for one in belongings if one.ours and one.folder == str(self.folder)
@@ -195,7 +195,7 @@ class KubernetesRuntime(RemoteFiles):
         return pod
 
     def _await(self, name: str) -> None:
-        """Wait until the pod's container runs; say what keeps it from running."""
+        """Wait until the pod's container runs; LabError gives the reason if not."""
         until = time.monotonic() + _START_S
         while (pod := self.cluster.get(cluster.PODS, name)) is not None:
             state = _state(pod)
@@ -212,7 +212,7 @@ class KubernetesRuntime(RemoteFiles):
             time.sleep(_POLL_S)
 
     def _remove_pod(self, name: str) -> None:
-        """Delete it, and wait until its name is free."""
+        """Delete a pod, and wait until its name can be reused."""
         self.cluster.delete(cluster.PODS, name)
         wait_until(lambda: not self.cluster.get(cluster.PODS, name), _START_S)
 
@@ -245,7 +245,7 @@ class KubernetesRuntime(RemoteFiles):
             self._remove_pod(name)
 
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
-        """A pod has only one stream, in which the events are the lines of JSON."""
+        """Return a pod's event lines (JSON) or log lines, from its single stream."""
         lines = lines_of(b"".join(self.cluster.log(f"{self.prefix}-{sid}")))
         return [line for line in lines if line.startswith("{") == events]
 

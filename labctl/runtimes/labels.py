@@ -46,7 +46,7 @@ def resources(client: DockerClient, ours: Any) -> list[Resource]:
 
 
 def _of_the_swarm(client: DockerClient, ours: Any) -> Iterator[Resource]:
-    """Yield services before what they use; nothing if the engine manages no swarm."""
+    """Yield swarm services, then their resources; nothing if there is no swarm."""
     if not call(client.info)["Swarm"].get("ControlAvailable"):
         return
     for service in call(lambda: client.services.list(filters=ours)):
@@ -60,7 +60,7 @@ def _of_the_swarm(client: DockerClient, ours: Any) -> Iterator[Resource]:
 
 
 def description(client: DockerClient, labels: dict[str, str]) -> tuple[str, str]:
-    """Return a lab's topology and its token, "" for what the engine does not have.
+    """Read a lab's topology and token from Docker; "" for any that is missing.
 
     The membership may have changed, so the newest resource wins.
     """
@@ -77,7 +77,7 @@ def description(client: DockerClient, labels: dict[str, str]) -> tuple[str, str]
 
 
 def old_images(client: DockerClient) -> Iterator[Resource]:
-    """Yield the images that we built before the present one and no container uses."""
+    """Yield our outdated images that no container uses."""
     containers = call(lambda: client.containers.list(all=True, sparse=True))
     used = {str(container.attrs["ImageID"]) for container in containers}
     for image in call(lambda: client.images.list(filters={"label": SOURCE})):

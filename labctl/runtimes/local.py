@@ -1,4 +1,4 @@
-"""The files of nodes that live in the lab's folder: processes, real or simulated."""
+"""File handling for nodes whose files are in the lab's folder."""
 
 import shutil
 from collections.abc import Sequence
@@ -35,7 +35,7 @@ class LocalFiles:
         adopt.check(folder / "zoo.cfg")
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
-        """Delete from version-2 of dataDir and dataLogDir, as the node reads them."""
+        """Delete matching files from version-2 in the node's dataDir and dataLogDir."""
         paths = {
             path
             for folder in self._data_folders(sid)

@@ -1,7 +1,7 @@
 """A lab's Kubernetes objects: a StatefulSet and its supporting resources.
 
 `labctl render kubernetes` writes them out; `labctl up --runtime kubernetes` creates
-them, including each pod and claim, as the StatefulSet's controller would. Pods are
+them, including each pod and PVC, as the StatefulSet's controller would. Pods are
 numbered like the servers, so pod `quorumlab-default-2` is n2.
 """
 
@@ -24,7 +24,7 @@ _OURS = {"app.kubernetes.io/name": "quorumlab"}
 
 
 def name_of(topology: Topology) -> str:
-    """Return the name shared by the lab's objects, as with containers."""
+    """Return the base name shared by the lab's Kubernetes objects."""
     return f"quorumlab-{topology.lab}"
 
 
@@ -34,13 +34,13 @@ def labels(lab: str = "") -> dict[str, str]:
 
 
 def config_map(topology: Topology, configs: Mapping[int, str]) -> Object:
-    """Return each server's zoo.cfg, by its id."""
+    """Return the ConfigMap that holds each server's zoo.cfg."""
     data = {f"{sid}.cfg": text for sid, text in configs.items()}
     return {**_head(topology, "v1", "ConfigMap"), "data": data}
 
 
 def peers(topology: Topology) -> Object:
-    """Return the Service that gives every pod a name, whether it serves or not."""
+    """Return the headless Service that gives every pod, ready or not, a DNS name."""
     ports = {"quorum": _QUORUM, "election": _ELECTION}
     service = _service(topology, "-peers", ports)
     service["spec"] |= {"clusterIP": "None", "publishNotReadyAddresses": True}
@@ -48,12 +48,12 @@ def peers(topology: Topology) -> Object:
 
 
 def clients(topology: Topology) -> Object:
-    """Return the Service for clients: whichever pods serve."""
+    """Return the client Service, which routes to the ready pods."""
     return _service(topology, "", {"client": CONTAINER_CLIENT})
 
 
 def disruption_budget(topology: Topology) -> Object:
-    """Return how many pods may be moved at once: one, so a majority stays."""
+    """Return the PodDisruptionBudget: one pod at a time, to keep a quorum."""
     spec = {"maxUnavailable": 1, "selector": {"matchLabels": labels(topology.lab)}}
     return {**_head(topology, "policy/v1", "PodDisruptionBudget"), "spec": spec}
 
@@ -74,7 +74,7 @@ def network_policy(topology: Topology) -> Object:
 
 
 def stateful_set(topology: Topology) -> Object:
-    """Return the servers: one pod and one volume each."""
+    """Return the StatefulSet manifest: one pod and one volume per server."""
     claim = {
         "metadata": {"name": "data", "labels": labels(topology.lab)},
         "spec": {
@@ -96,7 +96,7 @@ def stateful_set(topology: Topology) -> Object:
 
 
 def claim_of(topology: Topology, sid: int) -> Object:
-    """Return one server's claim for a volume, as the StatefulSet would make it."""
+    """Return a server's PersistentVolumeClaim, as the StatefulSet would create it."""
     (claim,) = stateful_set(topology)["spec"]["volumeClaimTemplates"]
     claim["metadata"]["name"] += f"-{name_of(topology)}-{sid}"
     return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", **claim}
@@ -116,7 +116,7 @@ def pod_of(topology: Topology, sid: int) -> Object:
 
 
 def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
-    """Return one server's zoo.cfg: its settings, and what a cluster decides.
+    """Return one server's zoo.cfg: its settings, plus the Kubernetes addresses.
 
     It calls itself by its bare name, which a pod knows before the cluster's DNS does.
     """

@@ -1,4 +1,4 @@
-"""Finds and removes the objects that labs have in clusters, by their marks.
+"""Finds and removes labs' Kubernetes objects by their ownership labels.
 
 A cluster is asked only if a lab of this home has something there: LABCTL_HOME/clusters
 names the contexts.
@@ -28,7 +28,7 @@ def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
 
 
 def remove(cluster: Cluster, item: Resource) -> None:
-    """Delete an object; forget the cluster once our last one is gone."""
+    """Delete a Kubernetes object; unregister the cluster if it was our last."""
     cluster.delete(*item.name.split("/"))
     if not any(other.ours for other in resources(cluster)):
         _write(places() - {cluster.place})
@@ -37,7 +37,7 @@ def remove(cluster: Cluster, item: Resource) -> None:
 def description(
     cluster: Cluster, lab: str, marks: Mapping[str, str]
 ) -> tuple[str, str]:
-    """Return a lab's topology and its token, "" for what the cluster does not have."""
+    """Read a lab's topology and token from Kubernetes; "" for any that is missing."""
     configs, pods = (
         [entry for entry in item if marks.items() <= marks_on(entry).items()]
         for item in (cluster.with_labels(kind, labels(lab)) for kind in (CONFIGS, PODS))
@@ -49,17 +49,17 @@ def description(
 
 
 def marks_on(item: Object) -> dict[str, str]:
-    """Return the ownership marks on a Kubernetes object."""
+    """Return the ownership labels and annotations of a Kubernetes object."""
     return item["metadata"].get("annotations") or {}
 
 
 def remember(cluster: Cluster) -> None:
-    """Record that a lab of this home has objects in this cluster."""
+    """Record in LABCTL_HOME that this Kubernetes cluster holds lab objects."""
     _write(places() | {cluster.place})
 
 
 def places() -> set[str]:
-    """Return the contexts of clusters where labs of this home have something."""
+    """Return the kubeconfig contexts in which our labs have objects."""
     return set(_file().read_text("utf-8").splitlines()) if _file().exists() else set()
 
 

@@ -1,4 +1,4 @@
-"""The ownership marks that a lab puts on its external resources.
+"""The ownership labels that a lab puts on its containers and other resources.
 
 `quorumlab.folder` names the owner and the state folder of the lab, so whoever finds
 a container or a pod can tell whether its lab still exists.  The owner is the name that
@@ -22,25 +22,25 @@ OWNER_FILE = "owner"
 
 
 def marks_of(lab: str, folder: Path) -> dict[str, str]:
-    """Return the marks that all of this lab's resources carry."""
+    """Return the ownership labels that all of this lab's resources carry."""
     return {LAB: lab, FOLDER: f"{stored_owner(folder) or _machine()}:{folder}"}
 
 
 def resource_from_marks(kind: str, name: str, marks: Mapping[str, str]) -> Resource:
-    """Build a resource from its marks; another machine's may not be removed."""
+    """Build a `Resource` from its labels; another host's is not removable."""
     owner, folder = split_mark(marks)
     ours = bool(owner) and owner in (_machine(), stored_owner(Path(folder)))
     return Resource(kind, name, marks.get(LAB, ""), folder, ours=ours)
 
 
 def split_mark(marks: Mapping[str, str]) -> tuple[str, str]:
-    """Return the owner and the state folder that these marks name."""
+    """Return the owning host and the state folder from ownership labels."""
     owner, _, folder = marks.get(FOLDER, "").partition(":")
     return owner, folder
 
 
 def stored_owner(folder: Path) -> str:
-    """Return the owner that a lab's folder stores, or "" if it stores none."""
+    """Return the owning host name stored in a lab's folder, or ""."""
     try:
         return (folder / OWNER_FILE).read_text(encoding="utf-8").strip()
     except (OSError, ValueError):
@@ -48,11 +48,11 @@ def stored_owner(folder: Path) -> str:
 
 
 def store_owner(folder: Path, marks: Mapping[str, str]) -> None:
-    """Store the owner of these marks in the lab's folder."""
+    """Store the owning host name from these labels in the lab's folder."""
     owner, _ = split_mark(marks)
     write_atomically(folder / OWNER_FILE, owner.encode())
 
 
 def _machine() -> str:
-    """Return this machine's name; its domain changes with the network it is in."""
+    """Return the host name without its domain, which varies by network."""
     return platform.node().partition(".")[0]

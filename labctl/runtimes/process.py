@@ -1,4 +1,4 @@
-"""Nodes as processes of this machine: no engine, no root, the same node.
+"""Runs nodes as local processes, without Docker or root.
 
 Each node leads its own session, so a Ctrl-C at the terminal does not reach it
 and it outlives the command that started it.  `run.json` beside its files holds
@@ -29,7 +29,7 @@ FORK_SERVER = "labctl.runtimes.fork_server"
 
 
 class Child(Protocol):
-    """A process that we started, as `subprocess.Popen` describes it."""
+    """The part of the `subprocess.Popen` interface that the runtime uses."""
 
     pid: int
 
@@ -46,7 +46,7 @@ def launch(
     environment: Mapping[str, str],
     command: Sequence[str] = tuple(python("-m", "node")),
 ) -> subprocess.Popen[bytes]:
-    """Start the command on the folder's zoo.cfg, in a session of its own."""
+    """Launch a server on the folder's zoo.cfg, in a new process session."""
     with (
         (folder / "node.log").open("ab") as log,
         (folder / "stderr.log").open("wb") as errors,
@@ -56,7 +56,7 @@ def launch(
 
 
 class ProcessRuntime(LocalFiles):
-    """One lab's nodes as child processes that outlive us."""
+    """Runs a lab's nodes as detached local processes that outlive labctl."""
 
     name = "process"
 
@@ -67,14 +67,14 @@ class ProcessRuntime(LocalFiles):
         self.children: dict[int, Child] = {}
 
     def create(self) -> Iterator[Text]:
-        """Write the files of each node; a dynamic one keeps its own list of members."""
+        """Write each node's config files, preserving dynamic membership files."""
         for sid in self.topology.sids:
             if not (self.topology.dynamic and (self._folder(sid) / "zoo.cfg").exists()):
                 self.configure(sid)
         yield from ()
 
     def start(self, sid: int) -> None:
-        """Start one node in its own session."""
+        """Start one node as a detached process."""
         folder = self._folder(sid)
         boot = os.urandom(4).hex()
         variables = our_environment() | lab_environment(self.folder, sid) | {BOOT: boot}
@@ -114,7 +114,7 @@ class ProcessRuntime(LocalFiles):
         self._act(sid, table.resume)
 
     def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
-        """Refuse: a process shares its network and memory with all others."""
+        """Raise LabError: a plain process has no network or limits of its own."""
         if impairments:
             only = all(entry["action"] == "limit" for entry in impairments)
             hint = "real.process.limit" if only else "real.process.hint"
@@ -131,7 +131,7 @@ class ProcessRuntime(LocalFiles):
         return NodeRun(PAUSED if table.is_paused(pid) else UP, boot, pid)
 
     def _recorded(self, sid: int) -> tuple[int, str]:
-        """Return the pid and nonce of its last boot; a corrupt record has neither."""
+        """Return the pid and nonce saved at the node's last start, if readable."""
         pid = 0
         boot = ""
         try:
@@ -152,7 +152,7 @@ class ProcessRuntime(LocalFiles):
     def _pid_of(self, sid: int, boot: str) -> int:
         """Find a process by its nonce, if labctl was killed before saving the pid.
 
-        Where nonces are not shown, or the record is corrupt, its zoo.cfg will do.
+        If the nonce is not visible, or the record is corrupt, match by zoo.cfg.
         """
         config = str(self._folder(sid) / "zoo.cfg")
         for process in nodes():

@@ -1,4 +1,4 @@
-"""The runtimes by name, and how they differ before a lab is open."""
+"""The available runtimes by name, and their static properties."""
 
 from pathlib import Path
 from typing import NamedTuple
@@ -9,7 +9,7 @@ from labctl.runtimes.base import Runtime
 
 
 class Traits(NamedTuple):
-    """What callers need to know of a runtime; the defaults describe containers."""
+    """A runtime's static properties; the defaults describe containers."""
 
     local: bool = False  # it needs no engine, and a lab is known by its folder alone
     has_ports: bool = True  # other programs can connect, or can take a node's port
@@ -23,7 +23,7 @@ _TRAITS = {
 
 
 def traits(runtime: str | None) -> Traits:
-    """Return the traits of a runtime; one that is not chosen yet may be containers."""
+    """Return a runtime's properties; those of containers if none is chosen yet."""
     return _TRAITS.get(runtime or "", Traits())
 
 

@@ -54,7 +54,7 @@ class OutputTail:
         return [line.decode("utf-8", "replace") for line in whole]
 
     def close(self) -> None:
-        """Stop following; the threads end with their runs or with us."""
+        """Stop following; the reader threads exit when their streams end."""
         self.closed = True
 
     def _follow(self) -> None:
@@ -97,7 +97,7 @@ class RemoteFiles(ABC):
         self.labels = {**self.extra_labels, **marks_of(topology.lab, folder)}
 
     def _recover_owner(self) -> None:
-        """Store the owner of a lab whose folder lacks it, whatever our name is today.
+        """Restore a lab folder's missing owner name from its containers' labels.
 
         Another machine may use the same path, but its nodes have another token.
         """
@@ -116,7 +116,7 @@ class RemoteFiles(ABC):
         return OutputTail(lambda: self._stream(sid, events=True))
 
     def to_local_time(self, events: list[str]) -> list[str]:
-        """Return these event lines with their stamps in this machine's time."""
+        """Convert the timestamps in these event lines to the local clock."""
         return self.clock.to_local(events)
 
     def history(self, sid: int) -> list[str]:
@@ -136,7 +136,7 @@ class RemoteFiles(ABC):
             self._archive(sid, to)
 
     def _archive(self, sid: int, to: Path) -> None:
-        """Append a container's output to the node's files below this folder."""
+        """Append a container's output to the node's saved log and event files."""
         folder = to / f"n{sid}"
         folder.mkdir(parents=True, exist_ok=True)
         for name, events in (("node.log", False), ("events.jsonl", True)):
@@ -145,7 +145,7 @@ class RemoteFiles(ABC):
 
     @abstractmethod
     def _existing_marks(self) -> tuple[Mapping[str, str], str]:
-        """Return the marks and the token of whichever lab has our name there."""
+        """Return the labels and token of an existing remote lab with our name."""
 
     @abstractmethod
     def _read_clock(self) -> Reading:
@@ -157,7 +157,7 @@ class RemoteFiles(ABC):
 
     @abstractmethod
     def _stream(self, sid: int, *, events: bool) -> Output | None:
-        """Return the same as a stream; None until the container has started."""
+        """Return the container's events or log as a stream; None before it starts."""
 
 
 def lines_of(output: bytes) -> list[str]:

@@ -1,4 +1,4 @@
-"""Runs on a host of a swarm: remove the containers and volumes that have some labels.
+"""A script for swarm hosts that removes containers and volumes with given labels.
 
 Arguments: the engine's socket, and the labels as JSON.  It prints a line per volume.
 It is sent as text and run by whatever Python the image has: standard library only.
@@ -15,7 +15,7 @@ assert sys.platform != "win32"  # it runs in our image
 
 
 class Engine(http.client.HTTPConnection):
-    """The engine of this host, by its socket."""
+    """A minimal HTTP client for the local Docker engine's Unix socket."""
 
     def __init__(self, path: str) -> None:
         """Connect to this socket."""
@@ -28,13 +28,13 @@ class Engine(http.client.HTTPConnection):
         self.sock.connect(self.path)
 
     def ask(self, method: str, path: str) -> Any:
-        """Return what the engine answers, None for nothing."""
+        """Send a Docker API request; return its parsed response, or None if empty."""
         self.request(method, path)
         return json.loads(self.getresponse().read() or "null")
 
 
 def remove(engine: Engine, labels: dict[str, str]) -> list[str]:
-    """Remove what has all labels; return the names of the volumes."""
+    """Remove containers and volumes with these labels; return the volume names."""
     ours = json.dumps({"label": [f"{k}={v}" for k, v in labels.items()]})
     filters = "filters=" + urllib.parse.quote(ours)
     for container in engine.ask("GET", f"/containers/json?all=1&{filters}"):

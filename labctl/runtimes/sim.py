@@ -1,7 +1,7 @@
-"""Nodes in virtual time: no port, no process, no root, and the same node.
+"""Runs the real node code in virtual time, without ports or processes.
 
-They use the same files as real processes. While a command runs, its clock holds their
-machine; between commands they stay as the last one left them.
+They use the same files as real processes. While a command runs, its clock drives
+the simulation; between commands, the nodes are frozen.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -39,7 +39,7 @@ class SimRuntime(LocalFiles):
         return virtual_clock
 
     def create(self) -> Iterator[Text]:
-        """Write the files once; the script keeps a copy, as the source may change."""
+        """Write the config files, and store a copy in the simulation's script."""
         from node.config import load_config
         from simulator.lab.server import unsupported_settings
 
@@ -78,7 +78,7 @@ class SimRuntime(LocalFiles):
             server.resume()
 
     def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
-        """Refuse: there is no container."""
+        """Raise LabError: a simulated node has no container to impair."""
         if impairments:
             raise LabError.of("sim.no-container", USAGE, hint="real.process.limit")
 
@@ -118,7 +118,7 @@ class SimRuntime(LocalFiles):
 
 
 def cached_status_of(world: "VirtualMachine", folder: Path) -> CachedStatus:
-    """Return the servers' current state, and what they would answer."""
+    """Capture the servers' state and admin responses, for read-only commands."""
     runs = {str(sid): list(_run(server)) for sid, server in world.servers.items()}
     answers = {}
     for sid, server in world.servers.items():
@@ -131,7 +131,7 @@ def cached_status_of(world: "VirtualMachine", folder: Path) -> CachedStatus:
 
 
 def texts(folder: Path, *patterns: str) -> dict[str, str]:
-    """Return these files of a lab, by their paths in it."""
+    """Return the text of the given lab files, keyed by relative path."""
     return {
         path.relative_to(folder).as_posix(): path.read_text("utf-8", "replace")
         for pattern in patterns

@@ -1,4 +1,4 @@
-"""A simulated lab between two commands: its seed, and what was done to it.
+"""The stored form of a simulated lab: its seed and the commands run on it.
 
 labs/NAME/sim/script.json   seed, planted bug and commands: all else follows from these
 labs/NAME/sim/still.json    the servers' cached status, for read-only commands
@@ -21,7 +21,7 @@ FORMAT = 1
 
 
 class ScriptEntry(NamedTuple):
-    """One command that changed the lab, with everything that it read."""
+    """One command that changed the lab, with all the input that it read."""
 
     args: tuple[str, ...]
     stdin: str = ""  # what was typed into `sh`
@@ -41,12 +41,12 @@ class Script(NamedTuple):
     rules: str = ""  # of `up --rules`: see `labctl.simulation.student_rules`
 
     def begins_with(self, prefix: "Script") -> bool:
-        """Return whether this is the other script, or a continuation of it."""
+        """Return whether this script equals or extends `prefix`."""
         return self._replace(commands=self.commands[: len(prefix.commands)]) == prefix
 
 
 class CachedStatus(NamedTuple):
-    """How the last command left a lab; sids are strings, as JSON has them."""
+    """A simulated lab's status after its last command, keyed by string server id."""
 
     now_ms: float = 0.0
     runs: Mapping[str, list[Any]] = {}  # a NodeRun
@@ -61,7 +61,7 @@ class CachedClock(Clock):
         self.folder = folder
 
     def now_ms(self) -> float:
-        """Return when the last command was over."""
+        """Return the virtual time at which the last command ended."""
         return read_cached_status(self.folder).now_ms
 
 
@@ -100,7 +100,7 @@ def write_script(folder: Path, script: Script) -> None:
 
 
 def read_cached_status(folder: Path) -> CachedStatus:
-    """Return how the lab was left; without a cached status nothing runs."""
+    """Read the lab's cached status; if there is none, no node is running."""
     try:
         return CachedStatus(**json.loads((folder / CACHED_STATUS).read_bytes()))
     except (OSError, ValueError, TypeError):

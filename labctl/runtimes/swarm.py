@@ -52,7 +52,7 @@ _NO_VOLUMES = [Mount(path, None, type="tmpfs") for path in ("/data", "/datalog")
 
 
 def hosts_of(client: DockerClient) -> dict[str, str]:
-    """Return the available hosts: address of their published ports -> id.
+    """Return the swarm's available hosts, as a mapping from address to host id.
 
     A LabError if the engine manages no swarm.
     """
@@ -83,7 +83,7 @@ class SwarmRuntime(DockerRuntime):
     driver = "overlay"
 
     def create(self) -> Iterator[Text]:
-        """Build the image on first use, make the network, write the files."""
+        """Build the image on first use, create the network, and write the configs."""
         hosts_of(self.client)  # or say that there is no swarm
         self.image = yield from ready(self.client)
         self._connect()
@@ -115,12 +115,12 @@ class SwarmRuntime(DockerRuntime):
         wait_until(lambda: self.run(sid).condition == UP, _TASK_S)
 
     def terminate(self, sid: int) -> None:
-        """Take its task away: SIGTERM, and the swarm starts no other."""
+        """Remove the node's swarm task, which sends SIGTERM without a restart."""
         if (service := self._service(sid)) is not None:
             call(partial(service.scale, 0))
 
     def kill(self, sid: int) -> None:
-        """SIGKILL; for a node on another host, remove its task instead."""
+        """Send SIGKILL; for a node on another host, remove its task instead."""
         if self._named(sid) is None:
             self.terminate(sid)
         super().kill(sid)
@@ -132,7 +132,7 @@ class SwarmRuntime(DockerRuntime):
         super().pause(sid)
 
     def run(self, sid: int) -> NodeRun:
-        """Return the state of the task that the node has now."""
+        """Return the state of the node's current swarm task."""
         tasks = self._tasks(sid)
         for task in tasks:
             state = task["Status"]["State"]
@@ -151,16 +151,16 @@ class SwarmRuntime(DockerRuntime):
         return NodeRun(DOWN, exit_code=codes[0] if codes else None)
 
     def last_words(self, sid: int) -> str:
-        """Return why the swarm cannot run it, else the last line of its log."""
+        """Return the swarm task's error, or else the node's last log line."""
         errors = [str(task["Status"].get("Err") or "") for task in self._tasks(sid)]
         return next(filter(None, errors + self._lines(sid, events=False)[-1:]), "")
 
     def remove(self) -> list[str]:
-        """Remove the services and what they leave, on every host of the swarm."""
+        """Remove the lab's services and their resources from every swarm host."""
         return super().remove() + self._remove_elsewhere()
 
     def _remove_elsewhere(self) -> list[str]:
-        """Remove our containers and volumes from the other hosts; name the volumes.
+        """Remove our containers and volumes on other hosts; return the volume names.
 
         A manager cannot reach them, so each host runs `removal.py` on its own engine.
         """
@@ -224,11 +224,11 @@ class SwarmRuntime(DockerRuntime):
         )
 
     def _image(self) -> str:
-        """Return the image's id; a name would make hosts ask a registry first."""
+        """Return the image's id; with a name, hosts would query a registry first."""
         return str(call(partial(self.client.images.get, IMAGE)).id)
 
     def _config(self, sid: int) -> ConfigReference:
-        """Return the swarm's copy of the node's zoo.cfg, which never changes."""
+        """Return the immutable swarm config object that holds the node's zoo.cfg."""
         text = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         name = f"{self.prefix}-{sid}-{hashlib.sha256(text).hexdigest()[:8]}"
         named = call(lambda: self.client.configs.list(filters={"name": name}))
@@ -243,7 +243,7 @@ class SwarmRuntime(DockerRuntime):
         return find(partial(self.client.services.get, name))
 
     def _tasks(self, sid: int) -> list[dict[str, Any]]:
-        """Return the tasks that the node had, the last one first.
+        """Return the node's swarm tasks, newest first.
 
         What runs on a host that is cut off counts as gone, as it does for the swarm.
         """
@@ -258,7 +258,7 @@ class SwarmRuntime(DockerRuntime):
         return {str(h["ID"]) for h in hosts if h["Status"]["State"] != "ready"}
 
     def _named(self, sid: int) -> Container | None:
-        """The container of the node's task, if our engine has it."""
+        """Return the container of the node's task, if it runs on our engine."""
         running = (t for t in self._tasks(sid) if t["Status"]["State"] == "running")
         return next((self._container_of(task) for task in running), None)
 
@@ -267,7 +267,7 @@ class SwarmRuntime(DockerRuntime):
         return find(lambda: self.client.containers.get(name)) if name else None
 
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
-        """The swarm keeps the output of only the last few tasks."""
+        """Return the service's events or log; swarm keeps only recent tasks' output."""
         service = self._service(sid)
         if service is None:
             return []
@@ -278,7 +278,7 @@ class SwarmRuntime(DockerRuntime):
         return lines_of(b"".join(chunks))
 
     def _stream(self, sid: int, *, events: bool) -> Output | None:
-        """A service has one stream, which lasts through all of its tasks."""
+        """Return the service's output stream, which spans all of its tasks."""
         service = self._service(sid)
         if service is None:
             return None
@@ -292,7 +292,7 @@ class SwarmRuntime(DockerRuntime):
 
 
 def _by_id(client: DockerClient) -> list[dict[str, Any]]:
-    """Return the swarm's hosts in an order that does not change."""
+    """Return the swarm's hosts, sorted by id."""
     hosts = [node.attrs for node in call(client.nodes.list)]
     return sorted(hosts, key=lambda host: str(host["ID"]))
 

@@ -27,7 +27,7 @@ _BLOCK_BYTES = 1 << 14
 
 
 class Checkpoint(NamedTuple):
-    """A machine and its files after the first commands of a script."""
+    """The simulation's state and files after a prefix of a lab's commands."""
 
     commands: int
     machine: VirtualMachine
@@ -41,7 +41,7 @@ class _CachedCheckpoint(NamedTuple):
 
 
 class CheckpointCache:
-    """A lab's newest checkpoints, in memory; their files share all equal blocks."""
+    """An in-memory cache of a lab's newest checkpoints, with deduplicated files."""
 
     def __init__(self) -> None:
         self._entries: list[_CachedCheckpoint] = []
@@ -66,7 +66,7 @@ class CheckpointCache:
         ]
 
     def load(self, script: Script) -> Checkpoint | None:
-        """Return the newest checkpoint of a prefix of this script."""
+        """Return the newest cached checkpoint taken at a prefix of this script."""
         if not (earlier := self._leading_to(script)):
             return None
         prefix, pickled, blocks = earlier[-1]
@@ -94,7 +94,7 @@ def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
 
 
 def load(folder: Path, script: Script) -> Checkpoint | None:
-    """Return our newest checkpoint of a prefix of this script."""
+    """Load the newest valid checkpoint taken at a prefix of this script."""
     for count in range(len(script.commands), 0, -1):
         if _path(folder, count).exists():
             data = _path(folder, count).read_bytes()
@@ -123,14 +123,14 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
 
 
 def _code() -> tuple[str, str, int]:
-    """Identify the running code; a student may have changed the server."""
+    """Return a fingerprint of the source code, which a student may have edited."""
     shipped = Path(simulator.__file__).parents[1]
     sources = (*shipped.glob("node/**/*.py"), *shipped.glob("simulator/*/*.py"))
     return VERSION, sys.version, max(path.stat().st_mtime_ns for path in sources)
 
 
 def read_files(folder: Path) -> Files:
-    """Return what commands and servers have written."""
+    """Return the contents of the files that commands and servers have written."""
     return {
         path.relative_to(folder).as_posix(): path.read_bytes()
         for pattern in _WRITTEN.split()

@@ -39,12 +39,12 @@ class ResidentLabs:
         return simulation
 
     def machine(self, folder: Path) -> VirtualMachine | None:
-        """Return the virtual machine of the lab in this folder, if it is in memory."""
+        """Return the simulated world of the lab in this folder, if it is in memory."""
         simulation = self.simulations.get(folder)
         return simulation.machine if simulation else None
 
     def timeline(self, lab: str, console: Console) -> Timeline:
-        """Return a lab's timeline, reusing what the last one has in common with it."""
+        """Return a lab's timeline, reusing the prefix shared with the cached one."""
         recording = runs.find("", lab, console, self.parser)
         self._timeline = Timeline(recording, self._timeline)
         return self._timeline

@@ -1,7 +1,8 @@
-"""Runs a command in a simulated lab: restore the machine, act on it, and save it.
+"""Runs a command in a simulated lab: restore its state, run the command, save it.
 
 Restoring replays the lab's script, from a checkpoint if there is one.
-A command that fails has happened; a command that is interrupted has not.
+A command that
+fails is recorded; an interrupted command is discarded.
 """
 
 import io
@@ -58,7 +59,7 @@ _CONFIG = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
 
 class Simulation:
-    """The machine of one lab, in step with its script and its folder."""
+    """One lab's simulated state, kept consistent with its script and its folder."""
 
     def __init__(self, folder: Path, replay: Replay) -> None:
         self.folder = folder
@@ -73,7 +74,7 @@ class Simulation:
 
     @contextmanager
     def locked(self, command: str) -> Iterator[None]:
-        """Hold the lab for one command: there is only one virtual time."""
+        """Lock the lab for one command, since all commands share one virtual clock."""
         place = self.folder.parents[1] / "simulations"
         with locked(place / self.folder.name, command) as lock:
             try:
@@ -96,7 +97,7 @@ class Simulation:
         action: Callable[[], int],
         console: Console,
     ) -> int:
-        """Run a command on the lab that this script leads to; return its code."""
+        """Restore the lab from a script, run a command, and return its exit code."""
         edits = self._edits()
         with self._modified(script):
             self._restore(script, console)
@@ -120,7 +121,7 @@ class Simulation:
                 raise
 
     def rewind(self, script: Script, console: Console) -> None:
-        """Make this the lab's script."""
+        """Rewind the lab to the state after this script."""
         with self._modified(script):
             self._restore(script, console)
             self._save()
@@ -132,7 +133,7 @@ class Simulation:
                 self.cache.save(self.folder, self.script, self.machine)
 
     def close(self) -> None:
-        """Discard the machine without letting its clients clean up."""
+        """Discard the simulation without running its clients' cleanup."""
         if self.machine is not None:
             files = self.machine.living_clients() and checkpoint.read_files(self.folder)
             with clock.using(clock.VirtualClock(self.machine)):
@@ -143,7 +144,7 @@ class Simulation:
 
     @contextmanager
     def _modified(self, script: Script) -> Iterator[None]:
-        """Give the servers the script's planted bug, or a student's rules."""
+        """Patch the servers with the script's planted bug, or a student's rules."""
         if not script.rules:
             with _planted(script.bug):
                 yield
@@ -173,7 +174,7 @@ class Simulation:
     def _run(
         self, entry: ScriptEntry, action: Callable[[], int]
     ) -> tuple[ScriptEntry | None, int | LabError]:
-        """Return the command for the script (None if read-only), and how it ended."""
+        """Run a command; return its script entry (None if read-only) and outcome."""
         machine = self.machine
         assert machine is not None
         self._write(entry.files)
@@ -209,7 +210,7 @@ class Simulation:
         return ScriptEntry(entry.args, stdin, files, digest, machine.now_ms), outcome
 
     def _restore(self, script: Script, console: Console) -> None:
-        """Restore the machine and the folder to the state after this script."""
+        """Restore the simulation and the folder to the state after this script."""
         if self.machine is not None and self.script == script:
             return
         self.close()

@@ -1,4 +1,4 @@
-"""Keeps the rules of `up --rules`, so that later commands run the same code.
+"""Stores the student code given to `up --rules`, for later commands to reuse.
 
 The source is kept outside the lab's folder, under its hash: a lab that was copied from
 someone else brings no code with it.
@@ -33,7 +33,7 @@ def load(reference: str) -> StudentRules:
 
 
 def as_lab_error(error: CodeError, reference: str) -> LabError:
-    """Return a program's failure as an error that cites the student's line."""
+    """Convert an error in student code to a LabError that cites its line."""
     filename = reference.partition("/")[2]
     place = f"{filename}:{error.line}" if error.line else filename
     message = Text("code.at", {"place": place, "message": error.message})

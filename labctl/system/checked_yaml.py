@@ -35,7 +35,7 @@ class CheckedYaml:
     def __init__(
         self, path: Path, schema: Path, hint: Text, *, collect: bool = False
     ) -> None:
-        """Read it; LabError names the line and the field that break the schema.
+        """Load and validate a YAML file; LabError names the invalid line and field.
 
         `hint` says how to check the file again. With `collect`, violations of the
         schema are all kept in `errors` instead.

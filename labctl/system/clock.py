@@ -22,14 +22,14 @@ class Clock:
     """The real clock."""
 
     def monitor(self) -> "Monitor | None":
-        """Return the monitor of simulated servers whose rules were changed."""
+        """Return the invariant monitor of a simulated lab with modified servers."""
         return None
 
     def record_input(self, line: str) -> None:
         """Note a line that a command has read, if the command may be replayed."""
 
     def pid(self) -> int:
-        """Return the id of the process in which clients run; 0 if it is simulated."""
+        """Return the pid of the process in which clients run; 0 if simulated."""
         return os.getpid()
 
     def now_ms(self) -> float:
@@ -90,11 +90,11 @@ class VirtualClock(Clock):
         return self.world.monitor
 
     def record_input(self, line: str) -> None:
-        """Keep the line for the lab's script."""
+        """Record an input line in the simulated lab's script."""
         self.typed.append(line)
 
     def pid(self) -> int:
-        """Return 0."""
+        """Return 0, since simulated clients have no real process."""
         return 0
 
     def now_ms(self) -> float:
@@ -102,7 +102,7 @@ class VirtualClock(Clock):
         return self.world.now_ms
 
     def stamp_ms(self) -> float:
-        """Return a time that no other event has."""
+        """Return a unique virtual timestamp for a new event."""
         return self.world.stamp_s() * 1000
 
     def monotonic(self) -> float:
@@ -125,7 +125,7 @@ class VirtualClock(Clock):
 
     @contextmanager
     def runner(self) -> Iterator[Runner]:
-        """Yield the `run` of one simulated client process."""
+        """Yield a function that runs coroutines in one simulated client process."""
         from simulator.lab.sockets import Process
 
         process = Process(self.world.network)
@@ -161,7 +161,7 @@ def current() -> Clock:
 
 
 def virtual() -> VirtualClock | None:
-    """Return the clock of this command if it acts on a simulated lab."""
+    """Return the current virtual clock; None unless the lab is simulated."""
     clock = current()
     return clock if isinstance(clock, VirtualClock) else None
 

@@ -1,4 +1,4 @@
-"""`ex retry`: put the lab back to where a step begins.  Predictions stay locked."""
+"""`ex retry`: reset the lab to the start of the step. Predictions stay locked."""
 
 from collections.abc import Callable
 

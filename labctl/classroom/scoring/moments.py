@@ -49,7 +49,7 @@ class Moment(NamedTuple):
         return self._draw(lambda scope: svg(layout(self.run, scope), title, lang))
 
     def _draw(self, draw: Callable[[Scope], str]) -> str:
-        """Draw defensively: untrusted events may be contradictory or too many."""
+        """Call `draw`, tolerating inconsistent or excessive untrusted events."""
         if len(self.run.records) > EVENTS_MAX:
             return ""
         try:

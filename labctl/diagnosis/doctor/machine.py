@@ -95,7 +95,7 @@ def _in_use(lab: Topology) -> list[int]:
 
 
 def _check_port_range() -> Iterator[Finding]:
-    """Check the ports of the labs that exist, and of the next one."""
+    """Check the port ranges of existing labs, and of the next lab to be created."""
     kernel = ephemeral_range()
     if kernel is None:
         return

@@ -48,7 +48,7 @@ class Member(NamedTuple):
 
     @staticmethod
     def of(setting: Setting) -> "Member | None":
-        """Return the member that a setting lists, if it is a valid one."""
+        """Parse a `server.N` setting into a member; None if it is invalid."""
         sid = re.fullmatch(r"server\.([+-]?\d{1,19})", setting.key)
         value = re.sub(":+(?=;|$)", "", setting.value)  # Java ignores these colons
         if sid and (line := parse_server(value)):
@@ -58,7 +58,7 @@ class Member(NamedTuple):
 
 @dataclass(frozen=True)
 class Config:
-    """The zoo.cfg that a server ends up with, dynamic file and mistakes included."""
+    """A server's effective zoo.cfg, including its dynamic file and any mistakes."""
 
     where: str = ""
     settings: Sequence[Setting] = ()  # in order, duplicates included
@@ -82,7 +82,7 @@ class Config:
             return default
 
     def at(self, key: str) -> str:
-        """Return the location that sets a key, or else that of the config."""
+        """Return the file and line that set a key, or else the config's location."""
         return self._by_key[key].where if key in self._by_key else self.where
 
     @cached_property
@@ -121,7 +121,7 @@ class Volume(NamedTuple):
     files: Sequence[str] = ()  # their names, where known
 
     def inside(self, path: str) -> str:
-        """Return a path of the container relative to this volume."""
+        """Return a container path relative to this volume's mount point."""
         return str(PurePosixPath(path).relative_to(self.target))
 
 
@@ -135,7 +135,7 @@ class Port(NamedTuple):
 
 
 class Pods(NamedTuple):
-    """How Kubernetes names and starts the copies of a StatefulSet."""
+    """How Kubernetes names and starts the replicas of a StatefulSet."""
 
     service: Located  # serviceName
     selected: bool  # the files hold some Service for them
@@ -156,7 +156,7 @@ class IdSource(Enum):
 
 @dataclass(eq=False)
 class Server:
-    """One server, or several copies made from one description."""
+    """One server, or several replicas created from one definition."""
 
     name: str
     where: str
@@ -211,19 +211,19 @@ class Server:
 
     @property
     def ids(self) -> range:
-        """The ids of its copies; empty if they are not known."""
+        """The server ids of its replicas; empty if they are unknown."""
         first = re.match(r"\s*(-?\d{1,18})\s*$", self.id_text.text, re.MULTILINE)
         count = self.copies if self.id_source is IdSource.COUNTED else 1
         return range(int(first[1]), int(first[1]) + count) if first else range(0)
 
     @property
     def own(self) -> Member | None:
-        """Its own entry in the member list; for several copies, the first one's."""
+        """The server's own `server.N` entry; for replicas, the first one's."""
         return self.config.members.get(self.ids[0]) if self.ids else None
 
 
 def ensembles(servers: Sequence[Server]) -> list[list[Server]]:
-    """Group the servers that are meant to work together."""
+    """Group the servers into ensembles."""
     groups: list[list[Server]] = []
     for server in servers:
         group = next((group for group in groups if _belongs(server, group)), None)

@@ -104,7 +104,7 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
 
 
 def refuse_faults(console: Console, files: Sequence[Path]) -> None:
-    """Check files before they run: raise LabError for faults, else print advice."""
+    """Check config files before use: LabError for errors, otherwise print advice."""
     findings = check_files(files, addresses.addresses_of)
     faults = [finding for finding in findings if finding.severity == FIX]
     if any(fault.key != JAVA_ONLY for fault in faults):
@@ -123,7 +123,7 @@ def refuse_faults(console: Console, files: Sequence[Path]) -> None:
 
 
 def _show_all(console: Console, findings: Sequence[Finding]) -> None:
-    """Print findings; the cause and the repair of a kind only the first time."""
+    """Print findings; explain the cause and fix only once for each kind."""
     shown: set[str] = set()
     for finding in findings:
         _show(finding, console)
@@ -161,7 +161,7 @@ def _show(finding: Finding, console: Console) -> None:
 
 
 def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:
-    """Repeat each finding that an earlier release reported under another key."""
+    """Duplicate findings under their legacy keys, for backward compatibility."""
     for finding in findings:
         kind = getattr(finding.params.get("kind"), "key", "")
         if older := _OLDER_KEYS.get((finding.key, kind)):

@@ -15,7 +15,7 @@ NOT_LOGGED = Text("cause.address-not-said")
 
 
 class Cause(NamedTuple):
-    """A cause found in a line or its stack trace, and how sure the advice is."""
+    """An error cause found in a log line or stack trace, with its confidence."""
 
     key: str  # its words are cause.KEY
     kind: str  # act | depends
@@ -51,7 +51,7 @@ _SNAPSHOT = re.compile(
 
 @cache
 def catalog_rows(kind: str) -> list[tuple[str, str]]:
-    """Return the `~` lines of a file in i18n/, each with the key of its record."""
+    """Return the log patterns (`~` lines) of a catalog file, each with its key."""
     listed = []
     key = ""
     for line in (_CATALOG_FOLDER / f"{kind}s.txt").read_text("utf-8").splitlines():
@@ -109,7 +109,7 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> Cause:
 
 
 def length_cause(number: int, trace: str = "") -> Cause:
-    """Explain an impossible length: from the disk, a client, or another protocol."""
+    """Explain an invalid packet length: from disk, a client, or another protocol."""
     size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
     who = caller_in(trace) or NOT_LOGGED
     params = {"number": number, "text": _as_text(number), "size": size, "who": who}

@@ -1,4 +1,4 @@
-"""Find the clients that cannot connect: to which address, and how they fail.
+"""Finds connection failures in client logs: the address, and the kind of failure.
 
 Every framework wraps this in its own words and layout, and the reason may be in the
 system's language.  So this goes by the text alone, not by templates or levels.
@@ -86,7 +86,7 @@ Line = tuple[NodeLine, Recognized | None]
 
 
 def failures(lines: Sequence[Line]) -> dict[int, Failure | None]:
-    """Return each client's failure at the index of its first line; None at the rest."""
+    """Map each client failure to its first line's index, and later lines to None."""
     clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
     for index, (logged, known) in enumerate(lines):
         key = known.key if known else "cl."
@@ -112,7 +112,7 @@ class _Client:
         self.times: dict[str, float] = {}  # began, dialed, connected
 
     def read(self, index: int, logged: NodeLine, key: str) -> None:
-        """Process one line of its log."""
+        """Process one line of this client's log."""
         line = logged.line
         text = "\n".join((line.message, *line.more))
         if (
@@ -161,7 +161,7 @@ class _Client:
             self.times.setdefault("dialed", at_ms)
 
     def verdicts(self) -> Iterator[tuple[int, Failure | None]]:
-        """Yield the verdicts on its failures, if they last to the end of its log."""
+        """Yield diagnoses for failures that persist to the end of the client's log."""
         counts = Counter(how for how, _ in self.failed.values() if how)
         del counts["sasl"]  # a login fails after the connection is made
         if not self.failed or not self.confirmed:

@@ -1,4 +1,4 @@
-"""Log records in JSON documents: what cloud consoles and search indexes export.
+"""Extracts log records from JSON exports of cloud consoles and search indexes.
 
     [{"textPayload": "…", "timestamp": "…"}, …]        one list
     {"hits": {"hits": [{"_source": {"message": "…"}}]}}  records deep inside

@@ -31,7 +31,7 @@ _NO_ZXID = "0x8000000000000000"  # what an observer proposes
 
 
 class HeardVote(NamedTuple):
-    """A vote from the log; its fields are in the order of comparison."""
+    """A vote parsed from a log; its fields are in vote comparison order."""
 
     epoch: int
     zxid: int
@@ -120,7 +120,7 @@ def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
 
 
 def _advance(node: _NodeState, logged: NodeLine, known: Recognized) -> Text | None:
-    """Process the line; return the cause if it is a transition."""
+    """Update the node's state from a line; return the cause of any transition."""
     key, params = known
     if key in _LIMITS:
         _begin_or_end(node, key)
@@ -155,7 +155,7 @@ def _advance(node: _NodeState, logged: NodeLine, known: Recognized) -> Text | No
 
 
 def _begin_or_end(node: _NodeState, key: str) -> None:
-    """Handle a process start, or a sign that it ran before this log began."""
+    """Handle a process start, or evidence of a run before this log began."""
     if key in _BEGINNINGS:
         node.begun = True
         if node.state:
@@ -178,7 +178,7 @@ def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
 
 
 def _sync_reason(key: str, own_zxid: str, last: str) -> Text:
-    """Explain the sync method by where the node's history ended, if logged."""
+    """Explain why DIFF, TRUNC or SNAP was chosen, from the node's last zxid."""
     if not own_zxid:
         return Text(f"logwhy.{key}.bare")
     if key == "diff" and own_zxid == last:

@@ -115,7 +115,7 @@ class Failure(NamedTuple):
 
 @lru_cache(maxsize=128)  # a log says the same again and again
 def failure_kind(text: str) -> str:
-    """Return how a connection failed, by a line and its exception; "" if unknown."""
+    """Classify a connection failure from its line and exception; "" if unknown."""
     words = re.sub(r"\bat [\w.$/<>]+\(.*", "", text)  # not the names in a stack trace
     found = (k for k, text in FAILURE_KINDS.items() if re.search(f"(?i){text}", words))
     how = next(found, "")
@@ -123,12 +123,12 @@ def failure_kind(text: str) -> str:
 
 
 def evidence_in(text: str) -> set[str]:
-    """Return the evidence that a line gives."""
+    """Return the diagnostic evidence tags found in a log line."""
     return {name for name, sign in _SIGNS.items() if re.search(sign, text)}
 
 
 def host_and_port(address: str) -> tuple[str, str]:
-    """Split name/192.0.2.1:2181; what is unsafe in a shell command is left out."""
+    """Split name/192.0.2.1:2181 into host and port, dropping shell-unsafe parts."""
     host, port = re.sub(r"^(.*):(\d+)$", r"\1 \2", address).partition(" ")[::2]
     host = next(filter(None, re.split("[/(]", host)), "").strip("[]")
     safe = re.fullmatch(r"[\w:][\w.:-]*", host, re.ASCII)

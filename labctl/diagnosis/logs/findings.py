@@ -81,7 +81,7 @@ class LogFinding(NamedTuple):
 
     @property
     def keep(self) -> Text | None:
-        """What to back up first; None if nothing is at risk."""
+        """Advice on what to back up before repairing; None if nothing is at risk."""
         key = f"cause.{self.key}.keep"
         return Text(key, self.params) if key in CATALOG else None
 
@@ -129,7 +129,7 @@ def find(entries: Log) -> list[LogFinding]:
 
 
 def _with_evidence(finding: LogFinding, keys: set[str]) -> LogFinding:
-    """Add what the log's other findings show to the evidence of a failure."""
+    """Add the log's other findings to a connection failure's evidence."""
     if finding.failure is None:
         return finding
     evidence = finding.failure.evidence | keys
@@ -416,7 +416,7 @@ def _probes(entries: Log) -> Iterator[LogFinding]:
 
 
 def _period(times: Sequence[float]) -> float:
-    """Return the period of these times, or 0; up to three series may interleave."""
+    """Return the repeat interval of timestamps, or 0; up to 3 series may mix."""
     for stride in (1, 2, 3):
         gaps = [b - a for a, b in zip(times, times[stride:], strict=False)]
         if len(gaps) > stride and (period := median(gaps)) >= _PERIOD_MIN_MS:

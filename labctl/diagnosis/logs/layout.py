@@ -75,7 +75,7 @@ LineParser = Callable[[str, int], LogLine | None]  # a line and its number
 
 
 class Layout(NamedTuple):
-    """Prefixes from the outside inwards, and the line's own pattern."""
+    """A log format: its prefixes from outermost to innermost, and its pattern."""
 
     outers: tuple[str, ...]
     inner: str  # a name in `inners()`, "json", or a conversion pattern
@@ -85,7 +85,7 @@ class Layout(NamedTuple):
 
 
 def layout_of(names_text: str) -> Layout:
-    """Return the layout that the user names; ValueError says what is unknown."""
+    """Parse a user-specified log layout; ValueError names any unknown part."""
     if "%" in names_text:
         compile_pattern(names_text)
         return Layout((), names_text)
@@ -133,7 +133,7 @@ def _trim_trace(trace: str) -> tuple[str, ...]:
 
 
 def _trace_line(above: LogLine, line: LogLine) -> str:
-    """Return the line if it is part of a stack trace, without a prefix they share."""
+    """Return a stack trace line without its shared prefix; None for other lines."""
     if above.source not in ("", line.source):
         return ""
     if _TRACE.match(line.message):
@@ -207,7 +207,7 @@ def find_layout(text: str) -> Layout | None:
 
 
 def _unwrapped(text: str, depth: int) -> Iterator[tuple[tuple[str, ...], str]]:
-    """Yield the text, and what is inside each prefix that it may have."""
+    """Yield the text, then the text with each possible prefix stripped."""
     yield (), text
     for name, peel in PREFIXES.items() if depth else ():
         if (peeled := peel(text)) is not None and peeled.rest:
@@ -309,7 +309,7 @@ def _level(word: str) -> str:
 
 @lru_cache(maxsize=1024)
 def class_name(logger: str) -> str:
-    """Return a logger's class without its package; kazoo's and C's stay one name."""
+    """Strip the package from a logger name; kazoo and C names are kept whole."""
     if logger.partition(".")[0] in ("kazoo", "ZOO"):
         return logger.partition(".")[0]
     return logger.removesuffix(".java").rpartition(".")[2].removesuffix("~")

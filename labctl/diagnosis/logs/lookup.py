@@ -166,7 +166,7 @@ def _explain_property(query: str) -> Answer | None:
 
 
 def _explain_refusal(query: str) -> Answer | None:
-    """Explain "connection refused" outside any ZooKeeper log line."""
+    """Explain a bare "connection refused" message."""
     match = re.search("connection refused|econnrefused", query, re.IGNORECASE)
     if match is None:
         return None
@@ -253,7 +253,7 @@ def _explain_mention(query: str) -> Answer | None:
 
 
 def _explain_length(query: str) -> Answer | None:
-    """Explain a number that is text misread as a length, such as 1195725856."""
+    """Explain a packet length that is really ASCII text, such as 1195725856."""
     if not _LONG.fullmatch(query):
         return None
     title = Text("ask.number", {"name": query})

@@ -29,7 +29,7 @@ PeerFailure = tuple[LogEntry, Failure, bool]
 
 
 def larger_id(entry: LogEntry) -> int:
-    """Return the id of the larger peer that this server waits for; 0 if none."""
+    """Return the higher peer id whose connection this server awaits; 0 if none."""
     match = _LARGER.search(entry.line.message) if entry.key == "yields" else None
     return int(match[1]) if match else 0
 

@@ -1,4 +1,4 @@
-"""Strip what collectors and pasting put around a log line, such as prefixes.
+"""Strips the prefixes that log collectors and copy-paste add to a log line.
 
 Each kind is a function from the text to what is inside; None if it does not fit.
 They nest: a compose service's line may be one that `docker logs -t` dated.

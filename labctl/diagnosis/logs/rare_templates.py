@@ -14,7 +14,7 @@ PREFIX_LENGTH = 8  # letters by which a message's templates are looked up
 
 
 class Template(NamedTuple):
-    """A log message as ZooKeeper's source has it, with its theme."""
+    """A log message template from ZooKeeper's source, with its topic."""
 
     cls: str  # without its package: QuorumCnxManager
     text: str  # with <> for what is filled in
@@ -32,7 +32,7 @@ def templates() -> tuple[Template, ...]:
 
 
 def theme_of(cls: str, message: str) -> str | None:
-    """Return the theme of a message that this class logs; None if it is unlisted."""
+    """Return the topic of a message logged by this class; None if it is unknown."""
     for pattern, theme in _candidates(cls, message[:PREFIX_LENGTH]):
         if pattern.fullmatch(message):
             return theme

@@ -88,7 +88,7 @@ def _short_names(names: Sequence[str]) -> list[str]:
 
 @contextmanager
 def _gc_paused() -> Iterator[None]:
-    """Pause the cycle collector: it takes a fifth of the time and finds nothing."""
+    """Disable the garbage collector temporarily; it costs 20% of the run time."""
     gc.disable()
     try:
         yield
@@ -222,7 +222,7 @@ def _not_a_log(entries: list[LogEntry]) -> str | None:
 def _not_understood(
     entries: list[LogEntry], findings: list[LogFinding]
 ) -> list[LogEntry]:
-    """Return the lines that look like errors and have no known cause, each once."""
+    """Return the distinct error-like lines that have no known cause."""
     distinct: dict[str, LogEntry] = {}
     unsure = {item.line for item in findings if item.act and item.unsure}
     for entry in entries:
@@ -242,7 +242,7 @@ def _not_understood(
 
 
 def _narrated(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
-    """Yield a line for each entry, collapsing runs of unimportant ones."""
+    """Yield a narration line per log entry, collapsing runs of unimportant ones."""
     fold = console.level == STORY
     for (_, _, key), group in groupby(chosen, attrgetter("node", "host", "key")):
         lines = list(group)
@@ -255,7 +255,7 @@ def _narrated(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
 
 
 def _images(entries: list[LogEntry]) -> list[Dialect]:
-    """Return the images that may have written a log."""
+    """Return the container images that may have produced this log."""
     start = " ".join(entry.line.raw for entry in entries[:_BATCH_LINES]).lower()
     images = (BITNAMI, CONFLUENT)
     signs = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
@@ -264,7 +264,7 @@ def _images(entries: list[LogEntry]) -> list[Dialect]:
 
 
 def _variables(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
-    """Return the settings of a finding's repair as each image's variables."""
+    """Translate a fix's zoo.cfg settings into each image's environment variables."""
     if key.removeprefix("cause.") in _ID_FINDINGS:
         return {image.name: f"{image.my_id}=…" for image in images}
     variables = {}
@@ -281,7 +281,7 @@ def _finding_params(finding: LogFinding) -> dict[str, object]:
 
 
 def summary(entries: list[LogEntry]) -> dict[str, Any]:
-    """Return how many lines there are and how many are known."""
+    """Return the counts of total and recognized log lines."""
     known = sum(entry.known is not None for entry in entries)
     verdicts = Counter(entry.verdict.kind for entry in entries if entry.verdict)
     return {

@@ -1,4 +1,4 @@
-"""Tell routine exceptions, such as a closed connection, from real errors."""
+"""Distinguishes routine exceptions, such as a closed connection, from real errors."""
 
 import re
 
@@ -24,7 +24,7 @@ _NETWORK = re.compile(r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Excep
 
 
 def exceptions(line: LogLine) -> list[str]:
-    """Return each exception in a line and below it, without its package."""
+    """Return the exception class names in a log line and its stack trace."""
     thrown = _THROWN.findall(line.message)
     thrown = thrown or [f"IOException: {t}" for t in _REASON.findall(line.message)]
     thrown += [t for t in line.more if not _FRAME.match(t)]

@@ -37,7 +37,7 @@ class JsonEvent(NamedTuple):
 
 
 def event(record: Fields) -> JsonEvent | None:
-    """Return the event in a record; None if it only wraps a line of text."""
+    """Extract a log event from JSON; None if it only wraps a line of text."""
     fields = dict(_flat(record, "", _DEPTH_MAX))
     logger = _first(fields, "loggername logger loglogger class sourceclassname")
     level = _first(fields, "levelname level loglevel severity")

@@ -69,7 +69,7 @@ def search(index: Rules, text: str) -> tuple[str, re.Match[str]] | None:
 
 
 def theme_in(text: str) -> str | None:
-    """Return the theme of the first template found in the text, if any."""
+    """Return the topic of the first log template found in the text, if any."""
     index = _index()
     words = _words(text)
     if index.keys().isdisjoint(words):

@@ -1,7 +1,7 @@
-"""Judge each WARN or ERROR line: expected, needs action, or depends on more.
+"""Classifies each WARN or ERROR line: expected, needs action, or inconclusive.
 
-A verdict needs more than its line.  A peer that could not be reached and is heard
-a second later was only slow to start; a disk that was slow once had a hiccup.
+A verdict depends on later lines too: an unreachable peer that responds a second later
+was only slow to start, and one slow fsync is not a failing disk.
 """
 
 import re
@@ -111,7 +111,7 @@ class LogJudge:
     """Gives each line a verdict, taking the lines after it into account."""
 
     def __init__(self, lines: Sequence[tuple[NodeLine, Recognized | None]]) -> None:
-        """Index where each peer was heard from, and count each kind of line."""
+        """Index the lines that show each peer alive, and count each kind of line."""
         self.lines = lines
         self.heard: dict[tuple[Who, int], list[tuple[int, str]]] = {}
         self.looked: dict[Who, list[tuple[int, str]]] = {}  # for a leader
@@ -175,7 +175,7 @@ class LogJudge:
         return _confirmed(self._by_template(i, logged, known), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
-        """Name the caller by the line that closed its connection, or accepted it."""
+        """Add the remote address, from the line that closed or accepted the socket."""
         if how.params.get("who") is not NOT_LOGGED:
             return how
         for near, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):

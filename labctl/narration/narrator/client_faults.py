@@ -1,4 +1,4 @@
-"""Narrates faults between clients and servers, and traced writes and watches."""
+"""Narrates client faults, and the writes and watches of traced clients."""
 
 from labctl.narration.narrator.narration import (
     Narration,

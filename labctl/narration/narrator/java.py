@@ -42,7 +42,7 @@ class JavaLog:
         return self._condense(node, event, lines) if self.brief else lines
 
     def _condense(self, node: int, event: Any, lines: LogLines) -> LogLines:
-        """Defer routine log lines to the narration line that they belong to."""
+        """Buffer routine log lines until the narration line that they belong to."""
         match event:
             case events.StateChanged(new="LOOKING"):
                 self.waiting[node] = lines

@@ -76,7 +76,7 @@ def _fields(event: Any) -> dict[str, Any]:
 
 
 def _to_text(wording: Wording, params: dict[str, Any]) -> Text:
-    """Fill in a key; if it names a field whose value has no text, show the value."""
+    """Build a text from a key template; fall back to the raw field value."""
     if isinstance(wording, Text):
         return wording
     if "{" in wording:

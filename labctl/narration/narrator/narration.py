@@ -38,7 +38,7 @@ Narrators = dict[type, Narration | Callable[[Any], Narration] | WithState]
 def turning(
     what: Wording, why: Wording | None = None, /, **params: object
 ) -> Narration:
-    """Narrate a turning point: it is shown at every level, even `brief`."""
+    """Create a narration for a key event, shown at every level, even `brief`."""
     return Narration(STORY, what, why, params, turning=True)
 
 

@@ -20,7 +20,7 @@ def _config(
     sid: int,
     event: events.ConfigProposed | events.ConfigActivated,
 ) -> Narration:
-    """Narrate a proposed or activated configuration.
+    """Narrate a proposed or activated membership configuration.
 
     It is news when the leader reports a requested change; the others only repeat it.
     Counter 0 is the list from zoo.cfg, which a new leader only gives a version.
@@ -35,7 +35,7 @@ def _config(
 
 
 def _unwritten(event: events.ConfigUnwritten) -> Narration:
-    """Narrate an unsaved membership, which matters only after a reconfig."""
+    """Narrate a failure to save the membership; it matters only after a reconfig."""
     if event.reconfigured:
         return story("ConfigUnwritten", "ConfigUnwritten.why")
     return detail("ConfigUnwritten", "ConfigUnwritten.same")

@@ -1,4 +1,4 @@
-"""Narrates a tapped peer message: its bytes beside the fields they encode."""
+"""Narrates a captured peer message: its bytes beside the fields they encode."""
 
 import struct
 from collections.abc import Iterator, Sequence
@@ -40,7 +40,7 @@ _NO_AUTHINFO_BYTES = 4  # bytes: -1, there is no authinfo
 def message_tapped(
     _cluster: ClusterState, sid: int, event: events.MessageTapped
 ) -> Narration:
-    """Narrate a tapped message, with its bytes decoded field by field."""
+    """Narrate a captured peer message, with its bytes decoded field by field."""
     data = _bytes(event.data)
     message = Message(sid, event.to, 0, event.type, data, 0.0, first=True)
     what = "MessageTapped.more" if event.left_out else "MessageTapped"
@@ -74,7 +74,7 @@ def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:
 
 
 def _bytes(hexadecimal: str) -> bytes:
-    """Decode hexadecimal text; empty if the recording holds something else."""
+    """Decode hexadecimal text; return empty bytes if it is invalid."""
     try:
         return bytes.fromhex(hexadecimal)
     except ValueError:

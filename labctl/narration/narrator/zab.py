@@ -30,7 +30,7 @@ def _phase_changed(event: events.PhaseChanged) -> Narration:
 
 
 def _oracle_heard(event: events.OracleHeard) -> Narration:
-    """Narrate the oracle's answer on whether the other of two servers is down."""
+    """Narrate the quorum oracle's answer in a two-server ensemble."""
     what = "OracleHeard.alone" if event.alone else "OracleHeard.both"
     return story(what, f"{what}.why")
 

@@ -34,7 +34,7 @@ def parse(word: str) -> Choice:
 
 
 def runtime_for(words: Sequence[str]) -> str | None:
-    """Return where such a lab runs by default; None if it has no Java server."""
+    """Return the default runtime for these `--impl` values; None without Java."""
     names = [one.distribution for one in map(parse, words) if one.impl == JAVA]
     if not names:
         return None
@@ -42,7 +42,7 @@ def runtime_for(words: Sequence[str]) -> str | None:
 
 
 def choose(topology: Topology, words: Sequence[str]) -> Topology:
-    """Return the topology with these choices; a later one overrides an earlier one."""
+    """Apply `--impl` choices to a topology; later ones override earlier ones."""
     nodes = [SelectableNode(n.sid, n.voter, up=False, state="") for n in topology.nodes]
     for choice in map(parse, words):
         if choice.nodes != RANDOM:
@@ -56,7 +56,7 @@ def choose(topology: Topology, words: Sequence[str]) -> Topology:
 
 
 def assign(topology: Topology, sids: Sequence[int], choice: Choice) -> Topology:
-    """Return the topology with this choice for these nodes; LabError if invalid."""
+    """Assign an implementation to these nodes in a topology; LabError if invalid."""
     usual = next((n.distribution for n in topology.nodes if n.distribution), "")
 
     def changed(node: Node) -> Node:

@@ -1,4 +1,4 @@
-"""Apache's server in a container: from its own image, or from this machine's files."""
+"""Runs Apache ZooKeeper in a container, from its image or from local files."""
 
 import platform
 from pathlib import Path
@@ -36,13 +36,13 @@ def options(name: str, folder: Path) -> dict[str, Any]:
 
 
 def files() -> dict[str, bytes]:
-    """Return what is copied into its container besides zoo.cfg and myid."""
+    """Return the extra files for a Java container, besides zoo.cfg and myid."""
     loggers = {f"conf/{n}": text.encode() for n, text in distribution.LOGGING.items()}
     return {"conf/": b"", "data/": b"", **loggers}
 
 
 def mounts(name: str) -> list[str]:
-    """Return the JVM and the jars of this machine, and the files that they link to."""
+    """Return bind mounts for the local JVM, the jars, and their symlink targets."""
     if distribution.is_image(name):
         return []
     folders = [distribution.jvm().parents[1], Path(name)]
@@ -56,7 +56,7 @@ def mounts(name: str) -> list[str]:
 
 
 def cpp_library() -> Path | None:
-    """Return the one library that a JVM needs and a small image may lack."""
+    """Return the C++ runtime library, which a JVM needs and slim images lack."""
     folders = (f"lib/{platform.machine()}-linux-gnu", "lib64", "lib")
     paths = (Path("/usr", folder, "libstdc++.so.6") for folder in folders)
     return next(filter(Path.exists, paths), None)

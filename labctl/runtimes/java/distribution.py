@@ -47,7 +47,7 @@ log4j.appender.out.layout.ConversionPattern=%d{{{_TIME}}} [%t] %p %c - %m%n
 
 
 def locate(name: str) -> str:
-    """Return the distribution that a person named; "" asks for this machine's."""
+    """Find the named ZooKeeper distribution; "" means the locally installed one."""
     if not name:
         places = [DEBIAN, Path("/opt/zookeeper"), *_in_homebrew("zookeeper/libexec")]
         usual = (str(place) for place in places if _jars_in(place))
@@ -106,7 +106,7 @@ def _in_homebrew(pattern: str) -> list[Path]:
 
 
 def arguments(config: Path) -> list[str]:
-    """Return what goes between the class path and zoo.cfg.
+    """Return the JVM arguments that go between the class path and zoo.cfg.
 
     Our node reads some keys from zoo.cfg that Java reads only from its command line.
     """
@@ -124,7 +124,7 @@ def arguments(config: Path) -> list[str]:
 
 
 def prepare(folder: Path) -> Path:
-    """Write the loggers' files below a node's folder; return where they are."""
+    """Write the logging configuration into a node's folder; return its location."""
     own = folder / "java"
     own.mkdir(parents=True, exist_ok=True)
     for name, content in LOGGING.items():
@@ -139,7 +139,7 @@ def command(distribution: str, folder: Path) -> list[str]:
 
 
 def remove_empty_logs(folder: Path) -> None:
-    """Java does not start if it was killed while creating a log: ZOOKEEPER-2332."""
+    """Delete empty txn logs, which keep Java from starting (ZOOKEEPER-2332)."""
     for path in folder.glob("version-2/log.*"):
         if not path.stat().st_size:
             path.unlink()

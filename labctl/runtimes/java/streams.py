@@ -1,4 +1,4 @@
-"""A node's events, whichever server it runs: published, or read from Java's log."""
+"""A node's event stream: published by our server, or parsed from Java's log."""
 
 from collections.abc import Callable, Iterable
 from pathlib import Path
@@ -9,7 +9,7 @@ _ALL = 10**7  # lines
 
 
 class EventTail:
-    """Follows a node from now on, even if another command swaps it meanwhile."""
+    """Tails a node's events, even if it is swapped between Python and Java."""
 
     def __init__(self, runtime: Runtime, folder: Path, sid: int) -> None:
         self.runtime = runtime

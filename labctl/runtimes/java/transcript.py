@@ -34,7 +34,7 @@ _RESIGNS = {
 
 
 class Transcript:
-    """The log of one node, through all of its starts."""
+    """Converts one Java node's log into events, across all of its restarts."""
 
     def __init__(self, topology: Topology, sid: int) -> None:
         self.topology = topology
@@ -42,7 +42,7 @@ class Transcript:
         self.boot: _Boot | None = None
 
     def read(self, lines: Iterable[str]) -> list[events.Record]:
-        """Return the records of the next lines."""
+        """Parse the next log lines into event records."""
         records: list[events.Record] = []
         for line in lines:
             parts = _LINE.match(line)
@@ -158,7 +158,7 @@ class _Boot:
         self.endings.clear()
 
     def election(self, zxid: str) -> None:
-        """A voter's round and epoch come later, when it receives its own vote."""
+        """Handle an election's start; its round and epoch come in a later line."""
         if _signed(zxid) == _NO_VOTE:
             self._begin(events.ElectionStarted(0, _NO_VOTE, _NO_VOTE, _NO_VOTE))
 
@@ -219,7 +219,7 @@ class _Boot:
         return [self.vote_ids[sid] for sid in senders if sid in self.vote_ids]
 
     def decided(self, state: str) -> None:
-        """The line names no winner: take the one with most of the latest votes."""
+        """Handle an election's end; infer the winner from the latest votes."""
         tally = Counter(
             vote.leader
             for vote in self.votes.values()
@@ -379,7 +379,7 @@ def _time_ms(line: re.Match[str]) -> float:
 
 
 def _signed(digits: str) -> int:
-    """Return the long that Java printed in hex."""
+    """Parse Java's hexadecimal form of a long into a signed integer."""
     return (int(digits, 16) + 2**63) % 2**64 - 2**63
 
 
