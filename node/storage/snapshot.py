@@ -365,7 +365,8 @@ class BodyReader:
 
         A large tree spends most of its restart here: one loop, few calls.
         """
-        size, length_max, add = len(data), self._length_max, self._add
+        size, length_max = len(data), self._length_max
+        add, restored = self._add, Znode.restored
         while size - at >= 4:
             (length,) = _unpack_int(data, at)
             if not 0 <= length <= length_max:
@@ -389,7 +390,7 @@ class BodyReader:
             if size - end < _STAT_BYTES:
                 break
             value = bytes(data[start:end]) if length >= 0 else None
-            add(path, Znode.restored(value, _unpack_acl_and_stat(data, end)))
+            add(path, restored(value, _unpack_acl_and_stat(data, end)))
             at = end + _STAT_BYTES
         return at
 

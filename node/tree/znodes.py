@@ -67,7 +67,7 @@ class Znode:
     @staticmethod
     def restored(data: bytes | None, fields: tuple[int, ...]) -> "Znode":
         """Return a node with the fields that a snapshot holds, in their order there."""
-        node = Znode.__new__(Znode)
+        node = _new_znode(Znode)
         (
             node.acl,
             czxid,
@@ -150,6 +150,9 @@ class Znode:
         )
         raw = path.encode("utf-8", "replace") if path != "/" else b""
         return crc32(raw + (self.data or b"") + fields)
+
+
+_new_znode = Znode.__new__  # looked up once: a restart calls it for every node
 
 
 class Tree:
