@@ -11,8 +11,10 @@ function inThisLanguage(index) {
 }
 
 function repaired(query) {
-  // A leading dash means "without", so a search for an option would be invalid.
-  const withoutDashes = query.replace(/(^|\s)-+/g, "$1");
+  // A dash means "without", so search for --base-port as +base +port: both words.
+  const withoutDashes = query.replace(/(?<!\S)--[\w-]*/g, (option) =>
+    option.split("-").filter(Boolean).map((word) => `+${word}`).join(" "),
+  );
   // The worker ignores the last character when it splits Chinese into words.
   return withoutDashes.replace(/\p{sc=Han}+/gu, "$&〇");
 }

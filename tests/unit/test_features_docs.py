@@ -20,7 +20,7 @@ STATUS = {
     "differs": ("differs", "有差别"),
     "no": ("not here", "没有"),
 }
-TITLE = ("# What ZooKeeper does, and what this node does", "# ZooKeeper 的功能与本节点")
+TITLE = ("# Compatibility with ZooKeeper", "# 与 ZooKeeper 的兼容性")
 INTRO = (
     "Every feature of ZooKeeper 3.9, whether our node has it, and the tests that "
     "exercise it; where there is none for a feature or a part of it, the row says "
