@@ -9,6 +9,7 @@ import shutil
 import signal
 import subprocess
 import sys
+import sysconfig
 import tarfile
 from contextlib import contextmanager
 from pathlib import Path
@@ -132,11 +133,12 @@ def test_submission_is_graded_in_a_container(cli, tmp_path):
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
     (dockerfile,) = examples.blocks("docs/course/grading.md", "dockerfile")
     settings = re.findall(r"(?m)^(?:ENV|USER) .*", dockerfile)
-    path = f"ENV PATH={ROOT}/.venv/bin:/usr/bin"
+    path = f"ENV PYTHONPATH={ROOT}:{sysconfig.get_path('purelib')}"
     lines = [f"FROM {engine.base_image()}", path, *settings]
     (tmp_path / "Dockerfile").write_text("\n".join(lines))
     script = "\n".join(documented("grader")).replace(" grader", f" {name}")
     script = script.replace("docker run", f"docker run -v {ROOT}:{ROOT}:ro")
+    script = script.replace("labctl grade", "python3 -m labctl grade")
 
     environment = {**cli.environment, "LABCTL_RUNTIME": "sim"}
     for line in ("start first-quorum", "predict 2", "submit -o handed-in/a.sub.gz"):
