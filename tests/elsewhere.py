@@ -55,7 +55,7 @@ def _names(body: list[ast.stmt], system: str) -> Iterator[str]:
 
 def macos() -> dict[str, str]:
     """Return the environment variables that enable the macOS emulation."""
-    names = (f"{one}.{name}" for one in MODULES for name in missing(one, "darwin"))
+    names = (f"{item}.{name}" for item in MODULES for name in missing(item, "darwin"))
     return {
         "PYTHONPATH": str(Path(__file__).parent / "systems" / "macos"),
         "QUORUMLAB_MISSING": " ".join(names),

@@ -70,9 +70,9 @@ def violations(
 
 def test_no_line_exceeds_88_columns():
     def rule(path: Path) -> Iterator[str]:
-        for at, line in enumerate(path.read_text().splitlines(), 1):
+        for index, line in enumerate(path.read_text().splitlines(), 1):
             if _columns(line) > COLUMNS_MAX:
-                yield f"line {at} is wide"
+                yield f"line {index} is wide"
 
     assert violations(rule, FILES) == []
 

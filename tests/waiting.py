@@ -10,20 +10,22 @@ _PAUSE_S = 0.02
 
 
 def wait_for(
-    look: Callable[[], T],
-    what: str,
+    probe: Callable[[], T],
+    description: str,
     seen: Callable[[], object] | None = None,
     within_s: float = LONG_S,
 ) -> T:
-    """Poll until `look` returns a truthy value, and return it.
+    """Poll until `probe` returns a truthy value, and return it.
 
-    On timeout, fail with `what` and the result of `seen`, or else the last polled
+    On timeout, fail with `description` and the result of `seen`, or else the last polled
     value.
     """
     end = time.monotonic() + within_s
-    while not (found := look()):
+    while not (found := probe()):
         if time.monotonic() > end:
             last = seen() if seen else repr(found)
-            raise AssertionError(f"not within {within_s:g} s: {what}; seen: {last}")
+            raise AssertionError(
+                f"not within {within_s:g} s: {description}; seen: {last}"
+            )
         time.sleep(_PAUSE_S)
     return found

@@ -44,7 +44,7 @@ class Ensemble(NamedTuple):
 
     def lines(self, first=0):
         return [
-            f"server.{n}={one};2181" for n, one in enumerate(self.entries(first), 1)
+            f"server.{n}={item};2181" for n, item in enumerate(self.entries(first), 1)
         ]
 
     def cfg(self, *members):
@@ -87,14 +87,19 @@ def _services(
     image="zookeeper:3.9",
     my_id="ZOO_MY_ID",
     folders="/data /datalog",
-    **more,
+    **kwargs,
 ):
     services = {}
     for name, sid in e.servers().items():
-        volumes = [f"{name}-{n}:{one}" for n, one in enumerate(folders.split())]
+        volumes = [f"{name}-{n}:{item}" for n, item in enumerate(folders.split())]
         storage = {"tmpfs": folders.split()} if e.ephemeral else {"volumes": volumes}
         environment = variables | {my_id: sid}
-        services[name] = {"image": image, "environment": environment, **storage, **more}
+        services[name] = {
+            "image": image,
+            "environment": environment,
+            **storage,
+            **kwargs,
+        }
     return {"services": services}
 
 
@@ -172,7 +177,7 @@ def _stateful_set(e, data, *mounted, **container):
     disks = ("data", "datalog")
     container["image"] = "zookeeper:3.9"
     container["volumeMounts"] = [
-        {"name": one, "mountPath": f"/{one}"} for one in (*disks, *mounted)
+        {"name": item, "mountPath": f"/{item}"} for item in (*disks, *mounted)
     ]
     if not e.one_id:
         container["command"] = ["sh", "-c", COUNTS]
@@ -182,9 +187,9 @@ def _stateful_set(e, data, *mounted, **container):
     }
     spec = {"replicas": e.running, "template": {"spec": pod}}
     if e.ephemeral:
-        pod["volumes"] += [{"name": one, "emptyDir": {}} for one in disks]
+        pod["volumes"] += [{"name": item, "emptyDir": {}} for item in disks]
     else:
-        spec["volumeClaimTemplates"] = [{"metadata": {"name": one}} for one in disks]
+        spec["volumeClaimTemplates"] = [{"metadata": {"name": item}} for item in disks]
     return {
         "map.yaml": {"kind": "ConfigMap", "metadata": {"name": "c"}, "data": data},
         "set.yaml": {"kind": "StatefulSet", "metadata": {"name": e.name}, "spec": spec},

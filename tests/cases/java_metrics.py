@@ -44,8 +44,8 @@ def page(language: int) -> Iterator[str]:
     for name, meaning in OURS.items():
         yield f"| `{name}` | {meaning[language]} |"
     yield from ("", ("## Not here, and why", "## 未提供的指标及原因")[language])
-    for why, names in MISSING:
-        yield from ("", why[language], "")
+    for reason, names in MISSING:
+        yield from ("", reason[language], "")
         yield " ".join(f"`{name}`" for name in names)
 
 

@@ -38,8 +38,8 @@ KEYS = ("looking", "election", "open", "asks", "following", "data.load")
 _FULL = "org.apache.zookeeper.server.quorum."
 
 
-def _stamp(said: LogFields) -> str:
-    return f"2024-02-11 08:20:{said.second:02},101"
+def _stamp(text: LogFields) -> str:
+    return f"2024-02-11 08:20:{text.second:02},101"
 
 
 INNER: dict[str, Callable[[LogFields], str]] = {
@@ -135,5 +135,7 @@ def layout_combinations() -> Iterator[tuple[str, list[str]]]:
     """Yield the name and lines of each combination of prefix and layout."""
     for outer in OUTER:
         for inner, write in INNER.items():
-            lines = [wrapped(outer, write(said), at) for at, said in enumerate(LIFE)]
+            lines = [
+                wrapped(outer, write(text), index) for index, text in enumerate(LIFE)
+            ]
             yield f"{outer}/{inner}", lines

@@ -50,10 +50,10 @@ def test_no_repair_advice_contains_its_own_destructive_steps():
     ]
     assert len(advice) > 300
     assert [
-        (key, destructive_words(one))
+        (key, destructive_words(item))
         for key in advice
-        for one in WRITTEN[key]
-        if destructive_words(one)
+        for item in WRITTEN[key]
+        if destructive_words(item)
     ] == []
 
 

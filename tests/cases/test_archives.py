@@ -71,7 +71,7 @@ PACKS: Mapping[str, Pack] = {
 def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> None:
     path = PACKS[pack](tmp_path, ALL)
     found = report.check_files([path], lambda _: ["192.0.2.1"])
-    where = {one.key: one.where for one in found}
+    where = {finding.key: finding.where for finding in found}
     assert where["typo"] == f"{path}!a/conf/zoo.cfg:3"
     assert where["data-log-empty"] == f"{path}!a/var/lib/zk/version-2/log.200000002"
     assert "my-id-missing" not in where  # it is in there
@@ -81,8 +81,8 @@ def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> N
 @pytest.mark.parametrize("pack", PACKS)
 def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
     reads = read_files([str(PACKS[pack](tmp_path, ALL))])
-    assert [one.known.key for one in reads if one.known] == ["looking"] * 4
-    (found,) = [one for one in find(reads) if one.key == "one-myid"]
+    assert [entry.known.key for entry in reads if entry.known] == ["looking"] * 4
+    (found,) = [finding for finding in find(reads) if finding.key == "one-myid"]
     assert dict(found.params)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
     assert sorted(path.suffix for path in tmp_path.iterdir()) != [".log"]
 
@@ -168,23 +168,23 @@ HOSTILE: Mapping[str, tuple[str, Pack]] = {
 
 @pytest.mark.parametrize("name", HOSTILE)
 def test_a_hostile_archive_is_refused_with_one_line(tmp_path: Path, name: str) -> None:
-    why, pack = HOSTILE[name]
-    assert_rejected(pack(tmp_path, {}), why)
+    reason, pack = HOSTILE[name]
+    assert_rejected(pack(tmp_path, {}), reason)
 
 
 def assert_rejected(path: Path, why: str) -> None:
     def doctor() -> None:
         report.check_files([path], lambda _: [])
 
-    for look in (doctor, lambda: read_files([str(path)])):
-        with pytest.raises(LabError) as told:
-            look()
-        assert told.value.code == NO_MATCH
-        assert told.value.message.key == "archive.refused"
-        cause = told.value.message.params["why"]
+    for probe in (doctor, lambda: read_files([str(path)])):
+        with pytest.raises(LabError) as raised:
+            probe()
+        assert raised.value.code == NO_MATCH
+        assert raised.value.message.key == "archive.refused"
+        cause = raised.value.message.params["why"]
         assert getattr(cause, "key", "") in (why, f"archive.{why}")
         for lang in LANGUAGES:
-            assert text(told.value.message, lang).count("\n") == 0
+            assert text(raised.value.message, lang).count("\n") == 0
 
 
 @pytest.mark.parametrize("pack", ["tar.gz", "zip"])
@@ -222,16 +222,16 @@ def test_memory_held_for_archive_members_is_limited(
 ) -> None:
     monkeypatch.setattr(in_memory, "KEPT_MAX", 5000)
     path = zipped(tmp_path, {f"{n}.cfg": b"#" * 1000 for n in range(9)})
-    with pytest.raises(LabError) as told:
+    with pytest.raises(LabError) as raised:
         report.check_files([path], lambda _: [])
-    assert told.value.message.key == "archive.refused"
+    assert raised.value.message.key == "archive.refused"
 
 
 def test_escape_sequences_in_member_names_are_neutralized(tmp_path: Path) -> None:
     path = PACKS["tar"](tmp_path, {"\x1b[2J/zoo.cfg": CFG})
     found = report.check_files([path], lambda _: ["192.0.2.1"])
     assert found
-    assert all(one.where.isprintable() for one in found)
+    assert all(finding.where.isprintable() for finding in found)
 
 
 def test_link_inside_an_archive_is_skipped(tmp_path: Path) -> None:
@@ -245,6 +245,6 @@ def files_of(path: Path) -> Iterator[str]:
 @pytest.mark.parametrize("folder", [True, False])
 def test_input_without_logs_is_reported(tmp_path: Path, folder: bool) -> None:
     path = tmp_path if folder else zipped(tmp_path, {"zoo.cfg": CFG})
-    with pytest.raises(LabError) as told:
+    with pytest.raises(LabError) as raised:
         read_files([str(path)])
-    assert told.value.message.key == "read.no-logs"
+    assert raised.value.message.key == "read.no-logs"

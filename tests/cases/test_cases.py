@@ -40,7 +40,7 @@ def read(case: Case, lang: str) -> set[str]:
     unsure = pytest.raises(LabError, match="not sure")
     with unsure if case.get("unsure") else nullcontext():
         Console(lang).render(LogReport(reads, LineFilter()))
-    verdicts = {one.verdict.how.key for one in reads if one.verdict}
+    verdicts = {entry.verdict.how.key for entry in reads if entry.verdict}
     return verdicts | {finding.key for finding in find(reads)}
 
 
@@ -100,12 +100,12 @@ def test_each_case_is_diagnosed_with_its_cause_and_repair(
 ) -> None:
     case = CASES[name]
     if "refused" in case:
-        with pytest.raises(LabError) as refused:
+        with pytest.raises(LabError) as raised:
             diagnose(case, lang, tmp_path)
-        assert refused.value.message.key == case["refused"]
-        assert refused.value.code == case.get("code", refused.value.code)
-        hint = refused.value.hint
-        shown = text(refused.value.message, lang) + (text(hint, lang) if hint else "")
+        assert raised.value.message.key == case["refused"]
+        assert raised.value.code == case.get("code", raised.value.code)
+        hint = raised.value.hint
+        shown = text(raised.value.message, lang) + (text(hint, lang) if hint else "")
     else:
         keys = diagnose(case, lang, tmp_path)
         shown = capsys.readouterr().out

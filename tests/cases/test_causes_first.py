@@ -46,18 +46,18 @@ def read(tmp_path, capsys):
 def test_a_client_that_never_connected_is_one_finding(case, read):
     _, reason, address = case.split(", ")
     findings, shown = read(CLIENTS[case], unsure=reason == "timeout")
-    assert [one.key for one in findings if one.key != "sasl-skipped"] == [
+    assert [finding.key for finding in findings if finding.key != "sasl-skipped"] == [
         f"client-{reason}"
     ]
     assert (
         address in text(findings[0].what, "en").partition("never got a connection")[2]
     )
-    assert [one for one in ("carried out", "repeat", "locks") if one in shown] == []
+    assert [item for item in ("carried out", "repeat", "locks") if item in shown] == []
 
 
 def test_each_client_has_its_own_finding(read):
     findings, _ = read(STORM, SESSION, STORM.replace("2181", "2182"))
-    assert [Path(one.who).name for one in findings] == ["0.log", "2.log"]
+    assert [Path(finding.who).name for finding in findings] == ["0.log", "2.log"]
 
 
 def test_a_client_with_a_session_is_not_said_to_have_had_none(read):
@@ -73,9 +73,9 @@ def test_connection_error_of_another_program_is_not_attributed_to_zookeeper(read
         read(f"{SESSION}\n{other}\njava.net.ConnectException: refused")
 
 
-def as_json(at, level, logger, message, thrown):
-    iso = datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%dT%H:%M:%S.250Z")
-    kind, _, why = thrown.partition(": ")
+def as_json(time_s, level, logger, message, thrown):
+    iso = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%dT%H:%M:%S.250Z")
+    kind, _, reason = thrown.partition(": ")
     *words, last = message.split(" ")
     return {
         "ecs": {
@@ -84,7 +84,7 @@ def as_json(at, level, logger, message, thrown):
             "log.logger": logger,
             "message": message,
             "error.type": kind,
-            "error.message": why,
+            "error.message": reason,
         },
         "ecs-nested": {
             "log": {"level": level, "logger": logger},
@@ -93,22 +93,22 @@ def as_json(at, level, logger, message, thrown):
             "error": {"stack_trace": thrown},
         },
         "log4j2": {
-            "instant": {"epochSecond": at, "nanoOfSecond": 250_000_000},
+            "instant": {"epochSecond": time_s, "nanoOfSecond": 250_000_000},
             "level": level,
             "loggerName": logger,
             "message": message,
-            "thrown": {"name": kind, "message": why},
+            "thrown": {"name": kind, "message": reason},
         },
         "logback": {
-            "timestamp": at * 1000 + 250,
+            "timestamp": time_s * 1000 + 250,
             "level": level,
             "loggerName": logger,
             "message": " ".join([*words, "{}"]),
             "arguments": [last],
-            "throwable": {"className": kind, "message": why},
+            "throwable": {"className": kind, "message": reason},
         },
         "gcp": {
-            "timestampSeconds": at,
+            "timestampSeconds": time_s,
             "timestampNanos": 250_000_000,
             "severity": level.replace("WARN", "WARNING"),
             "_logger": logger,
@@ -116,7 +116,7 @@ def as_json(at, level, logger, message, thrown):
         },
         "gelf": {
             "version": "1.1",
-            "timestamp": at + 0.25,
+            "timestamp": time_s + 0.25,
             "level": {"INFO": 6, "WARN": 4, "ERROR": 3}[level],
             "_logger": logger,
             "short_message": message,
@@ -127,14 +127,14 @@ def as_json(at, level, logger, message, thrown):
 
 def layouts(second, level, cls, message, thrown=""):
     """Return one event formatted in each log layout."""
-    at = START + second
-    stamp = datetime.fromtimestamp(at, UTC).strftime("%Y-%m-%d %H:%M:%S.250")
+    time_s = START + second
+    stamp = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%d %H:%M:%S.250")
     logger = f"org.apache.zookeeper.server.{cls}"
-    records = as_json(at, level, logger, message, thrown)
+    records = as_json(time_s, level, logger, message, thrown)
     plain = f"{stamp} [myid:1] - {level} [main:{cls}@1] - {message}\n{thrown}".strip()
-    texts = {name: json.dumps(one) for name, one in records.items()}
-    texts |= {f"pod-{name}": f"[pod/zk-0/zk] {one}" for name, one in texts.items()}
-    for prefix in ("", "zk-1  | ", "<<web#7>> ", "app[zk.1]: ", f"{at} eu/prod ~ "):
+    texts = {name: json.dumps(record) for name, record in records.items()}
+    texts |= {f"pod-{name}": f"[pod/zk-0/zk] {item}" for name, item in texts.items()}
+    for prefix in ("", "zk-1  | ", "<<web#7>> ", "app[zk.1]: ", f"{time_s} eu/prod ~ "):
         texts[f"plain {prefix[:5]}"] = prefix + plain.replace("\n", f"\n{prefix}")
     return texts | {
         "log4j2-indented": json.dumps(records["log4j2"], indent=2),
@@ -189,7 +189,7 @@ ROOTS = {
 def test_the_cause_comes_before_its_consequence(layout, read):
     for key, event in ROOTS.items():
         findings, shown = read(log(layout, (1, *event), REFUSES))
-        assert [one.key for one in findings] == [key, "not-serving"]
+        assert [finding.key for finding in findings] == [key, "not-serving"]
         assert findings[1].after.key == key
         assert findings[1].at_ms - findings[0].at_ms == 8000
         assert findings[0].at_ms % 1000 == 250
@@ -201,12 +201,12 @@ def test_the_root_cause_at_the_end_of_a_long_stack_trace_counts(read):
     trace += "\nCaused by: java.io.IOException: No space left on device"
     event = (0, "ERROR", "QuorumPeer", "Unable to load database on disk", trace)
     for layout in ("kafka", "gelf"):
-        assert [one.key for one in read(log(layout, event))[0]] == ["no-space"]
+        assert [entry.key for entry in read(log(layout, event))[0]] == ["no-space"]
 
 
 def test_old_disk_stall_is_not_linked_to_a_later_failure(read):
     findings, _ = read(log("kafka", (-3600, *ROOTS["disk-slow"]), REFUSES))
-    assert [one.after for one in findings] == [None, None]
+    assert [finding.after for finding in findings] == [None, None]
 
 
 @LAYOUTS
@@ -227,16 +227,16 @@ def test_single_log_line_yields_a_finding_with_the_client_address(layout, read):
 
 
 def old_close(second):
-    who = f"client /192.0.2.7:{4000 + second} (no session established for client)"
-    return second, "INFO", "NIOServerCnxn", f"Closed socket connection for {who}"
+    client = f"client /192.0.2.7:{4000 + second} (no session established for client)"
+    return second, "INFO", "NIOServerCnxn", f"Closed socket connection for {client}"
 
 
 def new_close(second):
-    thrown = (
+    exception = (
         "EndOfStreamException: Unable to read additional data from client, it probably"
         f" closed the socket: address = /192.0.2.7:{4000 + second}, session = 0x0"
     )
-    return second, "WARN", "NIOServerCnxn", "Unexpected exception", thrown
+    return second, "WARN", "NIOServerCnxn", "Unexpected exception", exception
 
 
 @LAYOUTS
@@ -251,8 +251,8 @@ def test_periodic_connections_without_a_session_are_a_health_probe(layout, read)
 
 
 def test_rejected_client_is_not_mistaken_for_a_health_probe(read):
-    events = [one for n in (0, 10, 20) for one in ((n, *REFUSES[1:]), old_close(n))]
-    assert [one.key for one in read(log("kafka", *events))[0]] == ["not-serving"]
+    events = [item for n in (0, 10, 20) for item in ((n, *REFUSES[1:]), old_close(n))]
+    assert [entry.key for entry in read(log("kafka", *events))[0]] == ["not-serving"]
 
 
 def log_line(cls, message, level="WARN", myid=1):
@@ -276,7 +276,7 @@ def test_a_healthy_start_needs_no_action(read):
         + log_line("ClientCnxn", "An exception was thrown while closing send thread")
         + "java.nio.channels.ClosedChannelException\n"
     )
-    assert [one.key for one in findings] == ["image-anonymous"]
+    assert [finding.key for finding in findings] == ["image-anonymous"]
     assert "0 unknown" in shown
     assert "2 expected, 0 to act on" in shown
 
@@ -313,7 +313,7 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
     skipped += " server without SASL"
     assert "1 to act on" in read(failure)[1]
     findings, shown = read(log_line("ClientCnxn", skipped) + failure)
-    assert [one.key for one in findings] == ["sasl-skipped"]
+    assert [finding.key for finding in findings] == ["sasl-skipped"]
     assert "0 to act on" in shown
 
 

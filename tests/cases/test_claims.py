@@ -28,13 +28,13 @@ def client_fails(thrown):
 
 
 @pytest.fixture
-def box():
-    with Sandbox(seed=1) as box:
-        yield box
+def sandbox():
+    with Sandbox(seed=1) as sandbox:
+        yield sandbox
 
 
 @pytest.fixture
-def run(box, tmp_path, monkeypatch):
+def run(sandbox, tmp_path, monkeypatch):
     def resolve(host):
         return {"this-host": ["127.0.0.1"], "localhost": ["127.0.0.1"]}.get(
             host, [host]
@@ -44,18 +44,18 @@ def run(box, tmp_path, monkeypatch):
 
     def run(verb, text, *options):
         (tmp_path / "input").write_text(text, encoding="utf-8")
-        return box.run([verb, str(tmp_path / "input"), *options])
+        return sandbox.run([verb, str(tmp_path / "input"), *options])
 
     return run
 
 
 def candidates(run, log):
     findings = json.loads(run("read", log, "-o", "json").out)["findings"]
-    return [row["key"] for one in findings for row in one["candidates"]]
+    return [row["key"] for finding in findings for row in finding["candidates"]]
 
 
 @pytest.mark.parametrize(
-    ("thrown", "causes"),
+    ("exception", "causes"),
     [
         ("java.io.IOException: Len error 2500000", ["multi", "watches"]),
         ("SnapDirContentCheckException: x", ["one folder", "swapped"]),
@@ -63,8 +63,10 @@ def candidates(run, log):
         ("java.lang.OutOfMemoryError: Java heap space", ["watches", "requests"]),
     ],
 )
-def test_a_symptom_is_kept_apart_from_its_usual_causes(thrown, causes, run):
-    log = log_line("QuorumPeerMain", "Unexpected exception, exiting abnormally", thrown)
+def test_a_symptom_is_kept_apart_from_its_usual_causes(exception, causes, run):
+    log = log_line(
+        "QuorumPeerMain", "Unexpected exception, exiting abnormally", exception
+    )
     (finding,) = json.loads(run("read", log, "-o", "json").out)["findings"]
     for cause in causes:
         assert cause in finding["repair"]
@@ -73,16 +75,16 @@ def test_a_symptom_is_kept_apart_from_its_usual_causes(thrown, causes, run):
 
 
 @pytest.mark.parametrize(
-    "thrown",
+    "exception",
     [
         "java.io.IOException: the driver is on strike",
         "java.net.ConnectException: Invalid argument",
     ],
 )
-def test_an_unknown_or_local_failure_gets_no_guesses(thrown, run):
-    reply = run("read", client_fails(thrown))
+def test_an_unknown_or_local_failure_gets_no_guesses(exception, run):
+    reply = run("read", client_fails(exception))
     assert reply.code == 9
-    assert thrown in reply.out.partition("not understood")[2]
+    assert exception in reply.out.partition("not understood")[2]
     assert "maybe" not in reply.out
 
 
@@ -112,10 +114,10 @@ def test_the_servers_own_reason_removes_the_other_candidates(run):
 
 
 def test_exception_is_diagnosed_only_if_its_stack_is_in_zookeeper(run):
-    thrown = "java.io.IOException: No space left on device"
+    exception = "java.io.IOException: No space left on device"
     for package, code in (("org.apache.zookeeper.server", 0), ("com.example", 9)):
         frame = f"\tat {package}.Store.save(Store.java:1)"
-        reply = run("read", log_line("Launcher", "Could not begin", thrown, frame))
+        reply = run("read", log_line("Launcher", "Could not begin", exception, frame))
         assert (reply.code, "the disk is full" in reply.out) == (code, code == 0)
 
 
@@ -145,7 +147,7 @@ def test_summary_mentions_warnings_instead_of_an_all_clear(run):
 
 
 @pytest.mark.parametrize(
-    ("verb", "text", "words"),
+    ("command_name", "text", "words"),
     [
         ("doctor", "zk_1   | " + log_line("QuorumPeer", "LOOKING"), "labctl read"),
         ("doctor", "\n", "is empty"),
@@ -154,9 +156,9 @@ def test_summary_mentions_warnings_instead_of_an_all_clear(run):
         ("read", "", "is empty"),
     ],
 )
-def test_the_wrong_kind_of_input_gets_one_error(verb, text, words, run):
-    reply = run(verb, text)
-    assert (reply.out, reply.code) == ("", 4 if verb == "doctor" else 9)
+def test_the_wrong_kind_of_input_gets_one_error(command_name, text, words, run):
+    reply = run(command_name, text)
+    assert (reply.out, reply.code) == ("", 4 if command_name == "doctor" else 9)
     assert words in reply.err
 
 
@@ -169,5 +171,5 @@ def test_the_wrong_kind_of_input_gets_one_error(verb, text, words, run):
         ("version-2 目录能删吗？", "整个数据库"),
     ],
 )
-def test_explain_leads_with_the_relevant_answer(question, words, box):
-    assert words in "".join(box.run(["explain", question]).out.splitlines()[:3])
+def test_explain_leads_with_the_relevant_answer(question, words, sandbox):
+    assert words in "".join(sandbox.run(["explain", question]).out.splitlines()[:3])

@@ -20,15 +20,15 @@ EARLY, LATE = "2024-02-11T08:20:12.100Z", "2024-02-11T08:20:12.101Z"
 def _console() -> object:
     pod = {"labels": {"container_name": "zookeeper", "pod_name": "zoo-1"}}
     return [
-        {"resource": pod, "textPayload": said, "timestamp": at}
-        for said, at in ((CAUSE, LATE), (FULL, EARLY))  # the newest comes first
+        {"resource": pod, "textPayload": text, "timestamp": at}
+        for text, at in ((CAUSE, LATE), (FULL, EARLY))  # the newest comes first
     ]
 
 
 def _index() -> object:
     hits = [
-        {"_source": {"@timestamp": at, "message": said, "kubernetes": {"pod": "zoo-1"}}}
-        for said, at in ((CAUSE, LATE), (FULL, EARLY))
+        {"_source": {"@timestamp": at, "message": text, "kubernetes": {"pod": "zoo-1"}}}
+        for text, at in ((CAUSE, LATE), (FULL, EARLY))
     ]
     return {"took": 3, "hits": {"total": 2, "hits": hits}}
 
@@ -51,14 +51,14 @@ def test_the_records_of_a_document_are_read_in_order(
     path = tmp_path / "export.json"
     path.write_text(json.dumps(make(), indent=indent))
     reads = read_files([str(path)])
-    assert [one.line.more for one in reads] == [(CAUSE,)]
+    assert [entry.line.more for entry in reads] == [(CAUSE,)]
     assert [finding.key for finding in find(reads)] == ["no-space"]
 
 
 def test_concatenated_json_documents_are_read(tmp_path: Path) -> None:
     path = tmp_path / "journal.json"
-    records = [{"_HOSTNAME": "zk2", "MESSAGE": said} for said in (FULL, CAUSE)]
-    path.write_text("\n".join(json.dumps(one, indent=1) for one in records))
+    records = [{"_HOSTNAME": "zk2", "MESSAGE": text} for text in (FULL, CAUSE)]
+    path.write_text("\n".join(json.dumps(record, indent=1) for record in records))
     (read,) = read_files([str(path)])
     assert (read.node, read.line.more) == (2, (CAUSE,))
 

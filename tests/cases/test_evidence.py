@@ -18,11 +18,11 @@ def log_line(cls, message, *trace, level="WARN"):
 @pytest.fixture
 def run(tmp_path, monkeypatch):
     monkeypatch.setattr(addresses, "addresses_of", lambda _: ["203.0.113.1"])
-    with Sandbox(seed=1) as box:
+    with Sandbox(seed=1) as sandbox:
 
-        def run(verb, text):
+        def run(command_name, text):
             (tmp_path / "input").write_text(text, encoding="utf-8")
-            return box.run([verb, str(tmp_path / "input")])
+            return sandbox.run([command_name, str(tmp_path / "input")])
 
         yield run
 
@@ -67,7 +67,7 @@ def test_a_familiar_line_with_its_usual_exception_is_expected(run):
 
 
 @pytest.mark.parametrize(
-    ("log", "said", "unsaid"),
+    ("log", "expected_text", "unsaid"),
     [
         (
             log_line(
@@ -95,9 +95,9 @@ def test_a_familiar_line_with_its_usual_exception_is_expected(run):
         ),
     ],
 )
-def test_a_finding_says_what_the_line_shows(log, said, unsaid, run):
+def test_a_finding_says_what_the_line_shows(log, expected_text, unsaid, run):
     out = run("read", log).out
-    assert said in out
+    assert expected_text in out
     assert unsaid not in out
 
 

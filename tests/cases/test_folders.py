@@ -58,7 +58,7 @@ def test_data_dir_is_examined_without_modification(
 ) -> None:
     folder = write_files(tmp_path, {**GOOD, **change})
     before = file_metadata(folder)
-    found = {one.key for one in data_folder.examine(folder)}
+    found = {finding.key for finding in data_folder.examine(folder)}
     assert key in found
     assert ("data-good" in found) == (key in ("data-good", *_MILD))
     assert file_metadata(folder) == before
@@ -92,7 +92,10 @@ def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> Non
         "x.bin": b"z",
     }
     write_files(tmp_path, files)
-    found = {one.key for one in report.check_files([tmp_path], lambda _: ["192.0.2.1"])}
+    found = {
+        finding.key
+        for finding in report.check_files([tmp_path], lambda _: ["192.0.2.1"])
+    }
     assert {"data-log-empty", "typo", "c-no-servers"} <= found
 
 
@@ -104,8 +107,8 @@ def test_config_is_read_from_standard_input(
 
     monkeypatch.setattr(sys, "stdin", Standard)
     found = report.check_files([Path("-")], lambda _: ["192.0.2.1"])
-    assert "typo" in {one.key for one in found}
-    assert all(one.severity != FINE for one in found)
+    assert "typo" in {finding.key for finding in found}
+    assert all(finding.severity != FINE for finding in found)
 
 
 def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) -> None:
@@ -116,10 +119,12 @@ def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) ->
     paths = [write_files(tmp_path, files) / name for name in files]
     every = report.check_files(paths, lambda _: ["192.0.2.1"])
     assert every == report.check_files(paths[:1], lambda _: ["192.0.2.1"])
-    assert all(one.severity != FIX for one in every)
+    assert all(finding.severity != FIX for finding in every)
     (tmp_path / "myid").write_bytes(b"two\n")
     findings = report.check_files(paths[1:], lambda _: ["192.0.2.1"])
-    assert [one.key for one in findings if one.key != "unread"] == ["my-id-text"]
+    assert [finding.key for finding in findings if finding.key != "unread"] == [
+        "my-id-text"
+    ]
 
 
 # --- logs of several files --------------------------------------------------------
@@ -136,14 +141,14 @@ def read(folder: Path, minutes: Mapping[str, tuple[int, int]]) -> list[LogEntry]
 
 def test_consecutive_rotated_logs_count_as_one_server(tmp_path: Path) -> None:
     reads = read(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
-    assert "one-myid" not in {one.key for one in find(reads)}
+    assert "one-myid" not in {finding.key for finding in find(reads)}
 
 
 def test_overlapping_logs_with_one_myid_count_as_two_servers(tmp_path: Path) -> None:
     reads = read(tmp_path, {"a.log": (0, 10), "b.log": (3, 12)})
-    (found,) = [one for one in find(reads) if one.key == "one-myid"]
+    (found,) = [finding for finding in find(reads) if finding.key == "one-myid"]
     assert dict(found.params)["hosts"] == "a.log, b.log"
-    assert {one.host for one in reads} == {"a.log", "b.log"}
+    assert {entry.host for entry in reads} == {"a.log", "b.log"}
 
 
 def test_only_log_files_are_read_from_a_directory(tmp_path: Path) -> None:
@@ -159,7 +164,7 @@ def test_dropped_lines_are_reported_and_line_numbers_are_kept(
     path = tmp_path / "zookeeper.log"
     path.write_text("".join(LINE.format(m=minute) for minute in range(20)))
     reads = read_files([str(path)], None, Console("en"))
-    assert [one.line.number for one in reads] == [16, 17, 18, 19, 20]
+    assert [entry.line.number for entry in reads] == [16, 17, 18, 19, 20]
     assert "15 older ones left out" in capsys.readouterr().out
 
 

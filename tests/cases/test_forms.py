@@ -42,16 +42,20 @@ FAULTS = [
 
 def examine(files, folder):
     findings = report.check_files([write(files, folder)], lambda _: ["192.0.2.1"])
-    for one in findings:
+    for finding in findings:
         for lang in LANGUAGES:  # every sentence has its facts
-            assert text(one.what, lang)
-            assert "" not in (one.why(lang), one.repair(lang))
-    return [one for one in findings if one.severity != FINE and one.key != "unread"]
+            assert text(finding.what, lang)
+            assert "" not in (finding.why(lang), finding.repair(lang))
+    return [
+        finding
+        for finding in findings
+        if finding.severity != FINE and finding.key != "unread"
+    ]
 
 
 def finding_severities(form, ensemble, folder):
     findings = examine(form(ensemble), folder / form.__name__)
-    return {(one.key, one.severity) for one in findings}
+    return {(finding.key, finding.severity) for finding in findings}
 
 
 @pytest.mark.parametrize("ensemble", HEALTHY)
@@ -65,7 +69,7 @@ def test_mistake_gives_the_same_finding_in_every_deployment_format(
     key, ensemble, able, tmp_path
 ):
     first = finding_severities(able[0], ensemble, tmp_path)
-    assert [one for one, _ in first] == [key]
+    assert [item for item, _ in first] == [key]
     for form in able[1:]:
         assert finding_severities(form, ensemble, tmp_path) == first, form.__name__
 
@@ -123,7 +127,9 @@ def test_verdict_lists_the_files_that_were_not_read(
     form, absent, name, *, tmp_path, capsys, monkeypatch
 ):
     monkeypatch.setattr(report.addresses, "addresses_of", lambda _: ["192.0.2.1"])
-    files = {n: one for n, one in form(Ensemble()).items() if not n.startswith(absent)}
+    files = {
+        n: item for n, item in form(Ensemble()).items() if not n.startswith(absent)
+    }
     code = Console("en").render(report.doctor([write(files, tmp_path)]))
     *_, unread, verdict = capsys.readouterr().out.splitlines()
     assert name in unread.partition("not read: ")[2]
@@ -196,7 +202,9 @@ def test_dotenv_is_read_as_compose_reads_it(line, value):
 def test_wildcard_address_shared_by_every_config_is_an_error(tmp_path):
     cfg = Ensemble().cfg().replace("zk-2", "0.0.0.0")
     findings = examine({f"zoo{n}.cfg": cfg for n in (1, 2, 3)}, tmp_path)
-    assert {one.key for one in findings if one.severity == FIX} == {"any-address-other"}
+    assert {finding.key for finding in findings if finding.severity == FIX} == {
+        "any-address-other"
+    }
 
 
 def test_two_ensembles_in_one_file_are_not_compared(tmp_path):
@@ -215,9 +223,9 @@ def test_empty_dynamic_file_is_reported(form, name, content, tmp_path):
     cfg = Ensemble().cfg(f"dynamicConfigFile=/conf/{name}")
     files = form(Ensemble(1, 1))
     holder = files["map.yaml"]["data"] if "map.yaml" in files else files
-    (path,) = [one for one in holder if one.endswith("zoo.cfg")]
+    (path,) = [item for item in holder if item.endswith("zoo.cfg")]
     holder |= {path: cfg, path.replace("zoo.cfg", name): content}
-    assert [one.key for one in examine(files, tmp_path)] == ["dynamic-empty"]
+    assert [finding.key for finding in examine(files, tmp_path)] == ["dynamic-empty"]
 
 
 @pytest.mark.parametrize(
@@ -244,7 +252,7 @@ def test_format_specific_mistakes_are_found(form, old, new, key, tmp_path):
     files = form(Ensemble())
     write(files, tmp_path)
     changed = {name: (tmp_path / name).read_text().replace(old, new) for name in files}
-    assert key in {one.key for one in examine(changed, tmp_path)}
+    assert key in {finding.key for finding in examine(changed, tmp_path)}
 
 
 @pytest.mark.parametrize("script", [[], ["/scripts/start"]])
@@ -260,7 +268,7 @@ def test_only_the_official_entrypoint_reads_its_variables(script, tmp_path):
     ]
     for document in documents:
         findings = examine({"zk.yaml": document}, tmp_path)
-        repairs = " ".join(one.repair("en") for one in findings)
+        repairs = " ".join(finding.repair("en") for finding in findings)
         for advice in ("ZOO_INIT_LIMIT", "ZOO_AUTOPURGE_PURGEINTERVAL=24"):
             assert (advice in repairs) == (not script), document
 
@@ -276,7 +284,7 @@ def test_only_the_official_entrypoint_reads_its_variables(script, tmp_path):
 )
 def test_data_dir_without_a_volume_is_reported(image, volumes, lost, tmp_path):
     compose = {"services": {"zk": {"image": image, "volumes": volumes}}}
-    keys = {one.key for one in examine({"compose.yaml": compose}, tmp_path)}
+    keys = {finding.key for finding in examine({"compose.yaml": compose}, tmp_path)}
     assert ("c-no-volume" in keys) == lost
 
 

@@ -143,10 +143,10 @@ def test_few_templates_are_tried_per_line(monkeypatch: pytest.MonkeyPatch) -> No
     """Counts template matches instead of measuring time."""
     tried = 0
 
-    def counting(look: Callable[..., Sized]) -> Callable[..., Sized]:
+    def counting(probe: Callable[..., Sized]) -> Callable[..., Sized]:
         def counted(*args: str) -> Sized:
             nonlocal tried
-            found = look(*args)
+            found = probe(*args)
             tried += len(found)
             return found
 
@@ -167,9 +167,9 @@ def test_a_gzip_bomb_is_refused(
     monkeypatch.setattr(sources, "UNFOLDED_MAX", 1 << 20)
     path = tmp_path / "bomb.log.gz"
     path.write_bytes(gzip.compress(bytes(64 << 20)))
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         read_files([str(path)])
-    assert refused.value.message.key == "read.no-file"
+    assert raised.value.message.key == "read.no-file"
 
 
 def bomb(levels: int) -> str:
@@ -203,15 +203,15 @@ def test_malformed_yaml_is_reported_without_crashing(
     except LabError as refused:
         assert refused.message.key == "doctor.nothing"
     else:
-        assert {one.key for one in found} == {"c-yaml"}
+        assert {finding.key for finding in found} == {"c-yaml"}
 
 
 def test_a_huge_configuration_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "zoo.cfg"
     path.write_bytes(b"# x\n" * (2 << 20))
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         report.check_files([path], lambda _: [])
-    assert refused.value.message.key == "doctor.unreadable"
+    assert raised.value.message.key == "doctor.unreadable"
 
 
 def test_standard_input_is_read_as_any_file(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -219,9 +219,9 @@ def test_standard_input_is_read_as_any_file(monkeypatch: pytest.MonkeyPatch) -> 
         buffer = io.BytesIO(b"[2024-02-11 08:20:00,101] INFO LOOKING (a.QuorumPeer)\n")
 
     monkeypatch.setattr(sys, "stdin", Standard)
-    (one,) = read_files(["-"])
-    assert one.known is not None
-    assert one.known.key == "looking"
+    (entry,) = read_files(["-"])
+    assert entry.known is not None
+    assert entry.known.key == "looking"
 
 
 def nested(depth: int) -> Iterator[str]:
@@ -261,4 +261,4 @@ def test_a_vote_with_a_masked_number_is_not_counted(vote: str, masked: str) -> N
     reads = explain_log(
         attribute_lines(read_lines([line, line.replace(masked, "0xNNNN")]))
     )
-    assert [one.key == "vote" for one in reads] == [True, False]
+    assert [entry.key == "vote" for entry in reads] == [True, False]

@@ -28,7 +28,7 @@ STAMP = "2024-02-11 08:20:00,101"
 
 def keys(lines: list[str]) -> list[str | None]:
     reads = explain_log(merged([attribute_lines(read_lines(lines))]))
-    return [one.known.key if one.known else None for one in reads]
+    return [entry.known.key if entry.known else None for entry in reads]
 
 
 def test_layout_matrix_has_at_least_250_combinations() -> None:
@@ -51,7 +51,7 @@ def test_an_exception_below_a_line_is_found_through_every_layout(outer: str) -> 
     for inner, write in INNER.items():
         lines = [wrapped(outer, line, 4) for line in (write(LIFE[-1]), *trace)]
         reads = explain_log(attribute_lines(read_lines(lines)))
-        found[inner] = [one.verdict.how.key for one in reads if one.verdict]
+        found[inner] = [entry.verdict.how.key for entry in reads if entry.verdict]
     assert found == {key: ["cause.log-empty"] for key in INNER}
 
 
@@ -66,16 +66,16 @@ def test_logs_are_read_in_any_encoding_and_with_gzip(
         path = tmp_path / "zookeeper.log"
         path.write_bytes(gzip.compress(data) if packed else data)
         reads = read_files([str(path)])
-        found[inner] = [one.known.key for one in reads if one.known]
+        found[inner] = [entry.known.key for entry in reads if entry.known]
     assert found == {key: list(KEYS) for key in INNER}
 
 
 @pytest.mark.parametrize("write", ["%% {m}", "{l} :: {m}", "@{c} >> {m} <<", "({m})"])
 def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
     lines = [
-        write.format(l=said.level, c=said.cls, m=said.message)
-        for said in LIFE
-        if said.message not in ("LOOKING", "FOLLOWING")
+        write.format(l=text.level, c=text.cls, m=text.message)
+        for text in LIFE
+        if text.message not in ("LOOKING", "FOLLOWING")
     ]
     assert keys(lines) == ["election", "open", "asks", "data.load"]
 
@@ -84,7 +84,7 @@ def test_a_layout_can_be_given_by_hand() -> None:
     lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in LIFE]
     given = named_layout("%c~%p~%d~%m")
     found = explain_log(attribute_lines(read_lines(lines, given)))
-    assert [one.known.key for one in found if one.known] == list(KEYS)
+    assert [finding.known.key for finding in found if finding.known] == list(KEYS)
     assert found[0].line.at_ms is not None
     named = layout_of("compose,kafka")
     (line,) = read_lines([f"zoo1 | [{STAMP}] INFO LOOKING (a.QuorumPeer)"], named)
@@ -97,9 +97,9 @@ def _at(second: int) -> str:
 
 @pytest.mark.parametrize("words", ["%q %m", "%d %p", "cafka"])
 def test_invalid_layout_is_rejected(words: str) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         named_layout(words)
-    assert refused.value.code == USAGE
+    assert raised.value.code == USAGE
 
 
 @pytest.mark.parametrize(

@@ -45,10 +45,10 @@ def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, ca
 
 @pytest.mark.parametrize("content", [RUN, f"NAME=zk\n{RUN}"])
 def test_docker_run_command_is_rejected_with_a_hint_to_use_compose(content, tmp_path):
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         Console("en").render(doctor([write_input(tmp_path / "run.sh", content)]))
-    assert refused.value.message.key == "doctor.is-script"
-    assert "as a compose file" in text(refused.value.hint, "en")
+    assert raised.value.message.key == "doctor.is-script"
+    assert "as a compose file" in text(raised.value.hint, "en")
 
 
 @pytest.mark.parametrize(("value", "accepted_later"), [("30m", True), ("1w", False)])
@@ -71,9 +71,9 @@ def test_a_purge_interval_with_a_unit_names_the_releases_that_accept_it(
     ],
 )
 def test_a_layout_is_advised_only_if_none_was_detected(line, advised, tmp_path):
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         read(tmp_path, line)
-    assert ("--layout" in text(refused.value.hint, "en")) == advised
+    assert ("--layout" in text(raised.value.hint, "en")) == advised
 
 
 @pytest.mark.parametrize(

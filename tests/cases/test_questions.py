@@ -20,40 +20,40 @@ def table(name):
 
 
 @pytest.fixture
-def box():
-    with Sandbox(seed=1) as box:
-        yield box
+def sandbox():
+    with Sandbox(seed=1) as sandbox:
+        yield sandbox
 
 
-@pytest.mark.parametrize("verb", ["why", "explain"])
-def test_questions_are_answered_without_a_lab(box, verb):
+@pytest.mark.parametrize("command_name", ["why", "explain"])
+def test_questions_are_answered_without_a_lab(sandbox, command_name):
     terms = table("answered.tsv")
     assert set(table("beginner.tsv")) <= set(terms)
     for question, term in terms.items():
-        answer = box.run([verb, *question.split(), "-o", "json"])
+        answer = sandbox.run([command_name, *question.split(), "-o", "json"])
         assert json.loads(answer.out)["term"] == term, question
 
 
-def test_a_question_about_a_server_is_answered_from_the_lab(box):
-    box.run("up")
-    box.run("kill leader")
+def test_a_question_about_a_server_is_answered_from_the_lab(sandbox):
+    sandbox.run("up")
+    sandbox.run("kill leader")
     for line in ("why did n3 win", "why 为什么n3赢了", "explain why did n3 win?"):
-        assert box.run(line).out == box.run("why leader").out
-    assert "2 of 3 voters" in box.run("why is 2 enough").out
-    assert "failover" in box.run("why what if n1 dies").out
-    assert "leader" in box.run("why leadr").err
+        assert sandbox.run(line).out == sandbox.run("why leader").out
+    assert "2 of 3 voters" in sandbox.run("why is 2 enough").out
+    assert "failover" in sandbox.run("why what if n1 dies").out
+    assert "leader" in sandbox.run("why leadr").err
 
 
 @pytest.mark.parametrize("question", ["how to bake bread", "今天吃什么", "? ?", ""])
-def test_off_topic_question_gets_no_answer(box, question):
-    assert "no answer found" in box.run(["explain", question]).err
+def test_off_topic_question_gets_no_answer(sandbox, question):
+    assert "no answer found" in sandbox.run(["explain", question]).err
 
 
-def outcomes(box, name):
+def outcomes(sandbox, name):
     """Count right and wrong answers; a refusal or a mere passage is neither."""
     counts = Counter()
     for question, entries in table(name).items():
-        reply = box.run(["explain", question, "-o", "json"])
+        reply = sandbox.run(["explain", question, "-o", "json"])
         if reply.code == 0:
             answer = json.loads(reply.out)
             if entry := answer.get("term") or answer.get("key"):
@@ -64,20 +64,20 @@ def outcomes(box, name):
 @pytest.mark.parametrize(
     ("name", "right", "wrong"), [("sloppy.tsv", 49, 0), ("held-out.tsv", 42, 6)]
 )
-def test_sloppy_questions_are_seldom_answered_wrongly(box, name, right, wrong):
-    counts = outcomes(box, name)
+def test_sloppy_questions_are_seldom_answered_wrongly(sandbox, name, right, wrong):
+    counts = outcomes(sandbox, name)
     assert counts["right"] >= right
     assert counts["wrong"] <= wrong
 
 
-def test_an_answer_has_a_readable_title(box):
-    answer = box.run("explain can I run two servers").out
+def test_an_answer_has_a_readable_title(sandbox):
+    answer = sandbox.run("explain can I run two servers").out
     assert answer.splitlines()[0].strip() == "How many servers you need"
     assert set(CATALOG.below("heading.")) == set(TERMS)
 
 
-def test_a_weak_match_is_only_suggested(box):
-    reply = box.run("explain who won the world cup")
+def test_a_weak_match_is_only_suggested(sandbox):
+    reply = sandbox.run("explain who won the world cup")
     assert (reply.code, reply.out) == (NO_MATCH, "")
     assert "Who wins an election · labctl explain rule" in reply.err
 
@@ -92,9 +92,9 @@ def test_a_weak_match_is_only_suggested(box):
     ],
 )
 def test_without_an_exact_answer_the_two_nearest_passages_are_shown(
-    box, question, words
+    sandbox, question, words
 ):
-    heading, *lines = box.run(["explain", question]).out.splitlines()
+    heading, *lines = sandbox.run(["explain", question]).out.splitlines()
     assert "only the nearest" in heading
     assert len(lines) == 4
     assert words in " ".join(lines[:2])
@@ -108,26 +108,26 @@ def test_without_an_exact_answer_the_two_nearest_passages_are_shown(
         ("ZooKeeper的临时节点是什么？", "随会话结束而删除"),
     ],
 )
-def test_the_answer_is_in_the_language_of_the_question(box, question, words):
-    assert words in box.run(["explain", question]).out
+def test_the_answer_is_in_the_language_of_the_question(sandbox, question, words):
+    assert words in sandbox.run(["explain", question]).out
 
 
-def test_a_chosen_language_wins(box, monkeypatch):
+def test_a_chosen_language_wins(sandbox, monkeypatch):
     question = ["explain", "临时节点是什么"]
-    assert "Ephemeral nodes" in box.run([*question, "--lang", "en"]).out
+    assert "Ephemeral nodes" in sandbox.run([*question, "--lang", "en"]).out
     monkeypatch.setenv("LABCTL_LANG", "en")
-    assert "Ephemeral nodes" in box.run(question).out
+    assert "Ephemeral nodes" in sandbox.run(question).out
 
 
-def test_a_sentence_is_not_taken_for_a_metric(box):
-    assert "catches up" in box.run("explain followers are behind").out
-    assert "a metric" in box.run("explain followers 2").out
+def test_a_sentence_is_not_taken_for_a_metric(sandbox):
+    assert "catches up" in sandbox.run("explain followers are behind").out
+    assert "a metric" in sandbox.run("explain followers 2").out
 
 
 @pytest.mark.parametrize("commands", sorted({*EXPERIMENTS.values()} - {("play",)}))
-def test_every_experiment_runs(box, commands):
+def test_every_experiment_runs(sandbox, commands):
     for command in commands if commands[0].startswith("ex ") else ("up", *commands):
-        assert box.run(command).code == 0, command
+        assert sandbox.run(command).code == 0, command
 
 
 def test_explaining_a_term_does_not_import_the_diagnosis_package():

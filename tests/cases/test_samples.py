@@ -33,16 +33,16 @@ EXPECTED = {
 
 
 @pytest.fixture
-def box(monkeypatch):
+def sandbox(monkeypatch):
     monkeypatch.setattr(addresses, "addresses_of", lambda _: ["192.0.2.1"])
-    with Sandbox(seed=1) as box:
-        yield box
+    with Sandbox(seed=1) as sandbox:
+        yield sandbox
 
 
 @pytest.mark.parametrize("name", EXPECTED)
-def test_sample_file_gets_the_expected_diagnosis(name, box):
+def test_sample_file_gets_the_expected_diagnosis(name, sandbox):
     code, says, never = EXPECTED[name]
-    reply = box.run(
+    reply = sandbox.run(
         ["read" if name.endswith(".log") else "doctor", str(SAMPLES / name)]
     )
     assert reply.code == code
@@ -80,51 +80,51 @@ REACHED = (
         (log_line(5, 1, "QuorumCnxManager", REACHED), "no election connection"),
     ],
 )
-def test_contrary_evidence_removes_a_cause(evidence, gone, box, tmp_path):
+def test_contrary_evidence_removes_a_cause(evidence, gone, sandbox, tmp_path):
     log = tmp_path / "zk.log"
     log.write_text(REFUSED)
-    assert gone in box.run(["read", str(log)]).out
+    assert gone in sandbox.run(["read", str(log)]).out
     log.write_text(REFUSED + evidence)
-    assert gone not in box.run(["read", str(log)]).out
+    assert gone not in sandbox.run(["read", str(log)]).out
 
 
-def test_unknown_exception_below_a_known_line_is_inconclusive(box, tmp_path):
+def test_unknown_exception_below_a_known_line_is_inconclusive(sandbox, tmp_path):
     log = tmp_path / "zk.log"
     fatal = "Unexpected exception, exiting abnormally"
     log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, "java.lang.Error: odd"))
-    reply = box.run(["read", str(log)])
+    reply = sandbox.run(["read", str(log)])
     assert reply.code == 9
     assert f"not understood, line 1: {fatal} | java.lang.Error: odd" in reply.out
 
 
-def test_a_follower_that_times_out_is_not_called_expected(box, tmp_path):
+def test_a_follower_that_times_out_is_not_called_expected(sandbox, tmp_path):
     log = tmp_path / "zk.log"
     message = "Unexpected exception causing shutdown while sock still open"
-    thrown = "java.net.SocketTimeoutException: Read timed out"
-    log.write_text(log_line(1, 1, "LearnerHandler", message, thrown))
-    out = box.run(["read", str(log)]).out
+    exception = "java.net.SocketTimeoutException: Read timed out"
+    log.write_text(log_line(1, 1, "LearnerHandler", message, exception))
+    out = sandbox.run(["read", str(log)]).out
     assert "0 expected" in out
     assert "silent for longer than syncLimit" in out
     assert "no cause was found" in out
 
 
 @pytest.mark.parametrize(
-    "thrown",
+    "exception",
     [
         "java.lang.OutOfMemoryError: unable to create new native thread",
         "java.net.SocketException: Permission denied",
         "java.lang.NoClassDefFoundError: com/example/Plugin",
     ],
 )
-def test_similar_exception_is_not_given_a_known_cause(thrown, box, tmp_path):
+def test_similar_exception_is_not_given_a_known_cause(exception, sandbox, tmp_path):
     log = tmp_path / "zk.log"
     fatal = "Unexpected exception, exiting abnormally"
-    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, thrown))
-    assert box.run(["read", str(log)]).code == 9
+    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, exception))
+    assert sandbox.run(["read", str(log)]).code == 9
 
 
-def test_text_from_a_log_does_not_become_part_of_a_command(box, tmp_path):
+def test_text_from_a_log_does_not_become_part_of_a_command(sandbox, tmp_path):
     log = tmp_path / "zk.log"
     timed_out = REFUSED.replace("Connection refused", "Connection timed out")
     log.write_text(timed_out.replace("/192.0.2.2", "a;id"))
-    assert "(check: ping HOST)" in box.run(["read", str(log)]).out
+    assert "(check: ping HOST)" in sandbox.run(["read", str(log)]).out

@@ -43,15 +43,17 @@ def test_up_reports_config_errors_like_doctor_and_starts_nothing(
     faulty = file.read_text().replace(*FAULTS[key])
     file.write_text(faulty.replace("FOLDER", file.parent.as_posix()))
     found = report.check_files([file], lambda _: ["192.0.2.1"])
-    faults = [one for one in found if one.severity == FIX]
-    assert key in {one.key for one in faults}
-    with pytest.raises(LabError) as refused:
+    faults = [finding for finding in found if finding.severity == FIX]
+    assert key in {finding.key for finding in faults}
+    with pytest.raises(LabError) as raised:
         up("x", LabSpec(config=str(file)), Console(lang), together=False, sure=True)
-    assert refused.value.code == USAGE
-    assert refused.value.message.key == "doctor.refused-to-run"
-    assert refused.value.message.params["n"] == len(faults)
-    said = capsys.readouterr().out
-    assert [one for one in faults if finding_text(one, lang) not in said] == []
+    assert raised.value.code == USAGE
+    assert raised.value.message.key == "doctor.refused-to-run"
+    assert raised.value.message.params["n"] == len(faults)
+    output = capsys.readouterr().out
+    assert [
+        finding for finding in faults if finding_text(finding, lang) not in output
+    ] == []
     assert not list((file.parent / "home").glob("labs/x/lab.json"))
 
 
@@ -70,9 +72,13 @@ def test_each_config_warning_is_printed_once_across_files(
         (folder / f"n{number}/myid").write_text(f"{number}\n")
     every = sorted(folder.glob("n*/zoo.cfg"))
     found = report.check_files(every, lambda _: ["192.0.2.1"])
-    assert {one.severity for one in found} == {CONSIDER}
+    assert {finding.severity for finding in found} == {CONSIDER}
     report.refuse_faults(Console(lang), every)
-    said = capsys.readouterr().out
-    assert len(said.splitlines()) == len({one.key for one in found})
-    first = {one.key: one for one in reversed(found)}
-    assert [one for one in first.values() if finding_text(one, lang) not in said] == []
+    output = capsys.readouterr().out
+    assert len(output.splitlines()) == len({finding.key for finding in found})
+    first = {finding.key: finding for finding in reversed(found)}
+    assert [
+        finding
+        for finding in first.values()
+        if finding_text(finding, lang) not in output
+    ] == []

@@ -39,24 +39,24 @@ def operations() -> tuple[Operation, ...]:
 
     folder = Path(str(kubernetes.__file__)).parent / "client" / "api"
     texts = [(folder / name).read_text(encoding="utf-8") for name in _FILES]
-    found = [one for text in texts for one in _OPERATION.finditer(text)]
+    found = [operation for text in texts for operation in _OPERATION.finditer(text)]
     return tuple(
         Operation(
-            one["method"],
-            re.compile(re.sub(r"\{\w+\}", "[^/]+", one["path"])),
-            frozenset(_QUERY.findall(one[0])),
-            "".join(_BODIES.findall(one[0])),
+            operation["method"],
+            re.compile(re.sub(r"\{\w+\}", "[^/]+", operation["path"])),
+            frozenset(_QUERY.findall(operation[0])),
+            "".join(_BODIES.findall(operation[0])),
         )
-        for one in found
+        for operation in found
     )
 
 
 def request_error(method: str, path: str, queries: Iterable[str], kind: str) -> str:
     """Return why a request is invalid, or "" if it is valid."""
-    known = [one for one in operations() if one.path.fullmatch(path)]
-    named = [one for one in known if one.method == method]
+    known = [operation for operation in operations() if operation.path.fullmatch(path)]
+    named = [operation for operation in known if operation.method == method]
     if not named:
-        return f"{path} has {[one.method for one in known]}, no {method}"
+        return f"{path} has {[operation.method for operation in known]}, no {method}"
     if unknown := set(queries) - named[0].queries:
         return f"{method} {path} has no parameter {unknown}"
     if named[0].bodies and f"'{kind}'" not in named[0].bodies:
@@ -64,10 +64,10 @@ def request_error(method: str, path: str, queries: Iterable[str], kind: str) -> 
     return ""
 
 
-def check(wanted: dict[str, Any]) -> str:
+def check(manifest: dict[str, Any]) -> str:
     """Return an object's schema violation, or "" if it is valid."""
     try:
-        kubernetes_validate.validate(wanted, RELEASE, strict=True)
+        kubernetes_validate.validate(manifest, RELEASE, strict=True)
     except kubernetes_validate.ValidationError as error:
-        return f"{wanted.get('kind')}: {error.message}"
+        return f"{manifest.get('kind')}: {error.message}"
     return ""

@@ -74,11 +74,11 @@ def kubectl(folder: Path, *words: str) -> str:
     """Run kubectl as the cluster administrator."""
     command = [str(PROGRAMS / "bin" / "kubectl"), *words]
     environment = {"KUBECONFIG": str(folder / "admin.conf"), "HOME": str(folder)}
-    done = subprocess.run(
+    process = subprocess.run(
         command, env=environment, capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    assert process.returncode == 0, process.stderr
+    return process.stdout
 
 
 def _create_namespace() -> None:

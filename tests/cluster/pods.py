@@ -23,13 +23,15 @@ Find = Callable[[str, str], Object | None]  # kind, name -> what the cluster has
 class Pod:
     """A pod, run as a local process."""
 
-    def __init__(self, wanted: Object, find: Find, folder: Path, network: str) -> None:
+    def __init__(
+        self, manifest: Object, find: Find, folder: Path, network: str
+    ) -> None:
         """Mark the pod as pending; nothing runs yet."""
-        self.object = wanted
+        self.object = manifest
         self.find = find
         self.folder = folder
         self.network = network
-        self.spec = wanted["spec"]
+        self.spec = manifest["spec"]
         (self.container,) = self.spec["containers"]
         self.lines: list[tuple[float, bytes]] = []
         self.process: asyncio.subprocess.Process | None = None
@@ -51,8 +53,8 @@ class Pod:
         """Mount the volumes, run the pod and report its exit; it is never restarted."""
         assert self.spec["restartPolicy"] == "Never"
         if self.container["image"].startswith("nowhere/"):
-            why = {"reason": "ErrImagePull", "message": "pull access denied"}
-            self.told({"phase": "Pending"}, {"waiting": why})
+            reason = {"reason": "ErrImagePull", "message": "pull access denied"}
+            self.told({"phase": "Pending"}, {"waiting": reason})
             return
         self.environment = self._environment()
         self._mount()
@@ -100,16 +102,18 @@ class Pod:
 
     def _environment(self) -> dict[str, str]:
         given = {"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT)}
-        for one in self.container["env"]:
-            field = one.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath", "")
+        for variable in self.container["env"]:
+            field = (
+                variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath", "")
+            )
             label = field.removeprefix("metadata.labels['").removesuffix("']")
-            given[one["name"]] = (
-                self.object["metadata"]["labels"][label] if field else one["value"]
+            given[variable["name"]] = (
+                self.object["metadata"]["labels"][label] if field else variable["value"]
             )
         return given
 
     def _mount(self) -> None:
-        volumes = {one["name"]: one for one in self.spec["volumes"]}
+        volumes = {volume["name"]: volume for volume in self.spec["volumes"]}
         data, config = self.container["volumeMounts"]
         claim = volumes[data["name"]]["persistentVolumeClaim"]["claimName"]
         assert self.find("persistentvolumeclaims", claim), f"no claim {claim}"

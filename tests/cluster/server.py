@@ -117,11 +117,11 @@ class ApiServer:
         return web.json_response(wanted, status=HTTPStatus.CREATED)
 
     def _listed(self, kind: str, selector: str) -> web.Response:
-        wanted = dict(one.split("=") for one in selector.split(","))
+        wanted = dict(item.split("=") for item in selector.split(","))
         items = [
-            one
-            for (of, _), one in self.objects.items()
-            if of == kind and wanted.items() <= one["metadata"]["labels"].items()
+            item
+            for (of, _), item in self.objects.items()
+            if of == kind and wanted.items() <= item["metadata"]["labels"].items()
         ]
         return web.json_response({"kind": "List", "items": items})
 
@@ -178,9 +178,9 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
             fresh = pod.lines[sent:]
             sent += len(fresh)
             if text := b"".join(
-                datetime.fromtimestamp(at, UTC).strftime(stamp).encode() + line
-                for at, line in fresh
-                if at >= since
+                datetime.fromtimestamp(offset, UTC).strftime(stamp).encode() + line
+                for offset, line in fresh
+                if offset >= since
             ):
                 await answer.write(text)
             if over or "follow" not in request.query:
@@ -195,14 +195,14 @@ async def _exec(request: web.Request, pod: Pod) -> web.StreamResponse:
     link = web.WebSocketResponse(protocols=_CHANNELS)
     await link.prepare(request)
     code, output, errors = await pod.exec(request.query.getall("command"))
-    for at in range(0, len(output), 1 << 15):
-        await link.send_bytes(b"\1" + output[at : at + (1 << 15)])
+    for offset in range(0, len(output), 1 << 15):
+        await link.send_bytes(b"\1" + output[offset : offset + (1 << 15)])
     await link.send_bytes(b"\2" + errors)
     causes = [{"reason": "ExitCode", "message": str(code)}]
     ended: Object = {"status": "Success"}
     if code:
-        said = f"command terminated with exit code {code}"
-        ended = {"status": "Failure", "message": said, "details": {"causes": causes}}
+        text = f"command terminated with exit code {code}"
+        ended = {"status": "Failure", "message": text, "details": {"causes": causes}}
     await link.send_bytes(b"\3" + json.dumps(ended).encode())
     await link.close()
     return link
@@ -254,8 +254,8 @@ def _merged(old: Any, change: Any) -> Any:
 
 
 def _status(code: HTTPStatus, message: str) -> web.Response:
-    said = {"kind": "Status", "apiVersion": "v1", "code": code, "message": message}
-    return web.json_response(said, status=code)
+    document = {"kind": "Status", "apiVersion": "v1", "code": code, "message": message}
+    return web.json_response(document, status=code)
 
 
 def _kubeconfig(port: int) -> Object:

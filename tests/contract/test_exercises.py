@@ -26,37 +26,39 @@ def in_english(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LABCTL_LANG", "en")
 
 
-def ok(box: Sandbox, line: str | list[str]) -> str:
-    result = box.run(line)
+def ok(sandbox: Sandbox, line: str | list[str]) -> str:
+    result = sandbox.run(line)
     assert result.code == 0, result
     return result.out
 
 
-def hand_in(box: Sandbox, name: str, variant: str = "") -> Path:
+def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
     """Predict correctly, run the commands that `ex solve` prints, and submit."""
     truth = simulated(name, variant)
-    ok(box, f"ex start {name} --variant '{variant}'")
+    ok(sandbox, f"ex start {name} --variant '{variant}'")
     for step in library.find(name, variant).steps:
         for question in step.questions:
-            ok(box, ["ex", "predict", answers.truth(question, truth)])
-        printed = ok(box, "ex solve").splitlines()[: len(step.solution)]
+            ok(sandbox, ["ex", "predict", answers.truth(question, truth)])
+        printed = ok(sandbox, "ex solve").splitlines()[: len(step.solution)]
         for line in printed:
             words = shlex.split(re.findall(r"(?:labctl|sed) .*", line)[0])
             if words[0] == "sed":
                 subprocess.run(words, check=True)
             else:
-                assert (result := box.run(words)).code in EXPECTED, result
-        ok(box, "ex next")
-    ok(box, ["ex", "submit", "-o", str(box.home / "mine.sub.gz")])
-    return box.home / "mine.sub.gz"
+                assert (result := sandbox.run(words)).code in EXPECTED, result
+        ok(sandbox, "ex next")
+    ok(sandbox, ["ex", "submit", "-o", str(sandbox.home / "mine.sub.gz")])
+    return sandbox.home / "mine.sub.gz"
 
 
 @pytest.mark.stories
 @pytest.mark.parametrize(("name", "variant"), solutions())
 def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
-    with Sandbox(seed=3) as box:
-        file = hand_in(box, name, variant)
-        graded = json.loads(ok(box, ["grade", str(file), "-f", "json", "--seed", "9"]))
+    with Sandbox(seed=3) as sandbox:
+        file = hand_in(sandbox, name, variant)
+        graded = json.loads(
+            ok(sandbox, ["grade", str(file), "-f", "json", "--seed", "9"])
+        )
     assert graded["submissions"][0]["percent"] == 100
 
 
@@ -64,8 +66,8 @@ def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
 @pytest.mark.parametrize("name", ["first-quorum", "session-expiry", "reconfig"])
 def test_five_seeds_twice_give_identical_recordings(name: str) -> None:
     def recording(seed: int) -> bytes:
-        with Sandbox(seed) as box:
-            content = gzip.decompress(hand_in(box, name).read_bytes())
+        with Sandbox(seed) as sandbox:
+            content = gzip.decompress(hand_in(sandbox, name).read_bytes())
         return content.partition(b"\n")[2]  # the first line has the attempt's token
 
     first = [recording(seed) for seed in range(5)]
@@ -97,12 +99,12 @@ def test_lint_performs_a_solution_on_processes(cli: Cli, tmp_path: Path) -> None
 
 
 def test_undo_reverts_commands_but_not_predictions() -> None:
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for line in ("ex start kill-leader", "ex predict 3", "up", "ex retry --yes"):
-            ok(box, line)
-        *before, kill = re.findall(r"labctl .*", ok(box, "ex solve"))[:3]
+            ok(sandbox, line)
+        *before, kill = re.findall(r"labctl .*", ok(sandbox, "ex solve"))[:3]
         for line in (*before, "pause 1", "ex hint", "undo", kill, "ex next"):
-            ok(box, line)
-        assert box.run("undo").code == CONFLICT
-        ok(box, "start 2")
-        ok(box, "undo")
+            ok(sandbox, line)
+        assert sandbox.run("undo").code == CONFLICT
+        ok(sandbox, "start 2")
+        ok(sandbox, "undo")

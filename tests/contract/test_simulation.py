@@ -51,9 +51,9 @@ def replayed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     verbs = []
     replay = Simulation._replay
 
-    def counted(simulation, verb):
-        verbs.append(verb.args[0])
-        return replay(simulation, verb)
+    def counted(simulation, command_name):
+        verbs.append(command_name.args[0])
+        return replay(simulation, command_name)
 
     monkeypatch.setattr(Simulation, "_replay", counted)
     return verbs
@@ -72,19 +72,19 @@ def recording(folder: Path) -> list[bytes]:
 def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) -> None:
     run_commands(*STORY)
     story = recording(folder)
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for line in STORY:
-            box.run(line)
-            box.run("tree")  # looking changes nothing
-        assert recording(box.folder) == story
+            sandbox.run(line)
+            sandbox.run("tree")  # looking changes nothing
+        assert recording(sandbox.folder) == story
     for path in folder.glob("sim/*.snapshot"):
         path.unlink()
     elsewhere = {**os.environ, "PYTHONHASHSEED": "99", "TZ": "Asia/Shanghai"}
     command = [sys.executable, "-m", "labctl", "tree"]
-    done = subprocess.run(
+    process = subprocess.run(
         command, env=elsewhere, cwd=ROOT, capture_output=True, check=True
     )
-    assert not done.stderr
+    assert not process.stderr
     assert recording(folder) == story
 
 
@@ -146,17 +146,17 @@ def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:
 def test_replay_does_not_need_the_original_input_files(tmp_path: Path) -> None:
     file = tmp_path / "lab.yaml"
     file.write_text("{apiVersion: labctl/v1, kind: Lab, nodes: 4, together: true}")
-    with Sandbox() as box:
-        box.run(["up", "-f", str(file)])
+    with Sandbox() as sandbox:
+        sandbox.run(["up", "-f", str(file)])
         file.unlink()
-        box.run("sh", stdin="create /typed 1\n")
-        config = box.folder / "n1/zoo.cfg"
+        sandbox.run("sh", stdin="create /typed 1\n")
+        config = sandbox.folder / "n1/zoo.cfg"
         config.write_text(config.read_text().replace("initLimit=10", "initLimit=11"))
-        box.run("restart 1")
-        before = recording(box.folder)
-        box.run("kill 1")
-        assert box.run("undo").err == ""
-        assert recording(box.folder) == before
+        sandbox.run("restart 1")
+        before = recording(sandbox.folder)
+        sandbox.run("kill 1")
+        assert sandbox.run("undo").err == ""
+        assert recording(sandbox.folder) == before
     assert b"/typed" in before[0]
     assert b'"init_limit":11' in before[1]
 
@@ -193,17 +193,17 @@ def test_a_lab_whose_script_is_damaged_can_be_taken_down(folder: Path) -> None:
 
 
 def test_sandbox_commands_never_block_indefinitely() -> None:
-    with Sandbox(limit_s=5) as box:
-        box.run("up")
-        before = box.records()
-        assert box.run("wait 24h").code == USAGE
-        assert [box.run(line).code for line in ("watch", "logs -f")] == [0, 0]
-        assert box.records() == before
+    with Sandbox(limit_s=5) as sandbox:
+        sandbox.run("up")
+        before = sandbox.records()
+        assert sandbox.run("wait 24h").code == USAGE
+        assert [sandbox.run(line).code for line in ("watch", "logs -f")] == [0, 0]
+        assert sandbox.records() == before
 
 
 @pytest.mark.parametrize("end", ["stop", "kill", "crash", "restart", "wipe"])
 def test_stopping_a_paused_node_clears_the_pause(end: str) -> None:
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for line in ("up", "pause 1", f"{end} 1"):
-            assert box.run(line).code == 0
-        assert "labctl heal" not in box.run("start 1").out
+            assert sandbox.run(line).code == 0
+        assert "labctl heal" not in sandbox.run("start 1").out

@@ -29,10 +29,10 @@ def assert_contract(scene: str, labctl: Labctl, scratch: Path) -> None:
 @pytest.mark.parametrize("scene", SCENES)
 def test_command_contract_holds_in_a_sandbox(scene: str, tmp_path: Path) -> None:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
-        result = box.run([*words, "--lang", "en"], stdin=stdin)
+        result = sandbox.run([*words, "--lang", "en"], stdin=stdin)
         return result.code, result.out + result.err
 
-    with Sandbox(seed=7) as box:
+    with Sandbox(seed=7) as sandbox:
         assert_contract(scene, labctl, tmp_path)
 
 
@@ -46,8 +46,8 @@ def test_command_contract_holds_through_the_cli(
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
         if words[0] == "up":
             words = [*words, "--runtime", runtime, "--base-port", str(cli.base_port)]
-        done = forked(words, cli.environment, stdin)
-        return done.returncode, BUILDING.sub("", done.stdout) + done.stderr
+        process = forked(words, cli.environment, stdin)
+        return process.returncode, BUILDING.sub("", process.stdout) + process.stderr
 
     assert_contract(scene, labctl, tmp_path)
 

@@ -25,74 +25,82 @@ WORDS = (
 )
 
 
-def mutate(seeds: Sequence[bytes], chance: Random) -> bytes:
+def mutate(seeds: Sequence[bytes], rng: Random) -> bytes:
     """Return a mutated seed; one in sixteen is unchanged, to cover valid input."""
-    data = bytearray(chance.choice(seeds))
-    wounds = chance.randrange(16)
+    data = bytearray(rng.choice(seeds))
+    wounds = rng.randrange(16)
     for _ in range(wounds and 1 + wounds // 5):
-        at = chance.randrange(len(data) + 1)
-        chance.choice(WOUNDS)(data, at, chance, seeds)
+        offset = rng.randrange(len(data) + 1)
+        rng.choice(WOUNDS)(data, offset, rng, seeds)
     return bytes(data)
 
 
 Wound = Callable[[bytearray, int, Random, Sequence[bytes]], None]
 
 
-def _flip_bit(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    if at < len(data):
-        data[at] ^= 1 << chance.randrange(8)
+def _flip_bit(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
+    if offset < len(data):
+        data[offset] ^= 1 << rng.randrange(8)
 
 
-def _replace_byte(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    if at < len(data):
-        data[at] = chance.randrange(256)
+def _replace_byte(
+    data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
+) -> None:
+    if offset < len(data):
+        data[offset] = rng.randrange(256)
 
 
-def _replace_int(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    number = chance.choice(NUMBERS)
-    data[at : at + 4] = struct.pack(">i", number)
+def _replace_int(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
+    number = rng.choice(NUMBERS)
+    data[offset : offset + 4] = struct.pack(">i", number)
 
 
-def _nudge_int(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
+def _nudge_int(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
     """Change a four-byte number slightly, to produce a wrong length."""
-    at -= at % 4
-    if at + 4 <= len(data):
-        (number,) = struct.unpack_from(">I", data, at)
-        number = (number + chance.choice((-4, -1, 1, 4, 1 << 8))) % 2**32
-        struct.pack_into(">I", data, at, number)
+    offset -= offset % 4
+    if offset + 4 <= len(data):
+        (number,) = struct.unpack_from(">I", data, offset)
+        number = (number + rng.choice((-4, -1, 1, 4, 1 << 8))) % 2**32
+        struct.pack_into(">I", data, offset, number)
 
 
-def _replace_long(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    number = chance.choice((-(2**63), -1, 0, 1, 2**32 - 1, 2**63 - 1))
-    data[at : at + 8] = struct.pack(">q", number)
+def _replace_long(
+    data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
+) -> None:
+    number = rng.choice((-(2**63), -1, 0, 1, 2**32 - 1, 2**63 - 1))
+    data[offset : offset + 8] = struct.pack(">q", number)
 
 
-def _truncate(data: bytearray, at: int, _chance: Random, _: Sequence[bytes]) -> None:
-    del data[at:]
+def _truncate(
+    data: bytearray, offset: int, _chance: Random, _: Sequence[bytes]
+) -> None:
+    del data[offset:]
 
 
-def _drop(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    del data[at : at + chance.randrange(1, 9)]
+def _drop(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
+    del data[offset : offset + rng.randrange(1, 9)]
 
 
-def _repeat(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    data[at:at] = data[at : at + chance.randrange(1, 33)]
+def _repeat(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
+    data[offset:offset] = data[offset : offset + rng.randrange(1, 33)]
 
 
 def _insert_keyword(
-    data: bytearray, at: int, chance: Random, _: Sequence[bytes]
+    data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
 ) -> None:
-    data[at:at] = chance.choice(WORDS)
+    data[offset:offset] = rng.choice(WORDS)
 
 
-def _insert_noise(data: bytearray, at: int, chance: Random, _: Sequence[bytes]) -> None:
-    data[at:at] = chance.randbytes(chance.randrange(1, 17))
+def _insert_noise(
+    data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
+) -> None:
+    data[offset:offset] = rng.randbytes(rng.randrange(1, 17))
 
 
-def _splice(data: bytearray, at: int, chance: Random, seeds: Sequence[bytes]) -> None:
-    other = chance.choice(seeds)
-    start = chance.randrange(len(other) + 1)
-    data[at:] = other[start : start + 4096]
+def _splice(data: bytearray, offset: int, rng: Random, seeds: Sequence[bytes]) -> None:
+    other = rng.choice(seeds)
+    start = rng.randrange(len(other) + 1)
+    data[offset:] = other[start : start + 4096]
 
 
 WOUNDS: tuple[Wound, ...] = (

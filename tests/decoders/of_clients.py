@@ -29,29 +29,29 @@ _clients = _Clients()
 def check_client(data: bytes) -> None:
     """Any client input leads to complete reply frames or a disconnect."""
     world = _clients.fresh()
-    conn, said = _send_in_turns(world, [data])
+    conn, received = _send_in_turns(world, [data])
     if conn.command:
         assert conn.command.encode() in FOUR_LETTER_WORDS
-    at = 0
-    while at < len(said):
-        (length,) = INT.unpack_from(said, at)
+    offset = 0
+    while offset < len(received):
+        (length,) = INT.unpack_from(received, offset)
         assert length >= 16
-        at += 4 + length
-    assert at == len(said), "half a frame"
+        offset += 4 + length
+    assert offset == len(received), "half a frame"
     assert conn.waiting_bytes <= len(data)
 
 
 def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
     hello, rest = data[:49], data[49:400]  # what most seeds begin with
-    whole, said = _send_in_turns(Standalone(), [hello, rest])
+    whole, received = _send_in_turns(Standalone(), [hello, rest])
     drop, said_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
-    assert said == said_bytewise
+    assert received == said_bytewise
     assert (whole.closing, whole.command) == (drop.closing, drop.command)
 
 
 def _bytes(data: bytes) -> list[bytes]:
-    return [data[at : at + 1] for at in range(len(data))]
+    return [data[offset : offset + 1] for offset in range(len(data))]
 
 
 def _send_in_turns(
@@ -65,11 +65,11 @@ def _send_in_turns(
         for chunk in [turn] if isinstance(turn, bytes) else turn:
             service.feed(conn, chunk, 0)
         _commit(world)
-    said = b"".join(conn.out)
+    received = b"".join(conn.out)
     service.disconnect(conn)
     service.dirty.clear()
     service.notes.clear()
-    return conn, said
+    return conn, received
 
 
 def _commit(world: Standalone) -> None:
@@ -108,9 +108,9 @@ def check_records(data: bytes) -> None:
 
 def check_four_letters(data: bytes) -> None:
     """A four-letter word is recognized however the input is split."""
-    heard = []
+    records = []
     for turn in (data, _bytes(data)):
         conn, _ = _send_in_turns(_clients.fresh(), [turn])
-        heard.append(conn.command)
+        records.append(conn.command)
     known = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""
-    assert heard == [known, known]
+    assert records == [known, known]

@@ -54,24 +54,24 @@ def _with_valid_checksums(data: bytes) -> bytes:
     """Return a log with valid checksums, so that mutations reach the parser."""
     log = bytearray(data)
     log[: len(HEADER)] = HEADER
-    at = len(HEADER)
-    while at + 12 <= len(log):
-        _, length = _LOG_RECORD.unpack_from(log, at)
-        if not 0 < length <= len(log) - at - 13:
+    offset = len(HEADER)
+    while offset + 12 <= len(log):
+        _, length = _LOG_RECORD.unpack_from(log, offset)
+        if not 0 < length <= len(log) - offset - 13:
             break
-        end = at + 12 + length
-        _LOG_RECORD.pack_into(log, at, adler32(log[at + 12 : end]), length)
+        end = offset + 12 + length
+        _LOG_RECORD.pack_into(log, offset, adler32(log[offset + 12 : end]), length)
         log[end] = ord("B")
-        at = end + 1
+        offset = end + 1
     return bytes(log)
 
 
 def _entries(log: bytes) -> list[bytes]:
-    found, at = [], len(HEADER)
-    while at + 12 <= len(log):
-        _, length = _LOG_RECORD.unpack_from(log, at)
-        found.append(log[at + 12 : at + 12 + length])
-        at += 13 + length
+    found, offset = [], len(HEADER)
+    while offset + 12 <= len(log):
+        _, length = _LOG_RECORD.unpack_from(log, offset)
+        found.append(log[offset + 12 : offset + 12 + length])
+        offset += 13 + length
     return found
 
 
@@ -93,17 +93,17 @@ def check_stream(data: bytes) -> None:
     outcomes = []
     size = 1 + adler32(data) % 400
     for step in (len(data) or 1, size):
-        reader, rest, why = StreamReader(), None, ""
+        reader, rest, reason = StreamReader(), None, ""
         try:
-            for at in range(0, len(data), step):
-                rest = reader.feed(data[at : at + step])
+            for offset in range(0, len(data), step):
+                rest = reader.feed(data[offset : offset + step])
                 if rest is not None:
-                    rest += data[at + step :]
+                    rest += data[offset + step :]
                     break
         except MalformedRecord as error:
-            why = type(error).__name__
+            reason = type(error).__name__
         written = b"".join(stream_chunks(reader.tree)) if rest is not None else b""
-        outcomes.append((rest, why, written))
+        outcomes.append((rest, reason, written))
     assert outcomes[0] == outcomes[1]
     if outcomes[0][2]:
         again = StreamReader()

@@ -10,15 +10,15 @@ from tests.packets import one_by_one
 def check_quorum(data: bytes) -> None:
     """Packets are rejected, or they encode back to the same bytes."""
     try:
-        runs, at = quorum.unpack_packets(data)
+        runs, offset = quorum.unpack_packets(data)
     except ProtocolViolation:
         return
-    assert at <= len(data)
+    assert offset <= len(data)
     for packet in one_by_one(runs):
         again, _ = quorum.unpack_packet(quorum.pack_packets(packet), 0)
         assert again == packet
     encoded = quorum.pack_packets(*runs)
-    assert encoded == data[:at], "what was taken is not what was said"
+    assert encoded == data[:offset], "what was taken is not what was said"
 
 
 def check_quorum_bytewise(data: bytes) -> None:
@@ -28,8 +28,8 @@ def check_quorum_bytewise(data: bytes) -> None:
     for step in (len(data) or 1, 1):
         buffer, found = b"", list[quorum.Batch]()
         try:
-            for at in range(0, len(data), step):
-                buffer += data[at : at + step]
+            for offset in range(0, len(data), step):
+                buffer += data[offset : offset + step]
                 runs, end = quorum.unpack_packets(buffer)
                 while runs:
                     found += one_by_one(runs)
@@ -47,7 +47,7 @@ def check_payloads(data: bytes) -> None:
     """Packet payloads are rejected, or they survive encoding and decoding."""
     for unpack, pack in (
         (quorum.unpack_learner_info, quorum.pack_learner_info),
-        (quorum.unpack_request, lambda one: quorum.pack_request(*one[:4])),
+        (quorum.unpack_request, lambda item: quorum.pack_request(*item[:4])),
         (quorum.unpack_touches, quorum.pack_touches),
     ):
         try:

@@ -46,7 +46,7 @@ def check_properties(data: bytes) -> None:
     except properties.PropertiesError as error:
         assert 1 <= error.line <= count
         return
-    assert all(1 <= one.line <= count for one in found)
+    assert all(1 <= item.line <= count for item in found)
     if adler32(data) % 4:
         return  # to write it is dearer than to read it
     written = "\n".join(f"{_escaped(p.key)}={_escaped(p.value)}" for p in found)
@@ -63,7 +63,7 @@ def _escaped(text: str) -> str:
 
 def _units(char: str) -> list[str]:
     raw = char.encode("utf-16-be", "surrogatepass")
-    return [f"\\u{raw[at : at + 2].hex()}" for at in range(0, len(raw), 2)]
+    return [f"\\u{raw[offset : offset + 2].hex()}" for offset in range(0, len(raw), 2)]
 
 
 def _admin() -> AdminPort:
@@ -113,20 +113,20 @@ def check_http(data: bytes) -> None:
     for size in (len(data) or 1, *[step] * (step % 4 == 0)):
         exchange, wire = HttpConnection(_ADMIN), _FakeTransport()
         exchange.transport = wire
-        for at in range(0, len(data), size):
+        for offset in range(0, len(data), size):
             if wire.closed:
                 break
-            exchange.data_received(data[at : at + size])
+            exchange.data_received(data[offset : offset + size])
         outcomes.append((_status(wire.said), wire.closed))
     assert len(set(outcomes)) == 1
 
 
-def _status(said: bytes) -> bytes:
-    if not said:
+def _status(text: bytes) -> bytes:
+    if not text:
         return b""
-    assert said.startswith(b"HTTP/1.1 ")
-    assert b"\r\n\r\n" in said
-    return said[9:12]
+    assert text.startswith(b"HTTP/1.1 ")
+    assert b"\r\n\r\n" in text
+    return text[9:12]
 
 
 def check_event(data: bytes) -> None:

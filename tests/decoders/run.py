@@ -48,30 +48,34 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
     seeds = decoder.seeds()
     for whole in seeds:
         decoder.check(whole)  # warms codecs up, and shows that the seeds are valid
-    chance = Random()
+    rng = Random()
     clock = time.thread_time
     slowest, peak = 0.0, 0
     started = time.perf_counter()
-    for at in range(first, first + inputs):
-        chance.seed(seed << 32 | at)
-        data = mutate(seeds, chance)
+    for index in range(first, first + inputs):
+        rng.seed(seed << 32 | index)
+        data = mutate(seeds, rng)
         before = clock()
         try:
             decoder.check(data)
         except Exception as error:
-            raise PropertyViolation(_replay(decoder, seed, at, data)) from error
+            raise PropertyViolation(_replay(decoder, seed, index, data)) from error
         took = clock() - before
         if took > SUSPECT_S:
             reached = steps(decoder.check, data)
             if reached > STEPS_MAX or took > FAR_S:
-                why = f"takes {reached} steps and {1000 * took:.1f} ms"
-                raise PropertyViolation(_replay(decoder, seed, at, data) + f"\n{why}")
+                reason = f"takes {reached} steps and {1000 * took:.1f} ms"
+                raise PropertyViolation(
+                    _replay(decoder, seed, index, data) + f"\n{reason}"
+                )
         slowest = max(slowest, took)
-        if at % MEMORY_EVERY == 0:
+        if index % MEMORY_EVERY == 0:
             used = _memory(decoder, data)
             if used > MEMORY_PER_BYTE * len(data) + MEMORY_MORE:
-                why = f"takes {used} bytes for {len(data)}"
-                raise PropertyViolation(_replay(decoder, seed, at, data) + f"\n{why}")
+                reason = f"takes {used} bytes for {len(data)}"
+                raise PropertyViolation(
+                    _replay(decoder, seed, index, data) + f"\n{reason}"
+                )
             peak = max(peak, used)
     took = time.perf_counter() - started
     return Result(inputs, took, 1000 * slowest, peak)
@@ -113,9 +117,9 @@ def _replay(decoder: Decoder, seed: int, at: int, data: bytes) -> str:
 
 def main() -> None:
     """Run from the command line."""
-    name, inputs, seed, *at = sys.argv[1:]
-    decoder = next(one for one in DECODERS if one.name == name)
-    result = run(decoder, int(inputs), int(seed), int(at[1]) if at else 0)
+    name, inputs, seed, *index = sys.argv[1:]
+    decoder = next(decoder for decoder in DECODERS if decoder.name == name)
+    result = run(decoder, int(inputs), int(seed), int(index[1]) if index else 0)
     sys.stdout.write(f"{name}: {result}\n")
 
 

@@ -51,7 +51,7 @@ CONFIG = (
 @cache
 def client_frames() -> tuple[bytes, ...]:
     """Return client conversations: a connect request, then requests."""
-    asked = [
+    requests = [
         request(1, Op.CREATE, pack(CreateRequest("/a/n", b"x", ACLS, 3))),
         request(2, Op.CREATE_TTL, pack(CreateTTLRequest("/t", b"", ACLS, 5, 1000))),
         request(3, Op.DELETE, pack(DeleteRequest("/a", -1))),
@@ -71,13 +71,14 @@ def client_frames() -> tuple[bytes, ...]:
         request(14, Op.CLOSE_SESSION),
     ]
     talks = [
-        b"".join([connect_request(), *asked[at : at + 3]]) for at in range(len(asked))
+        b"".join([connect_request(), *requests[offset : offset + 3]])
+        for offset in range(len(requests))
     ]
     recorded = [step.request for step in java.STEPS]
     talks += [
-        connect_request() + one + request(99, Op.PING)
-        for one in recorded
-        if len(one) < 600
+        connect_request() + item + request(99, Op.PING)
+        for item in recorded
+        if len(item) < 600
     ]
     return (*talks, *java.HELLOS, b"ruok", b"mntr\n", connect_request(session=7))
 
@@ -98,7 +99,7 @@ def quorum_packets() -> tuple[bytes, ...]:
         pack_packets(Batch(PacketType.NEWLEADER, [(1 << 32, b"server.1=h:1:2")], [()])),
     ]
     names = ("leader", "follower-diff", "follower-trunc", "observer")
-    recorded = [said.data for name in names for said in conversation(name)]
+    recorded = [messages.data for name in names for messages in conversation(name)]
     return (b"".join(bare), b"".join(ours), *ours, *(r for r in recorded if r))
 
 
@@ -107,8 +108,10 @@ def greetings() -> tuple[bytes, ...]:
     """Return every form of election greeting, some followed by a vote."""
     one = pack_greeting(Greeting(3, ("127.0.0.1:3888",)))
     many = pack_greeting(Greeting(2, ("h1:3888", "[::1]:3889")))
-    said = [m.data for m in conversation("election") if m.what.startswith("initial")]
-    return (one, many, bytes(7) + b"\5", *said)
+    messages = [
+        m.data for m in conversation("election") if m.what.startswith("initial")
+    ]
+    return (one, many, bytes(7) + b"\5", *messages)
 
 
 @cache
@@ -116,8 +119,8 @@ def votes() -> tuple[bytes, ...]:
     """Return notifications in every protocol version."""
     full = pack_vote(Notification(0, 3, 0x500000001, 2, 5, config=CONFIG))
     bare = pack_vote(Notification(2, 1, 1 << 32, 1, 1))
-    said = [m.data[4:] for m in conversation("election") if "initial" not in m.what]
-    return (full, bare, bare[:28], bare[:36], bare[:40], *said)
+    messages = [m.data[4:] for m in conversation("election") if "initial" not in m.what]
+    return (full, bare, bare[:28], bare[:36], bare[:40], *messages)
 
 
 @cache
@@ -134,13 +137,13 @@ def entries() -> tuple[tuple[int, bytes], ...]:
         body = pack(CreateRequest(path, b"data", ACLS, xid // 3))
         world.service.feed(conn, request(xid, Op.CREATE, body), 0)
         found += world.commit()
-    asked = (
+    requests = (
         (Op.SET_DATA, pack(SetDataRequest("/a", b"other", -1))),
         (Op.SET_ACL, pack(SetACLRequest("/a", ACLS[:1], -1))),
         (Op.DELETE, pack(DeleteRequest("/a/b", -1))),
         (Op.CLOSE_SESSION, b""),
     )
-    for xid, (op, body) in enumerate(asked, 4):
+    for xid, (op, body) in enumerate(requests, 4):
         world.service.feed(conn, request(xid, op, body), 0)
         found += world.commit()
     return tuple(enumerate(found, 1))
@@ -204,7 +207,7 @@ def records() -> tuple[bytes, ...]:
 @cache
 def lines() -> tuple[bytes, ...]:
     """Return encoded events, one line each."""
-    some = (
+    samples = (
         events.ElectionDecided("LEADING", 1, 3, 5, 1, (1, 3), 2, 3, "vote", 210),
         events.SyncPlanned(2, "DIFF", "behind", 1, 1, 5, -1, 4),
         events.ClientLost(-5, "127.0.0.1:4000"),
@@ -214,7 +217,7 @@ def lines() -> tuple[bytes, ...]:
         events.encode(
             events.Record(f"1.{n}", "lab", 1, "b", n, 1.5, ("1.1",), "x.py:1", event)
         ).encode()
-        for n, event in enumerate(some, 2)
+        for n, event in enumerate(samples, 2)
     )
 
 

@@ -23,7 +23,7 @@ MANY = int(os.environ.get("QUORUMLAB_MUTANTS", times(80_000)))
 DRAWN = int(  # set for all lanes
     os.environ.setdefault("QUORUMLAB_SEED", str(SystemRandom().randrange(1 << 31)))
 )
-EACH = pytest.mark.parametrize("decoder", DECODERS, ids=lambda one: one.name)
+EACH = pytest.mark.parametrize("decoder", DECODERS, ids=lambda decoder: decoder.name)
 
 
 @EACH
@@ -35,7 +35,7 @@ def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
 
 def fuzz_decoder(name: str) -> Result | str:
     """Fuzz one decoder; return its statistics or its failure."""
-    decoder = next(one for one in DECODERS if one.name == name)
+    decoder = next(decoder for decoder in DECODERS if decoder.name == name)
     try:
         return run(decoder, int(MANY * decoder.share), DRAWN)
     except PropertyViolation as broken:

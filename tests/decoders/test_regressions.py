@@ -100,8 +100,8 @@ def test_unknown_config_keys_are_cheap_to_parse() -> None:
 
 def feed_bytewise(data: bytes) -> None:
     reader = StreamReader()
-    for at in range(len(data)):
-        assert reader.feed(data[at : at + 1]) is None
+    for offset in range(len(data)):
+        assert reader.feed(data[offset : offset + 1]) is None
 
 
 def test_unicode_line_separators_do_not_end_a_property_line() -> None:

@@ -106,8 +106,8 @@ def with_sectors_kept(old: bytes, new: bytes, kept: list[bool]) -> bytes:
     """Return a file of which only the `kept` sectors of `new` reached the disk."""
     old = old.ljust(len(new), b"\0")
     return b"".join(
-        (new if keep else old)[at : at + SECTOR]
-        for at, keep in zip(sectors(new), kept, strict=True)
+        (new if keep else old)[offset : offset + SECTOR]
+        for offset, keep in zip(sectors(new), kept, strict=True)
     )
 
 

@@ -13,9 +13,9 @@ DAILY = "autopurge.purgeInterval=24"
 class SynchronousWorker:
     """A worker that runs each job synchronously."""
 
-    def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
+    def start(self, job: Job, on_done: DoneCallback, *, small: bool = False) -> None:
         job()
-        done(None)
+        on_done(None)
 
     def finish(self) -> None:
         pass
@@ -41,7 +41,7 @@ def storage_on(disk: Disk, folder: Path, preallocate_bytes: int = 1024) -> Store
         logged=lambda *_: None,
         settle=lambda: None,
         now_ms=lambda: 0,
-        draw=lambda most: most,
+        draw=lambda maximum: maximum,
     )
     store = Store(config, env)
     store.log = TxnLog(disk, preallocate_bytes)

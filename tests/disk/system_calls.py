@@ -78,19 +78,23 @@ class Recorder:
 
     def name_of(self, path: Any) -> str | None:
         """Return a path relative to the root, or None if it is outside."""
-        whole = Path(path).absolute()
-        return str(whole.relative_to(self.root)) if self.root in whole.parents else None
+        absolute = Path(path).absolute()
+        return (
+            str(absolute.relative_to(self.root))
+            if self.root in absolute.parents
+            else None
+        )
 
-    def open(self, path: Any, flags: int, mode: int = 0o777, **more: Any) -> int:
+    def open(self, path: Any, flags: int, mode: int = 0o777, **kwargs: Any) -> int:
         name = self.name_of(path)
         if Path(path).is_dir():
             if self.system == "win32":
                 raise PermissionError(13, "Permission denied", str(path))
-            fd = REAL.open(path, flags, mode, **more)
+            fd = REAL.open(path, flags, mode, **kwargs)
             self._open[fd] = "." if name is None else name
             return int(fd)
         existed = Path(path).exists()
-        fd = REAL.open(path, flags, mode, **more)
+        fd = REAL.open(path, flags, mode, **kwargs)
         if name is not None:
             if not existed:
                 self._count += 1
@@ -145,9 +149,9 @@ class Recorder:
         self._files[after] = self._files.pop(before)
         self.calls.append(Call("renamed", number, before, after))
 
-    def unlink(self, path: Any, **more: Any) -> None:
+    def unlink(self, path: Any, **kwargs: Any) -> None:
         number = self._let_go(path)
-        REAL.unlink(path, **more)
+        REAL.unlink(path, **kwargs)
         name = self.name_of(path)
         if name is not None:
             del self._files[name]
@@ -160,8 +164,8 @@ class Recorder:
             raise PermissionError(13, "The file is being used", str(path))
         return number
 
-    def mkdir(self, path: Any, mode: int = 0o777, **more: Any) -> None:
-        REAL.mkdir(path, mode, **more)
+    def mkdir(self, path: Any, mode: int = 0o777, **kwargs: Any) -> None:
+        REAL.mkdir(path, mode, **kwargs)
         name = self.name_of(path)
         if name is not None:
             self.calls.append(Call("made", 0, name))
@@ -221,7 +225,7 @@ class _File:
             return [self.durable]
         pairs = enumerate(zip(self.data, self.durable, strict=False))
         shorter = min(len(self.data), len(self.durable))
-        first = next((at for at, (new, old) in pairs if new != old), shorter)
+        first = next((offset for offset, (new, old) in pairs if new != old), shorter)
         last = max(first, len(self.data.rstrip(b"\0")))
         torn = (first + last) // 2
         sector = (first // SECTOR + 1) * SECTOR

@@ -64,27 +64,29 @@ def assert_accepts_writes(image: Image, zxids: tuple[int, ...]) -> None:
 
 def test_recovery_handles_a_log_truncated_at_any_length() -> None:
     for size in (20, 700, 3000):
-        synced, whole = log_of(20, [4], size)
+        synced, full_log = log_of(20, [4], size)
         check_images(
-            "lengths", (whole[:n] for n in range(len(synced), len(whole))), [1, 2, 3, 4]
+            "lengths",
+            (full_log[:n] for n in range(len(synced), len(full_log))),
+            [1, 2, 3, 4],
         )
 
 
 def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
-    synced, whole = log_of(20, [4, 5], 300)
-    cuts = range(len(synced), len(whole))
+    synced, full_log = log_of(20, [4, 5], 300)
+    cuts = range(len(synced), len(full_log))
     check_images(
-        "lengths", (whole[:n].ljust(8192, b"\0") for n in cuts), [1, 2, 3, 4, 5]
+        "lengths", (full_log[:n].ljust(8192, b"\0") for n in cuts), [1, 2, 3, 4, 5]
     )
 
 
 @pytest.mark.parametrize("size", [0, 20, 31, 500])
 def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
-    synced, whole = log_of(20, [4], size)
+    synced, full_log = log_of(20, [4], size)
 
     def flipped() -> Iterator[bytes]:
-        for bit in range(8 * len(synced), 8 * len(whole)):
-            data = bytearray(whole.ljust(4096, b"\0"))
+        for bit in range(8 * len(synced), 8 * len(full_log)):
+            data = bytearray(full_log.ljust(4096, b"\0"))
             data[bit // 8] ^= 1 << bit % 8
             yield bytes(data)
 
@@ -92,43 +94,43 @@ def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
 
 
 @pytest.mark.parametrize("first", range(0, 512, 23))
-@pytest.mark.parametrize(("more", "size"), [([4], 3600), ([4, 5, 6, 7], 850)])
+@pytest.mark.parametrize(("extra", "size"), [([4], 3600), ([4, 5, 6, 7], 850)])
 def test_recovery_handles_any_subset_of_the_last_eight_sectors(
-    first: int, more: list[int], size: int
+    first: int, extra: list[int], size: int
 ) -> None:
-    synced, whole = log_of(first, more, size)
-    old = synced.ljust(len(whole), b"\0")
-    kept = [True] * (len(sectors(whole)) - 8)
+    synced, full_log = log_of(first, extra, size)
+    old = synced.ljust(len(full_log), b"\0")
+    kept = [True] * (len(sectors(full_log)) - 8)
     assert len(kept) * 512 <= len(synced) + 512, "the last write has eight sectors"
-    images = (with_sectors_kept(old, whole, kept + subset) for subset in subsets(8))
-    check_images("sectors", images, [*SYNCED, *more])
+    images = (with_sectors_kept(old, full_log, kept + subset) for subset in subsets(8))
+    check_images("sectors", images, [*SYNCED, *extra])
 
 
 def test_recovery_handles_trailing_zeros_or_garbage() -> None:
-    _synced, whole = log_of(20, [4], 40)
+    _synced, full_log = log_of(20, [4], 40)
     stale = records([2], 20)
 
     def images() -> Iterator[bytes]:
         for size in range(1, 100):
-            yield whole + bytes(size)
-            yield whole + b"\xff" * size
-            yield whole + b"B" * size
-            yield whole + bytes(size) + stale
-            yield whole + stale[:size]
-        yield whole + stale
+            yield full_log + bytes(size)
+            yield full_log + b"\xff" * size
+            yield full_log + b"B" * size
+            yield full_log + bytes(size) + stale
+            yield full_log + stale[:size]
+        yield full_log + stale
 
     check_images("behind", images(), [1, 2, 3, 4])
-    result = recover_image({"snapshot.0": BASE, "log.1": whole + stale})
+    result = recover_image({"snapshot.0": BASE, "log.1": full_log + stale})
     assert "log.1" in result.refused, "an old record behind a newer one is no history"
 
 
 def test_corruption_before_the_last_record_is_rejected() -> None:
-    _synced, whole = log_of(20, [4], 40)
-    later = PowerDisk({"snapshot.0": BASE, "log.1": whole})
+    _synced, full_log = log_of(20, [4], 40)
+    later = PowerDisk({"snapshot.0": BASE, "log.1": full_log})
     write_log(later, [5, 6])
     lost = 0
-    for bit in range(8 * len(HEADER), 8 * len(whole)):
-        data = bytearray(whole)
+    for bit in range(8 * len(HEADER), 8 * len(full_log)):
+        data = bytearray(full_log)
         data[bit // 8] ^= 1 << bit % 8
         result = recover_image({**later.files, "log.1": bytes(data)})
         lost += not result.refused

@@ -73,8 +73,8 @@ def resource_ids() -> set[str]:
     """Return the ids of all containers and networks there are, and all volumes."""
     found: set[str] = set()
     for kind in ("container", "network", "volume"):
-        every = ["-a"] if kind == "container" else []
-        found |= set(_docker(kind, "ls", "-q", *every).stdout.split())
+        all_flag = ["-a"] if kind == "container" else []
+        found |= set(_docker(kind, "ls", "-q", *all_flag).stdout.split())
     return found
 
 

@@ -117,8 +117,10 @@ class DisposableEngine:
                 stderr=log,
                 start_new_session=True,
             )
-        said = self.folder / "log"
-        wait_for(self._answers, "the engine answers", lambda: said.read_text()[-3000:])
+        log_path = self.folder / "log"
+        wait_for(
+            self._answers, "the engine answers", lambda: log_path.read_text()[-3000:]
+        )
 
     def stop(self, number: signal.Signals = signal.SIGTERM) -> None:
         """Stop the engine; its containers stop now, or when it restarts."""
@@ -159,9 +161,9 @@ class DisposableEngine:
     def docker(self, *words: str) -> str:
         """Run a command of `docker` on this host; return what it prints."""
         command = ["docker", "-H", self.url, *words]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
-        assert done.returncode == 0, done.stderr
-        return done.stdout.strip()
+        process = subprocess.run(command, capture_output=True, text=True, check=False)
+        assert process.returncode == 0, process.stderr
+        return process.stdout.strip()
 
     def _answers(self) -> bool:
         command = ["docker", "-H", self.url, "version"]

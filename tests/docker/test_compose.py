@@ -50,7 +50,7 @@ class Project:
 
     def run(self, *arguments: str) -> str:
         """Run one compose command to its end; return what it prints."""
-        done = subprocess.run(
+        process = subprocess.run(
             [*engine.compose(), *arguments],
             cwd=self.folder,
             env={**os.environ, **self.variables},
@@ -58,8 +58,8 @@ class Project:
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        assert process.returncode == 0, process.stderr
+        return process.stdout
 
     def first_words(self) -> str:
         """Start one server; return its log up to the first election."""

@@ -72,13 +72,13 @@ class Trio:
     def leader(self) -> int:
         """Return the leader's id, waiting until there is exactly one."""
 
-        def look() -> int:
+        def probe() -> int:
             modes = {sid: self.mode(sid) for sid in (1, 2, 3)}
             leaders = [sid for sid, mode in modes.items() if mode == "leader"]
             alone = len(leaders) != 1 or "follower" not in modes.values()
             return 0 if alone else leaders[0]
 
-        return wait_for(look, "one server leads another", self._modes)
+        return wait_for(probe, "one server leads another", self._modes)
 
     def wait_serving(self) -> None:
         """Wait until all three serve clients."""
@@ -106,10 +106,10 @@ def trio(image: str) -> Iterator[Trio]:
     """Run three servers in containers, and assert that nothing remains afterwards."""
     with ExitStack() as stack:
         trio = Trio(image, stack)
-        mine = trio.owned()
-        assert mine <= engine.resource_ids(), "what is looked for can be found"
+        owned = trio.owned()
+        assert owned <= engine.resource_ids(), "what is looked for can be found"
         yield trio
-    assert not mine & engine.resource_ids()
+    assert not owned & engine.resource_ids()
 
 
 def test_three_containers_fail_over_and_the_old_leader_rejoins(trio: Trio):

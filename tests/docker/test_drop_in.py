@@ -21,10 +21,10 @@ EXAMPLE = Path(__file__).with_name("official.yml")
 
 
 def docker(*words: str) -> str:
-    done = subprocess.run(
+    process = subprocess.run(
         ["docker", *words], capture_output=True, text=True, check=False
     )
-    return (done.stdout + done.stderr).strip()
+    return (process.stdout + process.stderr).strip()
 
 
 class Containers:
@@ -71,15 +71,17 @@ def test_the_official_compose_example_runs_with_our_image(
 
     def compose(*words: str) -> str:
         command = [*engine.compose(), "-p", project, *words]
-        done = subprocess.run(
+        process = subprocess.run(
             command, cwd=tmp_path, capture_output=True, text=True, check=False
         )
-        assert done.returncode == 0, done.stderr
-        return done.stdout
+        assert process.returncode == 0, process.stderr
+        return process.stdout
 
     def modes() -> dict[str, int]:
-        told = [docker("exec", one, *_HEALTH) for one in compose("ps", "-q").split()]
-        return {text: told.count(text) for text in told}
+        health = [
+            docker("exec", item, *_HEALTH) for item in compose("ps", "-q").split()
+        ]
+        return {text: health.count(text) for text in health}
 
     def leaders() -> list[str]:
         nodes = compose("ps", "-q").split()
@@ -116,8 +118,8 @@ def test_image_runs_read_only_and_has_no_build_tools(
     first = docker("exec", name, "cat", "/proc/1/cmdline").split("\0")
     assert first[1:] == ["-m", "node", "/data/zoo.cfg", ""], "no shell is process 1"
     for tool in ("pip", "ensurepip"):
-        said = docker("exec", name, "python3", "-c", f"import {tool}")
-        assert f"No module named '{tool}'" in said
+        output = docker("exec", name, "python3", "-c", f"import {tool}")
+        assert f"No module named '{tool}'" in output
     for tool in ("cc", "gcc", "pip", "pip3"):
         assert "not found" in docker("exec", name, tool, "--version")
     docker("stop", name)  # the engine kills after its default of 10 s: exit code 137
@@ -132,8 +134,8 @@ def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> No
     )
     wait_for(lambda: containers.health(name) == "unhealthy", "unhealthy")
     assert docker("exec", name, *_HEALTH) == "alive, serves nobody: no quorum"
-    told = containers.state(name)["Health"]["Log"]
-    assert "alive, serves nobody: no quorum\n" in [one["Output"] for one in told]
+    health = containers.state(name)["Health"]["Log"]
+    assert "alive, serves nobody: no quorum\n" in [entry["Output"] for entry in health]
     assert containers.state(name)["Running"]
     assert "no id is given: me is server.1, so it is 1" in docker("logs", name)
 
@@ -165,10 +167,10 @@ def test_invalid_setup_exits_with_one_line_and_code_2(
 ) -> None:
     name = containers.run(*options, "-e", "ZOO_CONF_DIR=/nowhere")
     assert docker("wait", name) == "2"
-    said = docker("logs", name)
-    assert said.startswith("quorumlab: ")
-    assert words in said
-    assert len(said.splitlines()) == 1
+    output = docker("logs", name)
+    assert output.startswith("quorumlab: ")
+    assert words in output
+    assert len(output.splitlines()) == 1
 
 
 def test_image_has_a_license_label_and_adds_at_most_25_mb(image: str) -> None:

@@ -48,8 +48,8 @@ class Members:
 
     def make(self, sid: int, listed: int, *options: str) -> None:
         """Create a server's container, with this many members in its variables."""
-        servers = " ".join(self.line(one) for one in range(1, listed + 1))
-        made = docker(
+        servers = " ".join(self.line(sid) for sid in range(1, listed + 1))
+        created = docker(
             *("run", "-d", "--name", self.of(sid), "--network", self.name),
             *("--network-alias", f"zoo{sid}", "-p", f"{self.address(sid)}:2181"),
             *("-v", f"{self.of(sid)}:/data", "-e", f"ZOO_MY_ID={sid}"),
@@ -63,7 +63,7 @@ class Members:
             ),
             self.image,
         )
-        assert "Error" not in made, made
+        assert "Error" not in created, created
 
     def of(self, sid: int) -> str:
         """Return a container's name, which is also its volume's."""
@@ -79,11 +79,11 @@ class Members:
         def log() -> str:
             return docker("logs", self.of(sid))
 
-        def said() -> bool:
+        def has_logged() -> bool:
             _, first, rest = log().rpartition(after) if after else ("", "-", log())
             return bool(first) and words in rest
 
-        wait_for(said, words, log)
+        wait_for(has_logged, words, log)
 
     def wait_serving(self, *sids: int) -> None:
         """Wait until these servers are serving."""

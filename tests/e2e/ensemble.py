@@ -251,11 +251,11 @@ class Ensemble:
     def leader(self) -> Server:
         """Wait for a leader and return it."""
 
-        def look() -> Server | None:
+        def probe() -> Server | None:
             leading = [s for s in self.servers if s.running and s.mode() == "leader"]
             return leading[0] if len(leading) == 1 else None
 
-        leader = self.wait_for(look, "one server leads")
+        leader = self.wait_for(probe, "one server leads")
         assert leader is not None
         return leader
 
@@ -275,9 +275,11 @@ class Ensemble:
         level = "all stand at one zxid"
         self.wait_for(lambda: len({s.zxid() for s in self.servers}) == 1, level)
 
-    def wait_for(self, look: Callable[[], T], what: str, within_s: float = LONG_S) -> T:
+    def wait_for(
+        self, probe: Callable[[], T], what: str, within_s: float = LONG_S
+    ) -> T:
         """Wait for a condition; on timeout, show the end of every server's log."""
-        return wait_for(look, what, self._last_words, within_s)
+        return wait_for(probe, what, self._last_words, within_s)
 
     def _last_words(self) -> str:
         return "".join(

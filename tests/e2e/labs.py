@@ -55,12 +55,12 @@ class Cli:
         """Give the lab a unique name."""
         self.environment["LABCTL_LAB"] = f"t{self.base_port}-{secrets.token_hex(4)}"
 
-    def run(self, *words: str, **more: str) -> subprocess.CompletedProcess[str]:
-        return labctl(words, {**self.environment, **more})
+    def run(self, *words: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
+        return labctl(words, {**self.environment, **kwargs})
 
     def killed_when_set(self, *words: str) -> None:
         """Run a fault command, and kill labctl as soon as the fault is set."""
-        done = subprocess.run(
+        process = subprocess.run(
             [sys.executable, "-c", _KILLED_WHEN_SET, *words],
             env=self.environment,
             cwd=ROOT,
@@ -69,12 +69,12 @@ class Cli:
             timeout=300,
             check=False,
         )
-        assert done.returncode == -signal.SIGKILL, done.stdout + done.stderr
+        assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
     def ok(self, *words: str) -> str:
-        done = self.run(*words)
-        assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}"
-        return done.stdout
+        process = self.run(*words)
+        assert process.returncode == 0, f"{words}: {process.stdout}{process.stderr}"
+        return process.stdout
 
     def up(self, *words: str) -> str:
         if self.files:

@@ -49,8 +49,8 @@ class Operator:
 
     def wait_for_mode(self, server: Server, mode: str) -> None:
         """Wait until a server has this role."""
-        what = f"server {server.sid} is {mode}"
-        self.servers.wait_for(lambda: server.mode() == mode, what)
+        description = f"server {server.sid} is {mode}"
+        self.servers.wait_for(lambda: server.mode() == mode, description)
         self.check_health()
 
 

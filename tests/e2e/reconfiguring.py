@@ -59,7 +59,7 @@ def grow_and_shrink(servers: Ensemble) -> None:
         first, second, third = _change_members(servers, writer)
         for gone in (first, third, second):
             gone.kill()
-        rest = [one for one in servers.servers if one.running]
+        rest = [server for server in servers.servers if server.running]
         left = f"one of {[server.sid for server in rest]} leads"
         servers.wait_for(lambda: any(s.mode() == "leader" for s in rest), left)
         writer.wait_for_more(servers, 10)
@@ -91,12 +91,14 @@ def _change_members(servers: Ensemble, writer: Writer) -> tuple[Server, Server, 
             client.reconfig(None, str(first.sid), None)
 
         def next_leader() -> Server | None:
-            return next((one for one in others if one.mode() == "leader"), None)
+            return next(
+                (server for server in others if server.mode() == "leader"), None
+            )
 
         second = servers.wait_for(next_leader, "another server leads")
         assert second is not None
         writer.wait_for_more(servers, 10)
-        third = next(one for one in reversed(others) if one is not second)
+        third = next(server for server in reversed(others) if server is not second)
         client.retry(client.reconfig, None, str(third.sid), None)
         writer.wait_for_more(servers, 10)
     return first, second, third

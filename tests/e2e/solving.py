@@ -32,18 +32,18 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
     truth["files"] = cli.home / "classroom" / name / "files"
     for step in exercise.steps:
         for question in step.questions:
-            said = answers.truth(question, truth)
-            cli.ok("ex", "predict", said, "--question", question.id)
+            answer = answers.truth(question, truth)
+            cli.ok("ex", "predict", answer, "--question", question.id)
         for command in step.solution:
             run_solution_line(cli, fill(command, truth))
-        told = cli.run("ex", "check")
-        assert told.returncode == 0, told.stdout
-        assert "✗" not in told.stdout, told.stdout
+        output = cli.run("ex", "check")
+        assert output.returncode == 0, output.stdout
+        assert "✗" not in output.stdout, output.stdout
         cli.ok("ex", "next")
     file = cli.home / "mine.sub.gz"
     cli.ok("ex", "submit", "-o", str(file))
-    (mine,) = json.loads(cli.ok("grade", str(file), "-f", "json"))["submissions"]
-    assert mine["percent"] == 100
+    (submission,) = json.loads(cli.ok("grade", str(file), "-f", "json"))["submissions"]
+    assert submission["percent"] == 100
     real = [r for r in read(file).records if not isinstance(r.event, PredictionLocked)]
     assert list(scores(exercise, real, seed)) == []
 
@@ -63,5 +63,7 @@ def run_solution_line(cli: Cli, command: str) -> None:
     elif words[0] == "up" and "--config" not in words:
         cli.up(*words[1:])
     else:
-        done = cli.run(*words)
-        assert done.returncode in EXPECTED, f"{command}: {done.stdout}{done.stderr}"
+        process = cli.run(*words)
+        assert process.returncode in EXPECTED, (
+            f"{command}: {process.stdout}{process.stderr}"
+        )

@@ -104,7 +104,7 @@ class Terminal:
         wait_for(lambda: len(self.codes()) >= commands, ended, self.shown)
 
     def _tmux(self, *words: str) -> str:
-        done = subprocess.run(
+        process = subprocess.run(
             ["tmux", "-S", str(self.socket), *words],
             env=self.environment,
             capture_output=True,
@@ -112,4 +112,4 @@ class Terminal:
             check=True,
             timeout=300,
         )
-        return done.stdout
+        return process.stdout

@@ -15,9 +15,9 @@ _LOGGED = re.compile(r"^ {10}n\d  ┊ (INFO |WARN |ERROR) \S+ - ", re.MULTILINE)
 def log_lines_below(story: str, sentence: str) -> list[str]:
     """Return the log lines under the first narration line that contains the text."""
     lines = story.splitlines()
-    at = next(n for n, line in enumerate(lines) if sentence in line) + 1
-    end = next(n for n in range(at, len(lines)) if lines[n].startswith(" t+"))
-    return [line.partition(" - ")[2] for line in lines[at:end] if "┊" in line]
+    index = next(n for n, line in enumerate(lines) if sentence in line) + 1
+    end = next(n for n in range(index, len(lines)) if lines[n].startswith(" t+"))
+    return [line.partition(" - ")[2] for line in lines[index:end] if "┊" in line]
 
 
 def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> None:
@@ -57,9 +57,9 @@ def test_replay_supports_every_log_style(cli: Cli) -> None:
         assert logged[wording] > 40
         assert ("o.a.z.s.q.QuorumPeer - LEADING" in story) == long
         assert "Truncating log to get in sync with the leader 0x100000005" in story
-    whole = cli.ok("replay", RUN, "--speed", "0", "--as", "zookeeper", "-v")
-    assert len(_LOGGED.findall(whole)) > logged["zookeeper"]
-    assert "Peer state changed: following - broadcast" in whole
+    full_text = cli.ok("replay", RUN, "--speed", "0", "--as", "zookeeper", "-v")
+    assert len(_LOGGED.findall(full_text)) > logged["zookeeper"]
+    assert "Peer state changed: following - broadcast" in full_text
 
 
 def test_plain_mode_prints_full_log_lines(cli: Cli) -> None:
@@ -72,8 +72,8 @@ def test_plain_mode_prints_full_log_lines(cli: Cli) -> None:
 
 
 def test_unknown_log_style_is_a_usage_error(cli: Cli) -> None:
-    done = cli.run("replay", RUN, "--as", "etcd")
-    assert done.returncode == 2
-    assert "there is no log style 'etcd'" in done.stderr
-    assert "zookeeper-3.4" in done.stderr
-    assert "Traceback" not in done.stderr
+    process = cli.run("replay", RUN, "--as", "etcd")
+    assert process.returncode == 2
+    assert "there is no log style 'etcd'" in process.stderr
+    assert "zookeeper-3.4" in process.stderr
+    assert "Traceback" not in process.stderr

@@ -85,12 +85,12 @@ def test_play_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
     cli.environment["LABCTL_LANG"] = lang
     refused = cli.run("play", "--answer", "me")
     assert (refused.returncode, "n3" in refused.stderr) == (2, True)
-    told = cli.ok("play", "--answer", "n3", "--base-port", port)
-    assert told.count("SIGKILL") == 1
+    output = cli.ok("play", "--answer", "n3", "--base-port", port)
+    assert output.count("SIGKILL") == 1
     sentence = {"en": "You predicted n3, and n3 leads.", "zh": "你预测 n3，现在 n3"}
-    assert sentence[lang] in told
+    assert sentence[lang] in output
     for word in ("zxid", "DIFF", "syncLimit", "LEADERINFO"):
-        assert word not in told
+        assert word not in output
     assert not list(cli.home.glob("labs/*"))
 
 

@@ -42,11 +42,11 @@ def writing(cli: Cli) -> Iterator[None]:
 
 def test_immediate_exit_on_a_full_disk_is_reported_as_such(trio: Cli) -> None:
     with writing(trio):
-        told = trio.ok("disk", "leader", "--full")
-    assert "No space left on device" in told
-    assert "new leader: " in told
-    assert "n2 had to write right away and exited" in told
-    assert "nothing happens until" not in told
+        output = trio.ok("disk", "leader", "--full")
+    assert "No space left on device" in output
+    assert "new leader: " in output
+    assert "n2 had to write right away and exited" in output
+    assert "nothing happens until" not in output
     refused = trio.run("start", "down")
     assert (refused.returncode, "labctl heal f" in refused.stderr) == (1, True)
     trio.ok("heal", "--all")
@@ -56,7 +56,7 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(trio: Cli) -> None:
 def test_exhausted_loss_fault_is_not_suggested_for_healing(trio: Cli) -> None:
     """The leader pings constantly, so the fault is used up by the next command."""
     trio.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
-    told = trio.ok("cut", "1->3", "--for", "1s")
-    assert "its time is up" in told
-    assert " next     labctl kill leader" in told
+    output = trio.ok("cut", "1->3", "--for", "1s")
+    assert "its time is up" in output
+    assert " next     labctl kill leader" in output
     assert trio.ok("heal", "--all").startswith(" no fault is active")

@@ -33,7 +33,7 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[DisposableEngin
 
 
 @pytest.fixture
-def far(cli: Cli, engine: DisposableEngine) -> Cli:
+def remote_cli(cli: Cli, engine: DisposableEngine) -> Cli:
     """Return a `Cli` that uses the remote engine, with the locally built image."""
     cli.runtime = "docker"
     cli.up("--brief")  # builds the image, if nobody did
@@ -44,38 +44,40 @@ def far(cli: Cli, engine: DisposableEngine) -> Cli:
 
 
 def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
-    far: Cli, engine: DisposableEngine
+    remote_cli: Cli, engine: DisposableEngine
 ) -> None:
-    assert f"engine   on {engine.host}" in far.up("--brief")
-    connection = str(far.status()["connection"])
+    assert f"engine   on {engine.host}" in remote_cli.up("--brief")
+    connection = str(remote_cli.status()["connection"])
     assert connection.startswith(f"{engine.host}:")
     with connected(connection) as client:
         client.create("/kept", b"through a restart")
 
     # Another lab: the engine has no subnet left for its network.
-    refused = far.run("up", "--runtime", "docker", "--lab", "second", "--brief")
+    refused = remote_cli.run("up", "--runtime", "docker", "--lab", "second", "--brief")
     assert (refused.returncode, len(refused.stderr.splitlines())) == (3, 2)
     assert "no subnet left" in refused.stderr
 
     engine.stop()
-    gone = far.run("status")
+    gone = remote_cli.run("status")
     assert (gone.returncode, len(gone.stderr.splitlines())) == (3, 2)
     assert "no Docker engine answers" in gone.stderr
     engine.start()
-    del far.environment["DOCKER_HOST"]  # another terminal: the lab knows its engine
-    shutil.rmtree(far.home / "labs" / far.environment["LABCTL_LAB"])
-    assert far.run("status").returncode == 4, "without either nobody can know"
-    far.environment["DOCKER_HOST"] = engine.url
-    assert {node["state"] for node in far.status()["nodes"]} == {"DOWN"}
-    del far.environment["DOCKER_HOST"]
-    far.ok("up", "--brief")
+    del remote_cli.environment[
+        "DOCKER_HOST"
+    ]  # another terminal: the lab knows its engine
+    shutil.rmtree(remote_cli.home / "labs" / remote_cli.environment["LABCTL_LAB"])
+    assert remote_cli.run("status").returncode == 4, "without either nobody can know"
+    remote_cli.environment["DOCKER_HOST"] = engine.url
+    assert {node["state"] for node in remote_cli.status()["nodes"]} == {"DOWN"}
+    del remote_cli.environment["DOCKER_HOST"]
+    remote_cli.ok("up", "--brief")
     with connected(connection) as client:
         assert client.get("/kept")[0] == b"through a restart"
-    far.ok("down", "--yes")
+    remote_cli.ok("down", "--yes")
 
     full = engine.fill()
-    far.environment["DOCKER_HOST"] = engine.url
-    refused = far.run("up", "--runtime", "docker", "--brief")
+    remote_cli.environment["DOCKER_HOST"] = engine.url
+    refused = remote_cli.run("up", "--runtime", "docker", "--brief")
     full.unlink()
     assert (refused.returncode, len(refused.stderr.splitlines())) == (3, 2)
     assert "disk is full" in refused.stderr
@@ -83,19 +85,21 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
 
 
 def test_engine_crash_during_up_is_reported_and_down_recovers(
-    far: Cli, engine: DisposableEngine
+    remote_cli: Cli, engine: DisposableEngine
 ) -> None:
-    command = far.popen(
-        "up", "--runtime", "docker", "--brief", "--base-port", str(far.base_port)
+    command = remote_cli.popen(
+        "up", "--runtime", "docker", "--brief", "--base-port", str(remote_cli.base_port)
     )
-    described = far.home / "labs" / far.environment["LABCTL_LAB"] / "lab.json"
+    described = (
+        remote_cli.home / "labs" / remote_cli.environment["LABCTL_LAB"] / "lab.json"
+    )
     wait_for(described.exists, "the lab is begun")
     engine.stop(signal.SIGKILL)
-    said, wrong = command.communicate(timeout=120)
+    output, wrong = command.communicate(timeout=120)
     assert (command.returncode, len(wrong.splitlines())) == (3, 2), wrong
-    assert "not rolled back" in said
+    assert "not rolled back" in output
     engine.start()
-    assert "is gone" in far.ok("down", "--yes")
+    assert "is gone" in remote_cli.ok("down", "--yes")
 
 
 def test_docker_lab_survives_a_lost_folder_and_rejects_another_home(

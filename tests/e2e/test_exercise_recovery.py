@@ -18,8 +18,8 @@ def student(cli):
         words = shlex.split(line)[1:]
         if words[0] == "up" and "--config" not in words:
             words += ["--runtime", "process", "--base-port", str(cli.base_port)]
-        done = cli.run(*words)
-        return done.stdout + done.stderr
+        process = cli.run(*words)
+        return process.stdout + process.stderr
 
     return Student(run)
 

@@ -86,9 +86,9 @@ def test_held_commits_cause_a_stale_read_until_healed(trio: Cli) -> None:
     ahead, behind = client_of(trio, 1), client_of(trio, 3)
     ahead.create("/x", b"old")
     behind.sync("/x")
-    said = trio.ok("hold", "leader->3", "--from", "COMMIT")
-    assert "n2 is the leader" in said
-    assert "a read on n3 still shows the old value" in said
+    output = trio.ok("hold", "leader->3", "--from", "COMMIT")
+    assert "n2 is the leader" in output
+    assert "a read on n3 still shows the old value" in output
     ahead.set("/x", b"new")
     assert ahead.get("/x")[0] == b"new"
     assert behind.get("/x")[0] == b"old"
@@ -107,15 +107,15 @@ def test_one_way_cut_is_detected_by_the_receiving_side(trio: Cli) -> None:
     assert "n2 leads epoch 1 with n1" in story
     assert "outside: n3" in story
     matrix = json.loads(trio.ok("net", "-o", "json"))["links"]
-    states = {(one["from"], one["to"]): one["state"] for one in matrix}
+    states = {(item["from"], item["to"]): item["state"] for item in matrix}
     assert states[3, 2] == "cut"
     assert states[2, 3] == "open"
     assert "quorum: yes (3/3 voters)" in trio.ok("heal", *fault_ids(trio))
 
 
 def test_timed_fault_expires(trio: Cli) -> None:
-    said = trio.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
-    delay = re.search(r"(f\d+) ends by itself", said)
+    output = trio.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
+    delay = re.search(r"(f\d+) ends by itself", output)
     assert delay is not None
     until_healed(trio)
     ended = f'"fault":"{delay[1]}>3","to":3,"action":"delay","why":"time-up"'
@@ -186,8 +186,8 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(trio: Cli) -> None
     for sid in (1, 2, 3):
         reader = client_of(trio, sid)
         reader.sync("/load")
-        there = {f"/load/{name}" for name in reader.get_children("/load")}
-        assert set(writer.kept) <= there
+        existing = {f"/load/{name}" for name in reader.get_children("/load")}
+        assert set(writer.kept) <= existing
         reader.stop()
         reader.close()
     assert fault_ids(trio) == []

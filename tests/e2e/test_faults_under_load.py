@@ -97,10 +97,10 @@ def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> No
     behind = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
     for case in CASES:
         wait_for_writes(cli)
-        verb = cli.popen(*case.verb.split())
+        process = cli.popen(*case.verb.split())
         wait_for(partial(stands, cli, case), case.verb)
-        said, error = verb.communicate(timeout=60)
-        assert verb.returncode == 0, f"{case.verb}: {said}{error}"
+        output, error = process.communicate(timeout=60)
+        assert process.returncode == 0, f"{case.verb}: {output}{error}"
         for end in case.ends:
             cli.ok(*end.split())
         assert is_healthy(cli), f"{case.verb} is not over"

@@ -55,18 +55,18 @@ class InstalledProject:
         self.project = folder / "project"
         self.project.mkdir()
 
-    def run(self, *words: str, **more: str) -> str:
+    def run(self, *words: str, **kwargs: str) -> str:
         environment = {k: v for k, v in os.environ.items() if k != "PYTHONPATH"}
-        done = subprocess.run(
+        process = subprocess.run(
             [self.python, *words],
             cwd=self.project,
-            env={**environment, **more},
+            env={**environment, **kwargs},
             capture_output=True,
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+        assert process.returncode == 0, process.stdout + process.stderr
+        return process.stdout
 
 
 @pytest.fixture(params=["node.py", "node/", "a distribution"])
@@ -133,11 +133,11 @@ def exercise_lab(elsewhere: InstalledProject, cli: Cli) -> None:
         assert page.stdout is not None
         link = wait_for(page.stdout.readline, "the page's link").split()[-1]
         try:
-            code, said = do(link, "kill", "1")
+            code, output = do(link, "kill", "1")
         finally:
             page.terminate()
-    assert code == 0, said
-    assert "quorum: yes (2/3 voters)" in said
+    assert code == 0, output
+    assert "quorum: yes (2/3 voters)" in output
     labctl("down", "--yes")
 
 

@@ -202,20 +202,20 @@ def test_a_transaction_does_all_or_nothing(client: KazooClient):
 
 
 def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
-    inside, most = [0], [0]
+    inside, maximum = [0], [0]
 
     def work(host: str) -> None:
         with connected(host) as worker:
             for _ in range(5):
                 with worker.Lock("/lock", host):
                     inside[0] += 1
-                    most[0] = max(most[0], inside[0])
+                    maximum[0] = max(maximum[0], inside[0])
                     worker.exists("/lock")
                     inside[0] -= 1
 
     with ThreadPoolExecutor(3) as pool:
         list(pool.map(work, [server.address for server in ensemble.servers]))
-    assert most == [1]
+    assert maximum == [1]
 
 
 def test_election_recipe_elects_each_candidate_in_turn(ensemble: Ensemble):

@@ -49,11 +49,11 @@ def test_write_by_one_client_is_readable_on_every_node(trio: Cli) -> None:
 def test_piped_shell_input_is_executed_line_by_line(trio: Cli) -> None:
     lines = "# a comment\ncreate /p 1\nwatch /p\nset /p 2\nget /p\nfly\nget /p\n"
     lines += "quit\nrm /p\n"
-    done = piped(trio, lines, "sh", "--node", "3")
-    assert done.returncode == 1, done.stderr
-    assert "watch: /p has new data" in done.stdout
-    assert done.stdout.count("/p = 2") == 2
-    assert "fly is not a command" in done.stderr
+    process = piped(trio, lines, "sh", "--node", "3")
+    assert process.returncode == 1, process.stderr
+    assert "watch: /p has new data" in process.stdout
+    assert process.stdout.count("/p = 2") == 2
+    assert "fly is not a command" in process.stderr
     assert piped(trio, "get /p\n", "sh").returncode == 0
 
 
@@ -101,14 +101,14 @@ def test_watches_and_sessions_are_listed_on_the_connected_node(trio: Cli) -> Non
 def tell_another_truth(path: Path) -> None:
     """Corrupt one response in a history with a zxid that no server issued."""
     lines = path.read_text().splitlines()
-    at = next(
-        at
-        for at, line in enumerate(lines)
+    index = next(
+        index
+        for index, line in enumerate(lines)
         if '"kind": "set"' in line and '"err": 0' in line
     )
-    document = json.loads(lines[at])
+    document = json.loads(lines[index])
     document["call"]["zxid"] += 10_000
-    lines[at] = json.dumps(document)
+    lines[index] = json.dumps(document)
     path.write_text("\n".join(lines) + "\n")
 
 
@@ -127,8 +127,8 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     trio.ok("start", "down")
     subprocess.run(["kill", str(pid)], check=True)
     wait_for(lambda: not clients_of(trio), "no client is left")
-    told = (trio.home / "labs/default/load.log").read_text
-    wait_for(lambda: "acknowledged" in told(), "the load's last words", told)
+    output = (trio.home / "labs/default/load.log").read_text
+    wait_for(lambda: "acknowledged" in output(), "the load's last words", output)
     verdict = trio.ok("check", "history")
     assert "✓ zxids: " in verdict
     assert "✓ linearizability" in verdict
@@ -136,15 +136,18 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
 
     (path,) = trio.home.glob("labs/default/histories/*.jsonl")
     tell_another_truth(path)
-    done = trio.run("check", "history")
-    assert (done.returncode, "BROKEN" in done.stdout) == (8, True), done.stdout
+    process = trio.run("check", "history")
+    assert (process.returncode, "BROKEN" in process.stdout) == (8, True), process.stdout
 
 
 def test_client_command_fails_clearly_when_no_node_is_serving(shared: Cli) -> None:
     shared.up()
     shared.ok("kill", "1,2")
-    done = shared.run("do", "get /")
-    assert (done.returncode, "no node is serving clients" in done.stderr) == (4, True)
+    process = shared.run("do", "get /")
+    assert (process.returncode, "no node is serving clients" in process.stderr) == (
+        4,
+        True,
+    )
     assert shared.run("call", "get /").returncode == 7
 
 

@@ -69,11 +69,13 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
 def test_cluster_errors_are_one_line_and_rolled_back(
     cli: Cli, server: ApiServer, tmp_path: Path
 ) -> None:
-    def refused(code: int, said: str, *words: str, **more: str) -> None:
+    def refused(code: int, text: str, *words: str, **kwargs: str) -> None:
         where = ("--runtime", "kubernetes", "--base-port", str(cli.base_port))
-        done = cli.run("up", *where, *words, **more)
-        assert (done.returncode, done.stderr.count("✕")) == (code, 1), done.stderr
-        assert said in done.stderr
+        process = cli.run("up", *where, *words, **kwargs)
+        assert (process.returncode, process.stderr.count("✕")) == (code, 1), (
+            process.stderr
+        )
+        assert text in process.stderr
         assert server.names() == []
         assert not [*cli.home.glob("labs/*/lab.json")]
 

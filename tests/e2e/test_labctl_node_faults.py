@@ -56,10 +56,10 @@ def in_background(act: Any) -> Future[Any]:
 def wait_for_held_message(cli: Cli, kind: str) -> dict[str, Any]:
     """Wait for a held message of this type, and return it."""
 
-    def look() -> list[dict[str, Any]]:
+    def probe() -> list[dict[str, Any]]:
         return [message for message in held_messages(cli) if message["type"] == kind]
 
-    return wait_for(look, f"a {kind} waits", lambda: held_messages(cli))[0]
+    return wait_for(probe, f"a {kind} waits", lambda: held_messages(cli))[0]
 
 
 def test_power_cut_loses_only_unacknowledged_writes(
@@ -215,11 +215,11 @@ def test_election_can_be_stepped_vote_by_vote(trio: Cli) -> None:
     assert "the lab is stepping" in trio.ok("kill", "leader")
     assert {m["type"] for m in held_messages(trio)} == {"NOTIFICATION"}
     story = trio.ok("step", "30")
-    told = [
+    expected_phrases = [
         *("votes for n3", "the wait for a better vote ends", "n3  ? → ▲ LEADING"),
         *("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE"),
     ]
-    at = [story.find(words) for words in told]
+    at = [story.find(words) for words in expected_phrases]
     assert -1 not in at, story
     assert at == sorted(at)
     assert "leader n3 · epoch 2" in trio.ok("heal", "--all")

@@ -35,11 +35,13 @@ def states(cli: Cli) -> dict[int, str]:
 
 def in_order(story: str, *sentences: str) -> None:
     """Assert that the narration contains these sentences, in this order."""
-    at = 0
+    index = 0
     for sentence in sentences:
-        found = story.find(sentence, at)
-        assert found >= 0, f"not told after {story[:at][-80:]!r}: {sentence}\n{story}"
-        at = found + len(sentence)
+        found = story.find(sentence, index)
+        assert found >= 0, (
+            f"not told after {story[:index][-80:]!r}: {sentence}\n{story}"
+        )
+        index = found + len(sentence)
 
 
 def test_three_nodes_start_in_order_and_the_second_leads(shared: Cli) -> None:
@@ -76,9 +78,9 @@ def test_up_with_different_options_conflicts_with_the_existing_lab(trio: Cli) ->
 
 def test_locked_lab_error_names_the_holder(trio: Cli) -> None:
     with locked(trio.home / "labs" / "default", "restart"):
-        done = trio.run("kill", "1")
-    assert done.returncode == 5
-    assert f"pid {os.getpid()}, `restart`" in done.stderr
+        process = trio.run("kill", "1")
+    assert process.returncode == 5
+    assert f"pid {os.getpid()}, `restart`" in process.stderr
     assert trio.status()["quorum"] is True
 
 
@@ -95,9 +97,9 @@ def test_server_of_another_lab_on_our_ports_is_marked_foreign(
     assert status["quorum"] is False
     assert not any(node["up"] for node in status["nodes"])
     assert all(node["stranger"] for node in status["nodes"])
-    done = other.run("up")
-    assert done.returncode == 3
-    assert "is taken by pid" in done.stderr
+    process = other.run("up")
+    assert process.returncode == 3
+    assert "is taken by pid" in process.stderr
     assert trio.status()["quorum"] is True
 
 
@@ -353,10 +355,10 @@ def test_invalid_node_config_is_reported_and_no_lab_remains(
     files = sample_config_files(tmp_path, cli.base_port)
     bad = tmp_path / "zoo_sample2.cfg"
     bad.write_text(bad.read_text().replace("tickTime=2000", "tickTime=soon"))
-    done = cli.run("up", "--config", files)
-    assert done.returncode == 2
-    assert "zoo_sample2.cfg:1  tickTime" in done.stdout
-    assert "nothing was started" in done.stderr
+    process = cli.run("up", "--config", files)
+    assert process.returncode == 2
+    assert "zoo_sample2.cfg:1  tickTime" in process.stdout
+    assert "nothing was started" in process.stderr
     assert cli.run("status").returncode == 4
 
 

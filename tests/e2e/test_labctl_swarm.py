@@ -19,11 +19,11 @@ pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
 def docker(*words: str) -> str:
-    done = subprocess.run(
+    process = subprocess.run(
         ["docker", *words], capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stderr
-    return done.stdout.strip()
+    assert process.returncode == 0, process.stderr
+    return process.stdout.strip()
 
 
 def swarm_resources(lab: str) -> list[str]:

@@ -38,9 +38,9 @@ def run_patched(cli, patch, *args):
 
 
 def output_of(cli, patch, *args):
-    done = run_patched(cli, patch, *args)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    process = run_patched(cli, patch, *args)
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
 
 
 def narration(cli, shift_s):
@@ -87,12 +87,12 @@ def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
     cli.runtime = "docker"
     cli.up()
     lose_the_folder(cli)
-    done = run_patched(cli, RENAMED, "down", "--yes")
-    assert done.returncode == 5
-    assert f"quorumlab-{lab_name(cli)}-1" in done.stderr
+    process = run_patched(cli, RENAMED, "down", "--yes")
+    assert process.returncode == 5
+    assert f"quorumlab-{lab_name(cli)}-1" in process.stderr
     assert len(lab_resources(cli)["containers"]) == 3
     owner = cli.home / "labs" / lab_name(cli) / "owner"
-    assert str(owner) in done.stderr
+    assert str(owner) in process.stderr
     owner.parent.mkdir(parents=True, exist_ok=True)
     owner.write_text(platform.node().partition(".")[0] + "\n")
     output_of(cli, RENAMED, "down", "--yes")
@@ -120,9 +120,9 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
         f"BuildContext.digest = {lab_name(cli)!r}"
     )
     where = ("--runtime", "docker", "--base-port", str(cli.base_port))
-    done = run_patched(cli, unbuilt, "up", *where)
-    assert (done.returncode, done.stderr) == (0, "")
-    assert "Step 1/" in done.stdout
+    process = run_patched(cli, unbuilt, "up", *where)
+    assert (process.returncode, process.stderr) == (0, "")
+    assert "Step 1/" in process.stdout
 
 
 def test_up_uses_processes_when_containers_do_not_start(cli):

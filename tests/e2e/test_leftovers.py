@@ -23,12 +23,12 @@ def lab_name(cli: Cli) -> str:
     return cli.environment["LABCTL_LAB"]
 
 
-def leftovers(cli: Cli, **more: str) -> list[dict[str, Any]]:
+def leftovers(cli: Cli, **kwargs: str) -> list[dict[str, Any]]:
     """Return this lab's leftover resources from `ls -a`."""
-    done = cli.run("ls", "-a", "-o", "json", **more)
-    assert done.returncode == 0, done.stderr
-    found: list[dict[str, Any]] = json.loads(done.stdout)["others"]
-    return [thing for thing in found if thing["lab"] == lab_name(cli)]
+    process = cli.run("ls", "-a", "-o", "json", **kwargs)
+    assert process.returncode == 0, process.stderr
+    found: list[dict[str, Any]] = json.loads(process.stdout)["others"]
+    return [resource for resource in found if resource["lab"] == lab_name(cli)]
 
 
 def pids(cli: Cli) -> list[int]:
@@ -49,8 +49,8 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert leftovers(cli) == []
     lose_the_folder(cli)
     left = leftovers(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
-    assert [int(thing["name"]) for thing in left] == sorted(running)
-    assert {(thing["kind"], thing["whose"]) for thing in left} == {
+    assert [int(resource["name"]) for resource in left] == sorted(running)
+    assert {(resource["kind"], resource["whose"]) for resource in left} == {
         ("process", "left-over")
     }
     assert "left over  process" in cli.ok("ls", "-a")
@@ -70,7 +70,7 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     running = pids(cli)
     assert "nothing is left over" in cli.ok("prune", "--yes")
     elsewhere = {"LABCTL_HOME": str(cli.home / "elsewhere")}
-    assert {thing["whose"] for thing in leftovers(cli, **elsewhere)} == {"lab"}
+    assert {resource["whose"] for resource in leftovers(cli, **elsewhere)} == {"lab"}
     assert cli.run("prune", "--yes", **elsewhere).returncode == 0
     assert alive(running) == running
     lose_the_folder(cli)
@@ -88,7 +88,7 @@ def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
     (cli.home / "labs" / lab_name(cli) / "n3" / "run.json").unlink()
-    assert [int(thing["name"]) for thing in leftovers(cli)] == running[2:]
+    assert [int(resource["name"]) for resource in leftovers(cli)] == running[2:]
     assert "removed 1" in cli.ok("prune", "--yes")
     assert alive(running) == running[:2]
     assert [node["up"] for node in cli.status()["nodes"]] == [True, True, False]

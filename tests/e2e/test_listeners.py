@@ -30,12 +30,12 @@ def opened_ports(server: Server, name: str) -> list[int]:
 
 
 def test_client_port_zero_opens_a_free_port(tmp_path: Path) -> None:
-    with Ensemble(tmp_path, [ours]) as alone:
-        server = alone[1]
+    with Ensemble(tmp_path, [ours]) as standalone:
+        server = standalone[1]
         configure(server, {"clientPort": 0})
         server.events.touch()
         server.start()
-        alone.wait_for(lambda: server.events_named("ServingClients"), "it serves")
+        standalone.wait_for(lambda: server.events_named("ServingClients"), "it serves")
         (port,) = opened_ports(server, "client")
         with socket.create_connection((LOOPBACK, port), 30) as link:
             link.sendall(b"srvr")
@@ -54,9 +54,11 @@ def test_https_port_serves_metrics_over_tls_only(tmp_path: Path) -> None:
         "metricsProvider.ssl.keyStore.location": keys,
         "metricsProvider.ssl.trustStore.location": trusted,
     }
-    with Ensemble(tmp_path, [ours], settings=settings) as alone:
-        server = alone.start_alone()
-        alone.wait_for(lambda: opened_ports(server, "metrics"), "metrics are served")
+    with Ensemble(tmp_path, [ours], settings=settings) as standalone:
+        server = standalone.start_alone()
+        standalone.wait_for(
+            lambda: opened_ports(server, "metrics"), "metrics are served"
+        )
         assert opened_ports(server, "metrics") == [https_port]
         context = ssl.create_default_context(cafile=trusted)
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT

@@ -50,17 +50,17 @@ async def newest_entry(web: Served) -> tuple[str, int]:
 async def count_entries(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
     """Read the event stream to its end; return the number of entries."""
     reader, writer = ends
-    at = start
-    while not (end.done() and at >= end.result()):
+    index = start
+    while not (end.done() and index >= end.result()):
         line = await reader.readline()
         assert line, "the stream ended"
         if line.startswith(b"id: "):
             number = int(line.split(b"-")[1])
         elif line.startswith(b"data: ["):
-            at += len(json.loads(line[6:]))
-            assert at == number, "nothing is left out"
+            index += len(json.loads(line[6:]))
+            assert index == number, "nothing is left out"
     writer.close()
-    return at - start
+    return index - start
 
 
 def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:

@@ -34,7 +34,7 @@ def test_server_persists_data_and_restarts_under_emulated_macos(tmp_path):
 @pytest.mark.parametrize("use", ["os.fdatasync", "Path('/proc/stat').read_text()"])
 def test_macos_emulation_rejects_linux_only_features(use):
     code = f"__package__ = 'node'; import os; from pathlib import Path; {use}"
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-c", code], capture_output=True, check=False
     )
-    assert b"macOS has no" in done.stderr
+    assert b"macOS has no" in process.stderr

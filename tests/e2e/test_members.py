@@ -34,8 +34,8 @@ def test_a_lab_grows_and_shrinks_under_load_and_loses_nothing(cli: Cli) -> None:
     again = cli.ok("add", str(first))  # with the disk that it had
     assert "quorum: yes (4/4 voters)" in again
     os.kill(pid, signal.SIGTERM)
-    told = (cli.home / "labs/default/load.log").read_text
-    wait_for(lambda: "acknowledged" in told(), "the load's last words", told)
+    output = (cli.home / "labs/default/load.log").read_text
+    wait_for(lambda: "acknowledged" in output(), "the load's last words", output)
     verdict = cli.ok("check", "history")
     assert "verdict: every guarantee held" in verdict, verdict
 

@@ -40,9 +40,9 @@ def exposition(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
         "metricsProvider.httpPort": port,
     }
     folder = tmp_path_factory.mktemp("metrics")
-    with Ensemble(folder, [ours], settings=settings) as alone:
-        alone.start()
-        with connected(alone.hosts) as client:
+    with Ensemble(folder, [ours], settings=settings) as standalone:
+        standalone.start()
+        with connected(standalone.hosts) as client:
             client.create("/a", b"data")
             client.get("/a", watch=print)
             with urllib.request.urlopen(f"http://{LOOPBACK}:{port}/metrics") as answer:
@@ -50,7 +50,9 @@ def exposition(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 
 def test_metrics_used_by_dashboards_are_exported(exposition: str) -> None:
-    families = {one.name: one for one in text_string_to_metric_families(exposition)}
+    families = {
+        family.name: family for family in text_string_to_metric_families(exposition)
+    }
     missing = set(DRAWN) - families.keys()
     assert missing == (
         set() if SYSTEM == "linux" else {"process_resident_memory_bytes"}
@@ -67,9 +69,9 @@ def test_metrics_used_by_dashboards_are_exported(exposition: str) -> None:
 
 @pytest.mark.promtool
 def test_promtool_parses_the_metrics(exposition: str, tmp_path: Path) -> None:
-    said = subprocess.run(
+    output = subprocess.run(
         ["promtool", "check", "metrics"],
         input=exposition, cwd=tmp_path, capture_output=True, text=True, check=False,
     )  # fmt: skip
     # 3: it can be read, but ZooKeeper's names are not those of Prometheus's taste.
-    assert said.returncode in (0, 3), said.stderr
+    assert output.returncode in (0, 3), output.stderr

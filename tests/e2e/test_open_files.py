@@ -69,8 +69,8 @@ def test_server_raises_its_open_file_limit_to_the_hard_limit(tmp_path: Path) -> 
     def modest(config: Path) -> list[str]:
         return ["sh", "-c", 'ulimit -Sn 100; exec "$@"', "sh", *ours(config)]
 
-    with Ensemble(tmp_path, [modest]) as alone:
-        alone[1].start()
-        alone.wait_for(alone[1].mode, "it serves")
+    with Ensemble(tmp_path, [modest]) as standalone:
+        standalone[1].start()
+        standalone.wait_for(standalone[1].mode, "it serves")
         granted = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-        assert f"zk_max_file_descriptor_count\t{granted}\n" in alone[1].ask("mntr")
+        assert f"zk_max_file_descriptor_count\t{granted}\n" in standalone[1].ask("mntr")

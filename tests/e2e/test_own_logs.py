@@ -36,21 +36,31 @@ def test_log_reader_recognizes_every_line_our_node_logs(cli: Cli) -> None:
     logs = sorted(str(path) for path in cli.home.glob("labs/default/n*/node.log"))
     assert len(logs) == 4
     reads = read_files(logs)
-    assert [one.line.raw for one in reads if one.known is None] == []
-    told = causes(reads)
-    assert not [one for one in told if "unsaid" in one]
-    assert {"logwhy.start", "logwhy.trunc", "logwhy.silent", "logwhy.observer"} <= told
-    assert {"logwhy.eof", "logwhy.no-quorum", "logwhy.restart", "logwhy.joined"} <= told
+    assert [entry.line.raw for entry in reads if entry.known is None] == []
+    explanations = causes(reads)
+    assert not [entry for entry in explanations if "unsaid" in entry]
+    assert {
+        "logwhy.start",
+        "logwhy.trunc",
+        "logwhy.silent",
+        "logwhy.observer",
+    } <= explanations
+    assert {
+        "logwhy.eof",
+        "logwhy.no-quorum",
+        "logwhy.restart",
+        "logwhy.joined",
+    } <= explanations
     unexplained = [
-        (one.line.raw, one.line.more)
-        for one in reads
-        if one.line.level in ("WARN", "ERROR")
-        and (one.verdict is None or one.verdict.how.key == "read.look")
+        (entry.line.raw, entry.line.more)
+        for entry in reads
+        if entry.line.level in ("WARN", "ERROR")
+        and (entry.verdict is None or entry.verdict.how.key == "read.look")
     ]
     assert unexplained == []
 
 
 def causes(reads: list[LogEntry]) -> set[str]:
-    for one in reads:
-        assert one.why is not None or not one.transition, one.line.raw
-    return {one.why.key for one in reads if one.why}
+    for entry in reads:
+        assert entry.why is not None or not entry.transition, entry.line.raw
+    return {entry.why.key for entry in reads if entry.why}

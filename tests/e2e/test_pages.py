@@ -21,7 +21,8 @@ STORIES = "docs/course/scenarios.md"
 WITH_LABS = [
     page
     for page in SIMULATED
-    if page in ENGLISH and any(one.words[:1] == ["up"] for one in commands(page))
+    if page in ENGLISH
+    and any(command.words[:1] == ["up"] for command in commands(page))
 ]
 # The README has its own test, and the page on simulation starts no real server.
 ON_PROCESSES = sorted(

@@ -142,9 +142,9 @@ def test_busy_client_port_exits_with_a_one_line_error(setting: NodeSetup) -> Non
     ):
         assert process.wait(60) == 1
         assert process.stderr is not None
-        said = process.stderr.read()
-    assert said.count("\n") == 1
-    assert f"{setting.folder}/zoo.cfg:5: client port" in said
+        output = process.stderr.read()
+    assert output.count("\n") == 1
+    assert f"{setting.folder}/zoo.cfg:5: client port" in output
     assert unfinished.exists()
 
 
@@ -165,25 +165,25 @@ def test_second_instance_exits_without_disturbing_the_first(
         assert unfinished.exists()
     assert (second.returncode, second.stdout) == (3, "")
     where = f"{setting.folder}/zoo.cfg:4: {unfinished.parent}"
-    said = f"{where}: a server runs there already: process {first.pid} on "
-    assert second.stderr.startswith(said)
+    text = f"{where}: a server runs there already: process {first.pid} on "
+    assert second.stderr.startswith(text)
     assert second.stderr.count("\n") == 1
 
 
 def test_busy_election_port_is_retried_then_exits_with_code_14(
     setting: NodeSetup,
 ) -> None:
-    begun = time.monotonic()
+    started_at = time.monotonic()
     with (
         socket.create_server(("127.0.0.1", setting.ports.election)),
         setting.running() as process,
     ):
         assert process.wait(60) == 14
         assert process.stderr is not None
-        said = process.stderr.read()
-    assert time.monotonic() - begun > 2
-    assert said.count("\n") == 1
-    assert f"{setting.folder}/zoo.cfg:10: election port" in said
+        output = process.stderr.read()
+    assert time.monotonic() - started_at > 2
+    assert output.count("\n") == 1
+    assert f"{setting.folder}/zoo.cfg:10: election port" in output
 
 
 PROMETHEUS = "metricsProvider.className=PrometheusMetricsProvider\n"
@@ -197,9 +197,9 @@ def test_busy_metrics_port_exits_with_a_one_line_error(setting: NodeSetup) -> No
         with setting.running() as process:
             assert process.wait(60) == 1
             assert process.stderr is not None
-            said = process.stderr.read()
-    assert said.count("\n") == 1
-    assert f"{setting.folder}/zoo.cfg:15: metrics port" in said
+            output = process.stderr.read()
+    assert output.count("\n") == 1
+    assert f"{setting.folder}/zoo.cfg:15: metrics port" in output
 
 
 def test_prometheus_port_without_h11_is_a_config_error(setting: NodeSetup) -> None:
@@ -208,9 +208,9 @@ def test_prometheus_port_without_h11_is_a_config_error(setting: NodeSetup) -> No
     with setting.running(PYTHONPATH=str(setting.folder)) as process:
         assert process.wait(60) == 2
         assert process.stderr is not None
-        said = process.stderr.read()
-    assert said.count("\n") == 1
-    assert f"{setting.folder}/zoo.cfg:13: the Prometheus port needs h11" in said
+        output = process.stderr.read()
+    assert output.count("\n") == 1
+    assert f"{setting.folder}/zoo.cfg:13: the Prometheus port needs h11" in output
 
 
 @pytest.mark.parametrize(
@@ -229,10 +229,10 @@ def test_invalid_config_exits_with_one_line_and_code_2(
     with setting.running() as process:
         assert process.wait(60) == 2
         assert process.stderr is not None
-        said = process.stderr.read()
-    assert complaint in said
-    assert said.count("\n") == 1
-    assert str(setting.folder) in said
+        output = process.stderr.read()
+    assert complaint in output
+    assert output.count("\n") == 1
+    assert str(setting.folder) in output
 
 
 def test_a_missing_myid_is_named(setting: NodeSetup) -> None:
@@ -250,9 +250,9 @@ def test_corrupt_log_exits_with_a_one_line_error(setting: NodeSetup) -> None:
     with setting.running() as process:
         assert process.wait(60) == 1
         assert process.stderr is not None
-        said = process.stderr.read()
-    assert "log.100000001" in said
-    assert said.count("\n") == 1
+        output = process.stderr.read()
+    assert "log.100000001" in output
+    assert output.count("\n") == 1
 
 
 def test_election_port_bind_retry_zero_retries_forever(setting: NodeSetup) -> None:

@@ -14,11 +14,11 @@ def test_a_leader_whose_port_is_taken_retries_until_it_has_it(tmp_path: Path) ->
     quick = {"initLimit": 10}
     with (
         Ensemble(tmp_path, [ours] * 3, settings=quick) as ensemble,
-        socket.socket() as stranger,
+        socket.socket() as outsider,
     ):
         elected = ensemble[3]
         pair = (ensemble[2], elected)  # each needs the other's vote: 3 is elected
-        stranger.bind((LOOPBACK, elected.ports.quorum))
+        outsider.bind((LOOPBACK, elected.ports.quorum))
         for server in pair:
             server.start()
         complaint = f"Couldn't bind to port {elected.ports.quorum}"
@@ -26,5 +26,5 @@ def test_a_leader_whose_port_is_taken_retries_until_it_has_it(tmp_path: Path) ->
         assert all(server.running for server in pair)
         assert not any(server.mode() for server in pair)
         assert '"event":"PortUnavailable"' in elected.events.read_text()
-        stranger.close()
+        outsider.close()
         assert ensemble.wait_serving(2, 3) is elected

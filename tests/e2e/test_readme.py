@@ -58,10 +58,10 @@ def test_every_command_of_the_readme_works(
     ran = 0
     for block in blocks(readme):
         for words, shown in block.commands() if block.language == "console" else ():
-            told = cli.ok(*on_our_ports(words, cli, tmp_path))
+            output = cli.ok(*on_our_ports(words, cli, tmp_path))
             ran += 1
             for line in _VERDICT.finditer(shown):
-                assert line[0] in told, f"{words} does not say {line[0]!r}: {told}"
+                assert line[0] in output, f"{words} does not say {line[0]!r}: {output}"
     assert ran >= 7
     assert not list(cli.home.glob("labs/*"))
 
@@ -82,11 +82,11 @@ def on_our_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
     if words[0] != "up":
         return words
     if "--config" in words:
-        at = words.index("--config") + 1
+        index = words.index("--config") + 1
         return [
-            *words[:at],
+            *words[:index],
             sample_config_files(tmp_path, cli.base_port),
-            *words[at + 1 :],
+            *words[index + 1 :],
         ]
     return [*words, "--runtime", "process", "--base-port", str(cli.base_port)]
 
@@ -99,7 +99,7 @@ def snippet(code: str, cli: Cli, lang: str) -> None:
     assert aside in code
     kill = [sys.executable, "-m", "labctl", "kill", "leader"]
     code = code.replace(aside, f"import subprocess; subprocess.run({kill}, check=True)")
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-c", code],
         env={**os.environ, **cli.environment},
         cwd=ROOT,
@@ -108,6 +108,6 @@ def snippet(code: str, cli: Cli, lang: str) -> None:
         timeout=300,
         check=False,
     )
-    assert done.returncode == 0, done.stderr
-    assert re.search(r" 0x[1-9a-f][0-9a-f]{8}$", done.stdout.strip()), done.stdout
+    assert process.returncode == 0, process.stderr
+    assert re.search(r" 0x[1-9a-f][0-9a-f]{8}$", process.stdout.strip()), process.stdout
     cli.ok("start", "down")

@@ -17,11 +17,11 @@ pytestmark = [
 
 
 def docker(*words: str) -> str:
-    done = subprocess.run(
+    process = subprocess.run(
         ["docker", *words], capture_output=True, text=True, check=False
     )
-    assert done.returncode == 0, done.stderr
-    return (done.stdout + done.stderr).strip()
+    assert process.returncode == 0, process.stderr
+    return (process.stdout + process.stderr).strip()
 
 
 def srvr(cli: Cli, sid: int) -> str:
@@ -54,8 +54,8 @@ def drop_rule_count(cli: Cli, sid: int) -> int:
 def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up("--impl", "3=java")
-    told = cli.ok("cut", "3-*", "--real")
-    assert "2 of 3 voters" in told
+    output = cli.ok("cut", "3-*", "--real")
+    assert "2 of 3 voters" in output
     wait_for(lambda: "not currently serving" in srvr(cli, 3), "Java notices")
     assert "until healed" in cli.ok("fault", "ls")
     assert (

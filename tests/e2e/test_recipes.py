@@ -46,13 +46,13 @@ def clients(
 
 
 @pytest.fixture
-def together() -> Iterator[ThreadPoolExecutor]:
+def thread_pool() -> Iterator[ThreadPoolExecutor]:
     with ThreadPoolExecutor(3) as threads:
         yield threads
 
 
 def test_lock_recipe_is_mutually_exclusive(
-    clients: list[KazooClient], together: ThreadPoolExecutor
+    clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     inside: list[str] = []
 
@@ -62,7 +62,7 @@ def test_lock_recipe_is_mutually_exclusive(
                 inside.append("in")
                 inside.append("out")
 
-    list(together.map(work, clients))
+    list(thread_pool.map(work, clients))
     assert inside == ["in", "out"] * 15
 
 
@@ -89,7 +89,7 @@ def test_semaphore_limits_concurrent_leases(clients: list[KazooClient]) -> None:
 
 
 def test_election_recipe_has_one_leader_at_a_time(
-    clients: list[KazooClient], together: ThreadPoolExecutor
+    clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     led: SimpleQueue[int] = SimpleQueue()
     enough = [Event() for _ in clients]
@@ -99,7 +99,7 @@ def test_election_recipe_has_one_leader_at_a_time(
         assert enough[number].wait(PATIENCE_S)
 
     runs = [
-        together.submit(client.Election("/e").run, lead, number)
+        thread_pool.submit(client.Election("/e").run, lead, number)
         for number, client in enumerate(clients)
     ]
     order = []
@@ -113,7 +113,7 @@ def test_election_recipe_has_one_leader_at_a_time(
 
 
 def test_each_item_of_a_queue_is_taken_once(
-    clients: list[KazooClient], together: ThreadPoolExecutor
+    clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     items = {b"%d" % number for number in range(12)}
     for item in items:
@@ -126,13 +126,13 @@ def test_each_item_of_a_queue_is_taken_once(
             assert queue.consume()
         return taken
 
-    taken = [item for some in together.map(take, clients) for item in some]
+    taken = [item for some in thread_pool.map(take, clients) for item in some]
     assert len(taken) == 12
     assert set(taken) == items
 
 
 def test_double_barrier_waits_for_all_clients(
-    clients: list[KazooClient], together: ThreadPoolExecutor
+    clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     inside = []
 
@@ -144,7 +144,7 @@ def test_double_barrier_waits_for_all_clients(
         barrier.leave()
         return len(inside)
 
-    assert list(together.map(meet, clients)) == [3, 3, 3], "nobody leaves alone"
+    assert list(thread_pool.map(meet, clients)) == [3, 3, 3], "nobody leaves alone"
 
 
 def test_party_drops_a_member_whose_session_closes(clients: list[KazooClient]) -> None:
@@ -159,14 +159,14 @@ def test_party_drops_a_member_whose_session_closes(clients: list[KazooClient]) -
 
 
 def test_counter_sums_increments_from_all_clients(
-    clients: list[KazooClient], together: ThreadPoolExecutor
+    clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     def count(client: KazooClient) -> None:
         counter = client.Counter("/c")
         for _ in range(5):
             counter += 1
 
-    list(together.map(count, clients))
+    list(thread_pool.map(count, clients))
     clients[0].sync("/c")
     assert clients[0].Counter("/c").value == 15
 
@@ -199,7 +199,7 @@ def test_tree_cache_tracks_changes(clients: list[KazooClient]) -> None:
 
 
 def test_set_partitioner_assigns_each_item_once(
-    clients: list[KazooClient], together: ThreadPoolExecutor
+    clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     whole = tuple(range(6))
 
@@ -217,5 +217,5 @@ def test_set_partitioner_assigns_each_item_once(
         wait_for(settled, "each has its third")
         return list(part)
 
-    parts = [item for part in together.map(share, clients) for item in part]
+    parts = [item for part in thread_pool.map(share, clients) for item in part]
     assert sorted(parts) == list(whole)

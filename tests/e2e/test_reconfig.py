@@ -41,7 +41,7 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
         servers.start()
         moving = servers[1]
         old, new = moving.ports, free_ports()
-        with superuser(moving.address) as client, socket.socket() as stranger:
+        with superuser(moving.address) as client, socket.socket() as outsider:
             moving.ports = old._replace(client=new.client)
             client.reconfig(server_line(moving), None, None)
             wait_for(moving.mode, "it answers at the new port", moving.log)
@@ -50,12 +50,12 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
             assert client.get_children("/") == ["zookeeper"], "still connected"
             assert f"clientPort={new.client}" in moving.ask("conf")
 
-            stranger.bind((LOOPBACK, new.admin))
-            stranger.listen()
+            outsider.bind((LOOPBACK, new.admin))
+            outsider.listen()
             moving.ports = old._replace(client=new.admin)
             client.reconfig(server_line(moving), None, None)
-            said = "Error reconfiguring client port"
-            wait_for(lambda: said in moving.log(), said, moving.log)
+            text = "Error reconfiguring client port"
+            wait_for(lambda: text in moving.log(), text, moving.log)
             moving.ports = old._replace(client=new.client)
             assert moving.mode(), "the port that it had stays"
 
@@ -75,8 +75,8 @@ def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
             occupant.listen()
             with suppress(ConnectionLoss):  # the leader hands over
                 client.reconfig(",".join(map(server_line, servers.servers)), None, None)
-            said = "Exception while listening to address"
-            servers.wait_for(lambda: said in leader.log(), said)
+            text = "Exception while listening to address"
+            servers.wait_for(lambda: text in leader.log(), text)
             servers.wait_serving()
         follower.kill()
         follower.start()

@@ -24,9 +24,9 @@ def test_each_write_is_drawn_as_proposal_ack_commit(trio: Cli) -> None:
     run = load_run(trio)
     drawn = layout(run, whole(run)).arrows
     kinds: dict[str, list[str]] = {}
-    for one in sorted(drawn, key=lambda one: (one.y2, one.y1)):
-        if one.arrow.purpose == BROADCAST:
-            kind, _, zxid = one.arrow.label.partition(" ")
+    for item in sorted(drawn, key=lambda item: (item.y2, item.y1)):
+        if item.arrow.purpose == BROADCAST:
+            kind, _, zxid = item.arrow.label.partition(" ")
             kinds.setdefault(zxid, []).append(kind)
     assert len(kinds) >= 9, "three writes, and a session's two for each"
     for sequence in kinds.values():
@@ -147,6 +147,6 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
 
 
 def _down(cli: Cli) -> str:
-    said = cli.ok("down", "--yes")
-    line = next(line for line in said.splitlines() if "labctl replay" in line)
+    output = cli.ok("down", "--yes")
+    line = next(line for line in output.splitlines() if "labctl replay" in line)
     return line.partition("labctl replay ")[2].split()[0]

@@ -45,14 +45,14 @@ def test_the_compose_file_starts_the_lab(cli: Cli, tmp_path: Path) -> None:
     connection = rendered(cli, "compose", folder, "--observers", "1")
 
     def compose(*words: str) -> None:
-        done = subprocess.run(
+        process = subprocess.run(
             [*engine.compose(), *words],
             cwd=folder,
             capture_output=True,
             text=True,
             check=False,
         )
-        assert done.returncode == 0, done.stderr
+        assert process.returncode == 0, process.stderr
 
     try:
         compose("up", "-d")
@@ -90,13 +90,13 @@ def test_systemd_accepts_the_units(cli: Cli, tmp_path: Path) -> None:
     units += [tmp_path / f"quorumlab-default@{sid}.service" for sid in (1, 4)]
 
     def verify() -> tuple[int, str]:
-        done = subprocess.run(
+        process = subprocess.run(
             ["systemd-analyze", "verify", *map(str, units)],
             capture_output=True,
             text=True,
             check=False,
         )
-        return done.returncode, done.stderr
+        return process.returncode, process.stderr
 
     assert verify() == (0, "")
     template = tmp_path / "quorumlab-default@.service"

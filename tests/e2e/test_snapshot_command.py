@@ -34,7 +34,7 @@ class AdminResponse(NamedTuple):
 
 def fetch(
     server: Server,
-    who: str = "",
+    user: str = "",
     name: str = "snapshot",
     body: bytes | None = None,
     page: str = "",
@@ -42,8 +42,8 @@ def fetch(
     """Request a snapshot with these credentials, or post another command."""
     url = f"http://{LOOPBACK}:{server.ports.admin}/commands/{name}"
     request = urllib.request.Request(url, body)
-    if who:
-        request.add_header("Authorization", who)
+    if user:
+        request.add_header("Authorization", user)
     if page:
         request.add_header("Origin", page)
     try:
@@ -55,7 +55,7 @@ def fetch(
 
 
 @pytest.fixture
-def alone(tmp_path: Path) -> Iterator[Server]:
+def standalone(tmp_path: Path) -> Iterator[Server]:
     """A running standalone server with an AdminServer."""
     settings = {"admin.enableServer": "true", "standaloneEnabled": "false"}
     with Ensemble(tmp_path / "old", [ours], settings=settings) as ensemble:
@@ -64,11 +64,11 @@ def alone(tmp_path: Path) -> Iterator[Server]:
 
 
 def test_downloaded_snapshot_seeds_a_new_ensemble(
-    alone: Server, tmp_path: Path
+    standalone: Server, tmp_path: Path
 ) -> None:
-    with connected(alone.address) as client:
+    with connected(standalone.address) as client:
         client.create("/kept", b"data")
-        found = fetch(alone, "digest anybody:x")
+        found = fetch(standalone, "digest anybody:x")
     assert (found.status, found.headers["snapshot_size"]) == (200, str(len(found.body)))
     zxid = int(found.headers["last_zxid"], 16)
     with Ensemble(tmp_path / "new", [ours] * 3) as ensemble:
@@ -80,14 +80,14 @@ def test_downloaded_snapshot_seeds_a_new_ensemble(
             assert client.create("/new") == "/new"
 
 
-def test_snapshot_command_enforces_auth_and_rate_limits(alone: Server) -> None:
-    assert fetch(alone).status == 401
-    assert fetch(alone, "basic x").status == 401
-    with connected(alone.address) as client:
+def test_snapshot_command_enforces_auth_and_rate_limits(standalone: Server) -> None:
+    assert fetch(standalone).status == 401
+    assert fetch(standalone, "basic x").status == 401
+    with connected(standalone.address) as client:
         client.set_acls("/", [make_digest_acl("bob", "secret", all=True)])
-    assert fetch(alone, "digest bob:wrong").status == 403
-    assert fetch(alone, "digest bob:secret").status == 200
-    again = fetch(alone, "digest bob:secret")
+    assert fetch(standalone, "digest bob:wrong").status == 403
+    assert fetch(standalone, "digest bob:secret").status == 200
+    again = fetch(standalone, "digest bob:secret")
     assert (again.status, b"wait" in again.body) == (429, True)
 
 
@@ -134,6 +134,6 @@ def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
             assert client.client_id == session
         page = f"http://localhost:{first.ports.admin}"
         assert fetch(first, ANYBODY, "shed", b'{"percentage": 0}', page).status == 403
-        for body, why in SENSELESS.items():
+        for body, reason in SENSELESS.items():
             refused = fetch(first, ANYBODY, "shed", body)
-            assert (refused.status, json.loads(refused.body)["error"]) == (400, why)
+            assert (refused.status, json.loads(refused.body)["error"]) == (400, reason)

@@ -20,15 +20,15 @@ def test_member_started_as_standalone_causes_no_data_loss(
         astray.stop()
         with connected(others[0].address) as client:
             client.create("/acknowledged")
-        whole = astray.config.read_text()
-        lines = whole.splitlines()
+        full_text = astray.config.read_text()
+        lines = full_text.splitlines()
         alone = [text for text in lines if not text.startswith("server.")]
         astray.config.write_text("\n".join(alone) + "\n")
         for _ in range(3):
             astray.start()
             servers.wait_for(lambda: astray.mode() == "standalone", "it serves alone")
             astray.stop()
-        astray.config.write_text(whole)
+        astray.config.write_text(full_text)
         for server in others:
             server.stop()
         servers.start()

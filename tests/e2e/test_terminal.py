@@ -50,13 +50,13 @@ def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
     shared: Cli, terminal: Terminal
 ) -> None:
     shared.up()
-    for command, said in (
+    for command, text in (
         ("labctl pause leader", "paused"),
         ("labctl logs -f 1", "n1 |"),
     ):
         ended = len(terminal.codes())
         terminal.type(f"clear; {command}")
-        terminal.wait_until(said)
+        terminal.wait_until(text)
         terminal.press("C-c", "C-c")
         terminal.wait_ended(ended + 1)
         assert terminal.codes()[-1] == 130

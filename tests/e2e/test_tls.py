@@ -26,13 +26,13 @@ class TlsEnsemble:
         self.folder = folder
         self.authority = Authority()
         self.trust = self.authority.trust_store(folder / "ca.pem")
-        mine = self.authority.sign("server").pkcs12(folder / "server.p12")
+        keystore = self.authority.sign("server").pkcs12(folder / "server.p12")
         self.port = free_ports().client
         stores = {
             f"{prefix}.{key}": value
             for prefix in ("ssl", "ssl.quorum")
             for key, value in {
-                "keyStore.location": mine,
+                "keyStore.location": keystore,
                 "keyStore.password": PASSWORD,
                 "trustStore.location": self.trust,
             }.items()
@@ -101,8 +101,8 @@ def test_four_letter_word_works_through_openssl(secured: TlsEnsemble) -> None:
     where = f"{LOOPBACK}:{secured.port}"
     command = ["openssl", "s_client", "-quiet", "-connect", where, "-cert", ada]
     command += ["-key", ada, "-CAfile", str(secured.trust), "-verify_return_error"]
-    done = subprocess.run(command, input=b"ruok", capture_output=True, check=False)
-    assert done.stdout == b"imok", done.stderr
+    process = subprocess.run(command, input=b"ruok", capture_output=True, check=False)
+    assert process.stdout == b"imok", process.stderr
 
 
 STRANGERS = {
@@ -112,16 +112,16 @@ STRANGERS = {
 }
 
 
-@pytest.mark.parametrize("why", STRANGERS)
+@pytest.mark.parametrize("reason", STRANGERS)
 def test_client_without_a_valid_certificate_is_rejected(
-    secured: TlsEnsemble, why: str
+    secured: TlsEnsemble, reason: str
 ) -> None:
     server = secured.ensemble[1]
-    identity = STRANGERS[why](secured)
+    identity = STRANGERS[reason](secured)
     path = identity.pem(secured.folder / "x.pem") if identity else None
     with pytest.raises(OSError):  # noqa: PT011
         _srvr(secured, secured.port, path)
-    _refused(secured, server, "secure client", why)
+    _refused(secured, server, "secure client", reason)
 
 
 def test_peer_certificate_for_the_wrong_host_is_rejected(
@@ -143,9 +143,9 @@ def test_missing_key_store_fails_before_any_data_is_written(
     lines = [f"dataDir={tmp_path}/data", "clientPort=0", "secureClientPort=2182"]
     lines += ["ssl.keyStore.location=/no/key.pem", "ssl.trustStore.location=/no/ca.pem"]
     config.write_text("\n".join(lines))
-    done = subprocess.run(ours(config), capture_output=True, text=True, check=False)
-    assert done.returncode == 2
-    assert f"{config}:4: /no/key.pem: No such file" in done.stderr
+    process = subprocess.run(ours(config), capture_output=True, text=True, check=False)
+    assert process.returncode == 2
+    assert f"{config}:4: /no/key.pem: No such file" in process.stderr
     assert not (tmp_path / "data").exists()
 
 
@@ -168,11 +168,11 @@ def test_plaintext_connection_to_a_tls_port_is_closed(
 
 
 def _refused(secured: TlsEnsemble, server: Server, port_of: str, why: str) -> None:
-    def look() -> bool:
+    def probe() -> bool:
         events = server.events_named("TlsRefused")
         return (port_of, why) in [(e["port_of"], e["why"]) for e in events]
 
-    secured.ensemble.wait_for(look, f"{port_of}: {why}")
+    secured.ensemble.wait_for(probe, f"{port_of}: {why}")
 
 
 def _srvr(secured: TlsEnsemble, port: int, identity: Path | None) -> bytes:

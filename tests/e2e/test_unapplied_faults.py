@@ -25,7 +25,7 @@ main()
 
 
 def run_and_kill(cli: Cli, at: int, *words: str) -> None:
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-c", _KILLED, str(at), *words],
         env=cli.environment,
         cwd=ROOT,
@@ -34,7 +34,7 @@ def run_and_kill(cli: Cli, at: int, *words: str) -> None:
         timeout=300,
         check=False,
     )
-    assert done.returncode == 77, done.stdout + done.stderr
+    assert process.returncode == 77, process.stdout + process.stderr
 
 
 @pytest.mark.parametrize(

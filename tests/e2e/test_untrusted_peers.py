@@ -109,7 +109,7 @@ def test_first_packet_other_than_learner_info_is_disconnected(
 
 
 @pytest.mark.parametrize(
-    "said",
+    "received",
     [
         struct.pack(">iqi", FOLLOWERINFO, 0, 0x7FFFFFFF),
         struct.pack(">iqii", FOLLOWERINFO, 0, -2, 0),
@@ -120,10 +120,10 @@ def test_first_packet_other_than_learner_info_is_disconnected(
     ],
 )
 def test_garbage_on_the_quorum_port_is_disconnected(
-    leader: Server, said: bytes
+    leader: Server, received: bytes
 ) -> None:
     with _connect(leader.ports.quorum) as link:
-        link.sendall(said + bytes(32))
+        link.sendall(received + bytes(32))
         assert _until_closed(link) == b""
 
 
@@ -165,7 +165,7 @@ def test_follower_does_not_listen_on_its_quorum_port(
 
 
 @pytest.mark.parametrize(
-    "said",
+    "received",
     [
         pack_greeting(Greeting(3, ("127.0.0.1:9",))),
         pack_greeting(Greeting(-7, ("127.0.0.1:9",))),
@@ -177,10 +177,10 @@ def test_follower_does_not_listen_on_its_quorum_port(
     ],
 )
 def test_election_greeting_with_an_invalid_sid_is_disconnected(
-    leader: Server, said: bytes
+    leader: Server, received: bytes
 ) -> None:
     with _connect(leader.ports.election) as link:
-        link.sendall(said)
+        link.sendall(received)
         assert _until_closed(link) == b""
 
 
@@ -218,13 +218,13 @@ def _connect(port: int) -> socket.socket:
 
 def _until_closed(link: socket.socket) -> bytes:
     """Read until the peer closes the connection; raise TimeoutError if it does not."""
-    said = b""
+    received = b""
     try:
         while chunk := link.recv(65536):
-            said += chunk
+            received += chunk
     except ConnectionResetError:
         pass  # they closed with something of ours unread
-    return said
+    return received
 
 
 def _epoch(server: Server) -> str:

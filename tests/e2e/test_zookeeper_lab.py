@@ -35,15 +35,15 @@ def run(folder: Path, name: str) -> str:
     """Run pytest on a file from the guide, in a directory outside the project."""
     for file, text in files_on_page("testing.md").items():
         (folder / file).write_text(text)
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", name],
         cwd=folder,
         capture_output=True,
         text=True,
         check=False,
     )
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
+    assert process.returncode == 0, process.stdout + process.stderr
+    return process.stdout
 
 
 def test_testing_guide_examples_pass(tmp_path: Path):
@@ -70,18 +70,18 @@ def test_pytest_plugin_imports_little_until_used():
         "import sys, pytest; before = set(sys.modules); import labctl.testing.plugin;"
         "print(sorted(set(sys.modules) - before))"
     )
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-c", code], capture_output=True, text=True, check=True
     )
-    assert done.stdout == "['labctl', 'labctl.testing', 'labctl.testing.plugin']\n"
+    assert process.stdout == "['labctl', 'labctl.testing', 'labctl.testing.plugin']\n"
 
 
 def test_a_test_run_ends_without_resource_warnings():
     code = "from labctl.api.connection import shared_host; shared_host()"
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-W", "error", "-c", code], capture_output=True, check=True
     )
-    assert done.stderr == b""
+    assert process.stderr == b""
 
 
 @pytest.mark.parametrize(
@@ -144,8 +144,8 @@ def test_a_test_run_that_is_killed_leaves_no_node_behind(tmp_path: Path):
         text=True,
     ) as killed:
         assert killed.stdout is not None
-        said = next(line for line in killed.stdout if line.startswith("pids"))
-        pids = [int(word) for word in said.split()[1:]]
+        text = next(line for line in killed.stdout if line.startswith("pids"))
+        pids = [int(word) for word in text.split()[1:]]
         assert all(map(is_alive, pids))
         killed.send_signal(signal.SIGKILL)
     wait_for(lambda: not any(map(is_alive, pids)), "every node has ended")

@@ -135,8 +135,8 @@ class Client:
             if xid != EVENT:
                 break
             events.append(reply[EVENT_HEAD:])
-        asked, op = self.asked.popleft()
-        assert xid == asked
+        request, op = self.asked.popleft()
+        assert xid == request
         return Answer(
             events, self.server.zxid(zxid), err, self._body(op, reply[REPLY.size :])
         )

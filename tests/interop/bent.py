@@ -38,7 +38,9 @@ def intact_files(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, byte
     epoch = b"%d" % (epoch_of(zxids[-1]) if zxids else 0)
     files = {"data/myid": b"1\n", f"data/version-2/{LOCK}": b"process 1 on zk1"}
     files |= {f"data/version-2/{name}Epoch": epoch for name in ("accepted", "current")}
-    for count in (it for it in SNAPSHOTS if it <= txns):
+    for count in (
+        snapshot_zxid for snapshot_zxid in SNAPSHOTS if snapshot_zxid <= txns
+    ):
         name = f"snapshot.{zxids[count - 1] if count else 0:x}"
         files[f"data/version-2/{name}"] = snapshot_of(zxids[:count])
     disk = MemoryDisk()
@@ -69,20 +71,20 @@ def write_server_files(
 
 def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
     """Write a damaged data directory; return its zoo.cfg and a description."""
-    chance = random.Random(seed)
+    rng = random.Random(seed)
     log, config = "data", dict(CONFIG)
-    if chance.random() < 0.2:
+    if rng.random() < 0.2:
         log, config["dataLogDir"] = "log", "{folder}/log"
     files = dict(intact_files(log=log))
-    theirs = intact_files(chance.randrange(len(ZXIDS)), log)
+    theirs = intact_files(rng.randrange(len(ZXIDS)), log)
     done = []
-    for _ in range(chance.choice((1, 1, 2, 3, 5))):
-        name, bend = chance.choice(sorted(files)), chance.choice(BENDS)
-        data = bend(files.pop(name), theirs.get(name), chance)
+    for _ in range(rng.choice((1, 1, 2, 3, 5))):
+        name, bend = rng.choice(sorted(files)), rng.choice(BENDS)
+        data = bend(files.pop(name), theirs.get(name), rng)
         files |= {} if data is None else {name: data}
         done.append(f"{bend.__name__[1:]} {name}")
-    if chance.random() < 0.1:  # from here on the log is to be elsewhere, or no more
-        config["dataLogDir"] = chance.choice(("{folder}/elsewhere", "{folder}/data"))
+    if rng.random() < 0.1:  # from here on the log is to be elsewhere, or no more
+        config["dataLogDir"] = rng.choice(("{folder}/elsewhere", "{folder}/data"))
         done.append("another dataLogDir")
     return write_server_files(folder, config, files), ", ".join(done)
 
@@ -91,8 +93,8 @@ def _lose(_mine: bytes, _theirs: bytes | None, _chance: random.Random) -> None:
     """Leave out a file."""
 
 
-def _cut(mine: bytes, _theirs: bytes | None, chance: random.Random) -> bytes:
-    return mine[: chance.randrange(len(mine) + 1)]
+def _cut(mine: bytes, _theirs: bytes | None, rng: random.Random) -> bytes:
+    return mine[: rng.randrange(len(mine) + 1)]
 
 
 def _swap(mine: bytes, theirs: bytes | None, _chance: random.Random) -> bytes:

@@ -88,16 +88,16 @@ class ClassFile:
 
 def instructions(code: bytes) -> Iterator[tuple[int, int]]:
     """Yield each instruction's opcode and operand (0 if it has none)."""
-    at = 0
-    while at < len(code):
-        what = code[at]
-        length = _LENGTHS.get(what, 1)
-        if what in (TABLESWITCH, LOOKUPSWITCH):
-            start = at + 4 - at % 4
+    offset = 0
+    while offset < len(code):
+        opcode = code[offset]
+        length = _LENGTHS.get(opcode, 1)
+        if opcode in (TABLESWITCH, LOOKUPSWITCH):
+            start = offset + 4 - offset % 4
             low, high = struct.unpack_from(">ii", code, start + 4)
-            rows = 2 * low + 2 if what == LOOKUPSWITCH else high - low + 4
-            length = start + 4 * rows - at
-        elif what == WIDE:
-            length = 6 if code[at + 1] == 0x84 else 4
-        yield what, int.from_bytes(code[at + 1 : at + min(length, 3)])
-        at += length
+            rows = 2 * low + 2 if opcode == LOOKUPSWITCH else high - low + 4
+            length = start + 4 * rows - offset
+        elif opcode == WIDE:
+            length = 6 if code[offset + 1] == 0x84 else 4
+        yield opcode, int.from_bytes(code[offset + 1 : offset + min(length, 3)])
+        offset += length

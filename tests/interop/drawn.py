@@ -109,12 +109,12 @@ class RequestGenerator:
         if self.clients > 1:  # 3.8.0 finds the watches of others, too
             del self._bodies[CHECK_WATCHES]
 
-    def draw_some(self, most: int) -> list[RandomRequest]:
+    def draw_some(self, maximum: int) -> list[RandomRequest]:
         """Return requests for one client to send at once."""
         requests: list[RandomRequest] = []
         if self.quota:
-            most = 1  # 3.8.0 does not count what is on its way
-        for _ in range(self.chance.randint(1, most)):
+            maximum = 1  # 3.8.0 does not count what is on its way
+        for _ in range(self.chance.randint(1, maximum)):
             requests.append(self._draw())
             if requests[-1].op == AUTH:
                 return requests[-1:]  # its answer would overtake the others
@@ -145,10 +145,10 @@ class RequestGenerator:
 
     def _name(self) -> bytes:
         """Return a path, occasionally an invalid one."""
-        chance = self.chance.random()
-        if chance < 0.08:
+        rng = self.chance.random()
+        if rng < 0.08:
             return self.chance.choice(ODD_NAMES)
-        if chance < 0.2 and self.made:
+        if rng < 0.2 and self.made:
             return self.chance.choice(self.made)
         return self.chance.choice([*NAMES, *NAMES, *WATCHED])
 
@@ -271,8 +271,8 @@ class RequestGenerator:
     def _some(self, names: list[bytes]) -> bytes:
         if self.chance.random() < 0.02:
             return NULL
-        some = self.chance.sample(names, self.chance.randrange(len(names)))
-        return struct.pack(">i", len(some)) + b"".join(map(buffer, some))
+        subset = self.chance.sample(names, self.chance.randrange(len(names)))
+        return struct.pack(">i", len(subset)) + b"".join(map(buffer, subset))
 
     def _auth(self) -> bytes:
         scheme, auth = self.chance.choice(

@@ -91,41 +91,41 @@ def wait_for_log(log, words, times=1):
     return text
 
 
-def peer_stopped(bench):
-    return wait_for_log(bench.server(2), "Notification time out", 3)
+def peer_stopped(setup):
+    return wait_for_log(setup.server(2), "Notification time out", 3)
 
 
-def election_port_dropped(bench):
+def election_port_dropped(setup):
     firewall(ELECTION, "DROP")
-    bench.server(1)
-    return wait_for_log(bench.server(2), "Notification time out", 4)
+    setup.server(1)
+    return wait_for_log(setup.server(2), "Notification time out", 4)
 
 
-def election_port_rejected(bench):
+def election_port_rejected(setup):
     firewall(ELECTION, "REJECT", "--reject-with", "icmp-host-prohibited")
-    bench.server(1)
-    return wait_for_log(bench.server(2), "Notification time out", 4)
+    setup.server(1)
+    return wait_for_log(setup.server(2), "Notification time out", 4)
 
 
-def proxy_closes(bench):
-    bench.listen_and_close("127.0.0.1", ELECTION)
-    return wait_for_log(bench.server(2), "Notification time out", 3)
+def proxy_closes(setup):
+    setup.listen_and_close("127.0.0.1", ELECTION)
+    return wait_for_log(setup.server(2), "Notification time out", 3)
 
 
-def peer_name_misspelt(bench):
-    log = bench.server(2, f"server.1=zoo1.invalid:{QUORUM}:{ELECTION}")
+def peer_name_misspelt(setup):
+    log = setup.server(2, f"server.1=zoo1.invalid:{QUORUM}:{ELECTION}")
     return wait_for_log(log, "Notification time out", 3)
 
 
-def quorum_port_dropped(bench):
+def quorum_port_dropped(setup):
     firewall(QUORUM, "DROP")
-    bench.server(2)
-    return wait_for_log(bench.server(1), "PeerState set to LOOKING")
+    setup.server(2)
+    return wait_for_log(setup.server(1), "PeerState set to LOOKING")
 
 
-def tls_on_one_side(bench):
-    store = bench.folder / "keys.p12"
-    certificate = bench.folder / "zk.crt"
+def tls_on_one_side(setup):
+    store = setup.folder / "keys.p12"
+    certificate = setup.folder / "zk.crt"
     for action in (
         ["-genkeypair", "-alias", "key", "-keyalg", "EC", "-dname", "CN=zk"],
         ["-exportcert", "-alias", "key", "-file", certificate],
@@ -138,38 +138,38 @@ def tls_on_one_side(bench):
         for kind in ("key", "trust")
         for key, value in (("location", store), ("password", "secret"))
     ]
-    wait_for_log(bench.server(1), "Notification time out")
-    log = bench.server(2, "sslQuorum=true", *settings)
+    wait_for_log(setup.server(1), "Notification time out")
+    log = setup.server(2, "sslQuorum=true", *settings)
     wait_for_log(log, "javax.net.ssl.SSL")
     return wait_for_log(log, "time out", 4)
 
 
-def quorum_password_differs(bench):
+def quorum_password_differs(setup):
     keys = ("enableSasl", "learnerRequireSasl", "serverRequireSasl")
     settings = [f"quorum.auth.{key}=true" for key in keys]
-    jaas = bench.folder / "jaas.conf"
+    jaas = setup.folder / "jaas.conf"
     jaas.write_text(
         f'QuorumServer {{ {DIGEST} user_a="right"; }};\n'
         f'QuorumLearner {{ {DIGEST} username="a" password="wrong"; }};\n'
     )
     flags = [f"-Djava.security.auth.login.config={jaas}"]
-    log = bench.server(1, *settings, flags=flags)
-    bench.server(2, *settings, flags=flags)
+    log = setup.server(1, *settings, flags=flags)
+    setup.server(2, *settings, flags=flags)
     return wait_for_log(log, "Mismatched response", 2)
 
 
-def client_port_taken(bench):
-    bench.listen_and_close("127.0.0.1", CLIENT)
-    return wait_for_log(bench.server(1), "Exiting JVM")
+def client_port_taken(setup):
+    setup.listen_and_close("127.0.0.1", CLIENT)
+    return wait_for_log(setup.server(1), "Exiting JVM")
 
 
-def myid_not_listed(bench):
-    return wait_for_log(bench.server(3), "Exiting JVM")
+def myid_not_listed(setup):
+    return wait_for_log(setup.server(3), "Exiting JVM")
 
 
-def client_without_quorum(bench):
-    wait_for_log(bench.server(1), "Notification time out")
-    return wait_for_log(bench.client(), "Opening socket connection", 3)
+def client_without_quorum(setup):
+    wait_for_log(setup.server(1), "Notification time out")
+    return wait_for_log(setup.client(), "Opening socket connection", 3)
 
 
 if __name__ == "__main__":

@@ -52,13 +52,15 @@ def texts(jar: Path) -> list[Text]:
 def unknown(jar: Path) -> list[Text]:
     """Return the templates that `labctl read` does not recognize."""
     return [
-        one for one in texts(jar) if re.search("[A-Za-z]", one.text) and not _known(one)
+        text
+        for text in texts(jar)
+        if re.search("[A-Za-z]", text.text) and not _known(text)
     ]
 
 
-def _known(one: Text) -> bool:
-    head = f"2021-05-04 08:00:00,100 [myid:1] - {one.level:<5} [main:{one.cls}@1] - "
-    lines = [head + one.text.replace(HOLE, filled) for filled in ("3", "")]
+def _known(text: Text) -> bool:
+    head = f"2021-05-04 08:00:00,100 [myid:1] - {text.level:<5} [main:{text.cls}@1] - "
+    lines = [head + text.text.replace(HOLE, filled) for filled in ("3", "")]
     return any(recognise(parse(line)) is not None for line in lines)
 
 
@@ -79,20 +81,20 @@ class _Method:
 
     def said(self, code: bytes) -> Iterator[tuple[str, str]]:
         """Yield level and text of each call of a logger."""
-        for what, rest in instructions(code):
+        for opcode, rest in instructions(code):
             before, self.last = self.last, ()
-            if what in _CONSTANT:
+            if opcode in _CONSTANT:
                 self._give(self.cls.string(rest))
-            elif what == _GOTO:
+            elif opcode == _GOTO:
                 self.other = before
                 continue
-            elif what == _NEW and self.cls.text(rest) in _BUILDERS:
+            elif opcode == _NEW and self.cls.text(rest) in _BUILDERS:
                 self.built.append("")
-            elif what in _FIELD or what in _CALL:
+            elif opcode in _FIELD or opcode in _CALL:
                 yield from self._member(self.cls.member(rest), before)
-            elif (place := _local(what, rest, _STORE)) is not None:
+            elif (place := _local(opcode, rest, _STORE)) is not None:
                 self.kept[place] = before
-            elif (place := _local(what, rest, _LOAD)) is not None:
+            elif (place := _local(opcode, rest, _LOAD)) is not None:
                 for text in self.kept.get(place, ()):
                     self._give(text)
             self.other = ()
@@ -119,16 +121,16 @@ class _Method:
                 self.built[-1] += before[0] if len(before) == 1 else HOLE
 
 
-def _local(what: int, rest: int, family: tuple[int, int]) -> int | None:
+def _local(opcode: int, rest: int, family: tuple[int, int]) -> int | None:
     """Return which local variable an instruction loads or stores, if it does."""
     anyone, first = family
-    if what == anyone:
+    if opcode == anyone:
         return rest
-    return what - first if first <= what < first + 4 else None
+    return opcode - first if first <= opcode < first + 4 else None
 
 
 if __name__ == "__main__":
     for jar in map(Path, sys.argv[1:]):
-        missing = [f"{one.level[0]}\t{one.cls}\t{one.text}" for one in unknown(jar)]
+        missing = [f"{text.level[0]}\t{text.cls}\t{text.text}" for text in unknown(jar)]
         lines = [f"{jar.name}: {len(texts(jar))} texts, {len(missing)} unknown"]
         sys.stdout.write("\n".join([*lines, *missing, ""]))

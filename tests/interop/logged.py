@@ -57,11 +57,11 @@ def _leave_one_behind(servers: Ensemble) -> None:
     behind = servers.followers()[0]
     behind.kill()
     with connected(servers.leader().address) as client:
-        asked = [
+        pending = [
             client.create_async(f"/n{number}")
             for number in range(MORE_THAN_THE_LEADER_REMEMBERS)
         ]
-        for answer in asked:
+        for answer in pending:
             answer.get(timeout=60)
     servers.start(behind.sid)
 

@@ -44,16 +44,16 @@ class Row(NamedTuple):
 
 
 def _same_error(
-    cause: str, chinese: str, said: str, lines: Mapping[str, str | None]
+    cause: str, chinese: str, text: str, lines: Mapping[str, str | None]
 ) -> Row:
     """Return a row for a zoo.cfg error that both servers word the same."""
-    return Row(cause, chinese, (2, said), (2, said), lines)
+    return Row(cause, chinese, (2, text), (2, text), lines)
 
 
-def _damaged(name: str, at: int, byte: bytes) -> Files:
+def _damaged(name: str, offset: int, byte: bytes) -> Files:
     """Return the file with another byte at this place."""
     data = intact_files()[name]
-    return {name: data[:at] + byte + data[at + 1 :]}
+    return {name: data[:offset] + byte + data[offset + 1 :]}
 
 
 IN_CONFIG = (

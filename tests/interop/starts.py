@@ -36,10 +36,10 @@ def our_start(config: Path) -> StartupOutcome:
         zxids.append(node.peer.history.last_zxid)
         node.stop("judged")
 
-    said = StringIO()
+    output = StringIO()
     arguments = patch.object(sys, "argv", ["node", str(config)])
     until_it_listens = patch.object(Node, "start", start)
-    streams = redirect_stdout(StringIO()), redirect_stderr(said)
+    streams = redirect_stdout(StringIO()), redirect_stderr(output)
     try:
         with arguments, until_it_listens, streams[0], streams[1]:
             main()
@@ -49,12 +49,12 @@ def our_start(config: Path) -> StartupOutcome:
         gc.enable()
         gc.unfreeze()
     assert isinstance(code, int)
-    return StartupOutcome(code, said.getvalue().strip() if code else f"{zxids[0]:x}")
+    return StartupOutcome(code, output.getvalue().strip() if code else f"{zxids[0]:x}")
 
 
 def java_starts(configs: Iterable[Path]) -> list[StartupOutcome]:
     """Run Java's startup on each zoo.cfg."""
-    judged = subprocess.run(
+    process = subprocess.run(
         [
             *("java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
@@ -65,5 +65,5 @@ def java_starts(configs: Iterable[Path]) -> list[StartupOutcome]:
         text=True,
         check=True,
     )
-    lines = [line.partition("\t") for line in judged.stdout.splitlines()]
-    return [StartupOutcome(int(code), said) for code, _, said in lines]
+    lines = [line.partition("\t") for line in process.stdout.splitlines()]
+    return [StartupOutcome(int(code), text) for code, _, text in lines]

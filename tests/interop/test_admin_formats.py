@@ -127,12 +127,12 @@ def is_empty_expiry_bucket(name: str, inner: Any) -> bool:
     return name.isdecimal() and inner == []
 
 
-def text_shape(said: str) -> str:
+def text_shape(text: str) -> str:
     """Return an answer without its numbers, dates, paths and addresses."""
-    said = re.sub(r"^0 expire at .*:\n", "", said, flags=re.MULTILINE)
-    said = re.sub(r"expire at .*:", "expire at DATE:", said)
-    said = re.sub(r"0x[0-9a-f]+|-?\d[\d.]*", "N", said)  # -1: nothing yet
-    return re.sub(r"/N:N|(?<==)/\S+", "PLACE", said)
+    text = re.sub(r"^0 expire at .*:\n", "", text, flags=re.MULTILINE)
+    text = re.sub(r"expire at .*:", "expire at DATE:", text)
+    text = re.sub(r"0x[0-9a-f]+|-?\d[\d.]*", "N", text)  # -1: nothing yet
+    return re.sub(r"/N:N|(?<==)/\S+", "PLACE", text)
 
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
@@ -140,27 +140,34 @@ def text_shape(said: str) -> str:
 def test_four_letter_word_output_has_the_same_format_as_java(
     roles: dict[str, ResponsePair], role: str, word: str
 ) -> None:
-    mine, javas = (text_shape(seen.words[word]) for seen in roles[role])
+    our_result, java_result = (text_shape(seen.words[word]) for seen in roles[role])
     if word == "envi":
-        keys = [re.findall(r"^(\S+?)=", said, re.MULTILINE) for said in (mine, javas)]
+        keys = [
+            re.findall(r"^(\S+?)=", text, re.MULTILINE)
+            for text in (our_result, java_result)
+        ]
         assert keys[0] == keys[1]
         return
     if word in ("srvr", "stat"):
-        mine, javas = (re.sub("version: .*", "", said) for said in (mine, javas))
+        our_result, java_result = (
+            re.sub("version: .*", "", text) for text in (our_result, java_result)
+        )
     if word == "dump":  # we close a connection when its session ends, not before
-        mine, javas = (said.partition("Connections dump")[0] for said in (mine, javas))
+        our_result, java_result = (
+            text.partition("Connections dump")[0] for text in (our_result, java_result)
+        )
     # A set of connections has no order in Java.
-    assert sorted(mine.split("\n")) == sorted(javas.split("\n"))
+    assert sorted(our_result.split("\n")) == sorted(java_result.split("\n"))
 
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
 def test_every_metric_of_ours_has_javas_name_and_type(
     roles: dict[str, ResponsePair], role: str
 ) -> None:
-    mine, javas = (seen.commands["monitor"] for seen in roles[role])
-    assert mine.keys() <= javas.keys()
-    assert {name: shape(mine[name]) for name in mine} == {
-        name: shape(javas[name]) for name in mine
+    our_result, java_result = (seen.commands["monitor"] for seen in roles[role])
+    assert our_result.keys() <= java_result.keys()
+    assert {name: shape(our_result[name]) for name in our_result} == {
+        name: shape(java_result[name]) for name in our_result
     }
 
 
@@ -174,11 +181,11 @@ def test_every_metric_of_java_is_ours_or_has_a_reason(
 def test_every_java_admin_command_is_implemented_and_compared(
     roles: dict[str, ResponsePair],
 ) -> None:
-    mine, javas = roles["leader"].ours.listed, roles["leader"].java.listed
-    assert javas - {*COMMANDS} == BY_NAME_ALONE
+    our_result, java_result = roles["leader"].ours.listed, roles["leader"].java.listed
+    assert java_result - {*COMMANDS} == BY_NAME_ALONE
     newer = {"snapshot", "restore", "shed_connections"}  # of 3.9
-    assert mine - javas == {"quorumlab", *newer}
-    assert not javas - mine
+    assert our_result - java_result == {"quorumlab", *newer}
+    assert not java_result - our_result
 
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
@@ -186,9 +193,9 @@ def test_every_java_admin_command_is_implemented_and_compared(
 def test_admin_command_response_has_the_same_format_as_java(
     roles: dict[str, ResponsePair], role: str, name: str
 ) -> None:
-    mine, javas = (seen.commands[name] for seen in roles[role])
+    our_result, java_result = (seen.commands[name] for seen in roles[role])
     alone = OURS_ALONE.get(name, set())
-    assert alone <= mine.keys()
-    mine = {key: value for key, value in mine.items() if key not in alone}
-    assert shape(mine) == shape(javas)
-    assert sorted(mine) == sorted(javas)
+    assert alone <= our_result.keys()
+    our_result = {key: value for key, value in our_result.items() if key not in alone}
+    assert shape(our_result) == shape(java_result)
+    assert sorted(our_result) == sorted(java_result)

@@ -83,9 +83,11 @@ def states(tmp_path_factory: pytest.TempPathFactory) -> dict[str, ResponsePair]:
     folder = tmp_path_factory.mktemp("answers")
     reads = {"readonlymode.enabled": "true"}
     return {
-        "alone": ResponsePair(*(query_standalone(folder / n, one) for n, one in KINDS)),
+        "alone": ResponsePair(
+            *(query_standalone(folder / n, kind) for n, kind in KINDS)
+        ),
         "looking": ResponsePair(
-            *(one_of_three(folder / n, one, {}) for n, one in KINDS)
+            *(one_of_three(folder / n, kind, {}) for n, kind in KINDS)
         ),
         "reading": ResponsePair(
             one_of_three(folder / "c", ours, reads),
@@ -108,13 +110,13 @@ def query_standalone(folder: Path, launcher: Launcher) -> Responses:
         return collect_responses(server)._replace(acls=acl_outcomes(server), ping=ping)
 
 
-def one_of_three(folder: Path, launcher: Launcher, more: dict[str, str]) -> Responses:
+def one_of_three(folder: Path, launcher: Launcher, extra: dict[str, str]) -> Responses:
     """Query an ensemble member whose peers are down."""
-    settings = SETTINGS | more
+    settings = SETTINGS | extra
     with Ensemble(folder / "three", [launcher] * 3, settings=settings) as servers:
         servers[1].start()
-        ready = "ro" if more else "imok"
-        word = "isro" if more else "ruok"
+        ready = "ro" if extra else "imok"
+        word = "isro" if extra else "ruok"
         servers.wait_for(lambda: servers[1].ask(word) == ready, "it is there")
         servers.wait_for(lambda: listens(servers[1]), "its AdminServer is there")
         return collect_responses(servers[1])
@@ -140,10 +142,10 @@ def command(server: Server, name: str) -> tuple[str, str | None]:
     request = urllib.request.Request(url, headers={"Host": "zookeeper:8080"})
     try:
         with urllib.request.urlopen(request) as answer:
-            said = json.load(answer)
+            document = json.load(answer)
     except urllib.error.HTTPError as error:
         return name, str(error.code)
-    return said["command"], said["error"]
+    return document["command"], document["error"]
 
 
 def acl_outcomes(server: Server) -> dict[tuple[str, str], str]:
@@ -166,12 +168,14 @@ def test_four_letter_word_whitelist_behaves_like_java(
     states: dict[str, ResponsePair], state: str
 ) -> None:
     for word in WORDS:
-        mine, javas = (text_shape(seen.words[word]) for seen in states[state])
-        assert _without_version(mine) == _without_version(javas)
+        our_result, java_result = (
+            text_shape(seen.words[word]) for seen in states[state]
+        )
+        assert _without_version(our_result) == _without_version(java_result)
 
 
-def _without_version(said: str) -> str:
-    return re.sub(r"version: .*", "", said)
+def _without_version(text: str) -> str:
+    return re.sub(r"version: .*", "", text)
 
 
 # A name that zoo.cfg does not give to this server may not have these from ours.
@@ -186,17 +190,19 @@ REFUSED = {
 def test_admin_command_names_and_errors_match_java(
     states: dict[str, ResponsePair], state: str
 ) -> None:
-    mine, javas = states[state]
+    our_result, java_result = states[state]
     more = MORE_WHILE_LOOKING if state == "looking" else set()
     for name in {*COMMANDS} - more - REFUSED:
-        assert mine.commands[name] == javas.commands[name]
-    assert {mine.commands[name] for name in REFUSED} == {(n, "421") for n in REFUSED}
+        assert our_result.commands[name] == java_result.commands[name]
+    assert {our_result.commands[name] for name in REFUSED} == {
+        (n, "421") for n in REFUSED
+    }
 
 
 def test_acl_validation_matches_java(states: dict[str, ResponsePair]) -> None:
-    mine, javas = states["alone"]
-    assert mine.acls == javas.acls
-    assert mine.acls["digest", "a:b:"] == "NoAuthError"
+    our_result, java_result = states["alone"]
+    assert our_result.acls == java_result.acls
+    assert our_result.acls["digest", "a:b:"] == "NoAuthError"
 
 
 def test_ping_reply_uses_xid_minus_two(states: dict[str, ResponsePair]) -> None:

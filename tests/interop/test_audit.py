@@ -58,6 +58,6 @@ def normalize_line(users: str, rest: str) -> tuple[list[str], str]:
 
 
 def test_audit_log_matches_java(tmp_path: Path) -> None:
-    mine = audit_lines(tmp_path / "ours", ours)
-    assert mine == audit_lines(tmp_path / "java", java)
-    assert len(mine) == 14
+    our_result = audit_lines(tmp_path / "ours", ours)
+    assert our_result == audit_lines(tmp_path / "java", java)
+    assert len(our_result) == 14

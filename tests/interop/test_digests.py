@@ -21,17 +21,17 @@ SETTINGS = {"extendedTypesEnabled": "true"}
 
 def send_random_requests(server: Server, seed: int) -> None:
     """Send random requests, several at a time."""
-    dice, here = RequestGenerator(seed), asking.Server(server.ports.client)
-    dice.quota = False
+    generator, here = RequestGenerator(seed), asking.Server(server.ports.client)
+    generator.quota = False
     client, sent = Client(here), 0
     client.send(create_request(HOME))
     here.first_zxid = client.hear().zxid
     while sent < REQUESTS:
-        requests = dice.draw_some(12)
+        requests = generator.draw_some(12)
         for request in requests:
             client.send(request)
         for request in requests:
-            dice.learn(request, client.hear().body)
+            generator.learn(request, client.hear().body)
             if not client.asked:
                 break
         sent += len(requests)
@@ -43,11 +43,11 @@ def mismatches(servers: Ensemble, sids: tuple[int, ...]) -> list[int]:
     running = [servers[sid] for sid in sids]
     newest = running[0].ask("srvr").partition("Zxid: ")[2].split()[0]
     servers.wait_for(
-        lambda: all(f"Zxid: {newest}\n" in one.ask("srvr") for one in running),
+        lambda: all(f"Zxid: {newest}\n" in server.ask("srvr") for server in running),
         f"all have applied {newest}",
     )
     counted = (
-        one.ask("mntr").partition("digest_mismatches_count\t") for one in running
+        server.ask("mntr").partition("digest_mismatches_count\t") for server in running
     )
     return [int(after.split()[0]) for _, _, after in counted]
 
@@ -74,5 +74,5 @@ def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
         assert digests(servers, 1, 2) > under_ours + 1
         # A container that is asked for as a plain node, or the other way round, is
         # foreseen wrongly by Java's leader: it says so itself, and so do we.
-        here, javas = mismatches(servers, (1, 2))
-        assert here == javas < 10
+        here, java_result = mismatches(servers, (1, 2))
+        assert here == java_result < 10

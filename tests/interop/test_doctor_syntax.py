@@ -72,7 +72,7 @@ def mutate(line, rng):
     """Return a line with one random typing mistake, as zero or more lines."""
     key, _, value = line.partition("=")
     places = [match.end() for match in re.finditer("[=:;.]", line)] or [0]
-    at = rng.choice(places)
+    index = rng.choice(places)
     numbers = [*re.finditer(r"(?<=[=:;])\d+(?![.\d])|(?<=^server\.)\d+", line)]
     number = rng.choice(numbers).span() if numbers else (len(key) + 1, len(line))
     return rng.choice(
@@ -80,8 +80,8 @@ def mutate(line, rng):
             [],
             [line + rng.choice(ENDINGS)],
             [line + rng.choice(ENDINGS)],
-            [line[:at] + rng.choice(INSERTS) + line[at:]],
-            [line[: at - 1] + rng.choice(INSERTS) + line[at:]],
+            [line[:index] + rng.choice(INSERTS) + line[index:]],
+            [line[: index - 1] + rng.choice(INSERTS) + line[index:]],
             [line[: number[0]] + rng.choice(VALUES) + line[number[1] :]],
             [key + rng.choice((" = ", ": ", " ", "==")) + value],
             [rng.choice(" \t#\xa0") + line],
@@ -96,9 +96,9 @@ def mutated(folder, rng):
     lines = BASE + rng.sample(EXTRAS, rng.randrange(3))
     encoding = rng.choices(("utf-8", "utf-8-sig", "utf-16"), (48, 1, 1))[0]
     for _ in range(rng.choice((1, 1, 2)) if encoding == "utf-8" else 0):
-        at = rng.randrange(len(lines))
-        if "DATA" not in lines[at] and "Address" not in lines[at]:
-            lines[at : at + 1] = mutate(lines[at], rng)
+        index = rng.randrange(len(lines))
+        if "DATA" not in lines[index] and "Address" not in lines[index]:
+            lines[index : index + 1] = mutate(lines[index], rng)
     text = rng.choice(("\n", "\n", "\r\n")).join([*lines, ""])
     folder.mkdir()
     (folder / "myid").write_text("1\n")
@@ -112,8 +112,8 @@ def java_refusals(paths, hosts):
     java, *arguments = java_main(str(JUDGE), *map(str, paths))
     quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"
     command = [java, quiet, f"-Djdk.net.hosts.file={hosts}", *arguments]
-    judged = subprocess.run(command, capture_output=True, check=True)
-    return judged.stdout.decode("latin-1").split("\n")[:-1]
+    process = subprocess.run(command, capture_output=True, check=True)
+    return process.stdout.decode("latin-1").split("\n")[:-1]
 
 
 def test_doctor_flags_what_java_refuses_and_no_other_syntax(tmp_path):
@@ -124,7 +124,7 @@ def test_doctor_flags_what_java_refuses_and_no_other_syntax(tmp_path):
     disagreements = []
     for path, refusal in zip(paths, refusals, strict=True):
         findings = check_files([path], lambda _: ["127.0.0.1"])
-        faults = {one.key for one in findings if one.severity == "fix"}
+        faults = {finding.key for finding in findings if finding.severity == "fix"}
         if (refusal and not faults) or (not refusal and faults & SYNTAX):
             disagreements.append((path.read_bytes(), refusal, faults))
     assert disagreements == []

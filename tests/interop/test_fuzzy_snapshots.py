@@ -32,42 +32,42 @@ def fill(client: KazooClient) -> None:
     """Create filler znodes, so that snapshots overlap with concurrent writes."""
     client.create("/busy")
     client.create("/still")
-    asked = [client.create_async(f"/still/{n}", b"x" * 500) for n in range(STILL)]
-    for answer in asked:
+    pending = [client.create_async(f"/still/{n}", b"x" * 500) for n in range(STILL)]
+    for answer in pending:
         answer.get(timeout=60)
 
 
-def change(client: KazooClient, chance: random.Random, count: int) -> None:
+def change(client: KazooClient, rng: random.Random, count: int) -> None:
     """Send many writes at once; some fail, because they share a few paths."""
-    asked = []
+    pending = []
     for _ in range(count):
-        path, acl = chance.choice(PATHS), chance.choice(LISTS)
-        match chance.randrange(6):
+        path, acl = rng.choice(PATHS), rng.choice(LISTS)
+        match rng.randrange(6):
             case 0 | 1:
-                asked.append(client.create_async(path, b"made", acl))
+                pending.append(client.create_async(path, b"made", acl))
             case 2:
-                asked.append(client.delete_async(path))
+                pending.append(client.delete_async(path))
             case 3:
-                asked.append(client.set_acls_async(path, acl))
+                pending.append(client.set_acls_async(path, acl))
             case 4:
-                asked.append(client.set_async(path, chance.randbytes(9)))
+                pending.append(client.set_async(path, rng.randbytes(9)))
             case _:
-                below = f"{path}/{chance.randrange(3)}"
-                made = chance.randrange(2)
-                asked.append(
+                below = f"{path}/{rng.randrange(3)}"
+                created = rng.randrange(2)
+                pending.append(
                     client.create_async(below, b"", acl, ephemeral=True)
-                    if made
+                    if created
                     else client.delete_async(below)
                 )
-    for answer in asked:
+    for answer in pending:
         answer.wait(60)
 
 
 def go_on_changing(client: KazooClient, enough: Event) -> None:
     """Keep writing until `enough` is set."""
-    chance = random.Random(0)
+    rng = random.Random(0)
     while not enough.is_set():
-        change(client, chance, 500)
+        change(client, rng, 500)
 
 
 def client_view(client: KazooClient) -> dict[str, object]:
@@ -85,7 +85,7 @@ def client_view(client: KazooClient) -> dict[str, object]:
         for (path, got, listed), children in zip(level, names, strict=True):
             (data, stat), (acl, _) = got.get(timeout=60), listed.get(timeout=60)
             below = {f"{path}/{name}" for name in children.get(timeout=60)}
-            entries = [(one.perms, *one.id) for one in acl]
+            entries = [(acl_entry.perms, *acl_entry.id) for acl_entry in acl]
             found[path] = data, tuple(stat), entries, below
             waiting += below
     return found

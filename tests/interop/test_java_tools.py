@@ -52,10 +52,10 @@ def test_javas_log_reader_finds_no_fault_in_our_log(ensemble: Ensemble):
     logs = sorted(ensemble[1].data.glob("log.*"))
     assert logs
     for path in logs:
-        said = run(f"{TOOLS}.persistence.TxnLogToolkit", "-d", str(path))
-        assert "txnlog format version 2" in said
-        assert "CRC ERROR" not in said
-        assert "CRC FAILED" not in said
+        output = run(f"{TOOLS}.persistence.TxnLogToolkit", "-d", str(path))
+        assert "txnlog format version 2" in output
+        assert "CRC ERROR" not in output
+        assert "CRC FAILED" not in output
     everything = "".join(
         run(f"{TOOLS}.persistence.TxnLogToolkit", "-d", str(path)) for path in logs
     )
@@ -66,26 +66,26 @@ def test_javas_log_reader_finds_no_fault_in_our_log(ensemble: Ensemble):
 
 def test_javas_snapshot_reader_reads_ours(ensemble: Ensemble):
     newest = max(ensemble[1].data.glob("snapshot.*"), key=zxid_of)
-    said = run(f"{TOOLS}.SnapshotFormatter", "-d", str(newest))
-    assert re.search(r"^/n3$", said, re.MULTILINE)
-    assert "ZNode Details (count=" in said
+    output = run(f"{TOOLS}.SnapshotFormatter", "-d", str(newest))
+    assert re.search(r"^/n3$", output, re.MULTILINE)
+    assert "ZNode Details (count=" in output
 
 
 def test_javas_snapshot_comparer_reads_ours(ensemble: Ensemble):
     oldest, *_, newest = sorted(ensemble[1].data.glob("snapshot.*"), key=zxid_of)
     files = ("--left", str(oldest), "--right", str(newest))
-    said = run(
+    output = run(
         f"{TOOLS}.SnapshotComparer", *files, "--bytes", "0", "--nodes", "0", "-d"
     )
-    assert "Node /n3 found only in right tree" in said
+    assert "Node /n3 found only in right tree" in output
 
 
 def test_zkcli_sh_script_works_against_our_server(ensemble: Ensemble):
     server = ensemble[1]
-    said = command_output(
+    output = command_output(
         [str(SCRIPTS / "zkCli.sh"), "-server", server.address, "ls", "/"]
     )
-    assert re.search(r"^\[.*\bn3\b.*\]$", said, re.MULTILINE)
+    assert re.search(r"^\[.*\bn3\b.*\]$", output, re.MULTILINE)
 
 
 def test_zkserver_status_reports_our_mode(ensemble: Ensemble):
@@ -133,7 +133,7 @@ def run(main: str, *arguments: str) -> str:
 
 def command_output(command: list[str]) -> str:
     """Run a command and return what it printed."""
-    done = subprocess.run(
+    process = subprocess.run(
         command,
         capture_output=True,
         text=True,
@@ -142,4 +142,4 @@ def command_output(command: list[str]) -> str:
         cwd=Path("/"),
         stdin=subprocess.DEVNULL,
     )
-    return done.stdout + done.stderr
+    return process.stdout + process.stderr

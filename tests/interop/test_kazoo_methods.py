@@ -44,10 +44,10 @@ def bob(client: KazooClient) -> list[Any]:
 
 
 def listened(client: KazooClient) -> object:
-    heard, ended = [], Event()
+    records, ended = [], Event()
 
     def hear(state: str) -> None:
-        heard.append(state)
+        records.append(state)
         if state == KazooState.LOST:
             ended.set()
 
@@ -58,7 +58,7 @@ def listened(client: KazooClient) -> object:
     client.remove_listener(hear)
     client.stop()
     client.start()
-    return heard[:2]
+    return records[:2]
 
 
 def moved(client: KazooClient) -> object:
@@ -77,7 +77,10 @@ def transaction(client: KazooClient) -> object:
     bad.check("/none", 0)
     bad.delete("/b")
     results = good.commit() + bad.commit_async().get()
-    return [shape(one) if isinstance(one, ZnodeStat) else named(one) for one in results]
+    return [
+        shape(result) if isinstance(result, ZnodeStat) else named(result)
+        for result in results
+    ]
 
 
 def named(one: object) -> object:
@@ -178,9 +181,9 @@ def partitioned(client: KazooClient) -> object:
     sharer = client.SetPartitioner("/w", ("a", "b"), time_boundary=0.2)
     while not sharer.acquired:
         sharer.wait_for_acquire(ALONE_S)
-    mine = sorted(sharer)
+    our_result = sorted(sharer)
     sharer.finish()
-    return mine
+    return our_result
 
 
 def set_acls(client: KazooClient) -> object:
@@ -290,13 +293,13 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Server, 
     kinds: list[Launcher] = [ours, java]
     folders = [tmp_path_factory.mktemp(kind.__name__) for kind in kinds]
     with (
-        Ensemble(folders[0], kinds[:1]) as mine,
+        Ensemble(folders[0], kinds[:1]) as our_server,
         Ensemble(folders[1], kinds[1:]) as theirs,
     ):
-        both = mine[1], theirs[1]
+        both = our_server[1], theirs[1]
         for server in both:
             server.start()
-        for ensemble in (mine, theirs):
+        for ensemble in (our_server, theirs):
             ensemble.wait_for(ensemble[1].mode, "it serves alone")
         yield both
 
@@ -313,5 +316,5 @@ def test_every_public_method_of_the_client_has_a_case():
 def test_our_server_and_javas_give_the_same_outcome(
     servers: tuple[Server, ...], name: str
 ):
-    mine, theirs = (outcome(server, name) for server in servers)
-    assert mine == theirs
+    our_result, theirs = (outcome(server, name) for server in servers)
+    assert our_result == theirs

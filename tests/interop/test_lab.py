@@ -82,11 +82,14 @@ def test_reconfig_works_on_java_servers(cli):
 
 def test_compare_finds_only_the_known_differences(cli):
     words = ("conf/java/basics.txt", "--base-port", str(cli.base_port))
-    done = cli.run("compare", *words, "--strict", "-o", "json")
-    assert done.returncode == 1, done.stderr
-    report = json.loads(done.stdout)
+    process = cli.run("compare", *words, "--strict", "-o", "json")
+    assert process.returncode == 1, process.stderr
+    report = json.loads(process.stdout)
     assert report["compared"] == {"answer": 17, "events": 2, "tree": 24}
-    assert [(one["kind"], one["place"]) for one in report["differences"]] == [
+    assert [
+        (submission["kind"], submission["place"])
+        for submission in report["differences"]
+    ] == [
         ("events", "6: create /shop/pear 1"),
         ("answer", "11: ls /shop"),
         ("events", "14: set /shop/pear 3 0"),

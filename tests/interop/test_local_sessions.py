@@ -48,16 +48,16 @@ def stories(
     with Ensemble(folder, [ours, java, ours], settings=settings) as servers:
         assert servers.start(1, 3).sid == 3
         servers.start(2)
-        told = {
+        results = {
             "ours under ours": run_session(servers, servers[1], servers[2]),
             "java under ours": run_session(servers, servers[2], servers[1]),
             "ours leads": run_session(servers, servers[3], servers[2]),
         }
         servers[3].kill()
         assert servers.wait_serving(1, 2).sid == 2
-        told["java leads"] = run_session(servers, servers[2], servers[1])
-        told["ours under java"] = run_session(servers, servers[1], servers[2])
-    return request.param, told
+        results["java leads"] = run_session(servers, servers[2], servers[1])
+        results["ours under java"] = run_session(servers, servers[1], servers[2])
+    return request.param, results
 
 
 def run_session(servers: Ensemble, server: Server, other: Server) -> SessionResults:
@@ -146,23 +146,25 @@ def sessions(server: Server) -> tuple[int, int]:
 def test_local_session_behaves_the_same_on_every_server(
     stories: tuple[str, dict[str, SessionResults]], place: str
 ) -> None:
-    upgrades, told = stories
-    mine = told[place]
-    assert mine.opened == mine.written == (1, 0)
+    upgrades, results = stories
+    our_result = results[place]
+    assert our_result.opened == our_result.written == (1, 0)
     plain = ("create", "set", "get", "sync", "multi", "still")
-    assert {mine.answers[name] for name in plain} == {"done"}
-    made = {mine.answers[name] for name in ("ephemeral", "another", "in a multi")}
+    assert {our_result.answers[name] for name in plain} == {"done"}
+    created = {
+        our_result.answers[name] for name in ("ephemeral", "another", "in a multi")
+    }
     if upgrades == "true":
-        assert made == {"done"}
-        assert mine.ephemeral == (0, 1)
-        assert mine.elsewhere
+        assert created == {"done"}
+        assert our_result.ephemeral == (0, 1)
+        assert our_result.elsewhere
     else:
         # Java's follower asks the leader all the same, which does not know the
         # session; under load it passes that answer on.
         refusals = {"EphemeralOnLocalSessionError"}
         if place.startswith("java under"):
             refusals.add("SessionExpiredError")
-        assert made <= refusals
-        assert mine.ephemeral == (1, 0)
-        assert not mine.elsewhere
-    assert mine.left == ["p"]
+        assert created <= refusals
+        assert our_result.ephemeral == (1, 0)
+        assert not our_result.elsewhere
+    assert our_result.left == ["p"]

@@ -23,5 +23,6 @@ def test_log_messages_are_extracted_from_java_class_files() -> None:
         ("QuorumCnxManager", "INFO", "<> is accepting connections now, my election"),
     ):
         assert any(
-            one[:2] == (cls, level) and one.text.startswith(text) for one in found
+            template[:2] == (cls, level) and template.text.startswith(text)
+            for template in found
         ), Text(cls, level, text)

@@ -21,18 +21,18 @@ def test_log_of_a_live_java_ensemble_is_explained(
         path.write_text(log)
         files.append(str(path))
     reads = read_files(files)
-    told = [one for one in reads if one.line.level in ("INFO", "WARN")]
-    known = [one for one in told if one.known]
-    assert len(told) > 1000
-    assert len(known) / len(told) >= 0.95
-    for one in reads:
-        if one.transition:
-            assert one.why is not None, one.line.raw
-            assert one.why.key != "logwhy.unsaid", one.line.raw
-        if one.known and one.line.level in ("WARN", "ERROR"):
-            assert one.verdict is not None, one.line.raw
-            assert one.verdict.how.key != "read.look", one.line.raw
-    causes = {one.why.key.removeprefix("logwhy.") for one in reads if one.why}
+    warnings = [entry for entry in reads if entry.line.level in ("INFO", "WARN")]
+    known = [entry for entry in warnings if entry.known]
+    assert len(warnings) > 1000
+    assert len(known) / len(warnings) >= 0.95
+    for entry in reads:
+        if entry.transition:
+            assert entry.why is not None, entry.line.raw
+            assert entry.why.key != "logwhy.unsaid", entry.line.raw
+        if entry.known and entry.line.level in ("WARN", "ERROR"):
+            assert entry.verdict is not None, entry.line.raw
+            assert entry.verdict.how.key != "read.look", entry.line.raw
+    causes = {entry.why.key.removeprefix("logwhy.") for entry in reads if entry.why}
     assert causes >= {
         *("start", "higher-id", "joined", "observer"),  # first start, observer
         *("eof", "newer-zxid", "restart"),  # kill -9 of the leader

@@ -155,12 +155,12 @@ def _write_and_cut_off(mixed: Ensemble) -> None:
 
 @layouts(FROM_JAVA, FROM_OURS)
 def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
-    one, two = mixed[1], mixed[2]
-    with connected(one.address) as client:
+    first, two = mixed[1], mixed[2]
+    with connected(first.address) as client:
         session = client.client_id
         client.create("/mine", ephemeral=True)
         client.set_hosts(two.address)
-        one.kill()
+        first.kill()
         stat = client.retry(client.exists, "/mine")
         assert client.client_id == session
         assert stat.ephemeralOwner == session[0]
@@ -183,8 +183,8 @@ def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
             session.ask("ping", 11, b"")
     with connected(mixed[1].address) as client:
         client.sync("/")
-        there = {*client.get_children("/")}
-        assert {"alive1", "alive2", "alive3", "silent"} & there == alive
+        existing = {*client.get_children("/")}
+        assert {"alive1", "alive2", "alive3", "silent"} & existing == alive
     for session in (*sessions, silent):
         session.link.close()
 
@@ -270,8 +270,8 @@ def test_java_and_python_servers_start_from_each_others_data(
 
 def _create_many(client: KazooClient, count: int) -> None:
     many = client.create("/many-", sequence=True)
-    asked = [client.create_async(f"{many}/{n}", b"x" * n) for n in range(count)]
-    for answer in asked:
+    pending = [client.create_async(f"{many}/{n}", b"x" * n) for n in range(count)]
+    for answer in pending:
         answer.get(timeout=60)
 
 
@@ -300,10 +300,10 @@ def synced_by(server: Server) -> str:
         "Getting a snapshot from leader": "SNAP",
         "Truncating log to get in sync": "TRUNC",
     }
-    said = [
+    messages = [
         mode
         for line in server.log().splitlines()
         for text, mode in words.items()
         if text in line
     ]
-    return said[-1]
+    return messages[-1]

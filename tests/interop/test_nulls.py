@@ -106,7 +106,7 @@ PROOF = Request(100, NONE + buffer(b"digest") + buffer(b"bob:pw"))
 
 
 def error_code(
-    port: int, asked: Request, password: bytes, *, proved: bool = False
+    port: int, step_request: Request, password: bytes, *, proved: bool = False
 ) -> str:
     """Send one request in a new session; return its error code, or the disconnect."""
     with socket.create_connection((LOOPBACK, port), 10) as link:
@@ -115,7 +115,7 @@ def error_code(
         link.sendall(struct.pack(">i", len(hello)) + hello)
         try:
             line.frame()
-            for request in [PROOF] * proved + [asked]:
+            for request in [PROOF] * proved + [step_request]:
                 xid = SPECIAL_XID.get(request.op, 1)
                 body = struct.pack(">ii", xid, request.op) + request.body
                 link.sendall(struct.pack(">i", len(body)) + body)
@@ -123,18 +123,18 @@ def error_code(
         except ConnectionError:
             return CLOSED
         err = struct.unpack_from(">i", reply, 12)[0]
-        return f"{err} {reply[16:].hex()}" if asked.op == MULTI else str(err)
+        return f"{err} {reply[16:].hex()}" if step_request.op == MULTI else str(err)
 
 
 def answers(port: int, below: bytes) -> dict[str, str]:
     """Send every case to one server, and return the results."""
     asks = cases(below)
-    said = {
-        name: error_code(port, asked, buffer(PASSWORD), proved="proved" in name)
-        for name, asked in asks.items()
+    messages = {
+        name: error_code(port, request, buffer(PASSWORD), proved="proved" in name)
+        for name, request in asks.items()
     }
-    said["connect: password"] = error_code(port, asks["sync: path"], NULL)
-    return said
+    messages["connect: password"] = error_code(port, asks["sync: path"], NULL)
+    return messages
 
 
 @pytest.fixture(scope="module")
@@ -145,11 +145,11 @@ def ports(
     kinds: list[Launcher] = [ours, java]
     folders = [tmp_path_factory.mktemp(name) for name in ("ours", "java")]
     with (
-        Ensemble(folders[0], [kinds[0]] * 3) as mine,
+        Ensemble(folders[0], [kinds[0]] * 3) as our_server,
         Ensemble(folders[1], [kinds[1]] * 3) as theirs,
     ):
         ports: dict[str, list[int]] = {"leader": [], "follower": []}
-        for ensemble in (mine, theirs):
+        for ensemble in (our_server, theirs):
             ensemble.start(1, 2)
             leader = ensemble.leader()
             follower = next(s for s in ensemble.servers[:2] if s is not leader)
@@ -158,12 +158,14 @@ def ports(
         yield ports
 
 
-@pytest.mark.parametrize("who", ["leader", "follower"])
+@pytest.mark.parametrize("user", ["leader", "follower"])
 def test_null_is_answered_as_java_answers_it(
-    ports: dict[str, list[int]], who: str
+    ports: dict[str, list[int]], user: str
 ) -> None:
-    mine, theirs = (answers(port, who.encode()) for port in ports[who])
+    our_result, theirs = (answers(port, user.encode()) for port in ports[user])
     assert theirs["create: auth id, proved"] == "0"
     assert len(set(theirs.values())) > 4, "the table asks for different answers"
-    differ = {k: (mine[k], theirs[k]) for k in mine if mine[k] != theirs[k]}
+    differ = {
+        k: (our_result[k], theirs[k]) for k in our_result if our_result[k] != theirs[k]
+    }
     assert not differ, f"as (ours, Java's): {differ}"

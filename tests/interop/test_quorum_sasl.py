@@ -62,17 +62,17 @@ def test_server_with_a_wrong_password_cannot_join(tmp_path: Path) -> None:
     }
     launchers, both = [ours] * 3, {**settings(users), **tls}
     with Ensemble(tmp_path, launchers, settings=both) as servers:
-        stranger, guess = servers[3], jaas(tmp_path / "guess", "a guess")
-        config = stranger.config.read_text().replace(str(users), str(guess))
-        stranger.config.write_text(config)
+        outsider, guess = servers[3], jaas(tmp_path / "guess", "a guess")
+        config = outsider.config.read_text().replace(str(users), str(guess))
+        outsider.config.write_text(config)
         leader = servers.start(1, 2)
-        stranger.start()
+        outsider.start()
 
         def refused() -> set[str]:
             return {e["why"] for e in leader.events_named("PeerLoginRefused")}
 
         servers.wait_for(lambda: refused() == {"wrong-password"}, "it is refused")
-        assert not stranger.mode()
+        assert not outsider.mode()
         with connected(leader.address) as client:
             client.create("/without-it")
 

@@ -102,7 +102,7 @@ class QuotaResults(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, QuotaResults]:
+def by_server(tmp_path_factory: pytest.TempPathFactory) -> dict[str, QuotaResults]:
     """Run the steps on a standalone server of each implementation."""
     folder = tmp_path_factory.mktemp("quotas")
     return {
@@ -161,7 +161,7 @@ def metrics_matching(server: Server, part: str) -> dict[str, int]:
 
 def shell(server: Server) -> list[str]:
     """Run zkCli's quota commands; return the response lines."""
-    done = subprocess.run(
+    process = subprocess.run(
         java_main("org.apache.zookeeper.ZooKeeperMain", "-server", server.address),
         input="\n".join(SHELL),
         stdout=subprocess.PIPE,
@@ -170,7 +170,7 @@ def shell(server: Server) -> list[str]:
         timeout=300,
         check=False,
     )
-    return [line for line in done.stdout.splitlines() if is_answer(line)]
+    return [line for line in process.stdout.splitlines() if is_answer(line)]
 
 
 def is_answer(line: str) -> bool:
@@ -178,29 +178,29 @@ def is_answer(line: str) -> bool:
     return any(word in line for word in words) and " INFO " not in line
 
 
-def test_quota_results_and_usage_match_java(seen: dict[str, QuotaResults]) -> None:
-    ours_, javas = seen["ours"], seen["java"]
-    for one, other in zip(ours_.answers, javas.answers, strict=True):
-        assert one == other
+def test_quota_results_and_usage_match_java(by_server: dict[str, QuotaResults]) -> None:
+    ours_, java_result = by_server["ours"], by_server["java"]
+    for item, other in zip(ours_.answers, java_result.answers, strict=True):
+        assert item == other
     refused = [step.path for step, err, _ in ours_.answers if err]
     assert "/a/bytes" in refused
     assert "/b/2" in refused
 
 
 def test_quota_usage_after_a_restart_matches_java(
-    seen: dict[str, QuotaResults],
+    by_server: dict[str, QuotaResults],
 ) -> None:
-    assert seen["ours"].restarted == seen["java"].restarted
-    assert seen["ours"].restarted == seen["ours"].answers[-1][2]
+    assert by_server["ours"].restarted == by_server["java"].restarted
+    assert by_server["ours"].restarted == by_server["ours"].answers[-1][2]
 
 
-def test_quota_metrics_match_java(seen: dict[str, QuotaResults]) -> None:
-    assert seen["ours"].metrics == seen["java"].metrics
-    assert "zk_b_quota_count_usage_per_namespace" in seen["ours"].metrics
+def test_quota_metrics_match_java(by_server: dict[str, QuotaResults]) -> None:
+    assert by_server["ours"].metrics == by_server["java"].metrics
+    assert "zk_b_quota_count_usage_per_namespace" in by_server["ours"].metrics
 
 
 def test_zookeepers_shell_sets_lists_and_deletes_quotas(
-    seen: dict[str, QuotaResults],
+    by_server: dict[str, QuotaResults],
 ) -> None:
-    assert seen["ours"].shell == seen["java"].shell
-    assert "Quota has exceeded : /shell/a" in seen["ours"].shell
+    assert by_server["ours"].shell == by_server["java"].shell
+    assert "Quota has exceeded : /shell/a" in by_server["ours"].shell

@@ -112,24 +112,24 @@ class ClientPair:
             for client in self.both:
                 client.send(request)
         for request in requests:
-            mine, javas = (client.hear() for client in self.both)
+            our_result, java_result = (client.hear() for client in self.both)
             if self.shuffled:
-                mine = mine._replace(events=sorted(mine.events))
-                javas = javas._replace(events=sorted(javas.events))
+                our_result = our_result._replace(events=sorted(our_result.events))
+                java_result = java_result._replace(events=sorted(java_result.events))
                 self.shuffled = False
-            yield request, mine, javas
+            yield request, our_result, java_result
             if not self.both[0].asked:
                 return  # it was closed on the way
 
 
 def difference(ports: list[int], seed: int) -> Difference | None:
     """Send one sequence to both servers; return the first answers that differ."""
-    dice = RequestGenerator(seed)
+    generator = RequestGenerator(seed)
     servers = [Server(port) for port in ports]
     for server in servers:
-        reset_server(server, quota=dice.quota)
-    everybody = [ClientPair(servers) for _ in range(dice.clients)]
-    found = first_difference(dice, everybody)
+        reset_server(server, quota=generator.quota)
+    everybody = [ClientPair(servers) for _ in range(generator.clients)]
+    found = first_difference(generator, everybody)
     if found is None:
         for twins in everybody:
             twins.bye()
@@ -137,27 +137,27 @@ def difference(ports: list[int], seed: int) -> Difference | None:
 
 
 def first_difference(
-    dice: RequestGenerator, everybody: list[ClientPair]
+    generator: RequestGenerator, everybody: list[ClientPair]
 ) -> tuple[RandomRequest, Answer, Answer] | None:
     """Let the clients send requests in turn; return the first difference, if any."""
     sent = 0
     while sent < REQUESTS:
-        twins = dice.chance.choice(everybody)
-        if dice.chance.random() < 0.03:
+        twins = generator.chance.choice(everybody)
+        if generator.chance.random() < 0.03:
             twins.reconnect()
-        if dice.chance.random() < 0.03:
+        if generator.chance.random() < 0.03:
             twins.bye()
             twins.both = [Client(server) for server in twins.servers]
             for other in everybody:
                 other.shuffled = True  # ephemerals go with a session in any order
-        requests = dice.draw_some(AT_ONCE)
+        requests = generator.draw_some(AT_ONCE)
         sent += len(requests)
-        for request, mine, javas in twins.ask(requests):
-            if request.op == drawn.EXISTS and mine.err == NO_AUTH:
+        for request, our_result, java_result in twins.ask(requests):
+            if request.op == drawn.EXISTS and our_result.err == NO_AUTH:
                 return None  # 3.8.0 asks for no permission here, 3.9 and ours do
-            if mine != javas:
-                return request, mine, javas
-            dice.learn(request, mine.body)
+            if our_result != java_result:
+                return request, our_result, java_result
+            generator.learn(request, our_result.body)
     return None
 
 
@@ -170,18 +170,20 @@ def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]
     """
     kinds = [ours] * (1 if request.param == "alone" else 3)
     with (
-        Ensemble(tmp_path / "ours", kinds, settings=SETTINGS) as mine,
-        Ensemble(tmp_path / "java", [java], settings=SETTINGS) as javas,
+        Ensemble(tmp_path / "ours", kinds, settings=SETTINGS) as our_server,
+        Ensemble(tmp_path / "java", [java], settings=SETTINGS) as java_result,
     ):
-        servers = [*mine.servers, *javas.servers]
+        servers = [*our_server.servers, *java_result.servers]
         for server in servers:
             server.start()
-        mine.wait_for(lambda: all(server.mode() for server in servers), "all serve")
-        chosen = mine[1]
+        our_server.wait_for(
+            lambda: all(server.mode() for server in servers), "all serve"
+        )
+        chosen = our_server[1]
         if request.param != "alone":
             leads = request.param == "leader"
-            chosen = mine.leader() if leads else mine.followers()[0]
-        yield [chosen.ports.client, javas[1].ports.client]
+            chosen = our_server.leader() if leads else our_server.followers()[0]
+        yield [chosen.ports.client, java_result[1].ports.client]
 
 
 def test_random_requests_are_answered_as_java_answers_them(ports: list[int]) -> None:

@@ -68,9 +68,12 @@ def create_request(
     return RawRequest(op, pack(CreateTTLRequest(path, b"data", OPEN, flags, ttl_ms)))
 
 
-def multi(*asked: RawRequest) -> RawRequest:
+def multi(*requests: RawRequest) -> RawRequest:
     """Combine requests into a multi."""
-    parts = [MULTI_HEADER.pack(one.type, False, -1) + one.body for one in asked]
+    parts = [
+        MULTI_HEADER.pack(request.type, False, -1) + request.body
+        for request in requests
+    ]
     return RawRequest(Op.MULTI, b"".join(parts) + MULTI_END)
 
 
@@ -143,7 +146,9 @@ class LeaderResults(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def led(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, LeaderResults]]:
+def ensemble_results(
+    tmp_path_factory: pytest.TempPathFactory,
+) -> Iterator[dict[str, LeaderResults]]:
     """Send the same requests under our leader, then under Java's."""
     folder = tmp_path_factory.mktemp("rare")
     with Ensemble(folder, [ours, java_that_cleans, ours], settings=SETTINGS) as servers:
@@ -174,20 +179,20 @@ def answers(server: Server) -> dict[str, object]:
     with connected(server.address) as client:
         client.delete("/r", recursive=True)
         client.create("/r")
-        return {name: answer(client, asked) for name, asked in REQUESTS.items()}
+        return {name: answer(client, request) for name, request in REQUESTS.items()}
 
 
-def answer(client: KazooClient, asked: RawRequest) -> object:
+def answer(client: KazooClient, request: RawRequest) -> object:
     """Return the error's name, or the reply body without its variable fields."""
     result = client.handler.async_result()
-    client._call(asked, result)
+    client._call(request, result)
     try:
         body: bytes | None = result.get(timeout=60)
     except KazooException as error:
         return type(error).__name__
     if body is None:
         return "NoNodeError"  # kazoo's word for it in an exists
-    return without_times(body) if asked.type != Op.MULTI else multi_shape(body)
+    return without_times(body) if request.type != Op.MULTI else multi_shape(body)
 
 
 def without_times(body: bytes) -> object:
@@ -209,7 +214,7 @@ def remaining_after_cleanup(
     """Wait for the leader's cleanup; return what remains on the other server."""
     with connected(leader.address) as client, connected(other.address) as reader:
         client.create("/c")
-        for asked in (
+        for requests in (
             create_request(Op.CREATE_CONTAINER, "/c/emptied", CONTAINER),
             create_request(Op.CREATE_CONTAINER, "/c/never-used", CONTAINER),
             create_request(Op.CREATE_CONTAINER, "/c/full", CONTAINER),
@@ -222,7 +227,7 @@ def remaining_after_cleanup(
             create_request(Op.CREATE, "/c/emptied/x", PLAIN),
             create_request(Op.CREATE, "/c/full/x", PLAIN),
         ):
-            assert isinstance(answer(client, asked), (bytes, tuple)), asked
+            assert isinstance(answer(client, requests), (bytes, tuple)), requests
         client.delete("/c/emptied/x")
 
         def left() -> list[str]:
@@ -241,13 +246,20 @@ def remaining_after_cleanup(
 
 @pytest.mark.parametrize("name", REQUESTS)
 def test_ttl_and_container_responses_match_java(
-    led: dict[str, LeaderResults], name: str
+    ensemble_results: dict[str, LeaderResults], name: str
 ) -> None:
-    assert led["ours"].answers[name] == led["java"].answers[name]
+    assert (
+        ensemble_results["ours"].answers[name] == ensemble_results["java"].answers[name]
+    )
 
 
 @pytest.mark.parametrize("leader", ["ours", "java"])
 def test_expired_ttl_and_container_nodes_are_removed_across_implementations(
-    led: dict[str, LeaderResults], leader: str
+    ensemble_results: dict[str, LeaderResults], leader: str
 ) -> None:
-    assert led[leader].left == ["full", "long", "never-used", "short-with-child"]
+    assert ensemble_results[leader].left == [
+        "full",
+        "long",
+        "never-used",
+        "short-with-child",
+    ]

@@ -36,7 +36,7 @@ class Responses(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Responses]:
+def by_server(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Responses]:
     folder = tmp_path_factory.mktemp("read-only")
     return {
         "ours": query_without_quorum(folder / "ours", ours),
@@ -126,26 +126,30 @@ def request_outcomes(client: KazooClient) -> dict[str, object]:
     return found
 
 
-def test_read_only_responses_match_java(seen: dict[str, Responses]) -> None:
-    assert seen["ours"].answers == seen["java"].answers
-    assert seen["ours"].answers["get"] == b"before"
+def test_read_only_responses_match_java(by_server: dict[str, Responses]) -> None:
+    assert by_server["ours"].answers == by_server["java"].answers
+    assert by_server["ours"].answers["get"] == b"before"
     refused = ("create", "ephemeral", "set", "delete", "sync")
-    assert {seen["ours"].answers[name] for name in refused} == {"NotReadOnlyCallError"}
+    assert {by_server["ours"].answers[name] for name in refused} == {
+        "NotReadOnlyCallError"
+    }
 
 
-def test_read_only_four_letter_words_match_java(seen: dict[str, Responses]) -> None:
-    assert seen["ours"].words == seen["java"].words
+def test_read_only_four_letter_words_match_java(
+    by_server: dict[str, Responses],
+) -> None:
+    assert by_server["ours"].words == by_server["java"].words
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])
 def test_client_without_the_read_only_flag_is_rejected(
-    seen: dict[str, Responses], name: str
+    by_server: dict[str, Responses], name: str
 ) -> None:
-    assert seen[name].turned_away
+    assert by_server[name].turned_away
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])
 def test_the_client_writes_once_there_is_a_leader(
-    seen: dict[str, Responses], name: str
+    by_server: dict[str, Responses], name: str
 ) -> None:
-    assert seen[name].afterwards == [b"after", None]
+    assert by_server[name].afterwards == [b"after", None]

@@ -84,11 +84,11 @@ def differences(
         ours.append(our_start(config))
         done.append(bends)
         configs.append(damaged_data_dir(folder / f"java-{seed}", seed)[0])
-    javas = java_starts(configs)
-    assert {0, 1, 3} <= {start.code for start in javas}, "folders of every kind"
+    java_result = java_starts(configs)
+    assert {0, 1, 3} <= {start.code for start in java_result}, "folders of every kind"
     return [
         told
-        for told in zip(seeds, done, ours, javas, strict=True)
+        for told in zip(seeds, done, ours, java_result, strict=True)
         if not _outcomes_match(*told[2:])
     ]
 

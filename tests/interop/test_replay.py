@@ -46,27 +46,29 @@ def steps() -> list[tuple[RecordedMessage, list[bytes]]]:
 def test_replies_match_the_recorded_java_conversation(server: Server):
     differences = []
     link, session, theirs = None, b"", b""
-    for asked, answers in steps():
-        if asked.what.startswith("ConnectRequest"):
+    for request, answers in steps():
+        if request.what.startswith("ConnectRequest"):
             link = socket.create_connection((LOOPBACK, server.ports.client), 5)
             theirs = answers[0][_SESSION_AT : _SESSION_AT + 8]
         assert link is not None
-        link.sendall(as_3_8_0_reads_it(asked.data))
-        mine = [_frame(link) for _ in answers]
-        if asked.what == "ConnectRequest":
-            session = mine[0][_SESSION_AT : _SESSION_AT + 8]
-            assert len(mine[0]) == len(answers[0])
+        link.sendall(as_3_8_0_reads_it(request.data))
+        our_result = [_frame(link) for _ in answers]
+        if request.what == "ConnectRequest":
+            session = our_result[0][_SESSION_AT : _SESSION_AT + 8]
+            assert len(our_result[0]) == len(answers[0])
             continue
-        same = sorted(_masked(frame, session) for frame in mine)
+        same = sorted(_masked(frame, session) for frame in our_result)
         if same != sorted(_masked(frame, theirs) for frame in answers):
-            differences.append(_describe_difference(asked, answers, mine))
+            differences.append(_describe_difference(request, answers, our_result))
     assert not differences, "\n".join(differences)
 
 
 def test_a_connection_ends_where_java_ends_it(server: Server):
     for last in ("closeSession", "unknown operation"):
-        (request,) = [asked for asked, _ in steps() if asked.what == last]
-        hello = next(asked for asked, _ in steps() if asked.what == "ConnectRequest")
+        (request,) = [request for request, _ in steps() if request.what == last]
+        hello = next(
+            request for request, _ in steps() if request.what == "ConnectRequest"
+        )
         with socket.create_connection((LOOPBACK, server.ports.client), 5) as link:
             link.sendall(hello.data)
             _frame(link)
@@ -105,8 +107,8 @@ def _masked(frame: bytes, session: bytes) -> bytes:
 
 
 def _describe_difference(
-    asked: RecordedMessage, theirs: list[bytes], mine: list[bytes]
+    request: RecordedMessage, theirs: list[bytes], our_result: list[bytes]
 ) -> str:
     java = " ".join(frame.hex() for frame in theirs)
-    us = " ".join(frame.hex() for frame in mine)
-    return f"{asked.what}\n  java {java}\n  ours {us}"
+    us = " ".join(frame.hex() for frame in our_result)
+    return f"{request.what}\n  java {java}\n  ours {us}"

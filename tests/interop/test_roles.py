@@ -35,7 +35,7 @@ def test_mixed_ensemble_handles_elections_late_joins_sessions_and_watches(
             assert synced_by(servers[2]) == mode
         die_with_a_lone_write(servers, leader)
         assert servers.start(*range(majority - 1, size)).launcher is other
-        servers.start(*(one.sid for one in servers.servers if not one.running))
+        servers.start(*(server.sid for server in servers.servers if not server.running))
         assert synced_by(leader) == "TRUNC"
         trees = [dump_tree(server) for server in servers.servers]
         assert all(tree == trees[0] for tree in trees)

@@ -49,7 +49,7 @@ class LoginResults(NamedTuple):
 
 
 @pytest.fixture(scope="module")
-def seen(tmp_path_factory: pytest.TempPathFactory) -> dict[str, LoginResults]:
+def by_server(tmp_path_factory: pytest.TempPathFactory) -> dict[str, LoginResults]:
     folder = tmp_path_factory.mktemp("sasl")
     (folder / "users").write_text(SERVER)
     return {
@@ -130,23 +130,23 @@ def zkcli(folder: Path, address: str, password: str) -> str:
     main = "org.apache.zookeeper.ZooKeeperMain"
     command = java_main(main, "-server", address, "get", "/hers")
     command.insert(1, f"-Djava.security.auth.login.config={jaas}")
-    done = subprocess.run(
+    process = subprocess.run(
         command, check=False, capture_output=True, text=True, timeout=120
     )
-    if "AuthFailed" in done.stdout + done.stderr:
+    if "AuthFailed" in process.stdout + process.stderr:
         return "AuthFailed"
-    return "secret" if "secret" in done.stdout.splitlines() else done.stderr
+    return "secret" if "secret" in process.stdout.splitlines() else process.stderr
 
 
-def test_kazoo_sasl_login_matches_java(seen: dict[str, LoginResults]) -> None:
-    assert seen["ours"].kazoo == seen["java"].kazoo
-    told = seen["ours"].kazoo
-    assert told["ada"][:2] == ["/hers", b"secret"]
-    assert told["wrong"] == ["AuthFailedError"] * 4
-    assert told["nobody"][1] == "NoAuthError"
-    assert told["super"][1] == b"secret"
+def test_kazoo_sasl_login_matches_java(by_server: dict[str, LoginResults]) -> None:
+    assert by_server["ours"].kazoo == by_server["java"].kazoo
+    results = by_server["ours"].kazoo
+    assert results["ada"][:2] == ["/hers", b"secret"]
+    assert results["wrong"] == ["AuthFailedError"] * 4
+    assert results["nobody"][1] == "NoAuthError"
+    assert results["super"][1] == b"secret"
 
 
-def test_zkcli_sasl_login_matches_java(seen: dict[str, LoginResults]) -> None:
-    assert seen["ours"].shell == seen["java"].shell
-    assert seen["ours"].shell == {"right": "secret", "wrong": "AuthFailed"}
+def test_zkcli_sasl_login_matches_java(by_server: dict[str, LoginResults]) -> None:
+    assert by_server["ours"].shell == by_server["java"].shell
+    assert by_server["ours"].shell == {"right": "secret", "wrong": "AuthFailed"}

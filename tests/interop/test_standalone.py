@@ -30,7 +30,7 @@ def zxids(folder: Path, kinds: Sequence[Launcher]) -> list[int]:
 
 
 def test_standalone_zxids_match_java_across_restarts(tmp_path: Path) -> None:
-    javas = zxids(tmp_path / "java", [java, java])
-    assert javas == [0, 3, 3, 6]  # a session, a node, the end of the session
-    assert zxids(tmp_path / "ours", [ours, ours]) == javas
-    assert zxids(tmp_path / "both", [ours, java, ours]) == [*javas, 6, 9]
+    java_result = zxids(tmp_path / "java", [java, java])
+    assert java_result == [0, 3, 3, 6]  # a session, a node, the end of the session
+    assert zxids(tmp_path / "ours", [ours, ours]) == java_result
+    assert zxids(tmp_path / "both", [ours, java, ours]) == [*java_result, 6, 9]

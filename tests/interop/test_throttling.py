@@ -36,8 +36,8 @@ def test_requests_beyond_the_limit_wait_and_are_all_done_in_order(
         server = servers.start_alone()
         with connected(server.address) as client:
             client.create("/q")
-            asked = [client.create_async("/q/n-", sequence=True) for _ in range(100)]
-            names = [one.get(timeout=60) for one in asked]
+            pending = [client.create_async("/q/n-", sequence=True) for _ in range(100)]
+            names = [request.get(timeout=60) for request in pending]
         assert names == [f"/q/n-{n:010d}" for n in range(100)]
         counted = "request_throttle_wait_count"
         servers.wait_for(lambda: metric(server, counted) > 0, "waits are counted")

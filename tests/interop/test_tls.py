@@ -17,11 +17,11 @@ pytestmark = [
 
 def test_java_follows_and_leads_over_tls(tmp_path: Path) -> None:
     authority = Authority()
-    mine = authority.sign("server").pkcs12(tmp_path / "server.p12")
+    keystore = authority.sign("server").pkcs12(tmp_path / "server.p12")
     trust = authority.trust_store(tmp_path / "ca.pem")
     settings = {
         "sslQuorum": "true",
-        "ssl.quorum.keyStore.location": mine,
+        "ssl.quorum.keyStore.location": keystore,
         "ssl.quorum.keyStore.password": PASSWORD,
         "ssl.quorum.trustStore.location": trust,
     }

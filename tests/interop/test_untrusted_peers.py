@@ -24,7 +24,7 @@ LEADERINFO_BYTES = 24  # a packet with four bytes of data
 
 
 @pytest.fixture(scope="module")
-def three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
+def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
     with Ensemble(tmp_path_factory.mktemp("java"), [java] * 3) as ensemble:
         ensemble.start()
         yield ensemble
@@ -33,14 +33,14 @@ def three(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
 @pytest.mark.parametrize("who", ["a stranger", "the leader itself", "its follower"])
 @pytest.mark.parametrize("kind", [PacketType.FOLLOWERINFO, PacketType.OBSERVERINFO])
 def test_leader_answers_an_unknown_learner_and_keeps_leading(
-    three: Ensemble, who: str, kind: PacketType
+    ensemble: Ensemble, who: str, kind: PacketType
 ) -> None:
-    leader = three.leader()
+    leader = ensemble.leader()
     epoch = (leader.data / "currentEpoch").read_text()
     sids = {
         "a stranger": 99,
         "the leader itself": leader.sid,
-        "its follower": three.followers()[0].sid,
+        "its follower": ensemble.followers()[0].sid,
     }
     info = pack_learner_info(LearnerInfo(sids[who]))
     with socket.create_connection((LOOPBACK, leader.ports.quorum), 10) as link:
@@ -53,6 +53,6 @@ def test_leader_answers_an_unknown_learner_and_keeps_leading(
         packet_type, zxid = struct.unpack_from(">iq", answer)
         assert packet_type == PacketType.LEADERINFO
         assert epoch_of(zxid) == int(epoch) < NEWER
-    assert three.wait_serving() is leader
+    assert ensemble.wait_serving() is leader
     assert (leader.data / "currentEpoch").read_text() == epoch
-    assert len(three.followers()) == 2
+    assert len(ensemble.followers()) == 2

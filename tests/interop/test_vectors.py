@@ -18,12 +18,12 @@ from tests.vectors.raw import RecordedMessage
 QUORUM = ("follower-snap", "follower-diff", "follower-trunc", "observer", "leader")
 
 
-def recorded_message(name: str, what: str, by: str = "java") -> bytes:
+def recorded_message(name: str, description: str, by: str = "java") -> bytes:
     """Return the first recorded message of this type."""
     return next(
         m.data
         for m in conversation(name)
-        if m.by == by and m.what.partition(":")[0] == what
+        if m.by == by and m.what.partition(":")[0] == description
     )
 
 
@@ -100,8 +100,8 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
     whole, end = quorum.unpack_packets(stream)
     assert end == len(stream)
     dripped, rest = [], b""
-    for at in range(len(stream)):
-        rest += stream[at : at + 1]
+    for offset in range(len(stream)):
+        rest += stream[offset : offset + 1]
         packets, used = quorum.unpack_packets(rest)
         dripped += packets
         rest = rest[used:]

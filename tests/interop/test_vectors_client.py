@@ -152,8 +152,8 @@ def test_a_watch_event_survives_decoding_and_encoding(message: RecordedMessage):
 def test_a_handshake_survives_decoding_and_encoding(message: RecordedMessage):
     body = message.data[4:]
     if message.by == "client":
-        asked = client.unpack_connect_request(body)
-        assert client.frame(client.pack_connect_request(asked)) == message.data
+        request = client.unpack_connect_request(body)
+        assert client.frame(client.pack_connect_request(request)) == message.data
     else:
         answer = client.unpack_connect_response(body)
         assert client.frame(client.pack_connect_response(answer)) == message.data
@@ -178,26 +178,26 @@ def test_error_codes_match_zookeeper():
         "body that does not parse": client.Err.MARSHALLING,
         "unknown operation": client.Err.UNIMPLEMENTED,
     }
-    for what, err in errors.items():
-        (reply,) = [m for m in TALK if m.what == f"reply: {what}"]
+    for description, err in errors.items():
+        (reply,) = [m for m in TALK if m.what == f"reply: {description}"]
         _, xid, zxid, _ = client.REPLY.unpack_from(reply.data)
-        assert client.reply(xid, zxid, err) == reply.data, what
+        assert client.reply(xid, zxid, err) == reply.data, description
 
 
 def test_a_multi_is_a_chain_of_headers_and_records():
-    asked = next(m for m in TALK if m.what == "multi")
-    body, at = asked.data[12:], 0
+    request = next(m for m in TALK if m.what == "multi")
+    body, offset = request.data[12:], 0
     rebuilt, kinds = b"", []
     while True:
-        kind, done, err = client.MULTI_HEADER.unpack_from(body, at)
-        at += client.MULTI_HEADER.size
+        kind, done, err = client.MULTI_HEADER.unpack_from(body, offset)
+        offset += client.MULTI_HEADER.size
         if done:
             break
         record: tuple[Any, ...]
         if kind == Op.CHECK:
-            record, at = read(client.CheckVersionRequest, body, at)
+            record, offset = read(client.CheckVersionRequest, body, offset)
         else:
-            record, at = read(REQUESTS[kind], body, at)
+            record, offset = read(REQUESTS[kind], body, offset)
         kinds.append(kind)
         rebuilt += client.MULTI_HEADER.pack(kind, done, err) + pack(record)
     assert kinds == [Op.CREATE, Op.SET_DATA, Op.CHECK, Op.CREATE2, Op.DELETE]

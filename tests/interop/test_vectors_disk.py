@@ -153,7 +153,7 @@ def test_a_snap_may_arrive_byte_by_byte():
         m.data for m in conversation("follower-snap") if m.what == "snapshot stream"
     ]
     reader = snapshot.StreamReader()
-    fed = [reader.feed(stream[at : at + 1]) for at in range(len(stream))]
+    fed = [reader.feed(stream[offset : offset + 1]) for offset in range(len(stream))]
     assert fed[-1] == b""
     assert set(fed[:-1]) == {None}
 
@@ -173,11 +173,11 @@ def test_we_recover_from_javas_folder(disk: Files):
 
 def test_java_snapshot_equals_the_replay_of_the_java_log():
     """Replaying the log from nothing gives the tree that Java dumped."""
-    at = int(SNAPSHOTS[-1].partition(".")[2], 16)
+    offset = int(SNAPSHOTS[-1].partition(".")[2], 16)
     dumped = snapshot.load_file((DISK / SNAPSHOTS[-1]).read_bytes())
     replayed = snapshot.load_file((DISK / SNAPSHOTS[0]).read_bytes())
     for zxid, entry in entries():
-        if zxid <= at:
+        if zxid <= offset:
             apply(replayed, entry)
     assert _without_acl_numbers(replayed) == _without_acl_numbers(dumped)
 
@@ -196,30 +196,30 @@ def test_epochs_are_plain_numbers(disk: Files, tmp_path: Path):
 
 def parts_of(data: bytes) -> dict[str, Any]:
     """Cut a snapshot into sessions, ACLs and nodes, without our codecs."""
-    at = len(snapshot.HEADER)
-    (count,) = struct.unpack_from(">i", data, at)
-    sessions = {data[at + 4 + 12 * n : at + 16 + 12 * n] for n in range(count)}
-    at += 4 + 12 * count
-    (count,) = struct.unpack_from(">i", data, at)
-    at += 4
+    offset = len(snapshot.HEADER)
+    (count,) = struct.unpack_from(">i", data, offset)
+    sessions = {data[offset + 4 + 12 * n : offset + 16 + 12 * n] for n in range(count)}
+    offset += 4 + 12 * count
+    (count,) = struct.unpack_from(">i", data, offset)
+    offset += 4
     acls = set()
     for _ in range(count):
-        start = at
-        (entries_,) = struct.unpack_from(">i", data, at + 8)
-        at += 12
+        start = offset
+        (entries_,) = struct.unpack_from(">i", data, offset + 8)
+        offset += 12
         for _ in range(entries_):
-            at = _skip(data, _skip(data, at + 4))
-        acls.add(data[start:at])
-    head, nodes = at, {}
-    while (path := data[at + 4 : _skip(data, at)]) != b"/":
-        start, at = at, _skip(data, _skip(data, at)) + 68
-        nodes[path] = data[start:at]
+            offset = _skip(data, _skip(data, offset + 4))
+        acls.add(data[start:offset])
+    head, nodes = offset, {}
+    while (path := data[offset + 4 : _skip(data, offset)]) != b"/":
+        start, offset = offset, _skip(data, _skip(data, offset)) + 68
+        nodes[path] = data[start:offset]
     return {"sessions": sessions, "acls": acls, "nodes": nodes, "head": head}
 
 
-def _skip(data: bytes, at: int) -> int:
-    (length,) = struct.unpack_from(">i", data, at)
-    return at + 4 + max(int(length), 0)
+def _skip(data: bytes, offset: int) -> int:
+    (length,) = struct.unpack_from(">i", data, offset)
+    return offset + 4 + max(int(length), 0)
 
 
 def _without_acl_numbers(tree: Tree) -> dict[str, Any]:

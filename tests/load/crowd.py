@@ -90,5 +90,5 @@ def peak_mb(server: Server) -> float:
     """Return the most memory that the server's process ever held."""
     assert server.process is not None
     status = Path(f"/proc/{server.process.pid}/status").read_text()
-    line = next(one for one in status.splitlines() if one.startswith("VmHWM"))
+    line = next(line for line in status.splitlines() if line.startswith("VmHWM"))
     return int(line.split()[1]) / 1024

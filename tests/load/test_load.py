@@ -36,10 +36,10 @@ def many_files() -> Iterator[None]:
 
 def node(folder: Path, **settings: object) -> Ensemble:
     """Return one node, started."""
-    alone = Ensemble(folder, [ours], settings={"tickTime": 2000, **settings})
-    alone[1].start()
-    alone.wait_for(lambda: alone[1].mode() == "standalone", "it serves alone")
-    return alone
+    standalone = Ensemble(folder, [ours], settings={"tickTime": 2000, **settings})
+    standalone[1].start()
+    standalone.wait_for(lambda: standalone[1].mode() == "standalone", "it serves alone")
+    return standalone
 
 
 async def create_znode(caller: LoadClient, path: str, data: bytes = b"") -> None:
@@ -61,12 +61,12 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
         await create_znode(caller, path)
         answered = 0
         for turn in range(20):
-            asked = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
-            caller.say(b"".join(asked))
-            replies = await caller.hear_all(len(asked))
-            assert [(r.xid, r.err) for r in replies] == [(turn, 0)] * len(asked)
+            requests = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
+            caller.say(b"".join(requests))
+            replies = await caller.hear_all(len(requests))
+            assert [(r.xid, r.err) for r in replies] == [(turn, 0)] * len(requests)
             assert all(b"%d" % turn in r.body for r in replies[1:]), "its own write"
-            answered += len(asked)
+            answered += len(requests)
         return answered
 
     async def crowd(server: Server) -> None:
@@ -117,21 +117,21 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
 def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
     async def slow(caller: LoadClient) -> list[int]:
         caller.say(b"".join(read(n, "/big") for n in range(40)))
-        heard = []
+        records = []
         for _ in range(40):
             await asyncio.sleep(0.01)
             reply = await caller.hear()
             assert len(reply.body) == 4 + len(BIG) + 68
-            heard.append(reply.xid)
-        return heard
+            records.append(reply.xid)
+        return records
 
     async def crowd(server: Server) -> None:
         first = await open_session(server)
         await create_znode(first, "/big", BIG)
         before = memory_mb(server)
         callers = await open_sessions(server, 10)
-        heard = await asyncio.gather(*[slow(caller) for caller in callers])
-        assert heard == [list(range(40))] * 10
+        replies = await asyncio.gather(*[slow(caller) for caller in callers])
+        assert replies == [list(range(40))] * 10
         assert peak_mb(server) - before < 10 * 4 + 60  # of 200 MB of answers
         for caller in [*callers, first]:
             caller.hang_up()

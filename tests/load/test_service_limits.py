@@ -27,7 +27,7 @@ CHILDREN = pack(PathRequest("/many")) + b"\0"
 
 
 @pytest.fixture
-def here() -> Standalone:
+def harness() -> Standalone:
     world = Standalone()
     conn = world.connect()
     world.ask(conn, Op.CREATE, pack(CreateRequest("/big", BIG, OPEN_ACL, 0)))
@@ -42,12 +42,12 @@ def unwritten(conn: Connection) -> int:
     return sum(map(len, conn.out))
 
 
-def drain_and_resume(here: Standalone, conn: Connection) -> list[bytes]:
+def drain_and_resume(harness: Standalone, conn: Connection) -> list[bytes]:
     """Drain the output and resume the connection, as the client port does."""
     frames = take_frames(conn)
     conn.unsent_bytes = 0
     if conn.has_backlog:
-        here.service.feed(conn, b"", 0)
+        harness.service.feed(conn, b"", 0)
     return frames
 
 
@@ -55,62 +55,62 @@ def drain_and_resume(here: Standalone, conn: Connection) -> list[bytes]:
     ("op", "body"), [(Op.GET_DATA, READ_BIG), (Op.GET_CHILDREN, CHILDREN)]
 )
 def test_large_replies_are_flushed_before_more_are_generated(
-    here: Standalone, op: int, body: bytes
+    harness: Standalone, op: int, body: bytes
 ) -> None:
-    conn = here.connect()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(conn, b"".join(request(n, op, body) for n in range(200)), 0)
+    harness.service.feed(conn, b"".join(request(n, op, body) for n in range(200)), 0)
 
     got: list[bytes] = []
     while conn.out:
         assert unwritten(conn) <= UNSENT_BYTES_HIGH + len(BIG) + 200
-        got += drain_and_resume(here, conn)
+        got += drain_and_resume(harness, conn)
 
     assert [REPLY.unpack_from(frame)[1] for frame in got] == list(range(200))
 
 
 def test_partial_frame_after_large_replies_is_completed_later(
-    here: Standalone,
+    harness: Standalone,
 ) -> None:
-    conn = here.connect()
+    conn = harness.connect()
     take_frames(conn)
     last = request(9, Op.GET_DATA, READ_BIG)
-    asked = b"".join(request(n, Op.GET_DATA, READ_BIG) for n in range(3)) + last[:9]
-    here.service.feed(conn, asked, 0)
+    requests = b"".join(request(n, Op.GET_DATA, READ_BIG) for n in range(3)) + last[:9]
+    harness.service.feed(conn, requests, 0)
     while conn.out:
-        drain_and_resume(here, conn)
+        drain_and_resume(harness, conn)
 
     assert not conn.has_backlog
-    here.service.feed(conn, last[9:], 0)
+    harness.service.feed(conn, last[9:], 0)
     assert [REPLY.unpack_from(frame)[1] for frame in take_frames(conn)] == [9]
 
 
 def test_connection_is_closed_when_queued_replies_exceed_the_limit(
-    here: Standalone,
+    harness: Standalone,
 ) -> None:
-    conn = here.connect()
+    conn = harness.connect()
     take_frames(conn)
     inflate = request(1, Op.SET_DATA, pack(SetDataRequest("/many", BIG, -1)))
-    here.service.feed(here.connect(), inflate, 0)
+    harness.service.feed(harness.connect(), inflate, 0)
     create = pack(CreateRequest("/n", b"", OPEN_ACL, 0))
-    asked = request(1, Op.CREATE, create) + request(2, Op.GET_DATA, CHILDREN) * 900
-    here.service.feed(conn, asked, 0)
+    requests = request(1, Op.CREATE, create) + request(2, Op.GET_DATA, CHILDREN) * 900
+    harness.service.feed(conn, requests, 0)
     assert unwritten(conn) == 0
-    here.commit()
+    harness.commit()
 
     assert conn.closing
     assert unwritten(conn) <= UNSENT_BYTES_MAX + 2 * len(BIG)
 
 
-def test_oversized_multi_read_is_rejected(here: Standalone) -> None:
-    conn = here.connect()
+def test_oversized_multi_read_is_rejected(harness: Standalone) -> None:
+    conn = harness.connect()
     take_frames(conn)
     one = b"\0\0\0\4\0\xff\xff\xff\xff" + READ_BIG[:-1] + b"\0"
     count = MULTI_READ_MAX // len(BIG)
 
-    here.ask(conn, Op.MULTI_READ, one * (count - 1) + MULTI_END)
+    harness.ask(conn, Op.MULTI_READ, one * (count - 1) + MULTI_END)
     assert unwritten(conn) > len(BIG) * (count - 2)
-    drain_and_resume(here, conn)
-    here.ask(conn, Op.MULTI_READ, one * (count + 2) + MULTI_END)
+    drain_and_resume(harness, conn)
+    harness.ask(conn, Op.MULTI_READ, one * (count + 2) + MULTI_END)
 
     assert REPLY.unpack_from(take_frames(conn)[0])[3] == Err.MARSHALLING

@@ -46,25 +46,27 @@ COUNTS |= {"clients": 60, "tree": 60}
 
 def main() -> int:
     """Run a sample of mutants, save the results and write the report."""
-    asked = _arguments()
-    packages = [asked.package] if asked.package else list(COUNTS)
-    if asked.report:
+    args = _arguments()
+    packages = [args.package] if args.package else list(COUNTS)
+    if args.report:
         return 0 if report.write() else 1
-    if asked.equivalent:
-        every = [m for package in packages for m in of_package(package)]
-        outcomes = _run(packages, [m for m in every if _equivalent(m)], asked.lanes)
+    if args.equivalent:
+        all_mutants = [m for package in packages for m in of_package(package)]
+        outcomes = _run(
+            packages, [m for m in all_mutants if _equivalent(m)], args.lanes
+        )
         return 0 if all(outcome.fate == "survived" for outcome in outcomes) else 1
     mutants = [
         mutant
         for package in packages
-        for mutant in sample(package, asked.seed, asked.count or COUNTS[package])
+        for mutant in sample(package, args.seed, args.count or COUNTS[package])
     ]
     outcomes = [Outcome(m, "survived") for m in mutants if _equivalent(m)]
     waiting = [mutant for mutant in mutants if not _equivalent(mutant)]
-    outcomes += _run(packages, waiting, asked.lanes)
+    outcomes += _run(packages, waiting, args.lanes)
     for package in packages:
-        here = [o for o in outcomes if _package(o.mutant) == package]
-        report.save_run(package, asked.seed, here)
+        package_outcomes = [o for o in outcomes if _package(o.mutant) == package]
+        report.save_run(package, args.seed, package_outcomes)
     return 0 if report.write() else 1
 
 

@@ -193,7 +193,7 @@ def _in_node(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
 def _in_block(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
     """Yield the mutations that drop a statement or change a jump in a block."""
     block: list[ast.stmt] = getattr(owner, field)
-    for at, statement in enumerate(block):
+    for index, statement in enumerate(block):
         fresh: ast.stmt
         if isinstance(statement, ast.Continue):
             kind, fresh = "jump", ast.Break()
@@ -203,7 +203,7 @@ def _in_block(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
             kind, fresh = "dropped statement", ast.Pass()
         else:
             continue
-        put = partial(_put, block, at, [fresh])
+        put = partial(_put, block, index, [fresh])
         yield Edit(where, kind, statement, put, after=ast.unparse(fresh))
 
 
@@ -256,8 +256,8 @@ def _numbers(statement: ast.Assign, where: str) -> Iterator[Edit]:
 
 
 def _without_element(elements: list[ast.expr], where: str) -> Iterator[Edit]:
-    for at, element in enumerate(elements):
-        put = partial(_put, elements, at, [])
+    for index, element in enumerate(elements):
+        put = partial(_put, elements, index, [])
         yield Edit(where, "dropped element", element, put, after="not in the list")
 
 
@@ -282,11 +282,11 @@ def _set(node: ast.AST, field: str, value: object) -> Undo:
     return partial(setattr, node, field, old)
 
 
-def _put(block: list[Any], at: int, fresh: list[Any]) -> Undo:
+def _put(block: list[Any], index: int, fresh: list[Any]) -> Undo:
     """Replace one item of a block by these."""
-    old = block[at]
-    block[at : at + 1] = fresh
-    return partial(block.__setitem__, slice(at, at + len(fresh)), [old])
+    old = block[index]
+    block[index : index + 1] = fresh
+    return partial(block.__setitem__, slice(index, index + len(fresh)), [old])
 
 
 def _one_line(text: str) -> str:

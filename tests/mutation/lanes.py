@@ -72,11 +72,11 @@ class MutantRunner:
                 items.sort(key=partial(_tests_other_module, mutant))
                 if not items:
                     raise session.Interrupted(f"no tests for {mutant.file}")
-                pid, said = self._fork(partial(self._judge, mutant, items))
-                running[pid] = (mutant, said)
+                pid, output_path = self._fork(partial(self._judge, mutant, items))
+                running[pid] = (mutant, output_path)
             pid, status = os.wait()
-            mutant, said = running.pop(pid)
-            self._note(mutant, status, _read_all(said))
+            mutant, output_path = running.pop(pid)
+            self._note(mutant, status, _read_all(output_path))
         return True
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
@@ -85,8 +85,8 @@ class MutantRunner:
 
     def _measure(self, items: list[pytest.Item]) -> None:
         """Time each test, and abort if one fails without a mutant."""
-        pid, said = self._fork(lambda: self._price(items))
-        text = _read_all(said)
+        pid, output_path = self._fork(lambda: self._price(items))
+        text = _read_all(output_path)
         os.waitpid(pid, 0)
         for line in text.splitlines():
             cost_s, _, name = line.partition(" ")
@@ -141,14 +141,14 @@ class MutantRunner:
                 file.write(text.encode())
             os._exit(code)
 
-    def _note(self, mutant: Mutant, status: int, said: str) -> None:
+    def _note(self, mutant: Mutant, status: int, output_path: str) -> None:
         if os.WIFSIGNALED(status):
             outcome = Outcome(
                 mutant, "endless", signal.Signals(os.WTERMSIG(status)).name
             )
         else:
-            fates = {SURVIVED: "survived", KILLED: "killed", STILLBORN: "stillborn"}
-            outcome = Outcome(mutant, fates[os.WEXITSTATUS(status)], said)
+            outcomes = {SURVIVED: "survived", KILLED: "killed", STILLBORN: "stillborn"}
+            outcome = Outcome(mutant, outcomes[os.WEXITSTATUS(status)], output_path)
         self.outcomes.append(outcome)
         self.report(outcome)
 

@@ -72,9 +72,9 @@ def of_file(path: Path) -> list[Mutant]:
 
 def sample(package: str, seed: int, count: int) -> list[Mutant]:
     """Draw a seeded sample of a package's mutants; all of them if there are fewer."""
-    every = of_package(package)
-    chance = random.Random(f"{seed} {package}")
-    drawn = chance.sample(every, min(count, len(every)))
+    all_mutants = of_package(package)
+    rng = random.Random(f"{seed} {package}")
+    drawn = rng.sample(all_mutants, min(count, len(all_mutants)))
     return sorted(drawn, key=lambda mutant: (mutant.file, mutant.edit))
 
 

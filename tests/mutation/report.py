@@ -101,7 +101,9 @@ def saved_runs() -> list[Run]:
     """Return every saved run, sorted by package and seed."""
     files = (HERE / "results").glob("*.json")
     runs = [Run(**json.loads(path.read_text(encoding="utf-8"))) for path in files]
-    order = {package: at for at, package in enumerate((*BOUND, "clients", "tree"))}
+    order = {
+        package: index for index, package in enumerate((*BOUND, "clients", "tree"))
+    }
     return sorted(runs, key=lambda run: (order[run.package], run.seed))
 
 
@@ -110,9 +112,9 @@ def load_verdicts() -> dict[str, tuple[str, str]]:
     """Return the verdicts from verdicts.yml: key -> (verdict, reason)."""
     text = (HERE / "verdicts.yml").read_text(encoding="utf-8")
     return {
-        key: (verdict, why)
+        key: (verdict, reason)
         for verdict, mutants in (yaml.safe_load(text) or {}).items()
-        for key, why in (mutants or {}).items()
+        for key, reason in (mutants or {}).items()
     }
 
 
@@ -160,8 +162,8 @@ def _survivors(run: Run, verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
     for key in sorted(run.survivors, key=lambda k: (k.split()[0], lines.get(k, 0))):
         place, _, change = key.partition(": ")
         file, _, where = place.partition(" ")
-        verdict, why = verdicts.get(key, ("", ""))
-        said = f"{MEANING[verdict]}: {why}" if why else MEANING[verdict]
+        verdict, reason = verdicts.get(key, ("", ""))
+        said = f"{MEANING[verdict]}: {reason}" if reason else MEANING[verdict]
         at = f"{file}:{lines[key]}" if key in lines else f"{file}, changed since"
         yield f"| `{at}` `{where}` | {_code(change)} | {said} |"
 
@@ -171,8 +173,8 @@ def _killed_since(
 ) -> Iterator[str]:
     survivors = {key for run in runs for key in run.survivors}
     tested = [
-        (key, why)
-        for key, (verdict, why) in verdicts.items()
+        (key, reason)
+        for key, (verdict, reason) in verdicts.items()
         if verdict == "test" and key not in survivors
     ]
     if not tested:
@@ -180,9 +182,9 @@ def _killed_since(
     yield "\n## Survivors of an earlier run, killed by a test that was added\n"
     yield "| mutation | test |"
     yield "| --- | --- |"
-    for key, why in sorted(tested):
+    for key, reason in sorted(tested):
         place, _, change = key.partition(": ")
-        yield f"| `{place}` {_code(change)} | {why} |"
+        yield f"| `{place}` {_code(change)} | {reason} |"
 
 
 def _code(change: str) -> str:

@@ -81,35 +81,35 @@ def run(folder: Path, test: str) -> tuple[int, int, dict[str, list[str]]]:
         [sys.executable, "-c", RUN], cwd=folder, capture_output=True, text=True,
         env={"PYTHONPATH": f"{ROOT}:{folder}", "PATH": ""}, check=False,
     )  # fmt: skip
-    told = folder / "fates.json"
-    assert told.exists(), ran.stdout + ran.stderr
-    code, count, fates = json.loads(told.read_text())
-    return code, count, fates
+    results_path = folder / "fates.json"
+    assert results_path.exists(), ran.stdout + ran.stderr
+    code, count, outcomes = json.loads(results_path.read_text())
+    return code, count, outcomes
 
 
 def test_tested_mutants_are_killed_and_untested_ones_survive(tmp_path: Path):
-    code, count, fates = run(tmp_path, TEST)
+    code, count, outcomes = run(tmp_path, TEST)
     assert code == 0
-    assert len(fates) == count
+    assert len(outcomes) == count
 
-    def fate(change: str) -> str:
-        return fates[f"thing.py {change}"][0]
+    def outcome_of(change: str) -> str:
+        return outcomes[f"thing.py {change}"][0]
 
-    assert fate("count: number > BASE → number >= BASE") == "killed"
-    assert fate("constant: BASE = 2 → BASE = 1") == "killed"
-    assert fate("constant: MOST = 5 → MOST = 6") == "killed", "a default"
-    assert fate("count: found[0] += 1 → pass") == "killed"
-    assert fate("count: continue → break") == "survived", "no number is negative"
-    assert fate("count: unused = max(found) → unused = min(found)") == "survived"
-    assert fate("steps: at += 1 → pass") == "endless"
-    by = fates["thing.py steps: at += 1 → at += 2"]
+    assert outcome_of("count: number > BASE → number >= BASE") == "killed"
+    assert outcome_of("constant: BASE = 2 → BASE = 1") == "killed"
+    assert outcome_of("constant: MOST = 5 → MOST = 6") == "killed", "a default"
+    assert outcome_of("count: found[0] += 1 → pass") == "killed"
+    assert outcome_of("count: continue → break") == "survived", "no number is negative"
+    assert outcome_of("count: unused = max(found) → unused = min(found)") == "survived"
+    assert outcome_of("steps: at += 1 → pass") == "endless"
+    by = outcomes["thing.py steps: at += 1 → at += 2"]
     assert by == ["killed", "test_thing.py::test_steps"]
 
 
 def test_mutation_run_aborts_if_the_tests_already_fail(tmp_path: Path):
-    code, _, fates = run(tmp_path, TEST + "\ndef test_wrong():\n    assert False\n")
+    code, _, outcomes = run(tmp_path, TEST + "\ndef test_wrong():\n    assert False\n")
     assert code != 0
-    assert fates == {}
+    assert outcomes == {}
 
 
 def test_every_mutation_kind_is_generated(tmp_path: Path):
@@ -129,8 +129,12 @@ def test_mutant_sample_is_reproducible_and_keys_are_unique(
 ):
     assert sample(package, 7, 50) == sample(package, 7, 50)
     assert sample(package, 7, 50) != sample(package, 8, 50)
-    every = of_package(package)
-    assert len({mutant.key for mutant in every}) == len(every) >= COUNTS[package]
+    all_mutants = of_package(package)
+    assert (
+        len({mutant.key for mutant in all_mutants})
+        == len(all_mutants)
+        >= COUNTS[package]
+    )
     for path in TESTS[package]:
         assert (ROOT / path).exists(), path
 
@@ -147,8 +151,8 @@ def test_report_combines_results_with_recorded_verdicts(
     ]
     monkeypatch.setattr(report, "HERE", tmp_path)
     monkeypatch.setattr(report, "PAGE", tmp_path / "mutation.md")
-    said = {"equivalent": {mutants[1].key: "it makes no difference"}}
-    (tmp_path / "verdicts.yml").write_text(json.dumps(said))
+    messages = {"equivalent": {mutants[1].key: "it makes no difference"}}
+    (tmp_path / "verdicts.yml").write_text(json.dumps(messages))
     monkeypatch.setattr(report, "load_verdicts", report.load_verdicts.__wrapped__)
     report.save_run("election", 7, outcomes)
     assert not report.write(), "one of two is less than the bar"

@@ -153,9 +153,9 @@ _GOES_AHEAD = ("ElectionDecided", "QuorumAgreed", "EpochProposed", "LeaderEstabl
 
 @claim("changed rule: a majority of <#> is <#>")
 def need_was_changed(c, voters, majority):
-    need = getattr(c.event, "need", c.facts.need)
+    needed = getattr(c.event, "need", c.facts.need)
     right = (len(c.facts.voters), c.facts.majority)
-    return (voters, majority) == right and need != majority
+    return (voters, majority) == right and needed != majority
 
 
 @claim("changed rule: these servers need <#>, a majority of <#> is <#>")
@@ -194,9 +194,9 @@ def _rival_votes(c, loser):
 
 @claim("over <N>: <N>'s vote is better: newer epoch <#>, not <#>")
 def rival_by_epoch(c, loser, winner, new, old):
-    mine = c.election.vote
+    own_vote = c.election.vote
     known = any(vote.epoch == old for vote in _rival_votes(c, loser))
-    return known and new > old and (mine.leader, mine.epoch) == (winner, new)
+    return known and new > old and (own_vote.leader, own_vote.epoch) == (winner, new)
 
 
 @claim("over <N>: <N>'s vote is better: same epoch <#>, newer zxid <Z>, not <Z>")
@@ -289,9 +289,9 @@ def count_includes_leader(c, leader):
 @claim(
     "<#> of <#>(?: votes| reported| disks hold its history| with it)?: <L>; need <#>"
 )
-def count(c, have, voters, sids, need):
+def count(c, available, voters, sids, need):
     counted, _ = counted_by(c)
-    stated = (have, voters, need) == (len(sids), len(c.facts.voters), c.event.need)
+    stated = (available, voters, need) == (len(sids), len(c.facts.voters), c.event.need)
     return stated and sids == counted and sids <= c.facts.voters
 
 
@@ -301,16 +301,20 @@ def count_lacks_leader(c, leader):
 
 
 @claim(r"It has <#> of <#> votes\. That is more than half: a majority\.")
-def more_than_half(c, have, voters):
+def more_than_half(c, available, voters):
     counted, _ = counted_by(c)
-    stated = (have, voters) == (len(counted), len(c.facts.voters))
-    return stated and 2 * have > voters
+    stated = (available, voters) == (len(counted), len(c.facts.voters))
+    return stated and 2 * available > voters
 
 
 @claim("<#> of <#> remain, need <#>")
-def remaining(c, have, voters, need):
+def remaining(c, available, voters, need):
     connected = {c.sid, *c.node.connected} & c.facts.voters
-    return (have, voters, need) == (len(connected), len(c.facts.voters), c.event.need)
+    return (available, voters, need) == (
+        len(connected),
+        len(c.facts.voters),
+        c.event.need,
+    )
 
 
 @claim(": still a majority, it stays leader")
@@ -384,9 +388,13 @@ def joined_with_higher_id(c, leader):
 
 
 @claim(r"<N> was already the leader, as <#> confirmed \(need <#>\)")
-def confirmed(c, leader, have, need):
+def confirmed(c, leader, available, need):
     decided = c.election.decided
-    stated = (leader, have, need) == (decided.leader, len(decided.votes), decided.need)
+    stated = (leader, available, need) == (
+        decided.leader,
+        len(decided.votes),
+        decided.need,
+    )
     return stated and leader != c.sid and set(decided.votes) <= c.election.supporters()
 
 
@@ -484,15 +492,15 @@ def no_quorum(c):
 
 
 @claim("<#> of <#> voters live, need <#>")
-def living(c, have, voters, need):
+def living(c, available, voters, need):
     facts = c.facts
     right = (len(facts.running() & facts.voters), len(facts.voters), facts.need)
-    return (have, voters, need) == right
+    return (available, voters, need) == right
 
 
 @claim("<#> of <#> voters live")
-def living_count(c, have, voters):
-    return living(c, have, voters, c.facts.need)
+def living_count(c, available, voters):
+    return living(c, available, voters, c.facts.need)
 
 
 @claim(
@@ -557,15 +565,15 @@ def _named_writes(c, pattern):
 
 
 @claim(r"It is on <#> of <#> disks: a majority\.")
-def on_a_majority(c, have, voters):
-    counted = any(c.facts.copies(zxid) == have for zxid in _batch(c))
-    return counted and voters == len(c.facts.voters) and have >= c.facts.majority
+def on_a_majority(c, available, voters):
+    counted = any(c.facts.copies(zxid) == available for zxid in _batch(c))
+    return counted and voters == len(c.facts.voters) and available >= c.facts.majority
 
 
 @claim(r"It is on <#> of <#> disks\. The block stays hollow until a majority has it")
-def on_a_minority(c, have, voters):
-    counted = any(c.facts.copies(zxid) == have for zxid in _batch(c))
-    return counted and voters == len(c.facts.voters) and have < c.facts.majority
+def on_a_minority(c, available, voters):
+    counted = any(c.facts.copies(zxid) == available for zxid in _batch(c))
+    return counted and voters == len(c.facts.voters) and available < c.facts.majority
 
 
 @claim("The client asks <N> to ", "<N> passes it to the leader")
@@ -604,11 +612,11 @@ def overlap(c, shared, saved, voted):
 
 
 @claim(r"No leader for <L>\. <#> of <#> is not a majority\. It takes <#> votes to win")
-def minority(c, sids, have, voters, need):
+def minority(c, sids, available, voters, need):
     facts = c.facts
-    stated = (have, voters, need) == (len(sids), len(facts.voters), facts.majority)
+    stated = (available, voters, need) == (len(sids), len(facts.voters), facts.majority)
     looking = all(facts.nodes[sid].state == "LOOKING" for sid in sids)
-    return stated and looking and have < need
+    return stated and looking and available < need
 
 
 @claim("<N> still has a majority, so there is no election")
@@ -628,13 +636,13 @@ def all_down(c, sids):
 
 
 @claim("That leaves <#> of <#> running")
-def left_running(c, have, voters):
-    return living_count(c, have, voters)
+def left_running(c, available, voters):
+    return living_count(c, available, voters)
 
 
 @claim(r"On one side: <L>\. On the other: <L>\. No message gets across")
-def sides(c, one, other):
-    pairs = [(a, b) for a in one for b in other]
+def sides(c, first, other):
+    pairs = [(a, b) for a in first for b in other]
     return all(c.facts.is_cut(a, b) and c.facts.is_cut(b, a) for a, b in pairs)
 
 

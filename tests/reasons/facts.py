@@ -39,8 +39,8 @@ class Election:
             return {
                 r.sender for r in self.received if r.vote.leader == self.vote.leader
             }
-        wanted = (self.round, self.vote.leader)
-        return {r.sender for r in self.received if (r.round, r.vote.leader) == wanted}
+        expected = (self.round, self.vote.leader)
+        return {r.sender for r in self.received if (r.round, r.vote.leader) == expected}
 
 
 @dataclass

@@ -94,16 +94,20 @@ def check(commands, seed=1):
         return live_lines[record.id]
 
     ends_ms = []
-    with harmless_bug(), Sandbox(seed) as box, patch.object(follower, "narrate", keep):
-        config = box.home / "zoo.cfg"
-        config.write_text(_ONE_VOTER_CONFIG.format(folder=box.home))
-        (box.home / "myid").write_text("1")
+    with (
+        harmless_bug(),
+        Sandbox(seed) as sandbox,
+        patch.object(follower, "narrate", keep),
+    ):
+        config = sandbox.home / "zoo.cfg"
+        config.write_text(_ONE_VOTER_CONFIG.format(folder=sandbox.home))
+        (sandbox.home / "myid").write_text("1")
         for command in commands:
-            result = box.run(command.replace(ONE_VOTER, str(config)), mute=True)
+            result = sandbox.run(command.replace(ONE_VOTER, str(config)), mute=True)
             assert result.code != BUG, f"{command}: {result.err}"
-            assert box.folder.exists(), f"{command}: {result.err}"
-            ends_ms.append(box.now_ms)
-        records = box.records()
+            assert sandbox.folder.exists(), f"{command}: {result.err}"
+            ends_ms.append(sandbox.now_ms)
+        records = sandbox.records()
     opened = records[0].event
     checker = Checker(
         Recording("", records, opened.voters, opened.observers), live_lines

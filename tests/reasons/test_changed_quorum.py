@@ -8,22 +8,22 @@ from node.events import ElectionDecided, Record
 from tests.reasons.sequences import check
 
 
-def output(box, command):
-    result = box.run(command)
+def output(sandbox, command):
+    result = sandbox.run(command)
     return result.out + result.err
 
 
 def test_split_brain_is_not_called_lag_or_a_fault():
     rule = "changed rule: these servers need 2, a majority of 4 is 3"
-    with Sandbox() as box:
-        started = output(box, "up --nodes 4 --bug half-is-enough")
-        box.run("partition 1,2 / 3,4")
-        status = output(box, "status")
-        box.run("do --node 1 'create /a 1'")
-        box.run("do --node 3 'create /a 2'")
-        call = output(box, "call 'get /a'")
-        healed = output(box, "heal f1")
-        why = output(box, "why")
+    with Sandbox() as sandbox:
+        started = output(sandbox, "up --nodes 4 --bug half-is-enough")
+        sandbox.run("partition 1,2 / 3,4")
+        status = output(sandbox, "status")
+        sandbox.run("do --node 1 'create /a 1'")
+        sandbox.run("do --node 3 'create /a 2'")
+        call = output(sandbox, "call 'get /a'")
+        healed = output(sandbox, "heal f1")
+        why = output(sandbox, "why")
     assert "1 of 4, needs 2; changed rule: a majority of 4 is 3" in started
     assert "needs 3" not in started
     assert f"4/4 voters serving, at most 2 under one leader; {rule}" in status
@@ -37,12 +37,12 @@ def test_split_brain_is_not_called_lag_or_a_fault():
 
 def test_advice_counts_the_votes_that_the_servers_need():
     rule = "changed rule: these servers need 3, a majority of 3 is 2"
-    with Sandbox() as box:
-        box.run("up --bug all-must-agree")
-        killed = output(box, "kill 1,2")
-        status = output(box, "status")
-        started = output(box, "start 1")
-        why = output(box, "why")
+    with Sandbox() as sandbox:
+        sandbox.run("up --bug all-must-agree")
+        killed = output(sandbox, "kill 1,2")
+        status = output(sandbox, "status")
+        started = output(sandbox, "start 1")
+        why = output(sandbox, "why")
     assert "1 of 3, needs 3; changed rule: a majority of 3 is 2" in killed
     assert f"{rule}) · 2 of n1, n2 must start" in killed
     assert f"{rule}) · 2 of n1, n2 must start" in status
@@ -66,8 +66,8 @@ def test_tally_without_the_leader_vote_is_explained():
 
 
 def test_vote_table_says_whether_the_node_received_all_votes():
-    with Sandbox() as box:
-        box.run("up")
-        box.run("partition leader / rest")
-        assert "votes, including those it has not heard" in output(box, "why 2")
-        assert "votes, as it heard them" in output(box, "why 3")
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        sandbox.run("partition leader / rest")
+        assert "votes, including those it has not heard" in output(sandbox, "why 2")
+        assert "votes, as it heard them" in output(sandbox, "why 3")

@@ -14,9 +14,9 @@ CUT_OFF_LEADER = ["up", "do 'create /a 1' 'get /a'", "partition leader / rest"]
 TWO_LEADERS = ["up --bug half-is-enough", "partition 1 / rest"]
 
 
-def captions(box):
+def captions(sandbox):
     entries = Entries(initial_state((1, 2, 3), ()))
-    turns = (entries.add(record).get("caption") for record in box.records())
+    turns = (entries.add(record).get("caption") for record in sandbox.records())
     return [(turn["what"][0], turn["why"] and turn["why"][0]) for turn in turns if turn]
 
 
@@ -59,43 +59,43 @@ def test_checker_finds_a_false_sentence(monkeypatch, commands, key, false_senten
 
 
 def test_why_compares_only_votes_that_were_heard():
-    with Sandbox() as box:
-        box.run("up")
-        box.run("partition leader / rest")
-        cut_off = box.run("why 2").out
-        elected = box.run("why 3").out
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        sandbox.run("partition leader / rest")
+        cut_off = sandbox.run("why 2").out
+        elected = sandbox.run("why 3").out
     assert "n2 has no vote from n1, n3 in round 2" in cut_off
     assert "is better" not in cut_off
     assert "over n1: n3's vote is better: same epoch 1, same zxid 0x0" in elected
 
 
 def test_caption_of_a_read_shows_the_value_as_the_answer():
-    with Sandbox() as box:
-        box.run("up")
-        box.run("do 'create /hello world' 'get /hello' 'create /empty'")
-        headings = [what for what, _ in captions(box)]
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        sandbox.run("do 'create /hello world' 'get /hello' 'create /empty'")
+        headings = [what for what, _ in captions(sandbox)]
         assert "The client reads hello=world from n1." in headings
         assert "The client hears: hello=world is saved." in headings
         assert headings[-1] == "The client hears: empty is saved."
 
 
 def test_two_leaders_are_reported_with_the_changed_rule():
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for command in TWO_LEADERS:
-            box.run(command)
-        assert "n1, n2 each claim to lead" in box.run("status").out
-        assert "n1, n2 each claim to lead" in box.run("why").out
+            sandbox.run(command)
+        assert "n1, n2 each claim to lead" in sandbox.run("status").out
+        assert "n1, n2 each claim to lead" in sandbox.run("why").out
         assert (
             "n1 is the new leader.",
             "This server follows a changed rule: a majority of 3 is 2.",
-        ) in captions(box)
+        ) in captions(sandbox)
 
 
 def test_sequences_cover_all_sizes_and_bugs():
     first_commands = " ".join(f"{sequence(seed)[0]} " for seed in range(SEQUENCES))
-    wanted = [f"--nodes {voters} " for voters in range(2, 8)]
-    wanted += ["--config ", "--observers 2 ", *(f"--bug {name} " for name in BUGS)]
-    assert [option for option in wanted if option not in first_commands] == []
+    expected = [f"--nodes {voters} " for voters in range(2, 8)]
+    expected += ["--config ", "--observers 2 ", *(f"--bug {name} " for name in BUGS)]
+    assert [option for option in expected if option not in first_commands] == []
 
 
 @pytest.mark.torture

@@ -44,18 +44,18 @@ def read_harms():
 HARMS = read_harms()
 
 
-def play(box, bug, commands):
+def play(sandbox, bug, commands):
     """Return what the commands print."""
     first, *others = commands
-    results = [box.run(command) for command in (f"{first} --bug {bug}", *others)]
+    results = [sandbox.run(command) for command in (f"{first} --bug {bug}", *others)]
     return "".join(result.out for result in results)
 
 
 def sim_harms(bug):
     """Yield the last word of each schedule in which `labctl sim` finds the bug."""
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for seed in range(1, 200):
-            result = box.run(f"sim --bug {bug} --seed {seed} --brief")
+            result = sandbox.run(f"sim --bug {bug} --seed {seed} --brief")
             yield from re.findall(r"✕ seed \d+: (.*)", result.out)
 
 
@@ -78,36 +78,36 @@ def test_planted_bug_triggers_its_verdict_and_correct_servers_do_not(bug):
     if commands[0].startswith("sim"):
         assert any(re.fullmatch(pattern_of(kind), harm) for harm in sim_harms(bug))
         return
-    with Sandbox() as box:
-        assert re.search(f"✕ verdict  {pattern_of(kind)}", play(box, bug, commands))
-    with harmless_bug(), Sandbox() as box:
-        play(box, NO_BUG, commands)
-        assert recorded_verdicts(box.folder) == []
+    with Sandbox() as sandbox:
+        assert re.search(f"✕ verdict  {pattern_of(kind)}", play(sandbox, bug, commands))
+    with harmless_bug(), Sandbox() as sandbox:
+        play(sandbox, NO_BUG, commands)
+        assert recorded_verdicts(sandbox.folder) == []
     assert check([f"{commands[0]} --bug {bug}", *commands[1:]]).findings == []
 
 
 def test_verdict_is_shown_by_command_status_replay_and_page():
     english = "/b was acknowledged and is now gone: n1 serves without it"
     chinese = "/b 已被确认，现在却不见了：正在服务的 n1 上没有它"
-    with Sandbox() as box:
-        split = play(box, "half-is-enough", ["up", "partition 1 / rest"])
+    with Sandbox() as sandbox:
+        split = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
         assert "✕ verdict  n1, n2 both lead and accept writes" in split
-        box.work_ahead()
-        box.unload()  # the monitor must survive a snapshot
-        written = box.run("do --node 2 'create /b 1'").out
+        sandbox.work_ahead()
+        sandbox.unload()  # the monitor must survive a snapshot
+        written = sandbox.run("do --node 2 'create /b 1'").out
         assert written.endswith(f"✕ verdict  {english}\n")
         assert "both lead" not in written
         assert "quorum had it on disk" not in written
         for command in ("status", "replay --brief"):
-            assert english in box.run(command).out
-            assert chinese in box.run(f"{command} --lang zh").out
-        verdicts = json.loads(box.run("status -o json").out)["verdicts"]
+            assert english in sandbox.run(command).out
+            assert chinese in sandbox.run(f"{command} --lang zh").out
+        verdicts = json.loads(sandbox.run("status -o json").out)["verdicts"]
         assert [(v["kind"], v["path"]) for v in verdicts] == [
             ("two-leaders", None),
             ("lost", "/b"),
         ]
-        assert english in box.run("down --yes").out
-        (path,) = box.home.glob("runs/*")
+        assert english in sandbox.run("down --yes").out
+        (path,) = sandbox.home.glob("runs/*")
         run = runs.load(path)
     page = str(entries_of(html(run, whole(run), "en")))
     assert english in page
@@ -118,16 +118,16 @@ def test_conflicting_writes_get_a_verdict_and_undo_takes_it_back():
     commands = ["up", "do 'create /a 1'", "partition 1 / rest"]
     commands += ["do --node 1 'set /a 2'", "do --node 2 'set /a 3'"]
     conflict = "two servers (n1, n2) acknowledged conflicting writes to /a"
-    with Sandbox() as box:
-        assert conflict in play(box, "half-is-enough", commands)
-        box.run("undo")
-        assert conflict not in box.run("status").out
-        assert conflict in box.run(commands[-1]).out
+    with Sandbox() as sandbox:
+        assert conflict in play(sandbox, "half-is-enough", commands)
+        sandbox.run("undo")
+        assert conflict not in sandbox.run("status").out
+        assert conflict in sandbox.run(commands[-1]).out
 
 
 def test_sim_reports_a_violation_that_no_client_observed():
-    with Sandbox() as box:
-        result = box.run("sim --nodes 4 --faults none --bug half-is-enough --brief")
+    with Sandbox() as sandbox:
+        result = sandbox.run("sim --nodes 4 --faults none --bug half-is-enough --brief")
     assert result.code == BROKEN
     assert "✕ seed 1: a server broke a rule that the guarantees" in result.out
     assert re.search(r"^ check +\S", result.out, re.MULTILINE)
@@ -151,8 +151,8 @@ def test_exercise_run_has_no_verdict_and_names_no_changed_rule(tmp_path):
         parts = exhibit.simulated(run, 1)
         path = tmp_path / f"{run.bug}.jsonl.gz"
         runs.write(path, tuple(record for part in parts for record in part.records))
-        with Sandbox() as box:
-            replays[run.bug] = box.run(["replay", str(path)]).out
+        with Sandbox() as sandbox:
+            replays[run.bug] = sandbox.run(["replay", str(path)]).out
     for replay in replays.values():
         assert "changed rule" not in replay
         assert "guarantee broken" not in replay

@@ -52,8 +52,10 @@ def fields(run: Run, asked: tuple[tuple[str, ...], ...], when: str) -> set[str]:
     found = set()
     for words in asked:
         for line in run(*words, "-o", "json").splitlines():
-            verb = " ".join(words[:2] if words[0] == "check" else words[:1])
-            found |= {f"{when} {verb} {path}" for path in _paths(json.loads(line))}
+            command_name = " ".join(words[:2] if words[0] == "check" else words[:1])
+            found |= {
+                f"{when} {command_name} {path}" for path in _paths(json.loads(line))
+            }
     return found
 
 
@@ -67,9 +69,9 @@ def _paths(document: Any, path: str = "") -> Iterator[str]:
     if isinstance(document, dict):
         for name, value in document.items():
             known = name if name.isidentifier() else "*"
-            here = f"{path}.{known}" if path else known
-            yield here
-            yield from _paths(value, here)
+            field_path = f"{path}.{known}" if path else known
+            yield field_path
+            yield from _paths(value, field_path)
     elif isinstance(document, list):
         for value in document:
             yield from _paths(value, path + "[]")

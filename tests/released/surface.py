@@ -60,15 +60,15 @@ def _declared_commands() -> Iterator[str]:
 
 
 def _below(command: Any, path: str, shared: set[str]) -> Iterator[str]:
-    for name, verb in getattr(command, "commands", {}).items():
+    for name, command_name in getattr(command, "commands", {}).items():
         yield f"verb {path} {name}"
-        for param in verb.params:
+        for param in command_name.params:
             kind = param if hasattr(param, "choices") else param.type
             for option in set(_options(param)) - shared:
                 yield f"option {path} {name} {option}"
                 for choice in getattr(kind, "choices", None) or ():
                     yield f"option {path} {name} {option} {choice}"
-        yield from _below(verb, f"{path} {name}", shared)
+        yield from _below(command_name, f"{path} {name}", shared)
 
 
 def _options(param: Any) -> list[str]:
@@ -79,8 +79,10 @@ def _options(param: Any) -> list[str]:
 def words() -> Iterator[str]:
     """Yield the conditions of `wait`, and the node selectors."""
     catalog = import_module("labctl.i18n.text").CATALOG
-    for key, verb in (("wait.hint", "wait"), ("target.hint", "node")):
-        yield from (f"word {verb} {word}" for word in catalog[key][0].split(" · "))
+    for key, command_name in (("wait.hint", "wait"), ("target.hint", "node")):
+        yield from (
+            f"word {command_name} {word}" for word in catalog[key][0].split(" · ")
+        )
 
 
 def exit_codes() -> Iterator[str]:

@@ -34,7 +34,7 @@ def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> 
     folders = sorted(cli.home.glob("labs/default/n*/data/version-2"))
     assert len(folders) == 4
     found = [recover(disk := Files(folder), disk) for folder in folders]
-    newest = max(found, key=lambda one: one.last_zxid)
+    newest = max(found, key=lambda item: item.last_zxid)
     assert newest.snapshot_zxid > 0
     assert newest.replayed > 0, "its snapshot is not all that is read"
     assert not newest.tree.digest.mismatches
@@ -48,7 +48,7 @@ def _seen(tree: Tree, path: str) -> list[Any]:
     """Return a znode as `tests.released.znodes.shown` writes it."""
     node = tree.nodes[path]
     granted = tree.acls.entries(node.acl)
-    entries = sorted([one.perms, one.id.scheme, one.id.id] for one in granted)
+    entries = sorted([item.perms, item.id.scheme, item.id.id] for item in granted)
     digest = sha256(node.data or b"").hexdigest()[:16]
     return [digest, list(STAT.unpack(node.packed_stat())), entries]
 
@@ -68,7 +68,7 @@ def test_stored_recordings_keep_every_event(cli: Cli) -> None:
     assert ended["events"] == len(lines) > 50
     own = [*cli.home.glob("labs/default/n*/events.jsonl")]
     own.append(cli.home / "labs" / "default" / "lab.jsonl")
-    assert present["events"] >= sum(len(one.read_bytes().splitlines()) for one in own)
+    assert present["events"] >= sum(len(line.read_bytes().splitlines()) for line in own)
     story = cli.ok("replay", ended["id"], "--speed", "0")
     assert "✕ SIGKILL" in story
     assert "leads epoch 2" in story
@@ -77,8 +77,10 @@ def test_stored_recordings_keep_every_event(cli: Cli) -> None:
 def test_stored_submission_keeps_its_score(cli: Cli) -> None:
     files = sorted((cli.home / "submissions").glob("*.sub.gz"))
     for file in files:  # the first release had no exercises
-        (mine,) = json.loads(cli.ok("grade", str(file), "-f", "json"))["submissions"]
-        assert (mine["student"], mine["percent"]) == ("安娜 Ana", 100)
+        (submission,) = json.loads(cli.ok("grade", str(file), "-f", "json"))[
+            "submissions"
+        ]
+        assert (submission["student"], submission["percent"]) == ("安娜 Ana", 100)
     assert files or not (cli.home / "submissions").exists()
 
 
@@ -86,7 +88,7 @@ def test_released_solutions_still_earn_full_marks(tmp_path: Path) -> None:
     """That release solved them in its simulator, which cannot do broken-ensemble."""
     folder = HERE / "eb8646a" / "solutions"
     report = json.loads(Cli(tmp_path, 0).ok("grade", str(folder), "-f", "json"))
-    assert [one["percent"] for one in report["submissions"]] == [100] * 20
+    assert [submission["percent"] for submission in report["submissions"]] == [100] * 20
 
 
 def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) -> None:

@@ -53,8 +53,8 @@ def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> 
     ]
     lab: Any = SimpleNamespace(topology=SimpleNamespace(sids=(1, 2, 3)))
     assert len(named) > 15
-    for _, verb, word in named:  # a word that is unknown is a LabError
-        if verb == "node":
+    for _, command_name, word in named:  # a word that is unknown is a LabError
+        if command_name == "node":
             assert select([word], nodes)
         elif word[0].isdigit():
             assert parse_duration_ms(word) > 0

@@ -31,8 +31,8 @@ def tree(commit: str) -> Path:
         ["git", "archive", commit], cwd=ROOT, capture_output=True, check=False
     )
     if packed.returncode:
-        why = packed.stderr.decode().strip()
-        pytest.skip(f"git: {commit} is not in this clone's history ({why})")
+        reason = packed.stderr.decode().strip()
+        pytest.skip(f"git: {commit} is not in this clone's history ({reason})")
     folder = TemporaryDirectory(prefix=f"quorumlab-{commit}-")
     register(folder.cleanup)
     with tarfile.open(fileobj=BytesIO(packed.stdout)) as archive:
@@ -76,6 +76,6 @@ class OldCli:
 
     def ok(self, *words: str, module: str = "labctl") -> str:
         """Run one command that must succeed; return what it printed."""
-        done = self.run(*words, module=module)
-        assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}"
-        return done.stdout
+        process = self.run(*words, module=module)
+        assert process.returncode == 0, f"{words}: {process.stdout}{process.stderr}"
+        return process.stdout

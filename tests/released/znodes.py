@@ -43,11 +43,11 @@ def create_persistent_znodes(client: KazooClient) -> None:
     client.create("/container/child")
     with suppress(UnimplementedError):  # 3c1348b has no TTL nodes
         _ask(client, _CreateTtl("/short-lived", b"a day", OPEN_ACL_UNSAFE, _TTL))
-    mine = make_digest_acl("ana", "secret", all=True)
+    own_acl = make_digest_acl("ana", "secret", all=True)
     readers = make_acl("world", "anyone", read=True)
-    client.create("/mine", b"secret", acl=[mine, readers])
+    client.create("/mine", b"secret", acl=[own_acl, readers])
     client.create("/here", b"", acl=[make_acl("ip", "127.0.0.1", all=True)])
-    client.set_acls("/here", [mine])
+    client.set_acls("/here", [own_acl])
     client.create("/limited", b"")
     client.create(_QUOTA, makepath=True)
     client.create(f"{_QUOTA}/zookeeper_limits", b"count=5,bytes=100")
@@ -61,7 +61,7 @@ def create_ephemeral_znodes(client: KazooClient) -> None:
     change = client.transaction()
     change.create("/session", b"")
     change.set_data("/plain", b"3")
-    assert not [one for one in change.commit() if isinstance(one, Exception)]
+    assert not [result for result in change.commit() if isinstance(result, Exception)]
     client.create("/session/ephemeral", b"here", ephemeral=True)
     client.create("/session/both-", b"here", ephemeral=True, sequence=True)
 
@@ -74,7 +74,9 @@ def shown(client: KazooClient) -> str:
 def _below(client: KazooClient, path: str) -> Any:
     data, stat = client.get(path)
     acls, _ = client.get_acls(path)
-    entries = sorted([one.perms, one.id.scheme, one.id.id] for one in acls)
+    entries = sorted(
+        [acl_entry.perms, acl_entry.id.scheme, acl_entry.id.id] for acl_entry in acls
+    )
     yield path, [sha256(data).hexdigest()[:16], list(stat), entries]
     for name in sorted(client.get_children(path)):
         yield from _below(client, f"{path.rstrip('/')}/{name}")

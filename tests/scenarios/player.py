@@ -90,8 +90,8 @@ class Player:
         return self.stage.answers
 
     def _perform(self, command: str) -> None:
-        verb, *words = command.split()
-        getattr(self, f"do_{verb}")(*words)
+        command_name, *words = command.split()
+        getattr(self, f"do_{command_name}")(*words)
 
     def do_quietly(self, *words: str) -> None:
         self._perform(" ".join(words))
@@ -102,8 +102,8 @@ class Player:
     def do_masters(self) -> None:
         self.masters = True
 
-    def do_servers(self, voters: str, *more: str) -> None:
-        observers = int(more[1]) if more else 0
+    def do_servers(self, voters: str, *extra: str) -> None:
+        observers = int(extra[1]) if extra else 0
         self.stage.quorum = Majority(range(1, int(voters) + 1))
         for sid in range(1, int(voters) + observers + 1):
             self.stage.servers[sid] = Server(sid)
@@ -221,15 +221,15 @@ class Player:
         self.stage.hang_up(*wire(line))
 
     def do_cut(self, *lines: str) -> None:
-        for one, other in map(wire, lines):
-            self.stage.severed |= {(one, other), (other, one)}
-            for pair in ((one, other), (other, one)):
+        for line, other in map(wire, lines):
+            self.stage.severed |= {(line, other), (other, line)}
+            for pair in ((line, other), (other, line)):
                 self.stage.wires.pop(pair, None)
-            self.stage.hang_up(one, other)
+            self.stage.hang_up(line, other)
 
     def do_heal(self, *lines: str) -> None:
-        for one, other in map(wire, lines):
-            self.stage.severed -= {(one, other), (other, one)}
+        for line, other in map(wire, lines):
+            self.stage.severed -= {(line, other), (other, line)}
 
     def do_vote(self, line: str, *words: str) -> None:
         sender, receiver = wire(line)
@@ -320,16 +320,16 @@ class Player:
         if leader == server.sid:
             self.stage.tell(server, on.SyncRequested())
             return
-        asked = pack_request(7, 1, SYNC_OP, b"")
-        self._upstream(server, Batch.of(PacketType.REQUEST, -1, asked))
+        request = pack_request(7, 1, SYNC_OP, b"")
+        self._upstream(server, Batch.of(PacketType.REQUEST, -1, request))
 
     def do_session(self, sid: str, session: str) -> None:
         heard = self.stage.sessions.setdefault(int(sid), {})
         heard[int(session)] = TIMEOUT_MS
 
     def do_revalidate(self, sid: str, session: str) -> None:
-        asked = pack_touches({int(session): TIMEOUT_MS})
-        self._upstream(self._server(sid), Batch.of(PacketType.REVALIDATE, -1, asked))
+        request = pack_touches({int(session): TIMEOUT_MS})
+        self._upstream(self._server(sid), Batch.of(PacketType.REVALIDATE, -1, request))
 
     def do_verdict(self, line: str, session: str, verdict: str) -> None:
         sender, receiver = wire(line)
@@ -341,30 +341,34 @@ class Player:
 
     def do_tree(self, *sids: str) -> None:
         for sid in sids:
-            applied = " ".join(show(one) for one, _ in self._server(sid).tree)
+            applied = " ".join(show(item) for item, _ in self._server(sid).tree)
             self.stage.say(f"n{sid} tree: {applied or 'empty'}")
 
     def do_state(self, *sids: str) -> None:
         for server in map(self._server, sids):
             peer, disk = server.peer, server.disk
             whom = f" n{peer.leader}" if peer.leader not in (None, server.sid) else ""
-            log = " ".join(show(one) for one, _ in disk.history()) or "nothing"
+            log = " ".join(show(item) for item, _ in disk.history()) or "nothing"
             accepted = disk.epochs.get("acceptedEpoch", 0)
             current = disk.epochs.get("currentEpoch", 0)
-            what = f"{peer.state.name}{whom}, {peer.phase}" if server.up else "down"
+            description = (
+                f"{peer.state.name}{whom}, {peer.phase}" if server.up else "down"
+            )
             self.stage.say(
-                f"n{server.sid} is {what}; acceptedEpoch {accepted},"
+                f"n{server.sid} is {description}; acceptedEpoch {accepted},"
                 f" currentEpoch {current}, on disk: {log}"
             )
 
     def do_wires(self) -> None:
         for (sender, receiver), waiting in sorted(self.stage.wires.items()):
-            said = [
+            messages = [
                 PacketType(message.type).name if kind == "packet" else kind
                 for kind, message in waiting
             ]
-            if said:
-                self.stage.say(f"on the way n{sender} -> n{receiver}: {' '.join(said)}")
+            if messages:
+                self.stage.say(
+                    f"on the way n{sender} -> n{receiver}: {' '.join(messages)}"
+                )
 
     # --- helpers ---
 

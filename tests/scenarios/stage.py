@@ -68,11 +68,11 @@ class Stage:
     def dial(self, caller: int, leader: int, listening: str = "learners") -> None:
         """Open a quorum connection immediately; its messages still await delivery."""
         callee = self.servers[leader]
-        why = "" if callee.up and callee.listening == listening else "refused"
+        reason = "" if callee.up and callee.listening == listening else "refused"
         if (caller, leader) in self.severed:
-            why = "unreachable"
-        if why:
-            self.tell(self.servers[caller], on.DialFailed("", leader, why))
+            reason = "unreachable"
+        if reason:
+            self.tell(self.servers[caller], on.DialFailed("", leader, reason))
             return
         self.dials += 1
         self.links[caller, leader] = do.UPSTREAM
@@ -80,26 +80,26 @@ class Stage:
         self.tell(callee, on.LinkUp(self.dials))
         self.tell(self.servers[caller], on.LinkUp(do.UPSTREAM))
 
-    def call(self, stranger: int, leader: int) -> None:
+    def call(self, outsider: int, leader: int) -> None:
         """Connect a peer that is not one of the scenario's servers."""
         self.dials += 1
-        self.links[leader, stranger] = self.dials
+        self.links[leader, outsider] = self.dials
         self.tell(self.servers[leader], on.LinkUp(self.dials))
 
-    def hang_up(self, one: int, other: int) -> None:
+    def hang_up(self, first: int, other: int) -> None:
         """Close a quorum connection, and notify each end that is still running."""
-        for here, there in ((one, other), (other, one)):
-            link = self.links.pop((here, there), None)
-            if link is not None and self.servers[here].up:
-                waiting = self.wires.setdefault((there, here), deque())
+        for local_end, remote_end in ((first, other), (other, first)):
+            link = self.links.pop((local_end, remote_end), None)
+            if link is not None and self.servers[local_end].up:
+                waiting = self.wires.setdefault((remote_end, local_end), deque())
                 votes = [m for m in waiting if m[0] == "vote"]
-                self.wires[there, here] = deque([*votes, ("down", link)])
+                self.wires[remote_end, local_end] = deque([*votes, ("down", link)])
 
     def peer_on(self, sid: int, link: int) -> int | None:
         """Return the server at the other end of a link."""
-        for (here, there), number in self.links.items():
-            if here == sid and number == link:
-                return there
+        for (local_end, remote_end), number in self.links.items():
+            if local_end == sid and number == link:
+                return remote_end
         return None
 
     # --- effects ---

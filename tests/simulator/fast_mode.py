@@ -147,12 +147,12 @@ class FastHost(Host):
         self.server.boot()
         self.later(self.config.tick_ms // 2, self._half_tick)
 
-    def _disconnect(self, how: str) -> None:
-        late_ms = self.world.rng.randint(0, 1500) if how == POWER else 0
+    def _disconnect(self, mode: str) -> None:
+        late_ms = self.world.rng.randint(0, 1500) if mode == POWER else 0
         for link in list(self.links.values()):
-            link.break_off("closed", losing=how == POWER, after_ms=late_ms)
+            link.break_off("closed", losing=mode == POWER, after_ms=late_ms)
         for channel in self.clients.values():
-            channel.end(Closed("closed"), losing=how == POWER, after_ms=late_ms)
+            channel.end(Closed("closed"), losing=mode == POWER, after_ms=late_ms)
 
     def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
         """Set the extra delay of disk jobs."""
@@ -243,24 +243,24 @@ class FastHost(Host):
         self.settling = False
         self.server.settle()
 
-    def run_in_background(self, job: Callable[[], Any], done: Callable) -> None:
+    def run_in_background(self, job: Callable[[], Any], on_done: Callable) -> None:
         """Run a job at once, in no virtual time."""
-        done(job())
+        on_done(job())
 
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
         """Save the membership, which outlives the process."""
         self.crash_point()
         self.config = self.config._replace(
-            servers={one.sid: one for one in committed.servers},
+            servers={server.sid: server for server in committed.servers},
             version=committed.version,
             groups=committed.quorum.groups,
             next_ensemble=last_seen if last_seen != committed else None,
         )
 
-    def send_vote(self, to: int, notification: Notification) -> None:
+    def send_vote(self, receiver: int, notification: Notification) -> None:
         """Send a vote."""
         self.crash_point()
-        peer = self.world.hosts.get(to)
+        peer = self.world.hosts.get(receiver)
         if peer is None:
             return
         self.world.checker.on_vote_sent(self, notification)
@@ -268,7 +268,7 @@ class FastHost(Host):
         def hear() -> None:
             peer.run(peer.incarnation, peer.hear, self.sid, notification)
 
-        self.world.send_vote(self.sid, to, hear)
+        self.world.send_vote(self.sid, receiver, hear)
 
     def hear(self, sid: int, notification: Notification) -> None:
         """Receive a vote."""
@@ -353,8 +353,8 @@ class FastHost(Host):
             del self.clients[conn]
             self.server.service.disconnect(conn)
         else:
-            whole = self.frames[conn].feed(chunk)
-            if whole and conn.state == connection.OPEN and not conn.closing:
+            frames = self.frames[conn].feed(chunk)
+            if frames and conn.state == connection.OPEN and not conn.closing:
                 self.world.checker.client_heard(self, conn.session)
             self.server.service.feed(conn, chunk, self.world.now_ms)
         self.settle_soon()
@@ -422,11 +422,11 @@ class Link:
             self.flush()
         self.break_off("closed", losing=False)
 
-    def break_off(self, why: str, *, losing: bool, after_ms: int = 0) -> None:
+    def break_off(self, reason: str, *, losing: bool, after_ms: int = 0) -> None:
         """Close our end of the connection, and notify the peer."""
         self.host.links.pop(self.number, None)
         self.chunks = None
-        self.channel.end(Closed(why), losing=losing, after_ms=after_ms)
+        self.channel.end(Closed(reason), losing=losing, after_ms=after_ms)
 
     def arrived(self, item: Any) -> None:
         """Deliver an item, unless it was meant for an earlier incarnation."""
@@ -468,13 +468,13 @@ def connect(learner: FastHost, leader: FastHost) -> None:
     """Join two servers by a quorum connection."""
     network = learner.world.network
     leader.link_count += 1
-    here = Link(learner, effects.UPSTREAM, leader.sid)
-    there = Link(leader, leader.link_count, learner.sid)
-    here.channel = Channel(network, (learner.sid, leader.sid), there.arrived)
-    there.channel = Channel(network, (leader.sid, learner.sid), here.arrived)
-    learner.links[effects.UPSTREAM] = here
-    leader.links[there.number] = there
-    leader.run(leader.incarnation, leader.server.link_up, there.number)
+    local_end = Link(learner, effects.UPSTREAM, leader.sid)
+    remote_end = Link(leader, leader.link_count, learner.sid)
+    local_end.channel = Channel(network, (learner.sid, leader.sid), remote_end.arrived)
+    remote_end.channel = Channel(network, (leader.sid, learner.sid), local_end.arrived)
+    learner.links[effects.UPSTREAM] = local_end
+    leader.links[remote_end.number] = remote_end
+    leader.run(leader.incarnation, leader.server.link_up, remote_end.number)
     learner.run(learner.incarnation, learner.server.link_up, effects.UPSTREAM)
 
 

@@ -10,9 +10,9 @@ from tests.simulator.fast_mode import Listener, run_schedule
 REPLAY = "python -m tests.simulator.replay"
 
 
-def show(at_ms: float, what: object, sids: tuple[int, ...]) -> None:
-    who = ",".join(f"n{sid}" for sid in sids)
-    sys.stdout.write(f"t+{at_ms / 1000:.3f} {who} {what}\n")
+def show(at_ms: float, description: object, sids: tuple[int, ...]) -> None:
+    node_names = ",".join(f"n{sid}" for sid in sids)
+    sys.stdout.write(f"t+{at_ms / 1000:.3f} {node_names} {description}\n")
 
 
 def main(words: list[str]) -> str | None:

@@ -72,8 +72,8 @@ def test_every_planted_bug_is_found() -> None:
 
 
 def exit_code_of_the_verb(name: str) -> int:
-    with Sandbox() as box:
-        result = box.run(f"sim --bug {name} --schedules {SCHEDULES_MAX}")
+    with Sandbox() as sandbox:
+        result = sandbox.run(f"sim --bug {name} --schedules {SCHEDULES_MAX}")
     assert not any(error in result.out for error in OWN_ERRORS), result.out
     return result.code
 
@@ -107,7 +107,7 @@ def test_every_bug_is_described_in_chinese_too() -> None:
 def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
     """Return each parameter's kind, and whether it is required."""
     known = signature(function).parameters.values()
-    return [(one.kind, one.default is one.empty) for one in known]
+    return [(item.kind, item.default is item.empty) for item in known]
 
 
 @pytest.mark.parametrize("name", BUGS)

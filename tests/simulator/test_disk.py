@@ -17,33 +17,33 @@ _: Disk = disk()  # the type checker holds the two together
 
 @pytest.mark.parametrize("seed", range(50))
 def test_synced_data_survives_every_power_cut(seed: int) -> None:
-    it = disk()
-    it.write("log", 0, b"promised" * 100)
-    it.sync("log")
-    it.write("log", 800, b"not yet!" * 100)
-    it.lose_power(Random(seed))
-    assert it.read("log", 0, 800) == b"promised" * 100
+    storage = disk()
+    storage.write("log", 0, b"promised" * 100)
+    storage.sync("log")
+    storage.write("log", 800, b"not yet!" * 100)
+    storage.lose_power(Random(seed))
+    assert storage.read("log", 0, 800) == b"promised" * 100
 
 
 def test_unsynced_data_may_be_lost_sector_by_sector() -> None:
     left = set()
     for seed in range(200):
-        it = disk()
-        it.write("log", 0, b"")
-        it.sync("log")
-        it.write("log", 0, b"1" * SECTOR + b"2" * SECTOR + b"3" * SECTOR)
-        it.lose_power(Random(seed))
-        left.add(bytes(it.files["log"].data[::SECTOR]))
+        storage = disk()
+        storage.write("log", 0, b"")
+        storage.sync("log")
+        storage.write("log", 0, b"1" * SECTOR + b"2" * SECTOR + b"3" * SECTOR)
+        storage.lose_power(Random(seed))
+        left.add(bytes(storage.files["log"].data[::SECTOR]))
     assert {b"", b"1", b"123", b"\0" + b"2", b"1\0" + b"3"} <= left
 
 
 def test_unsynced_new_file_may_vanish() -> None:
     found = set()
     for seed in range(50):
-        it = disk()
-        it.write("new", 0, b"x")
-        it.lose_power(Random(seed))
-        found.add("new" in it.names())
+        storage = disk()
+        storage.write("new", 0, b"x")
+        storage.lose_power(Random(seed))
+        found.add("new" in storage.names())
     assert found == {True, False}
 
 
@@ -58,12 +58,12 @@ def test_replace_is_atomic_under_power_cuts() -> None:
             if left[0] < 0:
                 raise RuntimeError
 
-        it = disk()
-        it.replace("epoch", b"1")
-        it.crash_point = crash_point
+        storage = disk()
+        storage.replace("epoch", b"1")
+        storage.crash_point = crash_point
         try:
-            it.replace("epoch", b"2")
+            storage.replace("epoch", b"2")
         except RuntimeError:
-            it.lose_power(Random(seed))
-        found.add(it.read("epoch"))
+            storage.lose_power(Random(seed))
+        found.add(storage.read("epoch"))
     assert found == {b"1", b"2"}

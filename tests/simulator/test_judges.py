@@ -37,9 +37,9 @@ BASE = 1 << 32
 
 
 def entry(
-    counter: int, kind: int, told: object, session: int = S, cxid: int = 0
+    counter: int, kind: int, expected_events: object, session: int = S, cxid: int = 0
 ) -> bytes:
-    body = pack(told)  # type: ignore[arg-type]
+    body = pack(expected_events)  # type: ignore[arg-type]
     return pack_entry(TxnHeader(session, cxid, BASE + counter, 7, kind), body)
 
 
@@ -85,15 +85,15 @@ def set_data_txn(counter: int, path: str, version: int, cxid: int = 0) -> bytes:
 
 def apply_to_model(*entries: bytes) -> Model:
     model = Model()
-    for one in entries:
-        model.apply(one)
+    for entry in entries:
+        model.apply(entry)
     return model
 
 
 def history_of(*entries: bytes) -> AgreedHistory:
     agreed_history = AgreedHistory()
-    for number, one in enumerate(entries, 1):
-        agreed_history.extend((BASE + number, one))
+    for number, entry in enumerate(entries, 1):
+        agreed_history.extend((BASE + number, entry))
     return agreed_history
 
 
@@ -116,9 +116,9 @@ def test_the_model_and_the_node_come_to_the_same_tree() -> None:
         entry(6, Op.ERROR, ErrorTxn(Err.NO_NODE)),
     )
     tree, model = Tree(), Model()
-    for one in (*entries, close_session_txn(7, "/a/q-0000000000")):
-        apply(tree, one)
-        model.apply(one)
+    for item in (*entries, close_session_txn(7, "/a/q-0000000000")):
+        apply(tree, item)
+        model.apply(item)
         assert fingerprint(tree) == model.fingerprint, difference(tree, model)
     tree.nodes["/a"].version += 1
     assert fingerprint(tree) != model.fingerprint
@@ -138,9 +138,9 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
         delete_container_txn(9, "/ttl", 18),
     )
     tree, model = Tree(), Model()
-    for one in entries:
-        apply(tree, one)
-        model.apply(one)
+    for entry in entries:
+        apply(tree, entry)
+        model.apply(entry)
         assert fingerprint(tree) == model.fingerprint, difference(tree, model)
     assert (model.cleaned, tree.cleanable) == (2, {})
     tree.cleanable["/box"] = None
@@ -148,7 +148,7 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
 
 
 @pytest.mark.parametrize(
-    ("entries", "why"),
+    ("entries", "reason"),
     [
         (
             [create_txn(2, "/a", 1), set_data_txn(3, "/a", 2)],
@@ -224,8 +224,8 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
         ),
     ],
 )
-def test_model_rejects_invalid_transactions(entries: list[bytes], why: str) -> None:
-    with pytest.raises(Violation, match=why):
+def test_model_rejects_invalid_transactions(entries: list[bytes], reason: str) -> None:
+    with pytest.raises(Violation, match=reason):
         apply_to_model(create_session_txn(), *entries)
 
 
@@ -233,13 +233,13 @@ def test_model_rejects_invalid_transactions(entries: list[bytes], why: str) -> N
 
 
 def pending_request(
-    op: int, path: str = "/a", *, watch: bool = False, **more: object
+    op: int, path: str = "/a", *, watch: bool = False, **kwargs: object
 ) -> PendingRequest:
     known: dict[str, object] = {
         "data": None,
         "acked_zxid_at_send": 0,
         "seen": {},
-        **more,
+        **kwargs,
     }
     return PendingRequest(5, op, path, watch, **known)  # type: ignore[arg-type]
 
@@ -347,10 +347,10 @@ def test_watch_lost_on_reconnect_is_a_violation() -> None:
     reply_checker.disconnected()
     with pytest.raises(Violation, match="changed unheard"):
         reply_checker.on_watches_set(reply_frame(4))
-    heard = watch_checker()
-    heard.disconnected()
-    heard.event(event_frame(EventType.NODE_DATA_CHANGED, "/a", -1)[4:])
-    heard.on_watches_set(reply_frame(4))
+    checker = watch_checker()
+    checker.disconnected()
+    checker.event(event_frame(EventType.NODE_DATA_CHANGED, "/a", -1)[4:])
+    checker.on_watches_set(reply_frame(4))
 
 
 def test_missed_child_watch_event_is_a_violation() -> None:
@@ -423,12 +423,12 @@ def test_write_from_the_old_connection_of_a_moved_session_is_a_violation() -> No
 
 def test_a_leader_behind_its_follower_is_illegal() -> None:
     spec = Spec((1, 2, 3))
-    for one in (
+    for item in (
         FRESH,
         events.StateChanged("LOOKING", "LEADING", "elected"),
         events.PhaseChanged("LEADING", "discovery", 0),
     ):
-        spec.feed(record(1, one))
+        spec.feed(record(1, item))
     spec.feed(record(1, EpochAcked(2, -1, BASE)))  # promised before: not counted
     with pytest.raises(Violation, match="PrimaryIntegrity: n1 ends at 0x0"):
         spec.feed(record(1, EpochAcked(3, 0, BASE)))

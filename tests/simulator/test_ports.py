@@ -16,13 +16,13 @@ def run_seconds(world: FastWorld, wanted: int) -> None:
 
 
 def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
-    heard: list[Record] = []
-    world = FastWorld(7, Scenario(3, 0, 60), Listener(heard.append, lambda *_: None))
+    records: list[Record] = []
+    world = FastWorld(7, Scenario(3, 0, 60), Listener(records.append, lambda *_: None))
     world.hosts[3].port_taken = True
     world.boot_all()
     run_seconds(world, 20)
     connection_number = [
-        r for r in heard if type(r.event).__name__ == "PortUnavailable"
+        r for r in records if type(r.event).__name__ == "PortUnavailable"
     ]
     assert {(r.node, r.event.port_of, r.event.port) for r in connection_number} == {
         (3, "quorum", 2888)
@@ -33,11 +33,11 @@ def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
     assert world.leader() is None
     looked = [
         r.event.why
-        for r in heard
+        for r in records
         if type(r.event).__name__ == "StateChanged" and r.event.old == "LEADING"
     ]
     assert looked == ["no-quorum-port"] * len(connection_number)
-    assert {r.node for r in heard if type(r.event).__name__ == "NodeStopped"} == set()
+    assert {r.node for r in records if type(r.event).__name__ == "NodeStopped"} == set()
     world.hosts[3].port_taken = False
     run_seconds(world, 20)
     assert world.leader() is world.hosts[3]
@@ -59,13 +59,13 @@ def test_others_elect_a_leader_before_the_server_with_a_busy_port_starts() -> No
 
 
 def test_single_voter_retries_its_busy_port_at_a_limited_rate() -> None:
-    heard: list[Record] = []
-    world = FastWorld(7, Scenario(1, 1, 60), Listener(heard.append, lambda *_: None))
+    records: list[Record] = []
+    world = FastWorld(7, Scenario(1, 1, 60), Listener(records.append, lambda *_: None))
     world.hosts[1].port_taken = True
     world.boot_all()
     world.run(5 * TICK_MS)
     connection_number = [
-        r for r in heard if type(r.event).__name__ == "PortUnavailable"
+        r for r in records if type(r.event).__name__ == "PortUnavailable"
     ]
     assert 2 < len(connection_number) <= 1 + 5 * TICK_MS // 200
     assert world.hosts[1].server.peer.history.accepted_epoch == 0

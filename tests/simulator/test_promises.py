@@ -13,9 +13,9 @@ pytestmark = pytest.mark.sim
 PROMISED = 9
 
 
-def world_with_a_promise(heard: list[Record]) -> tuple[FastWorld, Host]:
+def world_with_a_promise(records: list[Record]) -> tuple[FastWorld, Host]:
     """Return three servers: 1 has accepted epoch 9, while 2 and 3 serve epoch 1."""
-    world = FastWorld(7, Scenario(3, 0, 60), Listener(heard.append, lambda *_: None))
+    world = FastWorld(7, Scenario(3, 0, 60), Listener(records.append, lambda *_: None))
     for sid in (2, 3):
         world.boot(world.hosts[sid])
     world.run(5_000)
@@ -27,14 +27,14 @@ def world_with_a_promise(heard: list[Record]) -> tuple[FastWorld, Host]:
 
 
 def test_server_with_a_newer_accepted_epoch_stays_out_and_retries_slowly() -> None:
-    heard: list[Record] = []
-    world, bound = world_with_a_promise(heard)
+    records: list[Record] = []
+    world, bound = world_with_a_promise(records)
     world.run(20_000)
 
     assert world.leader() is world.hosts[3]
     assert world.hosts[3].server.peer.history.current_epoch == 1
     assert world.locked_out_hosts() == [bound]
-    lost = [r for r in heard if type(r.event).__name__ == "LeaderLost"]
+    lost = [r for r in records if type(r.event).__name__ == "LeaderLost"]
     assert {r.node for r in lost} == {1}
     assert all("less than accepted epoch, 9" in r.event.why for r in lost)
     assert 10 < len(lost) <= 20_000 // (TICK_MS // 2), (

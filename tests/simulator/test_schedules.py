@@ -126,15 +126,15 @@ def test_cleaner_deletes_only_expired_nodes() -> None:
 
 @pytest.mark.sim
 def test_seed_is_deterministic_with_or_without_a_listener() -> None:
-    heard: list[Record] = []
+    records: list[Record] = []
     seen: list[tuple[int, str, tuple[int, ...]]] = []
-    listener = Listener(heard.append, lambda *what: seen.append(what))
+    listener = Listener(records.append, lambda *args: seen.append(args))
 
     def told(seed: int) -> Result:
         return run_schedule(seed, listener=listener)
 
     assert run_schedule(11) == told(11) == run_schedule(11)
-    assert heard
+    assert records
     assert seen
 
 

@@ -86,7 +86,7 @@ def ensemble(*, relaying=False, settings=None) -> tuple[FastWorld, dict[str, Fas
         return world, dict(zip(names, (leader, *followers, *observers), strict=True))
     observer, cousin, sibling = observers
     master, other = (
-        world.hosts[it.server.peer.upstream_sid] for it in (observer, cousin)
+        world.hosts[host.server.peer.upstream_sid] for host in (observer, cousin)
     )
     assert {master, other} == set(followers)
     assert sibling.server.peer.upstream_sid == master.sid

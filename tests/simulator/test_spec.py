@@ -16,9 +16,9 @@ def record(node: int, event: object) -> Record:
     return Record("id", "lab", node, "boot", 1, 0.0, (), "", event)
 
 
-def check_events(*told: tuple[int, object]) -> None:
+def check_events(*expected_events: tuple[int, object]) -> None:
     spec = Spec((1, 2, 3))
-    for node, event in told:
+    for node, event in expected_events:
         spec.feed(record(node, event))
     spec.finish()
 
@@ -76,9 +76,9 @@ def test_events_of_a_real_failover_satisfy_the_spec(tmp_path: Path) -> None:
         spec = Spec((1, 2, 3))
         for server in ensemble.servers:
             for line in server.events.read_text().splitlines():
-                told = decode(line)
-                if told is not None:
-                    spec.feed(told)
+                expected_events = decode(line)
+                if expected_events is not None:
+                    spec.feed(expected_events)
     spec.finish()
     assert len(spec.leaders) == 2, "void: it should have had two leaders"
     assert spec.fed > 100

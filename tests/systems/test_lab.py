@@ -96,9 +96,11 @@ def test_a_server_takes_more_clients_than_one_select_can_watch():
 
 def test_port_bound_on_all_interfaces_is_detected_as_taken(cli):
     with socket.create_server(("", cli.base_port)):
-        done = cli.run("up", "--runtime", "process", "--base-port", str(cli.base_port))
-    assert done.returncode
-    assert str(cli.base_port) in done.stderr
+        process = cli.run(
+            "up", "--runtime", "process", "--base-port", str(cli.base_port)
+        )
+    assert process.returncode
+    assert str(cli.base_port) in process.stderr
     assert not list(cli.home.glob("labs/*/n1"))
 
 

@@ -28,11 +28,11 @@ def command(
     return found
 
 
-def cut(ensemble: Ensemble, pairs: Iterable[tuple[int, int]], **more: object) -> None:
-    """Cut each of these directions; `more` goes into every link fault."""
+def cut(ensemble: Ensemble, pairs: Iterable[tuple[int, int]], **kwargs: object) -> None:
+    """Cut each of these directions; `kwargs` goes into every link fault."""
     commands: dict[int, list[dict[str, object]]] = {}
     for sender, receiver in pairs:
-        fault = {"to": receiver, "action": "cut", **more}
+        fault = {"to": receiver, "action": "cut", **kwargs}
         commands.setdefault(sender, []).append(fault)
     for sender, faults in commands.items():
         set_now = command(ensemble[sender], "POST", faults)
@@ -46,7 +46,7 @@ def heal(ensemble: Ensemble) -> None:
             assert command(server, "DELETE") == []
 
 
-def both_ways(one: Iterable[int], other: Iterable[int]) -> list[tuple[int, int]]:
+def both_ways(first: Iterable[int], other: Iterable[int]) -> list[tuple[int, int]]:
     """Return all directions between two groups of servers."""
-    there = [(a, b) for a in one for b in other if a != b]
+    there = [(a, b) for a in first for b in other if a != b]
     return there + [(b, a) for a, b in there]

@@ -49,17 +49,17 @@ def sheet() -> Path:
     return Path(name)
 
 
-def note(stage: str, what: str, seen: object, asked: object = "") -> None:
+def note(stage: str, metric: str, seen: object, asked: object = "") -> None:
     """Record a figure."""
     with sheet().open("a") as file:
-        file.write(json.dumps(Figure(stage, what, str(seen), str(asked))) + "\n")
+        file.write(json.dumps(Figure(stage, metric, str(seen), str(asked))) + "\n")
 
 
-def count(stage: str, what: str, seen: int = 1) -> None:
+def count(stage: str, metric: str, seen: int = 1) -> None:
     """Add to a figure that is summed across tests; its minimum is in BAR."""
-    least = BAR.get((stage, what), 0)
+    least = BAR.get((stage, metric), 0)
     with sheet().open("a") as file:
-        file.write(json.dumps(Figure(stage, what, "", "", seen, least)) + "\n")
+        file.write(json.dumps(Figure(stage, metric, "", "", seen, least)) + "\n")
 
 
 def reach(lots: Iterable[Mapping[str, int]]) -> None:
@@ -84,10 +84,10 @@ def take() -> RunStatistics:
     path = sheet()
     lines = path.read_text().splitlines() if path.exists() else []
     path.unlink(missing_ok=True)
-    told = [json.loads(line) for line in lines]
-    found = [Figure(*line) for line in told if isinstance(line, list)]
+    entries = [json.loads(line) for line in lines]
+    found = [Figure(*line) for line in entries if isinstance(line, list)]
     reached: Counter[str] = Counter()
-    for line in told:
+    for line in entries:
         if isinstance(line, dict):
             reached.update(line["schedules"])
     if reached:
@@ -99,12 +99,12 @@ def take() -> RunStatistics:
 
 def unreached(reached: Counter[str]) -> list[str]:
     """Name the pairs that were never reached, and those that no table knows."""
-    said = [f"never reached: {pair}" for pair in sorted(ALWAYS - reached.keys())]
+    messages = [f"never reached: {pair}" for pair in sorted(ALWAYS - reached.keys())]
     for pair, reason in SELDOM.items():
         if pair not in reached:
-            said.append(f"not reached this time: {pair} ({reason})")
+            messages.append(f"not reached this time: {pair} ({reason})")
     unknown = sorted(reached.keys() - ALWAYS - SELDOM.keys())
-    return said + [f"reached, in no table: {pair}" for pair in unknown]
+    return messages + [f"reached, in no table: {pair}" for pair in unknown]
 
 
 def summed(figures: Iterable[Figure]) -> list[Figure]:
@@ -121,8 +121,8 @@ def _written(figure: Figure, before: int) -> Figure:
     if figure.least < 0:
         return figure
     total = figure.total + before
-    asked = f">= {figure.least:,}" if figure.least else ""
-    return figure._replace(seen=f"{total:,}", asked=asked, total=total)
+    expected = f">= {figure.least:,}" if figure.least else ""
+    return figure._replace(seen=f"{total:,}", asked=expected, total=total)
 
 
 def below_minimum(figures: Iterable[Figure]) -> list[str]:

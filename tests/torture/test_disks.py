@@ -65,11 +65,11 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
                 if when < FAILURES:
                     victim.kill()
         check_current_logs("failing fsync", work.history, ensemble, tmp_path)
-        said = victim.log().count("disk: ")
+        text = victim.log().count("disk: ")
     tens = exits.count(EXIT_DISK)
     figures.note("failing fsync", "nodes that ended with code 10", tens, FAILURES)
     assert exits == [EXIT_DISK] * FAILURES
-    assert said == FAILURES, "each end must be explained in one line"
+    assert text == FAILURES, "each end must be explained in one line"
     figures.count("failing fsync", "ends by EIO survived", len(exits))
     delete_server_files(tmp_path)
 

@@ -102,18 +102,20 @@ def test_a_real_partition_of_the_leader_loses_nothing(
         os.getuid() or not shutil.which("iptables")
     ):
         pytest.skip("iptables in a container's network needs root and iptables")
-    lead = trio.leader()
+    leader_sid = trio.leader()
     trio.wait_serving()
-    rest = [sid for sid in SIDS if sid != lead]
-    endpoints = [(network_address(trio.docker(sid))[1], 2181) for sid in (*rest, lead)]
+    rest = [sid for sid in SIDS if sid != leader_sid]
+    endpoints = [
+        (network_address(trio.docker(sid))[1], 2181) for sid in (*rest, leader_sid)
+    ]
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
-        with fault.strike(trio, lead):
+        with fault.strike(trio, leader_sid):
             cut_at = time.monotonic()
             wait_for(lambda: _leads(trio, rest), "the majority leads")
             write = work.wait_acknowledged(cut_at)
-            wait_for(lambda: not trio.mode(lead), f"{lead} serves nobody")
-        wait_for(lambda: trio.mode(lead) == "follower", f"{lead} follows")
+            wait_for(lambda: not trio.mode(leader_sid), f"{leader_sid} serves nobody")
+        wait_for(lambda: trio.mode(leader_sid) == "follower", f"{leader_sid} follows")
         work.wait_for_more(WRITES_MIN)
     read_all_znodes(
         work.history, [(network_address(trio.docker(sid))[1], 2181) for sid in SIDS]
@@ -138,8 +140,8 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
         for number in range(faults):
-            lead = trio.leader()
-            victim = lead if number % 2 == 0 else lead % len(SIDS) + 1
+            leader_sid = trio.leader()
+            victim = leader_sid if number % 2 == 0 else leader_sid % len(SIDS) + 1
             struck_at = time.monotonic()
             if how == "kill":
                 trio.docker(victim).kill()

@@ -21,7 +21,7 @@ CALM_WRITES = 80  # acknowledged between two kills, all three serving
 
 
 def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
-    dice = Random(seed)
+    rng = Random(seed)
     with (
         Ensemble(tmp_path, [ours] * 3, settings={"preAllocSize": 1024}) as ensemble,
         Archive(ensemble, tmp_path) as archive,
@@ -33,7 +33,7 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
             for number in range(KILLS):
                 leads = number % 2 == 0
                 followers = ensemble.followers()
-                victim = ensemble.leader() if leads else dice.choice(followers)
+                victim = ensemble.leader() if leads else rng.choice(followers)
                 back.append((leads, _kill(victim, work)))
                 victim.start()
                 ensemble.wait_serving()

@@ -66,9 +66,9 @@ def _grow(*servers: Server) -> None:
             (server.data / name).write_text("1")
 
 
-def _kibibytes(server: Server, what: str) -> int:
+def _kibibytes(server: Server, metric: str) -> int:
     """Return a figure of a process's memory from /proc."""
     assert server.process is not None
     status = Path(f"/proc/{server.process.pid}/status").read_text()
-    (line,) = [line for line in status.splitlines() if line.startswith(f"{what}:")]
+    (line,) = [line for line in status.splitlines() if line.startswith(f"{metric}:")]
     return int(line.split()[1])

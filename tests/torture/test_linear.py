@@ -29,9 +29,9 @@ def act(kind: str, called: float, returned: float, **more: object) -> Operation:
 
 
 def create(
-    called: float, returned: float, data: str = "a", **more: object
+    called: float, returned: float, data: str = "a", **kwargs: object
 ) -> Operation:
-    return act("create", called, returned, data=data, **more)
+    return act("create", called, returned, data=data, **kwargs)
 
 
 def wrote(called: float, returned: float, data: str, version: int) -> Operation:
@@ -78,20 +78,20 @@ def test_an_unanswered_write_cannot_happen_twice() -> None:
 
 
 def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
-    made = Call(1, 7, 1, "create", "/k", 0.0, 1.0, data="a", stat=stat(0))
-    later = made._replace(cxid=2, kind="set", called=2.0, returned=3.0, stat=stat(1))
+    created = Call(1, 7, 1, "create", "/k", 0.0, 1.0, data="a", stat=stat(0))
+    later = created._replace(cxid=2, kind="set", called=2.0, returned=3.0, stat=stat(1))
     stale = Call(2, 8, 9, "get", "/k", 4.0, 5.0, value="a", stat=stat(0))
-    assert check(History([made, later, stale])) == []
-    other = made._replace(session=8, cxid=8, path="/o", called=3.5, returned=3.8)
+    assert check(History([created, later, stale])) == []
+    other = created._replace(session=8, cxid=8, path="/o", called=3.5, returned=3.8)
     own = stale._replace(behind=8)
-    assert check(History([made, later, other, own])) == [
+    assert check(History([created, later, other, own])) == [
         "no order explains the 3 calls on /k"
     ]
 
 
 def test_ephemeral_znodes_are_not_checked() -> None:
-    made = Call(1, 7, 1, "create", "/k", 0.0, 1.0, flags=1)
-    assert by_znode(History([made])) == {}
+    created = Call(1, 7, 1, "create", "/k", 0.0, 1.0, flags=1)
+    assert by_znode(History([created])) == {}
 
 
 def concurrent(seed: int, size: int) -> Iterator[Operation]:

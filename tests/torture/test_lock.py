@@ -100,8 +100,10 @@ def wait_for_everyones_turn(ensemble: Ensemble, contenders: list[Contender]) -> 
     before = {contender: contender.turns for contender in contenders}
 
     def done() -> bool:
-        assert not [failure for it in contenders for failure in it.failures]
-        return all(it.turns > turns for it, turns in before.items())
+        assert not [
+            failure for contender in contenders for failure in contender.failures
+        ]
+        return all(contender.turns > turns for contender, turns in before.items())
 
     ensemble.wait_for(done, "every contender has held the lock again")
 
@@ -136,6 +138,8 @@ def test_lock_has_one_holder_no_orphan_and_everyone_gets_it(tmp_path, seed):
         client = contenders[0].client
         client.sync(PATH)
         assert client.get_children(PATH) == [], "an orphan"
-    figures.count("lock", "acquisitions", sum(it.turns for it in contenders))
+    figures.count(
+        "lock", "acquisitions", sum(contender.turns for contender in contenders)
+    )
     for name, count in injected.items():
         figures.count("lock", name.replace("_", " "), count)

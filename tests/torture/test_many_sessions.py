@@ -59,8 +59,8 @@ async def open_many_sessions(servers: Ensemble) -> int:
     for number, caller in enumerate(callers):
         create = CreateRequest(f"/s{number}", b"", OPEN_ACL, 1)
         caller.say(request(1, Op.CREATE, pack(create)))
-    made = await asyncio.gather(*[caller.hear() for caller in callers])
-    assert {reply.err for reply in made} == {0}
+    created = await asyncio.gather(*[caller.hear() for caller in callers])
+    assert {reply.err for reply in created} == {0}
     living = range(0, SESSIONS, 2)
     silent = [caller for number, caller in enumerate(callers) if number % 2]
     closed = asyncio.gather(*[caller.reader.read() for caller in silent])
@@ -70,12 +70,12 @@ async def open_many_sessions(servers: Ensemble) -> int:
             await asyncio.sleep(0.5)
     assert set(closed.result()) == {b""}, "they were hung up on, without a word"
     await ping([callers[number] for number in living])
-    wanted = f"zk_ephemerals_count\t{len(living)}\n"
+    expected = f"zk_ephemerals_count\t{len(living)}\n"
     for server in servers.servers:
         words = await asyncio.to_thread(server.ask, "mntr")
-        assert wanted in words, f"server {server.sid}"
-    there = await asyncio.to_thread(_names, servers)
-    assert there == {f"s{number}" for number in living}
+        assert expected in words, f"server {server.sid}"
+    existing = await asyncio.to_thread(_names, servers)
+    assert existing == {f"s{number}" for number in living}
     for caller in callers:
         caller.hang_up()
     return len(living)
@@ -85,8 +85,8 @@ async def ping(callers: Sequence[LoadClient]) -> None:
     """Ping on every session, and wait for the replies."""
     for caller in callers:
         caller.say(PING)
-    heard = await asyncio.gather(*[caller.hear() for caller in callers])
-    assert {(reply.xid, reply.err) for reply in heard} <= {(-2, 0)}
+    replies = await asyncio.gather(*[caller.hear() for caller in callers])
+    assert {(reply.xid, reply.err) for reply in replies} <= {(-2, 0)}
 
 
 def _names(servers: Ensemble) -> set[str]:

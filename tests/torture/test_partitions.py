@@ -67,47 +67,49 @@ def ring(members: list[int]) -> Pairs:
 
 
 FAULTS = [
-    Fault("leader alone", isolate, lambda lead, _: [lead]),
+    Fault("leader alone", isolate, lambda leader_sid, _: [leader_sid]),
     Fault(
         "leader in a minority of two",
-        lambda lead, rest: both_ways([lead, rest[0]], rest[1:]),
-        lambda lead, rest: [lead, rest[0]],
+        lambda leader_sid, rest: both_ways([leader_sid, rest[0]], rest[1:]),
+        lambda leader_sid, rest: [leader_sid, rest[0]],
     ),
     Fault(
         "majority ring",
-        lambda lead, rest: ring([lead, *rest]),
+        lambda leader_sid, rest: ring([leader_sid, *rest]),
         lambda _lead, _rest: [],
     ),
     Fault(
         "one-way: the leader is not heard",
-        lambda lead, rest: [(lead, other) for other in rest],
-        lambda lead, _: [lead],
+        lambda leader_sid, rest: [(leader_sid, other) for other in rest],
+        lambda leader_sid, _: [leader_sid],
     ),
     Fault(
         "one-way: the leader hears nobody",
-        lambda lead, rest: [(other, lead) for other in rest],
-        lambda lead, _: [lead],
+        lambda leader_sid, rest: [(other, leader_sid) for other in rest],
+        lambda leader_sid, _: [leader_sid],
     ),
     Fault("flapping leader", isolate, lambda _lead, _rest: [], flaps=5),
     Fault(
         "follower alone",
-        lambda lead, rest: isolate(rest[0], [lead, *rest[1:]]),
+        lambda leader_sid, rest: isolate(rest[0], [leader_sid, *rest[1:]]),
         lambda _, rest: [rest[0]],
     ),
     Fault(
         "two followers apart",
-        lambda lead, rest: both_ways(rest[:2], [lead, *rest[2:]]),
+        lambda leader_sid, rest: both_ways(rest[:2], [leader_sid, *rest[2:]]),
         lambda _, rest: rest[:2],
     ),
     Fault(
         "bridge: two halves that share one server",
-        lambda lead, rest: both_ways([lead, rest[0]], rest[2:]),
+        lambda leader_sid, rest: both_ways([leader_sid, rest[0]], rest[2:]),
         lambda _lead, _rest: [],
     ),
     Fault(
         "two groups and the leader between them alone",
-        lambda lead, rest: isolate(lead, rest) + both_ways(rest[:1], rest[1:]),
-        lambda lead, rest: [lead, rest[0]],
+        lambda leader_sid, rest: (
+            isolate(leader_sid, rest) + both_ways(rest[:1], rest[1:])
+        ),
+        lambda leader_sid, rest: [leader_sid, rest[0]],
     ),
 ]
 
@@ -154,8 +156,8 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
         check_history("partitions", work.history, ensemble, archive)
     slowest = max(endured, key=lambda name: endured[name].back_s)
     shown = f"{endured[slowest].back_s:.2f} s ({slowest})"
-    asked = sum(one.asked for one in endured.values())
-    acknowledged = sum(one.acknowledged for one in endured.values())
+    asked = sum(item.asked for item in endured.values())
+    acknowledged = sum(item.acknowledged for item in endured.values())
     figures.note("partitions", "majority serves again, worst", shown)
     figures.note("partitions", "writes asked in a minority", asked, "> 0")
     figures.note("partitions", "of them acknowledged there", acknowledged, "0")
@@ -168,9 +170,9 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
 def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
     """Apply a partition, check both sides, and heal it."""
     ensemble, work, pinned = scene
-    lead = ensemble.leader().sid
-    rest = [(lead + n - 1) % NODES + 1 for n in range(1, NODES)]
-    pairs, apart = fault.pairs(lead, rest), fault.minority(lead, rest)
+    leader_sid = ensemble.leader().sid
+    rest = [(leader_sid + n - 1) % NODES + 1 for n in range(1, NODES)]
+    pairs, apart = fault.pairs(leader_sid, rest), fault.minority(leader_sid, rest)
     for _ in range(fault.flaps):
         blocked.cut(ensemble, pairs, for_ms=300)
         time.sleep(0.5)  # three tenths cut, two tenths whole

@@ -28,7 +28,7 @@ SETTINGS: dict[str, object] = {"syncLimit": 5, "initLimit": 10, "preAllocSize": 
 
 def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, seed: int):
     assert PAUSE_S > SYNC_LIMIT_S, "void"
-    dice, back = Random(seed), []
+    rng, back = Random(seed), []
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble,
         Archive(ensemble, tmp_path) as archive,
@@ -43,7 +43,7 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
             work.wait_acknowledged(time.monotonic())
             for number in range(PAUSES):
                 followers = ensemble.followers()
-                server = dice.choice(followers) if number % 2 else ensemble.leader()
+                server = rng.choice(followers) if number % 2 else ensemble.leader()
                 awake = [pinned[s.sid] for s in ensemble.servers if s is not server]
                 back.append(_pause(server, work, awake))
                 ensemble.wait_serving()

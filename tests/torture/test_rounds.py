@@ -56,9 +56,9 @@ def lab_resource_ids(cli: Cli) -> set[str]:
     label = f"label=quorumlab.lab={cli.environment['LABCTL_LAB']}"
     found: Any = set()
     for kind in ("container", "network", "volume"):
-        every = ["-a"] if kind == "container" else []
+        all_flag = ["-a"] if kind == "container" else []
         listed = subprocess.run(
-            ["docker", kind, "ls", "-q", *every, "--filter", label],
+            ["docker", kind, "ls", "-q", *all_flag, "--filter", label],
             capture_output=True, text=True, check=True,
         ).stdout  # fmt: skip
         found |= set(listed.split())

@@ -29,9 +29,9 @@ def read(*folders: Path) -> list[tuple[int, int]]:
 
 
 def test_log_starting_after_a_snapshot_is_completed_from_another(tmp_path: Path):
-    whole = log(tmp_path / "a", (1, 1), (1, 2), (2, 1), (2, 2))
+    full_log = log(tmp_path / "a", (1, 1), (1, 2), (2, 1), (2, 2))
     late = log(tmp_path / "b", (2, 1), (2, 2), (2, 3))
-    assert read(whole, late) == [(1, 1), (1, 2), (2, 1), (2, 2), (2, 3)]
+    assert read(full_log, late) == [(1, 1), (1, 2), (2, 1), (2, 2), (2, 3)]
 
 
 def test_tail_skipped_by_another_log_is_treated_as_uncommitted(tmp_path: Path):
@@ -42,11 +42,11 @@ def test_tail_skipped_by_another_log_is_treated_as_uncommitted(tmp_path: Path):
 
 def test_gap_covered_by_a_snapshot_is_not_a_contradiction(tmp_path: Path):
     holed = log(tmp_path / "a", (1, 1), (1, 5))
-    whole = log(tmp_path / "b", (1, 1), (1, 2), (1, 3), (1, 4), (1, 5))
-    assert len(read(holed, whole)) == 5
+    full_log = log(tmp_path / "b", (1, 1), (1, 2), (1, 3), (1, 4), (1, 5))
+    assert len(read(holed, full_log)) == 5
 
 
 def test_two_logs_that_disagree_are_found(tmp_path: Path):
-    one, other = log(tmp_path / "a", (1, 1)), log(tmp_path / "b", (1, 1), session=8)
+    first, other = log(tmp_path / "a", (1, 1)), log(tmp_path / "b", (1, 1), session=8)
     with pytest.raises(Contradiction, match="different things at"):
-        read(one, other)
+        read(first, other)

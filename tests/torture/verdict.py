@@ -87,24 +87,24 @@ def check_against_logs(
     The results go into the run's figures; a failing history is saved.
     """
     assert final, "void: no final history to judge by"
-    told = zxid_order.check(history, final)
+    report = zxid_order.check(history, final)
     orders = linearizability.check(history)
     kept = Counter((txn.session, txn.cxid) for txn in final)
     counts = [kept[write.session, write.cxid] for write in history.acknowledged]
     answers = f"{len(history.acknowledged)}, {len(history.unknown)}"
     figures.note(stage, "writes acknowledged, never answered", answers)
     figures.note(stage, "reads and events judged", _observation_count(history))
-    back = sum(problem.startswith("rule 5") for problem in told)
+    back = sum(problem.startswith("rule 5") for problem in report)
     shown = f"{counts.count(0)}, {sum(count > 1 for count in counts)}, {back}"
     figures.note(stage, "acknowledged but lost, twice, zxids back", shown, "0, 0, 0")
     tried = sum(map(len, linearizability.by_znode(history).values()))
     what = f"violations: zxid order, linearizability of {tried} calls"
-    figures.note(stage, what, f"{len(told)}, {len(orders)}", "0, 0")
+    figures.note(stage, what, f"{len(report)}, {len(orders)}", "0, 0")
     assert len(counts) >= WRITES_MIN, f"void: only {len(counts)} acknowledged writes"
-    if told or orders:
+    if report or orders:
         saved = keep / "history.jsonl"
         history.save(saved)
-        shown = "\n".join((told + orders)[:10])
+        shown = "\n".join((report + orders)[:10])
         raise AssertionError(f"see {saved}\n{shown}")
 
 

@@ -88,9 +88,9 @@ class Workload:
     def acknowledged_after(self, moment: float, *clients: int) -> Call | None:
         """Return the first acknowledged write that was sent after a moment, if any."""
         calls = self.history.calls
-        for at in range(len(calls) - 1, -1, -1):
-            if (calls[at].returned or moment) < moment:
-                calls = calls[at:]
+        for index in range(len(calls) - 1, -1, -1):
+            if (calls[index].returned or moment) < moment:
+                calls = calls[index:]
                 break
         for call in calls:
             if _is_write_since(call, moment) and (
@@ -113,14 +113,14 @@ class Workload:
         more = f"{count} more writes"
         self._wait_for(lambda: len(self.history.acknowledged) >= goal, more)
 
-    def _wait_for(self, look: Callable[[], T], what: str) -> T:
+    def _wait_for(self, probe: Callable[[], T], description: str) -> T:
         """Wait for a condition, or until a client fails."""
 
         def look_at_both() -> T:
             assert not self.failures, self.failures
-            return look()
+            return probe()
 
-        return wait_for(look_at_both, what)
+        return wait_for(look_at_both, description)
 
     def _run(self) -> None:
         try:
@@ -178,9 +178,9 @@ def read_all_znodes(history: History, endpoints: Sequence[Address]) -> None:
 class _Worker:
     """One client's loop of random operations."""
 
-    def __init__(self, client: Client, dice: Random) -> None:
+    def __init__(self, client: Client, rng: Random) -> None:
         self.client = client
-        self.dice = dice
+        self.dice = rng
         self.count = 0
         self.versions: dict[str, int] = {}
         self.mine: list[str] = []  # children we made in queues
@@ -195,11 +195,11 @@ class _Worker:
             await asyncio.sleep(PAUSE_S)
 
     async def _one(self) -> None:
-        client, dice = self.client, self.dice
-        key = f"/k{dice.randrange(KEYS):02}"
+        client, rng = self.client, self.dice
+        key = f"/k{rng.randrange(KEYS):02}"
         self.count += 1
         data = f"{client.number}.{self.count}"
-        match dice.choices(range(10), (30, 12, 8, 16, 10, 3, 10, 5, 3, 3))[0]:
+        match rng.choices(range(10), (30, 12, 8, 16, 10, 3, 10, 5, 3, 3))[0]:
             case 0:
                 await client.call("set", key, data=data)
             case 1:
@@ -222,7 +222,7 @@ class _Worker:
             case 8:
                 await client.call("exists", key, watch=True)
             case _:
-                queue = f"/q{dice.randrange(QUEUES)}"
+                queue = f"/q{rng.randrange(QUEUES)}"
                 await client.call("sync", queue)
                 await client.call("children", queue, watch=True)
 
@@ -232,11 +232,11 @@ class _Worker:
         if len(self.mine) > QUEUE_MAX:
             await client.call("delete", self.mine.pop(0))
             return
-        made = await client.call("create", f"{queue}/n-", data=data, flags=2)
-        if made.err:
+        created = await client.call("create", f"{queue}/n-", data=data, flags=2)
+        if created.err:
             await client.call("create", queue)
-        elif made.value:
-            self.mine.append(made.value)
+        elif created.value:
+            self.mine.append(created.value)
 
     async def _write_then_read(self, key: str, data: str) -> None:
         write = await self.client.send("set", key, data=data)

@@ -24,9 +24,9 @@ def effort(work: Callable[[], object]) -> Effort:
     def count(_frame: FrameType, event: str, _argument: Any) -> None:
         nonlocal calls, copied
         if event == "call":
-            now, most = tracemalloc.get_traced_memory()
+            now, maximum = tracemalloc.get_traced_memory()
             tracemalloc.reset_peak()
-            calls, copied = calls + 1, copied + most - now
+            calls, copied = calls + 1, copied + maximum - now
 
     tracemalloc.start()
     earlier = sys.getprofile()

@@ -124,11 +124,11 @@ def test_watches_and_sessions_release_their_memory() -> None:
 
 def test_recovery_keeps_no_more_than_the_window(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr(limits, "WINDOW_BYTES", 3 * len(create(1)))
-    bench = StoreHarness(tmp_path)
-    bench.store.recover()
-    bench.append(*range(1, 10))
-    bench.store.flush()
-    assert [zxid for zxid, _ in recover(bench.disk, bench.logs).recent] == [7, 8, 9]
+    harness = StoreHarness(tmp_path)
+    harness.store.recover()
+    harness.append(*range(1, 10))
+    harness.store.flush()
+    assert [zxid for zxid, _ in recover(harness.disk, harness.logs).recent] == [7, 8, 9]
 
 
 def churn(leader: Leader, count: int) -> None:

@@ -35,9 +35,9 @@ def test_no_discouraged_chinese_term_is_used() -> None:
     texts = {path: path.read_text("utf-8") for path in files if path.suffix in SUFFIXES}
     assert len(texts) > 100, "void: hardly a file is read"
     assert not [
-        one
+        item
         for path, text in texts.items()
-        for one in discouraged_terms(str(path), text)
+        for item in discouraged_terms(str(path), text)
     ]
 
 
@@ -51,9 +51,9 @@ def test_discouraged_term_is_reported_with_file_and_line() -> None:
 def test_a_recording_and_a_quorum_have_one_chinese_word(english: str) -> None:
     chinese = ALIKE[english]
     unlike = [
-        f"{key}: {said[0]} | {said[1]}"
-        for key, said in CATALOG.items()
-        if re.search(english, said[0]) and chinese not in said[1]
+        f"{key}: {messages[0]} | {messages[1]}"
+        for key, messages in CATALOG.items()
+        if re.search(english, messages[0]) and chinese not in messages[1]
     ]
     assert not unlike, "\n".join(unlike)
 
@@ -61,8 +61,8 @@ def test_a_recording_and_a_quorum_have_one_chinese_word(english: str) -> None:
 def test_a_state_glyph_is_the_same_in_chinese() -> None:
     glyph = re.compile(r"(?:^|→ )[?●▲◇]")
     unlike = [
-        f"{key}: {said[0]} | {said[1]}"
-        for key, said in CATALOG.items()
-        if glyph.findall(said[0]) != glyph.findall(said[1])
+        f"{key}: {messages[0]} | {messages[1]}"
+        for key, messages in CATALOG.items()
+        if glyph.findall(messages[0]) != glyph.findall(messages[1])
     ]
     assert not unlike, "\n".join(unlike)

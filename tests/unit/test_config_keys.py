@@ -47,9 +47,9 @@ def test_key_without_effect_produces_a_warning(written: Write, key: Key):
     name = key.name.replace(".*", ".some")
     flipped = {"true": "false", "false": "true"}.get(key.default, "13")
     path = written(f"{name}={flipped}")
-    said = f"{path}:6: {name} has no effect here"
+    text = f"{path}:6: {name} has no effect here"
     default = key.default == "13"
-    assert load_config(path).warnings == (() if default else (said,))
+    assert load_config(path).warnings == (() if default else (text,))
     if key.default:
         assert load_config(written(f"{name}={key.default}")).warnings == ()
 
@@ -67,21 +67,23 @@ def test_a_secure_client_port_in_a_server_line_is_obeyed(written: Write):
     servers = SERVERS.replace("server.2=127.0.0.1:2882:3882\n", line)
     config = load_config(written(servers=servers))
     assert secure_endpoint(config) == ("127.0.0.1", 2184)
-    said = "127.0.0.1:2882:3882:participant;0.0.0.0:2181;127.0.0.1:2184"
-    assert config.servers[2].describe() == said
+    text = "127.0.0.1:2882:3882:participant;0.0.0.0:2181;127.0.0.1:2184"
+    assert config.servers[2].describe() == text
 
 
 @pytest.mark.parametrize(
-    ("line", "said"),
+    ("line", "expected_text"),
     [
         ("2183", "0.0.0.0:2181 in clientPort, but 0.0.0.0:2183 in server.2"),
         ("127.0.0.1:2183", "0.0.0.0:2181 in clientPort, but 127.0.0.1:2183 in server"),
         (";2184", "secureClientPort is 2190, but server.2 says 2184"),
     ],
 )
-def test_conflicting_client_ports_are_rejected(written: Write, line: str, said: str):
+def test_conflicting_client_ports_are_rejected(
+    written: Write, line: str, expected_text: str
+):
     servers = SERVERS.replace("3882", f"3882;{line}")
-    with pytest.raises(ConfigError, match=said):
+    with pytest.raises(ConfigError, match=expected_text):
         secure_endpoint(load_config(written("secureClientPort=2190", servers=servers)))
 
 
@@ -118,20 +120,20 @@ def test_conflicting_client_addresses_are_rejected(written: Write):
 
 def test_overridden_line_produces_a_warning(written: Write):
     path = written("server.3=127.0.0.1:2884:3884", "tickTime=2000")
-    said = "server.3 is ignored here: line 10 sets it"
-    assert load_config(path).warnings == (f"{path}:6: {said}",)
+    text = "server.3 is ignored here: line 10 sets it"
+    assert load_config(path).warnings == (f"{path}:6: {text}",)
 
 
 def test_key_with_the_zookeeper_prefix_is_ignored_with_a_warning(written: Write):
     names = ("server.4", "peerType", "skipACL", "snapCount", "superUser.2")
     path = written(*(f"zookeeper.{name}=yes" for name in names), "zookeeper.nio.x=1")
     config = load_config(path)
-    said = [
+    messages = [
         f"{path}:{line}: zookeeper.{name} has no effect here; did you mean {name}?"
         for line, name in enumerate(names, 6)
     ]
-    said.append(f"{path}:11: zookeeper.nio.x has no effect here")
-    assert list(config.warnings) == said
+    messages.append(f"{path}:11: zookeeper.nio.x has no effect here")
+    assert list(config.warnings) == messages
     assert not acl_rules(config).skip
     assert set(config.servers) == {1, 2, 3}
 
@@ -178,9 +180,11 @@ def test_invalid_dynamic_file_is_reported(
 
 
 def test_every_key_has_a_meaning_in_both_languages():
-    said = {name for name in CATALOG if name.startswith("set.")} - {"set.myid"}
-    assert said == {f"set.{name}" for name in KEYS}
-    assert {f"key.{fate}" for fate in SUPPORT_LEVELS} <= CATALOG.keys()
+    messages = {name for name in CATALOG if name.startswith("set.")} - {"set.myid"}
+    assert messages == {f"set.{name}" for name in KEYS}
+    assert {
+        f"key.{support_level}" for support_level in SUPPORT_LEVELS
+    } <= CATALOG.keys()
 
 
 def test_a_key_is_found_with_and_without_the_prefix_and_in_its_family():
@@ -209,7 +213,7 @@ def test_a_standalone_server_takes_its_ports_from_its_only_line(lines, plain, se
 
 
 @pytest.mark.parametrize(
-    ("lines", "wanted"),
+    ("lines", "expected"),
     [
         ("clientPort=0", True),
         ("clientPort=0\nclientPortAddress=127.0.0.1", True),
@@ -218,5 +222,5 @@ def test_a_standalone_server_takes_its_ports_from_its_only_line(lines, plain, se
         ("clientPort=0\nserver.1=localhost:2888:3888;2181", False),
     ],
 )
-def test_client_port_zero_asks_for_a_free_port(lines: str, wanted: bool):
-    assert read_config("zoo.cfg", f"dataDir=data\n{lines}").wants_free_port == wanted
+def test_client_port_zero_asks_for_a_free_port(lines: str, expected: bool):
+    assert read_config("zoo.cfg", f"dataDir=data\n{lines}").wants_free_port == expected

@@ -49,8 +49,8 @@ class Feature(NamedTuple):
 
     def here(self, language: int) -> str:
         """Return the feature's support status, with the reason."""
-        said = STATUS[self.status][language]
-        return said + COLON[language] + self.why[language] if self.why[0] else said
+        text = STATUS[self.status][language]
+        return text + COLON[language] + self.why[language] if self.why[0] else text
 
     def evidence(self, language: int) -> str:
         """Return links to the tests, and what they leave out."""
@@ -74,10 +74,10 @@ def file_of(test: str) -> Path:
 
 def read_row(line: str) -> Feature:
     """Read one row."""
-    head, english, chinese, cited, *why = line.split(" | ")
+    head, english, chinese, cited, *reason = line.split(" | ")
     number, status = head.split()
     tests = () if cited == "-" else tuple(cited.split())
-    reasons = (why[0], why[1]) if why else ("", "")
+    reasons = (reason[0], reason[1]) if reason else ("", "")
     return Feature(number, status, (english, chinese), tests, reasons)
 
 

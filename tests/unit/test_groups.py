@@ -35,13 +35,13 @@ def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
     groups = grouped(text)
     sids = [sid for sid, _ in groups.weights]
     subsets = chain.from_iterable(combinations(sids, n) for n in range(len(sids) + 1))
-    quorums = [set(some) for some in subsets if agree(groups, set(some))]
+    quorums = [set(subset) for subset in subsets if agree(groups, set(subset))]
     assert quorums
     hierarchy = HierarchicalMajority(groups)
     for size in range(len(sids) + 1):
-        for some in combinations(sids, size):
-            assert hierarchy.agrees((*some, 99)) is (set(some) in quorums)
-    assert all(one & other for one in quorums for other in quorums)
+        for subset in combinations(sids, size):
+            assert hierarchy.agrees((*subset, 99)) is (set(subset) in quorums)
+    assert all(first & other for first in quorums for other in quorums)
     assert hierarchy.need == min(map(len, quorums))
 
 
@@ -63,14 +63,14 @@ def test_group_and_weight_lines_round_trip() -> None:
     text = f"{SERVERS}\ngroup.1=1:2:3\ngroup.2=4:5:6\nweight.4=2\nversion=5"
     ensemble = read_ensemble(text)
     weights = "".join(f"weight.{n}={2 if n == 4 else 1}\n" for n in range(1, 7))
-    said = f"{SERVERS}\ngroup.1=1:2:3\ngroup.2=4:5:6\n{weights}version=5"
-    assert ensemble.config == said
+    message = f"{SERVERS}\ngroup.1=1:2:3\ngroup.2=4:5:6\n{weights}version=5"
+    assert ensemble.config == message
     assert ensemble.with_version(6).quorum.groups == ensemble.quorum.groups
     assert parse_groups("") is None
 
 
 @pytest.mark.parametrize(
-    ("lines", "why"),
+    ("lines", "reason"),
     [
         ({"group.1": "1:2", "group.2": "2:3"}, "Server 2 is in multiple groups"),
         ({"group.1": "1:2"}, "Server 3 is not in a group"),
@@ -85,6 +85,6 @@ def test_group_and_weight_lines_round_trip() -> None:
         ),
     ],
 )
-def test_invalid_groups_are_rejected(lines: dict[str, str], why: str) -> None:
-    with pytest.raises(ValueError, match=why):
+def test_invalid_groups_are_rejected(lines: dict[str, str], reason: str) -> None:
+    with pytest.raises(ValueError, match=reason):
         read_groups(lines, (1, 2, 3))

@@ -51,7 +51,7 @@ def test_enabled_acl_schemes_follow_the_config(read: Read) -> None:
 def test_multiple_super_users_can_be_configured(read: Read) -> None:
     config = read("superUser=ada", "superUser.2=bob", "superUser.x=", "superUsers=eve")
     assert auth_settings(config).super_users == {"ada", "bob"}
-    assert [said.partition(" ")[2] for said in config.warnings] == [
+    assert [text.partition(" ")[2] for text in config.warnings] == [
         "unknown key superUsers; did you mean superUser?"
     ]
 
@@ -67,7 +67,7 @@ def test_enforced_auth_schemes_follow_the_config(read: Read) -> None:
 
 
 @pytest.mark.parametrize(
-    ("lines", "why"),
+    ("lines", "reason"),
     [
         (["authProvider.x=my.Own"], "a Java class cannot run here"),
         (["ssl.authProvider=other"], "only x509 is supported here"),
@@ -80,20 +80,20 @@ def test_enforced_auth_schemes_follow_the_config(read: Read) -> None:
     ],
 )
 def test_invalid_auth_setting_is_reported_with_its_line(
-    read: Read, lines: list[str], why: str
+    read: Read, lines: list[str], reason: str
 ) -> None:
     config = read(*lines)
-    with pytest.raises(ConfigError, match=f"zoo.cfg:2: .*{why}"):
+    with pytest.raises(ConfigError, match=f"zoo.cfg:2: .*{reason}"):
         _ = auth_settings(config), acl_rules(config)
 
 
 @pytest.mark.parametrize(
-    ("users", "why"),
+    ("users", "reason"),
     [
         ("Server { com.sun.Krb5LoginModule required; };", "there is no Kerberos"),
         ("Server {\n x }", "jaas.conf:2: required is missing before }"),
     ],
 )
-def test_invalid_jaas_file_is_reported(read: Read, users: str, why: str) -> None:
-    with pytest.raises(ConfigError, match=why):
+def test_invalid_jaas_file_is_reported(read: Read, users: str, reason: str) -> None:
+    with pytest.raises(ConfigError, match=reason):
         auth_settings(read(users=users))

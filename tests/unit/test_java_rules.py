@@ -33,7 +33,11 @@ def test_node_starts_with_a_warning_and_doctor_flags_it(old, new, line, tmp_path
     (warning,) = load_config(str(path)).warnings
     assert warning.startswith(f"{path}:{line}: Java ZooKeeper would not start")
     findings = report.check_files([path], lambda _: ["127.0.0.1"])
-    faults = [(one.key, one.where) for one in findings if one.severity == "fix"]
+    faults = [
+        (finding.key, finding.where)
+        for finding in findings
+        if finding.severity == "fix"
+    ]
     assert faults == [("java-refuses", f"{path}:{line}")]
-    assert "trailing" not in {one.key for one in findings}
+    assert "trailing" not in {finding.key for finding in findings}
     report.refuse_faults(Console("en"), [path])  # `labctl up --config` goes on

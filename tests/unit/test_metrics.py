@@ -47,7 +47,7 @@ def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     metrics = metrics_after_failover()
     metrics.fsync_times.add(2.5)
     text = exposition(monitor, {}, [metrics])
-    families = {one.name: one for one in text_string_to_metric_families(text)}
+    families = {family.name: family for family in text_string_to_metric_families(text)}
     assert families["znode_count"].samples[0].value == 5
     assert "version" not in families
     assert families["election_time"].type == "summary"
@@ -71,7 +71,7 @@ def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
 
     text = exposition({}, metrics.keyed, [metrics])
 
-    families = {one.name: one for one in text_string_to_metric_families(text)}
+    families = {family.name: family for family in text_string_to_metric_families(text)}
     (sample,) = families["quota_exceeded_error_per_namespace"].samples
     assert (sample.labels, sample.value) == ({"key": "a"}, 3)
 
@@ -80,6 +80,6 @@ def test_special_characters_in_a_namespace_label_are_escaped() -> None:
     odd = 'a"b\\c'
     text = exposition({}, {"quota_count_usage_per_namespace": {odd: 4}}, [])
 
-    families = {one.name: one for one in text_string_to_metric_families(text)}
+    families = {family.name: family for family in text_string_to_metric_families(text)}
     (sample,) = families["quota_count_usage_per_namespace"].samples
     assert sample.labels == {"key": odd}

@@ -21,17 +21,17 @@ def peer(after_ms: int) -> tuple[Peer, list[Effect]]:
     member = Member(
         Membership(1, THREE), Limits(200, 10, 5), read_only_after_ms=after_ms
     )
-    one = Peer(member, History(7, 0, 0, []))
-    return one, one.handle(Boot(), 0)
+    member_peer = Peer(member, History(7, 0, 0, []))
+    return member_peer, member_peer.handle(Boot(), 0)
 
 
-def join_leader(one: Peer) -> list[Effect]:
+def join_leader(member_peer: Peer) -> list[Effect]:
     """Deliver two notifications that show server 3 as the established leader."""
     effects: list[Effect] = []
     for sid, state in ((2, PeerState.FOLLOWING), (3, PeerState.LEADING)):
         vote = Notification(state, 3, 8, 1, 1, 1, "")
-        effects += one.handle(VoteReceived(sid, vote, "", 5), 5)
-    assert one.state is PeerState.FOLLOWING
+        effects += member_peer.handle(VoteReceived(sid, vote, "", 5), 5)
+    assert member_peer.state is PeerState.FOLLOWING
     return effects
 
 
@@ -44,49 +44,49 @@ def test_the_only_voter_elects_itself_unless_its_data_is_lost(lost: bool) -> Non
     alone = Ensemble(Majority([1]), "server.1=localhost:2888:3888")
     history = History()
     history.lost = lost
-    one = Peer(Member(Membership(1, alone), Limits(200, 10, 5)), history)
-    one.handle(Boot(), 0)
-    one.handle(TimerFired("finalize"), 200)
-    assert one.state is (PeerState.LOOKING if lost else PeerState.LEADING)
+    member_peer = Peer(Member(Membership(1, alone), Limits(200, 10, 5)), history)
+    member_peer.handle(Boot(), 0)
+    member_peer.handle(TimerFired("finalize"), 200)
+    assert member_peer.state is (PeerState.LOOKING if lost else PeerState.LEADING)
 
 
 def test_read_only_mode_starts_after_a_delay_without_a_leader() -> None:
-    one, begun = peer(2000)
+    member_peer, begun = peer(2000)
     assert SetTimer("read-only", 2000) in begun
-    assert one.phase == "election"
+    assert member_peer.phase == "election"
 
-    effects = one.handle(TimerFired("read-only"), 2000)
+    effects = member_peer.handle(TimerFired("read-only"), 2000)
 
     assert do.ServeReadOnly() in effects
     assert published_events(effects) == [ReadOnlyStarted(7, 2000)]
-    assert one.phase == "read-only"
-    assert one.handle(TimerFired("read-only"), 2001) == []
+    assert member_peer.phase == "read-only"
+    assert member_peer.handle(TimerFired("read-only"), 2001) == []
 
 
 def test_read_only_mode_stops_when_a_leader_is_elected() -> None:
-    one, _ = peer(2000)
-    one.handle(TimerFired("read-only"), 2000)
+    member_peer, _ = peer(2000)
+    member_peer.handle(TimerFired("read-only"), 2000)
 
-    effects = join_leader(one)
+    effects = join_leader(member_peer)
 
     assert StopTimer("read-only") in effects
     assert do.StopServing("read-only") in effects
     assert ReadOnlyStopped() in published_events(effects)
-    assert not one.read_only
+    assert not member_peer.read_only
 
 
 def test_fast_election_skips_read_only_mode() -> None:
-    one, _ = peer(2000)
-    effects = join_leader(one)
+    member_peer, _ = peer(2000)
+    effects = join_leader(member_peer)
     assert StopTimer("read-only") in effects
     assert ReadOnlyStopped() not in published_events(effects)
-    assert one.handle(TimerFired("read-only"), 2000) == []
+    assert member_peer.handle(TimerFired("read-only"), 2000) == []
 
 
 def test_read_only_mode_is_off_without_the_setting() -> None:
-    one, begun = peer(0)
+    member_peer, begun = peer(0)
     assert SetTimer("read-only", 0) not in begun
-    assert StopTimer("read-only") not in join_leader(one)
+    assert StopTimer("read-only") not in join_leader(member_peer)
 
 
 @pytest.mark.parametrize("dynamic", [True, False])
@@ -95,11 +95,11 @@ def test_a_vote_spreads_a_newer_member_list(dynamic: bool) -> None:
     old = read_ensemble("".join(lines[:3]) + "version=100000000")
     newer = "".join(lines) + "version=100000005"
     member = Member(Membership(1, old, dynamic=dynamic), Limits(200, 10, 5))
-    one = Peer(member, History(7, 0, 0, []))
-    one.handle(Boot(), 0)
+    member_peer = Peer(member, History(7, 0, 0, []))
+    member_peer.handle(Boot(), 0)
 
     vote = Notification(PeerState.LOOKING, 2, 8, 1, 1, 2, newer)
-    one.handle(VoteReceived(2, vote, "", 5), 5)
+    member_peer.handle(VoteReceived(2, vote, "", 5), 5)
 
     voters = member.membership.committed.quorum.voters
     assert voters == ({1, 2, 3, 4} if dynamic else {1, 2, 3})

@@ -27,7 +27,7 @@ def test_any_two_majorities_share_a_server(voters: int) -> None:
     quorum = Majority(range(voters))
     majorities = [set(s) for s in subsets(range(voters)) if quorum.agrees(s)]
     assert majorities
-    assert all(one & other for one in majorities for other in majorities)
+    assert all(first & other for first in majorities for other in majorities)
 
 
 @pytest.mark.parametrize(

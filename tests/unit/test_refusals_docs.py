@@ -25,10 +25,10 @@ SILENT = ("no message", "没有说明")
 
 def outcome_cell(start: tuple[int, str], language: int) -> str:
     """Format an exit code and message as a table cell."""
-    code, said = start
+    code, output = start
     if code == 0:
-        return STARTED.get(said, STARTED[""])[language]
-    shown = SILENT[language] if said == "null" else f"`{said}`"
+        return STARTED.get(output, STARTED[""])[language]
+    shown = SILENT[language] if output == "null" else f"`{output}`"
     return f"{code}: {shown}"
 
 

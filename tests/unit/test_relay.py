@@ -29,7 +29,7 @@ class RelayHarness:
         self.heard: list[object] = []
         service: Any = SimpleNamespace(
             sync_done=lambda: self.heard.append("synced"),
-            revalidated=lambda *said: self.heard.append(said),
+            revalidated=lambda *args: self.heard.append(args),
             tree=SimpleNamespace(sessions={S: 4000}),
         )
         env: Any = self
@@ -50,81 +50,81 @@ class RelayHarness:
 
 
 @pytest.fixture
-def around() -> RelayHarness:
+def harness() -> RelayHarness:
     return RelayHarness()
 
 
 def test_sync_replies_are_routed_to_their_senders_in_order(
-    around: RelayHarness,
+    harness: RelayHarness,
 ) -> None:
-    around.forward(OTHER, Op.SYNC)
-    assert around.relay.may_forward(UP, S, Op.SYNC)
-    around.forward(ONE, Op.SYNC)
-    around.sent.clear()
+    harness.forward(OTHER, Op.SYNC)
+    assert harness.relay.may_forward(UP, S, Op.SYNC)
+    harness.forward(ONE, Op.SYNC)
+    harness.sent.clear()
     for _ in range(3):
-        around.relay.sync_done(do.SyncDone())
-    assert around.sent == [(OTHER, PacketType.SYNC), (ONE, PacketType.SYNC)]
-    assert around.heard == ["synced"]
+        harness.relay.sync_done(do.SyncDone())
+    assert harness.sent == [(OTHER, PacketType.SYNC), (ONE, PacketType.SYNC)]
+    assert harness.heard == ["synced"]
 
 
-def test_revalidation_result_is_routed_to_the_requester(around: RelayHarness) -> None:
-    around.move(ONE)
-    around.sent.clear()
-    around.relay.revalidated(do.Revalidated(S + 1, alive=True))
-    around.relay.revalidated(do.Revalidated(S, alive=True))
-    around.relay.revalidated(do.Revalidated(S, alive=False))
-    assert around.sent == [(ONE, PacketType.REVALIDATE)]
-    assert around.heard == [(S + 1, True), (S, False)]
+def test_revalidation_result_is_routed_to_the_requester(harness: RelayHarness) -> None:
+    harness.move(ONE)
+    harness.sent.clear()
+    harness.relay.revalidated(do.Revalidated(S + 1, alive=True))
+    harness.relay.revalidated(do.Revalidated(S, alive=True))
+    harness.relay.revalidated(do.Revalidated(S, alive=False))
+    assert harness.sent == [(ONE, PacketType.REVALIDATE)]
+    assert harness.heard == [(S + 1, True), (S, False)]
 
 
-def test_own_pending_revalidation_is_not_routed_to_an_observer(around):
-    around.relay.claim(S, UP)
-    around.move(ONE)
-    around.sent.clear()
-    around.relay.revalidated(do.Revalidated(S, alive=True))
-    assert (around.sent, around.heard) == ([], [(S, True)])
-    around.relay.revalidated(do.Revalidated(S, alive=True))
-    assert around.sent == [(ONE, PacketType.REVALIDATE)]
+def test_own_pending_revalidation_is_not_routed_to_an_observer(harness):
+    harness.relay.claim(S, UP)
+    harness.move(ONE)
+    harness.sent.clear()
+    harness.relay.revalidated(do.Revalidated(S, alive=True))
+    assert (harness.sent, harness.heard) == ([], [(S, True)])
+    harness.relay.revalidated(do.Revalidated(S, alive=True))
+    assert harness.sent == [(ONE, PacketType.REVALIDATE)]
 
 
 def test_request_from_the_old_server_of_a_moved_session_is_dropped(
-    around: RelayHarness,
+    harness: RelayHarness,
 ) -> None:
-    around.forward(ONE, Op.CREATE)
-    around.move(OTHER)
-    around.sent.clear()
-    around.forward(ONE, Op.CREATE)
-    assert not around.relay.may_forward(UP, S, Op.CREATE)
-    assert around.sent == []
-    around.forward(OTHER, Op.CREATE)
-    around.forward(ONE, Op.CLOSE_SESSION)
-    assert around.sent == [(UP, PacketType.REQUEST)] * 2
+    harness.forward(ONE, Op.CREATE)
+    harness.move(OTHER)
+    harness.sent.clear()
+    harness.forward(ONE, Op.CREATE)
+    assert not harness.relay.may_forward(UP, S, Op.CREATE)
+    assert harness.sent == []
+    harness.forward(OTHER, Op.CREATE)
+    harness.forward(ONE, Op.CLOSE_SESSION)
+    assert harness.sent == [(UP, PacketType.REQUEST)] * 2
 
 
-def test_sync_of_a_moved_session_is_still_answered(around: RelayHarness) -> None:
+def test_sync_of_a_moved_session_is_still_answered(harness: RelayHarness) -> None:
     """Otherwise each later answer would go to the sync before it."""
-    around.move(OTHER)
-    around.sent.clear()
-    around.forward(ONE, Op.SYNC)
-    around.relay.sync_done(do.SyncDone())
-    assert around.sent == [(UP, PacketType.REQUEST), (ONE, PacketType.SYNC)]
+    harness.move(OTHER)
+    harness.sent.clear()
+    harness.forward(ONE, Op.SYNC)
+    harness.relay.sync_done(do.SyncDone())
+    assert harness.sent == [(UP, PacketType.REQUEST), (ONE, PacketType.SYNC)]
 
 
-def test_observer_session_touches_are_reported_once(around: RelayHarness) -> None:
+def test_observer_session_touches_are_reported_once(harness: RelayHarness) -> None:
     data = pack_touches({S: 4000})
-    around.relay.forward(do.Relay(ONE, Batch.of(PacketType.PING, -1, data)))
-    assert around.relay.take_touched() == {S: 4000}
-    assert around.relay.take_touched() == {}
+    harness.relay.forward(do.Relay(ONE, Batch.of(PacketType.PING, -1, data)))
+    assert harness.relay.take_touched() == {S: 4000}
+    assert harness.relay.take_touched() == {}
 
 
 def test_pending_requests_are_dropped_when_the_leader_is_lost(
-    around: RelayHarness,
+    harness: RelayHarness,
 ) -> None:
-    around.forward(OTHER, Op.SYNC)
-    around.move(ONE)
-    around.relay.forget()
-    around.sent.clear()
-    around.relay.sync_done(do.SyncDone())
-    around.relay.revalidated(do.Revalidated(S, alive=True))
-    assert around.sent == []
-    assert around.heard == ["synced", (S, True)]
+    harness.forward(OTHER, Op.SYNC)
+    harness.move(ONE)
+    harness.relay.forget()
+    harness.sent.clear()
+    harness.relay.sync_done(do.SyncDone())
+    harness.relay.revalidated(do.Revalidated(S, alive=True))
+    assert harness.sent == []
+    assert harness.heard == ["synced", (S, True)]

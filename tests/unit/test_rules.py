@@ -14,10 +14,10 @@ def test_votes_compare_epoch_then_zxid_then_id():
             assert rules.vote_beats(a, b) is (i > j)
 
 
-@pytest.mark.parametrize(("voters", "need"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)])
-def test_a_quorum_is_more_than_half(voters, need):
-    assert rules.is_quorum(set(range(need)), set(range(voters)))
-    assert not rules.is_quorum(set(range(need - 1)), set(range(voters)))
+@pytest.mark.parametrize(("voters", "needed"), [(1, 1), (2, 2), (3, 2), (4, 3), (5, 3)])
+def test_a_quorum_is_more_than_half(voters, needed):
+    assert rules.is_quorum(set(range(needed)), set(range(voters)))
+    assert not rules.is_quorum(set(range(needed - 1)), set(range(voters)))
 
 
 def test_the_new_epoch_exceeds_every_accepted_epoch():

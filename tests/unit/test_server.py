@@ -102,7 +102,7 @@ def server_of(world: StubEnvironment, folder: Path, servers: str, sid: int) -> S
 
 
 @pytest.fixture
-def alone(world: StubEnvironment, tmp_path: Path) -> Server:
+def standalone(world: StubEnvironment, tmp_path: Path) -> Server:
     server = server_of(world, tmp_path, "", 0)
     server.boot()
     server.listening()
@@ -122,83 +122,83 @@ def test_observer_log_is_synced_although_no_ack_waits_for_it(
 
 
 def test_zxid_counter_overflow_ends_the_leader_role_without_proposing(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
-    role: Any = alone.peer.role
+    role: Any = standalone.peer.role
     role.agreement.last_zxid = make_zxid(1, COUNTER_MAX - 1)
     for session in (1, 2, 3):
-        asked = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
-        alone.service.requests.append(asked)
-    alone.settle()
+        request = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
+        standalone.service.requests.append(request)
+    standalone.settle()
     assert world.store.appended == []
-    assert alone.peer.role is not role
+    assert standalone.peer.role is not role
 
 
 def request_sessions(server: Server, *sessions: int) -> None:
     """Queue session creations, and let the server process them."""
     for session in sessions:
-        asked = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
-        server.service.requests.append(asked)
+        request = Request(session, 0, Op.CREATE_SESSION, b"\0\0\x10\0", (), None)
+        server.service.requests.append(request)
     server.settle()
 
 
 def test_requests_are_batched_while_two_batches_are_in_flight(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
-    request_sessions(alone, 1)
-    request_sessions(alone, 2, 3)
-    request_sessions(alone, 4)
-    request_sessions(alone, 5, 6)
+    request_sessions(standalone, 1)
+    request_sessions(standalone, 2, 3)
+    request_sessions(standalone, 4)
+    request_sessions(standalone, 5, 6)
     assert (len(world.store.appended), len(world.store.promises)) == (3, 2)
     world.store.synced()
-    alone.settle()  # its own ack makes a majority: both are applied
+    standalone.settle()  # its own ack makes a majority: both are applied
     assert (len(world.store.appended), len(world.store.promises)) == (6, 1)
-    assert set(alone.service.tree.sessions) == {1, 2, 3}
+    assert set(standalone.service.tree.sessions) == {1, 2, 3}
 
 
 def test_proposal_batch_is_limited_in_bytes(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
     write = Request(1, 1, Op.SET_DATA, bytes(1 << 20), (), None)
-    alone.service.requests.extend([write] * 40)
+    standalone.service.requests.extend([write] * 40)
     for appended in (16, 32, 32):
-        alone.settle()
+        standalone.settle()
         assert len(world.store.appended) == appended
     world.store.synced()
-    alone.settle()
+    standalone.settle()
     assert len(world.store.appended) == 40
 
 
 def test_revalidation_first_proposes_the_queued_requests(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
     """Seed 36: a write of the old connection was done after the new one was open."""
-    request_sessions(alone, 1)
-    request_sessions(alone, 2)
-    request_sessions(alone, 3)
-    alone.service.revalidations.append((1, 4000))
+    request_sessions(standalone, 1)
+    request_sessions(standalone, 2)
+    request_sessions(standalone, 3)
+    standalone.service.revalidations.append((1, 4000))
     assert len(world.store.appended) == 2
-    alone.settle()
+    standalone.settle()
     assert len(world.store.appended) == 3
 
 
 def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
-    world: StubEnvironment, alone: Server, monkeypatch: pytest.MonkeyPatch
+    world: StubEnvironment, standalone: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Seed 1403: a TRUNC cut it from the log, and an older snapshot brought it back."""
     done: list[str] = []
     world.store.drop_snapshot = lambda: done.append("dropped")
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"
-    deliver = alone.service.deliver
+    deliver = standalone.service.deliver
 
     def delivered(*what: Any) -> Any:
         done.append("delivered")
         return deliver(*what)
 
-    monkeypatch.setattr(alone.service, "deliver", delivered)
-    alone.perform([do.Deliver([(1, entry)])])
+    monkeypatch.setattr(standalone.service, "deliver", delivered)
+    standalone.perform([do.Deliver([(1, entry)])])
     assert done == ["delivered"]
-    alone.perform([do.ApplyTail([(2, entry)])])
+    standalone.perform([do.ApplyTail([(2, entry)])])
     assert done == ["delivered", "dropped", "delivered"]
 
 
@@ -209,29 +209,33 @@ def tick_until(world: StubEnvironment, server: Server, until_ms: int) -> None:
 
 
 def expired(world: StubEnvironment) -> list[int]:
-    return [it.session for it in world.events if isinstance(it, SessionExpired)]
+    return [
+        event.session for event in world.events if isinstance(event, SessionExpired)
+    ]
 
 
 def test_server_stall_is_not_counted_against_sessions(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ):
-    alone.half_tick()
-    alone.requests.tracker.add(1, 4000, 0)
-    alone.service.state.local.add(2, 4000, 0)
+    standalone.half_tick()
+    standalone.requests.tracker.add(1, 4000, 0)
+    standalone.service.state.local.add(2, 4000, 0)
     world.ms = 60_000
-    alone.requests.tracker.add(3, 4000, world.ms)  # handled before the late timer
-    alone.half_tick()
-    tick_until(world, alone, 62_000)
+    standalone.requests.tracker.add(3, 4000, world.ms)  # handled before the late timer
+    standalone.half_tick()
+    tick_until(world, standalone, 62_000)
     assert expired(world) == []
-    tick_until(world, alone, 66_000)
+    tick_until(world, standalone, 66_000)
     assert sorted(expired(world)) == [1, 2, 3]
 
 
-def test_time_stepped_by_a_lab_expires_sessions(world: StubEnvironment, alone: Server):
-    alone.half_tick()
-    alone.requests.tracker.add(1, 4000, 0)
+def test_time_stepped_by_a_lab_expires_sessions(
+    world: StubEnvironment, standalone: Server
+):
+    standalone.half_tick()
+    standalone.requests.tracker.add(1, 4000, 0)
     world.ms = 60_000
-    alone.clock_stepped()
+    standalone.clock_stepped()
     assert expired(world) == [1]
 
 
@@ -243,106 +247,106 @@ def test_standalone_server_ignores_local_sessions(
 
 
 def test_simultaneous_expirations_are_processed_in_batches(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
     count = 2 * EXPIRY_BATCH_MAX + 44
     for session in range(1, count + 1):
-        alone.requests.tracker.add(session, 4000, 0)
+        standalone.requests.tracker.add(session, 4000, 0)
     world.ms = 6000
-    alone.half_tick()
+    standalone.half_tick()
     proposed = [0, len(world.store.appended)]
     while world.store.promises:
         world.store.synced()
-        alone.settle()  # its own ack makes a majority: the batch is applied
-        alone.settle()
+        standalone.settle()  # its own ack makes a majority: the batch is applied
+        standalone.settle()
         proposed.append(len(world.store.appended))
     steps = [after - before for before, after in itertools.pairwise(proposed)]
     assert steps == [EXPIRY_BATCH_MAX, EXPIRY_BATCH_MAX, 44, 0]
     ended = [e.session for e in world.events if isinstance(e, SessionExpired)]
     assert ended == [*range(1, count + 1)]
-    assert len(alone.requests.tracker) == 0
+    assert len(standalone.requests.tracker) == 0
 
 
 def test_expiry_batch_shrinks_for_sessions_with_many_ephemerals(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
     for session in range(1, 5):
-        alone.requests.tracker.add(session, 4000, 0)
+        standalone.requests.tracker.add(session, 4000, 0)
         for number in range(50 * EPHEMERALS_PER_SESSION_COST):
             node = Znode(b"", OPEN_ID, session, 1)
-            alone.service.tree.insert(f"/{session}-{number}", node)
+            standalone.service.tree.insert(f"/{session}-{number}", node)
     world.ms = 6000
-    alone.half_tick()
+    standalone.half_tick()
     assert len(world.store.appended) == EXPIRY_BATCH_MAX // 51
 
 
 def test_next_expiry_batch_waits_for_the_previous_one(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
     for session in range(1, 3 * EXPIRY_BATCH_MAX):
-        alone.requests.tracker.add(session, 4000, 0)
+        standalone.requests.tracker.add(session, 4000, 0)
     world.ms = 6000
     for _ in range(4):
-        alone.half_tick()
+        standalone.half_tick()
         assert len(world.store.appended) == EXPIRY_BATCH_MAX
     world.store.synced()
-    alone.settle()
-    alone.settle()
+    standalone.settle()
+    standalone.settle()
     assert len(world.store.appended) == 2 * EXPIRY_BATCH_MAX
-    alone.requests.stop()
+    standalone.requests.stop()
     world.store.synced()
-    alone.settle()
+    standalone.settle()
     assert len(world.store.appended) == 2 * EXPIRY_BATCH_MAX, "it leads no more"
 
 
 def test_empty_containers_are_deleted_only_while_leading(
-    world: StubEnvironment, alone: Server
+    world: StubEnvironment, standalone: Server
 ) -> None:
-    tree = alone.service.tree
+    tree = standalone.service.tree
     for path in ("/box", "/full", "/busy"):
-        box = Znode(b"", OPEN_ID, CONTAINER_OWNER, 1)
-        box.cversion = 1
-        tree.insert(path, box)
+        container = Znode(b"", OPEN_ID, CONTAINER_OWNER, 1)
+        container.cversion = 1
+        tree.insert(path, container)
     tree.insert("/full/child", Znode(b"", OPEN_ID, 0, 1))
-    alone.settle()
+    standalone.settle()
     world.store.synced()
-    alone.settle()
-    tracker = alone.requests.tracker
+    standalone.settle()
+    tracker = standalone.requests.tracker
     tracker.add(7, 100_000, world.ms)
     body = pack(CreateRequest("/busy/child", b"", (OPEN,), 0))
     del world.store.appended[:]
     world.ms = 60_000
-    create = Request(7, 1, Op.CREATE, body, (), alone.service)
-    alone.service.requests.append(create)
-    alone.settle()
+    create = Request(7, 1, Op.CREATE, body, (), standalone.service)
+    standalone.service.requests.append(create)
+    standalone.settle()
     assert len(world.store.appended) == 1
     for _ in range(3):
-        alone.half_tick()
+        standalone.half_tick()
         world.ms += 1000
     assert len(world.store.appended) == 2, "/busy has a child on its way"
     world.store.synced()
-    alone.settle()
+    standalone.settle()
     assert "/box" not in tree.nodes
     assert {"/full", "/busy", "/busy/child"} < set(tree.nodes)
 
     tree.remove("/full/child")
-    alone.perform([do.StopServing("")])
+    standalone.perform([do.StopServing("")])
     world.ms = 200_000
-    alone.half_tick()
+    standalone.half_tick()
     assert len(world.store.appended) == 2
 
 
 def test_purge_runs_even_when_the_server_is_not_leading(
     world: StubEnvironment, tmp_path: Path
 ) -> None:
-    asked: list[int] = []
-    world.store.purge = lambda: asked.append(world.ms)
+    calls: list[int] = []
+    world.store.purge = lambda: calls.append(world.ms)
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines, 1)
     server.half_tick()
     world.ms = 1000
     server.half_tick()
-    assert asked == [0, 1000]
+    assert calls == [0, 1000]
 
 
 class WriteAheadDisk(Disk):
@@ -374,19 +378,19 @@ def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
     world.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines, 1)
-    heard: list[Any] = []
-    monkeypatch.setattr(server, "handle", lambda event, *_: heard.append(event))
+    records: list[Any] = []
+    monkeypatch.setattr(server, "handle", lambda event, *_: records.append(event))
     tree, packets = Tree(), [Batch.of(PacketType.PROPOSAL, zxid) for zxid in (1, 2, 3)]
     server.tree_received(do.UPSTREAM, 7, tree)
     for packet in packets:
         server.received(do.UPSTREAM, packet)
     server.received(5, packets[0])
-    assert heard == [on.TreeProgressed(do.UPSTREAM), on.Received(5, packets[0])]
-    del heard[:]
+    assert records == [on.TreeProgressed(do.UPSTREAM), on.Received(5, packets[0])]
+    del records[:]
     (done,) = world.store.written
     done()
     received = [on.Received(do.UPSTREAM, packet) for packet in packets]
-    assert heard == [on.TreeReceived(7), *received]
+    assert records == [on.TreeReceived(7), *received]
     assert server.incoming_tree is tree
 
 

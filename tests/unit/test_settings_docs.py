@@ -31,14 +31,14 @@ HEAD = ("| key | default | meaning |", "| 键 | 默认 | 含义 |")
 def page(language: int) -> Iterator[str]:
     """Yield the lines of the page; 0 is English, 1 is Chinese."""
     yield from (TITLE[language], "", INTRO[language])
-    for fate in SUPPORT_LEVELS:
-        yield from ("", f"## {SECTIONS[fate][language]}", "")
-        if fate != "obeyed":
-            said = CATALOG[f"key.{fate}"][language]
-            yield said[0].upper() + said[1:] + ".。"[language]
+    for support_level in SUPPORT_LEVELS:
+        yield from ("", f"## {SECTIONS[support_level][language]}", "")
+        if support_level != "obeyed":
+            text = CATALOG[f"key.{support_level}"][language]
+            yield text[0].upper() + text[1:] + ".。"[language]
             yield ""
         yield from (HEAD[language], "| --- | --- | --- |")
-        for key in (key for key in KEYS.values() if key.fate == fate):
+        for key in (key for key in KEYS.values() if key.fate == support_level):
             default = f"`{key.default}`" if key.default else ""
             meaning = CATALOG[f"set.{key.name}"][language]
             yield f"| `{key.name}` | {default} | {meaning} |"

@@ -28,7 +28,7 @@ def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
         newer = Ballot(LOOKING, 3, 7, 5, 0)
         line.send("LOOKING in a newer round", raw.notification(newer, config))
         raw.read_notification(line, "LOOKING: it adopts the better vote and round")
-        said = called.said + line.said
+        received = called.said + line.said
         line.link.close()
         servers[1].kill()
     servers.start(1, 2)
@@ -39,9 +39,9 @@ def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
             pass  # a stale vote that it re-sends first
         answer = line.said.pop()
         line.said.append(answer._replace(what=f"{state}: to a late starter"))
-        said += line.said
+        received += line.said
         line.link.close()
-    return said
+    return received
 
 
 def play_follower(servers: Ensemble, last: int, epoch: int) -> list[RecordedMessage]:
@@ -96,8 +96,8 @@ def play_leader(servers: Ensemble) -> list[RecordedMessage]:
         servers.wait_for(lambda: "LOOKING" in servers[1].log(), "1 looks for a leader")
         vote = _connect_for_election(servers, 1)
         raw.read_notification(vote, "LOOKING")
-        mine = raw.notification(Ballot(LOOKING, 3, 0, 1, 0), config)
-        vote.send("LOOKING", mine)
+        own_vote = raw.notification(Ballot(LOOKING, 3, 0, 1, 0), config)
+        vote.send("LOOKING", own_vote)
         link, _ = quorum.accept()
         vote.send("LEADING", raw.notification(Ballot(LEADING, 3, 0, 1, 0), config))
         line = RecordingConnection(link, "leader 3")

@@ -117,9 +117,9 @@ def read_packet(line: RecordingConnection) -> Packet:
 
 def read_packets_until(line: RecordingConnection, *names: str) -> Packet:
     """Read and record packets until one has one of these types."""
-    while (heard := read_packet(line)).name not in names:
+    while (packet := read_packet(line)).name not in names:
         pass
-    return heard
+    return packet
 
 
 def read_snapshot(line: RecordingConnection) -> None:

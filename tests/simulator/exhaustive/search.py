@@ -19,7 +19,9 @@ from simulator.checkers.violation import Violation
 from tests.simulator.exhaustive.server import SIDS, Disk, Output, Server, fingerprint
 
 ROUNDS_MAX = 4  # of elections; the search goes no further from a later one
-WIRES = [(sender, to) for sender in SIDS for to in SIDS if sender != to]
+WIRES = [
+    (sender, receiver) for sender in SIDS for receiver in SIDS if sender != receiver
+]
 WIRE = {pair: index for index, pair in enumerate(WIRES)}
 Queues = tuple[tuple[int, ...], ...]  # event numbers, by wire
 
@@ -57,9 +59,9 @@ def replaced(items: tuple, index: int, item) -> tuple:
     return (*items[:index], item, *items[index + 1 :])
 
 
-def spend(world: World, what: str) -> World:
-    left = getattr(world.budget, what) - 1
-    return world._replace(budget=world.budget._replace(**{what: left}))
+def spend(world: World, kind: str) -> World:
+    left = getattr(world.budget, kind) - 1
+    return world._replace(budget=world.budget._replace(**{kind: left}))
 
 
 class Search:
@@ -232,36 +234,40 @@ class Search:
         return self._send(move.before._replace(servers=servers), move.sid, output.sent)
 
     def _send(self, world: World, sid: int, sent: list[tuple]) -> World:
-        for kind, to, *content in sent:
+        for kind, receiver, *content in sent:
             if kind == "vote":
-                world = self._vote(world, sid, to, *content)
+                world = self._vote(world, sid, receiver, *content)
             elif kind == "close":
-                world = self._close(world, sid, to)
+                world = self._close(world, sid, receiver)
             elif kind == "leads":
                 world = check_leader(world, sid, *content)
             elif kind == "shows":
                 world = check_shown(world, sid, *content)
             else:
-                world = self._packet(world, sid, to, kind, *content)
+                world = self._packet(world, sid, receiver, kind, *content)
         return world
 
-    def _vote(self, world: World, sid: int, to: int, notification) -> World:
+    def _vote(self, world: World, sid: int, receiver: int, notification) -> World:
         vote = self._event("vote", sid, notification)
-        queue = world.votes[WIRE[sid, to]]
-        if not self._server(world, to).peer or queue[-1:] == (vote,):
+        queue = world.votes[WIRE[sid, receiver]]
+        if not self._server(world, receiver).peer or queue[-1:] == (vote,):
             return world  # it is lost, or repeats the vote before it
-        votes = replaced(world.votes, WIRE[sid, to], (*queue, vote))
+        votes = replaced(world.votes, WIRE[sid, receiver], (*queue, vote))
         return world._replace(votes=votes)
 
-    def _packet(self, world: World, sid: int, to: int, kind: str, *content) -> World:
-        if (sid, to) in world.links:
+    def _packet(
+        self, world: World, sid: int, receiver: int, kind: str, *content
+    ) -> World:
+        if (sid, receiver) in world.links:
             event = self._event(kind, sid, *content)
-        elif (to, sid) in world.links:
+        elif (receiver, sid) in world.links:
             event = self._event(kind, 0, *content)
         else:
             return world
-        queue = (*world.packets[WIRE[sid, to]], event)
-        return world._replace(packets=replaced(world.packets, WIRE[sid, to], queue))
+        queue = (*world.packets[WIRE[sid, receiver]], event)
+        return world._replace(
+            packets=replaced(world.packets, WIRE[sid, receiver], queue)
+        )
 
     def _close(self, world: World, sid: int, other: int) -> World:
         world = self._packet(world, sid, other, "link down")

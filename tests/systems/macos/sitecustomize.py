@@ -37,9 +37,11 @@ def is_ours(namespace):
     return ((namespace or {}).get("__package__") or "").partition(".")[0] in OURS
 
 
-def import_on_mac(name, *how, **more):
-    module = real_import(name, *how, **more)
-    return OnMac(module) if name in MODULES and how and is_ours(how[0]) else module
+def import_on_mac(name, *options, **kwargs):
+    module = real_import(name, *options, **kwargs)
+    return (
+        OnMac(module) if name in MODULES and options and is_ours(options[0]) else module
+    )
 
 
 def hide_proc(event, arguments):

@@ -22,7 +22,7 @@ Look = Callable[..., View]
 
 
 @pytest.fixture
-def look(tmp_path: Path) -> Look:
+def run_query(tmp_path: Path) -> Look:
     """Return a function that gives the view of a server with this zoo.cfg."""
 
     def view(*lines: str) -> View:
@@ -56,16 +56,16 @@ def look(tmp_path: Path) -> Look:
     ],
 )
 def test_four_letter_word_whitelist_always_allows_built_in_commands(
-    look: Look, lines: list[str], answered: set[str]
+    run_query: Look, lines: list[str], answered: set[str]
 ) -> None:
-    words = FourLetterWords(look(*lines))
+    words = FourLetterWords(run_query(*lines))
     for word in ("isro", "ruok", "srvr", "stat"):
         refusal = f"{word} is not executed because it is not in the whitelist.\n"
         assert (words.answer(word) == refusal.encode()) is (word not in answered)
 
 
-def test_srvr_and_stat_report_read_only_mode(look: Look) -> None:
-    view = look("readonlymode.enabled=true", "4lw.commands.whitelist=stat")
+def test_srvr_and_stat_report_read_only_mode(run_query: Look) -> None:
+    view = run_query("readonlymode.enabled=true", "4lw.commands.whitelist=stat")
     words = FourLetterWords(view)
     assert b"READ-ONLY" not in words.answer("srvr")
     view.node.service.start(read_only=True)
@@ -86,36 +86,36 @@ def test_srvr_and_stat_report_read_only_mode(look: Look) -> None:
     ],
 )
 def test_alias_response_uses_the_primary_command_name(
-    look: Look, name: str, first: str
+    run_query: Look, name: str, first: str
 ) -> None:
-    assert Commands(look()).run(name, {})["command"] == first
+    assert Commands(run_query()).run(name, {})["command"] == first
 
 
 def test_ping_does_not_overwrite_the_last_cxid_in_cons() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.EXISTS, read_request("/"), xid=5)
-    here.ask(conn, Op.PING, xid=Xid.PING)
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.EXISTS, read_request("/"), xid=5)
+    harness.ask(conn, Op.PING, xid=Xid.PING)
     line = cons_line(conn, 0, 0)
     assert "lop=PING" in line
     assert "lcxid=0x5," in line
 
 
-def test_srvr_reports_slow_fsyncs_and_read_only_mode(look: Look) -> None:
-    view = look()
+def test_srvr_reports_slow_fsyncs_and_read_only_mode(run_query: Look) -> None:
+    view = run_query()
     commands = Commands(view)
-    said = commands.run("srvr", {})
-    assert not said["read_only"]
-    assert said["server_stats"]["fsync_threshold_exceed_count"] == 0
+    text = commands.run("srvr", {})
+    assert not text["read_only"]
+    assert text["server_stats"]["fsync_threshold_exceed_count"] == 0
     view.node.service.start(read_only=True)
     view.node.metrics.record(SlowSync(2000), 0)
-    said = commands.run("srvr", {})
-    assert said["read_only"]
-    assert said["server_stats"]["fsync_threshold_exceed_count"] == 1
+    text = commands.run("srvr", {})
+    assert text["read_only"]
+    assert text["server_stats"]["fsync_threshold_exceed_count"] == 1
 
 
-def test_commands_report_an_error_when_not_serving(look: Look) -> None:
-    view = look()
+def test_commands_report_an_error_when_not_serving(run_query: Look) -> None:
+    view = run_query()
     view.node.service.stop()
     commands = Commands(view)
     for name in ("ruok", "lead", "isro"):

@@ -33,8 +33,8 @@ def bare(kind: PacketType, *zxids: int) -> Batch:
 
 
 def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
-    it = LearnerHarness().serving()
-    append, sync, acks = it.learner.handle(on.Received(UP, proposals(1, 2, 3)))
+    harness = LearnerHarness().serving()
+    append, sync, acks = harness.learner.handle(on.Received(UP, proposals(1, 2, 3)))
     assert append == do.Append([(z(1, n), ENTRY) for n in (1, 2, 3)])
     assert sync == do.Sync()
     assert sent([acks]) == [("ACK", z(1, n)) for n in (1, 2, 3)]
@@ -42,72 +42,74 @@ def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
 
 def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
     """Otherwise our next vote would claim transactions that are on no disk."""
-    it = LearnerHarness().serving()
+    harness = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
-        it.learner.handle(on.Received(UP, proposals(1, 2, 4)))
-    assert (it.history.last_zxid, it.tail()) == (0, [])
+        harness.learner.handle(on.Received(UP, proposals(1, 2, 4)))
+    assert (harness.history.last_zxid, harness.tail()) == (0, [])
 
 
 def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
-    it = LearnerHarness().serving()
-    it.learner.handle(on.Received(UP, proposals(1, 2)))
+    harness = LearnerHarness().serving()
+    harness.learner.handle(on.Received(UP, proposals(1, 2)))
     commits = bare(PacketType.COMMIT, z(1, 1), z(1, 2), z(1, 3))
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
-        it.learner.handle(on.Received(UP, commits))
-    assert (it.history.committed_zxid, it.tail()) == (0, [z(1, 1), z(1, 2)])
+        harness.learner.handle(on.Received(UP, commits))
+    assert (harness.history.committed_zxid, harness.tail()) == (0, [z(1, 1), z(1, 2)])
 
 
 def test_a_sync_is_answered_between_the_commits_around_it() -> None:
-    it = LeaderHarness().serve(2)
-    first, second = it.propose(2)
-    it.leader.handle(on.SyncRequested())
-    (third,) = it.propose()
-    it.leader.handle(on.OwnAck(third))
-    effects = it.ack(2, third)
+    harness = LeaderHarness().serve(2)
+    first, second = harness.propose(2)
+    harness.leader.handle(on.SyncRequested())
+    (third,) = harness.propose()
+    harness.leader.handle(on.OwnAck(third))
+    effects = harness.ack(2, third)
     assert sent(effects) == [("COMMIT", zxid) for zxid in (first, second, third)]
     kinds = [type(effect) for effect in effects]
     assert kinds == [do.Send, do.Deliver, do.SyncDone, do.Send, do.Deliver]
 
 
 def test_forwarded_writes_are_batched_and_a_sync_is_queued_separately() -> None:
-    it = LeaderHarness().serve(2)
-    it.propose()
-    asked = [ForwardedRequest(7, n, op, b"") for n, op in enumerate((5, SYNC_OP, 5))]
-    run = Batch(PacketType.REQUEST, [(-1, pack_request(*one[:4])) for one in asked])
-    effects = it.leader.handle(on.Received(2, run))
-    assert effects == [do.Prepare(2, [asked[0], asked[2]])]
-    assert list(it.leader.agreement.pending_syncs) == [(z(1, 1), 2)]
+    harness = LeaderHarness().serve(2)
+    harness.propose()
+    requests = [ForwardedRequest(7, n, op, b"") for n, op in enumerate((5, SYNC_OP, 5))]
+    run = Batch(
+        PacketType.REQUEST, [(-1, pack_request(*request[:4])) for request in requests]
+    )
+    effects = harness.leader.handle(on.Received(2, run))
+    assert effects == [do.Prepare(2, [requests[0], requests[2]])]
+    assert list(harness.leader.agreement.pending_syncs) == [(z(1, 1), 2)]
 
 
 def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
-    it = LeaderHarness().serve(2)
-    (zxid,) = it.propose()
-    it.meet(3)
-    it.ack_epoch(3)
-    it.leader.handle(on.OwnAck(zxid))
+    harness = LeaderHarness().serve(2)
+    (zxid,) = harness.propose()
+    harness.meet(3)
+    harness.ack_epoch(3)
+    harness.leader.handle(on.OwnAck(zxid))
     acks = bare(PacketType.ACK, z(1, 0), zxid)
-    assert sent(it.leader.handle(on.Received(3, acks)), 3) == [
+    assert sent(harness.leader.handle(on.Received(3, acks)), 3) == [
         ("COMMIT", zxid),
         ("UPTODATE", -1),
     ]
 
 
 def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
-    it = LeaderHarness().serve(2)
-    zxids = it.propose(3)
-    it.leader.handle(on.OwnAck(zxids[-1]))
-    effects = it.leader.handle(on.Received(2, bare(PacketType.ACK, *zxids)))
+    harness = LeaderHarness().serve(2)
+    zxids = harness.propose(3)
+    harness.leader.handle(on.OwnAck(zxids[-1]))
+    effects = harness.leader.handle(on.Received(2, bare(PacketType.ACK, *zxids)))
     assert sent(effects, 2) == [("COMMIT", zxid) for zxid in zxids]
 
 
 def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
-    it = LeaderHarness().serve(2)
-    it.meet(3)
-    it.ack_epoch(3)
+    harness = LeaderHarness().serve(2)
+    harness.meet(3)
+    harness.ack_epoch(3)
     acks = bare(PacketType.ACK, z(1, 0), z(1, 9))
     with pytest.raises(ProtocolViolation, match="never proposed"):
-        it.leader.handle(on.Received(3, acks))
-    assert sent(it.propose_one(), 3) == [("PROPOSAL", z(1, 1))], "it still learns"
+        harness.leader.handle(on.Received(3, acks))
+    assert sent(harness.propose_one(), 3) == [("PROPOSAL", z(1, 1))], "it still learns"
 
 
 @given(st.data())
@@ -129,11 +131,13 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
 
 def outcome(pieces: list[list[Batch]]) -> tuple[object, ...]:
     """Return what a follower logs, acknowledges and applies, in order."""
-    it = LearnerHarness().serving()
+    harness = LearnerHarness().serving()
     arrived = chain.from_iterable(map(merge_batches, pieces))
-    effects = [e for run in arrived for e in it.learner.handle(on.Received(UP, run))]
+    effects = [
+        e for run in arrived for e in harness.learner.handle(on.Received(UP, run))
+    ]
     logged = [txn for append in of(do.Append, effects) for txn in append.proposals]
     applied = [txn for deliver in of(do.Deliver, effects) for txn in deliver.proposals]
-    history = it.history
+    history = harness.history
     end = history.last_zxid, history.committed_zxid, tuple(history.recent)
-    return logged, applied, sent(effects), it.tail(), end
+    return logged, applied, sent(effects), harness.tail(), end

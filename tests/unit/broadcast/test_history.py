@@ -10,48 +10,48 @@ def history(*zxids: int) -> History:
 
 
 def test_recovery_takes_the_whole_log_as_committed() -> None:
-    it = history(3, 4, 5)
-    assert (it.last_zxid, it.committed_zxid, it.window) == (5, 5, (3, 5))
+    log = history(3, 4, 5)
+    assert (log.last_zxid, log.committed_zxid, log.window) == (5, 5, (3, 5))
     assert History(9).window == (9, 9)
-    assert not it.needs_tree
+    assert not log.needs_tree
 
 
 def test_commit_window_keeps_500_transactions() -> None:
-    it = History()
+    history = History()
     for zxid in range(1, 503):
-        it.committed([(zxid, ENTRY)])
+        history.committed([(zxid, ENTRY)])
     assert WINDOW == 500
-    assert it.window == (3, 502)
+    assert history.window == (3, 502)
 
 
 def test_commit_window_size_is_configurable() -> None:
-    it = History(window=2)
+    history = History(window=2)
     for zxid in range(1, 6):
-        it.committed([(zxid, ENTRY)])
-    assert it.window == (4, 5)
+        history.committed([(zxid, ENTRY)])
+    assert history.window == (4, 5)
 
 
 def test_transactions_after_a_zxid_are_returned_oldest_first() -> None:
-    it = history(3, 4, 5)
-    assert [zxid for zxid, _ in it.after(3)] == [4, 5]
-    assert [zxid for zxid, _ in it.after(2)] == [3, 4, 5]
-    assert it.after(5) == ()
+    log = history(3, 4, 5)
+    assert [zxid for zxid, _ in log.after(3)] == [4, 5]
+    assert [zxid for zxid, _ in log.after(2)] == [3, 4, 5]
+    assert log.after(5) == ()
 
 
 def test_failed_truncation_can_be_undone() -> None:
-    it = history(3, 4, 5, 6)
-    it.last_zxid = 7  # logged, not committed
-    tail = it.cut(4)
-    assert (it.last_zxid, it.committed_zxid, it.window) == (4, 4, (3, 4))
-    it.undo_cut(tail)
-    assert (it.last_zxid, it.committed_zxid, it.window) == (7, 6, (3, 6))
-    assert [zxid for zxid, _ in it.recent] == [3, 4, 5, 6]
+    log = history(3, 4, 5, 6)
+    log.last_zxid = 7  # logged, not committed
+    tail = log.cut(4)
+    assert (log.last_zxid, log.committed_zxid, log.window) == (4, 4, (3, 4))
+    log.undo_cut(tail)
+    assert (log.last_zxid, log.committed_zxid, log.window) == (7, 6, (3, 6))
+    assert [zxid for zxid, _ in log.recent] == [3, 4, 5, 6]
 
 
 def test_snapshot_replacement_empties_the_commit_window() -> None:
-    it = history(3, 4)
-    it.needs_tree = True
-    it.replace(9)
-    assert (it.last_zxid, it.committed_zxid, it.window) == (9, 9, (9, 9))
-    assert not it.needs_tree
-    assert it.after(0) == ()
+    log = history(3, 4)
+    log.needs_tree = True
+    log.replace(9)
+    assert (log.last_zxid, log.committed_zxid, log.window) == (9, 9, (9, 9))
+    assert not log.needs_tree
+    assert log.after(0) == ()

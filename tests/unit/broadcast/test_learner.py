@@ -24,36 +24,36 @@ from tests.unit.effects import events, of, timers
 
 
 def test_learner_connects_to_the_leader_and_starts_the_half_tick_timer() -> None:
-    it = LearnerHarness()
-    assert of(do.Dial, it.opening) == [do.Dial(3)]
-    assert timers(it.opening) == {"tick": 1000}
+    harness = LearnerHarness()
+    assert of(do.Dial, harness.opening) == [do.Dial(3)]
+    assert timers(harness.opening) == {"tick": 1000}
     phase = PhaseChanged("FOLLOWING", "discovery", 0)
-    assert events(PhaseChanged, it.opening) == [phase]
-    assert timers(it.learner.handle(TICK)) == {"tick": 1000}
+    assert events(PhaseChanged, harness.opening) == [phase]
+    assert timers(harness.learner.handle(TICK)) == {"tick": 1000}
 
 
 def test_learner_tries_to_connect_five_times_with_backoff() -> None:
-    it = LearnerHarness()
+    harness = LearnerHarness()
     failed = on.DialFailed("host", 2888, "refused")
     pauses = []
     for tries in range(1, 5):
-        effects = it.learner.handle(failed)
+        effects = harness.learner.handle(failed)
         pauses.append(timers(effects)["redial"])
         (event,) = events(LeaderUnreachable, effects)
         assert event == LeaderUnreachable(3, "host", 2888, tries, "refused")
-        assert it.learner.handle(TimerFired("redial")) == [do.Dial(3)]
+        assert harness.learner.handle(TimerFired("redial")) == [do.Dial(3)]
     assert pauses == [5, 20, 80, 320]
-    effects = it.learner.handle(failed)
+    effects = harness.learner.handle(failed)
     assert [event.tries for event in events(LeaderUnreachable, effects)] == [5]
     assert events(LeaderLost, effects) == [LeaderLost(3, "refused", 0)]
     assert of(do.Abandon, effects) == [do.Abandon("leader-lost")]
 
 
 def test_reconnect_timer_is_ignored_once_connected() -> None:
-    it = LearnerHarness()
-    it.learner.handle(on.DialFailed("host", 2888, "refused"))
-    it.learner.handle(on.LinkUp(UP))
-    assert it.learner.handle(TimerFired("redial")) == []
+    harness = LearnerHarness()
+    harness.learner.handle(on.DialFailed("host", 2888, "refused"))
+    harness.learner.handle(on.LinkUp(UP))
+    assert harness.learner.handle(TimerFired("redial")) == []
 
 
 @pytest.mark.parametrize(
@@ -62,28 +62,28 @@ def test_reconnect_timer_is_ignored_once_connected() -> None:
 def test_learner_sends_its_accepted_epoch_on_connecting(
     kind: str, *, observer: bool
 ) -> None:
-    it = LearnerHarness(History(accepted_epoch=4), observer=observer)
-    effects = it.learner.handle(on.LinkUp(UP))
+    harness = LearnerHarness(History(accepted_epoch=4), observer=observer)
+    effects = harness.learner.handle(on.LinkUp(UP))
     assert sent(effects, UP) == [(kind, z(4, 0))]
-    assert it.learner.state == ("OBSERVING" if observer else "FOLLOWING")
+    assert harness.learner.state == ("OBSERVING" if observer else "FOLLOWING")
 
 
 # --- which epoch -----------------------------------------------------------
 
 
 def test_accepted_epoch_is_saved_before_ackepoch_is_sent() -> None:
-    it = LearnerHarness(History(z(4, 9), 4, 3))
-    effects = it.hear(PacketType.LEADERINFO, z(6, 0))
+    harness = LearnerHarness(History(z(4, 9), 4, 3))
+    effects = harness.hear(PacketType.LEADERINFO, z(6, 0))
     assert effects[0] == do.SaveEpoch("acceptedEpoch", 6)
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, False)]
     (packet,) = packets(effects)
     assert packet == Batch.of(PacketType.ACKEPOCH, z(4, 9), (3).to_bytes(4, "big"))
-    assert it.history.accepted_epoch == 6
+    assert harness.history.accepted_epoch == 6
 
 
 def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
-    it = LearnerHarness(History(z(4, 9), 6, 3))
-    effects = it.hear(PacketType.LEADERINFO, z(6, 0))
+    harness = LearnerHarness(History(z(4, 9), 6, 3))
+    effects = harness.hear(PacketType.LEADERINFO, z(6, 0))
     assert of(do.SaveEpoch, effects) == []
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, True)]
     assert of(do.Send, effects)[0].batches[0].data == b"\xff\xff\xff\xff"
@@ -101,20 +101,20 @@ def test_other_packets_are_rejected_before_leaderinfo(kind: str) -> None:
 
 
 def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
-    it = LearnerHarness(History(z(4, 9), 4, 4))
-    it.syncing(6)
-    it.learner.handle(on.CannotTruncate(z(4, 2)))
-    again = LearnerHarness(it.history)
+    harness = LearnerHarness(History(z(4, 9), 4, 4))
+    harness.syncing(6)
+    harness.learner.handle(on.CannotTruncate(z(4, 2)))
+    again = LearnerHarness(harness.history)
     effects = again.hear(PacketType.LEADERINFO, z(7, 0))
     assert sent(effects) == [("ACKEPOCH", 0)]
 
 
 def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
-    it = LearnerHarness()
-    it.learner.handle(on.LinkUp(UP))
-    assert it.learner.handle(on.LinkDown(UP, "protocol: no")) == []
-    assert it.learner.handle(on.LinkDown(UP, "closed")) == []
-    effects = it.learner.handle(TICK)
+    harness = LearnerHarness()
+    harness.learner.handle(on.LinkUp(UP))
+    assert harness.learner.handle(on.LinkDown(UP, "protocol: no")) == []
+    assert harness.learner.handle(on.LinkDown(UP, "closed")) == []
+    effects = harness.learner.handle(TICK)
     assert events(LeaderLost, effects) == [LeaderLost(3, "protocol: no", 1000)]
     assert of(do.Abandon, effects) == [do.Abandon("leader-lost")]
 
@@ -123,14 +123,14 @@ def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
 
 
 def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
-    it = LearnerHarness().serving()
-    effects = it.propose(z(1, 1))
+    harness = LearnerHarness().serving()
+    effects = harness.propose(z(1, 1))
     assert effects[:2] == [do.Append([(z(1, 1), ENTRY)]), do.Sync()]
     assert sent(effects[2:]) == [("ACK", z(1, 1))]
-    assert it.history.last_zxid == z(1, 1)
-    assert it.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
-    assert it.history.committed_zxid == z(1, 1)
-    assert it.tail() == []
+    assert harness.history.last_zxid == z(1, 1)
+    assert harness.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
+    assert harness.history.committed_zxid == z(1, 1)
+    assert harness.tail() == []
 
 
 @pytest.mark.parametrize(
@@ -141,45 +141,45 @@ def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
     ],
 )  # fmt: skip
 def test_gap_in_proposals_is_rejected(zxid: int, *, fits: bool) -> None:
-    it = LearnerHarness().serving()
+    harness = LearnerHarness().serving()
     if fits:
-        it.propose(zxid, zxid + 1)
+        harness.propose(zxid, zxid + 1)
     else:
         with pytest.raises(ProtocolViolation, match="Got zxid"):
-            it.propose(zxid)
+            harness.propose(zxid)
 
 
 def test_a_repeated_proposal_is_refused() -> None:
-    it = LearnerHarness().serving()
-    it.propose(z(1, 1))
+    harness = LearnerHarness().serving()
+    harness.propose(z(1, 1))
     with pytest.raises(ProtocolViolation, match="Got zxid 0x100000001 after"):
-        it.propose(z(1, 1))
+        harness.propose(z(1, 1))
 
 
 def test_proposal_shorter_than_a_header_is_rejected() -> None:
-    it = LearnerHarness().serving()
-    it.propose(z(1, 1), entry=bytes(32))
+    harness = LearnerHarness().serving()
+    harness.propose(z(1, 1), entry=bytes(32))
     with pytest.raises(ProtocolViolation, match="31 bytes"):
-        it.propose(z(1, 2), entry=bytes(31))
+        harness.propose(z(1, 2), entry=bytes(31))
 
 
 def test_commits_follow_the_order_of_proposals() -> None:
-    it = LearnerHarness().serving()
-    it.propose(z(1, 1), z(1, 2))
+    harness = LearnerHarness().serving()
+    harness.propose(z(1, 1), z(1, 2))
     with pytest.raises(ProtocolViolation, match="next pending txn 0x100000001"):
-        it.hear(PacketType.COMMIT, z(1, 2))
+        harness.hear(PacketType.COMMIT, z(1, 2))
     fresh = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
         fresh.hear(PacketType.COMMIT, z(1, 1))
 
 
 def test_pings_syncs_and_revalidations_are_answered() -> None:
-    it = LearnerHarness().serving()
-    assert it.hear(PacketType.PING, z(1, 3)) == [do.Pong(z(1, 3))]
-    assert it.hear(PacketType.SYNC) == [do.SyncDone()]
+    harness = LearnerHarness().serving()
+    assert harness.hear(PacketType.PING, z(1, 3)) == [do.Pong(z(1, 3))]
+    assert harness.hear(PacketType.SYNC) == [do.SyncDone()]
     for alive in (True, False):
         verdict = pack_revalidation(7, alive=alive)
-        effects = it.hear(PacketType.REVALIDATE, -1, verdict)
+        effects = harness.hear(PacketType.REVALIDATE, -1, verdict)
         assert effects == [do.Revalidated(7, alive)]
 
 
@@ -190,37 +190,37 @@ def test_follower_rejects_unexpected_packets_during_broadcast(kind: str) -> None
 
 
 def test_observer_applies_inform_packets_without_acking() -> None:
-    it = LearnerHarness(observer=True).serving()
+    harness = LearnerHarness(observer=True).serving()
     first = [(z(1, 1), ENTRY)]
     logged = [do.Append(first), do.Deliver(first), do.Sync()]
-    assert it.hear(PacketType.INFORM, z(1, 1), ENTRY) == logged
-    assert it.history.last_zxid == it.history.committed_zxid == z(1, 1)
-    assert it.propose(z(1, 9)) == []
-    assert it.hear(PacketType.COMMIT, z(1, 9)) == []
+    assert harness.hear(PacketType.INFORM, z(1, 1), ENTRY) == logged
+    assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 1)
+    assert harness.propose(z(1, 9)) == []
+    assert harness.hear(PacketType.COMMIT, z(1, 9)) == []
     with pytest.raises(ProtocolViolation, match="Got zxid"):
-        it.hear(PacketType.INFORM, z(1, 3), ENTRY)
+        harness.hear(PacketType.INFORM, z(1, 3), ENTRY)
 
 
 def test_a_java_leader_may_send_newleader_between_a_proposal_and_its_commit():
-    it = LearnerHarness().syncing()
-    it.hear(PacketType.DIFF, 0)
-    assert it.hear(PacketType.PROPOSAL, z(1, 1), ENTRY) == []
-    effects = it.hear(PacketType.NEWLEADER, z(1, 0))
+    harness = LearnerHarness().syncing()
+    harness.hear(PacketType.DIFF, 0)
+    assert harness.hear(PacketType.PROPOSAL, z(1, 1), ENTRY) == []
+    effects = harness.hear(PacketType.NEWLEADER, z(1, 0))
     assert of(do.Append, effects) == [do.Append([(z(1, 1), ENTRY)])]
     assert of(do.Deliver, effects) == []
     assert sent(effects) == [("ACK", z(1, 0)), ("ACK", z(1, 1))]
-    assert it.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
+    assert harness.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
 
 
 def test_inform_before_newleader_is_applied_at_newleader() -> None:
-    it = LearnerHarness(observer=True).syncing()
-    it.hear(PacketType.DIFF, z(1, 2))
-    assert it.hear(PacketType.INFORM, z(1, 1), ENTRY) == []
-    effects = it.hear(PacketType.NEWLEADER, z(1, 0))
+    harness = LearnerHarness(observer=True).syncing()
+    harness.hear(PacketType.DIFF, z(1, 2))
+    assert harness.hear(PacketType.INFORM, z(1, 1), ENTRY) == []
+    effects = harness.hear(PacketType.NEWLEADER, z(1, 0))
     assert of(do.Append, effects) == [do.Append([(z(1, 1), ENTRY)])]
     assert of(do.Deliver, effects) == [do.Deliver([(z(1, 1), ENTRY)])]
     assert sent(effects) == [("ACK", z(1, 0))]
-    assert it.hear(PacketType.INFORM, z(1, 2), ENTRY)[-1] == do.Sync()
+    assert harness.hear(PacketType.INFORM, z(1, 2), ENTRY)[-1] == do.Sync()
 
 
 # --- silence ---------------------------------------------------------------
@@ -233,27 +233,27 @@ def test_timeout_is_init_limit_while_syncing_and_sync_limit_afterwards() -> None
 
 
 def test_ping_from_the_leader_resets_the_timeout() -> None:
-    it = LearnerHarness().serving()
+    harness = LearnerHarness().serving()
     for _ in range(9):
-        it.learner.handle(TICK)
-    it.hear(PacketType.PING)
-    assert it.silence() == 10
+        harness.learner.handle(TICK)
+    harness.hear(PacketType.PING)
+    assert harness.silence() == 10
 
 
 @pytest.mark.parametrize("sign", [on.TreeProgressed(UP), on.TreeReceived(z(1, 5))])
 def test_snapshot_progress_resets_the_timeout(sign: on.Event) -> None:
-    it = LearnerHarness().syncing()
+    harness = LearnerHarness().syncing()
     for _ in range(19):
-        it.learner.handle(TICK)
-    it.learner.handle(sign)
-    assert it.silence() == 20
+        harness.learner.handle(TICK)
+    harness.learner.handle(sign)
+    assert harness.silence() == 20
 
 
 def test_closed_connection_loses_the_leader_immediately() -> None:
-    it = LearnerHarness().serving()
-    it.learner.handle(TICK)
-    it.learner.handle(TICK)
-    effects = it.learner.handle(on.LinkDown(UP, "closed"))
+    harness = LearnerHarness().serving()
+    harness.learner.handle(TICK)
+    harness.learner.handle(TICK)
+    effects = harness.learner.handle(on.LinkDown(UP, "closed"))
     assert events(LeaderLost, effects) == [LeaderLost(3, "closed", 2000)]
 
 
@@ -261,12 +261,12 @@ def test_closed_connection_loses_the_leader_immediately() -> None:
 
 
 def test_only_a_follower_that_is_a_voter_has_a_vote() -> None:
-    it = LearnerHandler(7)
+    handler = LearnerHandler(7)
     quorum = Majority((1, 2, 3))
-    assert not it.votes(quorum)
-    it.sid = 2
-    assert it.votes(quorum)
-    it.observer = True
-    assert not it.votes(quorum), "a voter that observes"
-    it.sid, it.observer = 4, False
-    assert not it.votes(quorum)
+    assert not handler.votes(quorum)
+    handler.sid = 2
+    assert handler.votes(quorum)
+    handler.observer = True
+    assert not handler.votes(quorum), "a voter that observes"
+    handler.sid, handler.observer = 4, False
+    assert not handler.votes(quorum)

@@ -22,14 +22,14 @@ from tests.unit.effects import events, of
 
 
 def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None:
-    it = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
-    opened = it.hear(PacketType.DIFF, z(1, 4))
+    harness = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
+    opened = harness.hear(PacketType.DIFF, z(1, 4))
     assert events(SyncReceived, opened) == [SyncReceived("DIFF", z(1, 4), z(1, 2))]
-    assert it.propose(z(1, 3)) == []
-    assert it.hear(PacketType.COMMIT, z(1, 3)) == []
-    assert it.propose(z(1, 4)) == []
-    assert it.tail() == []
-    effects = it.hear(PacketType.NEWLEADER, z(2, 0))
+    assert harness.propose(z(1, 3)) == []
+    assert harness.hear(PacketType.COMMIT, z(1, 3)) == []
+    assert harness.propose(z(1, 4)) == []
+    assert harness.tail() == []
+    effects = harness.hear(PacketType.NEWLEADER, z(2, 0))
     names = [type(e).__name__ for e in effects if type(e).__name__ != "Note"]
     assert names == [
         "Append",
@@ -41,27 +41,27 @@ def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None
     assert of(do.SaveEpoch, effects) == [do.SaveEpoch("currentEpoch", 2)]
     assert sent(effects) == [("ACK", z(2, 0)), ("ACK", z(1, 4))]
     assert events(NewLeaderReceived, effects) == [NewLeaderReceived(2)]
-    history = it.history
+    history = harness.history
     assert (history.last_zxid, history.committed_zxid) == (z(1, 4), z(1, 3))
     assert history.current_epoch == 2
-    assert it.tail() == [z(1, 4)]
+    assert harness.tail() == [z(1, 4)]
 
 
 def test_gap_or_repeat_in_a_diff_is_rejected() -> None:
-    it = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
-    it.hear(PacketType.DIFF, z(1, 5))
-    it.propose(z(1, 3))
+    harness = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
+    harness.hear(PacketType.DIFF, z(1, 5))
+    harness.propose(z(1, 3))
     with pytest.raises(ProtocolViolation, match="Got zxid 0x100000005 after"):
-        it.propose(z(1, 5))
+        harness.propose(z(1, 5))
     with pytest.raises(ProtocolViolation, match="Got zxid 0x100000003 after"):
-        it.propose(z(1, 3))
+        harness.propose(z(1, 3))
 
 
 def test_learner_starts_serving_on_uptodate() -> None:
-    it = LearnerHarness().syncing()
-    it.hear(PacketType.DIFF)
-    it.hear(PacketType.NEWLEADER, z(1, 0))
-    effects = it.hear(PacketType.UPTODATE, -1)
+    harness = LearnerHarness().syncing()
+    harness.hear(PacketType.DIFF)
+    harness.hear(PacketType.NEWLEADER, z(1, 0))
+    effects = harness.hear(PacketType.UPTODATE, -1)
     assert events(UpToDate, effects) == [UpToDate(1, 3)]
     assert sent(effects) == [("ACK", z(1, 0))]
     assert of(do.Serve, effects) == [do.Serve("FOLLOWING", 1)]
@@ -80,10 +80,10 @@ def test_a_newleader_of_another_epoch_is_refused(zxid: int) -> None:
 
 
 def test_a_second_newleader_is_refused() -> None:
-    it = LearnerHarness().syncing()
-    it.hear(PacketType.NEWLEADER, z(1, 0))
+    harness = LearnerHarness().syncing()
+    harness.hear(PacketType.NEWLEADER, z(1, 0))
     with pytest.raises(ProtocolViolation, match="NEWLEADER"):
-        it.hear(PacketType.NEWLEADER, z(1, 0))
+        harness.hear(PacketType.NEWLEADER, z(1, 0))
 
 
 @pytest.mark.parametrize("kind", ["PING", "SYNC", "REVALIDATE"])
@@ -92,29 +92,29 @@ def test_packets_for_serving_learners_are_ignored_while_syncing(kind: str) -> No
 
 
 def test_snapshot_is_adopted_only_at_newleader() -> None:
-    it = LearnerHarness(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
-    it.hear(PacketType.SNAP, z(1, 8))
-    assert it.learner.handle(on.TreeReceived(z(1, 8))) == []
-    assert it.history.last_zxid == z(1, 2)
-    it.propose(z(1, 9))
-    it.hear(PacketType.COMMIT, z(1, 9))
-    effects = it.hear(PacketType.NEWLEADER, z(2, 0))
+    harness = LearnerHarness(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
+    harness.hear(PacketType.SNAP, z(1, 8))
+    assert harness.learner.handle(on.TreeReceived(z(1, 8))) == []
+    assert harness.history.last_zxid == z(1, 2)
+    harness.propose(z(1, 9))
+    harness.hear(PacketType.COMMIT, z(1, 9))
+    effects = harness.hear(PacketType.NEWLEADER, z(2, 0))
     assert of(do.AdoptTree, effects) == [do.AdoptTree(z(1, 8))]
     assert effects.index(do.AdoptTree(z(1, 8))) < effects.index(do.Flush())
-    assert it.history.window == (z(1, 9), z(1, 9))
+    assert harness.history.window == (z(1, 9), z(1, 9))
 
 
 def test_proposals_already_in_the_snapshot_are_skipped() -> None:
     """Java's leader resends all pending proposals after a SNAP."""
-    it = LearnerHarness().syncing()
-    it.hear(PacketType.SNAP, z(1, 8))
-    it.learner.handle(on.TreeReceived(z(1, 8)))
-    it.propose(z(1, 6), z(1, 7))
+    harness = LearnerHarness().syncing()
+    harness.hear(PacketType.SNAP, z(1, 8))
+    harness.learner.handle(on.TreeReceived(z(1, 8)))
+    harness.propose(z(1, 6), z(1, 7))
     run = Batch(PacketType.PROPOSAL, [(z(1, n), ENTRY) for n in (8, 9, 10)])
-    it.learner.handle(on.Received(do.UPSTREAM, run))
+    harness.learner.handle(on.Received(do.UPSTREAM, run))
     for counter in (6, 7, 8, 9):
-        it.hear(PacketType.COMMIT, z(1, counter))
-    effects = it.hear(PacketType.NEWLEADER, z(1, 0))
+        harness.hear(PacketType.COMMIT, z(1, counter))
+    effects = harness.hear(PacketType.NEWLEADER, z(1, 0))
     assert of(do.Append, effects) == [do.Append([(z(1, n), ENTRY) for n in (9, 10)])]
     assert of(do.Deliver, effects) == [do.Deliver([(z(1, 9), ENTRY)])]
     assert sent(effects) == [("ACK", z(1, 0)), ("ACK", z(1, 10))]
@@ -122,20 +122,20 @@ def test_proposals_already_in_the_snapshot_are_skipped() -> None:
 
 def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
-    it = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
-    effects = it.hear(PacketType.TRUNC, z(1, 1))
+    harness = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
+    effects = harness.hear(PacketType.TRUNC, z(1, 1))
     assert events(SyncReceived, effects) == [SyncReceived("TRUNC", z(1, 1), z(1, 3))]
     assert of(do.Truncate, effects) == [do.Truncate(z(1, 1))]
-    assert it.history.last_zxid == it.history.committed_zxid == z(1, 1)
-    it.propose(z(1, 2))
+    assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 1)
+    harness.propose(z(1, 2))
 
 
 def test_failed_truncation_keeps_the_history_and_requests_a_snapshot() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
-    it = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
-    it.hear(PacketType.TRUNC, z(1, 1))
-    effects = it.learner.handle(on.CannotTruncate(z(1, 1)))
+    harness = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
+    harness.hear(PacketType.TRUNC, z(1, 1))
+    effects = harness.learner.handle(on.CannotTruncate(z(1, 1)))
     assert events(LeaderLost, effects) == [LeaderLost(3, "cannot-truncate", 0)]
-    assert it.history.last_zxid == it.history.committed_zxid == z(1, 3)
-    assert [zxid for zxid, _ in it.history.recent] == [z(1, 1), z(1, 2), z(1, 3)]
-    assert it.history.needs_tree
+    assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 3)
+    assert [zxid for zxid, _ in harness.history.recent] == [z(1, 1), z(1, 2), z(1, 3)]
+    assert harness.history.needs_tree

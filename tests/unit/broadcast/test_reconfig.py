@@ -36,39 +36,41 @@ class ReconfigLeader(LeaderHarness):
 
 
 def test_static_config_takes_its_version_from_newleader() -> None:
-    it = ReconfigLeader(version=0)
-    it.meet(2)
-    effects = it.ack_epoch(2)
+    harness = ReconfigLeader(version=0)
+    harness.meet(2)
+    effects = harness.ack_epoch(2)
     assert [e.version for e in events(ConfigProposed, effects)] == [make_zxid(1, 0)]
     new_leader = next(p for p in packets(effects) if p.type == PacketType.NEWLEADER)
     assert (new_leader.data or b"").endswith(b"version=100000000")
-    assert [e.version for e in events(ConfigActivated, it.ack(2))] == [make_zxid(1, 0)]
+    assert [e.version for e in events(ConfigActivated, harness.ack(2))] == [
+        make_zxid(1, 0)
+    ]
 
 
 def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
-    it = ReconfigLeader()
-    it.serve(2, 3, 4, 5)
-    effects = it.change(3, 4, 5)
+    harness = ReconfigLeader()
+    harness.serve(2, 3, 4, 5)
+    effects = harness.change(3, 4, 5)
     assert isinstance(effects[0], do.Configure)
     assert effects[0].last_seen.quorum.voters == {3, 4, 5}
     zxid = make_zxid(1, 1)
-    it.leader.handle(on.OwnAck(zxid))
-    assert not it.ack(2, zxid)  # a majority of the old ones alone
-    assert not it.ack(3, zxid)
-    committed = it.ack(4, zxid)
+    harness.leader.handle(on.OwnAck(zxid))
+    assert not harness.ack(2, zxid)  # a majority of the old ones alone
+    assert not harness.ack(3, zxid)
+    committed = harness.ack(4, zxid)
     assert ("COMMITANDACTIVATE", zxid) in sent(committed)
     assert [e.leader for e in events(LeaderDesignated, committed)] == [4]
     assert committed[-1] == do.Abandon("handed over", 4)
 
 
 def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None:
-    it = ReconfigLeader()
-    it.serve(2, 3, 4)
-    it.change(1, 2, 3, 4)
+    harness = ReconfigLeader()
+    harness.serve(2, 3, 4)
+    harness.change(1, 2, 3, 4)
     zxid = make_zxid(1, 1)
-    it.leader.handle(on.OwnAck(zxid))
-    it.ack(2, zxid)
-    committed = it.ack(3, zxid)
+    harness.leader.handle(on.OwnAck(zxid))
+    harness.ack(2, zxid)
+    committed = harness.ack(3, zxid)
     assert [e.leader for e in events(LeaderDesignated, committed)] == [1]
     assert not of(do.Abandon, committed)
     (packet,) = [p for p in packets(committed) if p.data]
@@ -76,26 +78,26 @@ def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None
 
 
 def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
-    it = ReconfigLeader()
-    it.serve(2)
-    it.change(1, 2, 3, 4)
-    it.meet(3)
-    effects = it.ack_epoch(3)
+    harness = ReconfigLeader()
+    harness.serve(2)
+    harness.change(1, 2, 3, 4)
+    harness.meet(3)
+    effects = harness.ack_epoch(3)
     texts = [p.data or b"" for p in packets(effects) if p.type == PacketType.NEWLEADER]
     assert [text.endswith(b"version=1") for text in texts] == [True]
     assert ("PROPOSAL", make_zxid(1, 1)) in sent(effects)
 
 
 def test_non_member_can_connect_but_has_no_vote() -> None:
-    it = ReconfigLeader()
-    it.meet(4)
-    assert it.leader.epoch == 0  # two of three have not reported
-    it.serve(2)
-    assert it.leader.phase.value == "broadcast"
+    harness = ReconfigLeader()
+    harness.meet(4)
+    assert harness.leader.epoch == 0  # two of three have not reported
+    harness.serve(2)
+    assert harness.leader.phase.value == "broadcast"
     info = pack_learner_info(LearnerInfo(5, config_version=2))
-    it.leader.handle(on.LinkUp(5))
+    harness.leader.handle(on.LinkUp(5))
     with pytest.raises(ProtocolViolation, match="a later configuration"):
-        it.hear(5, PacketType.FOLLOWERINFO, 0, info)
+        harness.hear(5, PacketType.FOLLOWERINFO, 0, info)
 
 
 class ReconfigLearner:
@@ -126,58 +128,65 @@ def designated_leader(leader: int) -> bytes:
 
 
 def test_follower_saves_a_reconfig_before_acking_it() -> None:
-    it = ReconfigLearner()
-    it.serve(it.membership.committed)
+    harness = ReconfigLearner()
+    harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)
-    effects = it.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
+    effects = harness.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
     kinds = [type(effect) for effect in effects]
     assert kinds.index(do.Configure) < kinds.index(do.Append) < kinds.index(do.Send)
-    assert it.membership.in_flight
-    committed = it.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(3))
-    assert it.membership.committed.version == zxid
+    assert harness.membership.in_flight
+    committed = harness.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(3))
+    assert harness.membership.committed.version == zxid
     assert not of(do.Abandon, committed)
     assert of(do.Deliver, committed)
 
 
 def test_follower_switches_to_the_designated_leader() -> None:
-    it = ReconfigLearner()
-    it.serve(it.membership.committed)
+    harness = ReconfigLearner()
+    harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, version=zxid)
-    it.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
-    effects = it.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(2))
+    harness.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
+    effects = harness.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(2))
     assert effects[-1] == do.Abandon("handed over", 2)
 
 
 def test_promoted_observer_reconnects() -> None:
-    it = ReconfigLearner(observer=True)
-    it.serve(it.membership.committed)
+    harness = ReconfigLearner(observer=True)
+    harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     entry = reconfig(ensemble(1, 2, 3, version=zxid), zxid)
-    effects = it.hear(PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry)
+    effects = harness.hear(
+        PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry
+    )
     assert effects[-1] == do.Abandon("role changed")
     assert of(do.Append, effects)
 
 
 def test_removed_observer_reconnects_as_a_follower() -> None:
-    it = ReconfigLearner(observer=True)
-    it.serve(it.membership.committed)
+    harness = ReconfigLearner(observer=True)
+    harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     entry = reconfig(ensemble(2, 3, version=zxid), zxid)
-    effects = it.hear(PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry)
+    effects = harness.hear(
+        PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry
+    )
     assert effects[-1] == do.Abandon("role changed")
-    assert not it.membership.observes
+    assert not harness.membership.observes
 
 
 def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
     """Java's leader sends its last seen configuration, even if it is uncommitted."""
-    it = ReconfigLearner()
+    harness = ReconfigLearner()
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)
-    it.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
-    effects = it.serve(config)
-    assert (it.membership.committed.version, it.membership.in_flight) == (1, True)
+    harness.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
+    effects = harness.serve(config)
+    assert (harness.membership.committed.version, harness.membership.in_flight) == (
+        1,
+        True,
+    )
     assert of(do.Serve, effects)
 
 
@@ -185,7 +194,7 @@ def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
 def test_reconfig_commit_without_a_designated_leader_is_rejected(
     data: bytes | None,
 ) -> None:
-    it = ReconfigLearner()
-    it.serve(it.membership.committed)
+    harness = ReconfigLearner()
+    harness.serve(harness.membership.committed)
     with pytest.raises(ProtocolViolation, match="designates nobody"):
-        it.hear(PacketType.COMMITANDACTIVATE, make_zxid(1, 1), data)
+        harness.hear(PacketType.COMMITANDACTIVATE, make_zxid(1, 1), data)

@@ -50,13 +50,13 @@ def commands(screen):
     return _COMMAND.findall(screen)
 
 
-def copied(box):
+def copied(sandbox):
     """Return the step's commands with a neighbour's values."""
-    with box.entered():
-        mine = attempt.current()
-    own = mine.exercise.drawn(mine.seed)
+    with sandbox.entered():
+        attempt_state = attempt.current()
+    own = attempt_state.exercise.drawn(attempt_state.seed)
     theirs = {
-        name: next(one for one in options if one != own[name])
-        for name, options in mine.exercise.choices.items()
+        name: next(item for item in options if item != own[name])
+        for name, options in attempt_state.exercise.choices.items()
     }
-    return [fill(line, theirs) for line in attempt.step_of(mine).do]
+    return [fill(line, theirs) for line in attempt.step_of(attempt_state).do]

@@ -24,11 +24,11 @@ CREATE = 'do "create -s {path}/n- 1"'
     ],
 )
 def test_a_deviation_is_named_and_no_wrong_count_is_reported(commands, cause):
-    with Sandbox() as box:
-        path = re.search(r"/\w+", box.run("ex start ambiguous-write").out)[0]
+    with Sandbox() as sandbox:
+        path = re.search(r"/\w+", sandbox.run("ex start ambiguous-write").out)[0]
         for line in ("ex predict 2", "up", 'do "create {path} 0"', *commands):
-            box.run(line.format(path=path))
-        result = box.run("ex check")
+            sandbox.run(line.format(path=path))
+        result = sandbox.run("ex check")
     assert result.code == ASKED_FALSE
     assert cause in result.out
     assert "it was" not in result.out

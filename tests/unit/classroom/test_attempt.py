@@ -29,16 +29,16 @@ def test_commands_fail_without_an_attempt() -> None:
 
 
 def test_resumed_attempt_keeps_its_sealed_journal() -> None:
-    mine, fresh = attempt.begin(ASKED)
+    attempt_state, fresh = attempt.begin(ASKED)
     assert fresh
-    attempt.note(mine, HintTaken("in-order", 1, ""))
+    attempt.note(attempt_state, HintTaken("in-order", 1, ""))
     again, fresh = attempt.begin(ASKED._replace(student=""))
     assert not fresh
-    assert again == mine == attempt.current()
+    assert again == attempt_state == attempt.current()
     records = again.journal
     assert [type(r.event).__name__ for r in records] == ["StepBegan", "HintTaken"]
-    assert seals_are_valid(records, mine.seed)
-    assert not seals_are_valid(records[1:], mine.seed)
+    assert seals_are_valid(records, attempt_state.seed)
+    assert not seals_are_valid(records[1:], attempt_state.seed)
     assert attempt.step_of(again).id == "in-order"
 
 
@@ -47,9 +47,9 @@ def test_other_student_conflicts_and_again_restarts() -> None:
     with pytest.raises(LabError) as caught:
         attempt.begin(ASKED._replace(student="bob"))
     assert caught.value.code == CONFLICT
-    mine, fresh = attempt.begin(ASKED._replace(student="bob", again=True))
-    assert (mine.student, fresh) == ("bob", True)
-    assert len(mine.journal) == 1
+    attempt_state, fresh = attempt.begin(ASKED._replace(student="bob", again=True))
+    assert (attempt_state.student, fresh) == ("bob", True)
+    assert len(attempt_state.journal) == 1
 
 
 def test_a_step_that_is_done_stays_done(
@@ -57,19 +57,22 @@ def test_a_step_that_is_done_stays_done(
 ) -> None:
     now_s = 4e9
     monkeypatch.setattr(time, "time", lambda: now_s)
-    mine, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(ASKED)
     now_s += 60
     console, runs = Console("en"), home / "runs"
     runs.mkdir()
     first = runs / "20990101-120000-default.jsonl.gz"
-    write(first, recorded(mine.began_ms, "labctl up --nodes 3"))
-    before, found = attempt.marks(mine, console)
+    write(first, recorded(attempt_state.began_ms, "labctl up --nodes 3"))
+    before, found = attempt.marks(attempt_state, console)
     assert [mark.passed for mark in before.of("in-order")[1:]] == [True, True]
-    attempt.finish(mine, mine.exercise.steps[0], found)
+    attempt.finish(attempt_state, attempt_state.exercise.steps[0], found)
     second = runs / "20990101-120100-default.jsonl.gz"
-    write(second, recorded(mine.began_ms + 60_000, "labctl up --nodes 5 --together"))
+    write(
+        second,
+        recorded(attempt_state.began_ms + 60_000, "labctl up --nodes 5 --together"),
+    )
     first.unlink()  # recordings are deleted in time
-    after, _ = attempt.marks(mine, console)
+    after, _ = attempt.marks(attempt_state, console)
     assert after.marks == before.marks
 
 
@@ -78,23 +81,23 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
 ) -> None:
     now_s = 4e9
     monkeypatch.setattr(time, "time", lambda: now_s)
-    mine, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(ASKED)
     now_s += 60
     (home / "runs").mkdir()
-    records = recorded(mine.began_ms, "labctl up --nodes 3")
+    records = recorded(attempt_state.began_ms, "labctl up --nodes 3")
     write(home / "runs" / "20990101-120000-default.jsonl.gz", records)
     assert student.check(Console("en")) == 0
-    said = capsys.readouterr().out
-    assert re.search(r"\n +n2 \? → ▲ LEADING", said)
-    assert "--event" not in said
+    output = capsys.readouterr().out
+    assert re.search(r"\n +n2 \? → ▲ LEADING", output)
+    assert "--event" not in output
 
 
 def test_locked_prediction_shows_the_students_own_question(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    mine, _ = attempt.begin(ASKED._replace(name="stale-read"))
+    attempt_state, _ = attempt.begin(ASKED._replace(name="stale-read"))
     student.predict("22", "shown", Console("en"))
-    path = attempt.marks(mine, Console("en"))[0].variables["path"]
+    path = attempt.marks(attempt_state, Console("en"))[0].variables["path"]
     assert f"What does n1 return for {path}? 22" in capsys.readouterr().out
 
 
@@ -102,15 +105,15 @@ def test_locked_prediction_shows_the_students_own_question(
 def test_hint_shows_its_cost_and_is_free_after_the_step(
     capsys: pytest.CaptureFixture[str], done: bool
 ) -> None:
-    mine, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(ASKED)
     if done:
-        attempt.finish(mine, mine.exercise.steps[0], [])
+        attempt.finish(attempt_state, attempt_state.exercise.steps[0], [])
     console = Console("en")
     student.hint(console)
-    said = capsys.readouterr().out.splitlines()[0]
+    output = capsys.readouterr().out.splitlines()[0]
     marks, _ = attempt.marks(attempt.current(), console)
     assert marks.hints == (0 if done else 0.5)
-    assert said.endswith("so it costs nothing" if done else "costs 0.5")
+    assert output.endswith("so it costs nothing" if done else "costs 0.5")
 
 
 def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
@@ -126,8 +129,8 @@ def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
 
 @pytest.mark.parametrize("written", ["", "{", "[]", '{"exercise": "first-quorum"}'])
 def test_damaged_attempt_gives_a_one_line_error(written: str) -> None:
-    mine, _ = attempt.begin(ASKED)
-    (mine.folder / "attempt.json").write_text(written)
+    attempt_state, _ = attempt.begin(ASKED)
+    (attempt_state.folder / "attempt.json").write_text(written)
     with pytest.raises(LabError) as caught:
         attempt.current()
     assert caught.value.code == CONFLICT
@@ -136,8 +139,8 @@ def test_damaged_attempt_gives_a_one_line_error(written: str) -> None:
 
 
 def test_a_journal_without_a_step_is_damaged() -> None:
-    mine, _ = attempt.begin(ASKED)
-    (mine.folder / "lab.jsonl").write_text("")
+    attempt_state, _ = attempt.begin(ASKED)
+    (attempt_state.folder / "lab.jsonl").write_text("")
     with pytest.raises(LabError):
         attempt.step_of(attempt.current())
 
@@ -156,8 +159,8 @@ def test_user_exercise_folder_takes_precedence(
     assert library.path_of("small") == own / "small.yaml"
     assert library.find("kill-leader").title.en == "Small"
     assert len(library.files()) == shipped + 1
-    mine, _ = attempt.begin(ASKED._replace(name=str(own / "small.yaml")))
-    assert attempt.current().exercise == mine.exercise
+    attempt_state, _ = attempt.begin(ASKED._replace(name=str(own / "small.yaml")))
+    assert attempt.current().exercise == attempt_state.exercise
 
 
 @pytest.mark.parametrize(
@@ -176,11 +179,11 @@ def test_step_knows_the_server_ids_of_its_lab(do: str, sids: tuple[int, ...]) ->
     assert step._replace(do=(do,)).brings_up == sids
 
 
-@pytest.mark.parametrize("said", ["", " ", "the tall one", "9", "0", "n4"])
-def test_missing_answer_shows_the_expected_form(said: str) -> None:
+@pytest.mark.parametrize("expected_text", ["", " ", "the tall one", "9", "0", "n4"])
+def test_missing_answer_shows_the_expected_form(expected_text: str) -> None:
     attempt.begin(ASKED._replace(student=""))
     with pytest.raises(LabError) as caught:
-        student.predict(said, "", Console("en"))
+        student.predict(expected_text, "", Console("en"))
     assert caught.value.code == USAGE
     assert caught.value.hint is not None
     said_how = text(caught.value.hint, "en")

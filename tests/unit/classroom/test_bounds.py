@@ -29,10 +29,20 @@ def made(name: str, count: int) -> list[Record]:
     kind = KINDS[name]
     first = library.find(NAME).steps[0].id
     begin = (StepBegan(NAME, first, ""), LabOpened((1, 2, 3), (), "sim"))
-    some = [kind(**values(kind, number)) for number in range(count)]
+    samples = [kind(**values(kind, number)) for number in range(count)]
     return [
-        Record(f"e{at}", "x", int(name in EVENTS), "b", at, float(at), (), "", event)
-        for at, event in enumerate((*begin, *some))
+        Record(
+            f"e{index}",
+            "x",
+            int(name in EVENTS),
+            "b",
+            index,
+            float(index),
+            (),
+            "",
+            event,
+        )
+        for index, event in enumerate((*begin, *samples))
     ]
 
 

@@ -29,39 +29,39 @@ steps:
 """
 
 
-def attempt_at(box, version, *lines):
-    path = box.home / "returns.yaml"
+def attempt_at(sandbox, version, *lines):
+    path = sandbox.home / "returns.yaml"
     path.write_text(EXERCISE.replace("VERSION", version))
     for line in (f"ex start {path}", *lines):
-        assert box.run(line).code == 0, line
+        assert sandbox.run(line).code == 0, line
 
 
-def score(box):
-    with box.entered():
+def score(sandbox):
+    with sandbox.entered():
         marks, _ = attempt.marks(attempt.current(), Console("en"))
     return marks.score
 
 
 @pytest.mark.parametrize(("prediction", "in_the_end"), [(2, 1), (3, 2)])
 def test_prediction_is_not_scored_before_the_step_is_done(prediction, in_the_end):
-    with Sandbox() as box:
-        attempt_at(box, "v2", f"ex predict {prediction}", "up")
-        console = box.run("ex check").out
+    with Sandbox() as sandbox:
+        attempt_at(sandbox, "v2", f"ex predict {prediction}", "up")
+        console = sandbox.run("ex check").out
         assert "in the end (not reached yet)" in console
         assert "it was" not in console
-        assert score(box) == 0
-        box.run("kill 2")
-        box.run("start 2")
-        assert score(box) == in_the_end
+        assert score(sandbox) == 0
+        sandbox.run("kill 2")
+        sandbox.run("start 2")
+        assert score(sandbox) == in_the_end
 
 
 def test_other_commands_do_not_make_a_wrong_prediction_true():
-    with Sandbox() as box:
-        attempt_at(box, "v2", "ex predict 2", "up", "kill 1", "start 1")
-        assert score(box) == 0
+    with Sandbox() as sandbox:
+        attempt_at(sandbox, "v2", "ex predict 2", "up", "kill 1", "start 1")
+        assert score(sandbox) == 0
 
 
 def test_a_version_1_file_keeps_its_score():
-    with Sandbox() as box:
-        attempt_at(box, "v1", "ex predict 2", "up")
-        assert score(box) == 1
+    with Sandbox() as sandbox:
+        attempt_at(sandbox, "v1", "ex predict 2", "up")
+        assert score(sandbox) == 1

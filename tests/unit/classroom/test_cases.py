@@ -39,26 +39,27 @@ def test_only_name_or_seed_selects_the_case():
             exercise = attempt.current().exercise
         return exercise.version, exercise.case
 
-    with Sandbox() as box:
-        assert started(box, "first-quorum") == (1, 0)
-        box.run("ex predict 2")
-        box.run(f"ex submit --student ada -o {box.home}")
-        assert started(box, "kill-leader") == (1, 0)
+    with Sandbox() as sandbox:
+        assert started(sandbox, "first-quorum") == (1, 0)
+        sandbox.run("ex predict 2")
+        sandbox.run(f"ex submit --student ada -o {sandbox.home}")
+        assert started(sandbox, "kill-leader") == (1, 0)
         own = own_exercise("observers", "ada").case
-        assert started(box, "no-majority --student ada")[0] == 2
-        assert started(box, "observers") == (2, own)
+        assert started(sandbox, "no-majority --student ada")[0] == 2
+        assert started(sandbox, "observers") == (2, own)
         assert (
-            len({started(box, f"observers --again --seed {n}") for n in range(9)}) > 2
+            len({started(sandbox, f"observers --again --seed {n}") for n in range(9)})
+            > 2
         )
-        assert box.run("ex start observers --seed 99").code == 5
+        assert sandbox.run("ex start observers --seed 99").code == 5
 
 
 def test_a_name_can_be_given_until_the_work_begins():
-    with Sandbox() as box:
-        box.run("ex start first-quorum")
-        box.run("ex start first-quorum --student ada")
-        box.run(f"ex submit -o {box.home}")
-        report = json.loads(box.run(f"grade {box.home} -f json").out)
+    with Sandbox() as sandbox:
+        sandbox.run("ex start first-quorum")
+        sandbox.run("ex start first-quorum --student ada")
+        sandbox.run(f"ex submit -o {sandbox.home}")
+        report = json.loads(sandbox.run(f"grade {sandbox.home} -f json").out)
     (work,) = report["submissions"]
     assert (work["version"], work["conduct"]["restarts"]) == (2, 0)
 
@@ -70,8 +71,8 @@ def test_the_released_definitions_are_unchanged():
     exercises = [load(path) for path in paths]
     scored = [
         [
-            one.correct_only,
-            one.choices,
+            item.correct_only,
+            item.choices,
             [
                 (q.id, q.options, q.answer, q.tolerance, q.points)
                 for q in step.questions
@@ -83,8 +84,8 @@ def test_the_released_definitions_are_unchanged():
             [hint.cost for hint in step.hints],
             step.captures,
         ]
-        for one in exercises
-        for step in one.steps
+        for item in exercises
+        for step in item.steps
     ]
     assert sha256(json.dumps(scored).encode()).hexdigest()[:12] == "e4c226377e99"
 
@@ -104,7 +105,9 @@ def test_at_least_fifteen_exercises_have_personal_cases():
 def test_lint_solves_every_case(name):
     remarks = list(lint(versions(library.path_of(name))[2], 1))
     assert [
-        (one.case, text(one.what, "en")) for one in remarks if not one.warning
+        (remark.case, text(remark.what, "en"))
+        for remark in remarks
+        if not remark.warning
     ] == []
 
 
@@ -144,7 +147,9 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
     for source in CLASS:
         assert percent(drawn_for[source], drawn_for[source]) == 100
         others = [
-            percent(drawn_for[one], drawn_for[source]) for one in CLASS if one != source
+            percent(drawn_for[item], drawn_for[source])
+            for item in CLASS
+            if item != source
         ]
         assert sum(score < 100 for score in others) > len(others) / 2
 
@@ -152,16 +157,16 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
 @pytest.mark.stories
 @pytest.mark.parametrize("name", WITH_CASES)
 def test_named_student_passes_by_following_the_printed_commands(name):
-    with Sandbox() as box:
-        student = Student(lambda line: box.run(line).out)
+    with Sandbox() as sandbox:
+        student = Student(lambda line: sandbox.run(line).out)
 
         def turn(_number, console):
             student.predict(console)
             return commands(console)
 
         student.work(student.type(f"ex start {name} --student Kim"), turn)
-        box.run(f"ex submit -o {box.home}/work.sub.gz")
-        graded = grade(box.home / "work.sub.gz", Console("en"), fresh=11)
+        sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
+        graded = grade(sandbox.home / "work.sub.gz", Console("en"), fresh=11)
     assert student.causes == []
     assert graded.marks.exercise.version == 2
     assert all(line.passed for line in graded.lines if line.kind == "check")

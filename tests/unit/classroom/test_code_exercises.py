@@ -27,15 +27,15 @@ NO_RETRY = (RECIPES / "wrong" / "counter-no-retry.txt").read_text("utf-8")
 
 
 @pytest.fixture
-def box(tmp_path, monkeypatch):
+def sandbox(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     with Sandbox() as sandbox:
         yield sandbox
 
 
-def check(box, track, code):
+def check(sandbox, track, code):
     Path(f"{track}.py").write_text(code, encoding="utf-8")
-    return box.run(f"code check {track}.py")
+    return sandbox.run(f"code check {track}.py")
 
 
 @pytest.fixture(scope="module")
@@ -43,10 +43,10 @@ def honest(tmp_path_factory):
     """A submission whose counter passes only the first stage."""
     folder = tmp_path_factory.mktemp("honest")
     (folder / "counter.py").write_text(NO_RETRY, encoding="utf-8")
-    with Sandbox() as box:
-        box.run("ex start write-recipes --student Ann")
-        box.run(["code", "check", str(folder / "counter.py")])
-        box.run(["ex", "submit", "-o", str(folder / "ann.sub.gz")])
+    with Sandbox() as sandbox:
+        sandbox.run("ex start write-recipes --student Ann")
+        sandbox.run(["code", "check", str(folder / "counter.py")])
+        sandbox.run(["ex", "submit", "-o", str(folder / "ann.sub.gz")])
     return submission.read(folder / "ann.sub.gz")
 
 
@@ -101,14 +101,14 @@ def test_a_wrong_code_check_is_reported(tmp_path, old, new, message):
     assert message in text(error, "en")
 
 
-def test_a_step_stays_open_until_every_stage_passes(box):
-    box.run("ex start write-recipes")
-    assert "labctl code new counter" in box.run("ex check").out
-    assert "1 of 15" in check(box, "counter", NO_RETRY).out
-    assert "points" not in check(box, "rules", "def is_quorum(): 1 / 0").out
-    assert box.run("ex next").code == ASKED_FALSE
-    box.run("ex hint")
-    assert "0.5 of 15" in box.run("ex submit").out
+def test_a_step_stays_open_until_every_stage_passes(sandbox):
+    sandbox.run("ex start write-recipes")
+    assert "labctl code new counter" in sandbox.run("ex check").out
+    assert "1 of 15" in check(sandbox, "counter", NO_RETRY).out
+    assert "points" not in check(sandbox, "rules", "def is_quorum(): 1 / 0").out
+    assert sandbox.run("ex next").code == ASKED_FALSE
+    sandbox.run("ex hint")
+    assert "0.5 of 15" in sandbox.run("ex submit").out
 
 
 def test_grade_runs_no_submitted_code_and_says_so(honest, tmp_path):
@@ -182,20 +182,20 @@ def test_run_code_ends_a_call_that_never_returns(honest, tmp_path, monkeypatch):
 
 
 @pytest.mark.stories
-def test_a_recipe_is_solved_handed_in_and_graded(box):
-    box.run("ex start write-recipes --student Ann")
-    assert check(box, "counter", COUNTER).code == DONE
-    assert "labctl code new watcher" in box.run("ex next").out
-    box.run("ex submit -o ann.sub.gz")
-    (result,) = json.loads(box.run("grade ann.sub.gz --json").out)["submissions"]
+def test_a_recipe_is_solved_handed_in_and_graded(sandbox):
+    sandbox.run("ex start write-recipes --student Ann")
+    assert check(sandbox, "counter", COUNTER).code == DONE
+    assert "labctl code new watcher" in sandbox.run("ex next").out
+    sandbox.run("ex submit -o ann.sub.gz")
+    (result,) = json.loads(sandbox.run("grade ann.sub.gz --json").out)["submissions"]
     assert result["score"] == 3
     assert result["code"][0]["source"] == COUNTER
 
 
 @pytest.mark.stories
-def test_one_file_with_every_rule_finishes_all_steps(box):
-    box.run("ex start write-rules --student Ann")
-    assert check(box, "rules", RIGHT["reference"]).code == DONE
-    assert [box.run("ex next").code for _ in range(5)] == [DONE] * 5
-    box.run("ex submit -o ann.sub.gz")
+def test_one_file_with_every_rule_finishes_all_steps(sandbox):
+    sandbox.run("ex start write-rules --student Ann")
+    assert check(sandbox, "rules", RIGHT["reference"]).code == DONE
+    assert [sandbox.run("ex next").code for _ in range(5)] == [DONE] * 5
+    sandbox.run("ex submit -o ann.sub.gz")
     assert graded(Path("ann.sub.gz"))[0] == 16

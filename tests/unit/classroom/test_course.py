@@ -40,8 +40,16 @@ def table(lang: str) -> Iterator[str]:
                 for question in exercise.step(wrong.step).questions
                 if question.id == wrong.question
             )
-            asked, answer = question.ask.render(lang, {}), wrong.text.render(lang, {})
-            cells = (f"`{name}`", asked, question.shown(wrong.answer, lang), answer)
+            question_text, answer = (
+                question.ask.render(lang, {}),
+                wrong.text.render(lang, {}),
+            )
+            cells = (
+                f"`{name}`",
+                question_text,
+                question.shown(wrong.answer, lang),
+                answer,
+            )
             yield _DRAWN.sub("…", f"| {' | '.join(cells)} |")
 
 
@@ -73,7 +81,9 @@ def test_chapter_one_shows_the_articles_first_file(ending: str) -> None:
 def test_eight_chapters_each_start_an_exercise() -> None:
     for ending in LANGUAGES:
         chapters = sorted(COURSE.glob(f"0[1-8]-*{ending}"))
-        chapters = [one for one in chapters if ending != ".md" or ".zh" not in one.name]
+        chapters = [
+            item for item in chapters if ending != ".md" or ".zh" not in item.name
+        ]
         assert len(chapters) == 8
         for chapter in chapters:
             text = chapter.read_text(encoding="utf-8")
@@ -92,9 +102,9 @@ def block(page: Path, kind: str, after: str = "") -> str:
     return re.findall(rf"```{kind}\n(.*?)```", text[text.index(after) :], re.DOTALL)[0]
 
 
-def run(box: Sandbox, console: str) -> list[str]:
+def run(sandbox: Sandbox, console: str) -> list[str]:
     return [
-        box.run(line).out for line in re.findall(r"^\$ (.*)", console, re.MULTILINE)
+        sandbox.run(line).out for line in re.findall(r"^\$ (.*)", console, re.MULTILINE)
     ]
 
 
@@ -117,16 +127,16 @@ def run(box: Sandbox, console: str) -> list[str]:
 )
 def test_new_case_outcome_matches_its_answer(chapter, answer):
     page = min(COURSE.glob(f"0{chapter}-*.md"))
-    with Sandbox(seed=1) as box:
-        assert answer in run(box, block(page, "console", "## A new case"))[-2]
+    with Sandbox(seed=1) as sandbox:
+        assert answer in run(sandbox, block(page, "console", "## A new case"))[-2]
 
 
 def test_the_first_block_earns_full_marks(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    with Sandbox(seed=1) as box:
+    with Sandbox(seed=1) as sandbox:
         assert (
             "(100 %)"
-            in run(box, block(ROOT / "docs/course/exercises.md", "console"))[-1]
+            in run(sandbox, block(ROOT / "docs/course/exercises.md", "console"))[-1]
         )
 
 
@@ -136,8 +146,8 @@ def test_notebook_cell_and_github_workflow_give_partial_marks(tmp_path, monkeypa
     records = solved("kill-leader", "a|b", ("equal", "next", "1"))
     file = hand_in(Path("handed-in"), "kill-leader", "a|b", records)
     step = yaml.safe_load(block(page, "yaml"))["jobs"]["grade"]["steps"][-2]
-    with Sandbox(seed=1) as box:
-        box.run(step["run"])
+    with Sandbox(seed=1) as sandbox:
+        sandbox.run(step["run"])
     row = Path("grades.md").read_text().splitlines()[-1]
     assert row.startswith(r"| a\|b |")
     assert row.endswith(" equal/next |")

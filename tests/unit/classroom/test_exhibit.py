@@ -19,8 +19,10 @@ BUGGED = ("bug-counting", "bug-replicas", "bug-sessions")
 
 
 def begun(name: str, student: str = "ada") -> attempt.Attempt:
-    mine, _ = attempt.begin(StartOptions(name, "", student, "default", again=True))
-    return mine
+    attempt_state, _ = attempt.begin(
+        StartOptions(name, "", student, "default", again=True)
+    )
+    return attempt_state
 
 
 def noted(kind: type) -> list[Any]:
@@ -49,18 +51,18 @@ def test_exhibit_does_not_reveal_the_bug_name(
 ) -> None:
     drawn = set()
     for student in ("a", "b", "c", "d", "e", "f"):
-        mine = begun(name, student)
-        drawn.add(mine.exercise.drawn(mine.seed)["bug"])
+        attempt_state = begun(name, student)
+        drawn.add(attempt_state.exercise.drawn(attempt_state.seed)["bug"])
         exhibit.look(Console(lang))
         exhibit.reveal(Console(lang))
-        told = capsys.readouterr().out
-        kept = (mine.folder / "lab.jsonl").read_text()
+        output = capsys.readouterr().out
+        kept = (attempt_state.folder / "lab.jsonl").read_text()
         for bug in BUGS.values():
-            assert bug.name not in told + kept
-            assert CATALOG[f"bug.{bug.name}"][0] not in told + kept
+            assert bug.name not in output + kept
+            assert CATALOG[f"bug.{bug.name}"][0] not in output + kept
         (judged,) = noted(RunJudged)
-        assert judged.verdict in told.replace("\n", " ")
-    assert drawn == set(mine.exercise.choices["bug"])
+        assert judged.verdict in output.replace("\n", " ")
+    assert drawn == set(attempt_state.exercise.choices["bug"])
 
 
 def test_each_bugs_broken_rule_is_an_answer_option() -> None:
@@ -80,15 +82,15 @@ def test_a_step_without_an_exhibit_says_so() -> None:
 
 
 def test_files_are_handed_out_with_the_student_s_own_values() -> None:
-    mine = begun("broken-ensemble")
-    drawn = mine.exercise.drawn(mine.seed)
-    text = (mine.files / "swapped" / "zoo2.cfg").read_text()
-    assert f"dataDir={mine.files}/swapped/data2\n" in text
+    attempt_state = begun("broken-ensemble")
+    drawn = attempt_state.exercise.drawn(attempt_state.seed)
+    text = (attempt_state.files / "swapped" / "zoo2.cfg").read_text()
+    assert f"dataDir={attempt_state.files}/swapped/data2\n" in text
     assert f"clientPort=24{drawn['block']}2\n" in text
     assert "{" not in text
-    myid = (mine.files / "same-id" / "data3" / "myid").read_text()
+    myid = (attempt_state.files / "same-id" / "data3" / "myid").read_text()
     assert myid == f"{drawn['twin']}\n"
-    (mine.files / "swapped" / "zoo2.cfg").write_text("mended")
+    (attempt_state.files / "swapped" / "zoo2.cfg").write_text("mended")
     again, fresh = attempt.begin(
         StartOptions("broken-ensemble", "", "", "default", again=False)
     )

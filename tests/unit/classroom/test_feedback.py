@@ -26,7 +26,10 @@ def steps() -> list[tuple[Path, str, str]]:
     return [
         (path, variant, step.id)
         for path in library.files()
-        for variant in ("", *(one.id for one in library.find(path.stem).variants))
+        for variant in (
+            "",
+            *(finding.id for finding in library.find(path.stem).variants),
+        )
         for step in library.find(path.stem, variant).steps
     ]
 
@@ -84,13 +87,15 @@ def told(change: LogChange, lang: str) -> str:
     return evidence_of([mark], [record], {}, Console(lang))["1"].words
 
 
-@pytest.mark.parametrize("why", ["", *CAUSES])
+@pytest.mark.parametrize("reason", ["", *CAUSES])
 @pytest.mark.parametrize("key", CHANGES)
-def test_log_change_evidence_is_described_in_words(key: str, why: str) -> None:
-    english, chinese = (told(LogChange(3, 17, key, why, ""), one) for one in LANGUAGES)
+def test_log_change_evidence_is_described_in_words(key: str, reason: str) -> None:
+    english, chinese = (
+        told(LogChange(3, 17, key, reason, ""), language) for language in LANGUAGES
+    )
     assert english.startswith("n3 line 17: ")
     assert chinese.startswith("n3 第 17 行：")
-    assert (" (" in english) == ("（" in chinese) == bool(why)
+    assert (" (" in english) == ("（" in chinese) == bool(reason)
     assert "{" not in english + chinese
     terms = r"LOOKING|FOLLOWING|LEADING|OBSERVING|DIFF|SNAP|TRUNC"
     ours = r"n3|GC|epoch|zxid|id|leader|follower|quorum|syncLimit|initLimit"

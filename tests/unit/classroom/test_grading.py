@@ -50,14 +50,16 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     for name in NAMES:
         hand_in(found, name, "right", solved(name, "right"))
         hand_in(found, name, "idle", idle(name))
-        whole = solved(name, "half")
-        began = [at for at, r in enumerate(whole) if isinstance(r.event, StepBegan)]
-        hand_in(found, name, "half", whole[: began[1]])
+        records = solved(name, "half")
+        began = [
+            index for index, r in enumerate(records) if isinstance(r.event, StepBegan)
+        ]
+        hand_in(found, name, "half", records[: began[1]])
         for number, wrong in enumerate(library.find(name).misconceptions):
-            who = f"wrong{number}"
+            student = f"wrong{number}"
             instead = wrong.step, wrong.question, wrong.answer
             if "{" not in wrong.answer:
-                hand_in(found, name, who, solved(name, who, instead))
+                hand_in(found, name, student, solved(name, student, instead))
         path = hand_in(found, name, "changed", solved(name, "changed"))
         path.write_bytes(path.read_bytes()[:-9])
     hand_in(found, NAMES[0], STRANGE, solved(NAMES[0], STRANGE))
@@ -70,8 +72,8 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (found / "link.sub.gz").symlink_to("/etc/passwd")
     (found / "readme.txt").touch()
     for number in range(30 - len(submissions(found))):
-        who = f"more{number}"
-        hand_in(found, NAMES[0], who, solved(NAMES[0], who))
+        student = f"more{number}"
+        hand_in(found, NAMES[0], student, solved(NAMES[0], student))
     return found
 
 
@@ -108,7 +110,11 @@ def graded(folder: Path) -> list[Graded]:
 
 
 def of(graded: Sequence[Graded], name: str, student: str) -> Graded:
-    (found,) = [one for one in graded if (one.exercise, one.student) == (name, student)]
+    (found,) = [
+        result
+        for result in graded
+        if (result.exercise, result.student) == (name, student)
+    ]
     return found
 
 
@@ -128,10 +134,10 @@ def test_everybody_gets_the_right_marks(graded: list[Graded]) -> None:
     changed = of(graded, "kill-leader", "tampered")
     assert changed.why is not None
     assert (changed.why.key, changed.score) == ("sub.changed", 0)
-    refused = {one.file: one.why for one in graded if one.marks is None}
+    refused = {result.file: result.why for result in graded if result.marks is None}
     assert all(refused.values())
-    why = {file: phrase.key for file, phrase in refused.items() if phrase}
-    assert why == {
+    reason = {file: phrase.key for file, phrase in refused.items() if phrase}
+    assert reason == {
         **{f"{name}-changed.sub.gz": "sub.not-packed" for name in NAMES},
         "kill-leader-piles-up.sub.gz": "sub.piles-up",
         "empty.sub.gz": "sub.empty",
@@ -145,42 +151,46 @@ def test_a_lost_mark_names_its_event_and_draws_its_moment(
     graded: list[Graded],
 ) -> None:
     """In every format that has room for it."""
-    one = of(graded, "kill-leader", "wrong0")
-    (lost,) = [line for line in one.lines if line.passed is False]
-    moment = one.moments[lost.id]
+    submission = of(graded, "kill-leader", "wrong0")
+    (lost,) = [line for line in submission.lines if line.passed is False]
+    moment = submission.moments[lost.id]
     event = moment.name
     assert re.fullmatch(r"e\d+", event)
-    assert "leads epoch 2" in one.evidence[lost.evidence[-1]].words
+    assert "leads epoch 2" in submission.evidence[lost.evidence[-1]].words
     command = f"labctl export {moment.file} --at {event}"
     assert "NEWLEADER" in moment.columns("en")
     for lang in LANGUAGES:
-        row = json.loads(documents.render([one], lang))["submissions"][0]
+        row = json.loads(documents.render([submission], lang))["submissions"][0]
         found = next(r for r in row["results"] if r["id"] == lost.id)
         assert found["moment"] == {"event": event, "command": command}
         assert event in [shown["event"] for shown in found["events"]]
         for render in (formats.as_junit, formats.as_gradescope, formats.as_nbgrader):
-            told = html.unescape(render([one], lang))
-            assert event in told
-            assert command in told
-            assert "NEWLEADER" in told
-        (cells,) = csv.DictReader(io.StringIO(formats.as_csv([one], lang)))
+            output = html.unescape(render([submission], lang))
+            assert event in output
+            assert command in output
+            assert "NEWLEADER" in output
+        (cells,) = csv.DictReader(io.StringIO(formats.as_csv([submission], lang)))
         assert (cells["lost"], cells["events"]) == (lost.id, event)
-        assert command in page.render([one], lang)
-        (drawn,) = re.findall(r"svg\+xml;base64,([\w+/=]+)", page.render([one], lang))
+        assert command in page.render([submission], lang)
+        (drawn,) = re.findall(
+            r"svg\+xml;base64,([\w+/=]+)", page.render([submission], lang)
+        )
         picture = ET.fromstring(base64.b64decode(drawn))
         assert picture.tag.endswith("svg")
     shown = io.StringIO()
     console = Console("en")
     console.out = RichConsole(file=shown, width=200)
-    print_result(one, Path(moment.file), console, full=True)
+    print_result(submission, Path(moment.file), console, full=True)
     assert command in shown.getvalue()
 
 
 def test_missing_event_shows_the_last_moment_of_its_step(tmp_path: Path) -> None:
     first = [f"labctl {c}" for c in ("up", "do 'create {path} 1'", "kill 1")]
     records = road("kill-leader", "never", first, (), answered=False)
-    one = grade(hand_in(tmp_path, "kill-leader", "never", records), Console("en"))
-    moment = one.moments["equal/killed"]
+    submission = grade(
+        hand_in(tmp_path, "kill-leader", "never", records), Console("en")
+    )
+    moment = submission.moments["equal/killed"]
     assert moment.never
     assert moment.title("en") == f"Nothing like this had happened by {moment.name}"
     assert moment.svg("en").startswith("<svg")
@@ -195,8 +205,8 @@ def test_class_page_escapes_untrusted_text(tmp_path: Path) -> None:
         else r
         for r in solved("kill-leader", evil, wrong)
     ]
-    one = grade(hand_in(tmp_path, "kill-leader", evil, records), Console("en"))
-    written = page.render([one], "en")
+    submission = grade(hand_in(tmp_path, "kill-leader", evil, records), Console("en"))
+    written = page.render([submission], "en")
     assert "<script" not in written
     for drawn in re.findall(r"svg\+xml;base64,([\w+/=]+)", written):
         assert b"<script" not in base64.b64decode(drawn)
@@ -207,7 +217,7 @@ def test_json_report_has_all_details(graded: list[Graded], lang: str) -> None:
     document = json.loads(documents.render(graded, lang))
     assert len(document["submissions"]) == 30
     for row in document["submissions"]:
-        assert row["score"] == sum(one["score"] for one in row["results"])
+        assert row["score"] == sum(result["score"] for result in row["results"])
         for result in row["results"]:
             assert result["passed"] in (True, False, None)
             assert result["title"]
@@ -236,14 +246,14 @@ def test_junit_counts_passed_failed_and_skipped(graded: list[Graded]) -> None:
     is_junit(root)
     suites = root.findall("testsuite")
     assert len(suites) == 30
-    for suite, one in zip(suites, graded, strict=True):
+    for suite, item in zip(suites, graded, strict=True):
         cases = suite.findall("testcase")
         assert int(suite.attrib["tests"]) == len(cases)
         failed = [case for case in cases if case.find("failure") is not None]
         skipped = [case for case in cases if case.find("skipped") is not None]
         assert int(suite.attrib["failures"]) == len(failed)
         assert int(suite.attrib["skipped"]) == len(skipped)
-        assert len(failed) == sum(line.passed is False for line in one.lines)
+        assert len(failed) == sum(line.passed is False for line in item.lines)
         assert all(case.find("failure").text for case in failed)  # type: ignore[union-attr]
 
 
@@ -281,13 +291,13 @@ def test_class_page_is_self_contained_and_has_no_scripts(
 
 
 def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
-    one = of(graded, "kill-leader", "half")
+    submission = of(graded, "kill-leader", "half")
     accepts = fastjsonschema.compile(GRADESCOPE)
     for other in graded:
         accepts(json.loads(formats.as_gradescope([other], "zh")))
-    result = json.loads(formats.as_gradescope([one], "en"))
-    assert result["score"] == one.score
-    assert sum(test["max_score"] for test in result["tests"]) == one.max_score
+    result = json.loads(formats.as_gradescope([submission], "en"))
+    assert result["score"] == submission.score
+    assert sum(test["max_score"] for test in result["tests"]) == submission.max_score
     for test in result["tests"]:
         assert test["status"] in ("passed", "failed")
         assert test["visibility"] == "visible"
@@ -297,15 +307,17 @@ def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
 def test_github_classroom_gets_a_command_for_each_mark(
     graded: list[Graded], folder: Path
 ) -> None:
-    one = of(graded, "kill-leader", "half")
-    document = json.loads(formats.as_github([one], "en"))
+    submission = of(graded, "kill-leader", "half")
+    document = json.loads(formats.as_github([submission], "en"))
     fastjsonschema.compile(GITHUB)(document)
     tests = document["tests"]
-    assert [test["points"] for test in tests] == [line.max_score for line in one.lines]
+    assert [test["points"] for test in tests] == [
+        line.max_score for line in submission.lines
+    ]
     codes = set()
-    for test, line in zip(tests, one.lines, strict=True):
+    for test, line in zip(tests, submission.lines, strict=True):
         *_, name = test["run"].split()
-        code = only(folder / one.file, name, GradeOptions("text"), Console("en"))
+        code = only(folder / submission.file, name, GradeOptions("text"), Console("en"))
         assert (code == DONE) == (line.passed is True)
         assert (code == INCONCLUSIVE) == (line.passed is None)
         codes.add(code)
@@ -318,9 +330,9 @@ def test_github_classroom_gets_a_command_for_each_mark(
 
 
 def test_nbgrader_gets_a_bare_number_last(graded: list[Graded]) -> None:
-    one = of(graded, "kill-leader", "wrong0")
-    *reasons, last = formats.as_nbgrader([one], "en").splitlines()
-    assert float(last) == one.score
+    submission = of(graded, "kill-leader", "wrong0")
+    *reasons, last = formats.as_nbgrader([submission], "en").splitlines()
+    assert float(last) == submission.score
     assert any("lowest id" in line for line in reasons)
     for other in graded:
         last = formats.as_nbgrader([other], "zh").splitlines()[-1]
@@ -368,6 +380,6 @@ def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys
 @pytest.mark.parametrize("option", ["-o", "-f"])
 def test_only_option_refuses_report_options(folder, option):
     one = folder / "first-quorum-right.sub.gz"
-    with Sandbox(seed=1) as box:
-        result = box.run(["grade", str(one), "--only", "equal/next", option, "csv"])
+    with Sandbox(seed=1) as sandbox:
+        result = sandbox.run(["grade", str(one), "--only", "equal/next", option, "csv"])
     assert result.error.message.key == "grade.only.alone"

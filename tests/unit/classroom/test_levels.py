@@ -15,22 +15,22 @@ from simulator.bugs.plant import planted
 
 
 @pytest.fixture
-def box(tmp_path, monkeypatch):
+def sandbox(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     with Sandbox() as sandbox:
         yield sandbox
 
 
-def run_all(box, *lines):
+def run_all(sandbox, *lines):
     for line in lines:
-        result = box.run(line)
+        result = sandbox.run(line)
         assert result.code == 0, (line, result.out, result.err)
     return result.out
 
 
-def graded_score(box, *options):
-    run_all(box, "ex submit -o work.sub.gz")
-    report = box.run(["grade", "work.sub.gz", "--format", "json", *options])
+def graded_score(sandbox, *options):
+    run_all(sandbox, "ex submit -o work.sub.gz")
+    report = sandbox.run(["grade", "work.sub.gz", "--format", "json", *options])
     return json.loads(report.out)["submissions"][0]["score"]
 
 
@@ -39,37 +39,39 @@ def test_map_lists_every_level_file():
     assert sorted(level_ids()) == sorted(path.stem for path in files)
 
 
-def test_undone_move_does_not_count_against_par(box):
-    assert "Make n3 the leader" in run_all(box, "ex start next-leader")
-    assert box.run("ex check").code == 1
-    assert "Goal reached" in run_all(box, "kill 1", "undo", "kill 2")
-    assert "two-of-three" in run_all(box, "ex check")
-    assert graded_score(box) == graded_score(box, "--rerun") == 5
-    assert "Make n1 the leader" in run_all(box, "ex start crown-the-smallest")
+def test_undone_move_does_not_count_against_par(sandbox):
+    assert "Make n3 the leader" in run_all(sandbox, "ex start next-leader")
+    assert sandbox.run("ex check").code == 1
+    assert "Goal reached" in run_all(sandbox, "kill 1", "undo", "kill 2")
+    assert "two-of-three" in run_all(sandbox, "ex check")
+    assert graded_score(sandbox) == graded_score(sandbox, "--rerun") == 5
+    assert "Make n1 the leader" in run_all(sandbox, "ex start crown-the-smallest")
 
 
-def test_extra_moves_lose_the_par_point_until_a_retry(box):
-    run_all(box, "ex start next-leader", "kill 1", "start 1", "kill 2")
-    assert graded_score(box) == graded_score(box, "--rerun") == 4
-    run_all(box, "ex retry --yes", "kill 2")
-    assert graded_score(box, "--rerun") == 5
+def test_extra_moves_lose_the_par_point_until_a_retry(sandbox):
+    run_all(sandbox, "ex start next-leader", "kill 1", "start 1", "kill 2")
+    assert graded_score(sandbox) == graded_score(sandbox, "--rerun") == 4
+    run_all(sandbox, "ex retry --yes", "kill 2")
+    assert graded_score(sandbox, "--rerun") == 5
 
 
-def test_forbidden_moves_are_refused_and_wrong_claims_cost_par(box):
-    run_all(box, "ex start any-one-crash")
-    assert box.run("kill 1,2").code == box.run("cut 1-2").code == 2
-    run_all(box, "kill 2")
-    assert "not an available move" in box.run("kill 1").err
-    assert box.run("ex claim 1").code == 1
-    assert graded_score(box) == 0
-    assert "share a server" in run_all(box, "ex claim 2", "ex check")
-    assert graded_score(box) == graded_score(box, "--rerun") == 4
+def test_forbidden_moves_are_refused_and_wrong_claims_cost_par(sandbox):
+    run_all(sandbox, "ex start any-one-crash")
+    assert sandbox.run("kill 1,2").code == sandbox.run("cut 1-2").code == 2
+    run_all(sandbox, "kill 2")
+    assert "not an available move" in sandbox.run("kill 1").err
+    assert sandbox.run("ex claim 1").code == 1
+    assert graded_score(sandbox) == 0
+    assert "share a server" in run_all(sandbox, "ex claim 2", "ex check")
+    assert graded_score(sandbox) == graded_score(sandbox, "--rerun") == 4
 
 
-def test_level_does_not_replace_a_users_lab_unasked(box):
-    run_all(box, "up", 'do "create /mine 1"')
-    assert box.run("ex start next-leader").code == 5
-    run_all(box, 'do "get /mine"', "ex start next-leader --yes", "kill 2", "ex check")
+def test_level_does_not_replace_a_users_lab_unasked(sandbox):
+    run_all(sandbox, "up", 'do "create /mine 1"')
+    assert sandbox.run("ex start next-leader").code == 5
+    run_all(
+        sandbox, 'do "get /mine"', "ex start next-leader --yes", "kill 2", "ex check"
+    )
 
 
 def test_goal_reached_with_a_forbidden_move_scores_nothing():

@@ -14,8 +14,8 @@ SEEDS = 1  # `labctl ex lint --seeds 20` takes minutes
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_bundled_exercise_passes_lint(path: Path) -> None:
     remarks = list(lint(path, SEEDS))
-    assert [text(one.what, "en") for one in remarks if not one.warning] == []
-    assert "lint.doubt.stated" not in [one.what.key for one in remarks]
+    assert [text(remark.what, "en") for remark in remarks if not remark.warning] == []
+    assert "lint.doubt.stated" not in [remark.what.key for remark in remarks]
 
 
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
@@ -24,11 +24,11 @@ def test_a_shipped_exercise_is_translated_and_replies_to_wrong_answers(path):
     texts = [exercise.title, *(wrong.text for wrong in exercise.misconceptions)]
     for step in exercise.steps:
         texts += [step.say, step.explain, *(hint.text for hint in step.hints)]
-        texts += [one for check in step.checks for one in (check.say, check.rule)]
+        texts += [item for check in step.checks for item in (check.say, check.rule)]
         for question in step.questions:
             texts.append(question.ask)
             assert exercise.misconceptions_of(step, question)
-    assert [one for one in texts if one.en == one.zh] == []
+    assert [item for item in texts if item.en == item.zh] == []
 
 
 @pytest.mark.parametrize(

@@ -25,10 +25,10 @@ LATE, MISSING, TWICE, DAMAGED, WRONG_FILE, ZIPPED, COPIED = range(4, 11)
 
 
 @pytest.fixture
-def box(tmp_path, monkeypatch):
+def sandbox(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    with Sandbox() as box:
-        yield box
+    with Sandbox() as sandbox:
+        yield sandbox
 
 
 def work(folder, student, wrong=("", "", "")):
@@ -90,7 +90,7 @@ def check_remarks(remarks):
     assert remarks[ZIPPED] == remarks[3] == remarks[29] == ""
 
 
-def test_canvas_download_becomes_a_canvas_gradebook(box, tmp_path):
+def test_canvas_download_becomes_a_canvas_gradebook(sandbox, tmp_path):
     files = {"stranger_999_1_w.sub.gz": work(tmp_path, "Stranger")}
     roster = [
         "Student,ID,SIS User ID,SIS Login ID,Section,Quiz (77),Current Score",
@@ -107,7 +107,7 @@ def test_canvas_download_becomes_a_canvas_gradebook(box, tmp_path):
             files[f"{name}{late}_{100 + number}_{5000 + number}_{file}"] = content
     (tmp_path / "submissions.zip").write_bytes(zipped(files))
     (tmp_path / "roster.csv").write_text("\n".join(roster), encoding="utf-8")
-    result = box.run("grade submissions.zip --roster roster.csv -o grades.csv")
+    result = sandbox.run("grade submissions.zip --roster roster.csv -o grades.csv")
     assert result.code == 9
     assert "stranger_999_1_w.sub.gz matches nobody on the roster" in result.out
     assert "30 students, 27 with graded work" in result.out
@@ -125,7 +125,7 @@ def test_canvas_download_becomes_a_canvas_gradebook(box, tmp_path):
     check_remarks([row[7] for row in rows])
 
 
-def test_moodle_download_becomes_a_moodle_gradebook(box, tmp_path):
+def test_moodle_download_becomes_a_moodle_gradebook(sandbox, tmp_path):
     files = {"__MACOSX/._w.sub.gz": b""}
     roster = ["分布式系统 2026;;;", "名;姓;学号;电子邮件地址"]
     for number, (family, given) in enumerate(CLASS):
@@ -135,7 +135,7 @@ def test_moodle_download_becomes_a_moodle_gradebook(box, tmp_path):
             files[f"{folder}/{file}"] = content
     (tmp_path / "download.zip").write_bytes(zipped(files))
     (tmp_path / "roster.csv").write_bytes("\r\n".join(roster).encode("gb18030"))
-    result = box.run("grade download.zip --roster roster.csv -o grades.csv")
+    result = sandbox.run("grade download.zip --roster roster.csv -o grades.csv")
     assert result.code == 9
     assert "could belong to 张伟 (0000), 张伟 (0001)" in result.out
     head, *rows = table(tmp_path / "grades.csv")
@@ -148,9 +148,9 @@ def test_moodle_download_becomes_a_moodle_gradebook(box, tmp_path):
     check_remarks([row[6] for row in rows])
 
 
-def test_remarks_name_unfinished_and_damaged_work_but_no_rerun_seed(box, tmp_path):
-    box.run(f"ex start {NAME} --student Ada")
-    box.run("ex submit -o a.sub.gz")
+def test_remarks_name_unfinished_and_damaged_work_but_no_rerun_seed(sandbox, tmp_path):
+    sandbox.run(f"ex start {NAME} --student Ada")
+    sandbox.run("ex submit -o a.sub.gz")
     content = (tmp_path / "a.sub.gz").read_bytes()
     files = {
         "Ada_1_assignsubmission_file/a.sub.gz": content,
@@ -158,7 +158,7 @@ def test_remarks_name_unfinished_and_damaged_work_but_no_rerun_seed(box, tmp_pat
     }
     (tmp_path / "all.zip").write_bytes(zipped(files))
     (tmp_path / "roster.csv").write_text("Name\nAda\nBob\n")
-    box.run("grade all.zip --rerun --roster roster.csv -o grades.csv")
+    sandbox.run("grade all.zip --rerun --roster roster.csv -o grades.csv")
     _, ada, bob = table(tmp_path / "grades.csv")
     assert ada[-1] == f"{NAME}: unfinished, steps not done: 2 of 2"
     assert bob[-1].endswith("the gzip file is incomplete")
@@ -206,22 +206,22 @@ def test_an_ordinary_file_name_names_no_uploader():
 
 
 def test_subfolders_and_several_arguments_are_graded_and_the_rest_is_listed(
-    box, tmp_path
+    sandbox, tmp_path
 ):
     (tmp_path / "in" / "ada").mkdir(parents=True)
     (tmp_path / "in" / "ada" / "a.sub.gz").write_bytes(work(tmp_path, "ada"))
     (tmp_path / "in" / "notes.txt").touch()
     (tmp_path / "in" / "cut.zip").write_bytes(b"PK")
     (tmp_path / "b.sub.gz").write_bytes(work(tmp_path, "bob", WRONG))
-    report = json.loads(box.run("grade in b.sub.gz -f json").out)
-    assert [(one["file"], one["score"]) for one in report["submissions"]] == [
+    report = json.loads(sandbox.run("grade in b.sub.gz -f json").out)
+    assert [(item["file"], item["score"]) for item in report["submissions"]] == [
         ("in/ada/a.sub.gz", 10),
         ("in/cut.zip", 0),
         ("b.sub.gz", 8),
     ]
-    assert [one["file"] for one in report["skipped"]] == ["in/notes.txt"]
-    assert "notes.txt: not graded" in box.run("grade in").out
-    assert "exactly one submission" in box.run("grade in -f gradescope").err
+    assert [item["file"] for item in report["skipped"]] == ["in/notes.txt"]
+    assert "notes.txt: not graded" in sandbox.run("grade in").out
+    assert "exactly one submission" in sandbox.run("grade in -f gradescope").err
 
 
 @pytest.mark.parametrize(
@@ -235,41 +235,43 @@ def test_subfolders_and_several_arguments_are_graded_and_the_rest_is_listed(
     ],
 )
 def test_a_roster_that_cannot_be_used_is_refused(
-    box, tmp_path, content, options, message
+    sandbox, tmp_path, content, options, message
 ):
     (tmp_path / "roster.csv").write_bytes(content)
-    result = box.run(f"grade . --roster roster.csv {options}")
+    result = sandbox.run(f"grade . --roster roster.csv {options}")
     assert (result.code, message in result.err) == (2, True), result.err
     assert (tmp_path / "roster.csv").read_bytes() == content
 
 
-def test_the_teacher_sees_restarts_hints_and_solutions(box):
-    box.run(f"ex start {NAME}")
+def test_the_teacher_sees_restarts_hints_and_solutions(sandbox):
+    sandbox.run(f"ex start {NAME}")
     for line in ("hint", "solve -y", f"start {NAME} --again", f"start {NAME} --again"):
-        box.run(f"ex {line}")
-    box.run("ex submit -o w.sub.gz")
+        sandbox.run(f"ex {line}")
+    sandbox.run("ex submit -o w.sub.gz")
     for form in ("text", "csv", "html", "markdown"):
-        report = box.run(f"grade w.sub.gz -f {form}").out
+        report = sandbox.run(f"grade w.sub.gz -f {form}").out
         assert all(
             note in report for note in ("2 restarts", "1 hint", "1 solution shown")
         ), form
-    (one,) = json.loads(box.run("grade w.sub.gz -f json").out)["submissions"]
-    assert list(one["conduct"].values()) == [2, 1, 1, 0, 0]
+    (item,) = json.loads(sandbox.run("grade w.sub.gz -f json").out)["submissions"]
+    assert list(item["conduct"].values()) == [2, 1, 1, 0, 0]
 
 
-def test_a_copied_attempt_is_pointed_out_but_the_same_honest_work_is_not(box, tmp_path):
+def test_a_copied_attempt_is_pointed_out_but_the_same_honest_work_is_not(
+    sandbox, tmp_path
+):
     lines = (f"ex start {NAME}", "ex predict 2", "up")
     with Sandbox() as honest:
         for line in lines:
-            box.run(line)
+            sandbox.run(line)
             honest.run(line)
         honest.run("ex submit --student cy")
-    shutil.copytree(box.home, tmp_path / ".copy")
-    box.run("ex submit --student ada")
+    shutil.copytree(sandbox.home, tmp_path / ".copy")
+    sandbox.run("ex submit --student ada")
     with Sandbox(home=tmp_path / ".copy") as copy:
         copy.run("ex submit --student bob")
-    report = json.loads(box.run("grade . -f json").out)["submissions"]
-    assert {one["student"]: one["same_work_as"] for one in report} == {
+    report = json.loads(sandbox.run("grade . -f json").out)["submissions"]
+    assert {item["student"]: item["same_work_as"] for item in report} == {
         "ada": [f"{NAME}-bob.sub.gz"],
         "bob": [f"{NAME}-ada.sub.gz"],
         "cy": [],

@@ -52,7 +52,7 @@ def broken(tmp_path: Path, old: str, new: str) -> LabError:
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "line", "field", "why"),
+    ("old", "new", "line", "field", "reason"),
     [
         ("level: 1", "level: 9", 5, "level", "9"),
         ("id: small\n", "", 1, "id", "is missing"),
@@ -92,15 +92,15 @@ def broken(tmp_path: Path, old: str, new: str) -> LabError:
     ],
 )
 def test_error_names_its_line_and_field(
-    tmp_path: Path, *, old: str, new: str, line: int, field: str, why: str
+    tmp_path: Path, *, old: str, new: str, line: int, field: str, reason: str
 ) -> None:
     error = broken(tmp_path, old, new)
     assert error.code == USAGE
     for lang in LANGUAGES:
-        said = text(error.message, lang)
-        assert said.startswith(f"{tmp_path}/small.yaml:{line}:"), said
-        assert f"{line}: {field}:" in said if field else True, said
-    assert why in text(error.message, "en")
+        message = text(error.message, lang)
+        assert message.startswith(f"{tmp_path}/small.yaml:{line}:"), message
+        assert f"{line}: {field}:" in message if field else True, message
+    assert reason in text(error.message, "en")
 
 
 def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:

@@ -23,28 +23,30 @@ def test_solution_scores_full_marks_and_doing_nothing_scores_zero() -> None:
     assert marked(solved(NAME, "ada")).percent == 100
     nothing = marked(idle(NAME))
     assert nothing.score == 0
-    assert {one.passed for one in nothing.marks} == {None}
+    assert {answer.passed for answer in nothing.marks} == {None}
 
 
 def test_unreached_marks_are_not_failures() -> None:
-    whole = solved(NAME, "ada")
-    second = [at for at, r in enumerate(whole) if isinstance(r.event, StepBegan)][1]
-    marks = marked(whole[:second])
-    assert {one.passed for one in marks.of("equal")} == {True}
-    assert {one.passed for one in marks.of("newer")} == {None}
+    records = solved(NAME, "ada")
+    second = [
+        index for index, r in enumerate(records) if isinstance(r.event, StepBegan)
+    ][1]
+    marks = marked(records[:second])
+    assert {answer.passed for answer in marks.of("equal")} == {True}
+    assert {answer.passed for answer in marks.of("newer")} == {None}
     assert 0 < marks.percent < 100
 
 
 def moved_behind(records: list[Record], kind: type, by: int) -> list[Record]:
     """Return the records with the first of a kind moved towards the end."""
-    at = next(at for at, r in enumerate(records) if isinstance(r.event, kind))
-    left = records[:at] + records[at + 1 :]
-    return [*left[: at + by], records[at], *left[at + by :]]
+    index = next(index for index, r in enumerate(records) if isinstance(r.event, kind))
+    left = records[:index] + records[index + 1 :]
+    return [*left[: index + by], records[index], *left[index + by :]]
 
 
 def test_late_prediction_scores_nothing() -> None:
     marks = marked(moved_behind(solved(NAME, "ada"), PredictionLocked, 5))
-    (late,) = [one for one in marks.marks if one.timing == LATE]
+    (late,) = [answer for answer in marks.marks if answer.timing == LATE]
     assert (late.passed, late.score) == (False, 0)
 
 
@@ -52,9 +54,11 @@ def test_missing_prediction_is_reported_as_missing() -> None:
     records = [
         r for r in solved(NAME, "ada") if not isinstance(r.event, PredictionLocked)
     ]
-    said = [one for one in marked(records).marks if one.kind == "prediction"]
-    assert {one.timing for one in said} == {UNSAID}
-    assert {one.passed for one in said} == {False}
+    answers = [
+        answer for answer in marked(records).marks if answer.kind == "prediction"
+    ]
+    assert {answer.timing for answer in answers} == {UNSAID}
+    assert {answer.passed for answer in answers} == {False}
 
 
 def test_wrong_prediction_shows_the_correct_answer() -> None:
@@ -91,7 +95,7 @@ def question(kind: str, *options: str) -> Question:
 
 
 @pytest.mark.parametrize(
-    ("asked", "said", "plain"),
+    ("asked", "expected_text", "plain"),
     [
         (question("node"), "n2", "2"),
         (question("node"), " 2 ", "2"),
@@ -103,12 +107,14 @@ def question(kind: str, *options: str) -> Question:
         (question("text"), "because", "because"),
     ],
 )
-def test_valid_answers_are_normalized(asked: Question, said: str, plain: str) -> None:
-    assert normalize(asked, said) == plain
+def test_valid_answers_are_normalized(
+    asked: Question, expected_text: str, plain: str
+) -> None:
+    assert normalize(asked, expected_text) == plain
 
 
 @pytest.mark.parametrize(
-    ("asked", "said"),
+    ("asked", "expected_text"),
     [
         (question("node"), "leader"),
         (question("node"), "1,2"),
@@ -118,9 +124,9 @@ def test_valid_answers_are_normalized(asked: Question, said: str, plain: str) ->
         (question("order", "a", "b"), "1,1"),
     ],
 )
-def test_invalid_answer_is_refused(asked: Question, said: str) -> None:
+def test_invalid_answer_is_refused(asked: Question, expected_text: str) -> None:
     with pytest.raises(InvalidAnswer):
-        normalize(asked, said)
+        normalize(asked, expected_text)
 
 
 def test_check_earns_nothing_while_an_indirect_prerequisite_fails() -> None:
@@ -130,6 +136,6 @@ def test_check_earns_nothing_while_an_indirect_prerequisite_fails() -> None:
         for record in solved(NAME, "ada")
         if not getattr(record.event, "path", "").endswith("-2")
     ]
-    passed = {one.id: one.passed for one in marked(records).marks}
+    passed = {answer.id: answer.passed for answer in marked(records).marks}
     assert not passed["newer/written"]
     assert (passed["newer/newer-wins"], passed["newer/caught-up"]) == (None, None)

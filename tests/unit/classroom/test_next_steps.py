@@ -5,23 +5,23 @@ from tests.unit.classroom.students import commands
 
 
 def test_resuming_lists_only_the_commands_that_are_left():
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for line in ("ex start even-numbers", "ex predict 1", "up --nodes 4", "kill 1"):
-            box.run(line)
-        console = box.run("ex start even-numbers").out
+            sandbox.run(line)
+        console = sandbox.run("ex start even-numbers").out
     assert "labctl kill 2" in console
     assert "labctl kill 1" not in console
     assert "labctl up" not in console
 
 
 def test_an_exercise_finished_without_a_last_check_is_not_recommended():
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for line in ("ex start first-quorum", "ex next --skip"):
-            console = box.run(line).out
+            console = sandbox.run(line).out
         for line in commands(console):
-            box.run(line.removeprefix("labctl "))
-        box.run("ex start kill-leader")
-        box.run("down --yes")
-        console = box.run("ex ls").out
+            sandbox.run(line.removeprefix("labctl "))
+        sandbox.run("ex start kill-leader")
+        sandbox.run("down --yes")
+        console = sandbox.run("ex ls").out
     assert "The first quorum · ✓ finished" in console
     assert "labctl ex start first-quorum" not in console

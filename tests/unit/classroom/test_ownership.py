@@ -20,76 +20,78 @@ KILL_LEADER = ["ex predict 3", "up", 'do "create {path} 1"', "kill leader"]
 
 
 @pytest.fixture
-def box(tmp_path, monkeypatch):
+def sandbox(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    with Sandbox(seed=1, home=tmp_path / "home") as box:
-        yield box
+    with Sandbox(seed=1, home=tmp_path / "home") as sandbox:
+        yield sandbox
 
 
-def run(box, *lines):
+def run(sandbox, *lines):
     """Run the lines with the attempt's own values; return what the last one printed."""
     for line in lines:
         variables = {}
         if "{" in line:
-            with box.entered():
-                mine = attempt.current()
-            variables = mine.exercise.drawn(mine.seed)
-        result = box.run(line.format(**variables))
+            with sandbox.entered():
+                attempt_state = attempt.current()
+            variables = attempt_state.exercise.drawn(attempt_state.seed)
+        result = sandbox.run(line.format(**variables))
     return result.out + result.err
 
 
-def graded(box, *options):
+def graded(sandbox, *options):
     """Submit the open attempt and return its score for each mark."""
-    path = str(box.home / "work.sub.gz")
-    box.run(["ex", "submit", "-o", path])
-    report = json.loads(box.run(["grade", path, "-f", "json", *options]).out)
+    path = str(sandbox.home / "work.sub.gz")
+    sandbox.run(["ex", "submit", "-o", path])
+    report = json.loads(sandbox.run(["grade", path, "-f", "json", *options]).out)
     (work,) = report["submissions"]
     assert work["refused"] is None
     return {mark["id"]: mark["score"] for mark in work["results"]}
 
 
-def total(box, *options):
-    return sum(graded(box, *options).values())
+def total(sandbox, *options):
+    return sum(graded(sandbox, *options).values())
 
 
-def test_commands_of_another_exercise_make_no_prediction_late(box):
-    run(box, "ex start kill-leader", "ex start first-quorum", "ex predict 2")
-    run(box, "up", "down -y", "ex start kill-leader")
-    assert "locked" in run(box, KILL_LEADER[0])
-    run(box, *KILL_LEADER[1:])
-    assert total(box) == 6
+def test_commands_of_another_exercise_make_no_prediction_late(sandbox):
+    run(sandbox, "ex start kill-leader", "ex start first-quorum", "ex predict 2")
+    run(sandbox, "up", "down -y", "ex start kill-leader")
+    assert "locked" in run(sandbox, KILL_LEADER[0])
+    run(sandbox, *KILL_LEADER[1:])
+    assert total(sandbox) == 6
 
 
-def test_commands_of_another_exercise_earn_nothing(box):
-    run(box, "ex start kill-leader", *KILL_LEADER[:-1])
-    run(box, "ex start first-quorum", "kill leader", "ex start kill-leader")
-    assert total(box) == 1
-    assert "putting it back" in run(box, "kill leader")
-    assert total(box) == total(box, "--rerun") == 6
+def test_commands_of_another_exercise_earn_nothing(sandbox):
+    run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
+    run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
+    assert total(sandbox) == 1
+    assert "putting it back" in run(sandbox, "kill leader")
+    assert total(sandbox) == total(sandbox, "--rerun") == 6
 
 
-def test_removing_an_old_lab_does_not_count_as_killing_its_leader(box):
-    run(box, "up", "ex start kill-leader", "down -y", "up")
-    assert graded(box)["equal/killed"] == 0
+def test_removing_an_old_lab_does_not_count_as_killing_its_leader(sandbox):
+    run(sandbox, "up", "ex start kill-leader", "down -y", "up")
+    assert graded(sandbox)["equal/killed"] == 0
 
 
 @pytest.mark.parametrize("recorded", [True, False], ids=["as given", "older format"])
-def test_several_lines_in_one_do_score_the_same_in_a_rerun(box, monkeypatch, recorded):
+def test_several_lines_in_one_do_score_the_same_in_a_rerun(
+    sandbox, monkeypatch, recorded
+):
     if not recorded:
         monkeypatch.setattr(ownership, "record_command", lambda *_: None)
-    run(box, "ex start lost-update", "ex predict 1", "up")
-    run(box, 'do "create {path} 0" "get {path}" "set {path} 1 0"')
-    run(box, 'do "set {path} 1"', 'call "get {path}"', "ex next")
-    run(box, "ex predict BAD_VERSION", 'do "set {path} 2 2"', 'do "set {path} 2 2"')
-    assert total(box) == total(box, "--rerun") == 11
+    run(sandbox, "ex start lost-update", "ex predict 1", "up")
+    run(sandbox, 'do "create {path} 0" "get {path}" "set {path} 1 0"')
+    run(sandbox, 'do "set {path} 1"', 'call "get {path}"', "ex next")
+    run(sandbox, "ex predict BAD_VERSION", 'do "set {path} 2 2"', 'do "set {path} 2 2"')
+    assert total(sandbox) == total(sandbox, "--rerun") == 11
 
 
-def test_rerun_skips_rejected_and_undone_commands(box):
-    run(box, "ex start kill-leader", "up", "kill 1", "undo", "kill 9", "down")
-    box.run("sh --node 3 --lab default", stdin="create /a 1\nget /a\n")
-    run(box, "--lang zh kill leader", "ex submit -o work.sub.gz")
-    records = submission.read(box.home.parent / "work.sub.gz").records
-    assert ("kill", "9") in [one.words for one in events_of(CommandGiven, records)]
+def test_rerun_skips_rejected_and_undone_commands(sandbox):
+    run(sandbox, "ex start kill-leader", "up", "kill 1", "undo", "kill 9", "down")
+    sandbox.run("sh --node 3 --lab default", stdin="create /a 1\nget /a\n")
+    run(sandbox, "--lang zh kill leader", "ex submit -o work.sub.gz")
+    records = submission.read(sandbox.home.parent / "work.sub.gz").records
+    assert ("kill", "9") in [item.words for item in events_of(CommandGiven, records)]
     acts = [act for act in commands_in(records) if act.stdin is not None]
     assert [(shlex.join(act.words), act.stdin) for act in acts] == [
         ("sh --yes --node 3", "create /a 1\nget /a\n"),
@@ -100,60 +102,71 @@ def test_rerun_skips_rejected_and_undone_commands(box):
 # --- before and after a command ---------------------------------------------------
 
 
-def at_keyboard(box, line, answer):
+def at_keyboard(sandbox, line, answer):
     display = SpanStream()
-    code = box.run(line, stdin=Keyboard([answer], display), out=display).code
+    code = sandbox.run(line, stdin=Keyboard([answer], display), out=display).code
     return code, display.getvalue()
 
 
 @pytest.mark.parametrize(
     ("name", "command"), [("first-quorum", "up"), ("read-the-log", "ex reveal")]
 )
-def test_a_person_is_asked_before_a_prediction_is_forfeited(box, name, command):
-    run(box, f"ex start {name}")
-    code, shown = at_keyboard(box, command, "n")
+def test_a_person_is_asked_before_a_prediction_is_forfeited(sandbox, name, command):
+    run(sandbox, f"ex start {name}")
+    code, shown = at_keyboard(sandbox, command, "n")
     assert code == 5
     assert "forfeits" in shown
-    assert not box.folder.exists()
-    assert "locked" in run(box, "ex predict 2")
+    assert not sandbox.folder.exists()
+    assert "locked" in run(sandbox, "ex predict 2")
 
 
 @pytest.mark.parametrize(("answer", "score"), [("y", 6), ("n", 1)])
-def test_a_real_lab_is_replaced_only_with_consent(box, monkeypatch, answer, score):
-    run(box, "ex start kill-leader", *KILL_LEADER[:-1])
-    run(box, "ex start first-quorum", "kill leader", "ex start kill-leader")
+def test_a_real_lab_is_replaced_only_with_consent(sandbox, monkeypatch, answer, score):
+    run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
+    run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     monkeypatch.setattr(ownership, "simulated", lambda _folder: False)
-    _, shown = at_keyboard(box, "kill 2", answer)
+    _, shown = at_keyboard(sandbox, "kill 2", answer)
     assert "Delete it with its data" in shown
-    assert total(box) == score
+    assert total(sandbox) == score
 
 
-def test_script_is_warned_once_and_its_late_prediction_fails(box):
-    run(box, "ex start first-quorum")
-    result = box.run("up")
+def test_script_is_warned_once_and_its_late_prediction_fails(sandbox):
+    run(sandbox, "ex start first-quorum")
+    result = sandbox.run("up")
     assert result.code == 0
     assert "forfeits 2 points of first-quorum" in result.err
-    assert box.run("kill 1").err == ""
-    assert "✗ 0/2  Which server will lead?" in run(box, "ex predict 2", "ex check")
+    assert sandbox.run("kill 1").err == ""
+    assert "✗ 0/2  Which server will lead?" in run(sandbox, "ex predict 2", "ex check")
 
 
-def test_the_hint_after_a_command_names_the_next_action_of_the_step(box):
-    lines = commands(run(box, "ex start kill-leader"))
-    assert run(box, "down -y").endswith("next     labctl ex predict N\n")
-    run(box, "ex predict 3")
+def test_the_hint_after_a_command_names_the_next_action_of_the_step(sandbox):
+    lines = commands(run(sandbox, "ex start kill-leader"))
+    assert run(sandbox, "down -y").endswith("next     labctl ex predict N\n")
+    run(sandbox, "ex predict 3")
     for line, following in zip(lines, [*lines[1:], "labctl ex check"], strict=True):
-        hints = [one for one in run(box, line).splitlines() if one.startswith(" next ")]
+        hints = [
+            line
+            for line in run(sandbox, line).splitlines()
+            if line.startswith(" next ")
+        ]
         assert hints == [f" next     {following}"]
 
 
-def test_finished_work_is_shown_and_prerequisites_come_first(box):
-    assert run(box, "ex ls").endswith("labctl ex start first-quorum\n")
-    run(box, "ex start first-quorum", "ex predict 2", "up", "ex next", "ex predict 2")
-    end = run(box, "down -y", "up --together", "ex check")
+def test_finished_work_is_shown_and_prerequisites_come_first(sandbox):
+    assert run(sandbox, "ex ls").endswith("labctl ex start first-quorum\n")
+    run(
+        sandbox,
+        "ex start first-quorum",
+        "ex predict 2",
+        "up",
+        "ex next",
+        "ex predict 2",
+    )
+    end = run(sandbox, "down -y", "up --together", "ex check")
     assert "first-quorum is finished" in end
     assert end.endswith("labctl ex start even-numbers\n")
-    assert "The first quorum · ✓ finished, 8 of 10" in run(box, "ex ls")
-    assert "labctl kill leader ·" in run(box, "down -y", "up")
+    assert "The first quorum · ✓ finished, 8 of 10" in run(sandbox, "ex ls")
+    assert "labctl kill leader ·" in run(sandbox, "down -y", "up")
 
 
 # --- any interleaving -------------------------------------------------------------
@@ -182,42 +195,42 @@ def student_script(name, rng):
     return script[: rng.randint(4, len(script) + 4)]
 
 
-def scores(box, name):
-    box.run(f"ex start {name}")
-    return graded(box), graded(box, "--rerun", "--seed", "5")
+def scores(sandbox, name):
+    sandbox.run(f"ex start {name}")
+    return graded(sandbox), graded(sandbox, "--rerun", "--seed", "5")
 
 
-def reloaded(box):
+def reloaded(sandbox):
     """Return a new process's sandbox on the same files, which all have a new date."""
-    box.close()
-    for path in box.home.rglob("*"):
+    sandbox.close()
+    for path in sandbox.home.rglob("*"):
         os.utime(path)
-    return Sandbox(seed=1, home=box.home)
+    return Sandbox(seed=1, home=sandbox.home)
 
 
 def check_interleaving(seed, home):
     rng = random.Random(seed)
     scripts = {name: student_script(name, rng) for name in rng.sample(NAMES, 3)}
     left = {name: list(script) for name, script in scripts.items()}
-    box = Sandbox(seed=1, home=home)
+    sandbox = Sandbox(seed=1, home=home)
     restarts = 2
     while any(left.values()):
         name = rng.choice([name for name in left if left[name]])
         roll = rng.random()
         if roll < 0.15:
-            run(box, *rng.choice(UNRELATED))
+            run(sandbox, *rng.choice(UNRELATED))
         elif roll < 0.3:
-            box = reloaded(box)
+            sandbox = reloaded(sandbox)
         elif roll < 0.4 and restarts:
             restarts -= 1
-            run(box, f"ex start {name} --again")
+            run(sandbox, f"ex start {name} --again")
             left[name] = list(scripts[name])
         else:
             count = rng.randint(1, 4)
-            run(box, f"ex start {name}", *left[name][:count])
+            run(sandbox, f"ex start {name}", *left[name][:count])
             del left[name][:count]
-    with box:
-        mixed = {name: scores(box, name) for name in scripts}
+    with sandbox:
+        mixed = {name: scores(sandbox, name) for name in scripts}
     for name, script in scripts.items():
         with Sandbox(seed=1) as alone:
             run(alone, f"ex start {name}", *script)

@@ -55,7 +55,7 @@ def everything() -> list[tuple[str, str]]:
     return [
         (path.stem, variant)
         for path in library.files()
-        for variant in ("", *(one.id for one in load(path).variants))
+        for variant in ("", *(variant.id for variant in load(path).variants))
     ]
 
 
@@ -87,9 +87,9 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     folder = tmp_path / "class"
     folder.mkdir()
     for number in range(5):
-        who = f"s{number}"
+        student = f"s{number}"
         wrong = ("in-order", "leader", "3") if number < 2 else ("", "", "")
-        hand_in(folder, NAME, who, solved(NAME, who, wrong))
+        hand_in(folder, NAME, student, solved(NAME, student, wrong))
     hand_in(folder, NAME, "idle", idle(NAME))
     hand_in(folder, "kill-leader", "s0", solved("kill-leader", "s0"))
     (folder / "noise.sub.gz").write_bytes(b"noise")

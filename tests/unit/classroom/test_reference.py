@@ -25,11 +25,11 @@ def test_an_exercise_in_one_language_works_and_its_rule_is_named(
     path.write_text(example.replace("/v2", f"/{version}"), encoding="utf-8")
     monkeypatch.setenv("LABCTL_EXERCISES", str(tmp_path))
     monkeypatch.chdir(tmp_path)
-    with Sandbox() as box:
-        linted = box.run("ex lint follower-dies --seeds 1")
+    with Sandbox() as sandbox:
+        linted = sandbox.run("ex lint follower-dies --seeds 1")
         assert linted.code == 0
         assert rule in linted.out
         for line in ("ex start follower-dies", "ex predict 3", "up", "kill 1"):
-            assert box.run(line).code == 0
-        assert score in box.run("ex submit -o work.sub.gz").out
-        assert rule in box.run("grade work.sub.gz").out
+            assert sandbox.run(line).code == 0
+        assert score in sandbox.run("ex submit -o work.sub.gz").out
+        assert rule in sandbox.run("grade work.sub.gz").out

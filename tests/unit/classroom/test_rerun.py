@@ -45,7 +45,7 @@ def solutions() -> list[tuple[str, str]]:
     found = []
     for path in library.files():
         if rerun.repeatable(load(path)):
-            names = ("", *(one.id for one in load(path).variants))
+            names = ("", *(variant.id for variant in load(path).variants))
             found += [(path.stem, name) for name in names]
     return found
 
@@ -101,8 +101,8 @@ def test_rerun_never_raises_the_score(tmp_path: Path) -> None:
 
 def of_lab(*events: Any) -> list[Record]:
     return [
-        Record(f"e{at}", "x", 0, "b", at, 1000.0 * at, (), "", event)
-        for at, event in enumerate(events)
+        Record(f"e{index}", "x", 0, "b", index, 1000.0 * index, (), "", event)
+        for index, event in enumerate(events)
     ]
 
 
@@ -129,7 +129,7 @@ def test_events_are_decoded_into_commands() -> None:
         VerbGiven("kill", ("leader",), (2,)),
         VerbGiven("chaos", (), (1, 2)),
     )
-    assert [(one.words, one.nodes) for one in commands_in(records)] == [
+    assert [(item.words, item.nodes) for item in commands_in(records)] == [
         (("down",), ()),
         (("up", "--nodes", "3", "--observers", "1", "--together"), (1, 2, 3, 4)),
         (("do", "create '/a' '7'"), (1,)),
@@ -161,9 +161,9 @@ def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
 
 def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
     records = solved(NAME, STUDENT)
-    at = [type(r.event) for r in records].index(VerbGiven)
-    limit = records[at]._replace(id="c", event=VerbGiven("limit", ("1",), (1,)))
-    graded = again(tmp_path, [*records[: at + 1], limit, *records[at + 1 :]])
+    index = [type(r.event) for r in records].index(VerbGiven)
+    limit = records[index]._replace(id="c", event=VerbGiven("limit", ("1",), (1,)))
+    graded = again(tmp_path, [*records[: index + 1], limit, *records[index + 1 :]])
     assert graded.remark is not None
     assert graded.remark.key == "rerun.stopped"
     assert outcomes(graded)["equal/killed"] == ("passed", "failed")
@@ -218,8 +218,8 @@ def test_commands_and_virtual_time_are_bounded(
     assert len(acts) == 2 * rerun.COMMANDS_MAX  # at two paces
     waited.clear()
     slow = [
-        record._replace(at_ms=1e9 * at)
-        for at, record in enumerate(of_lab(OPENED, up, *[look] * 30))
+        record._replace(at_ms=1e9 * index)
+        for index, record in enumerate(of_lab(OPENED, up, *[look] * 30))
     ]
     rerun.rerun(exercise, slow, 1, FRESH)
     assert max(waited) <= rerun.GAP_MS_MAX
@@ -227,8 +227,8 @@ def test_commands_and_virtual_time_are_bounded(
 
 
 def test_client_durations_are_scaled_to_the_rerun() -> None:
-    said = ["do", "--session-timeout", "2s", "--hold", "60s", "create /a 1"]
-    assert rerun._scaled(said, 0.5) == [
+    args = ["do", "--session-timeout", "2s", "--hold", "60s", "create /a 1"]
+    assert rerun._scaled(args, 0.5) == [
         *("do", "--session-timeout", "1000ms", "--hold", "30000ms", "create /a 1")
     ]
 

@@ -64,8 +64,8 @@ def test_write_with_wrong_version_is_refused() -> None:
 
 def test_wiped_node_is_resynchronized() -> None:
     lab = performed("up", "do 'create /a 1'", "kill 3", "wipe 3", "start 3")
-    at = [type(r.event) for r in lab.records].index(NodeWiped)
-    (sync,) = [r.event for r in lab.records[at:] if isinstance(r.event, SyncPlanned)]
+    index = [type(r.event) for r in lab.records].index(NodeWiped)
+    (sync,) = [r.event for r in lab.records[index:] if isinstance(r.event, SyncPlanned)]
     assert (sync.sid, sync.mode, sync.learner_last) == (3, "SNAP", 0)
 
 
@@ -79,7 +79,7 @@ def test_a_second_lab_begins_with_empty_disks_and_other_ids() -> None:
 
 
 @pytest.mark.parametrize(
-    ("lines", "why"),
+    ("lines", "reason"),
     [
         (["kill 1"], "there is no lab"),
         (["up", "hold 1-2", "heal f9"], "no fault f9"),
@@ -89,8 +89,8 @@ def test_a_second_lab_begins_with_empty_disks_and_other_ids() -> None:
         (["version"], "not a command for this lab"),
     ],
 )
-def test_refused_command_raises_an_error(lines: list[str], why: str) -> None:
-    with pytest.raises(LabError, match=why):
+def test_refused_command_raises_an_error(lines: list[str], reason: str) -> None:
+    with pytest.raises(LabError, match=reason):
         performed(*lines)
 
 

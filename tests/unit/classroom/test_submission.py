@@ -36,15 +36,20 @@ def changed(line: str, **variables: object) -> str:
 
 
 def first_of(lines: list[str], kind: str) -> int:
-    return next(at for at, line in enumerate(lines) if f'"event":"{kind}"' in line)
+    return next(
+        index for index, line in enumerate(lines) if f'"event":"{kind}"' in line
+    )
 
 
 def at_first(kind: str, **variables: object) -> Write:
     """Write the submission with a field of the first such event changed."""
 
     def write(path: Path, lines: list[str]) -> None:
-        at = first_of(lines, kind)
-        packed(path, [*lines[:at], changed(lines[at], **variables), *lines[at + 1 :]])
+        index = first_of(lines, kind)
+        packed(
+            path,
+            [*lines[:index], changed(lines[index], **variables), *lines[index + 1 :]],
+        )
 
     return write
 
@@ -125,13 +130,13 @@ HOSTILE: dict[str, tuple[Write, str]] = {
 def test_malformed_submission_is_refused_with_a_reason(
     name: str, tmp_path: Path, lines: list[str]
 ) -> None:
-    write, why = HOSTILE[name]
+    write, reason = HOSTILE[name]
     path = tmp_path / f"eve{submission.SUFFIX}"
     write(path, lines)
     graded = grade(path, Console("en"))
     assert graded.marks is None
     assert graded.why is not None
-    assert graded.why.key == f"sub.{why}"
+    assert graded.why.key == f"sub.{reason}"
     assert graded.score == 0
     for lang in LANGUAGES:
         assert text(graded.why, lang)
@@ -173,8 +178,8 @@ def test_modified_submission_scores_nothing(
 def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
     tmp_path: Path, lines: list[str]
 ) -> None:
-    at = first_of(lines, "PredictionLocked")
-    body = [*lines[1:at], changed(lines[at], answer="3"), *lines[at + 1 :]]
+    index = first_of(lines, "PredictionLocked")
+    body = [*lines[1:index], changed(lines[index], answer="3"), *lines[index + 1 :]]
     digest = submission._digest(body, json.loads(lines[0])["origin"])
     packed(tmp_path / "eve.sub.gz", [changed(lines[0], digest=digest), *body])
     assert not read(tmp_path / "eve.sub.gz").intact

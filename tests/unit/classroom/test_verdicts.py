@@ -137,7 +137,7 @@ def test_evidence_lists_the_matching_events() -> None:
 def test_history_checks_judge_client_replies(
     history: list[ClientDid], lost: bool, stale: bool
 ) -> None:
-    records = tuple(record(at, 0, event) for at, event in enumerate(history))
+    records = tuple(record(index, 0, event) for index, event in enumerate(history))
     assert judged("history", "no-lost-acks", records) is lost
     assert judged("history", "no-stale-reads", records) is stale
 

@@ -38,13 +38,19 @@ def test_repeated_step_is_judged_by_the_second_try() -> None:
 def test_preexisting_lab_provides_no_evidence() -> None:
     marks = marked(performed("up", "begin", "kill leader", "start down"))
     assert "leader" not in marks.variables
-    assert not any(one.passed for one in marks.of("in-order"))
+    assert not any(answer.passed for answer in marks.of("in-order"))
 
 
 def test_events_from_before_the_step_never_count() -> None:
     done = performed("up", "begin", "do 'create /a 1'")
-    at = next(at for at, r in enumerate(done.records) if isinstance(r.event, StepBegan))
-    older, begun, newer = done.records[:at], done.records[at], done.records[at + 1 :]
+    index = next(
+        index for index, r in enumerate(done.records) if isinstance(r.event, StepBegan)
+    )
+    older, begun, newer = (
+        done.records[:index],
+        done.records[index],
+        done.records[index + 1 :],
+    )
     assert newer
     marks = mark(library.find(NAME), [begun, *older, *newer], seed_of("ada", NAME))
     assert "leader" not in marks.variables

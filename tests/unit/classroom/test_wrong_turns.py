@@ -39,23 +39,23 @@ HARMLESS = {
 
 
 @pytest.fixture
-def box(tmp_path, monkeypatch):
+def sandbox(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("LABCTL_RUNTIME", "sim")
-    with Sandbox(seed=1, home=tmp_path / "home") as box:
-        yield box
+    with Sandbox(seed=1, home=tmp_path / "home") as sandbox:
+        yield sandbox
 
 
 @pytest.fixture
-def student(box):
+def student(sandbox):
     def run(line):
-        result = box.run(line)
+        result = sandbox.run(line)
         return result.out + result.err
 
     return Student(run)
 
 
-def astray(box, student, console, turn):
+def astray(sandbox, student, console, turn):
     """Return the lines of a step as somebody types them who takes this turn."""
     kind, _, number = turn.partition(":")
     lines, at = commands(console), int(number or 1) - 1
@@ -66,7 +66,7 @@ def astray(box, student, console, turn):
     student.predict(console)
     before, this, after = lines[:at], lines[at : at + 1], lines[at + 1 :]
     return {
-        "copied": copied(box),
+        "copied": copied(sandbox),
         "no-lab": ["labctl down --yes", *lines],
         "down": [f"labctl kill {number}", *lines],
         "skip": before + after,
@@ -85,16 +85,16 @@ def test_every_exercise_has_three_mistake_scenarios():
     ("name", "step", "turn"),
     [
         pytest.param(
-            *one, marks=[] if one[:2] == ("kill-leader", 1) else pytest.mark.stories
+            *item, marks=[] if item[:2] == ("kill-leader", 1) else pytest.mark.stories
         )
-        for one in TURNS
-        if one[0]
+        for item in TURNS
+        if item[0]
         != "broken-ensemble"  # real files: tests/e2e/test_exercise_recovery.py
     ],
 )
-def test_student_recovers_from_a_mistake(box, student, name, step, turn):
+def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
     def lines(number, console):
-        typed = astray(box, student, console, turn if number == step else "")
+        typed = astray(sandbox, student, console, turn if number == step else "")
         if turn == "no-next" and number == step - 1:
             typed += ["labctl ex check", *library.find(name).steps[number].do]
         return typed
@@ -122,11 +122,11 @@ def mistyping(run):
 
 @pytest.mark.stories
 @pytest.mark.parametrize("habit", ["leftover", "copied", "slow", "typos", "closes"])
-def test_a_student_reaches_the_end_of_three_exercises(box, student, habit):
+def test_a_student_reaches_the_end_of_three_exercises(sandbox, student, habit):
     def lines(_number, console):
-        typed = astray(box, student, console, habit)
+        typed = astray(sandbox, student, console, habit)
         if habit == "slow":
-            return [one for line in typed for one in (line, "labctl wait 2m")]
+            return [item for line in typed for item in (line, "labctl wait 2m")]
         return typed[:1] if habit == "closes" else typed  # the rest is off the screen
 
     if habit == "typos":
@@ -135,11 +135,11 @@ def test_a_student_reaches_the_end_of_three_exercises(box, student, habit):
         student.type("labctl up" if habit == "leftover" else "labctl down --yes")
         student.work(student.type(f"labctl ex start {name} --student {habit}"), lines)
         student.type("labctl ex submit -o work.sub.gz")
-        (work,) = json.loads(box.run("grade work.sub.gz --rerun --seed 3 -f json").out)[
-            "submissions"
-        ]
+        (work,) = json.loads(
+            sandbox.run("grade work.sub.gz --rerun --seed 3 -f json").out
+        )["submissions"]
         assert all(
-            one["passed"] for one in work["results"] if one["kind"] == "check"
+            result["passed"] for result in work["results"] if result["kind"] == "check"
         ), name
     assert bool(student.causes) == (habit not in ("slow", "typos"))
 
@@ -153,10 +153,10 @@ def test_a_limit_is_announced_and_named_when_it_runs_out(student):
     assert student.causes[0].startswith("time ran out")
 
 
-def test_retry_keeps_predictions_and_hint_costs(box, student):
+def test_retry_keeps_predictions_and_hint_costs(sandbox, student):
     student.type("ex start first-quorum", "ex hint", "up --together")
-    assert box.run("ex retry").code
-    assert box.run("status").code == 0  # nothing is deleted unasked
+    assert sandbox.run("ex retry").code
+    assert sandbox.run("status").code == 0  # nothing is deleted unasked
     assert "too late" in student.type("ex retry --yes", "ex predict 2", "up")
     assert "2.5 of 10" in student.type("ex check")
     assert "already done" in student.type("ex retry --yes")
@@ -167,7 +167,7 @@ def test_rebuilding_the_lab_makes_no_prediction_late(student):
     assert "locked" in student.type("ex next", "down --yes", "ex retry", "ex predict 1")
 
 
-def test_a_name_given_later_keeps_the_work(box, student):
+def test_a_name_given_later_keeps_the_work(sandbox, student):
     lines = commands(student.type("ex start kill-leader"))
     assert "--student NAME" in student.type("ex predict 3", *lines, "ex submit")
     before = points("kill-leader-student.sub.gz", "kill-leader")
@@ -175,7 +175,7 @@ def test_a_name_given_later_keeps_the_work(box, student):
     assert commands(resumed) == [], "no command of the step remains"
     student.type("ex submit")
     assert points("kill-leader-李_雷.sub.gz", "kill-leader") == before > 0
-    assert box.run("ex submit --student bob").code
+    assert sandbox.run("ex submit --student bob").code
     for file in ("kill-leader-student.sub.gz", "missing.sub.gz"):
         with pytest.raises(ValueError, match=file):
             points(file, "first-quorum")

@@ -70,8 +70,8 @@ class Leader:
         *,
         data: bytes = b"",
     ) -> bytes:
-        wanted = CreateRequest(path, data, acl, flags)
-        return self.ask(Op.CREATE, wanted, session, ids)
+        request = CreateRequest(path, data, acl, flags)
+        return self.ask(Op.CREATE, request, session, ids)
 
     def commit(self) -> None:
         for entry in self.waiting:

@@ -14,11 +14,11 @@ ROOT = SETTINGS._replace(audit_user="root")
 def lines(
     settings: ClientSettings = ROOT, path: str = "/a", flags: int = 0
 ) -> list[Audited]:
-    here = Standalone(settings)
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, pack(CreateRequest(path, b"", OPEN_ACL, flags)))
-    here.ask(conn, Op.CLOSE_SESSION)
-    return [one for one in here.service.notes if isinstance(one, Audited)]
+    harness = Standalone(settings)
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, pack(CreateRequest(path, b"", OPEN_ACL, flags)))
+    harness.ask(conn, Op.CLOSE_SESSION)
+    return [note for note in harness.service.notes if isinstance(note, Audited)]
 
 
 def test_audit_log_is_off_by_default() -> None:
@@ -26,8 +26,8 @@ def test_audit_log_is_off_by_default() -> None:
 
 
 def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
-    made, gone = lines(flags=1)
-    assert (made.operation, made.znode_type, made.users) == (
+    created, gone = lines(flags=1)
+    assert (created.operation, created.znode_type, created.users) == (
         *("create", "ephemeral"),
         "127.0.0.1",
     )
@@ -37,7 +37,7 @@ def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
 def test_a_path_cannot_forge_a_line() -> None:
     (refused,) = lines(path="/a\tresult=success\n")
     (line,) = lines_for(LogContext(V3_9, 1, "x", {}), refused)
-    said = line.message.split("\t")
-    assert said[4:] == [
+    fields = line.message.split("\t")
+    assert fields[4:] == [
         *("znode=/aresult=success", "znode_type=persistent", "result=failure")
     ]

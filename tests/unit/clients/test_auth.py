@@ -112,10 +112,15 @@ def test_host_and_realm_of_a_login_can_be_left_out(
 
 
 def test_latency_tracks_min_mean_and_max() -> None:
-    it = Latency()
-    assert it.average_ms() == 0
-    it.add(5)
-    it.add(2, 3)
-    it.add(9)
-    assert (it.min_ms, it.max_ms, it.last_ms, it.count) == (2, 9, 9, 5)
-    assert it.average_ms() == (5 + 6 + 9) / 5
+    latency = Latency()
+    assert latency.average_ms() == 0
+    latency.add(5)
+    latency.add(2, 3)
+    latency.add(9)
+    assert (latency.min_ms, latency.max_ms, latency.last_ms, latency.count) == (
+        2,
+        9,
+        9,
+        5,
+    )
+    assert latency.average_ms() == (5 + 6 + 9) / 5

@@ -92,7 +92,7 @@ def test_deletions_per_minute_are_limited() -> None:
     assert found[:5] == [["/0"], [], [], [], ["/1"]]
     assert sum(map(len, found)) == 31, "the first at once, then one every 2 s"
     later = [cleaner.due(61_000 + at_ms, 0) for at_ms in range(500, 200_000, 500)]
-    paths = [path for some in found + later for path in some]
+    paths = [path for batch in found + later for path in batch]
     assert paths[:100] == [f"/{number}" for number in range(100)]
 
 

@@ -32,29 +32,29 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, LOG)
     java = {zxid: without_digest(entry) for zxid, entry in TxnLog(disk).read(0)}
-    here = Standalone()
+    harness = Standalone()
 
     def commit() -> None:
         """Commit with the timestamp that Java used."""
-        if here.zxid + 1 in java:
-            here.wall_ms = header_of(java[here.zxid + 1]).time_ms
-        for entry in here.commit():
+        if harness.zxid + 1 in java:
+            harness.wall_ms = header_of(java[harness.zxid + 1]).time_ms
+        for entry in harness.commit():
             # Java cannot parse one of the multis; it adds a digest to that error.
-            assert entry == java[here.zxid][: len(entry)]
+            assert entry == java[harness.zxid][: len(entry)]
 
     conns: list[Connection] = []
     for expected in HELLOS:
-        conn = here.service.connect("127.0.0.1:5000", 0)
+        conn = harness.service.connect("127.0.0.1:5000", 0)
         assert conn is not None
         session = unpack_connect_response(expected[4:]).session
-        here.service._handshaker._next_session = session
-        here.service.feed(conn, connect_request(timeout_ms=30000), 0)
+        harness.service._handshaker._next_session = session
+        harness.service.feed(conn, connect_request(timeout_ms=30000), 0)
         commit()
         assert take_frames(conn) == [expected]
         conns.append(conn)
     hung_up: set[Connection] = set()
     for number, step in enumerate(STEPS):
-        here.service.feed(conns[step.client], as_3_8_0_reads_it(step.request), 0)
+        harness.service.feed(conns[step.client], as_3_8_0_reads_it(step.request), 0)
         commit()
         for conn, expected_frames in zip(conns, step.replies, strict=True):
             frames: list[bytes | None] = list(take_frames(conn))
@@ -62,12 +62,12 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
                 hung_up.add(conn)
                 frames.append(None)
             ours = [without_event_zxid(reply) for reply in frames]
-            javas = [without_event_zxid(reply) for reply in expected_frames]
+            java_result = [without_event_zxid(reply) for reply in expected_frames]
             if step.request[8:12] in LISTS:
                 assert [sorted(f or b"") for f in ours] == [
-                    sorted(f or b"") for f in javas
+                    sorted(f or b"") for f in java_result
                 ]
             else:
-                assert ours == javas, f"step {number}: {step.request!r}"
+                assert ours == java_result, f"step {number}: {step.request!r}"
     assert len(STEPS) > 130
-    assert here.zxid == max(java)
+    assert harness.zxid == max(java)

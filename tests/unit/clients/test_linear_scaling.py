@@ -98,7 +98,7 @@ def a_multi(count: int) -> Work:
 def a_multi_that_is_refused(count: int) -> Work:
     server = PopulatedServer(count)
     gone = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
-    body = multi(*((Op.DELETE, one) for one in gone))
+    body = multi(*((Op.DELETE, item) for item in gone))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 
@@ -153,12 +153,12 @@ def a_snapshot(count: int) -> Work:
 
 
 @pytest.mark.parametrize(
-    ("crowd", "many"),
+    ("build_workload", "many"),
     [
         *((end_of_a_session, 1000), (a_multi, 1000)),  # lists grow there
         *(
-            (crowd, 200)
-            for crowd in (
+            (build_workload, 200)
+            for build_workload in (
                 *(digest_behind_the_end_of_a_session, sessions, sessions_that_expire),
                 *(children_made, children_deleted, children_listed, ephemerals_listed),
                 *(a_multi_that_is_refused, watches_left, watches_left_again),
@@ -168,8 +168,8 @@ def a_snapshot(count: int) -> Work:
     ],
 )
 def test_work_scales_linearly_with_load(
-    crowd: Callable[[int], Work], many: int
+    build_workload: Callable[[int], Work], many: int
 ) -> None:
-    tenth, whole = effort(crowd(many // 10)), effort(crowd(many))
+    tenth, whole = effort(build_workload(many // 10)), effort(build_workload(many))
     assert whole.calls <= MOST * tenth.calls
     assert whole.copied <= MOST * tenth.copied

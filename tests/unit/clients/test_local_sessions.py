@@ -32,12 +32,12 @@ def open_local_session(
     settings: ClientSettings = LOCAL,
 ) -> tuple[Standalone, Connection]:
     """Return a server and a client of it whose session is local."""
-    here = Standalone(settings)
-    known = here.service.state.local
-    here.tracker.may_be_local = lambda session, _: session in known
-    conn = here.connect()
+    harness = Standalone(settings)
+    known = harness.service.state.local
+    harness.tracker.may_be_local = lambda session, _: session in known
+    conn = harness.connect()
     take_frames(conn)
-    return here, conn
+    return harness, conn
 
 
 def errs(conn: Connection) -> list[tuple[int, int]]:
@@ -45,82 +45,82 @@ def errs(conn: Connection) -> list[tuple[int, int]]:
 
 
 def test_local_session_opens_without_a_transaction() -> None:
-    here, conn = open_local_session()
+    harness, conn = open_local_session()
 
     assert conn.state == OPEN
-    assert here.zxid == 0
-    assert here.tree.sessions == {}
-    assert SessionKept(conn.session) in here.service.notes
-    assert here.service.touched() == {}, "the leader need not hear of it"
+    assert harness.zxid == 0
+    assert harness.tree.sessions == {}
+    assert SessionKept(conn.session) in harness.service.notes
+    assert harness.service.touched() == {}, "the leader need not hear of it"
 
 
 def test_local_session_can_read_and_write() -> None:
-    here, conn = open_local_session()
-    here.ask(conn, Op.CREATE, create("/a"), xid=1)
-    here.ask(conn, Op.SET_DATA, set_data("/a", b"x"), xid=2)
-    here.ask(conn, Op.GET_DATA, read_request("/a"), xid=3)
+    harness, conn = open_local_session()
+    harness.ask(conn, Op.CREATE, create("/a"), xid=1)
+    harness.ask(conn, Op.SET_DATA, set_data("/a", b"x"), xid=2)
+    harness.ask(conn, Op.GET_DATA, read_request("/a"), xid=3)
     assert errs(conn) == [(1, 0), (2, 0), (3, 0)]
 
 
 def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
-    here, conn = open_local_session()
-    here.ask(conn, Op.CREATE, create("/e", flags=1), xid=1)
+    harness, conn = open_local_session()
+    harness.ask(conn, Op.CREATE, create("/e", flags=1), xid=1)
     member = (Op.CREATE, CreateRequest("/e", b"", OPEN_ACL, 3))
-    here.ask(conn, Op.MULTI, multi(member), xid=2)
+    harness.ask(conn, Op.MULTI, multi(member), xid=2)
     refused = Err.EPHEMERAL_ON_LOCAL_SESSION
     assert errs(conn) == [(1, refused), (2, refused)]
     assert not conn.closing
 
 
 def test_ephemeral_rejection_is_ordered_after_earlier_writes() -> None:
-    here, conn = open_local_session()
+    harness, conn = open_local_session()
     frames = [(1, Op.CREATE, create("/a")), (2, Op.CREATE, create("/e", flags=1))]
     for frame in frames:
-        here.service.feed(conn, asked(*frame), 0)
+        harness.service.feed(conn, asked(*frame), 0)
     assert take_frames(conn) == []
-    here.commit()
+    harness.commit()
     assert errs(conn) == [(1, 0), (2, Err.EPHEMERAL_ON_LOCAL_SESSION)]
 
 
 def test_first_ephemeral_upgrades_the_session_to_global() -> None:
-    here, conn = open_local_session(UPGRADING)
-    here.service.feed(conn, asked(1, Op.CREATE, create("/e", flags=1)), 0)
-    here.service.feed(conn, asked(2, Op.CREATE, create("/f", flags=1)), 0)
-    here.service.feed(conn, asked(3, Op.EXISTS, read_request("/f")), 0)
-    entries = here.commit()
+    harness, conn = open_local_session(UPGRADING)
+    harness.service.feed(conn, asked(1, Op.CREATE, create("/e", flags=1)), 0)
+    harness.service.feed(conn, asked(2, Op.CREATE, create("/f", flags=1)), 0)
+    harness.service.feed(conn, asked(3, Op.EXISTS, read_request("/f")), 0)
+    entries = harness.commit()
 
     assert len(entries) == 3, "one upgrade, two creations"
     assert errs(conn) == [(1, 0), (2, 0), (3, 0)]
-    assert here.tree.sessions == {conn.session: 10_000}
-    assert here.service.notes[-1] == SessionUpgraded(conn.session)
-    assert here.service.outstanding == 0
-    assert here.service.touched() == {conn.session: 10_000}
-    assert len(here.service.state.local) == 0
+    assert harness.tree.sessions == {conn.session: 10_000}
+    assert harness.service.notes[-1] == SessionUpgraded(conn.session)
+    assert harness.service.outstanding == 0
+    assert harness.service.touched() == {conn.session: 10_000}
+    assert len(harness.service.state.local) == 0
 
-    here.ask(conn, Op.CLOSE_SESSION, xid=4)
-    assert "/e" not in here.tree.nodes
-    assert here.tree.sessions == {}
+    harness.ask(conn, Op.CLOSE_SESSION, xid=4)
+    assert "/e" not in harness.tree.nodes
+    assert harness.tree.sessions == {}
 
 
 def test_local_session_resumes_although_the_leader_does_not_know_it() -> None:
-    here, conn = open_local_session()
+    harness, conn = open_local_session()
     own = {"session": conn.session, "password": password_of(conn.session)}
-    here.service.disconnect(conn)
-    again = here.connect(**own)
-    here.service.revalidated(conn.session, False)
+    harness.service.disconnect(conn)
+    again = harness.connect(**own)
+    harness.service.revalidated(conn.session, False)
     assert read_connect_response(again)[0] == conn.session
-    assert here.tracker.touch(conn.session, 10_000, 0) is False
+    assert harness.tracker.touch(conn.session, 10_000, 0) is False
 
 
 def test_local_session_closes_after_its_writes_without_a_transaction() -> None:
-    here, conn = open_local_session()
-    here.service.feed(conn, asked(1, Op.CREATE, create("/a")), 0)
-    here.service.feed(conn, asked(2, Op.CLOSE_SESSION, b""), 0)
+    harness, conn = open_local_session()
+    harness.service.feed(conn, asked(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(conn, asked(2, Op.CLOSE_SESSION, b""), 0)
     assert not conn.closing
-    assert len(here.commit()) == 1
+    assert len(harness.commit()) == 1
     assert errs(conn) == [(1, 0), (2, 0)]
     assert conn.closing
-    assert len(here.service.state.local) == 0
+    assert len(harness.service.state.local) == 0
 
 
 def asked(xid: int, op: int, body: bytes) -> bytes:

@@ -49,15 +49,15 @@ class Login(Standalone):
             self.ask(self.conn, Op.SASL, buffer_bytes(token))
             answer = take_frames(self.conn)[0]
             errors.append(int.from_bytes(answer[16:20], signed=True))
-            said = read_buffer(answer, 20)[0]
-            if said is None:
+            challenge = read_buffer(answer, 20)[0]
+            if challenge is None:
                 return errors, None
-            token = caller.answer(said)
+            token = caller.answer(challenge)
         return errors, token
 
 
 @pytest.fixture(autouse=True)
-def _chance(monkeypatch: pytest.MonkeyPatch) -> None:
+def _fixed_random(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "node.clients.service._no_nonce.__code__", (lambda: "n").__code__
     )
@@ -72,18 +72,18 @@ def test_successful_sasl_login_adds_the_user_id() -> None:
 
 
 @pytest.mark.parametrize(
-    ("user", "password", "why"),
+    ("user", "password", "reason"),
     [("ada", "guess", "wrong-password"), ("eve", "secret", "unknown-user")],
 )
 def test_failed_sasl_login_closes_the_connection(
-    user: str, password: str, why: str
+    user: str, password: str, reason: str
 ) -> None:
     login = Login(users=USERS)
     assert login.log_in(user, password) == ([0, Err.AUTH_FAILED], None)
     assert login.conn.closing
     assert login.conn.ids == (IP,)
     refused = ClientLoginRefused(
-        login.conn.session, login.conn.address, "sasl", user, why
+        login.conn.session, login.conn.address, "sasl", user, reason
     )
     assert login.notes == [refused]
 

@@ -69,10 +69,10 @@ def test_version_wraps_around_and_skips_minus_one() -> None:
     leader = Leader()
     leader.create("/a")
     leader.commit()
-    wanted = SetDataRequest("/a", b"", -1)
+    request = SetDataRequest("/a", b"", -1)
     for now, following in ((0x7FFFFFFF, -0x80000000), (-2, 0), (-1, 0)):
         leader.tree.nodes["/a"].version = now
-        txn, _ = read(SetDataTxn, leader.ask(Op.SET_DATA, wanted), HEADER_BYTES)
+        txn, _ = read(SetDataTxn, leader.ask(Op.SET_DATA, request), HEADER_BYTES)
         assert txn.version == following
         leader.preparer.forget()
 
@@ -186,14 +186,14 @@ def test_invalid_set_data_returns_the_expected_error(path: str, err: int) -> Non
 def test_permissions_are_checked_against_an_uncommitted_acl() -> None:
     leader = Leader()
     leader.create("/a", ids=(BOB,), acl=(ACL(31, Id("auth", "")),))
-    wanted = SetDataRequest("/a", b"", -1)
+    request = SetDataRequest("/a", b"", -1)
 
-    assert err_of(leader.ask(Op.SET_DATA, wanted)) == Err.NO_AUTH
-    assert err_of(leader.ask(Op.SET_DATA, wanted, ids=(BOB,))) == 0
+    assert err_of(leader.ask(Op.SET_DATA, request)) == Err.NO_AUTH
+    assert err_of(leader.ask(Op.SET_DATA, request, ids=(BOB,))) == 0
     open_it = SetACLRequest("/a", OPEN, -1)
     assert err_of(leader.ask(Op.SET_ACL, open_it)) == Err.NO_AUTH
     assert err_of(leader.ask(Op.SET_ACL, open_it, ids=(BOB,))) == 0
-    assert err_of(leader.ask(Op.SET_DATA, wanted)) == 0
+    assert err_of(leader.ask(Op.SET_DATA, request)) == 0
     assert err_of(leader.ask(Op.SET_ACL, SetACLRequest("/a", OPEN, 0))) == -103
 
 

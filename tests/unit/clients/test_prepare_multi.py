@@ -87,14 +87,16 @@ def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
     """The `auth` scheme expands to all of the client's ids, in every operation."""
     leader = Leader()
     ids = tuple(Id("digest", f"user{n}:" + "x" * 28) for n in range(100))
-    mine = (ACL(31, Id("auth", "")),)
-    made = [(Op.CREATE, CreateRequest(f"/m{n}", b"", mine, 0)) for n in range(500)]
+    own_acl = (ACL(31, Id("auth", "")),)
+    creates = [
+        (Op.CREATE, CreateRequest(f"/m{n}", b"", own_acl, 0)) for n in range(500)
+    ]
 
-    assert len(leader.ask(Op.MULTI, multi(*made[:300]), ids=ids)) < record_max()
+    assert len(leader.ask(Op.MULTI, multi(*creates[:300]), ids=ids)) < record_max()
     leader.commit()
     assert "/m0" in leader.tree.nodes
     again = [(Op.DELETE, DeleteRequest(f"/m{n}", -1)) for n in range(300)]
-    entry = leader.ask(Op.MULTI, multi(*again, *made), ids=ids)
+    entry = leader.ask(Op.MULTI, multi(*again, *creates), ids=ids)
     assert err_of(entry) == Err.MARSHALLING
     assert err_of(leader.create("/m0")) == Err.NODE_EXISTS
 

@@ -26,13 +26,13 @@ READS = {
 
 
 def server_with_client() -> tuple[Standalone, Connection]:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/a", b"one"))
-    here.ask(conn, Op.CREATE, pack(CreateRequest("/null", None, OPEN, 0)))
-    here.ask(conn, Op.CREATE, pack(CreateRequest("/secret", b"", BOBS, 0)))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/a", b"one"))
+    harness.ask(conn, Op.CREATE, pack(CreateRequest("/null", None, OPEN, 0)))
+    harness.ask(conn, Op.CREATE, pack(CreateRequest("/secret", b"", BOBS, 0)))
     take_frames(conn)
-    return here, conn
+    return harness, conn
 
 
 OPEN = (ACL(31, Id("world", "anyone")),)
@@ -43,30 +43,30 @@ BOBS = (ACL(31, Id("digest", "bob:x")),)
 def test_read_queued_behind_a_write_gets_the_same_reply(name: str) -> None:
     op, body = READS[name]
     write, read = request(1, Op.SET_DATA, set_data("/a", b"two")), request(2, op, body)
-    here, conn = server_with_client()
-    here.service.feed(conn, write, 0)
-    here.commit()
-    here.service.feed(conn, read, 0)
+    harness, conn = server_with_client()
+    harness.service.feed(conn, write, 0)
+    harness.commit()
+    harness.service.feed(conn, read, 0)
     alone = take_frames(conn)
 
-    here, conn = server_with_client()
-    here.service.feed(conn, write + read, 0)
+    harness, conn = server_with_client()
+    harness.service.feed(conn, write + read, 0)
     assert take_frames(conn) == []
-    here.commit()
+    harness.commit()
 
     assert take_frames(conn) == alone
     assert len(alone) == 2
 
 
 def test_queued_read_latency_includes_the_wait() -> None:
-    here, conn = server_with_client()
-    state = here.service.state
+    harness, conn = server_with_client()
+    state = harness.service.state
     before = conn.sent, state.read_latency.count
     write, read = request(1, Op.SET_DATA, set_data("/a")), read_request("/a")
-    here.service.feed(conn, write + request(2, Op.GET_DATA, read), 10)
-    here.service.feed(conn, request(3, Op.EXISTS, read), 15)
+    harness.service.feed(conn, write + request(2, Op.GET_DATA, read), 10)
+    harness.service.feed(conn, request(3, Op.EXISTS, read), 15)
 
-    here.service.deliver(here.prepare(), 30)
+    harness.service.deliver(harness.prepare(), 30)
 
     assert [xid for xid, _, _ in take_headers(conn)] == [1, 2, 3]
     assert (conn.sent, state.read_latency.count) == (before[0] + 3, before[1] + 2)

@@ -18,118 +18,124 @@ from tests.unit.clients.standalone import Standalone, take_frames, take_headers
 
 def leaderless() -> Standalone:
     """Return a server in read-only mode whose tree has /a."""
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/a", b"1"))
-    here.service.stop()
-    here.service.start(read_only=True)
-    here.service.notes.clear()
-    return here
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/a", b"1"))
+    harness.service.stop()
+    harness.service.start(read_only=True)
+    harness.service.notes.clear()
+    return harness
 
 
 def read_only_session() -> tuple[Standalone, Connection]:
-    here = leaderless()
-    conn = here.connect(read_only=True)
+    harness = leaderless()
+    conn = harness.connect(read_only=True)
     take_frames(conn)
-    return here, conn
+    return harness, conn
 
 
 def test_read_only_session_opens_without_a_transaction() -> None:
-    here = leaderless()
-    conn = here.connect(read_only=True)
+    harness = leaderless()
+    conn = harness.connect(read_only=True)
 
     answer = unpack_connect_response(take_frames(conn)[0][4:])
     assert (answer.session, answer.read_only) == (conn.session, True)
     assert conn.state == OPEN
-    assert here.service.requests == []
-    assert conn.session not in here.tree.sessions
+    assert harness.service.requests == []
+    assert conn.session not in harness.tree.sessions
 
 
 @pytest.mark.parametrize("flag", [False, None])
 def test_client_without_the_read_only_flag_is_rejected(flag: bool | None) -> None:
-    here = leaderless()
-    conn = here.connect(read_only=flag)
+    harness = leaderless()
+    conn = harness.connect(read_only=flag)
 
     assert conn.closing
     assert take_frames(conn) == []
-    assert here.service.notes == [SessionRefused(0, conn.address, "not-read-only")]
+    assert harness.service.notes == [SessionRefused(0, conn.address, "not-read-only")]
 
 
 def test_global_session_cannot_resume_on_a_read_only_server() -> None:
-    here = leaderless()
-    (session,) = here.tree.sessions
-    conn = here.connect(session=session, password=password_of(session), read_only=True)
+    harness = leaderless()
+    (session,) = harness.tree.sessions
+    conn = harness.connect(
+        session=session, password=password_of(session), read_only=True
+    )
 
     assert conn.closing
     assert take_frames(conn) == []
 
 
 def test_unknown_session_expires_and_read_only_session_resumes() -> None:
-    here, conn = read_only_session()
-    gone = here.connect(session=77, password=password_of(77), read_only=True)
+    harness, conn = read_only_session()
+    gone = harness.connect(session=77, password=password_of(77), read_only=True)
     assert read_connect_response(gone) == (0, 0)
 
     own = {"session": conn.session, "password": password_of(conn.session)}
-    again = here.connect(read_only=True, **own)
+    again = harness.connect(read_only=True, **own)
     assert read_connect_response(again)[0] == conn.session
     assert conn.closing
 
 
 def test_reads_are_answered_and_everything_else_is_refused() -> None:
-    here, conn = read_only_session()
-    here.ask(conn, Op.EXISTS, read_request("/a"), xid=1)
-    here.ask(conn, Op.GET_DATA, read_request("/a", watch=True), xid=2)
-    here.ask(conn, Op.SET_DATA, set_data("/a"), xid=3)
-    here.ask(conn, Op.PING, xid=-2)
+    harness, conn = read_only_session()
+    harness.ask(conn, Op.EXISTS, read_request("/a"), xid=1)
+    harness.ask(conn, Op.GET_DATA, read_request("/a", watch=True), xid=2)
+    harness.ask(conn, Op.SET_DATA, set_data("/a"), xid=3)
+    harness.ask(conn, Op.PING, xid=-2)
     errs = [(xid, err) for xid, _, err in take_headers(conn)]
     assert errs == [(1, 0), (2, 0), (3, Err.NOT_READ_ONLY), (-2, 0)]
 
     for op in sorted(NOT_READ_ONLY):
-        here.ask(conn, op, b"whatever it says", xid=9)
+        harness.ask(conn, op, b"whatever it says", xid=9)
         ((xid, zxid, err),) = take_headers(conn)
-        assert (xid, zxid, err) == (9, here.tree.processed_zxid, Err.NOT_READ_ONLY), op
-    assert here.service.requests == []
-    assert here.service.outstanding == 0
+        assert (xid, zxid, err) == (
+            9,
+            harness.tree.processed_zxid,
+            Err.NOT_READ_ONLY,
+        ), op
+    assert harness.service.requests == []
+    assert harness.service.outstanding == 0
     assert not conn.closing
 
 
 def test_read_only_session_closes_locally() -> None:
-    here, conn = read_only_session()
-    here.service.notes.clear()
-    here.ask(conn, Op.CLOSE_SESSION, xid=5)
+    harness, conn = read_only_session()
+    harness.service.notes.clear()
+    harness.ask(conn, Op.CLOSE_SESSION, xid=5)
 
     assert [(xid, err) for xid, _, err in take_headers(conn)] == [(5, 0)]
     assert conn.closing
-    assert here.service.notes == [SessionClosed(conn.session, 0)]
-    assert conn.session not in here.service.state.local
+    assert harness.service.notes == [SessionClosed(conn.session, 0)]
+    assert conn.session not in harness.service.state.local
 
 
 def test_a_silent_session_expires() -> None:
-    here, conn = read_only_session()
-    here.service.tick(9_000)
+    harness, conn = read_only_session()
+    harness.service.tick(9_000)
     assert not conn.closing
-    here.ask(conn, Op.PING, xid=-2)
-    here.service.tick(12_000)  # heard of in the meantime: ten seconds from now
-    here.service.tick(21_000)
+    harness.ask(conn, Op.PING, xid=-2)
+    harness.service.tick(12_000)  # heard of in the meantime: ten seconds from now
+    harness.service.tick(21_000)
     assert not conn.closing
-    here.service.notes.clear()
-    here.service.tick(24_000)
+    harness.service.notes.clear()
+    harness.service.tick(24_000)
     assert conn.closing
-    assert here.service.notes == [
+    assert harness.service.notes == [
         SessionExpired(conn.session, 10_000),
         SessionClosed(conn.session, 0),
     ]
 
 
 def test_read_only_sessions_end_when_a_leader_is_available() -> None:
-    here, conn = read_only_session()
-    here.service.stop()
+    harness, conn = read_only_session()
+    harness.service.stop()
     assert conn.closing
-    here.service.start()
-    assert not here.service.read_only
-    assert len(here.service.state.local) == 0
-    greeted_again = here.connect(read_only=True)
+    harness.service.start()
+    assert not harness.service.read_only
+    assert len(harness.service.state.local) == 0
+    greeted_again = harness.connect(read_only=True)
     answer = unpack_connect_response(take_frames(greeted_again)[0][4:])
     assert answer.read_only is False
-    here.ask(greeted_again, Op.SET_DATA, set_data("/a"))
+    harness.ask(greeted_again, Op.SET_DATA, set_data("/a"))
     assert [err for _, _, err in take_headers(greeted_again)] == [0]

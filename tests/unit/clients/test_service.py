@@ -32,11 +32,11 @@ from tests.unit.clients.standalone import (
 
 
 def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/a"))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/a"))
     take_frames(conn)
-    here.service.feed(
+    harness.service.feed(
         conn,
         request(1, Op.SET_DATA, set_data("/a", b"new"))
         + request(2, Op.GET_DATA, read_request("/a"))
@@ -45,7 +45,7 @@ def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
     )
     assert take_frames(conn) == []
 
-    here.commit()
+    harness.commit()
 
     replies = take_frames(conn)
     assert [INT.unpack_from(reply, 4)[0] for reply in replies] == [1, 2, -2]
@@ -53,240 +53,240 @@ def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
 
 
 def test_sessions_do_not_wait_for_each_other() -> None:
-    here = Standalone()
-    slow, quick = here.connect(), here.connect()
+    harness = Standalone()
+    slow, quick = harness.connect(), harness.connect()
     take_frames(quick)
-    here.service.feed(slow, request(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(slow, request(1, Op.CREATE, create("/a")), 0)
 
-    here.service.feed(quick, request(1, Op.EXISTS, read_request("/a")), 0)
+    harness.service.feed(quick, request(1, Op.EXISTS, read_request("/a")), 0)
 
     assert take_headers(quick) == [(1, 2, Err.NO_NODE)]
 
 
 def test_write_reply_has_its_own_zxid_and_read_reply_the_latest() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.ask(conn, Op.CREATE, create("/a"), 5)
-    here.ask(conn, Op.CREATE, create("/a"), 6)
-    here.ask(conn, Op.EXISTS, read_request("/a"), 7)
+    harness.ask(conn, Op.CREATE, create("/a"), 5)
+    harness.ask(conn, Op.CREATE, create("/a"), 6)
+    harness.ask(conn, Op.EXISTS, read_request("/a"), 7)
 
     assert take_headers(conn) == [(5, 2, 0), (6, 3, Err.NODE_EXISTS), (7, 3, 0)]
 
 
 def test_syncs_are_completed_in_the_order_they_were_asked() -> None:
-    here = Standalone()
-    ann, bob = here.connect(), here.connect()
+    harness = Standalone()
+    ann, bob = harness.connect(), harness.connect()
     take_frames(ann), take_frames(bob)
     sync = request(1, Op.SYNC, ustring_bytes("/a"))
-    here.service.feed(ann, sync + request(2, Op.EXISTS, read_request("/")), 0)
-    here.service.feed(bob, sync, 0)
-    assert [waiting.op for waiting in here.service.requests] == [Op.SYNC, Op.SYNC]
-    assert here.service.outstanding == 2
+    harness.service.feed(ann, sync + request(2, Op.EXISTS, read_request("/")), 0)
+    harness.service.feed(bob, sync, 0)
+    assert [waiting.op for waiting in harness.service.requests] == [Op.SYNC, Op.SYNC]
+    assert harness.service.outstanding == 2
 
-    here.service.sync_done()
+    harness.service.sync_done()
     assert [xid for xid, _, _ in take_headers(ann)] == [1, 2]
     assert take_frames(bob) == []
-    here.service.sync_done()
+    harness.service.sync_done()
     assert take_frames(bob) == [
         frame(INT.pack(1) + struct.pack(">qi", 2, 0) + b"\0\0\0\2/a")
     ]
-    here.service.sync_done()  # one too many does no harm
+    harness.service.sync_done()  # one too many does no harm
 
 
 def test_a_sync_behind_a_write_waits_for_both() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(
+    harness.service.feed(
         conn,
         request(1, Op.CREATE, create("/a")) + request(2, Op.SYNC, ustring_bytes("/a")),
         0,
     )
-    here.service.sync_done()
+    harness.service.sync_done()
     assert take_frames(conn) == []
-    here.service.requests.pop()
-    here.commit()
+    harness.service.requests.pop()
+    harness.commit()
 
     assert [xid for xid, _, _ in take_headers(conn)] == [1, 2]
 
 
 def test_sync_of_a_disconnected_client_keeps_its_queue_position() -> None:
-    here = Standalone()
-    ann, bob = here.connect(), here.connect()
+    harness = Standalone()
+    ann, bob = harness.connect(), harness.connect()
     take_frames(bob)
     for conn in (ann, bob):
-        here.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)
-    here.service.disconnect(ann)
+        harness.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)
+    harness.service.disconnect(ann)
 
-    here.service.sync_done()
+    harness.service.sync_done()
     assert take_frames(bob) == []
-    here.service.sync_done()
+    harness.service.sync_done()
     assert len(take_frames(bob)) == 1
 
 
 def test_reply_requires_a_matching_session_and_cxid() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
 
-    here.service.deliver(
+    harness.service.deliver(
         [pack_entry(TxnHeader(99, 1, 50, 0, Op.ERROR), INT.pack(-101))], 0
     )
-    here.service.deliver(
+    harness.service.deliver(
         [pack_entry(TxnHeader(conn.session, 2, 51, 0, Op.ERROR), INT.pack(-101))], 0
     )
 
     assert take_frames(conn) == []
-    here.zxid = 51
-    here.commit()
+    harness.zxid = 51
+    harness.commit()
     assert take_headers(conn) == [(1, 52, 0)]
 
 
 def test_a_client_with_too_many_requests_in_flight_is_paused_until_half_are_done() -> (
     None
 ):
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/a"))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/a"))
     one = request(1, Op.SET_DATA, set_data("/a"))
-    here.service.feed(conn, one * PENDING_MAX, 0)
+    harness.service.feed(conn, one * PENDING_MAX, 0)
     assert not conn.paused
-    here.service.feed(conn, one, 0)
+    harness.service.feed(conn, one, 0)
     assert conn.paused
-    entries = here.prepare()
+    entries = harness.prepare()
 
     for entry in entries[: PENDING_MAX // 2]:
-        here.service.deliver([entry], 0)
+        harness.service.deliver([entry], 0)
     assert conn.paused
-    here.service.feed(conn, request(2, Op.EXISTS, read_request("/")), 0)
-    here.service.dirty.clear()
+    harness.service.feed(conn, request(2, Op.EXISTS, read_request("/")), 0)
+    harness.service.dirty.clear()
     for entry in entries[PENDING_MAX // 2 :]:
-        here.service.deliver([entry], 0)
+        harness.service.deliver([entry], 0)
     assert not conn.paused
-    assert conn in here.service.dirty
+    assert conn in harness.service.dirty
 
 
 # --- the end of sessions ------------------------------------------------------
 
 
 def test_close_session_is_answered_before_disconnecting() -> None:
-    here = Standalone()
-    conn, other = here.connect(), here.connect()
-    here.ask(conn, Op.CREATE, create("/e", flags=1))
-    here.ask(other, Op.EXISTS, read_request("/e", watch=True))
+    harness = Standalone()
+    conn, other = harness.connect(), harness.connect()
+    harness.ask(conn, Op.CREATE, create("/e", flags=1))
+    harness.ask(other, Op.EXISTS, read_request("/e", watch=True))
     take_frames(conn), take_frames(other)
 
-    here.ask(conn, Op.CLOSE_SESSION, xid=9)
+    harness.ask(conn, Op.CLOSE_SESSION, xid=9)
 
     assert take_headers(conn) == [(9, 4, 0)]
     assert conn.closing
     assert events(other) == [(EventType.NODE_DELETED, "/e")]
-    assert here.service.notes[-1] == SessionClosed(conn.session, 1)
-    here.service.disconnect(conn)
-    assert here.service.notes[-1] == SessionClosed(conn.session, 1)
-    assert here.tree.sessions == {other.session: 10_000}
+    assert harness.service.notes[-1] == SessionClosed(conn.session, 1)
+    harness.service.disconnect(conn)
+    assert harness.service.notes[-1] == SessionClosed(conn.session, 1)
+    assert harness.tree.sessions == {other.session: 10_000}
 
 
 def test_expired_session_is_disconnected_without_a_reply() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
     entry = pack_entry(TxnHeader(conn.session, 0, 9, 0, Op.CLOSE_SESSION), bytes(4))
 
-    here.service.deliver([entry], 0)
+    harness.service.deliver([entry], 0)
 
     assert conn.closing
     assert take_frames(conn) == []
 
 
 def test_moved_session_is_disconnected_without_a_reply() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.tracker.set_owner(conn.session, object())
+    harness.tracker.set_owner(conn.session, object())
 
-    here.ask(conn, Op.CREATE, create("/a"))
+    harness.ask(conn, Op.CREATE, create("/a"))
 
     assert conn.closing
     assert take_frames(conn) == []
 
 
 def test_disconnect_is_reported_once_and_keeps_the_session() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.service.disconnect(conn)
-    here.service.disconnect(conn)
+    harness = Standalone()
+    conn = harness.connect()
+    harness.service.disconnect(conn)
+    harness.service.disconnect(conn)
 
     lost = ClientLost(conn.session, "127.0.0.1:5000")
-    assert here.service.notes.count(lost) == 1
-    assert conn.session in here.tree.sessions
-    assert here.service.connections == {}
+    assert harness.service.notes.count(lost) == 1
+    assert conn.session in harness.tree.sessions
+    assert harness.service.connections == {}
 
 
 def test_stop_closes_all_connections_and_drops_pending_requests() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
-    here.service.feed(conn, request(2, Op.SYNC, ustring_bytes("/")), 0)
+    harness = Standalone()
+    conn = harness.connect()
+    harness.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(conn, request(2, Op.SYNC, ustring_bytes("/")), 0)
 
-    here.service.stop()
+    harness.service.stop()
 
     assert conn.closing
-    assert here.service.requests == []
-    assert here.service.outstanding == 0
-    here.service.sync_done()
-    here.service.feed(conn, request(3, Op.EXISTS, read_request("/")), 0)
-    here.service.disconnect(conn)
-    assert here.service.outstanding == 0
+    assert harness.service.requests == []
+    assert harness.service.outstanding == 0
+    harness.service.sync_done()
+    harness.service.feed(conn, request(3, Op.EXISTS, read_request("/")), 0)
+    harness.service.disconnect(conn)
+    assert harness.service.outstanding == 0
 
 
 # --- the books ----------------------------------------------------------------
 
 
 def test_packet_counts_and_latency_are_tracked() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/a"), 7)
-    here.service.feed(conn, request(8, Op.GET_DATA, read_request("/a")) * 3, 5)
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/a"), 7)
+    harness.service.feed(conn, request(8, Op.GET_DATA, read_request("/a")) * 3, 5)
 
     assert (conn.recved, conn.sent) == (5, 5)
-    assert (here.service.recved, here.service.sent) == (5, 5)
+    assert (harness.service.recved, harness.service.sent) == (5, 5)
     assert (conn.last_cxid, conn.last_op_name(), conn.last_zxid) == (8, "GETD", 2)
-    assert here.service.outstanding == 0
-    here.service.feed(conn, request(9, Op.SET_DATA, set_data("/a")), 10)
-    assert here.service.outstanding == 1
-    for entry in here.prepare():
-        here.service.deliver([entry], 17)
+    assert harness.service.outstanding == 0
+    harness.service.feed(conn, request(9, Op.SET_DATA, set_data("/a")), 10)
+    assert harness.service.outstanding == 1
+    for entry in harness.prepare():
+        harness.service.deliver([entry], 17)
     assert conn.latency.max_ms == 7
     assert conn.latency.average_ms() == pytest.approx(7 / 6)  # the session, too
 
 
 def test_each_answer_of_the_leader_completes_one_sync() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
     for xid in (1, 2):
-        here.service.feed(conn, request(xid, Op.SYNC, ustring_bytes("/")), 0)
-    here.service.requests.clear()
-    here.service.sync_done()
+        harness.service.feed(conn, request(xid, Op.SYNC, ustring_bytes("/")), 0)
+    harness.service.requests.clear()
+    harness.service.sync_done()
     assert [xid for xid, _, _ in take_headers(conn)] == [1]
-    here.service.sync_done()
+    harness.service.sync_done()
     assert [xid for xid, _, _ in take_headers(conn)] == [2]
 
 
 def test_connection_records_the_last_zxid_sent() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.SYNC, ustring_bytes("/"))
-    assert conn.last_zxid == here.zxid > 0
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.SYNC, ustring_bytes("/"))
+    assert conn.last_zxid == harness.zxid > 0
 
 
 def test_disconnect_clears_the_outstanding_requests_of_the_client() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)
-    assert here.service.state.outstanding == 1
-    here.service.disconnect(conn)
-    assert here.service.state.outstanding == 0
+    harness = Standalone()
+    conn = harness.connect()
+    harness.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)
+    assert harness.service.state.outstanding == 1
+    harness.service.disconnect(conn)
+    assert harness.service.state.outstanding == 0

@@ -34,60 +34,60 @@ from tests.unit.clients.standalone import (
 
 
 def test_an_event_comes_before_the_reply_to_the_write_that_caused_it() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.EXISTS, read_request("/a", watch=True))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.EXISTS, read_request("/a", watch=True))
     take_frames(conn)
 
-    here.ask(conn, Op.CREATE, create("/a"), 4)
+    harness.ask(conn, Op.CREATE, create("/a"), 4)
 
     assert take_headers(conn) == [(-1, 2, 0), (4, 2, 0)]
 
 
 def test_only_exists_sets_a_watch_on_a_missing_node() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     for op in (Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2):
-        here.ask(conn, op, read_request("/a", watch=True))
-    assert here.service.watches.count() == 0
-    here.ask(conn, Op.EXISTS, read_request("/a", watch=True))
-    assert here.service.watches.count() == 1
+        harness.ask(conn, op, read_request("/a", watch=True))
+    assert harness.service.watches.count() == 0
+    harness.ask(conn, Op.EXISTS, read_request("/a", watch=True))
+    assert harness.service.watches.count() == 1
 
 
 def test_watch_events_require_read_permission() -> None:
-    here = Standalone()
-    bob, ann = here.connect(), here.connect()
-    here.ask(bob, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
+    harness = Standalone()
+    bob, ann = harness.connect(), harness.connect()
+    harness.ask(bob, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
     secret = (ACL(31, Id("auth", "")),)
     for conn in (bob, ann):
-        here.ask(conn, Op.EXISTS, read_request("/s", watch=True))
+        harness.ask(conn, Op.EXISTS, read_request("/s", watch=True))
         take_frames(conn)
 
-    here.ask(bob, Op.CREATE, pack(CreateRequest("/s", b"", secret, 0)))
+    harness.ask(bob, Op.CREATE, pack(CreateRequest("/s", b"", secret, 0)))
 
     assert events(bob) == [(EventType.NODE_CREATED, "/s")]
     assert events(ann) == []
 
 
 def test_watches_are_removed_on_disconnect() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.EXISTS, read_request("/a", watch=True))
-    here.service.disconnect(conn)
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.EXISTS, read_request("/a", watch=True))
+    harness.service.disconnect(conn)
 
-    assert here.service.watches.count() == 0
+    assert harness.service.watches.count() == 0
 
 
 def test_set_watches_fires_the_events_missed_while_disconnected() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     for path in ("/same", "/changed", "/born", "/kids"):
-        here.ask(conn, Op.CREATE, create(path))
-    since = here.zxid
-    here.ask(conn, Op.SET_DATA, set_data("/changed"))
-    here.ask(conn, Op.CREATE, create("/kids/one"))
+        harness.ask(conn, Op.CREATE, create(path))
+    since = harness.zxid
+    harness.ask(conn, Op.SET_DATA, set_data("/changed"))
+    harness.ask(conn, Op.CREATE, create("/kids/one"))
     take_frames(conn)
-    wanted = SetWatches2(
+    message = SetWatches2(
         since,
         ("/same", "/changed", "/gone"),
         ("/born", "/unborn"),
@@ -96,7 +96,7 @@ def test_set_watches_fires_the_events_missed_while_disconnected() -> None:
         ("/r",),
     )
 
-    here.ask(conn, Op.SET_WATCHES2, pack(wanted), -8)
+    harness.ask(conn, Op.SET_WATCHES2, pack(message), -8)
 
     assert events(conn) == [
         (EventType.NODE_DATA_CHANGED, "/changed"),
@@ -105,34 +105,34 @@ def test_set_watches_fires_the_events_missed_while_disconnected() -> None:
         (EventType.NODE_CHILDREN_CHANGED, "/kids"),
         (EventType.NODE_DELETED, "/gone"),
     ]
-    assert here.service.watches.count() == 5
+    assert harness.service.watches.count() == 5
 
 
 def test_set_watches_does_not_fire_for_changes_already_seen() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/kids"))
-    here.ask(conn, Op.CREATE, create("/kids/one"))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/kids"))
+    harness.ask(conn, Op.CREATE, create("/kids/one"))
     take_frames(conn)
-    wanted = SetWatches2(here.zxid, ("/kids/one",), (), ("/kids",), (), ())
-    here.ask(conn, Op.SET_WATCHES2, pack(wanted), -8)
+    message = SetWatches2(harness.zxid, ("/kids/one",), (), ("/kids",), (), ())
+    harness.ask(conn, Op.SET_WATCHES2, pack(message), -8)
     assert events(conn) == []
-    assert here.service.watches.count() == 2
+    assert harness.service.watches.count() == 2
 
 
 @pytest.mark.parametrize("op", [Op.EXISTS, Op.GET_DATA, Op.GET_CHILDREN])
 def test_a_read_without_its_watch_flag_is_malformed(op: int) -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.ask(conn, op, ustring_bytes("/zookeeper"))
-    assert take_headers(conn) == [(1, here.zxid, Err.MARSHALLING)]
+    harness.ask(conn, op, ustring_bytes("/zookeeper"))
+    assert take_headers(conn) == [(1, harness.zxid, Err.MARSHALLING)]
 
 
 def test_a_recursive_watch_follows_a_whole_subtree() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.ADD_WATCH, pack(AddWatchRequest("/a", 1)))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.ADD_WATCH, pack(AddWatchRequest("/a", 1)))
     take_frames(conn)
     for op, body in (
         (Op.CREATE, create("/a")),
@@ -140,7 +140,7 @@ def test_a_recursive_watch_follows_a_whole_subtree() -> None:
         (Op.SET_DATA, set_data("/a/b")),
         (Op.DELETE, pack(DeleteRequest("/a/b", -1))),
     ):
-        here.ask(conn, op, body)
+        harness.ask(conn, op, body)
 
     assert events(conn) == [(1, "/a"), (1, "/a/b"), (3, "/a/b"), (2, "/a/b")]
 
@@ -149,12 +149,12 @@ def test_a_recursive_watch_follows_a_whole_subtree() -> None:
 
 
 def test_who_am_i_lists_the_authenticated_ids() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
-    here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
+    harness.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
     take_frames(conn)
-    here.ask(conn, Op.WHO_AM_I)
+    harness.ask(conn, Op.WHO_AM_I)
 
     (reply,) = take_frames(conn)
     assert unpack(WhoAmIResponse, reply[HEAD_BYTES:]).info == (
@@ -164,11 +164,11 @@ def test_who_am_i_lists_the_authenticated_ids() -> None:
 
 
 def test_authentication_is_answered_at_once_with_zxid_zero() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
-    here.service.feed(
+    harness.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(
         conn, request(-4, Op.AUTH, pack(AuthPacket(0, "ip", b"ignored"))), 0
     )
 
@@ -176,64 +176,64 @@ def test_authentication_is_answered_at_once_with_zxid_zero() -> None:
 
 
 def test_unknown_auth_scheme_fails_and_disconnects() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.ask(conn, Op.AUTH, pack(AuthPacket(0, "world", b"anyone")), -4)
+    harness.ask(conn, Op.AUTH, pack(AuthPacket(0, "world", b"anyone")), -4)
 
     assert take_headers(conn) == [(-4, 0, Err.AUTH_FAILED)]
     assert conn.closing
 
 
 def test_super_user_bypasses_acls() -> None:
-    here = Standalone(SETTINGS._replace(auth=AuthSettings(digest_id("root:pw").id)))
-    conn = here.connect()
-    here.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"root:pw")), -4)
+    harness = Standalone(SETTINGS._replace(auth=AuthSettings(digest_id("root:pw").id)))
+    conn = harness.connect()
+    harness.ask(conn, Op.AUTH, pack(AuthPacket(0, "digest", b"root:pw")), -4)
     take_frames(conn)
-    here.ask(conn, Op.SET_DATA, set_data("/zookeeper/config"))
+    harness.ask(conn, Op.SET_DATA, set_data("/zookeeper/config"))
 
     assert take_headers(conn) == [(1, 2, 0)]
 
 
 def test_reads_without_read_permission_get_no_auth() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     hidden = (ACL(16, Id("world", "anyone")),)
-    here.ask(conn, Op.CREATE, pack(CreateRequest("/h", b"", hidden, 0)))
+    harness.ask(conn, Op.CREATE, pack(CreateRequest("/h", b"", hidden, 0)))
     take_frames(conn)
     for op in (Op.EXISTS, Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2):
-        here.ask(conn, op, read_request("/h"))
-    here.ask(conn, Op.GET_ALL_CHILDREN_NUMBER, ustring_bytes("/h"))
+        harness.ask(conn, op, read_request("/h"))
+    harness.ask(conn, Op.GET_ALL_CHILDREN_NUMBER, ustring_bytes("/h"))
     assert {err for _, _, err in take_headers(conn)} == {Err.NO_AUTH}
-    here.ask(conn, Op.GET_ACL, ustring_bytes("/h"))
+    harness.ask(conn, Op.GET_ACL, ustring_bytes("/h"))
     assert take_headers(conn) == [(1, 2, 0)]
 
 
 def test_descendant_count_of_the_empty_path_includes_the_root_alias() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     counts = []
     for path in ("/", ""):
         take_frames(conn)
-        here.ask(conn, Op.GET_ALL_CHILDREN_NUMBER, ustring_bytes(path))
+        harness.ask(conn, Op.GET_ALL_CHILDREN_NUMBER, ustring_bytes(path))
         counts.append(int.from_bytes(take_frames(conn)[-1][-4:], "big"))
     assert counts[1] == counts[0] + 1
 
 
 def test_each_read_of_a_multi_read_may_fail_alone() -> None:
-    here = Standalone()
-    conn = here.connect()
-    here.ask(conn, Op.CREATE, create("/a", b"x"))
+    harness = Standalone()
+    conn = harness.connect()
+    harness.ask(conn, Op.CREATE, create("/a", b"x"))
     take_frames(conn)
     head = MULTI_HEADER
     body = b"".join(
         head.pack(op, False, -1) + read_request(path)
         for op, path in ((4, "/none"), (8, "/a"), (4, "/a"))
     )
-    here.ask(conn, Op.MULTI_READ, body + MULTI_END)
+    harness.ask(conn, Op.MULTI_READ, body + MULTI_END)
 
     (reply,) = take_frames(conn)
-    stat = here.tree.nodes["/a"].packed_stat()
+    stat = harness.tree.nodes["/a"].packed_stat()
     assert reply[HEAD_BYTES:] == (
         bytes.fromhex("ffffffff 00 ffffff9b ffffff9b")
         + bytes.fromhex("00000008 00 00000000 00000000")
@@ -245,13 +245,13 @@ def test_each_read_of_a_multi_read_may_fail_alone() -> None:
 
 @pytest.mark.parametrize(("perms", "visible"), [(1, False), (1 | 16, True)])
 def test_get_acl_shows_hashes_only_with_admin(perms: int, visible: bool) -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     bob = digest_id("bob:secret")
     acl = (ACL(perms, Id("world", "anyone")), ACL(31, bob))
-    here.ask(conn, Op.CREATE, pack(CreateRequest("/a", b"", acl, 0)))
+    harness.ask(conn, Op.CREATE, pack(CreateRequest("/a", b"", acl, 0)))
     take_frames(conn)
-    here.ask(conn, Op.GET_ACL, ustring_bytes("/a"))
+    harness.ask(conn, Op.GET_ACL, ustring_bytes("/a"))
     (reply,) = take_frames(conn)
     assert (bob.id.encode() in reply) is visible
     assert (ustring_bytes("bob:x") in reply) is not visible

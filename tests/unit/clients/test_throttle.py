@@ -47,31 +47,31 @@ def test_weighted_throttle_charges_by_session_type(
 
 def test_connection_over_the_rate_limit_is_rejected() -> None:
     throttle = ThrottleLimits(1, fill_ms=10_000)
-    here = Standalone(SETTINGS._replace(throttle=throttle))
-    assert not here.connect().closing
-    conn = here.connect()
+    harness = Standalone(SETTINGS._replace(throttle=throttle))
+    assert not harness.connect().closing
+    conn = harness.connect()
     assert conn.closing
     assert take_frames(conn) == []
     refused = SessionRefused(0, conn.address, "throttled")
-    assert refused in here.service.notes
+    assert refused in harness.service.notes
 
 
-def throttled_server(most: int) -> Standalone:
-    return Standalone(SETTINGS._replace(requests_max=most))
+def throttled_server(maximum: int) -> Standalone:
+    return Standalone(SETTINGS._replace(requests_max=maximum))
 
 
 def test_throttled_requests_are_queued_in_order() -> None:
-    here = throttled_server(2)
-    conn, other = here.connect(), here.connect()
+    harness = throttled_server(2)
+    conn, other = harness.connect(), harness.connect()
     take_frames(conn)
     take_frames(other)
     for xid in range(1, 4):
-        here.service.feed(conn, request(xid, Op.CREATE, create(f"/a{xid}")), 0)
-        here.service.feed(other, request(xid, Op.CREATE, create(f"/b{xid}")), 0)
-    here.service.feed(conn, request(4, Op.EXISTS, read_request("/a3")), 0)
+        harness.service.feed(conn, request(xid, Op.CREATE, create(f"/a{xid}")), 0)
+        harness.service.feed(other, request(xid, Op.CREATE, create(f"/b{xid}")), 0)
+    harness.service.feed(conn, request(4, Op.EXISTS, read_request("/a3")), 0)
 
     order = []
-    while entries := here.commit():
+    while entries := harness.commit():
         assert len(entries) <= 2
         order += [entry.partition(b"/")[2][:2] for entry in entries]
 
@@ -79,49 +79,49 @@ def test_throttled_requests_are_queued_in_order() -> None:
     assert [(xid, err) for xid, _, err in take_headers(conn)] == [
         (n, 0) for n in (1, 2, 3, 4)
     ]
-    assert here.service.outstanding == 0
-    here.service.notes.clear()
-    here.service.tick(100)
-    assert here.service.notes == [RequestsThrottled(2, 4, 0)]
-    here.service.tick(200)
-    assert len(here.service.notes) == 1
+    assert harness.service.outstanding == 0
+    harness.service.notes.clear()
+    harness.service.tick(100)
+    assert harness.service.notes == [RequestsThrottled(2, 4, 0)]
+    harness.service.tick(200)
+    assert len(harness.service.notes) == 1
 
 
 def test_throttled_sync_keeps_its_order() -> None:
-    here = throttled_server(1)
-    conn = here.connect()
+    harness = throttled_server(1)
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
-    here.service.feed(conn, request(2, Op.SYNC, read_request("/a")), 0)
-    assert [one.op for one in here.service.requests] == [Op.CREATE]
-    here.commit()
-    assert [one.op for one in here.service.requests] == [Op.SYNC]
-    here.commit()
+    harness.service.feed(conn, request(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(conn, request(2, Op.SYNC, read_request("/a")), 0)
+    assert [pending.op for pending in harness.service.requests] == [Op.CREATE]
+    harness.commit()
+    assert [pending.op for pending in harness.service.requests] == [Op.SYNC]
+    harness.commit()
     assert [xid for xid, _, _ in take_headers(conn)] == [1, 2]
 
 
 def test_throttled_requests_of_a_disconnected_client_are_dropped() -> None:
-    here = throttled_server(1)
-    gone, stays = here.connect(), here.connect()
+    harness = throttled_server(1)
+    gone, stays = harness.connect(), harness.connect()
     take_frames(stays)
-    here.service.feed(gone, request(1, Op.CREATE, create("/sent")), 0)
-    here.service.feed(gone, request(2, Op.CREATE, create("/waits")), 0)
-    here.service.feed(stays, request(1, Op.CREATE, create("/other")), 0)
-    here.service.disconnect(gone)
-    while here.commit():
+    harness.service.feed(gone, request(1, Op.CREATE, create("/sent")), 0)
+    harness.service.feed(gone, request(2, Op.CREATE, create("/waits")), 0)
+    harness.service.feed(stays, request(1, Op.CREATE, create("/other")), 0)
+    harness.service.disconnect(gone)
+    while harness.commit():
         pass
-    assert "/sent" in here.tree.nodes
-    assert "/waits" not in here.tree.nodes
-    assert "/other" in here.tree.nodes
-    assert here.service.outstanding == 0
+    assert "/sent" in harness.tree.nodes
+    assert "/waits" not in harness.tree.nodes
+    assert "/other" in harness.tree.nodes
+    assert harness.service.outstanding == 0
 
 
 def test_stop_drops_throttled_requests() -> None:
-    here = throttled_server(1)
-    conn = here.connect()
+    harness = throttled_server(1)
+    conn = harness.connect()
     for xid in (1, 2, 3):
-        here.service.feed(conn, request(xid, Op.CREATE, create("/a")), 0)
-    here.service.stop()
-    assert here.service.requests == []
-    assert here.service.outstanding == 0
-    assert not here.service.state.throttled
+        harness.service.feed(conn, request(xid, Op.CREATE, create("/a")), 0)
+    harness.service.stop()
+    assert harness.service.requests == []
+    assert harness.service.outstanding == 0
+    assert not harness.service.state.throttled

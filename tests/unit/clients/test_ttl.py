@@ -50,8 +50,8 @@ def test_ttl_create_is_unimplemented_without_extended_types(
     op: int, flags: int
 ) -> None:
     leader = Leader()
-    wanted = CreateRequest("/t", b"", OPEN, flags)
-    record = ttl_request("/t", 9, flags) if op == Op.CREATE_TTL else wanted
+    request = CreateRequest("/t", b"", OPEN, flags)
+    record = ttl_request("/t", 9, flags) if op == Op.CREATE_TTL else request
     assert err_of(leader.ask(op, record)) == Err.UNIMPLEMENTED
     assert err_of(leader.create("/t")) == 0, "nothing is on its way"
 
@@ -122,11 +122,11 @@ def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:
     take_frames(conn)
     server.ask(conn, Op.CREATE_TTL, pack(ttl_request("/t", 9)))
     (reply,) = take_frames(conn)
-    path, at = read_ustring(reply, HEAD_BYTES)
-    assert (path, len(reply) - at) == ("/t", 68), "as create2: path and Stat"
+    path, offset = read_ustring(reply, HEAD_BYTES)
+    assert (path, len(reply) - offset) == ("/t", 68), "as create2: path and Stat"
     server.ask(conn, Op.EXISTS, read_request("/t"))
     (shown,) = take_frames(conn)
-    assert shown[HEAD_BYTES:] == reply[at:]
+    assert shown[HEAD_BYTES:] == reply[offset:]
     assert shown[HEAD_BYTES + OWNER_AT :][:8] == bytes(8)
     server.ask(conn, Op.GET_EPHEMERALS, pack(PathRequest("/")))
     assert take_frames(conn)[0][HEAD_BYTES:] == bytes(4), "none"
@@ -161,9 +161,9 @@ def test_create_flags_select_the_node_type_in_a_multi() -> None:
 
 def test_ttl_mode_without_a_ttl_in_a_multi_is_a_marshalling_error() -> None:
     leader = Leader(ttl_nodes=True)
-    wanted = (Op.CREATE, CreateRequest("/t", b"", OPEN, TTL))
+    expected = (Op.CREATE, CreateRequest("/t", b"", OPEN, TTL))
     first = (Op.CREATE, CreateRequest("/a", b"", OPEN, PLAIN))
-    assert err_of(leader.ask(Op.MULTI, multi(first, wanted))) == Err.MARSHALLING
+    assert err_of(leader.ask(Op.MULTI, multi(first, expected))) == Err.MARSHALLING
     assert err_of(leader.create("/a")) == 0
 
 
@@ -210,20 +210,20 @@ def config(tmp_path: Path, my_id: int, line: str) -> Config:
     ],
 )
 def test_zoo_cfg_enables_ttl_nodes(tmp_path: Path, line: str, on: bool) -> None:
-    made = config(tmp_path, 254, line)
-    assert client_settings(made).cleaner.ttl_nodes is on
-    assert made.warnings == ()
+    loaded = config(tmp_path, 254, line)
+    assert client_settings(loaded).cleaner.ttl_nodes is on
+    assert loaded.warnings == ()
 
 
 @pytest.mark.parametrize(
-    ("my_id", "line", "why"),
+    ("my_id", "line", "reason"),
     [
         (255, "extendedTypesEnabled=true", "server id 255 is too large"),
         (3, "extendedTypesEnabled=maybe", "must be true or false"),
     ],
 )
 def test_invalid_extended_types_setting_is_reported_with_its_line(
-    tmp_path: Path, my_id: int, line: str, why: str
+    tmp_path: Path, my_id: int, line: str, reason: str
 ) -> None:
-    with pytest.raises(ConfigError, match=rf"^zoo.cfg:4: extendedTypes.*{why}"):
+    with pytest.raises(ConfigError, match=rf"^zoo.cfg:4: extendedTypes.*{reason}"):
         client_settings(config(tmp_path, my_id, line))

@@ -14,14 +14,14 @@ from tests.unit.clients.standalone import Standalone, request, take_frames, take
 def test_create_session_request_after_the_handshake_is_unimplemented(
     body: bytes,
 ) -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    before = dict(here.tree.sessions)
-    here.ask(conn, Op.CREATE_SESSION, body, xid=4)
+    before = dict(harness.tree.sessions)
+    harness.ask(conn, Op.CREATE_SESSION, body, xid=4)
     assert take_headers(conn) == [(4, -1, Err.UNIMPLEMENTED)]
     assert conn.closing
-    assert here.tree.sessions == before, "its time-out is what it was"
+    assert harness.tree.sessions == before, "its time-out is what it was"
 
 
 def test_delete_container_in_a_multi_is_rejected() -> None:
@@ -32,25 +32,25 @@ def test_delete_container_in_a_multi_is_rejected() -> None:
 
 
 def test_rejected_delete_container_uses_a_zxid_and_keeps_reply_order() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(
+    harness.service.feed(
         conn,
         request(1, Op.CREATE_CONTAINER, create("/box", flags=4))
         + request(2, Op.DELETE_CONTAINER, ustring_bytes("/box"))
         + request(3, Op.EXISTS, read_request("/box")),
         0,
     )
-    here.commit()
+    harness.commit()
     assert take_headers(conn) == [(1, 2, 0), (2, 3, Err.BAD_ARGUMENTS), (3, 3, 0)]
 
 
 def test_requests_after_close_session_are_ignored() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(
+    harness.service.feed(
         conn,
         request(1, Op.CLOSE_SESSION, b"whatever stands here")
         + request(2, Op.CREATE, create("/late"))
@@ -58,27 +58,27 @@ def test_requests_after_close_session_are_ignored() -> None:
         + request(4, Op.CLOSE_SESSION),
         0,
     )
-    here.commit()
+    harness.commit()
     assert take_headers(conn) == [(1, 2, 0)]
     assert conn.closing
-    assert "/late" not in here.tree.nodes
-    assert here.tree.sessions == {}
-    assert here.service.outstanding == 0
+    assert "/late" not in harness.tree.nodes
+    assert harness.tree.sessions == {}
+    assert harness.service.outstanding == 0
 
 
 def test_auth_is_answered_ahead_of_a_pending_write() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
     auth = pack(AuthPacket(7, "digest", b"bob:secret"))
-    here.service.feed(
+    harness.service.feed(
         conn,
         request(1, Op.CREATE, create("/first")) + request(-4, Op.AUTH, auth),
         0,
     )
     assert take_headers(conn) == [(-4, 0, 0)], "the write is on its way"
     assert digest_id("bob:secret") in conn.ids
-    here.commit()
+    harness.commit()
     assert take_headers(conn) == [(1, 2, 0)]
 
 
@@ -89,13 +89,13 @@ def test_auth_is_answered_ahead_of_a_pending_write() -> None:
 def test_invalid_auth_gets_auth_failed_and_is_disconnected(
     scheme: str | None, auth: bytes | None
 ) -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    said = ustring_bytes(scheme) if scheme is not None else INT.pack(-1)
+    scheme_bytes = ustring_bytes(scheme) if scheme is not None else INT.pack(-1)
     proof = INT.pack(-1) if auth is None else INT.pack(len(auth)) + auth
-    body = INT.pack(0) + said + proof
-    here.service.feed(
+    body = INT.pack(0) + scheme_bytes + proof
+    harness.service.feed(
         conn, request(-4, Op.AUTH, body) + request(5, Op.EXISTS, read_request("/")), 0
     )
     assert take_headers(conn) == [(-4, 0, Err.AUTH_FAILED)]
@@ -103,9 +103,9 @@ def test_invalid_auth_gets_auth_failed_and_is_disconnected(
 
 
 def test_malformed_auth_is_disconnected_without_a_reply() -> None:
-    here = Standalone()
-    conn = here.connect()
+    harness = Standalone()
+    conn = harness.connect()
     take_frames(conn)
-    here.service.feed(conn, request(-4, Op.AUTH, b"\0\0"), 0)
+    harness.service.feed(conn, request(-4, Op.AUTH, b"\0\0"), 0)
     assert take_headers(conn) == []
     assert conn.closing

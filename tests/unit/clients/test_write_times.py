@@ -17,7 +17,7 @@ def txns_at(*times_ms: int) -> list[bytes]:
 def latency_summaries(times: WriteTimes) -> dict[str, tuple[int, float]]:
     """Return the count and maximum of each latency summary."""
     found = times.summarize().summaries.items()
-    return {name: (one.count, one.maximum) for name, one in found if one.count}
+    return {name: (item.count, item.maximum) for name, item in found if item.count}
 
 
 def test_follower_records_proposal_and_commit_latencies() -> None:

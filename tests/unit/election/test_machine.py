@@ -41,8 +41,8 @@ def test_election_timeouts_match_zookeeper_defaults() -> None:
 
 
 def test_election_starts_by_broadcasting_a_vote_for_self() -> None:
-    it = election(2)
-    effects = it.handle(Start(Vote(2, LAST, 1), 1000))
+    machine = election(2)
+    effects = machine.handle(Start(Vote(2, LAST, 1), 1000))
     assert of(SendVote, effects) == [SendVote(1, vote_for(2)), SendVote(3, vote_for(2))]
     assert timers(effects) == {"resend": 200}
     assert events(ElectionStarted, effects) == [ElectionStarted(1, 2, LAST, 1)]
@@ -50,20 +50,20 @@ def test_election_starts_by_broadcasting_a_vote_for_self() -> None:
 
 
 def test_new_election_increments_the_round_and_discards_old_votes() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(2)))
-    it.handle(FINALIZE)
-    effects = it.handle(Start(Vote(1, LAST, 1), 9000))
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(2)))
+    machine.handle(FINALIZE)
+    effects = machine.handle(Start(Vote(1, LAST, 1), 9000))
     assert {tell.notification.round for tell in of(SendVote, effects)} == {2}
     assert events(QuorumAgreed, effects) == []
-    assert it.handle(FINALIZE) == [], "nobody has agreed in this round"
+    assert machine.handle(FINALIZE) == [], "nobody has agreed in this round"
 
 
 def test_vote_is_resent_with_exponential_backoff() -> None:
-    it = started()
+    machine = started()
     waits = []
     for _ in range(10):
-        effects = it.handle(RESEND)
+        effects = machine.handle(RESEND)
         assert recipients(effects) == [2, 3]
         (timed_out,) = events(NotificationTimedOut, effects)
         assert timers(effects) == {"resend": timed_out.next_ms}
@@ -73,33 +73,33 @@ def test_vote_is_resent_with_exponential_backoff() -> None:
 
 
 def test_new_election_resets_the_resend_backoff() -> None:
-    it = started()
-    it.handle(RESEND)
-    assert timers(it.handle(Start(Vote(1, LAST, 1), 2000))) == {"resend": 200}
+    machine = started()
+    machine.handle(RESEND)
+    assert timers(machine.handle(Start(Vote(1, LAST, 1), 2000))) == {"resend": 200}
 
 
 def test_received_vote_restarts_the_resend_timer() -> None:
-    it = started()
-    it.handle(RESEND)
-    assert timers(it.handle(received_from(2, vote_for(1))))["resend"] == 400
-    effects = it.handle(received_from(3, vote_for(1), 1001))
+    machine = started()
+    machine.handle(RESEND)
+    assert timers(machine.handle(received_from(2, vote_for(1))))["resend"] == 400
+    effects = machine.handle(received_from(3, vote_for(1), 1001))
     assert timers(effects) == {"resend": 400}, "and the last wait goes on"
 
 
 @pytest.mark.parametrize("timer", [FINALIZE, RESEND, TimerFired("tick")])
 def test_a_timer_of_an_election_that_has_ended_does_nothing(timer: TimerFired) -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(2)))
-    assert elected(it.handle(FINALIZE)) is not None
-    assert it.handle(timer) == []
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(2)))
+    assert elected(machine.handle(FINALIZE)) is not None
+    assert machine.handle(timer) == []
 
 
 # --- a quorum and its last wait ----------------------------------------------------
 
 
 def test_a_quorum_waits_two_hundred_milliseconds_for_a_better_vote() -> None:
-    it = started(1)
-    effects = it.handle(received_from(2, vote_for(2), 1010))
+    machine = started(1)
+    effects = machine.handle(received_from(2, vote_for(2), 1010))
     assert timers(effects)["finalize"] == 200
     assert events(QuorumAgreed, effects) == [QuorumAgreed(1, 2, (1, 2), 2, 3)]
     assert causes(QuorumAgreed, effects) == [("n2@1010",)]
@@ -107,11 +107,11 @@ def test_a_quorum_waits_two_hundred_milliseconds_for_a_better_vote() -> None:
 
 
 def test_decision_event_reports_the_voters_and_duration() -> None:
-    it = started(1, voters=(1, 2, 3, 4, 5), now_ms=1000)
-    it.handle(received_from(3, vote_for(5), 1020))
-    it.handle(received_from(5, vote_for(5), 1050))
-    it.handle(received_from(2, vote_for(2), 1070))
-    effects = it.handle(FINALIZE)
+    machine = started(1, voters=(1, 2, 3, 4, 5), now_ms=1000)
+    machine.handle(received_from(3, vote_for(5), 1020))
+    machine.handle(received_from(5, vote_for(5), 1050))
+    machine.handle(received_from(2, vote_for(2), 1070))
+    effects = machine.handle(FINALIZE)
     assert elected(effects) == Elected(FOLLOWING, Vote(5, LAST, 1))
     (decided,) = events(ElectionDecided, effects)
     assert decided == ElectionDecided(
@@ -123,55 +123,55 @@ def test_decision_event_reports_the_voters_and_duration() -> None:
 
 
 def test_server_with_the_best_vote_becomes_leader() -> None:
-    it = started(3)
-    it.handle(received_from(1, vote_for(3), 1030))
-    effects = it.handle(FINALIZE)
+    machine = started(3)
+    machine.handle(received_from(1, vote_for(3), 1030))
+    effects = machine.handle(FINALIZE)
     assert elected(effects) == Elected(LEADING, Vote(3, LAST, 1))
     assert events(ElectionDecided, effects)[0].took_ms == 230
 
 
 def test_quorum_lost_during_finalize_elects_nobody_and_can_form_again() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(1)))
-    assert it.agreed
-    it.handle(
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(1)))
+    assert machine.agreed
+    machine.handle(
         received_from(2, vote_for(3))
     )  # better: our vote changes, 2's is 3 as well
-    it.handle(received_from(2, vote_for(2), 1100))  # and now it is not
-    assert it.handle(FINALIZE) == []
-    effects = it.handle(received_from(3, vote_for(3), 1200))
+    machine.handle(received_from(2, vote_for(2), 1100))  # and now it is not
+    assert machine.handle(FINALIZE) == []
+    effects = machine.handle(received_from(3, vote_for(3), 1200))
     assert timers(effects)["finalize"] == 200, "the wait begins again"
-    decided = elected(it.handle(FINALIZE))
+    decided = elected(machine.handle(FINALIZE))
     assert decided is not None
     assert decided.vote.leader == 3
 
 
 def test_quorum_is_lost_when_a_supporter_follows_another_leader() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(2)))
-    it.handle(received_from(2, vote_for(3, FOLLOWING)))
-    assert it.handle(FINALIZE) == []
-    effects = it.handle(received_from(2, vote_for(2), 1400))
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(2)))
+    machine.handle(received_from(2, vote_for(3, FOLLOWING)))
+    assert machine.handle(FINALIZE) == []
+    effects = machine.handle(received_from(2, vote_for(2), 1400))
     assert timers(effects)["finalize"] == 200, "the wait begins again"
 
 
 def test_better_vote_restarts_the_finalize_wait() -> None:
-    it = started(1, voters=(1, 2, 3, 4, 5))
-    it.handle(received_from(2, vote_for(3)))
-    it.handle(received_from(3, vote_for(3)))
-    assert it.agreed
-    effects = it.handle(received_from(4, vote_for(4)))
+    machine = started(1, voters=(1, 2, 3, 4, 5))
+    machine.handle(received_from(2, vote_for(3)))
+    machine.handle(received_from(3, vote_for(3)))
+    assert machine.agreed
+    effects = machine.handle(received_from(4, vote_for(4)))
     assert StopTimer("finalize") in effects
-    assert it.handle(FINALIZE) == [], "left over from the wait before"
-    it.handle(received_from(2, vote_for(4)))
-    assert it.agreed
-    assert events(QuorumAgreed, it.handle(received_from(3, vote_for(4)))) == []
+    assert machine.handle(FINALIZE) == [], "left over from the wait before"
+    machine.handle(received_from(2, vote_for(4)))
+    assert machine.agreed
+    assert events(QuorumAgreed, machine.handle(received_from(3, vote_for(4)))) == []
 
 
 def test_repeated_vote_does_not_restart_the_finalize_wait() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(2)))
-    assert "finalize" not in timers(it.handle(received_from(2, vote_for(2), 1100)))
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(2)))
+    assert "finalize" not in timers(machine.handle(received_from(2, vote_for(2), 1100)))
 
 
 # --- rounds ---------------------------------------------------------------------
@@ -179,105 +179,105 @@ def test_repeated_vote_does_not_restart_the_finalize_wait() -> None:
 
 def test_newer_round_is_joined_unless_implausibly_far_ahead() -> None:
     far = 1 + (1 << 32)
-    it = started()
-    effects = it.handle(received_from(2, vote_for(2, round_=far + 1)))
+    machine = started()
+    effects = machine.handle(received_from(2, vote_for(2, round_=far + 1)))
     assert len(events(NotificationReceived, effects)) == len(effects) == 1
-    assert it.round == 1, "so far ahead is nobody"
-    it.handle(received_from(2, vote_for(2, round_=far)))
-    assert it.round == far
+    assert machine.round == 1, "so far ahead is nobody"
+    machine.handle(received_from(2, vote_for(2, round_=far)))
+    assert machine.round == far
 
 
 def test_a_newer_round_dissolves_a_quorum_and_keeps_the_better_vote() -> None:
-    it = started(3)
-    it.handle(received_from(1, vote_for(3)))
-    assert it.agreed
-    effects = it.handle(received_from(2, vote_for(2, round_=2), 1500))
-    assert not it.agreed
+    machine = started(3)
+    machine.handle(received_from(1, vote_for(3)))
+    assert machine.agreed
+    effects = machine.handle(received_from(2, vote_for(2, round_=2), 1500))
+    assert not machine.agreed
     assert StopTimer("finalize") in effects
     assert [t.notification.leader for t in of(SendVote, effects)] == [3, 3]
     assert events(VoteChanged, effects) == [], "it votes as before, in round 2"
 
 
 def test_newer_round_resets_the_vote_to_self() -> None:
-    it = started(2, voters=(1, 2, 3, 4, 5))
-    it.handle(received_from(4, vote_for(4)))
-    effects = it.handle(received_from(1, vote_for(1, round_=2), 1500))
+    machine = started(2, voters=(1, 2, 3, 4, 5))
+    machine.handle(received_from(4, vote_for(4)))
+    effects = machine.handle(received_from(1, vote_for(1, round_=2), 1500))
     (changed,) = events(VoteChanged, effects)
     assert (changed.old_leader, changed.new_leader) == (4, 2)
     assert changed.because == "newer round"
 
 
 def test_peer_in_an_older_round_is_sent_the_current_round() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(2, round_=4)))
-    effects = it.handle(received_from(3, vote_for(3, round_=3)))
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(2, round_=4)))
+    effects = machine.handle(received_from(3, vote_for(3, round_=3)))
     assert of(SendVote, effects) == [SendVote(3, vote_for(2, round_=4))]
-    assert 3 not in it.ballots
+    assert 3 not in machine.ballots
 
 
 def test_a_worse_vote_is_answered_and_an_equal_one_is_not() -> None:
-    it = started(2)
-    assert recipients(it.handle(received_from(1, vote_for(1)))) == [1]
-    assert recipients(it.handle(received_from(1, vote_for(2)))) == []
+    machine = started(2)
+    assert recipients(machine.handle(received_from(1, vote_for(1)))) == [1]
+    assert recipients(machine.handle(received_from(1, vote_for(2)))) == []
 
 
 # --- who takes no part --------------------------------------------------------------
 
 
 def test_a_vote_without_history_is_not_compared() -> None:
-    it = started(1)
+    machine = started(1)
     lost = Notification(LOOKING, 2, -1, 1, 1)
-    effects = it.handle(received_from(2, lost))
+    effects = machine.handle(received_from(2, lost))
     assert recipients(effects) == []
-    assert not it.ballots
+    assert not machine.ballots
 
 
 def test_a_server_without_history_does_not_lead_its_former_followers() -> None:
-    it = election(1)
-    it.handle(Start(Vote(1, -1, 0), 0))
+    machine = election(1)
+    machine.handle(Start(Vote(1, -1, 0), 0))
     for sid in (2, 3):
-        it.handle(received_from(sid, Notification(FOLLOWING, 1, LAST, 1, 1)))
-    assert it.state is LOOKING
+        machine.handle(received_from(sid, Notification(FOLLOWING, 1, LAST, 1, 1)))
+    assert machine.state is LOOKING
 
 
 @pytest.mark.parametrize("zxid", [0, 1, -2])
 def test_vote_with_a_valid_zxid_is_compared(zxid: int) -> None:
-    it = election(1)
-    it.handle(Start(Vote(1, zxid, 1), 0))
-    it.handle(received_from(2, Notification(LOOKING, 2, zxid, 1, 1)))
-    assert it.vote == Vote(2, zxid, 1)
+    machine = election(1)
+    machine.handle(Start(Vote(1, zxid, 1), 0))
+    machine.handle(received_from(2, Notification(LOOKING, 2, zxid, 1, 1)))
+    assert machine.vote == Vote(2, zxid, 1)
 
 
 def test_server_without_history_does_not_change_its_vote() -> None:
-    it = election(1)
-    it.handle(Start(Vote(1, -1, 1), 0))
-    it.handle(received_from(2, vote_for(2)))
-    assert it.vote.leader == 1
+    machine = election(1)
+    machine.handle(Start(Vote(1, -1, 1), 0))
+    machine.handle(received_from(2, vote_for(2)))
+    assert machine.vote.leader == 1
 
 
 def test_non_member_is_answered_but_not_counted() -> None:
-    it = started(1, observers=(4,))
-    effects = it.handle(received_from(9, vote_for(9)))
+    machine = started(1, observers=(4,))
+    effects = machine.handle(received_from(9, vote_for(9)))
     assert of(SendVote, effects) == [SendVote(9, vote_for(1))]
-    assert (it.vote.leader, it.ballots) == (1, {})
+    assert (machine.vote.leader, machine.ballots) == (1, {})
     (received,) = events(NotificationReceived, effects)
     assert received.sender == 9
     assert causes(NotificationReceived, effects) == [("n9@1000",)]
 
 
 def test_a_vote_for_an_observer_does_not_count() -> None:
-    it = started(1, observers=(4,))
-    effects = it.handle(received_from(2, vote_for(4)))
+    machine = started(1, observers=(4,))
+    effects = machine.handle(received_from(2, vote_for(4)))
     assert len(events(NotificationReceived, effects)) == len(effects) == 1
-    assert it.vote.leader == 1
-    assert not it.ballots
+    assert machine.vote.leader == 1
+    assert not machine.ballots
 
 
 def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
-    it = started(1, observers=(4, 5))
-    effects = it.handle(received_from(4, vote_for(NO_VOTE)))
+    machine = started(1, observers=(4, 5))
+    effects = machine.handle(received_from(4, vote_for(NO_VOTE)))
     assert of(SendVote, effects) == [SendVote(4, vote_for(1))]
-    assert not it.ballots
+    assert not machine.ballots
     assert (
         recipients(
             started(5, observers=(4, 5)).handle(received_from(4, vote_for(NO_VOTE)))
@@ -288,138 +288,150 @@ def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
 
 def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
     """With peers in two different rounds, it could otherwise resend without end."""
-    it = started(4, observers=(4,))
+    machine = started(4, observers=(4,))
     for sid, calls in ((2, True), (1, True), (2, True), (1, False), (2, False)):
-        effects = it.handle(received_from(sid, vote_for(sid, round_=2 + sid)))
+        effects = machine.handle(received_from(sid, vote_for(sid, round_=2 + sid)))
         assert (recipients(effects) != []) is calls, sid
-    it.handle(TimerFired("resend"))
-    assert recipients(it.handle(received_from(1, vote_for(1, round_=3)))) == [1, 2, 3]
+    machine.handle(TimerFired("resend"))
+    assert recipients(machine.handle(received_from(1, vote_for(1, round_=3)))) == [
+        1,
+        2,
+        3,
+    ]
 
 
 def test_observer_casts_no_vote_and_follows_the_elected_leader() -> None:
-    it = election(4, observers=(4,))
-    effects = it.handle(Start(Vote(4, LAST, 1), 1000))
+    machine = election(4, observers=(4,))
+    effects = machine.handle(Start(Vote(4, LAST, 1), 1000))
     assert {t.notification.leader for t in of(SendVote, effects)} == {NO_VOTE}
     assert recipients(effects) == [1, 2, 3]
-    it.handle(received_from(3, vote_for(3, LEADING), 1010))
-    effects = it.handle(received_from(1, vote_for(3, FOLLOWING), 1040))
+    machine.handle(received_from(3, vote_for(3, LEADING), 1010))
+    effects = machine.handle(received_from(1, vote_for(3, FOLLOWING), 1040))
     assert elected(effects) == Elected(OBSERVING, Vote(3, LAST, 1))
     (decided,) = events(ElectionDecided, effects)
     assert (decided.votes, decided.how, decided.took_ms) == ((1, 3), "join", 40)
-    assert recipients(it.handle(received_from(1, vote_for(1)))) == [1], (
+    assert recipients(machine.handle(received_from(1, vote_for(1)))) == [1], (
         "who decided helps who looks"
     )
 
 
 def test_an_observer_does_not_count_itself_for_a_quorum() -> None:
-    it = started(4, observers=(4,))
-    it.handle(received_from(3, vote_for(3, LEADING)))
-    assert it.state is LOOKING
-    it.handle(received_from(1, vote_for(1)))
-    assert not it.agreed
+    machine = started(4, observers=(4,))
+    machine.handle(received_from(3, vote_for(3, LEADING)))
+    assert machine.state is LOOKING
+    machine.handle(received_from(1, vote_for(1)))
+    assert not machine.agreed
 
 
 # --- an ensemble that has a leader ---------------------------------------------------
 
 
 def test_a_late_starter_joins_in_the_leaders_round() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(3, FOLLOWING, round_=7), 1010))
-    effects = it.handle(received_from(3, vote_for(3, LEADING, round_=7), 1025))
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(3, FOLLOWING, round_=7), 1010))
+    effects = machine.handle(received_from(3, vote_for(3, LEADING, round_=7), 1025))
     assert elected(effects) == Elected(FOLLOWING, Vote(3, LAST, 1))
     assert causes(ElectionDecided, effects) == [("n2@1010", "n3@1025")]
     assert events(ElectionDecided, effects)[0].took_ms == 25
-    assert it.round == 7
+    assert machine.round == 7
 
 
 def test_joining_requires_a_notification_from_the_leader_itself() -> None:
-    it = started(1, voters=(1, 2, 3, 4, 5))
+    machine = started(1, voters=(1, 2, 3, 4, 5))
     for sender in (2, 3, 4):
-        effects = it.handle(received_from(sender, vote_for(5, FOLLOWING, round_=7)))
+        effects = machine.handle(
+            received_from(sender, vote_for(5, FOLLOWING, round_=7))
+        )
         assert elected(effects) is None
         assert timers(effects) == {"resend": 200}
     assert (
-        elected(it.handle(received_from(5, vote_for(5, LEADING, round_=7)))) is not None
+        elected(machine.handle(received_from(5, vote_for(5, LEADING, round_=7))))
+        is not None
     )
 
 
 def test_decided_peers_of_the_same_round_count_toward_the_quorum() -> None:
     """Three of five: two that have decided, and one that still looks."""
-    it = started(1, voters=(1, 2, 3, 4, 5))
-    it.handle(received_from(2, vote_for(5)))
-    assert elected(it.handle(received_from(5, vote_for(5, LEADING)))) is None
-    assert elected(it.handle(received_from(3, vote_for(5, FOLLOWING)))) is not None
+    machine = started(1, voters=(1, 2, 3, 4, 5))
+    machine.handle(received_from(2, vote_for(5)))
+    assert elected(machine.handle(received_from(5, vote_for(5, LEADING)))) is None
+    assert elected(machine.handle(received_from(3, vote_for(5, FOLLOWING)))) is not None
 
 
 def test_decided_peer_of_another_round_is_not_counted_as_a_vote() -> None:
-    it = started(1)
-    it.handle(received_from(3, vote_for(3, LEADING, round_=7)))
-    assert not it.ballots
-    assert not it.agreed
+    machine = started(1)
+    machine.handle(received_from(3, vote_for(3, LEADING, round_=7)))
+    assert not machine.ballots
+    assert not machine.agreed
 
 
 def test_decision_from_an_older_round_is_not_counted() -> None:
-    it = started(1, voters=(1, 2, 3, 4, 5))
-    it.handle(received_from(5, vote_for(5, LEADING)))
-    it.handle(received_from(2, vote_for(5, round_=2)))
+    machine = started(1, voters=(1, 2, 3, 4, 5))
+    machine.handle(received_from(5, vote_for(5, LEADING)))
+    machine.handle(received_from(2, vote_for(5, round_=2)))
     assert (
-        elected(it.handle(received_from(3, vote_for(5, FOLLOWING, round_=2)))) is None
+        elected(machine.handle(received_from(3, vote_for(5, FOLLOWING, round_=2))))
+        is None
     )
 
 
 def test_new_election_discards_earlier_decisions() -> None:
     """The leader in those decisions may be the one that has just died."""
-    it = started(1, voters=(1, 2, 3, 4, 5))
-    it.handle(received_from(2, vote_for(5, FOLLOWING, round_=7)))
-    it.handle(received_from(5, vote_for(5, LEADING, round_=7)))
+    machine = started(1, voters=(1, 2, 3, 4, 5))
+    machine.handle(received_from(2, vote_for(5, FOLLOWING, round_=7)))
+    machine.handle(received_from(5, vote_for(5, LEADING, round_=7)))
     assert (
-        elected(it.handle(received_from(3, vote_for(5, FOLLOWING, round_=7))))
+        elected(machine.handle(received_from(3, vote_for(5, FOLLOWING, round_=7))))
         is not None
     )
-    it.handle(Start(Vote(1, LAST, 1), 9000))
+    machine.handle(Start(Vote(1, LAST, 1), 9000))
     assert (
-        elected(it.handle(received_from(4, vote_for(5, FOLLOWING, round_=7)))) is None
+        elected(machine.handle(received_from(4, vote_for(5, FOLLOWING, round_=7))))
+        is None
     )
 
 
 def test_server_accepts_leadership_only_from_followers_of_its_own_round() -> None:
-    it = started(3)
-    it.handle(received_from(1, vote_for(3, FOLLOWING, round_=2)))
+    machine = started(3)
+    machine.handle(received_from(1, vote_for(3, FOLLOWING, round_=2)))
     assert (
-        elected(it.handle(received_from(2, vote_for(3, FOLLOWING, round_=2)))) is None
+        elected(machine.handle(received_from(2, vote_for(3, FOLLOWING, round_=2))))
+        is None
     )
-    effects = it.handle(received_from(1, vote_for(3, FOLLOWING)))
+    effects = machine.handle(received_from(1, vote_for(3, FOLLOWING)))
     assert elected(effects) == Elected(LEADING, Vote(3, LAST, 1))
 
 
 def test_observing_notifications_are_ignored() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(3, OBSERVING)))
-    it.handle(received_from(3, vote_for(3, OBSERVING)))
-    assert it.state is LOOKING
-    assert not it.ballots
-    assert not it.decisions
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(3, OBSERVING)))
+    machine.handle(received_from(3, vote_for(3, OBSERVING)))
+    assert machine.state is LOOKING
+    assert not machine.ballots
+    assert not machine.decisions
 
 
 def test_a_decided_server_answers_candidates_with_its_decision() -> None:
-    it = started(1)
-    it.handle(received_from(2, vote_for(2)))
-    it.handle(FINALIZE)
-    it.established(4)
-    effects = it.handle(received_from(3, vote_for(3, round_=2)))
+    machine = started(1)
+    machine.handle(received_from(2, vote_for(2)))
+    machine.handle(FINALIZE)
+    machine.established(4)
+    effects = machine.handle(received_from(3, vote_for(3, round_=2)))
     (tell,) = of(SendVote, effects)
     assert tell == SendVote(3, Notification(FOLLOWING, 2, LAST, 1, 4))
-    assert recipients(it.handle(received_from(2, vote_for(2, LEADING)))) == []
+    assert recipients(machine.handle(received_from(2, vote_for(2, LEADING)))) == []
 
 
 def test_a_notification_carries_the_member_list() -> None:
-    it = election(1, config="server.1=a:1:2:participant\nversion=100000000")
-    effects = it.handle(Start(Vote(1, LAST, 1), 0))
+    machine = election(1, config="server.1=a:1:2:participant\nversion=100000000")
+    effects = machine.handle(Start(Vote(1, LAST, 1), 0))
     assert {t.notification.config for t in of(SendVote, effects)} == {
-        it.membership.committed.config
+        machine.membership.committed.config
     }
-    received = it.handle(
-        received_from(2, vote_for(1)._replace(config=it.membership.committed.config))
+    received = machine.handle(
+        received_from(
+            2, vote_for(1)._replace(config=machine.membership.committed.config)
+        )
     )
     (event,) = events(NotificationReceived, received)
     assert event.config_version == 0x100000000

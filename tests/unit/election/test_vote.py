@@ -47,10 +47,10 @@ def test_looking_votes_are_equal_only_if_all_vote_fields_match(
 
 
 def test_decided_votes_are_equal_if_leader_and_epoch_match() -> None:
-    one, other = BASE._replace(state=FOLLOWING), BASE._replace(state=LEADING)
-    assert equivalent(one, other._replace(zxid=9, round=9))
-    assert not equivalent(one, other._replace(leader=3))
-    assert not equivalent(one, other._replace(peer_epoch=2))
+    first, other = BASE._replace(state=FOLLOWING), BASE._replace(state=LEADING)
+    assert equivalent(first, other._replace(zxid=9, round=9))
+    assert not equivalent(first, other._replace(leader=3))
+    assert not equivalent(first, other._replace(peer_epoch=2))
 
 
 def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:

@@ -42,9 +42,9 @@ def started(
     now_ms: int = 1000,
 ) -> Election:
     """Return an election in which the server has voted for itself."""
-    it = election(sid, voters, observers)
-    it.handle(Start(Vote(sid, LAST, 1), now_ms))
-    return it
+    machine = election(sid, voters, observers)
+    machine.handle(Start(Vote(sid, LAST, 1), now_ms))
+    return machine
 
 
 def vote_for(

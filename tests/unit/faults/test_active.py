@@ -40,7 +40,7 @@ def test_replacing_a_fault_cancels_its_expiry_timer() -> None:
     async def live() -> None:
         ended: list[tuple[str, str]] = []
         faults: ActiveFaults[Fault] = ActiveFaults(
-            "faults", 3, lambda name, why: ended.append((name, why))
+            "faults", 3, lambda name, reason: ended.append((name, reason))
         )
         faults.add([Fault("f1", 10), Fault("f2", 30)])
         faults.add([Fault("f1")])

@@ -55,7 +55,7 @@ class Owner:
 def send_request(
     method: str,
     body: bytes = b"",
-    *more: str,
+    *extra: str,
     lab: str = "lab",
     host: str = "127.0.0.1",
     name: str = "localhost:8080",
@@ -66,7 +66,7 @@ def send_request(
     lines = [
         f"{method} /commands/quorumlab/link-faults HTTP/1.1",
         f"Host: {name}",
-        *more,
+        *extra,
     ]
     lines.append(f"Content-Length: {len(body)}")
     request = "\r\n".join([*lines, "", ""]).encode() + body
@@ -75,9 +75,9 @@ def send_request(
         exchange = HttpConnection(port)
         exchange.connection_made(wire)
         size = len(request) // 1000 + 1
-        for at in range(0, len(request), size):
+        for offset in range(0, len(request), size):
             if not wire.closed:
-                exchange.data_received(request[at : at + size])
+                exchange.data_received(request[offset : offset + size])
         exchange.connection_lost(None)
 
     asyncio.run(send())

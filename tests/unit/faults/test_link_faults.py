@@ -146,7 +146,7 @@ async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> N
 
 
 @pytest.mark.parametrize(
-    ("order", "why"),
+    ("order", "reason"),
     [
         (b"{", "no JSON"),
         (b"7", "JSON object"),
@@ -159,9 +159,9 @@ async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> N
         (b'[{"to": 2, "action": "cut"}, {"to": 9, "action": "cut"}]', "9"),
     ],
 )
-def test_invalid_link_fault_command_changes_nothing(order: bytes, why: str) -> None:
+def test_invalid_link_fault_command_changes_nothing(order: bytes, reason: str) -> None:
     faults = LinkFaults("lab", {2})
-    with pytest.raises(CommandRefused, match=why):
+    with pytest.raises(CommandRefused, match=reason):
         faults.handle(order)
     assert faults.listed() == []
 
@@ -179,16 +179,16 @@ async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
 
 @in_a_loop
 async def test_clearing_a_fault_id_clears_all_its_links() -> None:
-    told: list[Any] = []
-    faults = LinkFaults("lab", {2, 3}, lambda said: told.append(said.event))
+    published: list[Any] = []
+    faults = LinkFaults("lab", {2, 3}, lambda record: published.append(record.event))
     order = '{"to": %d, "action": "cut", "id": "f%d>%d"}'
-    for fault, to in ((1, 2), (1, 3), (2, 3)):
-        faults.handle((order % (to, fault, to)).encode())
+    for fault, receiver in ((1, 2), (1, 3), (2, 3)):
+        faults.handle((order % (receiver, fault, receiver)).encode())
     faults.handle(b'{"clear": "f1"}')
     assert [fault["id"] for fault in faults.listed()] == ["f2>3"]
-    names = [type(event).__name__ for event in told]
+    names = [type(event).__name__ for event in published]
     assert names == ["LinkFaultSet"] * 3 + ["LinkFaultCleared"] * 2
-    assert {event.why for event in told[3:]} == {"asked"}
+    assert {event.why for event in published[3:]} == {"asked"}
 
 
 @in_a_loop

@@ -83,11 +83,11 @@ def test_power_cut_removes_a_file_that_was_never_synced(tmp_path: Path) -> None:
     assert disk.names() == []
 
 
-@pytest.mark.parametrize("more", [range(4, 6), range(0)])
-def test_a_torn_tail_is_seen_and_dropped(tmp_path: Path, more: range) -> None:
+@pytest.mark.parametrize("extra", [range(4, 6), range(0)])
+def test_a_torn_tail_is_seen_and_dropped(tmp_path: Path, extra: range) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
-    if more:
-        write_unsynced(log, disk, more)
+    if extra:
+        write_unsynced(log, disk, extra)
     assert disk.lose_power(torn=True).torn
     assert read(tmp_path) == ([1, 2, 3], True)
 

@@ -28,43 +28,43 @@ class TapHarness:
 
 
 def test_tap_is_open_only_for_the_requested_duration() -> None:
-    here = TapHarness()
-    assert not here.tap.open
-    here.ask(for_ms=1000)
-    assert here.tap.open
-    assert here.tap.listed() == {"left_ms": 1000}
-    here.now_s += 1.1
-    assert not here.tap.open
-    assert here.tap.listed() == {"left_ms": 0}
-    here.ask(for_ms=1000)
-    here.tap.clear()
-    assert not here.tap.open
+    harness = TapHarness()
+    assert not harness.tap.open
+    harness.ask(for_ms=1000)
+    assert harness.tap.open
+    assert harness.tap.listed() == {"left_ms": 1000}
+    harness.now_s += 1.1
+    assert not harness.tap.open
+    assert harness.tap.listed() == {"left_ms": 0}
+    harness.ask(for_ms=1000)
+    harness.tap.clear()
+    assert not harness.tap.open
 
 
 def test_tap_reports_message_type_size_and_first_bytes() -> None:
-    here = TapHarness()
-    here.tap.sent(3, [("COMMIT", b"\x00\x01"), ("PING", b"\x02"), ("", b"a tree")])
-    here.tap.sent(2, [("PROPOSAL", bytes(1000))])
-    first, second = here.told
+    harness = TapHarness()
+    harness.tap.sent(3, [("COMMIT", b"\x00\x01"), ("PING", b"\x02"), ("", b"a tree")])
+    harness.tap.sent(2, [("PROPOSAL", bytes(1000))])
+    first, second = harness.told
     assert first == MessageTapped(3, "COMMIT", 2, "0001", 0)
     assert (second.size, len(second.data)) == (1000, 2 * SHOWN_BYTES)
 
 
 def test_tap_is_rate_limited_and_counts_skipped_messages() -> None:
-    here = TapHarness()
-    here.tap.sent(2, [("COMMIT", b"x")] * (MOST * 10))
-    assert len(here.told) == MOST
-    here.now_s += 1
-    here.tap.sent(2, [("COMMIT", b"x")])
-    assert len(here.told) == MOST + 1
-    assert here.told[-1].left_out == MOST * 9
+    harness = TapHarness()
+    harness.tap.sent(2, [("COMMIT", b"x")] * (MOST * 10))
+    assert len(harness.told) == MOST
+    harness.now_s += 1
+    harness.tap.sent(2, [("COMMIT", b"x")])
+    assert len(harness.told) == MOST + 1
+    assert harness.told[-1].left_out == MOST * 9
 
 
 @pytest.mark.parametrize("order", [{}, {"for_ms": 0}, {"for_ms": 10**9}, {"on": True}])
 def test_tap_command_without_a_valid_duration_is_rejected(
     order: dict[str, object],
 ) -> None:
-    here = TapHarness()
+    harness = TapHarness()
     with pytest.raises(CommandRefused):
-        here.ask(**order)
-    assert not here.tap.open
+        harness.ask(**order)
+    assert not harness.tap.open

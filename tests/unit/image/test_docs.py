@@ -24,6 +24,6 @@ def test_every_variable_is_documented(page: str) -> None:
         assert f"`{setting.variable}`" in bitnamis
         assert f"`{setting.key}`" in bitnamis
         assert setting.default is None or setting.default in bitnamis
-    names = LOGINS | {one.switch for one in BITNAMI.settings if one.switch}
+    names = LOGINS | {setting.switch for setting in BITNAMI.settings if setting.switch}
     for name in (names | NO_EFFECT) - NOT_TOLD:
         assert f"`{name}`" in text

@@ -65,5 +65,5 @@ def test_client_credentials_are_written_to_the_jaas_file() -> None:
 def test_passwords_can_be_read_from_files(tmp_path: Path) -> None:
     (tmp_path / "secret").write_text("x,y\n")
     name = "ZOO_SERVER_PASSWORDS"
-    said = {"ZOO_SERVER_ID": "1", f"{name}_FILE": f"{tmp_path}/secret"}
-    assert with_file_variables(said)[name] == "x,y"
+    variables = {"ZOO_SERVER_ID": "1", f"{name}_FILE": f"{tmp_path}/secret"}
+    assert with_file_variables(variables)[name] == "x,y"

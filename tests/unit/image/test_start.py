@@ -23,12 +23,12 @@ MAIN = [sys.executable, "-m", "node.image"]
 TWO = "server.1=a:2888:3888;2181 server.2=b:2888:3888;2181"
 
 
-def variables(folder: Path, **more: str) -> dict[str, str]:
+def variables(folder: Path, **kwargs: str) -> dict[str, str]:
     return {
         "ZOO_CONF_DIR": str(folder / "conf"),
         "ZOO_DATA_DIR": str(folder / "data"),
         "ZOO_DATA_LOG_DIR": str(folder / "log"),
-        **more,
+        **kwargs,
     }
 
 
@@ -50,13 +50,13 @@ def folder(tmp_path: Path) -> Path:
 
 
 def test_zoo_cfg_is_regenerated_from_the_variables_on_each_start(folder: Path) -> None:
-    said = variables(folder, ZOO_SERVERS=TWO, ZOO_MY_ID="2")
-    config = image.prepare(said, "host")
+    env = variables(folder, ZOO_SERVERS=TWO, ZOO_MY_ID="2")
+    config = image.prepare(env, "host")
     first = config.read_text()
     assert config == folder / "conf" / "zoo.cfg"
     assert (folder / "data" / "myid").read_text() == "2\n"
-    assert image.prepare(said, "host").read_text() == first
-    assert "tickTime=9" in image.prepare({**said, "ZOO_TICK_TIME": "9"}, "").read_text()
+    assert image.prepare(env, "host").read_text() == first
+    assert "tickTime=9" in image.prepare({**env, "ZOO_TICK_TIME": "9"}, "").read_text()
 
 
 def test_mounted_zoo_cfg_overrides_variables_with_a_warning(
@@ -64,8 +64,8 @@ def test_mounted_zoo_cfg_overrides_variables_with_a_warning(
 ) -> None:
     mounted = folder / "conf" / "zoo.cfg"
     mounted.write_text("clientPort=4\n")
-    said = variables(folder, ZOO_MY_ID="3", ZOO_TICK_TIME="9")
-    assert image.prepare(said, "") == mounted
+    env = variables(folder, ZOO_MY_ID="3", ZOO_TICK_TIME="9")
+    assert image.prepare(env, "") == mounted
     assert mounted.read_text() == "clientPort=4\n"
     assert (folder / "data" / "myid").read_text() == "3\n", "as the official image"
     shown = capsys.readouterr().err
@@ -75,10 +75,10 @@ def test_mounted_zoo_cfg_overrides_variables_with_a_warning(
 def test_zoo_cfg_falls_back_to_the_data_dir_if_conf_is_unwritable(
     folder: Path,
 ) -> None:
-    said = variables(folder) | {"ZOO_CONF_DIR": str(folder / "missing")}
-    written = image.prepare(said, "")
+    env = variables(folder) | {"ZOO_CONF_DIR": str(folder / "missing")}
+    written = image.prepare(env, "")
     assert written == folder / "data" / "zoo.cfg"
-    assert image.config_path(said) == written, "the health check finds it"
+    assert image.config_path(env) == written, "the health check finds it"
 
 
 # --- what a reconfig left -------------------------------------------------------------
@@ -96,15 +96,15 @@ THREE = f"{TWO} server.3=c:2888:3888;2181"
 def test_restart_keeps_reconfigured_members_and_applies_other_variables(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
-    said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
-    config = image.prepare(said, "")
+    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
+    env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
+    config = image.prepare(env, "")
     assert config.parent == folder / "data", "it outlives the container"
     save_membership(config, *THREE.split())
     capsys.readouterr()
 
     for _ in range(2):
-        again = load_config(str(image.prepare({**said, "ZOO_TICK_TIME": "900"}, "")))
+        again = load_config(str(image.prepare({**env, "ZOO_TICK_TIME": "900"}, "")))
         assert again.voters == {1, 2, 3}
         assert again.version == 0x100000005
         assert again.tick_ms == 900
@@ -112,16 +112,16 @@ def test_restart_keeps_reconfigured_members_and_applies_other_variables(
         assert "changed the members to 1, 2, 3: they count" in shown
         assert "not those of ZOO_SERVERS, 1, 2" in shown
 
-    image.prepare({**said, "ZOO_SERVERS": THREE}, "")
+    image.prepare({**env, "ZOO_SERVERS": THREE}, "")
     assert "reconfig" not in capsys.readouterr().err, "nothing is idle"
 
 
 def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> None:
-    said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
-    said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
-    config = image.prepare(said, "")
+    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
+    env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
+    config = image.prepare(env, "")
     save_membership(config, *TWO.split(), version=0x100000000)  # at the first election
-    again = image.prepare({**said, "ZOO_SERVERS": THREE}, "")
+    again = image.prepare({**env, "ZOO_SERVERS": THREE}, "")
     assert load_config(str(again)).voters == {1, 2, 3}
 
 
@@ -129,21 +129,21 @@ def test_removed_member_restarts_as_an_observer(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Two removed servers must not elect a leader from their old member list."""
-    said = variables(folder, ZOO_MY_ID="3", ZOO_SERVERS=THREE)
-    said["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
-    save_membership(image.prepare(said, ""), *TWO.split())
+    env = variables(folder, ZOO_MY_ID="3", ZOO_SERVERS=THREE)
+    env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
+    save_membership(image.prepare(env, ""), *TWO.split())
     for _ in range(2):
-        again = load_config(str(image.prepare(said, "")))
+        again = load_config(str(image.prepare(env, "")))
         assert again.voters == {1, 2}
         assert again.observers == {3}
         assert "server.3 is none of them" in capsys.readouterr().err
 
 
 def test_unreadable_dynamic_config_is_an_error(folder: Path) -> None:
-    said = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
+    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
     (folder / "conf" / "zoo.cfg.dynamic.100000005").write_text("what?\n")
     with pytest.raises(ImageError, match="that a reconfig left, cannot be read"):
-        image.prepare(said, "")
+        image.prepare(env, "")
 
 
 @pytest.mark.parametrize("mounted", [False, True])
@@ -153,22 +153,22 @@ def test_empty_data_dir_is_reported_at_startup(
     if mounted:
         text = f"clientPort=4\ndataDir={folder}/data\n"
         (folder / "conf" / "zoo.cfg").write_text(text)
-    said = variables(folder, ZOO_MY_ID="1")
-    image.prepare(said, "")
+    env = variables(folder, ZOO_MY_ID="1")
+    image.prepare(env, "")
     assert f"{folder}/data has no data" in capsys.readouterr().err
     (folder / "data" / "version-2").mkdir()
     (folder / "data" / "version-2" / "snapshot.0").write_text("")
-    image.prepare(said, "")
+    image.prepare(env, "")
     assert "has no data" not in capsys.readouterr().err
 
 
 def test_secret_can_be_read_from_a_file(tmp_path: Path) -> None:
     (tmp_path / "secret").write_text("hush\n")
     name = "ZOO_TLS_CLIENT_KEYSTORE_PASSWORD"
-    said = image.with_file_variables(
+    variables = image.with_file_variables(
         {"ZOO_SERVER_ID": "1", f"{name}_FILE": f"{tmp_path}/secret"}
     )
-    assert said == {"ZOO_SERVER_ID": "1", name: "hush"}
+    assert variables == {"ZOO_SERVER_ID": "1", name: "hush"}
 
 
 def test_invalid_variables_exit_with_a_one_line_error(
@@ -178,18 +178,18 @@ def test_invalid_variables_exit_with_a_one_line_error(
     monkeypatch.setattr(sys, "argv", ["image"])
     for name, value in variables(folder, ZOO_SERVERS=TWO).items():
         monkeypatch.setenv(name, value)
-    with pytest.raises(SystemExit) as ended:
+    with pytest.raises(SystemExit) as raised:
         image.main()
-    said = capsys.readouterr().err
-    assert ended.value.code == image.EXIT_CONFIG
-    assert said.startswith("quorumlab: ZOO_SERVERS names an ensemble")
-    assert said.count("\n") == 1
+    output = capsys.readouterr().err
+    assert raised.value.code == image.EXIT_CONFIG
+    assert output.startswith("quorumlab: ZOO_SERVERS names an ensemble")
+    assert output.count("\n") == 1
 
 
 def test_a_command_is_run_as_the_official_image_would() -> None:
     assert run("echo", "hello").stdout == "hello\n"
-    done = run("zkCli.sh")
-    assert (done.returncode, done.stderr) == (
+    process = run("zkCli.sh")
+    assert (process.returncode, process.stderr) == (
         image.EXIT_CONFIG,
         "quorumlab: zkCli.sh is not in this image\n",
     )
@@ -197,9 +197,9 @@ def test_a_command_is_run_as_the_official_image_would() -> None:
 
 def test_uncreatable_data_dir_raises_an_error(folder: Path) -> None:
     (folder / "file").write_text("")
-    said = variables(folder, ZOO_MY_ID="1") | {"ZOO_DATA_DIR": f"{folder}/file/data"}
+    env = variables(folder, ZOO_MY_ID="1") | {"ZOO_DATA_DIR": f"{folder}/file/data"}
     with pytest.raises((ImageError, OSError)):
-        image.prepare(said, "")
+        image.prepare(env, "")
 
 
 # --- health -------------------------------------------------------------------------
@@ -251,11 +251,11 @@ def test_quick_health_check_agrees_with_the_full_one(
     folder = str(Path(answering(answer)).parent)
     quick = [sys.executable, "-S", "-E", quick_health.__file__, *words]
     environment = {**os.environ, "ZOO_CONF_DIR": folder}
-    done = subprocess.run(
+    process = subprocess.run(
         quick, env=environment, capture_output=True, text=True, check=False
     )
     slow = run("health", *words, ZOO_CONF_DIR=folder)
-    assert (done.returncode, done.stdout) == (slow.returncode, slow.stdout)
+    assert (process.returncode, process.stdout) == (slow.returncode, slow.stdout)
 
 
 def test_health_check_works_before_the_server_is_a_member(
@@ -283,8 +283,8 @@ def test_liveness_check_passes_without_a_quorum_while_the_default_fails(
     answering: Callable[[str], str], words: list[str], code: int
 ) -> None:
     config = answering("This ZooKeeper instance is not currently serving requests\n")
-    done = run("health", *words, ZOO_CONF_DIR=str(Path(config).parent))
-    assert (done.returncode, done.stdout) == (
+    process = run("health", *words, ZOO_CONF_DIR=str(Path(config).parent))
+    assert (process.returncode, process.stdout) == (
         code,
         "alive, serves nobody: no quorum\n",
     )

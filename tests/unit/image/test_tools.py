@@ -63,16 +63,16 @@ def test_zkcli_runs_a_script(server):
         deleteall /a
         ls /
         get /a"""
-    done = piped(script, "zkCli.sh", "-server", server.address)
-    lines = done.stdout.splitlines()
+    process = piped(script, "zkCli.sh", "-server", server.address)
+    lines = process.stdout.splitlines()
     assert lines[1:5] == ["Created /a", "Created /a/n-0000000000", "null", "one two"]
     assert lines[-2:] == ["numChildren = 1", "[zookeeper]"]
-    assert done.stderr.splitlines() == [
+    assert process.stderr.splitlines() == [
         "version No is not valid : /a",
         "Node not empty: /a",
         "Node does not exist: /a",
     ]
-    assert done.returncode == 1
+    assert process.returncode == 1
 
 
 @pytest.mark.parametrize("line", ["zkServer.sh stop", "nc -l", "curl", "wget -r"])

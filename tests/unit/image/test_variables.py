@@ -199,7 +199,7 @@ def test_invalid_setting_in_zoo_cfg_extra_is_rejected(tmp_path: Path) -> None:
 
 
 def test_variable_tables_have_no_duplicates() -> None:
-    names = [one.variable for one in BITNAMI.settings]
+    names = [setting.variable for setting in BITNAMI.settings]
     assert len(names) == len(set(names))
     assert not NO_EFFECT & set(names)
 

@@ -144,7 +144,7 @@ def leader_killed() -> Stream:
 
 def _lead(
     stream: Stream,
-    at: float,
+    time_s: float,
     *,
     leader: int,
     learner: int,
@@ -154,29 +154,29 @@ def _lead(
     round_ = epoch
     for sid in (leader, learner):
         state = LEADING if sid == leader else FOLLOWING
-        stream.at(at, sid, decided(sid, leader, round_))
-        stream.at(at, sid, events.StateChanged(LOOKING, state, "elected"))
-    at += 0.05
-    stream.at(at, leader, events.PhaseChanged(LEADING, "discovery", 0))
+        stream.at(time_s, sid, decided(sid, leader, round_))
+        stream.at(time_s, sid, events.StateChanged(LOOKING, state, "elected"))
+    time_s += 0.05
+    stream.at(time_s, leader, events.PhaseChanged(LEADING, "discovery", 0))
     stream.at(
-        at, leader, events.LearnerJoined(learner, observer=False, accepted_epoch=0)
+        time_s, leader, events.LearnerJoined(learner, observer=False, accepted_epoch=0)
     )
     heard = tuple(sorted((leader, learner)))
-    stream.at(at, leader, events.EpochProposed(epoch, heard, 2))
-    stream.at(at, learner, events.EpochAccepted(epoch, leader, already=False))
-    at += 0.02
+    stream.at(time_s, leader, events.EpochProposed(epoch, heard, 2))
+    stream.at(time_s, learner, events.EpochAccepted(epoch, leader, already=False))
+    time_s += 0.02
     for number, (node, event) in enumerate(synced(leader, learner, epoch, plan)):
-        stream.at(at + number / 1000, node, event)
-    at += 0.02
-    stream.at(at, leader, events.LeaderEstablished(epoch, heard, 2, 3))
-    stream.at(at, leader, events.ServingClients(LEADING, epoch))
+        stream.at(time_s + number / 1000, node, event)
+    time_s += 0.02
+    stream.at(time_s, leader, events.LeaderEstablished(epoch, heard, 2, 3))
+    stream.at(time_s, leader, events.ServingClients(LEADING, epoch))
     for number, (node, event) in enumerate(serves(leader, learner, epoch)):
-        stream.at(at + 0.001 + number / 1000, node, event)
+        stream.at(time_s + 0.001 + number / 1000, node, event)
 
 
 def _join(
     stream: Stream,
-    at: float,
+    time_s: float,
     *,
     leader: int,
     learner: int,
@@ -185,4 +185,4 @@ def _join(
 ) -> None:
     both = [*synced(leader, learner, epoch, plan), *serves(leader, learner, epoch)]
     for number, (node, event) in enumerate(both):
-        stream.at(at + number / 1000, node, event)
+        stream.at(time_s + number / 1000, node, event)

@@ -123,11 +123,11 @@ def test_invalid_config_file_is_named_in_the_error(
 ) -> None:
     text = (CONF / "zoo_sample1.cfg").read_text().replace(*change)
     (tmp_path / "zoo1.cfg").write_text(text)
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         adopt(LabSpec(config=str(tmp_path / "zoo1.cfg")), "x", tmp_path)
-    assert refused.value.message.params["path"] == tmp_path / "zoo1.cfg"
-    why = refused.value.message.params["why"]
-    assert getattr(why, "key", None) == key
+    assert raised.value.message.params["path"] == tmp_path / "zoo1.cfg"
+    reason = raised.value.message.params["why"]
+    assert getattr(reason, "key", None) == key
 
 
 def test_two_config_files_for_one_server_are_rejected(tmp_path: Path) -> None:
@@ -138,16 +138,16 @@ def test_two_config_files_for_one_server_are_rejected(tmp_path: Path) -> None:
 
 
 def test_member_without_a_config_file_is_an_error(tmp_path: Path) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         adopt(LabSpec(config=str(CONF / "zoo_sample1.cfg")), "x", tmp_path)
-    why = refused.value.message.params["why"]
-    assert getattr(why, "params", None) == {"nodes": (2, 3)}
+    reason = raised.value.message.params["why"]
+    assert getattr(reason, "params", None) == {"nodes": (2, 3)}
 
 
 def test_pattern_matching_no_config_file_exits_with_code_4(tmp_path: Path) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         adopt(LabSpec(config=str(tmp_path / "*.cfg")), "x", tmp_path)
-    assert refused.value.code == 4
+    assert raised.value.code == 4
 
 
 def test_members_are_read_from_the_dynamic_config_file(tmp_path: Path) -> None:

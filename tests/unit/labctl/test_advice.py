@@ -17,6 +17,6 @@ _MENU = "next.break"
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_no_advice_suggests_a_destructive_command(lang: str) -> None:
     advice = [key for key in CATALOG if key.endswith(_ADVICE) or key[:5] == "next."]
-    said = {key: CATALOG[key][LANGUAGES.index(lang)] for key in advice}
-    assert len(said) > 100
-    assert [key for key, words in said.items() if _ENDS.search(words)] == [_MENU]
+    messages = {key: CATALOG[key][LANGUAGES.index(lang)] for key in advice}
+    assert len(messages) > 100
+    assert [key for key, words in messages.items() if _ENDS.search(words)] == [_MENU]

@@ -90,8 +90,8 @@ def test_new_command_works_in_the_api_and_with_undo():
 @pytest.mark.usefixtures("zap")
 def test_new_command_works_in_the_program(tmp_path, monkeypatch):
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    with Sandbox(home=tmp_path) as box:
-        box.run("up")
+    with Sandbox(home=tmp_path) as sandbox:
+        sandbox.run("up")
     command = [sys.executable, "-m", "labctl", "zap", "leader", "--json"]
     assert json.loads(subprocess.check_output(command))["status"]["leader"] == 3
 
@@ -106,13 +106,13 @@ def test_new_command_works_in_a_link(tmp_path):
 @pytest.mark.usefixtures("zap")
 def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
     file = tmp_path / "work.sub.gz"
-    with Sandbox() as box:
+    with Sandbox() as sandbox:
         for line in ("ex start kill-leader", "ex predict 3", "up -y", "zap leader -y"):
-            box.run(line)
-        box.run("ex check")
-        box.run(["ex", "submit", "-o", str(file)])
+            sandbox.run(line)
+        sandbox.run("ex check")
+        sandbox.run(["ex", "submit", "-o", str(file)])
         grades = [
-            box.run(f"grade {file} --json {flag}").out for flag in ("", "--rerun")
+            sandbox.run(f"grade {file} --json {flag}").out for flag in ("", "--rerun")
         ]
     first, second = (re.findall(r'"score": ([\d.]+)', grade) for grade in grades)
     assert first == second != []

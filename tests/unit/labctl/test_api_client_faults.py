@@ -96,9 +96,9 @@ def test_fault_that_never_fires_raises_in_a_block_and_warns_outside_one():
 
 
 def test_commands_list_narrate_explain_undo_and_heal_a_fault(lab):
-    said = lab.run("cut", "clients", lose="reply", path="/cli").text
+    output = lab.run("cut", "clients", lose="reply", path="/cli").text
     [fault_id] = lab.status().faults
-    assert f"{fault_id}: lose-reply clients write /cli" in said
+    assert f"{fault_id}: lose-reply clients write /cli" in output
     assert "lose-reply clients write /cli" in lab.run("fault", "ls").text
     with pytest.raises(LabError):
         lab.do("create /cli 1")

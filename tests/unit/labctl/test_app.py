@@ -21,16 +21,16 @@ from tests.forked import ROOT
 VERBS = tuple(subcommands())
 
 
-def labctl(home: Path, *words: str, **more: str) -> subprocess.CompletedProcess[str]:
+def labctl(home: Path, *words: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
     own = {"LABCTL_HOME": str(home), "LABCTL_LANG": "en"}
-    return forked.labctl(words, {**os.environ, **own, **more})
+    return forked.labctl(words, {**os.environ, **own, **kwargs})
 
 
 def test_help_all_lists_every_command(tmp_path: Path) -> None:
-    done = labctl(tmp_path, "help", "--all")
-    assert done.returncode == 0
-    for verb in VERBS:
-        assert f" {verb} " in done.stdout
+    process = labctl(tmp_path, "help", "--all")
+    assert process.returncode == 0
+    for command_name in VERBS:
+        assert f" {command_name} " in process.stdout
 
 
 def test_every_command_has_a_topic_an_example_and_help_in_both_languages() -> None:
@@ -48,15 +48,15 @@ def test_every_command_has_a_topic_an_example_and_help_in_both_languages() -> No
 def test_help_fits_80x24_and_lists_common_commands_first(
     tmp_path: Path, lang: str
 ) -> None:
-    told = labctl(tmp_path, "--help", "--lang", lang, COLUMNS="80").stdout
-    assert [line for line in told.splitlines() if cell_len(line) > 80] == []
-    assert len(told.splitlines()) < 24
-    assert re.findall(r"\n   (\w+) ", told)[:3] == ["up", "status", "why"]
+    output = labctl(tmp_path, "--help", "--lang", lang, COLUMNS="80").stdout
+    assert [line for line in output.splitlines() if cell_len(line) > 80] == []
+    assert len(output.splitlines()) < 24
+    assert re.findall(r"\n   (\w+) ", output)[:3] == ["up", "status", "why"]
 
 
 def test_command_help_shows_an_example(tmp_path: Path) -> None:
-    told = labctl(tmp_path, "kill", "--help", COLUMNS="80").stdout
-    assert " example  labctl kill leader" in told
+    output = labctl(tmp_path, "kill", "--help", COLUMNS="80").stdout
+    assert " example  labctl kill leader" in output
 
 
 def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
@@ -108,18 +108,18 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
 def test_error_prints_a_message_and_a_hint_and_sets_the_exit_code(
     tmp_path: Path, words: tuple[str, ...], code: int, line: str
 ) -> None:
-    done = labctl(tmp_path, *words)
-    assert done.returncode == code
-    message, hint = done.stderr.splitlines()
+    process = labctl(tmp_path, *words)
+    assert process.returncode == code
+    message, hint = process.stderr.splitlines()
     assert line in message
     assert hint.startswith("  → ")
 
 
 def test_options_without_a_command_show_the_help_page(tmp_path: Path) -> None:
-    done = labctl(tmp_path, "--lang", "zh")
-    assert done.returncode == 2
-    assert "用法     labctl 命令" in done.stdout
-    assert not done.stderr
+    process = labctl(tmp_path, "--lang", "zh")
+    assert process.returncode == 2
+    assert "用法     labctl 命令" in process.stdout
+    assert not process.stderr
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
@@ -136,16 +136,16 @@ def test_unknown_command_or_flag_is_a_usage_error(tmp_path: Path) -> None:
 
 
 def test_environment_variables_select_the_lab_and_language(tmp_path: Path) -> None:
-    done = labctl(tmp_path, "status", LABCTL_LAB="mine", LABCTL_LANG="zh")
-    assert "没有实验 mine" in done.stderr
-    done = labctl(tmp_path, "status", "--lab", "other", LABCTL_LAB="mine")
-    assert "there is no lab other" in done.stderr
+    process = labctl(tmp_path, "status", LABCTL_LAB="mine", LABCTL_LANG="zh")
+    assert "没有实验 mine" in process.stderr
+    process = labctl(tmp_path, "status", "--lab", "other", LABCTL_LAB="mine")
+    assert "there is no lab other" in process.stderr
 
 
 def test_down_succeeds_when_the_lab_does_not_exist(tmp_path: Path) -> None:
-    done = labctl(tmp_path, "down", LABCTL_LAB="never-made")
-    assert done.returncode == 0
-    assert "nothing to remove" in done.stdout
+    process = labctl(tmp_path, "down", LABCTL_LAB="never-made")
+    assert process.returncode == 0
+    assert "nothing to remove" in process.stdout
     assert not list(tmp_path.glob("**/*"))
 
 
@@ -155,21 +155,25 @@ def test_ls_without_labs_suggests_up(tmp_path: Path) -> None:
 
 def test_unwritable_home_fails_without_a_traceback(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
-    done = labctl(tmp_path / "file", "up", "--runtime", "process")
-    assert done.returncode == 3
-    assert "Traceback" not in done.stderr
+    process = labctl(tmp_path / "file", "up", "--runtime", "process")
+    assert process.returncode == 3
+    assert "Traceback" not in process.stderr
 
 
 def test_every_command_appears_in_the_docs() -> None:
     pages = [ROOT / "README.md", *(ROOT / "docs").glob("*/*[!h].md")]
-    told = "\n".join(page.read_text(encoding="utf-8") for page in pages)
-    missing = [verb for verb in VERBS if f"labctl {verb}" not in told]
-    missing = [verb for verb in missing if f"`{verb}" not in told]
+    output = "\n".join(page.read_text(encoding="utf-8") for page in pages)
+    missing = [
+        command_name for command_name in VERBS if f"labctl {command_name}" not in output
+    ]
+    missing = [
+        command_name for command_name in missing if f"`{command_name}" not in output
+    ]
     assert missing == []
 
 
 @pytest.mark.parametrize(
-    ("words", "said"),
+    ("words", "expected_text"),
     [
         (("stauts",), "没有命令 stauts；你是否想输入 status"),
         (("--yes", "stauts"), "没有命令 stauts；你是否想输入 status"),
@@ -185,24 +189,31 @@ def test_every_command_appears_in_the_docs() -> None:
     ],
 )
 def test_usage_error_is_shown_in_the_selected_language(
-    tmp_path: Path, words: tuple[str, ...], said: str
+    tmp_path: Path, words: tuple[str, ...], expected_text: str
 ) -> None:
-    done = labctl(tmp_path, *words, LABCTL_LANG="zh")
-    assert done.returncode == 2
-    assert said in done.stderr
-    assert len(done.stderr.strip().splitlines()) == 2
+    process = labctl(tmp_path, *words, LABCTL_LANG="zh")
+    assert process.returncode == 2
+    assert expected_text in process.stderr
+    assert len(process.stderr.strip().splitlines()) == 2
 
 
 def test_version_option_matches_the_version_command(tmp_path: Path) -> None:
-    done = labctl(tmp_path, "--version")
-    assert (done.returncode, done.stdout) == (0, labctl(tmp_path, "version").stdout)
+    process = labctl(tmp_path, "--version")
+    assert (process.returncode, process.stdout) == (
+        0,
+        labctl(tmp_path, "version").stdout,
+    )
 
 
-@pytest.mark.parametrize("verb", ["replay", "export"])
-def test_square_brackets_of_a_help_text_are_shown(tmp_path: Path, verb: str) -> None:
-    shown = " ".join(labctl(tmp_path, verb, "--help", COLUMNS="200").stdout.split())
-    for param in all_commands()[verb].params:
-        for word in CATALOG[help_key(param, verb)][0].split():
+@pytest.mark.parametrize("command_name", ["replay", "export"])
+def test_square_brackets_of_a_help_text_are_shown(
+    tmp_path: Path, command_name: str
+) -> None:
+    shown = " ".join(
+        labctl(tmp_path, command_name, "--help", COLUMNS="200").stdout.split()
+    )
+    for param in all_commands()[command_name].params:
+        for word in CATALOG[help_key(param, command_name)][0].split():
             assert word.rstrip(".") in shown, word
 
 
@@ -232,7 +243,7 @@ def test_command_imports_only_the_modules_it_needs(
         "from labctl.__main__ import main\n"
         "main()\n"
     )
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-c", program, *words],
         cwd=ROOT,
         env={**os.environ, "LABCTL_HOME": str(tmp_path)},
@@ -240,8 +251,8 @@ def test_command_imports_only_the_modules_it_needs(
         text=True,
         check=False,
     )
-    assert done.returncode == 0, done.stderr
-    modules = done.stderr.split()
+    assert process.returncode == 0, process.stderr
+    modules = process.stderr.split()
     assert set(modules) & {*never, *HEAVY} == set()
     assert len(modules) <= limit
 
@@ -257,10 +268,10 @@ def test_ctrl_c_during_imports_exits_silently() -> None:
         "from labctl.__main__ import main\n"
         "main()\n"
     )
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-c", program], cwd=ROOT, capture_output=True, check=False
     )
-    assert (done.returncode, done.stdout, done.stderr) == (130, b"", b"")
+    assert (process.returncode, process.stdout, process.stderr) == (130, b"", b"")
 
 
 @pytest.mark.parametrize(
@@ -273,10 +284,10 @@ def test_ctrl_c_during_imports_exits_silently() -> None:
     ],
 )
 def test_ignored_option_produces_a_warning(command, option):
-    with Sandbox(seed=1) as box:
-        box.run(["up"])
-        without = box.run(command.split())
-        result = box.run(f"{command} {option}".split())
+    with Sandbox(seed=1) as sandbox:
+        sandbox.run(["up"])
+        without = sandbox.run(command.split())
+        result = sandbox.run(f"{command} {option}".split())
     assert "no effect" not in without.err
     assert f"{option.split()[0]}: no effect with {command.split()[1]}" in result.err
     assert result.code == without.code

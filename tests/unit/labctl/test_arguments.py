@@ -36,8 +36,8 @@ def test_command_line_gives_the_expected_exit_code_and_message(
     tmp_path: Path, words: str, code: int, line: str
 ) -> None:
     home = {"LABCTL_HOME": str(tmp_path), "LABCTL_LANG": "en"}
-    done = labctl(words.split(), home)
-    assert (done.returncode, line in done.stderr) == (code, True), done.stderr
+    process = labctl(words.split(), home)
+    assert (process.returncode, line in process.stderr) == (code, True), process.stderr
 
 
 def test_every_default_is_within_the_bounds_of_its_option() -> None:

@@ -46,14 +46,14 @@ class AdminServers:
 
 
 def lab(admin: AdminServers) -> Any:
-    said: list[str] = []
+    messages: list[str] = []
     return SimpleNamespace(
         admin=admin,
         topology=SimpleNamespace(sids=(1,)),
         look=lambda: (),
         changed_rule=lambda: None,
-        console=SimpleNamespace(print=lambda phrase: said.append(phrase.key)),
-        said=said,
+        console=SimpleNamespace(print=lambda phrase: messages.append(phrase.key)),
+        said=messages,
     )
 
 
@@ -63,10 +63,10 @@ def test_wait_no_sessions_polls_until_the_last_session_ends(
     pauses: list[float] = []
     monkeypatch.setattr("labctl.system.clock.sleep", pauses.append)
     admin = AdminServers((7, 8), (8,), ())
-    here = lab(admin)
-    wait(here, "no-sessions", FOR_EVER_S)
+    fake_lab = lab(admin)
+    wait(fake_lab, "no-sessions", FOR_EVER_S)
     assert (admin.asked, len(pauses)) == (3, 2)
-    assert here.said == ["wait.yes"]
+    assert fake_lab.said == ["wait.yes"]
 
 
 def test_wait_no_sessions_times_out_if_a_session_remains() -> None:
@@ -101,17 +101,17 @@ def reported_stages(
     async def send(*_: object) -> None:
         await asyncio.sleep(FOR_EVER_S)
 
-    here = SimpleNamespace(folder=folder, topology=SimpleNamespace(nodes=()))
-    monkeypatch.setattr(unawaited_write, "open_lab", lambda *_: here)
+    fake_lab = SimpleNamespace(folder=folder, topology=SimpleNamespace(nodes=()))
+    monkeypatch.setattr(unawaited_write, "open_lab", lambda *_: fake_lab)
     monkeypatch.setattr(unawaited_write, "addresses", lambda *_: [])
     monkeypatch.setattr(unawaited_write, "Client", Client)
     monkeypatch.setattr(unawaited_write, "_keep_alive", live)
     monkeypatch.setattr(unawaited_write, "_send", send)
     reported: list[str] = []
 
-    def report(path: Path, stage: str, **more: str) -> None:
-        reported.append(more.get("session", stage))
-        set_stage(path, stage, **more)
+    def report(path: Path, stage: str, **kwargs: str) -> None:
+        reported.append(kwargs.get("session", stage))
+        set_stage(path, stage, **kwargs)
 
     monkeypatch.setattr(unawaited_write, "set_stage", report)
     asyncio.run(run_writer(WriteSpec("x", "create /a 1", 1, 6000, after_s, 60.0), "a"))
@@ -129,8 +129,8 @@ def test_async_session_is_held_for_the_requested_time(
         lived.append((seconds, helper.stage, wanted()))
         return True
 
-    said = reported_stages(monkeypatch, tmp_path, live, after_s)
-    assert said == ["0x77", SENT]
+    messages = reported_stages(monkeypatch, tmp_path, live, after_s)
+    assert messages == ["0x77", SENT]
     before = OPEN if math.isinf(after_s) else SEND_REQUESTED
     assert lived == [
         (after_s, before, True),  # until it is asked for, or its time has come
@@ -151,8 +151,8 @@ def test_nothing_is_sent_once_the_session_has_expired(
     async def live(*_: object) -> bool:
         return answers.pop(0)
 
-    said = reported_stages(monkeypatch, tmp_path, live, math.inf)
-    assert said == ["0x77"]
+    messages = reported_stages(monkeypatch, tmp_path, live, math.inf)
+    assert messages == ["0x77"]
     assert running(tmp_path) == []
 
 
@@ -162,8 +162,8 @@ def test_nothing_is_sent_once_the_session_has_expired(
 def test_send_reports_success_only_after_the_write_is_sent(
     last: str | None, told: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    here = lab(AdminServers(()))
-    here.folder, here.record_command = tmp_path, lambda *_: None
+    fake_lab = lab(AdminServers(()))
+    fake_lab.folder, fake_lab.record_command = tmp_path, lambda *_: None
     with registered(tmp_path, "async", "create /a 1") as path:
         set_stage(path, OPEN)
 
@@ -175,10 +175,10 @@ def test_send_reports_success_only_after_the_write_is_sent(
 
         monkeypatch.setattr("labctl.system.clock.sleep", helper_ends)
         try:
-            do.send(here)
+            do.send(fake_lab)
         except LabError as refused:
-            here.said.append(refused.message.key)
-    assert here.said == told
+            fake_lab.said.append(refused.message.key)
+    assert fake_lab.said == told
 
 
 def test_a_session_that_expired_is_not_replaced() -> None:
@@ -228,7 +228,7 @@ def test_async_command_is_recorded_with_its_options(
 ) -> None:
     given: list[list[str]] = []
     specs: list[WriteSpec] = []
-    here: Any = SimpleNamespace(
+    fake_lab: Any = SimpleNamespace(
         topology=SimpleNamespace(lab="x"),
         folder=Path(),
         record_command=lambda _verb, words, _nodes: given.append(words),
@@ -242,8 +242,8 @@ def test_async_command_is_recorded_with_its_options(
         return SimpleNamespace(pid=1)
 
     monkeypatch.setattr(do, "start_writer", leave_behind)
-    asked = do.DoOptions(["create /a 1"], "1", 6000)
-    do.do_async(here, asked, hold_s, after_s)
+    options = do.DoOptions(["create /a 1"], "1", 6000)
+    do.do_async(fake_lab, options, hold_s, after_s)
     assert given == [["--async", *recorded, "create /a 1"]]
     assert specs == [WriteSpec("x", "create /a 1", 1, 6000, after_s, hold_s)]
 

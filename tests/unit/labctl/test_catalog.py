@@ -18,8 +18,8 @@ def check(source, file):
             {name for _, name, _, _ in Formatter().parse(column)} for column in columns
         ]
         if unmatched := sorted(str(name) for name in params[0] ^ params[1] if name):
-            why = f"{key!r} names {', '.join(unmatched)} in one language"
-            raise ValueError(f"{file}:{catalog._line_number(key, source)}: {why}")
+            reason = f"{key!r} names {', '.join(unmatched)} in one language"
+            raise ValueError(f"{file}:{catalog._line_number(key, source)}: {reason}")
     return list(entries)
 
 

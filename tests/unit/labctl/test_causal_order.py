@@ -64,10 +64,10 @@ def test_much_later_events_are_not_reordered() -> None:
 
 def test_causal_cycle_loses_no_records() -> None:
     ping, pong = "0.1", "3.1"
-    one, other = records_at((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
-    one, other = one._replace(id=pong, cause=(ping,)), other._replace(id=ping)
+    first, other = records_at((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
+    first, other = first._replace(id=pong, cause=(ping,)), other._replace(id=ping)
     other = other._replace(cause=(pong,))
-    assert sorted(causal_order([one, other])) == sorted([one, other])
+    assert sorted(causal_order([first, other])) == sorted([first, other])
 
 
 Drawn = tuple[float, int, Any, int, int]
@@ -90,7 +90,7 @@ def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
     records = records_at(
         *(
             (at_ms, node, kind(low, low + more, more + 1))
-            for at_ms, node, kind, low, more in sorted(drawn, key=lambda one: one[0])
+            for at_ms, node, kind, low, more in sorted(drawn, key=lambda item: item[0])
         )
     )
     placed = causal_order(records)
@@ -121,16 +121,16 @@ def test_no_picture_shows_a_commit_above_its_proposal(name: str) -> None:
 def check_pictures(run: Recording) -> None:
     """PROPOSAL, ACK, COMMIT: in this order from top to bottom, in every format."""
     drawn = layout(run, whole(run)).arrows
-    assert all(one.y2 > one.y1 for one in drawn if one.arrow.received)
+    assert all(item.y2 > item.y1 for item in drawn if item.arrow.received)
     proposed: dict[tuple[int, str], int] = {}
-    for one in sorted(drawn, key=lambda one: (one.y2, one.y1)):
-        kind, _, label = one.arrow.label.partition(" ")
-        if kind == "PROPOSAL" and one.arrow.received:
-            proposed.setdefault((one.arrow.target, label), one.y2)
+    for item in sorted(drawn, key=lambda item: (item.y2, item.y1)):
+        kind, _, label = item.arrow.label.partition(" ")
+        if kind == "PROPOSAL" and item.arrow.received:
+            proposed.setdefault((item.arrow.target, label), item.y2)
         elif kind == "COMMIT":
-            assert proposed.get((one.arrow.target, label), 0) <= one.y2
+            assert proposed.get((item.arrow.target, label), 0) <= item.y2
         elif kind == "ACK":
-            assert proposed.get((one.arrow.source, label), 0) < one.y2
+            assert proposed.get((item.arrow.source, label), 0) < item.y2
     text = columns(run, whole(run), "en")
     times = [float(line[2:9]) for line in text.splitlines() if line.startswith("t+")]
     assert times == sorted(times)

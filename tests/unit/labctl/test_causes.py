@@ -23,8 +23,8 @@ def cut(name: str) -> FaultSet:
     return FaultSet(name, "cut", (1, 2), ("1>2", "2>1"), "", 0)
 
 
-def cleared(name: str, why: str) -> fault_events.LinkFaultCleared:
-    return fault_events.LinkFaultCleared(f"{name}>1", 1, "cut", why)
+def cleared(name: str, reason: str) -> fault_events.LinkFaultCleared:
+    return fault_events.LinkFaultCleared(f"{name}>1", 1, "cut", reason)
 
 
 def records_of(*happened: tuple[int, object]) -> list[Record]:

@@ -83,50 +83,50 @@ class Ensemble:
 
 @contextlib.asynccontextmanager
 async def ensemble(*manners: str) -> AsyncIterator[Ensemble]:
-    made = Ensemble()
+    servers = Ensemble()
     async with contextlib.AsyncExitStack() as stack:
         for manner in manners:
             server = Server(manner)
             port = await asyncio.start_server(server.serve, LOOPBACK, 0)
             stack.callback(port.close)
-            made.servers.append(server)
-            made.ports.append(port.sockets[0].getsockname()[1])
-        yield made
+            servers.servers.append(server)
+            servers.ports.append(port.sockets[0].getsockname()[1])
+        yield servers
 
 
 def test_read_is_retried_on_the_next_server_after_a_disconnect() -> None:
     async def live() -> None:
-        async with ensemble("hangs up", "answers") as here:
-            client = here.client()
-            answer = await here.do(client, "get /a")
+        async with ensemble("hangs up", "answers") as servers:
+            client = servers.client()
+            answer = await servers.do(client, "get /a")
             await client.close()
             assert (answer.node, answer.result) == (2, "NO_NODE")
-            assert [server.asked for server in here.servers] == [1, 1]
+            assert [server.asked for server in servers.servers] == [1, 1]
 
     asyncio.run(live())
 
 
 def test_write_with_a_lost_reply_is_not_retried_and_has_unknown_outcome() -> None:
     async def live() -> None:
-        async with ensemble("hangs up", "answers") as here:
-            client = here.client()
+        async with ensemble("hangs up", "answers") as servers:
+            client = servers.client()
             with pytest.raises(LabError) as lost:
-                await here.do(client, "create /a 1")
+                await servers.do(client, "create /a 1")
             await client.close()
             assert (lost.value.message.key, lost.value.code) == ("data.lost", TIMED_OUT)
-            assert [server.asked for server in here.servers] == [1, 0]
-            assert [(did.node, did.result) for did in here.told] == [(1, "unknown")]
+            assert [server.asked for server in servers.servers] == [1, 0]
+            assert [(did.node, did.result) for did in servers.told] == [(1, "unknown")]
 
     asyncio.run(live())
 
 
 def test_client_leaves_a_silent_server_once_its_process_has_exited() -> None:
     async def live() -> None:
-        async with ensemble("is silent", "answers") as here:
-            client = here.client()
-            asking = asyncio.create_task(here.do(client, "get /a"))
-            await here.servers[0].met.wait()
-            here.ended.add(1)
+        async with ensemble("is silent", "answers") as servers:
+            client = servers.client()
+            asking = asyncio.create_task(servers.do(client, "get /a"))
+            await servers.servers[0].met.wait()
+            servers.ended.add(1)
             assert (await asking).node == 2
             await client.close()
 
@@ -135,24 +135,27 @@ def test_client_leaves_a_silent_server_once_its_process_has_exited() -> None:
 
 def test_client_skips_a_server_whose_process_has_exited() -> None:
     async def live() -> None:
-        async with ensemble("is silent", "answers") as here:
-            here.ended.add(1)
-            client = here.client()
-            assert (await here.do(client, "get /a")).node == 2
+        async with ensemble("is silent", "answers") as servers:
+            servers.ended.add(1)
+            client = servers.client()
+            assert (await servers.do(client, "get /a")).node == 2
             await client.close()
-            assert here.servers[0].asked == 0
+            assert servers.servers[0].asked == 0
 
     asyncio.run(live())
 
 
 def test_connecting_fails_when_every_server_process_has_exited() -> None:
     async def live() -> None:
-        async with ensemble("is silent") as here:
-            here.ended.add(1)
-            client = here.client()
-            with pytest.raises(LabError) as gone:
+        async with ensemble("is silent") as servers:
+            servers.ended.add(1)
+            client = servers.client()
+            with pytest.raises(LabError) as raised:
                 await with_timeout(client.join(), [1])
             await client.leave()
-            assert (gone.value.message.key, gone.value.code) == ("data.gone", TIMED_OUT)
+            assert (raised.value.message.key, raised.value.code) == (
+                "data.gone",
+                TIMED_OUT,
+            )
 
     asyncio.run(live())

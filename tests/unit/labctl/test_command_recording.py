@@ -32,9 +32,11 @@ def test_unsupported_command_arguments_are_rejected(lab, command, key):
     assert lab._run(command.split()).error.message.key == key
 
 
-@pytest.mark.parametrize(("verb", "state"), [("kill", "down"), ("pause", "PAUSED")])
-def test_wait_accepts_a_process_state(lab, verb, state):
-    lab.perform(f"labctl {verb} 1")
+@pytest.mark.parametrize(
+    ("command_name", "state"), [("kill", "down"), ("pause", "PAUSED")]
+)
+def test_wait_accepts_a_process_state(lab, command_name, state):
+    lab.perform(f"labctl {command_name} 1")
     assert lab.act(["wait", f"n1={state}"]).code == 0
 
 

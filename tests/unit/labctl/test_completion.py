@@ -64,9 +64,9 @@ def completion_environment(shell: str, line: str, home: Path) -> dict[str, str]:
 
 def request_completions(shell: str, line: str, home: Path) -> str:
     """Request completions for the end of the line, as the shell does."""
-    done = labctl((), completion_environment(shell, line, home))
-    assert (done.returncode, done.stderr) == (0, ""), line
-    return done.stdout
+    process = labctl((), completion_environment(shell, line, home))
+    assert (process.returncode, process.stderr) == (0, ""), line
+    return process.stdout
 
 
 def parse_completions(shell: str, answer: str) -> list[str]:
@@ -182,16 +182,16 @@ def test_completion_works_in_a_real_bash(home: Path, tmp_path: Path) -> None:
     (tools / "labctl").chmod(0o755)
     path = f"{tools}:{os.environ['PATH']}"
     environment = {**os.environ, "PATH": path, "LABCTL_HOME": str(home)}
-    with terminal.Terminal(tmp_path, environment) as it:
-        code, _ = it.run("source <(labctl --show-completion)")
+    with terminal.Terminal(tmp_path, environment) as shell:
+        code, _ = shell.run("source <(labctl --show-completion)")
         assert code == 0
         for typed, completed in (
             ("labctl expl", "labctl explain "),
             ("labctl ex start first", "labctl ex start first-quorum "),
             ("labctl status --lab w", "labctl status --lab wide "),
         ):
-            it.press("C-l")
-            it.keys(typed)
-            it.press("Tab")
-            it.wait_until(completed.rstrip())
-            it.press("C-u")
+            shell.press("C-l")
+            shell.keys(typed)
+            shell.press("Tab")
+            shell.wait_until(completed.rstrip())
+            shell.press("C-u")

@@ -52,10 +52,10 @@ def test_plain_mode_prints_one_uncoloured_line_per_event(
 ) -> None:
     monkeypatch.setenv("FORCE_COLOR", "1")
     Console("en", plain=True).narrate(Line(1250.0, 1, STORY, VOTE, WHY))
-    told = capsys.readouterr().out
-    assert "\x1b" not in told
-    assert told.startswith("t+1.25 n1 vote n1 → n2 (n2's vote is better")
-    assert told.count("\n") == 1
+    output = capsys.readouterr().out
+    assert "\x1b" not in output
+    assert output.startswith("t+1.25 n1 vote n1 → n2 (n2's vote is better")
+    assert output.count("\n") == 1
 
 
 def test_ascii_mode_has_a_distinct_symbol_for_each_state(

@@ -84,28 +84,28 @@ def of_pages() -> Iterator[tuple[str, str]]:
     for path in sorted(path for pages in PAGES for path in ROOT.glob(pages)):
         page = path.read_text(encoding="utf-8")
         page = re.sub(r"(?ms)^for .*?^done$", "", page)  # loops are for bash only
-        whole = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
-        found = [line or span for line, span in whole.findall(page)]
-        found += suggested_commands(whole.sub("", page))
+        pattern = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
+        found = [line or span for line, span in pattern.findall(page)]
+        found += suggested_commands(pattern.sub("", page))
         yield from ((path.name, command) for command in found)
 
 
 def of_exercises() -> Iterator[tuple[str, str]]:
     def strings(value: Any) -> Iterator[str]:
         if isinstance(value, dict | list):
-            for one in value.values() if isinstance(value, dict) else value:
-                yield from strings(one)
+            for command in value.values() if isinstance(value, dict) else value:
+                yield from strings(command)
         elif isinstance(value, str):
             yield re.sub(r"\{\w+\}", "/a", value)
 
     ours = ROOT / "labctl" / "classroom" / "exercises" / "template.yaml"
     for path in (ours, *sorted((ROOT / "conf").rglob("*.yaml"))):
-        for said in strings(yaml.safe_load(path.read_text(encoding="utf-8"))):
-            if said.startswith("labctl "):
-                yield path.name, said
+        for message in strings(yaml.safe_load(path.read_text(encoding="utf-8"))):
+            if message.startswith("labctl "):
+                yield path.name, message
             else:
                 yield from (
-                    (path.name, command) for command in suggested_commands(said)
+                    (path.name, command) for command in suggested_commands(message)
                 )
 
 
@@ -156,7 +156,7 @@ def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
         "labctl() { printf '%s\\t' labctl \"$@\"; echo; }",
         *commands,
     ]
-    done = subprocess.run(
+    process = subprocess.run(
         ["bash", "--norc"],
         input="\n".join(script) + "\n",
         capture_output=True,
@@ -164,8 +164,8 @@ def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
         cwd=ROOT,
         check=False,
     )
-    assert not done.stderr
-    read = [line.split("\t")[:-1] for line in done.stdout.splitlines()]
+    assert not process.stderr
+    read = [line.split("\t")[:-1] for line in process.stdout.splitlines()]
     assert read == [words_of(command) for command in commands]
 
 
@@ -173,12 +173,14 @@ def test_next_step_suggestions_contain_no_placeholders() -> None:
     lines = [both for both in CATALOG.values() if both[0].startswith("next ")]
     assert len(lines) > 15
     commands = [
-        one
+        command
         for both in lines
-        for said in both
-        for one in suggested_commands(with_sample_values(said))
+        for message in both
+        for command in suggested_commands(with_sample_values(message))
     ]
-    assert not [one for one in commands if re.search(r"\b[A-Z]{2,}\b|…", one)]
+    assert not [
+        command for command in commands if re.search(r"\b[A-Z]{2,}\b|…", command)
+    ]
 
 
 def test_suggested_commands_include_the_lab_option() -> None:
@@ -194,14 +196,16 @@ def test_suggested_commands_include_the_lab_option() -> None:
 def test_argument_examples_have_no_unquoted_shell_metacharacters() -> None:
     wrong = []
     for name in CATALOG.below("option."):
-        for said in CATALOG[f"option.{name}"]:
-            parts = said.split(" · ") if " · " in said else []
-            wrong += [one for one in parts if re.search(r"[<>!*']", bare(one))]
+        for message in CATALOG[f"option.{name}"]:
+            parts = message.split(" · ") if " · " in message else []
+            wrong += [
+                command for command in parts if re.search(r"[<>!*']", bare(command))
+            ]
     assert not wrong
 
 
-def bare(said: str) -> str:
-    return re.sub(r'"[^"]*"', "", said)
+def bare(message: str) -> str:
+    return re.sub(r'"[^"]*"', "", message)
 
 
 @pytest.mark.parametrize(
@@ -228,7 +232,7 @@ def test_single_quotes_are_rewritten_as_portable_double_quotes() -> None:
 
 
 @pytest.mark.parametrize(
-    ("verb", "words", "shown_as"),
+    ("command_name", "words", "shown_as"),
     [
         ("hold", ("leader->1", "--from COMMIT"), '"leader->1" --from COMMIT'),
         ("partition", ("1,2 / 3", "--for 8s"), "1,2 / 3 --for 8s"),
@@ -236,20 +240,20 @@ def test_single_quotes_are_rewritten_as_portable_double_quotes() -> None:
     ],
 )
 def test_narrated_command_line_is_quoted_for_reuse(
-    verb: str, words: tuple[str, ...], shown_as: str
+    command_name: str, words: tuple[str, ...], shown_as: str
 ) -> None:
     stream = Stream()
-    stream.at(0.0, 0, VerbGiven(verb, words, ()))
+    stream.at(0.0, 0, VerbGiven(command_name, words, ()))
     line = narrate(initial_state((1, 2, 3), ()), stream.records[0])
-    assert text(line.what, "en") == f"$ labctl {verb} {shown_as}"
+    assert text(line.what, "en") == f"$ labctl {command_name} {shown_as}"
 
 
 def test_user_supplied_path_in_a_hint_is_quoted_as_one_argument() -> None:
-    said = {"path": "my logs/$(reboot).log"}
+    messages = {"path": "my logs/$(reboot).log"}
     assert (
-        text(Text("doctor.is-log.hint", said), "en")
+        text(Text("doctor.is-log.hint", messages), "en")
         == "labctl read 'my logs/$(reboot).log'"
     )
     files = {"files": ("one.cfg", "the other.cfg"), "n": 2}
-    told = text(Text("doctor.refused-to-run.hint", files), "en")
-    assert told == 'labctl doctor one.cfg "the other.cfg"'
+    hint = text(Text("doctor.refused-to-run.hint", files), "en")
+    assert hint == 'labctl doctor one.cfg "the other.cfg"'

@@ -70,14 +70,16 @@ def test_tree_diff_lists_changed_and_missing_znodes():
     old, new = Znode("1", 0, 0, 5), Znode("2", 1, 0, 9)
     one = Tree(1, 9, {"/": old, "/a": new, "/b": old})
     other = Tree(3, 5, {"/": old, "/a": old, "/c": old})
-    wanted = {"/a": (new, old), "/b": (old, None), "/c": (None, old)}
-    assert differences(one, other) == wanted
+    expected = {"/a": (new, old), "/b": (old, None), "/c": (None, old)}
+    assert differences(one, other) == expected
     assert differences(one, one) == {}
 
 
-def call(cxid: int, kind: str, at: float, zxid: int, **how: object) -> Call:
-    asked = Call(0, SESSION, cxid, kind, "/load", at, at + 0.1, order=cxid, zxid=zxid)
-    return asked._replace(**how)  # type: ignore[arg-type]  # by name
+def call(cxid: int, kind: str, time_s: float, zxid: int, **how: object) -> Call:
+    request = Call(
+        0, SESSION, cxid, kind, "/load", time_s, time_s + 0.1, order=cxid, zxid=zxid
+    )
+    return request._replace(**how)  # type: ignore[arg-type]  # by name
 
 
 def znode_stat(created: int, changed: int, version: int) -> ZnodeStat:
@@ -85,12 +87,12 @@ def znode_stat(created: int, changed: int, version: int) -> ZnodeStat:
 
 
 def history() -> History:
-    made = call(
+    created = call(
         1, "create", 1, 101, data="0", value="/load", stat=znode_stat(101, 101, 0)
     )
     changed = call(2, "set", 2, 102, data="1", stat=znode_stat(101, 102, 1))
     late = call(1, "get", 3, 101, value="0", stat=znode_stat(101, 101, 0))
-    return History([made, changed, late._replace(client=1, session=8, order=1)])
+    return History([created, changed, late._replace(client=1, session=8, order=1)])
 
 
 def log(*zxids: int, session: int = SESSION, path: str = "/load") -> dict[int, bytes]:
@@ -102,20 +104,20 @@ def log(*zxids: int, session: int = SESSION, path: str = "/load") -> dict[int, b
     }
 
 
-def saved(folder: Path, what: History, *, ended: bool = True) -> Path:
+def saved(folder: Path, kind: History, *, ended: bool = True) -> Path:
     path = folder / "history.jsonl"
-    what.save(path)
+    kind.save(path)
     with path.open("a") as file:
         file.write(json.dumps({"load": {"root": "/load"}}) + "\n")
         if ended:
             file.write(json.dumps({"end": 1.0}) + "\n")
-    assert load(path).calls == what.calls
+    assert load(path).calls == kind.calls
     return path
 
 
 def test_stale_read_is_reported_but_is_not_a_violation(tmp_path: Path):
     stale, synced = stale_reads(history())
-    assert [(one.read.zxid, one.missed.zxid) for one in stale] == [(101, 102)]
+    assert [(item.read.zxid, item.missed.zxid) for item in stale] == [(101, 102)]
     assert 899 < stale[0].late_ms < 901
     assert synced == []
     found = check_file(saved(tmp_path, history()), [log(101, 102)])
@@ -137,10 +139,10 @@ def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
 
 
 def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
-    told = history()
+    recorded = history()
     wrong = call(3, "set", 4, 103, data="2", stat=znode_stat(101, 103, 5))
-    told.calls.append(wrong)
-    found = check_file(saved(tmp_path, told), [log(101, 102, 103)])
+    recorded.calls.append(wrong)
+    found = check_file(saved(tmp_path, recorded), [log(101, 102, 103)])
     assert (len(found.by_order), found.code) == (1, BROKEN)
 
 

@@ -49,8 +49,8 @@ def findings_for(paths: list[Path]) -> list[Finding]:
     return [finding for finding in findings if finding.key != "in-tmp"]
 
 
-def add(*more: str) -> Change:
-    return lambda lines: [*lines, *more]
+def add(*extra: str) -> Change:
+    return lambda lines: [*lines, *extra]
 
 
 def swap(old: str, new: str) -> Change:
@@ -129,9 +129,9 @@ def test_each_config_mistake_is_reported_with_its_severity(
     tmp_path: Path, key: str, severity: str, change: Change
 ):
     findings = findings_for(ensemble(tmp_path, change))
-    mine = [finding for finding in findings if finding.key == key]
-    assert mine, f"only {[finding.key for finding in findings]}"
-    assert {finding.severity for finding in mine} == {severity}
+    owned = [finding for finding in findings if finding.key == key]
+    assert owned, f"only {[finding.key for finding in findings]}"
+    assert {finding.severity for finding in owned} == {severity}
     if severity == CONSIDER and key != "unresolved":
         grave = [finding.key for finding in findings if finding.severity == FIX]
         assert set(grave) <= {"list-lacks"}, "advice is no error"
@@ -146,7 +146,7 @@ def test_finding_gives_the_file_and_line_number(tmp_path: Path):
 
 
 @pytest.mark.parametrize(
-    ("said", "key"),
+    ("expected_text", "key"),
     [
         (None, "my-id-missing"),
         ("1 \n", "my-id-text"),
@@ -155,13 +155,13 @@ def test_finding_gives_the_file_and_line_number(tmp_path: Path):
         ("2\n", "my-id-twice"),
     ],
 )
-def test_a_wrong_myid_is_found(tmp_path: Path, said: str | None, key: str):
+def test_a_wrong_myid_is_found(tmp_path: Path, expected_text: str | None, key: str):
     paths = ensemble(tmp_path, lambda lines: lines)
     place = tmp_path / "data1" / "myid"
-    if said is None:
+    if expected_text is None:
         place.unlink()
     else:
-        place.write_text(said)
+        place.write_text(expected_text)
     assert key in [finding.key for finding in findings_for(paths)]
 
 
@@ -172,8 +172,13 @@ def test_servers_on_one_host_must_not_share_ports_or_directories(tmp_path: Path)
         lines = lines.replace("zk3:2888:3888", "zk1:2890:3890")
         path.write_text(lines.replace("data2", "data1"))
     keys = {f.key for f in findings_for(paths) if f.severity == FIX}
-    wanted = {"client-port-twice", "admin-port-twice", "data-dir-twice", "my-id-twice"}
-    assert keys == wanted
+    expected = {
+        "client-port-twice",
+        "admin-port-twice",
+        "data-dir-twice",
+        "my-id-twice",
+    }
+    assert keys == expected
 
 
 def test_paths_from_another_machine_are_not_errors(tmp_path: Path):

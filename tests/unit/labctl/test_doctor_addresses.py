@@ -15,7 +15,9 @@ GIVEN = {"HOST": Located("10.1.4.20"), "EMPTY": Located("")}
 
 
 def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
-    return {one.key for one in report.check_files([path], lambda _: [address])} - ADVICE
+    return {
+        finding.key for finding in report.check_files([path], lambda _: [address])
+    } - ADVICE
 
 
 @pytest.mark.parametrize(
@@ -57,7 +59,7 @@ EVERYWHERE = "      - ZOO_LISTEN_ALLIPS_ENABLED=yes\n"
 
 
 @pytest.mark.parametrize(
-    ("host", "more", "found"),
+    ("host", "extra", "found"),
     [
         ("10.1.4.20", "", {"c-own-outside"}),
         ("zk1.example.net", "", {"c-own-outside"}),
@@ -72,10 +74,10 @@ EVERYWHERE = "      - ZOO_LISTEN_ALLIPS_ENABLED=yes\n"
     ],
 )
 def test_own_server_entry_is_checked_as_the_listen_address(
-    tmp_path: Path, host: str, more: str, found: set[str]
+    tmp_path: Path, host: str, extra: str, found: set[str]
 ) -> None:
     path = tmp_path / "compose.yaml"
-    path.write_text(OWN.replace("HOST", host) + more)
+    path.write_text(OWN.replace("HOST", host) + extra)
     assert keys(path) == found
 
 
@@ -106,7 +108,7 @@ spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: zk}}
 
 
 @pytest.mark.parametrize(
-    ("said", "called", "service", "right"),
+    ("expected_text", "called", "service", "right"),
     [
         ("peers", "peers.data.svc", SERVICE, ""),
         ("peers", "peers", "", ""),  # the Service may be in another file
@@ -118,12 +120,16 @@ spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: zk}}
     ],
 )
 def test_pod_host_names_must_match_the_headless_service(
-    tmp_path: Path, said: str, called: str, service: str, right: str
+    tmp_path: Path, expected_text: str, called: str, service: str, right: str
 ) -> None:
     path = tmp_path / "zk.yaml"
-    path.write_text(PODS.replace("SAID", said).replace("CALLED", called) + service)
+    path.write_text(
+        PODS.replace("SAID", expected_text).replace("CALLED", called) + service
+    )
     found = report.check_files([path], lambda _: [ELSEWHERE])
-    named = [one.params["right"] for one in found if one.key == "c-pod-names"]
+    named = [
+        finding.params["right"] for finding in found if finding.key == "c-pod-names"
+    ]
     assert named == ([right] if right else [])
 
 
@@ -139,7 +145,7 @@ def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -
         [path], lambda _: [ELSEWHERE]
     )
     unknown = report.check_files([path], lambda host: [HERE] if host == "zk1" else [])
-    (lost,) = [one for one in unknown if one.key == "unresolved"]
+    (lost,) = [finding for finding in unknown if finding.key == "unresolved"]
     assert lost.params["hosts"] == "zk2, zk3"
 
 
@@ -150,7 +156,9 @@ def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
     for folder, severity in ((tmp_path, [FIX]), (tmp_path.parent, [])):
         path.write_text(f"dataDir=/srv/zk\ndynamicConfigFile={folder}/zoo.dynamic\n")
         found = report.check_files([path], lambda _: [HERE])
-        graded = [one.severity for one in found if one.key == "dynamic-missing"]
+        graded = [
+            finding.severity for finding in found if finding.key == "dynamic-missing"
+        ]
         assert graded == severity
 
 

@@ -34,10 +34,10 @@ def test_negative_duration_is_accepted_only_when_signed() -> None:
 def test_invalid_duration_is_a_usage_error_with_an_example(
     words: str, signed: bool
 ) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         parse_duration_ms(words, signed=signed)
-    assert refused.value.code == USAGE
+    assert raised.value.code == USAGE
     for lang in LANGUAGES:
-        assert repr(words) in text(refused.value.message, lang)
-        assert refused.value.hint is not None
-        assert ("+30s" if signed else "8s") in text(refused.value.hint, lang)
+        assert repr(words) in text(raised.value.message, lang)
+        assert raised.value.hint is not None
+        assert ("+30s" if signed else "8s") in text(raised.value.hint, lang)

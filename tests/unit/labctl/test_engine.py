@@ -49,10 +49,10 @@ def lab_error_of(act: Callable[[], Any]) -> LabError:
 def test_container_name_conflict_is_reported_with_a_hint(lang: str) -> None:
     error = lab_error_of(api_error(409, IN_USE))
     assert error.code == CONFLICT
-    said, hint = text(error.message, lang), text(error.hint, lang)
-    assert "/quorumlab-x-1" in said
-    assert HOLDER[:12] in said
-    assert HOLDER not in said, "nobody reads 64 digits"
+    message, hint = text(error.message, lang), text(error.hint, lang)
+    assert "/quorumlab-x-1" in message
+    assert HOLDER[:12] in message
+    assert HOLDER not in message, "nobody reads 64 digits"
     for words in ("labctl ls -a", "--lab NAME"):
         assert words in hint
 
@@ -108,7 +108,7 @@ def test_container_that_holds_the_node_name_is_reported_as_a_conflict(
 
 
 @pytest.mark.parametrize(
-    ("said", "key"),
+    ("expected_text", "key"),
     [
         ("could not find an available, non-overlapping IPv4 address pool", "no-subnet"),
         ("write /var/lib/docker/x: no space left on device", "no-space"),
@@ -117,11 +117,13 @@ def test_container_that_holds_the_node_name_is_reported_as_a_conflict(
         ("No such image: quorumlab/node:0.2.0", "image-gone"),
     ],
 )
-def test_missing_engine_capability_has_a_specific_error(said: str, key: str) -> None:
-    error = lab_error_of(api_error(500, said))
+def test_missing_engine_capability_has_a_specific_error(
+    expected_text: str, key: str
+) -> None:
+    error = lab_error_of(api_error(500, expected_text))
     assert (error.message.key, error.code) == (f"docker.{key}", ENVIRONMENT)
     for lang in LANGUAGES:
-        assert said in text(error.message, lang)
+        assert expected_text in text(error.message, lang)
         assert "labctl" in text(error.hint, lang)
 
 
@@ -157,14 +159,19 @@ def test_image_build_prints_one_short_line_per_step(
 ) -> None:
     monkeypatch.setenv("BASE_IMAGE", "python:3.13-slim")
     script = "Step 2/2 : RUN if python3 -m pip --version; then " + "install; " * 99
-    said = ["Step 1/2 : WORKDIR /opt", " ---> 4f2a", script, "Successfully built 4f2a"]
+    messages = [
+        "Step 1/2 : WORKDIR /opt",
+        " ---> 4f2a",
+        script,
+        "Successfully built 4f2a",
+    ]
     client: Any = SimpleNamespace(
         images=SimpleNamespace(list=lambda **_: []),
-        api=SimpleNamespace(build=lambda **_: [{"stream": line} for line in said]),
+        api=SimpleNamespace(build=lambda **_: [{"stream": line} for line in messages]),
     )
-    told = [text(phrase, "en").strip() for phrase in ready(client)]
-    assert told[1] == "Step 1/2 : WORKDIR /opt"
-    assert told[2].startswith("Step 2/2 : RUN if python3")
-    assert told[2].endswith(" …")
-    assert len(told[2]) <= 60
-    assert len(told) == 4
+    lines = [text(phrase, "en").strip() for phrase in ready(client)]
+    assert lines[1] == "Step 1/2 : WORKDIR /opt"
+    assert lines[2].startswith("Step 2/2 : RUN if python3")
+    assert lines[2].endswith(" …")
+    assert len(lines[2]) <= 60
+    assert len(lines) == 4

@@ -67,11 +67,11 @@ def test_up_warns_about_ephemeral_ports_in_one_line(
     up.warn_of_ephemeral_ports(planned(base_port), console)  # type: ignore[arg-type]
     assert len(console.said) == warnings
     for lang in LANGUAGES if warnings else ():
-        said = text(console.said[0], lang)
-        assert "\n" not in said
-        assert "40000-40302" in said
-        assert "32768-60999" in said
-        assert "--base-port 22000" in said
+        message = text(console.said[0], lang)
+        assert "\n" not in message
+        assert "40000-40302" in message
+        assert "32768-60999" in message
+        assert "--base-port 22000" in message
 
 
 def test_hint_suggests_reserving_ports_when_all_ports_are_ephemeral() -> None:

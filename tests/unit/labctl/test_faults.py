@@ -48,9 +48,9 @@ def test_link_syntax_expands_to_directed_links(
 
 @pytest.mark.parametrize("word", ["3->", "3-", "->1", "3", "1->1", "3->9", "a->b", ""])
 def test_invalid_link_is_rejected_with_a_hint(word: str) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         grammar.parse_links(word, FIVE)
-    assert refused.value.hint is not None
+    assert raised.value.hint is not None
 
 
 @pytest.mark.parametrize(
@@ -90,9 +90,9 @@ def test_jitter_must_not_exceed_the_delay() -> None:
         == (300, 50)
     )
     for wrong in ("10ms±20ms", "±5ms", "soon"):
-        with pytest.raises(LabError) as refused:
+        with pytest.raises(LabError) as raised:
             grammar.parse_delay(wrong)
-        assert refused.value.message.key == "span.unknown"
+        assert raised.value.message.key == "span.unknown"
 
 
 def test_ledger_returns_only_the_active_faults_of_a_node(tmp_path: Path) -> None:
@@ -184,15 +184,15 @@ def test_healing_an_expired_fault_reports_that_it_is_gone(
     active = Fault("f2", "cut", (1, 2), ("1>2",), "", None)
     monkeypatch.setattr(link_faults, "faults", lambda _lab: (active,))
     lab: Any = None
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         link_faults.heal_faults(lab, "f1")
-    assert (refused.value.code, refused.value.message.key) == (NO_MATCH, "heal.gone")
+    assert (raised.value.code, raised.value.message.key) == (NO_MATCH, "heal.gone")
 
 
 def test_chaos_needs_an_interval() -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         chaos.plan(chaos.ChaosSpec(7, chaos.KINDS, 0, 1000, ()), (1, 2, 3))
-    assert refused.value.message.key == "span.unknown"
+    assert raised.value.message.key == "span.unknown"
 
 
 def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
@@ -208,9 +208,11 @@ def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
         gone = clock.monotonic() >= exits.get(sid, 0)
         return real if gone else real._replace(condition=UP)
 
-    with Sandbox(seed=1) as box:
-        box.run(["up"])
+    with Sandbox(seed=1) as sandbox:
+        sandbox.run(["up"])
         monkeypatch.setattr(SimRuntime, "kill", kill_slowly)
         monkeypatch.setattr(SimRuntime, "run", lingering)
-        result = box.run("chaos --seed 1 --faults kill --every 3s --for 24s".split())
+        result = sandbox.run(
+            "chaos --seed 1 --faults kill --every 3s --for 24s".split()
+        )
     assert result.out.count("SIGKILL") == 8

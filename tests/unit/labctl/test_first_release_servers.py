@@ -35,7 +35,7 @@ class FirstServer(BaseHTTPRequestHandler):
             self._say(200, {"command": name, "error": f"Unknown command: {name}"})
 
     def do_POST(self) -> None:
-        said = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        document = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         kind = self.path.removeprefix("/commands/quorumlab/")
         if kind not in self.faults:
             self._say(405, "only GET is understood here")
@@ -43,7 +43,7 @@ class FirstServer(BaseHTTPRequestHandler):
         if self.command == "DELETE":
             self.faults[kind] = []
         else:
-            self.faults[kind] += said
+            self.faults[kind] += document
         self._say(200, self.faults[kind])
 
     do_DELETE = do_POST  # noqa: N815  (its base class looks for that name)

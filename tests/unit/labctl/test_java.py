@@ -77,23 +77,23 @@ def logged(name):
 
 
 @pytest.mark.parametrize(
-    ("name", "sid", "old", "why"),
+    ("name", "sid", "old", "reason"),
     [("ended-n3.log", 3, 2, "closed"), ("silent-n2.log", 2, 3, "silent")],
 )
-def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, why):
+def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, reason):
     records = Transcript(LAB, sid).read(logged(name))
 
     def all_of(kind):
-        return [one.event for one in records if isinstance(one.event, kind)]
+        return [record.event for record in records if isinstance(record.event, kind)]
 
     assert [(e.state, e.leader, e.how) for e in all_of(events.ElectionDecided)] == [
         ("FOLLOWING", old, "join"),
         ("LEADING", sid, "vote"),
     ]
-    assert [(e.leader, e.why) for e in all_of(events.LeaderLost)] == [(old, why)]
+    assert [(e.leader, e.why) for e in all_of(events.LeaderLost)] == [(old, reason)]
     assert [e.sids for e in all_of(events.LeaderEstablished)] == [(1, sid)]
     slowly = Transcript(LAB, sid)
-    assert [one for line in logged(name) for one in slowly.read([line])] == records
+    assert [item for line in logged(name) for item in slowly.read([line])] == records
 
 
 def test_a_znode_that_one_ensemble_lacks_is_a_difference():
@@ -115,7 +115,7 @@ def test_a_bad_script_is_refused(tmp_path, content, words):
 
 
 def test_a_lone_check_is_sent_as_a_multi():
-    with Sandbox() as box:
-        box.run("up")
-        assert box.run(["do", "check / 0"]).code == 0
-        assert "BAD_VERSION" in box.run(["do", "check / 5"]).out
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        assert sandbox.run(["do", "check / 0"]).code == 0
+        assert "BAD_VERSION" in sandbox.run(["do", "check / 5"]).out

@@ -19,7 +19,9 @@ def failures(*happened):
     world = initial_state((1, 2, 3), ())
     for record in stream.records:
         world = advance(world, record)
-    return [text(one, ENGLISH) for one in join_failures(world, stream.records, 1)]
+    return [
+        text(finding, ENGLISH) for finding in join_failures(world, stream.records, 1)
+    ]
 
 
 def test_repeated_failure_is_shown_once():

@@ -15,18 +15,18 @@ def kubeconfig(folder: Path, monkeypatch, names: str, more: dict) -> None:
         for name in names.split()
     ]
     clusters = [{"name": "c", "cluster": {"server": "http://never-called.invalid"}}]
-    whole = {"clusters": clusters, "contexts": contexts, "users": [], **more}
-    (folder / "config").write_text(json.dumps(whole))
+    kubeconfig_data = {"clusters": clusters, "contexts": contexts, "users": [], **more}
+    (folder / "config").write_text(json.dumps(kubeconfig_data))
     monkeypatch.setenv("KUBECONFIG", str(folder / "config"))
 
 
-@pytest.mark.parametrize("more", [{}, {"current-context": ""}])
+@pytest.mark.parametrize("extra", [{}, {"current-context": ""}])
 def test_no_current_context_is_needed_where_the_choice_is_clear(
-    tmp_path, monkeypatch, more
+    tmp_path, monkeypatch, extra
 ):
-    kubeconfig(tmp_path, monkeypatch, "a", more)
+    kubeconfig(tmp_path, monkeypatch, "a", extra)
     assert cluster.connect().namespace == "of-a"
-    kubeconfig(tmp_path, monkeypatch, "a b", more)
+    kubeconfig(tmp_path, monkeypatch, "a b", extra)
     assert cluster.connect("b").namespace == "of-b"
     with pytest.raises(LabError) as refusal:
         cluster.connect()
@@ -59,7 +59,7 @@ def test_pod_log_interrupted_at_any_byte_yields_each_line_once(abrupt):
                 with cluster._connection_errors():
                     raise OSError
 
-    for at in range(len("".join(log))):
-        cuts = [None, at // 2, at]
+    for index in range(len("".join(log))):
+        cuts = [None, index // 2, index]
         lines = Cut(cuts).follow("zk-1", None, cuts.__len__)
-        assert b"".join(lines) == b"a\nsame\nsame\nb\nc\n", at
+        assert b"".join(lines) == b"a\nsame\nsame\nb\nc\n", index

@@ -58,17 +58,17 @@ def test_lab_file_error_gives_the_line_number(
 ) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(HEAD + body)
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         read_lab_file(path, LabSpec())
-    assert refused.value.code == 2
-    assert blamed in text(refused.value.message, "en")
+    assert raised.value.code == 2
+    assert blamed in text(raised.value.message, "en")
 
 
 @pytest.mark.parametrize("key", ["tickTime", "syncLimit"])
 def test_non_numeric_time_setting_is_rejected(key: str, tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(f"{HEAD}settings:\n  {key}: 2s")
-    with Sandbox() as box:
-        result = box.run(["up", "-f", str(path)])
+    with Sandbox() as sandbox:
+        result = sandbox.run(["up", "-f", str(path)])
     assert result.code == 2
     assert key in result.err

@@ -50,23 +50,23 @@ def sample(kind: type[Any]) -> object:
 
 
 def lines(stream: Stream, world: ClusterState) -> tuple[list[Line], ClusterState]:
-    told = []
+    lines = []
     for record in stream.records:
         line = narrate(world, record)
         if line is not None:
-            told.append(line)
+            lines.append(line)
         world = advance(world, record)
-    return told, world
+    return lines, world
 
 
 def narrate_as_text(
     stream: Stream, world: ClusterState, lang: str, *, level: str = STORY
 ) -> list[str]:
-    told, _ = lines(stream, world)
+    messages, _ = lines(stream, world)
     return [
         f"t+{line.at_ms / 1000:.2f} n{line.node} {text(line.what, lang)}"
         + (f" | {text(line.why, lang)}" if line.why else "")
-        for line in told
+        for line in messages
         if level != STORY or line.level == STORY
     ]
 

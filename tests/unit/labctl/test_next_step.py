@@ -18,6 +18,8 @@ def test_next_step_hint_suggests_delivering_a_held_message(
     ):
         held = stepping.HeldMessages((1, 2, 3), waiting, ())
         console.render(stepping.PendingMessages("class", held))
-        told = capsys.readouterr().out.splitlines()[-1]
+        output = capsys.readouterr().out.splitlines()[-1]
         offer = f"labctl {middle} --lab class · " if middle else ""
-        assert told.endswith(f"labctl step --lab class · {offer}labctl go --lab class")
+        assert output.endswith(
+            f"labctl step --lab class · {offer}labctl go --lab class"
+        )

@@ -34,9 +34,9 @@ def test_wiping_a_majority_requires_the_out_of_model_flag(
     wiped: tuple[int, ...], down: int
 ) -> None:
     views = [view(sid, up=sid != down) for sid in (1, 2, 3)]
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         check_wipe_is_safe(views, wiped, out_of_model=False)
-    assert refused.value.code == CONFLICT
+    assert raised.value.code == CONFLICT
     beyond = check_wipe_is_safe(views, wiped, out_of_model=True)
     assert beyond is not None
     assert "the disks of a majority keep" in text(beyond, "en")

@@ -42,10 +42,10 @@ def test_doctor_json_keeps_the_old_mend_fields(
     console = Console("en")
     console.quiet = True
     console.render(report.doctor([config]))
-    said = printed_json(capsys)
-    assert said["must_mend"] == said["must_fix"] > 0
-    assert any(one["mend"] for one in said["findings"])
-    assert all(one["mend"] == one["repair"] for one in said["findings"])
+    output = printed_json(capsys)
+    assert output["must_mend"] == output["must_fix"] > 0
+    assert any(finding["mend"] for finding in output["findings"])
+    assert all(finding["mend"] == finding["repair"] for finding in output["findings"])
 
 
 def test_doctor_repeats_renamed_findings_under_their_older_keys(
@@ -73,8 +73,8 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
 def test_why_json_keeps_the_old_mend_field() -> None:
     repair = Text("why.repair.start", {"short": 1, "pick": "1"})
     lost = Reason(0, 0, Text("nothing"), (), None, (), (), repair)
-    said = why.document(lost, "en")
-    assert said["mend"] == said["repair"] == text(repair, "en")
+    message = why.document(lost, "en")
+    assert message["mend"] == message["repair"] == text(repair, "en")
 
 
 def test_check_json_keeps_the_old_witness_field(
@@ -84,8 +84,8 @@ def test_check_json_keeps_the_old_witness_field(
     console.quiet = True
     found = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
     console.render(check.HistoryReport(Path("h.jsonl"), found, topology=None))
-    said = printed_json(capsys)
-    assert said["witness"] == said["zxid_order"] == ["rule 1: broken"]
+    output = printed_json(capsys)
+    assert output["witness"] == output["zxid_order"] == ["rule 1: broken"]
 
 
 def test_history_with_the_old_door_field_is_read(tmp_path: Path) -> None:
@@ -101,12 +101,12 @@ def test_history_with_the_old_door_field_is_read(tmp_path: Path) -> None:
 
 def write_delay(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
     """Return the write delay that `do --async` derives from these options."""
-    asked: list[float] = []
+    calls: list[float] = []
     monkeypatch.setattr("labctl.execution.context.Context.open_lab", lambda *_: None)
-    monkeypatch.setattr(do, "do_async", lambda *them: asked.append(them[3]))
+    monkeypatch.setattr(do, "do_async", lambda *them: calls.append(them[3]))
     line = ["do", "--async", *words, "create /a 1"]
     execute(parse(line), Caller())
-    (after_s,) = asked
+    (after_s,) = calls
     return after_s
 
 
@@ -143,10 +143,10 @@ def test_wait_sent_returns_once_the_async_write_is_sent(
 def test_deprecated_options_are_accepted_but_hidden_from_help(
     page: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    told = Path(page).read_text(encoding="utf-8")
-    older = re.findall(r"^\| `(\w+) [^`]*(--[a-z-]+)", told, re.MULTILINE)
+    output = Path(page).read_text(encoding="utf-8")
+    older = re.findall(r"^\| `(\w+) [^`]*(--[a-z-]+)", output, re.MULTILINE)
     assert ("do", "--after") in older
-    for verb, option in older:
-        assert option in Invocation([], all_commands()[verb]).flags
-        run_command_line([verb, "--help"], Caller())
+    for command_name, option in older:
+        assert option in Invocation([], all_commands()[command_name]).flags
+        run_command_line([command_name, "--help"], Caller())
         assert option not in capsys.readouterr().out

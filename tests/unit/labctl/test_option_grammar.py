@@ -15,11 +15,11 @@ from labctl.execution.simulated import _NonBlockingClock
 
 
 @pytest.fixture(scope="module")
-def box():
-    with Sandbox() as box:
-        box.run("up")
-        box.run("kill ２")
-        yield box
+def sandbox():
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        sandbox.run("kill ２")
+        yield sandbox
 
 
 @pytest.mark.parametrize(
@@ -34,51 +34,54 @@ def box():
         "export --format csv",
     ],
 )
-def test_json_holds_what_the_command_would_print(box, line):
-    printed = box.run(line).out.split()
+def test_json_holds_what_the_command_would_print(sandbox, line):
+    printed = sandbox.run(line).out.split()
     assert printed
     assert (
-        " ".join(json.loads(box.run(f"{line} --json").out)["output"]).split() == printed
+        " ".join(json.loads(sandbox.run(f"{line} --json").out)["output"]).split()
+        == printed
     )
 
 
-def test_json_of_a_mutating_command_includes_the_new_status(box):
-    document = json.loads(box.run("start 2 --format json").out)
-    box.run("undo")
+def test_json_of_a_mutating_command_includes_the_new_status(sandbox):
+    document = json.loads(sandbox.run("start 2 --format json").out)
+    sandbox.run("undo")
     assert [node["up"] for node in document["status"]["nodes"]] == [True] * 3
 
 
-def test_status_shows_only_the_named_nodes(box):
-    (node,) = json.loads(box.run("status leader --json").out)["nodes"]
+def test_status_shows_only_the_named_nodes(sandbox):
+    (node,) = json.loads(sandbox.run("status leader --json").out)["nodes"]
     assert node["id"] == 3
 
 
-def test_status_watch_shows_nodes_and_latest_events(box):
-    table, events = box.run("status --watch").out.split("latest events")
+def test_status_watch_shows_nodes_and_latest_events(sandbox):
+    table, events = sandbox.run("status --watch").out.split("latest events")
     assert "DOWN" in table
     assert "leads epoch 2" in events
 
 
-def test_extension_chooses_the_format_and_a_format_as_file_gets_a_hint(box, tmp_path):
+def test_extension_chooses_the_format_and_a_format_as_file_gets_a_hint(
+    sandbox, tmp_path
+):
     with chdir(tmp_path):
-        box.run("export --out x.svg --from 0s --to 2s")
-        assert "--format chooses" in box.run("export -o svg").err
+        sandbox.run("export --out x.svg --from 0s --to 2s")
+        assert "--format chooses" in sandbox.run("export -o svg").err
     assert "<svg" in (tmp_path / "x.svg").read_text("utf-8")
     assert "<svg" not in (tmp_path / "svg").read_text("utf-8")
 
 
-def test_help_shows_a_command_or_a_topic(box):
-    assert box.run("help ex start").out == box.run("ex start --help").out
-    assert " kill " in box.run("help break").out
-    assert " status " not in box.run("help break").out
+def test_help_shows_a_command_or_a_topic(sandbox):
+    assert sandbox.run("help ex start").out == sandbox.run("ex start --help").out
+    assert " kill " in sandbox.run("help break").out
+    assert " status " not in sandbox.run("help break").out
 
 
-def test_conclusion_of_why_stays_on_a_small_screen(box, monkeypatch):
+def test_conclusion_of_why_stays_on_a_small_screen(sandbox, monkeypatch):
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "8")
     screen = Capture()
     screen.isatty = lambda: True
-    box.run("why 3", out=screen)
+    sandbox.run("why 3", out=screen)
     lines = screen.getvalue().splitlines()
     assert lines[0] in lines[-3:]
 
@@ -104,19 +107,19 @@ def test_every_command_takes_json():
 @pytest.mark.parametrize(
     "line", ["sh", "play", "ex present kill-leader", "site --serve", "watch --columns"]
 )
-def test_interactive_command_refuses_json_in_one_line(box, line):
-    result = box.run(f"{line} --json")
+def test_interactive_command_refuses_json_in_one_line(sandbox, line):
+    result = sandbox.run(f"{line} --json")
     assert (result.code, result.out) == (2, "")
     assert result.error.message.key.startswith("json.")
 
 
-def test_sessions_marks_only_the_isolated_session(box):
+def test_sessions_marks_only_the_isolated_session(sandbox):
     for name in ("a", "b"):
-        box.run(f"do --async --hold 60s 'create -e /{name} 1'")
-    box.run("cut owner:/a")
-    rows = json.loads(box.run("sessions --json").out)["sessions"]
-    text = box.run("sessions").out
-    box.run("undo 3")
+        sandbox.run(f"do --async --hold 60s 'create -e /{name} 1'")
+    sandbox.run("cut owner:/a")
+    rows = json.loads(sandbox.run("sessions --json").out)["sessions"]
+    text = sandbox.run("sessions").out
+    sandbox.run("undo 3")
     assert {row["ephemerals"][0]: row["isolated"] for row in rows} == {
         "/a": True,
         "/b": False,
@@ -124,12 +127,12 @@ def test_sessions_marks_only_the_isolated_session(box):
     assert text.count("(isolated)") == 1
 
 
-def on_small_screen(box, monkeypatch, line):
+def on_small_screen(sandbox, monkeypatch, line):
     """Return the lines that an 80x24 terminal shows after a command."""
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "24")
     screen = SpanStream()
-    box.run(line, out=screen)
+    sandbox.run(line, out=screen)
     lines = screen.getvalue().splitlines()
     assert max(map(cell_len, lines)) <= 80
     return lines[-23:]
@@ -138,14 +141,14 @@ def on_small_screen(box, monkeypatch, line):
 @pytest.mark.parametrize(
     ("lang", "quorum"), [("en", "quorum: no"), ("zh", "未达法定人数")]
 )
-def test_conclusion_of_kill_stays_on_the_screen(box, monkeypatch, lang, quorum):
-    lines = on_small_screen(box, monkeypatch, f"kill leader -v --lang {lang}")
-    box.run("undo")
+def test_conclusion_of_kill_stays_on_the_screen(sandbox, monkeypatch, lang, quorum):
+    lines = on_small_screen(sandbox, monkeypatch, f"kill leader -v --lang {lang}")
+    sandbox.run("undo")
     assert quorum in "\n".join(lines[-4:])
 
 
-def test_status_table_aligns_with_chinese_text(box, monkeypatch):
-    lines = on_small_screen(box, monkeypatch, "status --lang zh")
+def test_status_table_aligns_with_chinese_text(sandbox, monkeypatch):
+    lines = on_small_screen(sandbox, monkeypatch, "status --lang zh")
     header, *rows = lines[1:5]
     column = cell_len(header[: header.index("zxid")])
     assert [cell_len(row[: row.index("0x")]) for row in rows if "0x" in row] == [
@@ -153,15 +156,15 @@ def test_status_table_aligns_with_chinese_text(box, monkeypatch):
     ] * 2
 
 
-def test_watch_prints_one_json_document_for_each_event(box, monkeypatch):
+def test_watch_prints_one_json_document_for_each_event(sandbox, monkeypatch):
     commands = ["start 2"]
 
     def next_poll(_clock, _seconds):  # as if from another terminal
         if not commands:
             raise KeyboardInterrupt
-        box.run(commands.pop())
+        sandbox.run(commands.pop())
 
     monkeypatch.setattr(_NonBlockingClock, "sleep", next_poll)
-    events = [json.loads(line) for line in box.run("watch --json").out.splitlines()]
-    box.run("undo")
+    events = [json.loads(line) for line in sandbox.run("watch --json").out.splitlines()]
+    sandbox.run("undo")
     assert (2, "NodeStarted") in [(event["node"], event["kind"]) for event in events]

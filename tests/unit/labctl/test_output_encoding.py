@@ -27,9 +27,9 @@ def printed_through(encoding: str, write: str) -> str:
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252", "cp437", "gbk"])
 def test_unencodable_characters_are_escaped_as_in_json(encoding: str) -> None:
-    said = "né 中文 🦆"
-    shown = printed_through(encoding, json.dumps(said, ensure_ascii=False))
-    assert json.loads(shown) == said
+    text = "né 中文 🦆"
+    shown = printed_through(encoding, json.dumps(text, ensure_ascii=False))
+    assert json.loads(shown) == text
 
 
 def test_unencodable_symbols_fall_back_to_ascii() -> None:
@@ -56,14 +56,14 @@ def test_console_falls_back_to_english_if_it_cannot_encode_chinese(
 def test_chinese_output_in_a_limited_locale_does_not_crash(
     tmp_path: Path, locale: dict[str, str]
 ) -> None:
-    done = subprocess.run(
+    process = subprocess.run(
         [sys.executable, "-m", "labctl", "--lang", "zh", "explain", "zxid"],
         cwd=ROOT,
         env={**os.environ, "LABCTL_HOME": str(tmp_path), **locale},
         capture_output=True,
         check=False,
     )
-    assert done.returncode == 0, done.stderr
-    assert b"transaction" in done.stdout
-    assert b"cannot represent Chinese" in done.stderr
-    assert not [byte for byte in done.stdout if byte > 0x7F and "LC_ALL" in locale]
+    assert process.returncode == 0, process.stderr
+    assert b"transaction" in process.stdout
+    assert b"cannot represent Chinese" in process.stderr
+    assert not [byte for byte in process.stdout if byte > 0x7F and "LC_ALL" in locale]

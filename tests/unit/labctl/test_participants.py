@@ -9,7 +9,7 @@ from node.events import ElectionDecided
 
 def voted(first_ms: float, sid: int, leader: int, number: int = 1) -> Ballots:
     """Return the ballots of a node that voted for itself and then decided."""
-    own, last = (Ballot(who, 1, 0x100000000, number) for who in (sid, leader))
+    own, last = (Ballot(sender, 1, 0x100000000, number) for sender in (sid, leader))
     changes = (
         VoteChange(first_ms, own, "itself", 0, f"n{sid}.1"),
         VoteChange(first_ms + 10, last, "higher id", leader, f"n{sid}.2"),

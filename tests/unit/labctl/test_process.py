@@ -178,11 +178,11 @@ def test_process_holding_a_port_is_identified(tmp_path: Path) -> None:
 
 def test_lock_conflict_reports_the_holder(tmp_path: Path) -> None:
     with locked(tmp_path / "x", "up"):
-        with pytest.raises(LabError) as refused, locked(tmp_path / "x", "kill"):
+        with pytest.raises(LabError) as raised, locked(tmp_path / "x", "kill"):
             pytest.fail("two hold the lock")
-        assert refused.value.code == 5
-        assert refused.value.message.params["pid"] == os.getpid()
-        assert refused.value.message.params["verb"] == "up"
+        assert raised.value.code == 5
+        assert raised.value.message.params["pid"] == os.getpid()
+        assert raised.value.message.params["verb"] == "up"
     with locked(tmp_path / "x", "kill") as lock:
         lock.path.unlink()
     with locked(tmp_path / "x", "up"):

@@ -75,11 +75,11 @@ def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
         (tmp_path / "self").symlink_to("0")
     monkeypatch.setattr(psutil, "PROCFS_PATH", str(tmp_path))
     assert local.is_alive(os.getppid())
-    for look in (lambda: local.find(os.getppid()), lambda: list(local.nodes())):
-        with pytest.raises(LabError) as refused:
-            look()
-        assert refused.value.code == ENVIRONMENT
-        assert refused.value.hint == Text("process.unseen.proc")
+    for probe in (lambda: local.find(os.getppid()), lambda: list(local.nodes())):
+        with pytest.raises(LabError) as raised:
+            probe()
+        assert raised.value.code == ENVIRONMENT
+        assert raised.value.hint == Text("process.unseen.proc")
 
 
 def test_unreadable_command_line_is_an_error_only_for_python_processes(
@@ -121,9 +121,9 @@ def test_down_deletes_nothing_when_it_cannot_list_processes(
     (folder / "n1").mkdir()
     (folder / "n1" / "run.json").write_text(record % child.pid)
     monkeypatch.setattr(psutil, "PROCFS_PATH", str(tmp_path / "nothing"))
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         down("x", Console("en"), sure=True)
-    assert refused.value.code == ENVIRONMENT
+    assert raised.value.code == ENVIRONMENT
     assert json.loads((folder / "lab.json").read_text())["lab"] == "x"
     assert child.poll() is None
 
@@ -139,9 +139,9 @@ def test_down_keeps_a_data_dir_locked_by_another_server(
     lock.write_text("process 7 on elsewhere")
     with lock.open() as held:
         take(held.fileno())
-        with pytest.raises(LabError, match="process 7 on elsewhere") as refused:
+        with pytest.raises(LabError, match="process 7 on elsewhere") as raised:
             down("x", Console("en"), sure=True)
-        assert refused.value.message.params["who"] == "process 7 on elsewhere"
+        assert raised.value.message.params["who"] == "process 7 on elsewhere"
         assert lock.exists()
     down("x", Console("en"), sure=True)
     assert not folder.exists()

@@ -20,8 +20,8 @@ def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
     assert grouped.need == 2
     assert grouped.agree((4, 5))
     assert not grouped.agree((1, 2, 3))
-    said = count_text(grouped, BY_HEADS, (1, 2, 3))
-    assert text(said, "en") == (
+    message = count_text(grouped, BY_HEADS, (1, 2, 3))
+    assert text(message, "en") == (
         "n1, n2, n3: more than half of group 1; 1 of 3 groups, need 2"
     )
     assert advance(grouped, groups_record("")).need == 3

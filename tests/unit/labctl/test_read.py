@@ -31,17 +31,17 @@ def java() -> list[LogEntry]:
 
 def causes(reads: list[LogEntry]) -> list[tuple[int, str, str]]:
     return [
-        (one.node, one.known.key, one.why.key.removeprefix("logwhy."))
-        for one in reads
-        if one.transition and one.known and one.why
+        (entry.node, entry.known.key, entry.why.key.removeprefix("logwhy."))
+        for entry in reads
+        if entry.transition and entry.known and entry.why
     ]
 
 
 def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[LogEntry]):
-    told = [one for one in java if one.line.level in ("INFO", "WARN")]
-    known = [one for one in told if one.known]
-    assert len(told) > 1500
-    assert len(known) / len(told) >= 0.95
+    warnings = [entry for entry in java if entry.line.level in ("INFO", "WARN")]
+    known = [entry for entry in warnings if entry.known]
+    assert len(warnings) > 1500
+    assert len(known) / len(warnings) >= 0.95
 
 
 def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[LogEntry]):
@@ -55,16 +55,16 @@ def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[LogEntr
     assert (3, "looking", "no-quorum") in found, "it woke up alone"
     assert (2, "trunc", "trunc") in found
     assert (1, "snap", "snap") in found
-    assert not [one for one in found if one[2] == "unsaid"]
+    assert not [item for item in found if item[2] == "unsaid"]
 
 
 def test_successor_of_a_paused_leader_is_identified(java: list[LogEntry]):
-    after = [one for one in java if one.why and one.why.key == "logwhy.silent"]
-    at = java.index(after[-1])
+    after = [entry for entry in java if entry.why and entry.why.key == "logwhy.silent"]
+    index = java.index(after[-1])
     elected = [
-        one.why.params["leader"]
-        for one in java[at:]
-        if one.why and one.known and one.known.key in ("following", "leading")
+        entry.why.params["leader"]
+        for entry in java[index:]
+        if entry.why and entry.known and entry.known.key in ("following", "leading")
     ]
     assert elected[0] == 2
 
@@ -72,7 +72,7 @@ def test_successor_of_a_paused_leader_is_identified(java: list[LogEntry]):
 def test_every_line_of_the_sample_log_is_recognized():
     reads = read_files([str(VECTORS / "article.log")])
     assert summary(reads)["unknown"] == 0
-    assert {one.node for one in reads} == {1, 2, 3}
+    assert {entry.node for entry in reads} == {1, 2, 3}
     assert (2, "leading", "higher-id") in causes(reads)
     assert (1, "following", "newer-epoch") in causes(reads), "it had voted in epoch 4"
 
@@ -157,7 +157,9 @@ def test_log_explanation_matches_the_golden_file(
 
 def verdicts(*lines: str) -> list[tuple[str, str]]:
     reads = explain_log(attribute_lines(read_lines(lines)))
-    return [(one.verdict.kind, one.verdict.how.key) for one in reads if one.verdict]
+    return [
+        (entry.verdict.kind, entry.verdict.how.key) for entry in reads if entry.verdict
+    ]
 
 
 def line(cls: str, message: str, level: str = "WARN", second: int = 0) -> str:
@@ -208,10 +210,12 @@ def test_leader_loss_right_after_a_jvm_pause_is_blamed_on_the_pause() -> None:
     lost = line("Follower", "Exception when following the leader", second=1)
     much_later = line("Follower", "Exception when following the leader", second=40)
     again = line("QuorumPeer", "LOOKING", "INFO", second=41)
-    for said, cause in ((lost, "own-pause"), (much_later, "eof")):
-        text = (pause, said, "java.io.EOFException", again)
+    for message, cause in ((lost, "own-pause"), (much_later, "eof")):
+        text = (pause, message, "java.io.EOFException", again)
         (why,) = [
-            one.why for one in explain_log(attribute_lines(read_lines(text))) if one.why
+            entry.why
+            for entry in explain_log(attribute_lines(read_lines(text)))
+            if entry.why
         ]
         assert why.key == f"logwhy.{cause}"
 
@@ -224,25 +228,28 @@ def test_unrecognized_error_line_is_counted_and_flagged() -> None:
 
 def test_terminal_escape_sequences_in_a_log_are_neutralized() -> None:
     odd = line("QuorumPeer", "\x1b]0;owned\x07 \x1b[2J \x9b1A \x1b[31mred\x1b[0m")
-    (one,) = read_lines([odd])
-    assert one.message == "\ufffd]0;owned\ufffd \ufffd[2J \ufffd1A red"
+    (entry,) = read_lines([odd])
+    assert entry.message == "\ufffd]0;owned\ufffd \ufffd[2J \ufffd1A red"
 
 
 @pytest.mark.parametrize("content", [b"root:x:0:0\n", bytes(range(256))])
 def test_file_that_is_not_a_log_is_rejected(tmp_path: Path, content: bytes) -> None:
     (tmp_path / "odd").write_bytes(content)
-    with pytest.raises(LabError) as told:
+    with pytest.raises(LabError) as raised:
         Console("en").render(
             LogReport(read_files([str(tmp_path / "odd")]), LineFilter())
         )
-    assert (told.value.message.key, told.value.code) == ("read.stranger", INCONCLUSIVE)
+    assert (raised.value.message.key, raised.value.code) == (
+        "read.stranger",
+        INCONCLUSIVE,
+    )
 
 
 def test_corrupt_gzip_file_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "odd.gz").write_bytes(gzip.compress(b"a" * 999)[:10] + b"\xff" * 40)
-    with pytest.raises(LabError) as told:
+    with pytest.raises(LabError) as raised:
         read_files([str(tmp_path / "odd.gz")])
-    assert (told.value.message.key, told.value.code) == ("read.no-file", NO_MATCH)
+    assert (raised.value.message.key, raised.value.code) == ("read.no-file", NO_MATCH)
 
 
 @given(st.lists(st.text(max_size=200), max_size=20))
@@ -251,12 +258,12 @@ def test_random_input_never_crashes_the_log_reader(lines: list[str]):
 
 
 def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
-    said = (
+    text = (
         "2024-05-04 08:00:00,100 [myid:1] - ERROR [main:QuorumPeerMain@1] - Odd words"
     )
     trace = "java.io.IOException: No space left on device"
-    reads = explain_log(attribute_lines(read_lines([said, said, trace, said])))
-    keys = [one.known.key if one.known else "" for one in reads]
+    reads = explain_log(attribute_lines(read_lines([text, text, trace, text])))
+    keys = [entry.known.key if entry.known else "" for entry in reads]
     assert keys == ["", "exception", ""]
 
 

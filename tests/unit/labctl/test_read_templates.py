@@ -72,8 +72,10 @@ def test_every_log_template_of_zookeeper_3_5_and_3_9_is_recognized(layout: str) 
     unknown = []
     for row in rows():
         text = filled(row.text)
-        said = LAYOUTS[layout].format(level=LEVELS[row.level], cls=row.cls, text=text)
-        if recognise(parse(said)) is None:
+        message = LAYOUTS[layout].format(
+            level=LEVELS[row.level], cls=row.cls, text=text
+        )
+        if recognise(parse(message)) is None:
             unknown.append((row.cls, text))
     assert len(rows()) > 650
     assert unknown == []
@@ -85,13 +87,13 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
         for r in rows()
         if r.level != "I"
     ]
-    lines = [one for line in lines for one in (line, "java.io.EOFException")]
+    lines = [item for line in lines for item in (line, "java.io.EOFException")]
     reads = explain_log(attribute_lines(read_lines(lines)))
     assert len(reads) > 350
-    assert all(one.verdict for one in reads)
-    without = {one.key for one in reads if one.verdict.how.key == "read.look"}
+    assert all(entry.verdict for entry in reads)
+    without = {entry.key for entry in reads if entry.verdict.how.key == "read.look"}
     assert without == WITHOUT_ADVICE | {"client.io"}  # its reason is made up here
-    assert {one.verdict.kind for one in reads if one.verdict} == set(KINDS)
+    assert {entry.verdict.kind for entry in reads if entry.verdict} == set(KINDS)
 
 
 def test_every_log_theme_has_a_text_and_no_text_is_unused() -> None:
@@ -126,8 +128,8 @@ def test_templates_per_java_class_are_limited_in_number() -> None:
     """Guards against matching every template against every line."""
     from labctl.diagnosis.logs import rare_templates
 
-    most = max(len(patterns) for patterns in rare_templates._by_class().values())
-    assert most < 120
+    maximum = max(len(patterns) for patterns in rare_templates._by_class().values())
+    assert maximum < 120
 
 
 def test_quota_warning_is_classified_as_a_quota_message() -> None:

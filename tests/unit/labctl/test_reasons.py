@@ -185,13 +185,13 @@ def test_vote_matrix_is_empty_before_any_vote() -> None:
 def test_uncommitted_write_goes_from_logged_to_doomed_to_truncated() -> None:
     played = timeline("ghost")
     zxid = E1 + 6
-    fates: list[str] = []
+    outcomes: list[str] = []
     for _, world in fold(played.recording):
         now = fate(world.peers[2].log, zxid, world.agreed, world.epoch)
-        if not fates or fates[-1] != now:
-            fates.append(now)
+        if not outcomes or outcomes[-1] != now:
+            outcomes.append(now)
         assert fate(world.peers[1].log, zxid, world.agreed, world.epoch) == ""
-    assert fates == ["", "logged", "doomed", "cut"]
+    assert outcomes == ["", "logged", "doomed", "cut"]
 
 
 def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:

@@ -41,10 +41,10 @@ def test_compose_file_passes_the_lab_settings_to_the_image(
         config = tmp_path / f"{name}.cfg"
         config.write_text("\n".join(sheet.lines))
         (tmp_path / "myid").write_text(sheet.my_id)
-        told = config.read_text()
-        assert "server.4=n4:2888:3888:observer;2181" in told
-        assert "initLimit=10" in told
-        assert ("snapCount=500" in told) == (name == "n2")
+        output = config.read_text()
+        assert "server.4=n4:2888:3888:observer;2181" in output
+        assert "initLimit=10" in output
+        assert ("snapCount=500" in output) == (name == "n2")
         assert f"n{sheet.my_id}" == name
 
 
@@ -70,9 +70,9 @@ def test_render_refuses_to_overwrite_a_modified_file(
     assert write(lab, "procfile", tmp_path) == write(lab, "procfile", tmp_path)
     (tmp_path / "Procfile").write_text("web: mine")
     (tmp_path / "n1" / "zoo.cfg").unlink()
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         write(lab, "procfile", tmp_path)
-    assert refused.value.code == 5
+    assert raised.value.code == 5
     assert not (tmp_path / "n1" / "zoo.cfg").exists(), "all of it, or nothing"
 
 
@@ -80,9 +80,9 @@ def test_render_refuses_to_overwrite_a_modified_file(
 def test_render_prints_the_files_to_the_console(lab: OpenLab, form: str) -> None:
     for lang in ("en", "zh"):
         lab.console.page_lang = lang
-        told = list(show(lab, form))
-        assert told[0].startswith("#")
-        assert any("x" in line for line in told)
+        lines = list(show(lab, form))
+        assert lines[0].startswith("#")
+        assert any("x" in line for line in lines)
 
 
 @pytest.mark.parametrize("release", ["1.33", "1.37"])
@@ -90,12 +90,12 @@ def test_kubernetes_objects_pass_schema_validation(
     lab: OpenLab, release: str, tmp_path: Path
 ) -> None:
     objects = kubernetes(lab, tmp_path)
-    assert [one["kind"] for one in objects] == [
+    assert [item["kind"] for item in objects] == [
         *("ConfigMap", "Service", "Service", "PodDisruptionBudget"),
         *("NetworkPolicy", "StatefulSet"),
     ]
-    for one in objects:
-        assert kubernetes_validate.validate(one, release, strict=True) == release
+    for item in objects:
+        assert kubernetes_validate.validate(item, release, strict=True) == release
     objects[-1]["spec"]["template"]["spec"]["containers"][0]["imag"] = "x"
     with pytest.raises(kubernetes_validate.ValidationError, match="imag"):
         kubernetes_validate.validate(objects[-1], release, strict=True)
@@ -106,7 +106,7 @@ def test_each_pod_gets_the_zoo_cfg_for_its_ordinal(
 ) -> None:
     config_map, peers, *_, servers = kubernetes(lab, tmp_path)
     spec = servers["spec"]
-    numbers = [spec["ordinals"]["start"] + at for at in range(spec["replicas"])]
+    numbers = [spec["ordinals"]["start"] + index for index in range(spec["replicas"])]
     pods = [f"{servers['metadata']['name']}-{number}" for number in numbers]
     assert list(config_map["data"]) == [f"{number}.cfg" for number in numbers]
     assert spec["serviceName"] == peers["metadata"]["name"]

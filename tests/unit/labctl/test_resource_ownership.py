@@ -64,9 +64,9 @@ def test_cleanup_skips_a_locked_lab(
     busy, free = tmp_path / "busy" / "x", tmp_path / "free" / "x"
     busy.parent.mkdir()
     things = [process(busy), process(free)]
-    with locked(busy, "up"), pytest.raises(LabError) as refused:
+    with locked(busy, "up"), pytest.raises(LabError) as raised:
         list(remove_all(things))
-    assert refused.value.code == PARTLY
+    assert raised.value.code == PARTLY
     assert gone == [process(free)]
 
 
@@ -75,8 +75,8 @@ def test_cleanup_skips_a_resource_that_a_new_lab_has_claimed(
 ) -> None:
     gone: list[Resource] = []
     monkeypatch.setattr(belongings, "remove", gone.append)
-    thing = process(tmp_path / "x")
-    removing = remove_all([thing])
+    resource = process(tmp_path / "x")
+    removing = remove_all([resource])
     lab(tmp_path / "x", "process")
     assert (list(removing), gone) == ([], [])
 
@@ -92,7 +92,9 @@ def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
     (begun.parent / "current").touch()
     # What other labs on this machine left is found as well, and left alone.
     left_over = belongings.find(engine=False).left_over()
-    (left,) = [thing for thing in left_over if thing.name.startswith(str(tmp_path))]
+    (left,) = [
+        resource for resource in left_over if resource.name.startswith(str(tmp_path))
+    ]
     assert left.name == str(half)
     assert belongings.count_attempts() == 1
     (half / "attempt.json").touch()  # it was begun meanwhile

@@ -69,20 +69,20 @@ def test_selector_resolves_to_the_expected_nodes(
 def test_unmatched_or_invalid_selector_fails_with_a_hint(
     words: list[str], code: int
 ) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         select(words, LAB)
-    assert refused.value.code == code
-    assert refused.value.hint is not None
+    assert raised.value.code == code
+    assert raised.value.hint is not None
 
 
 def test_empty_selection_is_not_reported_as_a_missing_leader() -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         select(["leader", "down"], LAB)
-    assert refused.value.message.key == "target.empty"
+    assert raised.value.message.key == "target.empty"
 
 
 def test_leader_selector_without_a_leader_has_a_specific_error() -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         select(["leader"], [SelectableNode(1, voter=True, up=True, state="LOOKING")])
-    assert refused.value.message.key == "target.no-leader"
-    assert refused.value.code == 4
+    assert raised.value.message.key == "target.no-leader"
+    assert raised.value.code == 4

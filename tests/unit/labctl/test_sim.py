@@ -38,17 +38,19 @@ def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:
 
 
 def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> None:
-    told = sim(tmp_path, "--bug", "half-is-enough", "--seed", "0", "--schedules", "9")
-    assert told.returncode == 8
-    assert "A quorum is half of the voters" in told.stdout
-    assert re.search(r"replay +labctl sim --seed \d --bug half-is-enough", told.stdout)
+    output = sim(tmp_path, "--bug", "half-is-enough", "--seed", "0", "--schedules", "9")
+    assert output.returncode == 8
+    assert "A quorum is half of the voters" in output.stdout
+    assert re.search(
+        r"replay +labctl sim --seed \d --bug half-is-enough", output.stdout
+    )
 
 
 def test_run_without_faults_reports_no_violation_in_chinese(tmp_path: Path) -> None:
-    told = sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
-    assert told.returncode == 0
-    assert "没有违反任何保证" in told.stdout
-    assert "0 次故障停机" in told.stdout
+    output = sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
+    assert output.returncode == 0
+    assert "没有违反任何保证" in output.stdout
+    assert "0 次故障停机" in output.stdout
 
 
 def test_a_single_voter_raises_no_false_alarm(tmp_path: Path) -> None:
@@ -62,15 +64,15 @@ def test_full_host_disk_is_an_environment_error_not_a_violation(
         raise OSError(errno.ENOSPC, "No space left on device")
 
     monkeypatch.setattr("labctl.config.fault_ledger.write_atomically", full)
-    with Sandbox() as box:
-        assert box.run("sim --faults partition").code == ENVIRONMENT
+    with Sandbox() as sandbox:
+        assert sandbox.run("sim --faults partition").code == ENVIRONMENT
 
 
 def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
     for flag, known in (("--bug", "half-is-enough"), ("--faults", "partition")):
-        told = sim(tmp_path, flag, "nonsense")
-        assert told.returncode == 2
-        assert known in told.stderr
+        output = sim(tmp_path, flag, "nonsense")
+        assert output.returncode == 2
+        assert known in output.stderr
 
 
 def test_every_simulator_remark_has_a_text() -> None:
@@ -117,14 +119,14 @@ def test_a_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> None:
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 def test_correct_servers_raise_no_alarm() -> None:
-    with Sandbox() as box:
-        result = box.run(f"sim --schedules {times(100)}")
+    with Sandbox() as sandbox:
+        result = sandbox.run(f"sim --schedules {times(100)}")
     assert result.code == 0, result.out
 
 
 def test_unknown_bug_is_rejected_before_any_output(
     tmp_path: Path,
 ) -> None:
-    done = sim(tmp_path, "--bug", "nosuch")
-    assert (done.returncode, done.stdout) == (2, "")
-    assert len(done.stderr.splitlines()) == 2
+    process = sim(tmp_path, "--bug", "nosuch")
+    assert (process.returncode, process.stdout) == (2, "")
+    assert len(process.stderr.splitlines()) == 2

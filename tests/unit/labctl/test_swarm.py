@@ -35,6 +35,6 @@ def test_only_ready_and_active_swarm_nodes_are_used():
 
 
 def test_missing_swarm_suggests_docker_swarm_init():
-    with pytest.raises(LabError, match="docker swarm init") as refused:
+    with pytest.raises(LabError, match="docker swarm init") as raised:
         hosts_of(manager(control=False))
-    assert refused.value.code == 3
+    assert raised.value.code == 3

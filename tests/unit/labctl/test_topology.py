@@ -45,9 +45,9 @@ def test_base_port_gives_every_node_distinct_ports(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("base_port", [65300, 65500])
 def test_out_of_range_base_port_is_rejected(tmp_path: Path, base_port: int) -> None:
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         plan(LabSpec(base_port=base_port), "x", "process", tmp_path)
-    assert refused.value.code == 2
+    assert raised.value.code == 2
 
 
 def test_observers_come_after_the_voters(tmp_path: Path) -> None:
@@ -59,10 +59,10 @@ def test_observers_come_after_the_voters(tmp_path: Path) -> None:
 def test_duplicate_admin_port_is_rejected_with_a_hint(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
     same = lab._replace(nodes=tuple(node._replace(admin=8080) for node in lab.nodes))
-    with pytest.raises(LabError) as refused:
+    with pytest.raises(LabError) as raised:
         check_ports(same)
-    assert refused.value.hint is not None
-    assert refused.value.hint.key == "port.twice.admin"
+    assert raised.value.hint is not None
+    assert raised.value.hint.key == "port.twice.admin"
 
 
 def test_topology_round_trips_through_save_and_load(tmp_path: Path) -> None:
@@ -76,9 +76,9 @@ def test_missing_lab_loads_as_none_and_corrupt_lab_is_an_error(tmp_path: Path) -
     assert load(tmp_path) is None
     for text in ("", "[]", '{"v": 1}', '{"v": 1, "nodes": [{}], "files": {}}'):
         (tmp_path / "lab.json").write_text(text)
-        with pytest.raises(LabError) as refused:
+        with pytest.raises(LabError) as raised:
             load(tmp_path)
-        assert refused.value.code == 3
+        assert raised.value.code == 3
 
 
 def test_only_specified_options_are_compared_with_the_existing_lab(
@@ -149,8 +149,8 @@ def test_dynamic_lab_enables_reconfig_and_lists_every_client_port(
         config = load_config(str(folder / "zoo.cfg"))
         assert config.flag("reconfigEnabled")
         assert config.client_port == node.client
-        assert [one.client_port for one in config.servers.values()] == [
-            one.client for one in lab.nodes
+        assert [server.client_port for server in config.servers.values()] == [
+            node.client for node in lab.nodes
         ]
 
 
@@ -174,19 +174,19 @@ def load_after(lab: Topology, folder: Path) -> Topology | None:
 def test_fields_missing_from_an_older_lab_file_get_defaults(tmp_path: Path) -> None:
     save(plan(LabSpec(), "x", "process", tmp_path), tmp_path)
     path = tmp_path / "lab.json"
-    said = json.loads(path.read_text())
+    document = json.loads(path.read_text())
     for name in ("dynamic", "settings", "left", "engine"):
-        del said[name]
-    path.write_text(json.dumps(said))
+        del document[name]
+    path.write_text(json.dumps(document))
     assert load(tmp_path) == plan(LabSpec(), "x", "process", tmp_path)
 
 
 def test_newer_lab_format_is_rejected_with_an_upgrade_hint(tmp_path: Path) -> None:
     save(plan(LabSpec(), "x", "process", tmp_path), tmp_path)
     path = tmp_path / "lab.json"
-    said = json.loads(path.read_text())
-    path.write_text(json.dumps({**said, "v": FORMAT + 1, "new": 1}))
-    with pytest.raises(LabError) as refused:
+    document = json.loads(path.read_text())
+    path.write_text(json.dumps({**document, "v": FORMAT + 1, "new": 1}))
+    with pytest.raises(LabError) as raised:
         load(tmp_path)
-    assert refused.value.message.key == "newer-format"
-    assert "update labctl" in str(refused.value)
+    assert raised.value.message.key == "newer-format"
+    assert "update labctl" in str(raised.value)

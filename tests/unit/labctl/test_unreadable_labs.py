@@ -38,9 +38,9 @@ def test_ls_reports_an_unreadable_lab_and_lists_the_others(
     home: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     Console("en").render(list_labs(Console("en"), everything=False))
-    said = capsys.readouterr().out
-    assert "whole" in said
-    assert f"lab broken: {home}/labs/broken/lab.json cannot be read" in said
+    output = capsys.readouterr().out
+    assert "whole" in output
+    assert f"lab broken: {home}/labs/broken/lab.json cannot be read" in output
     console = Console("en")
     console.quiet = True
     console.render(list_labs(console, everything=False))
@@ -54,10 +54,10 @@ def test_runs_reports_unreadable_recordings_and_lists_the_others(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     Console("en").render(RunList(*summaries(Console("en"))))
-    said = capsys.readouterr().out
-    assert "20260101-000000-whole" in said
-    assert "not read 20260102-000000-broken: cannot read" in said
-    assert f"format {SCHEMA_VERSION + 1}" in said
+    output = capsys.readouterr().out
+    assert "20260101-000000-whole" in output
+    assert "not read 20260102-000000-broken: cannot read" in output
+    assert f"format {SCHEMA_VERSION + 1}" in output
     console = Console("en")
     console.quiet = True
     console.render(RunList(*summaries(console)))

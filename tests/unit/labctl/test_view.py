@@ -161,11 +161,11 @@ def test_node_without_admin_server_is_probed_with_four_letter_words(
 def test_newer_epoch_wins_when_two_nodes_report_leader_mode(
     tmp_path: Path, servers: Any
 ) -> None:
-    said = {"leader": 1, "follower": 2, "zombie": 3}
+    states = {"leader": 1, "follower": 2, "zombie": 3}
     epochs = {"leader": 2, "follower": 0, "zombie": 1}
     lab = plan(LabSpec(nodes=3), "x", "process", tmp_path)
     nodes = []
-    for node, name in zip(lab.nodes, said, strict=True):
+    for node, name in zip(lab.nodes, states, strict=True):
         mode = "follower" if name == "follower" else "leader"
         reply = f"Zxid: 0x{epochs[name]:x}00000000\nMode: {mode}\n".encode()
         port = servers(socketserver.ThreadingTCPServer, srvr_handler(reply))

@@ -60,10 +60,10 @@ def monitor_of(runtime: RecordedRuntime, show: Callable[[Line], None]) -> EventM
 
 
 def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
-    told: list[Line] = []
-    watch = monitor_of(RecordedRuntime(first_quorum()), told.append)
+    lines: list[Line] = []
+    watch = monitor_of(RecordedRuntime(first_quorum()), lines.append)
     assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
-    times = [line.at_ms for line in told]
+    times = [line.at_ms for line in lines]
     assert times == sorted(times)
     assert watch.elections == 3
     leader = watch.cluster.leader()
@@ -76,8 +76,8 @@ def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     noise = ("not json", "{}", '{"v": 99}', encode(other), "null", '"text"')
     quiet: list[Line] = []
     noisy: list[Line] = []
-    for told, extra in ((quiet, ()), (noisy, noise)):
-        watch = monitor_of(RecordedRuntime(first_quorum(), noise=extra), told.append)
+    for lines, extra in ((quiet, ()), (noisy, noise)):
+        watch = monitor_of(RecordedRuntime(first_quorum(), noise=extra), lines.append)
         assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
     assert noisy == quiet
 
@@ -88,33 +88,33 @@ def test_watch_times_out() -> None:
 
 
 def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
-    told: list[Line] = []
+    lines: list[Line] = []
     runtime = RecordedRuntime(Stream())
-    watch = monitor_of(runtime, told.append)
+    watch = monitor_of(runtime, lines.append)
     watch.expect_running(2)
     runtime.condition = DOWN
     assert watch.until(lambda _world: 2 not in watch.expected, 60.0)
-    (line,) = told
+    (line,) = lines
     assert line.node == 2
     assert line.why is not None
     assert text(line.why, ENGLISH) == "n2 cannot bind"
 
 
 def test_expected_exit_is_not_reported() -> None:
-    told: list[Line] = []
+    lines: list[Line] = []
     runtime = RecordedRuntime(Stream())
-    watch = monitor_of(runtime, told.append)
+    watch = monitor_of(runtime, lines.append)
     watch.expect_running(2)
     watch.expect_exit(2)
     runtime.condition = DOWN
     assert watch.until(lambda _world: True, 60.0, stable_s=0.3)
-    assert told == []
+    assert lines == []
 
 
 def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
     """Tailing starts before the nodes are probed, so some events are seen twice."""
-    told: list[Line] = []
-    watch = monitor_of(RecordedRuntime(first_quorum()), told.append)
+    lines: list[Line] = []
+    watch = monitor_of(RecordedRuntime(first_quorum()), lines.append)
     views = [
         NodeView(
             SimpleNamespace(sid=sid), NodeRun(UP, boot), SimpleNamespace(seq=10**6)
@@ -123,5 +123,5 @@ def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
     ]
     watch.start = watch.start._replace(views=views)
     watch.until(lambda _world: False, 0.2)
-    assert {line.node for line in told} == {2, 3}
+    assert {line.node for line in lines} == {2, 3}
     assert not watch.cluster.peers[1].up

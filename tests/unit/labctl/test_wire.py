@@ -48,23 +48,23 @@ def test_a_proposal_shows_its_transaction() -> None:
 
 def test_tapped_message_is_narrated_at_wire_level_with_a_hex_dump() -> None:
     data = pack_packets(Batch.of(PacketType.COMMIT, E1 + 5))
-    told = message_tapped(
+    event = message_tapped(
         WORLD, 2, MessageTapped(3, "COMMIT", len(data), data.hex(), 0)
     )
-    assert told.level == WIRE
-    assert told.why is not None
-    assert told.why.key == "step.COMMIT"
-    assert told.below[0].startswith("00 00 00 04")
-    assert all(len(row) <= 64 for row in told.below)
+    assert event.level == WIRE
+    assert event.why is not None
+    assert event.why.key == "step.COMMIT"
+    assert event.below[0].startswith("00 00 00 04")
+    assert all(len(row) <= 64 for row in event.below)
 
 
 @given(st.binary(max_size=80), st.sampled_from(["NOTIFICATION", "PROPOSAL", "ACK"]))
 def test_hex_dump_keeps_byte_order_and_counts_omitted_bytes(
     data: bytes, kind: str
 ) -> None:
-    told = message_tapped(WORLD, 2, MessageTapped(3, kind, len(data), data.hex(), 0))
+    event = message_tapped(WORLD, 2, MessageTapped(3, kind, len(data), data.hex(), 0))
     rows = list(fields(kind, data, len(data)))
-    assert len(told.below) == len(rows)
+    assert len(event.below) == len(rows)
     shown = b"".join(part for part, _ in rows)
     assert data.startswith(shown)
     if shown != data:

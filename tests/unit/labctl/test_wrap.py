@@ -34,5 +34,5 @@ def test_a_word_wider_than_the_room_stands_whole() -> None:
 
 
 def test_a_number_stays_with_its_unit() -> None:
-    said = "需要 2；200 ms 内没有更好的选票"
-    assert fold(said, 12) == ["需要 2；", "200 ms 内没", "有更好的选票"]
+    text = "需要 2；200 ms 内没有更好的选票"
+    assert fold(text, 12) == ["需要 2；", "200 ms 内没", "有更好的选票"]

@@ -16,8 +16,8 @@ class EnoughEvents(Exception):
 
 def seeded_run(seed: int, events: int) -> Recording:
     """Return the first events of the schedule of this seed."""
-    chance = Random(seed)
-    with scheduled(seed, Scenario.drawn(chance), Console("en")) as world:
+    rng = Random(seed)
+    with scheduled(seed, Scenario.drawn(rng), Console("en")) as world:
 
         def count() -> None:
             if world.checker.spec.fed >= events:
@@ -25,7 +25,7 @@ def seeded_run(seed: int, events: int) -> Recording:
             world.later(1, count)
 
         count()
-        play(world, chance, None, biased=True)
+        play(world, rng, None, biased=True)
         run = world.recording()
     return run._replace(records=run.records[:events])
 

@@ -28,8 +28,8 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
             label for label in (*found.arrows, *found.marks, *found.bands) if label.text
         ]
         labels.sort(key=lambda label: label.box.top)
-        for at, one in enumerate(labels):
-            for other in labels[at + 1 :]:
+        for index, one in enumerate(labels):
+            for other in labels[index + 1 :]:
                 if other.box.top >= one.box.bottom:
                     break
                 assert not one.box.overlaps(other.box), (seed, one, other)

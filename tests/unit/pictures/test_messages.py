@@ -42,10 +42,13 @@ def test_arrows_are_delivered_regardless_of_event_publication_order(
     messages, found = Messages(), dict[int, Arrow]()
     for counter in (1, 2):
         zxid = make_zxid(1, counter)
-        for at, step in enumerate(published.split(), start=10 * counter):
+        for index, step in enumerate(published.split(), start=10 * counter):
             sid, event = int(step[0]), kinds[step[1]](zxid, zxid, 1)
-            record = Record(f"{at}", "", sid, "", at, 0.0, (), "", event)
-            found.update(messages.update(at, record, world))
+            record = Record(f"{index}", "", sid, "", index, 0.0, (), "", event)
+            found.update(messages.update(index, record, world))
     first = [arrow for arrow in found.values() if show(make_zxid(1, 1)) in arrow.label]
-    assert {(one.kind, one.target) for one in first} >= {("PROPOSAL", 1), ("COMMIT", 1)}
-    assert [one for one in first if not one.received] == []
+    assert {(arrow.kind, arrow.target) for arrow in first} >= {
+        ("PROPOSAL", 1),
+        ("COMMIT", 1),
+    }
+    assert [arrow for arrow in first if not arrow.received] == []

@@ -32,14 +32,14 @@ def test_exchange_matches_the_rfc_2831_example() -> None:
 def after_the_challenge(answer: bytes) -> str:
     accepting = acceptor()
     accepting.answer(b"")
-    with pytest.raises(LoginRefused) as refused:
+    with pytest.raises(LoginRefused) as raised:
         accepting.answer(answer)
     assert not accepting.user
-    return refused.value.why
+    return raised.value.why
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "why"),
+    ("old", "new", "reason"),
     [
         (b"d388", b"d389", "wrong-password"),
         (b'"chris"', b'"eve"', "unknown-user"),
@@ -55,8 +55,10 @@ def after_the_challenge(answer: bytes) -> str:
         (RESPONSE, b"\xff\xfe=,=", "malformed"),
     ],
 )
-def test_invalid_digest_response_is_rejected(old: bytes, new: bytes, why: str) -> None:
-    assert after_the_challenge(RESPONSE.replace(old, new)) == why
+def test_invalid_digest_response_is_rejected(
+    old: bytes, new: bytes, reason: str
+) -> None:
+    assert after_the_challenge(RESPONSE.replace(old, new)) == reason
 
 
 def test_a_login_cannot_be_used_twice() -> None:

@@ -30,7 +30,7 @@ def test_jaas_sections_modules_and_options_are_parsed() -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "line", "why"),
+    ("text", "line", "reason"),
     [
         ("Server {\n a.B required\n user_x=1 }\n;", 3, "; is missing before }"),
         ("Server {\n a.B needed x=1; };", 2, "the flag is not one of required"),
@@ -46,8 +46,8 @@ def test_jaas_sections_modules_and_options_are_parsed() -> None:
     ],
 )
 def test_jaas_syntax_error_gives_the_line_number(
-    text: str, line: int, why: str
+    text: str, line: int, reason: str
 ) -> None:
-    with pytest.raises(JaasError, match=why) as error:
+    with pytest.raises(JaasError, match=reason) as error:
         read_jaas(text)
     assert error.value.line == line

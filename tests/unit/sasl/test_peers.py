@@ -16,47 +16,47 @@ def calling(password: str = "secret") -> PeerLogin:
 
 @pytest.mark.parametrize("piece", [1, 7, 1000])
 def test_handshake_completes_and_preserves_trailing_bytes(piece: int) -> None:
-    there, here = accepting(), calling()
+    server_side, client_side = accepting(), calling()
     to_there, to_here = packet(IN_PROGRESS, b""), b""
-    while not (there.done and here.done):
+    while not (server_side.done and client_side.done):
         while to_there:
-            to_here += there.feed(to_there[:piece])
+            to_here += server_side.feed(to_there[:piece])
             to_there = to_there[piece:]
-        if there.done:
+        if server_side.done:
             to_here += b"more"
         while to_here:
-            to_there += here.feed(to_here[:piece])
+            to_there += client_side.feed(to_here[:piece])
             to_here = to_here[piece:]
-    assert here.rest + here.feed(b"") == b"more"
+    assert client_side.rest + client_side.feed(b"") == b"more"
 
 
 def test_wrong_password_is_rejected_on_both_sides() -> None:
-    there, here = accepting(), calling("guess")
-    answer = here.feed(there.feed(packet(IN_PROGRESS, b"")))
+    server_side, client_side = accepting(), calling("guess")
+    answer = client_side.feed(server_side.feed(packet(IN_PROGRESS, b"")))
     with pytest.raises(LoginRefused, match="wrong-password"):
-        there.feed(answer)
+        server_side.feed(answer)
     with pytest.raises(LoginRefused, match="refused"):
-        here.feed(packet(REFUSED, b""))
+        client_side.feed(packet(REFUSED, b""))
 
 
 def test_success_without_a_valid_server_proof_is_rejected() -> None:
-    here = calling()
+    client_side = calling()
     with pytest.raises(LoginRefused):
-        here.feed(packet(DONE, b""))
-    here = calling()
-    here.feed(accepting().feed(packet(IN_PROGRESS, b"")))
+        client_side.feed(packet(DONE, b""))
+    client_side = calling()
+    client_side.feed(accepting().feed(packet(IN_PROGRESS, b"")))
     with pytest.raises(LoginRefused, match="stranger"):
-        here.feed(packet(DONE, b"rspauth=0"))
+        client_side.feed(packet(DONE, b"rspauth=0"))
 
 
 @pytest.mark.parametrize(
-    ("data", "why"),
+    ("data", "reason"),
     [
         (b"\0\0\0\x0b", "no-login"),  # FOLLOWERINFO
         (packet(IN_PROGRESS, b"")[:-4] + b"\x7f\0\0\0", "malformed"),
         (packet(7, b""), "malformed"),
     ],
 )
-def test_non_sasl_data_is_rejected_immediately(data: bytes, why: str) -> None:
-    with pytest.raises(LoginRefused, match=why):
+def test_non_sasl_data_is_rejected_immediately(data: bytes, reason: str) -> None:
+    with pytest.raises(LoginRefused, match=reason):
         accepting().feed(data)

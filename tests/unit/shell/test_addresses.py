@@ -30,7 +30,7 @@ def test_connect_falls_back_to_the_second_address() -> None:
 
     async def identify_peer() -> tuple[str, int]:
         came = asyncio.Event()
-        here = await listen(
+        listeners = await listen(
             SOCKETS,
             lambda: CallbackProtocol(lambda _: came.set()),
             [("127.0.0.1", port)],
@@ -42,7 +42,7 @@ def test_connect_falls_back_to_the_second_address() -> None:
         )
         await came.wait()
         calls[0].close()
-        here.close()
+        listeners.close()
         return place
 
     assert asyncio.run(identify_peer()) == ("127.0.0.1", port)
@@ -61,10 +61,12 @@ def test_listen_skips_resolved_addresses_that_are_not_local(
     async def identify_peer() -> None:
         with monkeypatch.context() as patched:
             patched.setattr(socket, "getaddrinfo", resolved)
-            here = await listen(SOCKETS, asyncio.Protocol, [("localhost", port)])
-        servers: list[Any] = here.all
-        assert [one.sockets[0].getsockname()[0] for one in servers] == ["127.0.0.1"]
-        here.close()
+            listeners = await listen(SOCKETS, asyncio.Protocol, [("localhost", port)])
+        servers: list[Any] = listeners.all
+        assert [server.sockets[0].getsockname()[0] for server in servers] == [
+            "127.0.0.1"
+        ]
+        listeners.close()
 
     asyncio.run(identify_peer())
 

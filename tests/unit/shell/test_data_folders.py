@@ -26,10 +26,10 @@ def test_locked_data_dir_error_names_the_owning_process(tmp_path: Path) -> None:
     first = config(tmp_path)
     with locked_data_folders(first) as warnings:
         assert warnings == ()
-        with pytest.raises(FolderError) as refused, locked_data_folders(first):
+        with pytest.raises(FolderError) as raised, locked_data_folders(first):
             pass
-    said = f"{tmp_path}/zoo.cfg:1: {tmp_path}/data/version-2: a server runs there"
-    assert str(refused.value).startswith(f"{said} already: process {os.getpid()} on ")
+    text = f"{tmp_path}/zoo.cfg:1: {tmp_path}/data/version-2: a server runs there"
+    assert str(raised.value).startswith(f"{text} already: process {os.getpid()} on ")
 
 
 def test_two_servers_cannot_share_a_data_log_dir(tmp_path: Path) -> None:
@@ -187,7 +187,7 @@ def test_initialize_allows_one_start_without_data(tmp_path: Path, folder: str) -
 def test_existing_data_is_not_required_by_default(tmp_path: Path, line: str) -> None:
     member = member_config(tmp_path, line)
     assert not expects_data(member)
-    assert any("db.autocreate" in one for one in config_warnings(member)) == (
+    assert any("db.autocreate" in item for item in config_warnings(member)) == (
         "maybe" in line
     )
 

@@ -15,19 +15,19 @@ Asked = list[str]
 
 def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Asked:
     """Emulate F_FULLFSYNC with the given outcome; return the list of sync calls."""
-    asked: Asked = []
+    calls: Asked = []
 
     def fcntl(_fd: int, _order: int) -> int:
-        asked.append("full")
+        calls.append("full")
         if error:
             raise OSError(error, os.strerror(error))
         return 0
 
     known = SimpleNamespace(F_FULLFSYNC=51, fcntl=fcntl)
     monkeypatch.setattr(durable, "fcntl", known)
-    monkeypatch.setattr(os, "fsync", lambda _fd: asked.append("fsync"))
+    monkeypatch.setattr(os, "fsync", lambda _fd: calls.append("fsync"))
     monkeypatch.delattr(os, "fdatasync")
-    return asked
+    return calls
 
 
 def test_macos_sync_uses_full_fsync(
@@ -35,29 +35,29 @@ def test_macos_sync_uses_full_fsync(
 ) -> None:
     files = Files(tmp_path)
     files.write("a", 0, b"data")
-    asked = macos(monkeypatch)
+    calls = macos(monkeypatch)
     files.sync("a")
-    assert asked == ["full", "full"]  # the data, and the name
+    assert calls == ["full", "full"]  # the data, and the name
     files.sync("a")
-    assert asked == ["full"] * 3
+    assert calls == ["full"] * 3
 
 
 @pytest.mark.parametrize("error", [errno.EINVAL, errno.ENOTSUP, errno.ENOTTY])
 def test_unsupported_full_fsync_falls_back_to_fsync(
     monkeypatch: pytest.MonkeyPatch, error: int
 ) -> None:
-    asked = macos(monkeypatch, error)
+    calls = macos(monkeypatch, error)
     durable.sync_data(0)
     durable.sync(0)
-    assert asked == ["full", "fsync"] * 2
+    assert calls == ["full", "fsync"] * 2
 
 
 def test_failed_sync_is_not_retried(monkeypatch: pytest.MonkeyPatch) -> None:
     """A second sync might succeed, though what the first one lost stays lost."""
-    asked = macos(monkeypatch, errno.EIO)
+    calls = macos(monkeypatch, errno.EIO)
     with pytest.raises(OSError, match="Input/output"):
         durable.sync_data(0)
-    assert asked == ["full"]
+    assert calls == ["full"]
 
 
 def test_replace_ignores_the_contents_of_a_stale_temp_file(
@@ -73,17 +73,17 @@ def test_new_or_empty_directory_is_synced_to_its_parent(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """An empty directory may have been created by a process killed before its sync."""
-    asked: list[Path] = []
-    monkeypatch.setattr(durable, "sync_name", asked.append)
+    calls: list[Path] = []
+    monkeypatch.setattr(durable, "sync_name", calls.append)
     (tmp_path / "zoo.cfg").touch()
     folder = tmp_path / "data" / "version-2"
     Files(folder)
-    assert asked == [folder.parent, folder]
+    assert calls == [folder.parent, folder]
     Files(folder)
-    assert asked == [folder.parent, folder, folder]
+    assert calls == [folder.parent, folder, folder]
     (folder / "snapshot.0").touch()
     Files(folder)
-    assert len(asked) == 3
+    assert len(calls) == 3
 
 
 def test_existing_unreadable_directory_is_left_alone(
@@ -100,8 +100,10 @@ def test_existing_unreadable_directory_is_left_alone(
 def test_short_writes_are_continued(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    whole = os.pwrite
-    monkeypatch.setattr(os, "pwrite", lambda fd, data, at: whole(fd, data[:3], at))
+    real_pwrite = os.pwrite
+    monkeypatch.setattr(
+        os, "pwrite", lambda fd, data, offset: real_pwrite(fd, data[:3], offset)
+    )
     files = Files(tmp_path)
     files.write("a", 2, b"piece by piece")
     assert files.read("a") == b"\0\0piece by piece"

@@ -12,9 +12,9 @@ from node.shell.files import Files
 @pytest.fixture
 def synced(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     """The list of file descriptors that were synced."""
-    asked: list[int] = []
-    monkeypatch.setattr(os, "fdatasync", asked.append)
-    return asked
+    calls: list[int] = []
+    monkeypatch.setattr(os, "fdatasync", calls.append)
+    return calls
 
 
 @pytest.mark.parametrize("forced", [True, False])

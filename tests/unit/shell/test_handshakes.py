@@ -53,7 +53,7 @@ class RecordingProtocol(asyncio.Protocol):
 async def connect(accepting, calling, *, hang_up=False):
     """Send a greeting; return what the accepting and the calling side saw."""
     server, caller = RecordingProtocol(), RecordingProtocol()
-    accepting.refused = lambda _address, why: server.record(why)
+    accepting.refused = lambda _address, reason: server.record(reason)
     port = free_ports().election
     listener = await accepting.listen(lambda: server, LOOPBACK, port)
     try:

@@ -48,8 +48,8 @@ class Server:
     def tree_progressed(self, number: int) -> None:
         self.moved.append(number)
 
-    def link_down(self, number: int, why: str) -> None:
-        self.lost.append((number, why))
+    def link_down(self, number: int, reason: str) -> None:
+        self.lost.append((number, reason))
 
 
 def connected(owner: Any) -> tuple[QuorumPort, Link, StalledTransport]:

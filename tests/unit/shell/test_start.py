@@ -11,7 +11,7 @@ from node.config import load_config
 
 
 @pytest.mark.parametrize(
-    ("line", "said"),
+    ("line", "output"),
     [
         ("autopurge.snapRetainCount=all", "must be a number, not 'all'"),
         (
@@ -33,7 +33,7 @@ from node.config import load_config
     ],
 )
 def test_invalid_setting_exits_with_its_file_and_line(
-    line: str, said: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    line: str, output: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "zoo.cfg"
     path.write_text(f"dataDir={tmp_path}/data\nclientPort=0\n{line}\n")
@@ -42,4 +42,4 @@ def test_invalid_setting_exits_with_its_file_and_line(
     finally:
         gc.enable()
     key = line.partition("=")[0]
-    assert capsys.readouterr().err == f"{path}:3: {key} {said}\n"
+    assert capsys.readouterr().err == f"{path}:3: {key} {output}\n"

@@ -10,7 +10,7 @@ from tests.unit import leaping
 
 
 @pytest.fixture(autouse=True)
-def the_loops_clock(monkeypatch: pytest.MonkeyPatch) -> None:
+def loop_clock(monkeypatch: pytest.MonkeyPatch) -> None:
     """Make the timers use the virtual clock."""
     monkeypatch.setattr(shell, "monotonic_ms", leaping.now_ms)
 

@@ -18,15 +18,15 @@ def glance() -> Glance:
 
 
 def query(**asked_for: object) -> dict[str, object]:
-    said = glance().handle(json.dumps(asked_for).encode())
-    assert json.loads(json.dumps(said)) == said
-    return said
+    text = glance().handle(json.dumps(asked_for).encode())
+    assert json.loads(json.dumps(text)) == text
+    return text
 
 
 def test_znode_is_returned_with_its_stat_and_children():
-    said = query(path="/a")
-    assert said["zxid"] == 6
-    znode = said["znodes"]["/a"]  # type: ignore[index]  # JSON
+    text = query(path="/a")
+    assert text["zxid"] == 6
+    znode = text["znodes"]["/a"]  # type: ignore[index]  # JSON
     assert (znode["data"], znode["names"], znode["mzxid"]) == ("one", ["b"], 5)
 
 

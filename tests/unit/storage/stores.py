@@ -22,19 +22,19 @@ class Worker:
         self.jobs: list[tuple[Job, DoneCallback]] = []
         self.closed = False
 
-    def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
+    def start(self, job: Job, on_done: DoneCallback, *, small: bool = False) -> None:
         assert not self.jobs, "one job at a time"
-        self.jobs.append((job, done))
+        self.jobs.append((job, on_done))
 
     def work(self) -> None:
         """Run the next job, and call its completion callback."""
-        job, done = self.jobs.pop()
+        job, on_done = self.jobs.pop()
         try:
             job()
         except OSError as error:
-            done(error)
+            on_done(error)
         else:
-            done(None)
+            on_done(None)
 
     def work_all(self) -> int:
         """Run jobs until none is left; return how many ran."""
@@ -79,8 +79,8 @@ class StoreHarness:
         )
         self.store = Store(load_config(str(config)), env)
 
-    def _draw(self, most: int) -> int:
-        self.drawn.append(most)
+    def _draw(self, maximum: int) -> int:
+        self.drawn.append(maximum)
         return self.draw
 
     def append(self, *zxids: int) -> None:

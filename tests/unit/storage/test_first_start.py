@@ -8,21 +8,21 @@ from tests.unit.storage.stores import StoreHarness
 
 
 def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
-    it = StoreHarness(tmp_path)
-    assert it.store.recover().snapshot_zxid == -1
-    assert it.disk.names() == ["snapshot.0"]
-    assert it.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))
-    assert it.store.recover().snapshot_zxid == 0
+    harness = StoreHarness(tmp_path)
+    assert harness.store.recover().snapshot_zxid == -1
+    assert harness.disk.names() == ["snapshot.0"]
+    assert harness.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))
+    assert harness.store.recover().snapshot_zxid == 0
 
 
 def test_log_without_a_snapshot_is_accepted_with_trust_empty(tmp_path: Path) -> None:
     """The log may still be truncated, so the snapshot written for it is empty."""
-    it = StoreHarness(tmp_path)
-    it.store.recover()
-    it.append(1, 2)
-    it.store.flush()
+    harness = StoreHarness(tmp_path)
+    harness.store.recover()
+    harness.append(1, 2)
+    harness.store.flush()
     again = StoreHarness(tmp_path, "snapshot.trust.empty=true")
-    again.logs.files = it.logs.files
+    again.logs.files = harness.logs.files
     assert again.store.recover().last_zxid == 2
     assert again.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))
     assert again.store.truncate(1)

@@ -27,13 +27,13 @@ from tests.unit.storage.test_snapshot import (
 )
 
 
-def change(tree: Tree, chance: Random) -> None:
+def change(tree: Tree, rng: Random) -> None:
     """Apply a random transaction to a random znode."""
     zxid = tree.processed_zxid + 1
-    path = f"/n{chance.randint(1, 3000)}"
-    kind, record = chance.choice(
+    path = f"/n{rng.randint(1, 3000)}"
+    kind, record = rng.choice(
         (
-            (Op.SET_DATA, SetDataTxn(path, b"later" * chance.randint(0, 9), 7)),
+            (Op.SET_DATA, SetDataTxn(path, b"later" * rng.randint(0, 9), 7)),
             (Op.SET_ACL, SetACLTxn(path, READ, 3)),
             (Op.DELETE, DeleteTxn(path)),
             (Op.CREATE, None),
@@ -45,11 +45,11 @@ def change(tree: Tree, chance: Random) -> None:
         apply(tree, pack_entry(TxnHeader(5, 1, zxid, 10, kind), pack(record)))
 
 
-def read(file: bytes, chance: Random) -> Tree:
+def read(file: bytes, rng: Random) -> Tree:
     """Read a snapshot file in chunks of random size."""
     reader = ImageReader()
     while file:
-        size = chance.choice((1, 7, 30_000))
+        size = rng.choice((1, 7, 30_000))
         reader.feed(file[:size])
         file = file[size:]
     return reader.finish()
@@ -57,26 +57,26 @@ def read(file: bytes, chance: Random) -> Tree:
 
 @pytest.mark.parametrize("seed", range(3))
 def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
-    tree, chance = populated_tree(3000), Random(seed)
+    tree, rng = populated_tree(3000), Random(seed)
     for _ in range(500):
-        change(tree, chance)
+        change(tree, rng)
     then = load_file(b"".join(file_chunks(tree, 0)))
     image = Image(tree)
     size, file = 0, b""
     for part in image.sizes():
         size += part
         for _ in range(200):
-            change(tree, chance)
+            change(tree, rng)
     for chunk in image.chunks():
         file += chunk
         for _ in range(200):
-            change(tree, chance)
+            change(tree, rng)
     image.close()
     assert len(file) == size
     assert_same_tree(load_file(file), then)
-    assert_same_tree(read(file, chance), then)
+    assert_same_tree(read(file, rng), then)
     kept = len(image.originals)
-    change(tree, chance)
+    change(tree, rng)
     assert len(image.originals) == kept, "nothing is put aside any more"
 
 

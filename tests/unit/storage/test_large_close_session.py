@@ -76,9 +76,9 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     before = crowded.zxid
     entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     crowded.commit()
-    whole = pack_entry(header_of(entry), pack(CloseSessionTxn(PATHS)))
-    crowded.log[-1] = crowded.zxid, with_digest(whole, crowded.tree.digest.value())
-    assert len(whole) > limits.entry_max()
+    packed = pack_entry(header_of(entry), pack(CloseSessionTxn(PATHS)))
+    crowded.log[-1] = crowded.zxid, with_digest(packed, crowded.tree.digest.value())
+    assert len(packed) > limits.entry_max()
     disk = crowded.disk(before, lambda _part: crowded.behind(before))
 
     recovered = recover(disk, disk)

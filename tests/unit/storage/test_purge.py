@@ -100,11 +100,11 @@ def test_concurrently_deleted_snapshot_is_not_complete() -> None:
     assert not looks_complete(Vanishing(), "snapshot.5")
 
 
-def add_snapshots_and_logs(bench: StoreHarness) -> None:
+def add_snapshots_and_logs(harness: StoreHarness) -> None:
     """Give a store five snapshots, with log files between them."""
     for zxid in range(1, 6):
-        bench.disk.replace(f"snapshot.{zxid:x}", WHOLE)
-        log = TxnLog(bench.logs, 0)
+        harness.disk.replace(f"snapshot.{zxid:x}", WHOLE)
+        log = TxnLog(harness.logs, 0)
         log.append([(zxid, create(zxid))])
         batch = log.take()
         assert batch is not None
@@ -118,136 +118,136 @@ LOGS_KEPT = ["log.3", "log.4", "log.5"]
 def test_purge_runs_at_startup_and_after_every_interval(
     tmp_path: Path,
 ) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
-    bench.store.purge()
-    assert bench.snapper.work_all() == 5, "one look, and four files"
-    assert bench.disk.names() == KEPT
-    assert bench.logs.names() == LOGS_KEPT
-    assert bench.said == [OldFilesRemoved(2, 2, 3)]
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
+    harness.store.purge()
+    assert harness.snapper.work_all() == 5, "one look, and four files"
+    assert harness.disk.names() == KEPT
+    assert harness.logs.names() == LOGS_KEPT
+    assert harness.said == [OldFilesRemoved(2, 2, 3)]
 
-    add_snapshots_and_logs(bench)
-    bench.now_ms = 24 * HOUR_MS - 1
-    bench.store.purge()
-    assert bench.snapper.work_all() == 0, "not yet"
-    bench.now_ms += 1
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert bench.disk.names() == KEPT
-    assert bench.said[1:] == [OldFilesRemoved(2, 2, 3)]
+    add_snapshots_and_logs(harness)
+    harness.now_ms = 24 * HOUR_MS - 1
+    harness.store.purge()
+    assert harness.snapper.work_all() == 0, "not yet"
+    harness.now_ms += 1
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert harness.disk.names() == KEPT
+    assert harness.said[1:] == [OldFilesRemoved(2, 2, 3)]
 
 
 @pytest.mark.parametrize(
     "line", ["", "autopurge.purgeInterval=0", "autopurge.purgeInterval=-1"]
 )
 def test_without_an_interval_nothing_is_ever_purged(tmp_path: Path, line: str) -> None:
-    bench = StoreHarness(tmp_path, line)
-    add_snapshots_and_logs(bench)
-    bench.now_ms = 1000 * HOUR_MS
-    bench.store.purge()
-    assert bench.snapper.jobs == []
+    harness = StoreHarness(tmp_path, line)
+    add_snapshots_and_logs(harness)
+    harness.now_ms = 1000 * HOUR_MS
+    harness.store.purge()
+    assert harness.snapper.jobs == []
 
 
 def test_more_snapshots_are_kept_if_zoo_cfg_says_so(tmp_path: Path) -> None:
-    bench = StoreHarness(tmp_path, DAILY, "autopurge.snapRetainCount=4")
-    add_snapshots_and_logs(bench)
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert bench.disk.names() == ["snapshot.2", *KEPT]
-    assert bench.logs.names() == ["log.2", *LOGS_KEPT]
+    harness = StoreHarness(tmp_path, DAILY, "autopurge.snapRetainCount=4")
+    add_snapshots_and_logs(harness)
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert harness.disk.names() == ["snapshot.2", *KEPT]
+    assert harness.logs.names() == ["log.2", *LOGS_KEPT]
 
 
 def test_purge_waits_while_a_snapshot_is_written(tmp_path: Path) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
-    bench.store.save_tree(wide_tree(3, 10), 9)
-    bench.snapper.work()
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert len(bench.disk.names()) == 6, "the snapshot, and nothing less"
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert bench.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
-    assert [type(event) for event in bench.said] == [SnapshotTaken, OldFilesRemoved]
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
+    harness.store.save_tree(wide_tree(3, 10), 9)
+    harness.snapper.work()
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert len(harness.disk.names()) == 6, "the snapshot, and nothing less"
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert harness.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
+    assert [type(event) for event in harness.said] == [SnapshotTaken, OldFilesRemoved]
 
 
 def test_purge_waits_until_a_received_snapshot_is_adopted(
     tmp_path: Path,
 ) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
     tree, written = wide_tree(3, 10), []
-    bench.store.write_ahead(tree, 9, lambda: None, lambda: written.append(9))
-    bench.store.purge()
-    bench.snapper.work_all()
+    harness.store.write_ahead(tree, 9, lambda: None, lambda: written.append(9))
+    harness.store.purge()
+    harness.snapper.work_all()
     assert written == [9]
-    bench.store.purge()
-    assert bench.snapper.jobs == [], "its tree has no name yet"
-    bench.store.adopt(tree, 9)
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert bench.disk.names() == ["snapshot.9"]
-    assert bench.said == [OldFilesRemoved(0, 0, 9)]
+    harness.store.purge()
+    assert harness.snapper.jobs == [], "its tree has no name yet"
+    harness.store.adopt(tree, 9)
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert harness.disk.names() == ["snapshot.9"]
+    assert harness.said == [OldFilesRemoved(0, 0, 9)]
 
 
 def test_snapshot_interrupts_a_purge_which_resumes_later(
     tmp_path: Path,
 ) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
-    bench.store.purge()
-    bench.snapper.work()
-    bench.store.save_tree(wide_tree(3, 10), 9)
-    assert bench.disk.names()[0] == "snapshot.2", "the file at hand was removed"
-    bench.snapper.work_all()
-    assert bench.said == [SnapshotTaken(9, 0, bench.disk.size("snapshot.9"))]
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert bench.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
-    assert bench.logs.names() == ["log.4", "log.5"]
-    assert bench.said[1:] == [OldFilesRemoved(2, 3, 4)]
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
+    harness.store.purge()
+    harness.snapper.work()
+    harness.store.save_tree(wide_tree(3, 10), 9)
+    assert harness.disk.names()[0] == "snapshot.2", "the file at hand was removed"
+    harness.snapper.work_all()
+    assert harness.said == [SnapshotTaken(9, 0, harness.disk.size("snapshot.9"))]
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert harness.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
+    assert harness.logs.names() == ["log.4", "log.5"]
+    assert harness.said[1:] == [OldFilesRemoved(2, 3, 4)]
 
 
 def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    bench.disk.replace("snapshot.0", WHOLE)
-    add_snapshots_and_logs(bench)
-    bench.store.purge()
-    bench.snapper.work()
-    recovery = bench.store.truncate(4)
+    harness = StoreHarness(tmp_path, DAILY)
+    harness.disk.replace("snapshot.0", WHOLE)
+    add_snapshots_and_logs(harness)
+    harness.store.purge()
+    harness.snapper.work()
+    recovery = harness.store.truncate(4)
     assert recovery is not None
     assert recovery.last_zxid == 4
-    assert bench.snapper.jobs == []
-    assert bench.disk.names() == [
+    assert harness.snapper.jobs == []
+    assert harness.disk.names() == [
         "snapshot.1",
         "snapshot.2",
         "snapshot.3",
         "snapshot.4",
     ]
-    bench.store.purge()
-    bench.snapper.work_all()
-    assert bench.disk.names() == ["snapshot.2", "snapshot.3", "snapshot.4"]
+    harness.store.purge()
+    harness.snapper.work_all()
+    assert harness.disk.names() == ["snapshot.2", "snapshot.3", "snapshot.4"]
 
 
 def test_failed_purge_is_fatal(tmp_path: Path) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
-    bench.store.purge()
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
+    harness.store.purge()
 
     def fail(_: str) -> None:
         raise OSError(30, "Read-only file system")
 
-    bench.disk.remove = fail  # type: ignore[method-assign,assignment]
-    bench.snapper.work_all()
-    assert [error.errno for error in bench.failed] == [30]
-    assert bench.snapper.jobs == []
+    harness.disk.remove = fail  # type: ignore[method-assign,assignment]
+    harness.snapper.work_all()
+    assert [error.errno for error in harness.failed] == [30]
+    assert harness.snapper.jobs == []
 
 
 def test_retain_count_below_three_produces_a_warning(tmp_path: Path) -> None:
     lines = f"dataDir={tmp_path}\nclientPort=1\nautopurge.snapRetainCount="
     config = read_config("zoo.cfg", lines + "2\n")
-    said = "zoo.cfg:3: Invalid autopurge.snapRetainCount: 2. Defaulting to 3"
-    assert config_warnings(config) == (said,)
+    text = "zoo.cfg:3: Invalid autopurge.snapRetainCount: 2. Defaulting to 3"
+    assert config_warnings(config) == (text,)
     assert config_warnings(read_config("zoo.cfg", lines + "3\n")) == ()
 
 
@@ -273,18 +273,18 @@ def test_the_interval_is_in_hours_or_has_a_unit(tmp_path: Path, interval, ms) ->
 
 
 def test_recovery_purges_before_anything_is_written(tmp_path: Path) -> None:
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
-    assert bench.store.recover().last_zxid == 5
-    assert (bench.disk.names(), bench.logs.names()) == (KEPT, LOGS_KEPT)
-    assert bench.said == [OldFilesRemoved(2, 2, 3)]
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
+    assert harness.store.recover().last_zxid == 5
+    assert (harness.disk.names(), harness.logs.names()) == (KEPT, LOGS_KEPT)
+    assert harness.said == [OldFilesRemoved(2, 2, 3)]
 
 
 def test_the_purge_at_start_keeps_the_snapshot_that_recovery_used(tmp_path: Path):
-    bench = StoreHarness(tmp_path, DAILY)
-    add_snapshots_and_logs(bench)
+    harness = StoreHarness(tmp_path, DAILY)
+    add_snapshots_and_logs(harness)
     for name in KEPT:
-        bench.disk.write(name, 40, b"damaged")
-    assert bench.store.recover().snapshot_zxid == 2
-    assert bench.store.recover().last_zxid == 5
-    assert bench.disk.names() == ["snapshot.1", "snapshot.2", *KEPT]
+        harness.disk.write(name, 40, b"damaged")
+    assert harness.store.recover().snapshot_zxid == 2
+    assert harness.store.recover().last_zxid == 5
+    assert harness.disk.names() == ["snapshot.1", "snapshot.2", *KEPT]

@@ -19,8 +19,8 @@ OPEN = (ACL(31, Id("world", "anyone")),)
 
 def snapshot_at(zxid: int) -> bytes:
     tree = Tree()
-    for one in range(1, zxid + 1):
-        apply(tree, create(one))
+    for item in range(1, zxid + 1):
+        apply(tree, create(item))
     return b"".join(file_chunks(tree, zxid))
 
 
@@ -102,8 +102,8 @@ def test_a_record_that_does_not_fit_its_checksum_is_refused() -> None:
 
 def test_torn_tail_is_dropped_and_reported() -> None:
     disk = disk_with([0], range(1, 5))
-    whole = bytes(disk.files["log.1"]).rstrip(b"\0")
-    disk.replace("log.1", whole[:-3])
+    full_log = bytes(disk.files["log.1"]).rstrip(b"\0")
+    disk.replace("log.1", full_log[:-3])
 
     found = recover(disk, disk)
 

@@ -68,7 +68,7 @@ def test_concatenated_blocks_and_streams_are_decoded() -> None:
 
 
 @pytest.mark.parametrize(
-    ("block", "why"),
+    ("block", "reason"),
     [
         (b"", "ends early"),
         (varint(3), "says it has 3"),
@@ -82,8 +82,8 @@ def test_concatenated_blocks_and_streams_are_decoded() -> None:
         (b"\xff" * 9, "unreasonable"),
     ],
 )
-def test_malformed_block_is_rejected(block: bytes, why: str) -> None:
-    with pytest.raises(MalformedSnappy, match=why):
+def test_malformed_block_is_rejected(block: bytes, reason: str) -> None:
+    with pytest.raises(MalformedSnappy, match=reason):
         decompress_block(block)
 
 

@@ -53,7 +53,7 @@ def populated_tree(count: int) -> Tree:
     return tree
 
 
-def assert_same_tree(one: Tree, other: Tree) -> None:
+def assert_same_tree(first: Tree, other: Tree) -> None:
     def all_of(tree: Tree) -> object:
         nodes = {
             path: (
@@ -69,7 +69,7 @@ def assert_same_tree(one: Tree, other: Tree) -> None:
         owned = {session: set(paths) for session, paths in tree.ephemerals.items()}
         return nodes, owned, tree.sessions
 
-    assert all_of(one) == all_of(other)
+    assert all_of(first) == all_of(other)
 
 
 def test_java_snapshot_equals_the_replay_of_its_log() -> None:
@@ -135,13 +135,17 @@ def test_snapshot_digest_is_verified_after_replay() -> None:
 
 def test_a_snapshot_with_any_byte_missing_or_wrong_is_refused() -> None:
     data = b"".join(file_chunks(populated_tree(1), 3))
-    seals = [at + len(END) for at in range(len(data)) if data[at:].startswith(END)]
+    seals = [
+        offset + len(END)
+        for offset in range(len(data))
+        if data[offset:].startswith(END)
+    ]
     for size in set(range(len(data))) - set(seals[-3:]):
         with pytest.raises(StorageError):
             load_file(data[:size])
-    for at in range(len(data)):
+    for offset in range(len(data)):
         with pytest.raises(StorageError):
-            load_file(data[:at] + bytes([data[at] ^ 0x10]) + data[at + 1 :])
+            load_file(data[:offset] + bytes([data[offset] ^ 0x10]) + data[offset + 1 :])
 
 
 @given(st.integers(1, 40))
@@ -149,10 +153,10 @@ def test_a_stream_may_come_in_pieces_of_any_size(size: int) -> None:
     tree = populated_tree(20)
     stream = b"".join(stream_chunks(tree)) + b"NEWLEADER"
     reader = StreamReader()
-    for at in range(0, len(stream), size):
-        rest = reader.feed(stream[at : at + size])
+    for offset in range(0, len(stream), size):
+        rest = reader.feed(stream[offset : offset + size])
         if rest is not None:
-            assert rest + stream[at + size :] == b"NEWLEADER"
+            assert rest + stream[offset + size :] == b"NEWLEADER"
             break
     else:
         pytest.fail("the stream never ended")
@@ -200,7 +204,7 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
         zxid += 4
         owner = (ACL(31, Id("digest", f"u:{zxid}")),)
         count = tree.nodes["/"].cversion
-        some = [
+        samples = [
             create(zxid - 3, f"/new{zxid}", owner, count=count + 1),
             pack_entry(
                 TxnHeader(5, 1, zxid - 2, 9, Op.DELETE),
@@ -212,9 +216,9 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
                 pack(SetDataTxn(f"/new{zxid}", b"!", 1)),
             ),
         ]
-        for entry in some:
+        for entry in samples:
             apply(tree, entry)
-        later += some
+        later += samples
 
     loaded = load_file(b"".join(pieces))
     for entry in later:
@@ -229,8 +233,8 @@ def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
     tree = populated_tree(600)
     pieces = stream_chunks(tree)
     data = next(pieces)
-    mine = (ACL(31, Id("digest", "ada:1")),)
-    later = [create(700, "/deep/hers", mine), create(701, "/deep/ours", READ)]
+    own_acl = (ACL(31, Id("digest", "ada:1")),)
+    later = [create(700, "/deep/hers", own_acl), create(701, "/deep/ours", READ)]
     for entry in later:
         apply(tree, entry)
     reader = StreamReader()

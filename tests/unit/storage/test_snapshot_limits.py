@@ -48,11 +48,11 @@ def read(stream: bytes) -> Tree:
 
 def test_every_znode_field_is_parsed() -> None:
     tree = read(body(node("", b""), node("/a", b"data", 7)))
-    it = tree.nodes["/a"]
-    assert (it.data, it.acl) == (b"data", 7)
-    assert (it.czxid, it.mzxid, it.ctime, it.mtime) == (1, 2, 3, 4)
-    assert (it.version, it.cversion, it.aversion) == (5, 6, 7)
-    assert (it.owner, it.pzxid) == (8, 9)
+    znode = tree.nodes["/a"]
+    assert (znode.data, znode.acl) == (b"data", 7)
+    assert (znode.czxid, znode.mzxid, znode.ctime, znode.mtime) == (1, 2, 3, 4)
+    assert (znode.version, znode.cversion, znode.aversion) == (5, 6, 7)
+    assert (znode.owner, znode.pzxid) == (8, 9)
     assert tree.ephemerals[8].keys() == {"/a"}
     assert tree.nodes[""] is tree.nodes["/"]
 
@@ -98,14 +98,14 @@ def test_chunk_holds_a_few_hundred_znodes() -> None:
 
 
 @pytest.mark.parametrize(
-    ("path", "why"),
+    ("path", "reason"),
     [
         ("/a/b", "no parent"), ("a", "no parent"), ("/x/", "no parent"),
         ("//x", "no parent"), ("/x", "twice"), ("", "twice"),
     ],
 )  # fmt: skip
-def test_misplaced_znode_path_is_malformed(path: str, why: str) -> None:
-    with pytest.raises(MalformedRecord, match=why):
+def test_misplaced_znode_path_is_malformed(path: str, reason: str) -> None:
+    with pytest.raises(MalformedRecord, match=reason):
         read(body(node("", b""), node("/x", b""), node(path, b"")))
 
 
@@ -140,11 +140,11 @@ def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
     assert StreamReader().feed(begun) is None
 
 
-@pytest.mark.parametrize(("length", "why"), [(-2, "length -2"),
+@pytest.mark.parametrize(("length", "reason"), [(-2, "length -2"),
                          (2 * BUFFER_MAX + 1, "unreasonable length")])  # fmt: skip
-def test_an_absurd_length_is_malformed(length: int, why: str) -> None:
+def test_an_absurd_length_is_malformed(length: int, reason: str) -> None:
     path = NOTHING * 2 + struct.pack(">i", length)
-    with pytest.raises(MalformedRecord, match=why):
+    with pytest.raises(MalformedRecord, match=reason):
         StreamReader().feed(path)
 
 
@@ -177,8 +177,8 @@ def test_a_negative_count_is_malformed(section: int) -> None:
 
 
 def pieces(data: bytes, size: int) -> Iterator[bytes]:
-    for at in range(0, len(data), size):
-        yield data[at : at + size]
+    for offset in range(0, len(data), size):
+        yield data[offset : offset + size]
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7])
@@ -207,11 +207,11 @@ def without_digest() -> bytes:
     return b"".join(file_chunks(tree, 0))
 
 
-@pytest.mark.parametrize("more", [1, 8, 13, 20, 34, 100])
-def test_unexpected_bytes_after_the_checksum_are_rejected(more: int) -> None:
+@pytest.mark.parametrize("extra", [1, 8, 13, 20, 34, 100])
+def test_unexpected_bytes_after_the_checksum_are_rejected(extra: int) -> None:
     data = without_digest()
-    with pytest.raises(StorageError, match=f"snapshot.5: {more} bytes after the seal"):
-        load_file(data + bytes(more), "snapshot.5")
+    with pytest.raises(StorageError, match=f"snapshot.5: {extra} bytes after the seal"):
+        load_file(data + bytes(extra), "snapshot.5")
 
 
 @pytest.mark.parametrize("extra", [(20,), (8,), (20, 8)])
@@ -225,9 +225,9 @@ def test_every_section_checksum_is_verified(extra: tuple[int, ...], seal: int) -
         data += struct.pack(">q", adler32(data)) + END
     load_file(data)
     if seal < len(seals):
-        at = seals[seal] + 7
+        offset = seals[seal] + 7
         with pytest.raises(StorageError, match="CRC corruption"):
-            load_file(data[:at] + bytes([data[at] ^ 1]) + data[at + 1 :])
+            load_file(data[:offset] + bytes([data[offset] ^ 1]) + data[offset + 1 :])
 
 
 def test_truncated_snapshot_error_names_the_file() -> None:

@@ -12,52 +12,52 @@ from tests.unit.storage.stores import StoreHarness
 def test_a_snapshot_is_due_after_half_to_all_of_snapcount(
     tmp_path: Path, draw: int, due_after: int
 ) -> None:
-    it = StoreHarness(tmp_path, "snapCount=10")
-    it.draw = draw
-    it.store.recover()
-    it.store.save_tree(Tree(), 0)  # there already; the count begins again
+    harness = StoreHarness(tmp_path, "snapCount=10")
+    harness.draw = draw
+    harness.store.recover()
+    harness.store.save_tree(Tree(), 0)  # there already; the count begins again
     for zxid in range(1, due_after):
-        it.append(zxid)
-        assert not it.store.snapshot_due()
-    it.append(due_after)
-    assert it.store.snapshot_due()
-    it.store.save_tree(Tree(), due_after)
-    assert not it.store.snapshot_due()
-    assert set(it.drawn) == {5}
+        harness.append(zxid)
+        assert not harness.store.snapshot_due()
+    harness.append(due_after)
+    assert harness.store.snapshot_due()
+    harness.store.save_tree(Tree(), due_after)
+    assert not harness.store.snapshot_due()
+    assert set(harness.drawn) == {5}
 
 
 @pytest.mark.parametrize(("limit_kb", "due"), [(4, True), (9, False), (-1, False)])
 def test_snapshot_is_due_when_the_log_reaches_the_size_limit(
     tmp_path: Path, limit_kb: int, *, due: bool
 ) -> None:
-    it = StoreHarness(tmp_path, f"snapSizeLimitInKb={limit_kb}")
-    it.store.recover()
-    it.append(*range(1, 31))  # about 3 kB
-    it.store.flush()
-    assert it.store.snapshot_due() is due
-    it.store.save_tree(Tree(), 30)
-    assert not it.store.snapshot_due()
+    harness = StoreHarness(tmp_path, f"snapSizeLimitInKb={limit_kb}")
+    harness.store.recover()
+    harness.append(*range(1, 31))  # about 3 kB
+    harness.store.flush()
+    assert harness.store.snapshot_due() is due
+    harness.store.save_tree(Tree(), 30)
+    assert not harness.store.snapshot_due()
 
 
 @pytest.mark.parametrize(
-    ("setting", "most"), [("a=b", 150_000), ("snapCount=100000", 100_000)]
+    ("setting", "maximum"), [("a=b", 150_000), ("snapCount=100000", 100_000)]
 )
 def test_default_snapcount_grows_with_the_tree_size(
-    tmp_path: Path, setting: str, most: int
+    tmp_path: Path, setting: str, maximum: int
 ) -> None:
-    it = StoreHarness(tmp_path, setting)
-    it.store.recover()
+    harness = StoreHarness(tmp_path, setting)
+    harness.store.recover()
     (tree := Tree()).nodes |= dict.fromkeys(map(str, range(149_995)), Tree().nodes[""])
-    it.store.save_tree(tree, 0)
-    assert it.drawn[-1] == most // 2
+    harness.store.save_tree(tree, 0)
+    assert harness.drawn[-1] == maximum // 2
 
 
 def test_a_snapcount_of_less_than_two_is_two(tmp_path: Path) -> None:
-    it = StoreHarness(tmp_path, "snapCount=1")
-    assert not it.store.snapshot_due()
-    it.append(1)
-    assert it.store.snapshot_due()
-    assert it.drawn == [1]
+    harness = StoreHarness(tmp_path, "snapCount=1")
+    assert not harness.store.snapshot_due()
+    harness.append(1)
+    assert harness.store.snapshot_due()
+    assert harness.drawn == [1]
 
 
 def test_default_snapcount_is_100000(tmp_path: Path) -> None:

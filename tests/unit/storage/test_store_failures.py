@@ -19,13 +19,13 @@ class FatalDiskError(Exception):
 class SynchronousWorker:
     """A worker that runs each job synchronously."""
 
-    def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
+    def start(self, job: Job, on_done: DoneCallback, *, small: bool = False) -> None:
         try:
             job()
         except OSError as error:
-            done(error)
+            on_done(error)
         else:
-            done(None)
+            on_done(None)
 
     def finish(self) -> None:
         raise AssertionError("nothing runs")
@@ -97,13 +97,13 @@ class DeferredWorker(SynchronousWorker):
     def __init__(self) -> None:
         self.jobs: list[tuple[Job, DoneCallback]] = []
 
-    def start(self, job: Job, done: DoneCallback, *, small: bool = False) -> None:
-        self.jobs.append((job, done))
+    def start(self, job: Job, on_done: DoneCallback, *, small: bool = False) -> None:
+        self.jobs.append((job, on_done))
 
     def finish(self) -> None:
         while self.jobs:
-            job, done = self.jobs.pop(0)
-            SynchronousWorker().start(job, done)
+            job, on_done = self.jobs.pop(0)
+            SynchronousWorker().start(job, on_done)
 
 
 def test_cancelled_snapshot_never_gets_its_final_name(

@@ -38,8 +38,8 @@ def test_java_log_round_trips_byte_for_byte() -> None:
 
     copy = MemoryDisk()
     log = TxnLog(copy, preallocate_bytes=0)
-    for zxid, one in entries:
-        log.append([(zxid, one)])
+    for zxid, entry in entries:
+        log.append([(zxid, entry)])
     batch = log.take()
     assert batch is not None
     log.write(batch)
@@ -190,7 +190,7 @@ def test_flipped_bit_never_yields_a_wrong_record(bit: int) -> None:
         assert "log.1" in str(error)
         return
     assert [zxid for zxid, _ in entries] == list(range(1, len(entries) + 1))
-    assert all(one == entry(zxid) for zxid, one in entries)
+    assert all(log_entry == entry(zxid) for zxid, log_entry in entries)
 
 
 def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
@@ -288,4 +288,4 @@ def test_records_larger_than_the_read_buffer_are_read() -> None:
     assert batch is not None
     log.write(batch)
 
-    assert [zxid_of(one) for _, one in TxnLog(disk).read(0)] == list(range(1, 8))
+    assert [zxid_of(entry) for _, entry in TxnLog(disk).read(0)] == list(range(1, 8))

@@ -111,7 +111,7 @@ def test_the_smallest_and_the_largest_record_are_read(size: int) -> None:
     assert batch is not None
     log.write(batch)
     entries = list(TxnLog(disk).read(0))
-    assert [len(one) for _, one in entries] == [32 + size] * 2
+    assert [len(log_entry) for _, log_entry in entries] == [32 + size] * 2
 
 
 def test_checksum_error_gives_the_offset() -> None:

@@ -42,8 +42,8 @@ def ask(tab, target, **request):
     return answer
 
 
-def do(tab, line, **more):
-    return "".join(words for words, _ in ask(tab, "do", line=line, **more)["spans"])
+def do(tab, line, **kwargs):
+    return "".join(words for words, _ in ask(tab, "do", line=line, **kwargs)["spans"])
 
 
 def test_incremental_events_match_the_full_recording(tab):
@@ -62,7 +62,10 @@ def test_shell_session_is_interactive_and_reproducible_from_a_link(tab, other):
     lines = ["create /a 1", "get /a", None]
     waits = [ask(tab, "do", line="sh", input=lines[:n])["waits"] for n in range(4)]
     assert waits == [True, True, True, False]
-    assert [verb.stdin for verb in tab.box.commands] == ["", "create /a 1\nget /a\n"]
+    assert [command_name.stdin for command_name in tab.box.commands] == [
+        "",
+        "create /a 1\nget /a\n",
+    ]
     ask(other, "follow", **ask(tab, "link"))
     assert other.box.records() == tab.box.records()
 
@@ -76,17 +79,17 @@ HISTORY = ("up", "kill leader", 'do "create /a 1"', "start down", "pause 1", "re
 
 def test_undo_and_shell_avoid_a_replay_but_give_the_same_records(tab):
     lines = (*HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
-    with counting(Simulation, "_replay") as replay, Sandbox(tab.seed) as box:
+    with counting(Simulation, "_replay") as replay, Sandbox(tab.seed) as sandbox:
         for line in lines:
             assert ask(tab, "do", line=line)["code"] == 0
         for typed in ([], ["set /a 2"], ["set /a 2", None]):
             do(tab, "sh", input=typed)
         assert replay.call_count == 0
         for line in lines:
-            box.run(line)
-        box.run("sh", stdin="set /a 2\n")
+            sandbox.run(line)
+        sandbox.run("sh", stdin="set /a 2\n")
         assert replay.call_count > 0
-        assert box.records() == tab.box.records()
+        assert sandbox.records() == tab.box.records()
 
 
 def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypatch):
@@ -109,12 +112,17 @@ def test_queries_do_not_reprocess_the_whole_history(tab):
     for line in (*HISTORY, "undo 3", "start down", "kill leader"):
         do(tab, line)
     with counting(run, "causal") as order, counting(timeline, "fold") as fold:
-        answers = {verb: tab.box.run(verb) for verb in ("why", "votes", "log")}
+        answers = {
+            command_name: tab.box.run(command_name)
+            for command_name in ("why", "votes", "log")
+        }
     assert order.call_count == 0
     assert max(len(call.args[0].records) for call in fold.call_args_list) < 25
     assert not any(answer.code for answer in answers.values())
     with Sandbox(home=tab.box.home) as fresh:
-        assert {verb: fresh.run(verb) for verb in answers} == answers
+        assert {
+            command_name: fresh.run(command_name) for command_name in answers
+        } == answers
 
 
 @pytest.mark.parametrize(
@@ -140,7 +148,7 @@ def test_a_reload_keeps_an_earlier_lab_out_of_the_score(tab, other):
     for line in ask(tab, "exercise")["commands"]:
         do(tab, line)
     ask(other, "restore", **ask(tab, "save"))
-    assert [ask(one, "exercise")["score"] for one in (tab, other)] == [6, 6]
+    assert [ask(item, "exercise")["score"] for item in (tab, other)] == [6, 6]
 
 
 def test_link_is_refused_after_a_config_file_was_edited(tab):
@@ -243,8 +251,8 @@ def test_rejected_site_command_writes_nothing(tmp_path, monkeypatch, line, code)
     monkeypatch.chdir(tmp_path)
     for name in ("index.html", "pyodide.mjs"):
         (tmp_path / name).write_text("theirs")
-    with Sandbox() as box:
-        assert box.run(line).code == code
+    with Sandbox() as sandbox:
+        assert sandbox.run(line).code == code
     assert [path.read_text() for path in tmp_path.iterdir()] == ["theirs"] * 2
 
 

@@ -51,7 +51,7 @@ def test_password_is_read_from_the_password_file(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("key", "value", "said"),
+    ("key", "value", "expected_text"),
     [
         ("keyStore.location", "", "zoo.cfg: ssl.keyStore.location is missing"),
         ("trustStore.location", "", "zoo.cfg: ssl.trustStore.location is missing"),
@@ -68,8 +68,10 @@ def test_password_is_read_from_the_password_file(tmp_path: Path) -> None:
         ("keyStore.passwordPath", "/no/such", "zoo.cfg:5: ssl.keyStore.passwordPath"),
     ],
 )
-def test_invalid_tls_setting_is_rejected(key: str, value: str, said: str) -> None:
-    with pytest.raises(ConfigError, match=said):
+def test_invalid_tls_setting_is_rejected(
+    key: str, value: str, expected_text: str
+) -> None:
+    with pytest.raises(ConfigError, match=expected_text):
         client(**{key: value})
 
 

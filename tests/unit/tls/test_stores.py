@@ -94,18 +94,18 @@ def test_jks_with_an_empty_key_entry_is_rejected(tmp_path: Path) -> None:
 def test_changed_key_store_is_reloaded_unless_half_written(
     authority: Authority, tmp_path: Path
 ) -> None:
-    mine = authority.sign("ada").pem(tmp_path / "me.pem")
+    keystore = authority.sign("ada").pem(tmp_path / "me.pem")
     trust = authority.trust_store(tmp_path / "ca.pem")
     lines = ["dataDir=/d", "secureClientPort=2182", "client.certReload=true"]
-    lines += [f"ssl.keyStore.location={mine}", f"ssl.trustStore.location={trust}"]
+    lines += [f"ssl.keyStore.location={keystore}", f"ssl.trustStore.location={trust}"]
     settings = client_tls(read_config("zoo.cfg", "\n".join(lines)))
     assert settings is not None
     found = Credentials(settings)
     first = found.server()
     assert found.server() is first, "nothing has changed"
-    mine.write_bytes(b"half of it")
+    keystore.write_bytes(b"half of it")
     assert found.server() is first
-    authority.sign("bob").pem(mine)
+    authority.sign("bob").pem(keystore)
     second = found.server()
     assert second is not first
     assert found.server() is second

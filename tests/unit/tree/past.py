@@ -110,7 +110,7 @@ class TreeHistory(Leader):
 
     def behind(self, zxid: int) -> int:
         """Return the index of the first moment after a transaction."""
-        return next(n for n, one in enumerate(self.moments) if one.zxid == zxid)
+        return next(n for n, item in enumerate(self.moments) if item.zxid == zxid)
 
     def snapshot(self, moment_of: Callable[[str], int]) -> bytes:
         """Return the body of a snapshot, each part of it as it was at its moment.
@@ -120,7 +120,7 @@ class TreeHistory(Leader):
         sessions = self.moments[moment_of("sessions")].sessions
         lists = self.moments[moment_of("lists")].lists
         parts = [INT.pack(len(sessions))]
-        parts += [LONG.pack(one) + INT.pack(ms) for one, ms in sessions.items()]
+        parts += [LONG.pack(item) + INT.pack(ms) for item, ms in sessions.items()]
         parts.append(INT.pack(len(lists)))
         parts += [LONG.pack(number) + raw for number, raw in lists.items()]
         waiting = [""]

@@ -116,9 +116,9 @@ def test_auth_scheme_expands_to_the_authenticated_ids() -> None:
 
 def test_auth_scheme_with_a_null_id_is_expanded_too() -> None:
     """kazoo's CREATOR_ALL_ACL: it sends an empty id as null."""
-    asked = RequestedACL(Perm.ALL, RequestedId("auth", None))
+    request = RequestedACL(Perm.ALL, RequestedId("auth", None))
     bob = digest_id("bob:secret")
-    assert normalize_acl((asked,), (bob,)) == (ACL(Perm.ALL, bob),)
+    assert normalize_acl((request,), (bob,)) == (ACL(Perm.ALL, bob),)
 
 
 @pytest.mark.parametrize("scheme", ["world", "digest", "ip"])
@@ -139,7 +139,7 @@ def test_duplicate_acl_entries_are_removed() -> None:
 
 
 @pytest.mark.parametrize(
-    "who",
+    "user",
     [
         Id("world", "x"),
         Id("digest", "nocolon"),
@@ -149,8 +149,8 @@ def test_duplicate_acl_entries_are_removed() -> None:
         Id("unknown", "x"),
     ],
 )
-def test_invalid_acl_id_is_rejected(who: Id) -> None:
-    assert normalize_acl((ACL(1, who),), ()) is None
+def test_invalid_acl_id_is_rejected(user: Id) -> None:
+    assert normalize_acl((ACL(1, user),), ()) is None
 
 
 def test_empty_acl_is_rejected() -> None:

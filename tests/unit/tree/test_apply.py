@@ -137,10 +137,10 @@ def test_data_may_be_null() -> None:
 def test_set_acl_increments_aversion_and_fires_no_watch() -> None:
     tree = Tree()
     apply(tree, create(1, "/a"))
-    mine = (ACL(31, Id("digest", "ada:1")),)
-    applied = apply(tree, entry(2, Op.SET_ACL, SetACLTxn("/a", mine, 1)))
+    own_acl = (ACL(31, Id("digest", "ada:1")),)
+    applied = apply(tree, entry(2, Op.SET_ACL, SetACLTxn("/a", own_acl, 1)))
 
-    assert tree.acls.entries(tree.nodes["/a"].acl) == mine
+    assert tree.acls.entries(tree.nodes["/a"].acl) == own_acl
     assert stat_of(tree, "/a").aversion == 1
     assert applied.triggers == ()
 
@@ -223,7 +223,7 @@ def test_each_multi_result_has_the_stat_at_that_step() -> None:
     )
 
     assert applied.results is not None
-    versions = [unpack(Stat, one.body).version for one in applied.results[1:]]
+    versions = [unpack(Stat, result.body).version for result in applied.results[1:]]
     assert versions == [1, 2]
     assert len(applied.triggers) == 4
 
@@ -242,7 +242,7 @@ def test_failed_multi_changes_nothing_and_reports_each_result() -> None:
 
     assert "/m" not in tree.nodes
     assert applied.results is not None
-    assert [one.err for one in applied.results] == [0, -101, -2]
+    assert [result.err for result in applied.results] == [0, -101, -2]
 
 
 HISTORY = [

@@ -50,16 +50,16 @@ def test_tree_digest_is_checked_against_a_java_log() -> None:
 
 
 def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
-    chance = random.Random(3)
+    rng = random.Random(3)
     leader = Leader(ttl_nodes=True)
 
     def ask_something() -> None:
-        path = chance.choice(PATHS)
-        session, data = chance.choice((5, 6)), chance.randbytes(chance.randrange(9))
+        path = rng.choice(PATHS)
+        session, data = rng.choice((5, 6)), rng.randbytes(rng.randrange(9))
         set_data = SetDataRequest(path, data, -1)
-        match chance.randrange(8):
+        match rng.randrange(8):
             case 0 | 1 | 2:
-                leader.create(path, chance.choice((0, 0, 0, 1, 2)), session, data=data)
+                leader.create(path, rng.choice((0, 0, 0, 1, 2)), session, data=data)
             case 3:
                 leader.ask(Op.SET_DATA, set_data)
             case 4:
@@ -67,22 +67,22 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
             case 5:
                 leader.ask(Op.SET_ACL, SetACLRequest(path, OPEN, -1))
             case 6:
-                check = CheckVersionRequest("/a", chance.choice((-1, 77)))
+                check = CheckVersionRequest("/a", rng.choice((-1, 77)))
                 both = multi((Op.SET_DATA, set_data), (Op.CHECK, check))
                 leader.ask(Op.MULTI, both)
             case _:
                 timed = CreateTTLRequest(f"{path}-t", data, OPEN, 5, 9)
                 leader.ask(Op.CREATE_TTL, timed)
-        if not chance.randrange(40):
+        if not rng.randrange(40):
             leader.ask(Op.CLOSE_SESSION, b"", session)
 
     for _ in range(400):
-        for _ in range(chance.randrange(1, 9)):
+        for _ in range(rng.randrange(1, 9)):
             ask_something()
         changing = leader.preparer.changing()
         foreseen = digest_after(leader.tree, changing, leader.waiting)
         leader.waiting[-1] = with_digest(leader.waiting[-1], foreseen)
-        if chance.randrange(3):
+        if rng.randrange(3):
             leader.commit()
             assert (
                 leader.tree.digest.value() == foreseen == computed_digest(leader.tree)

@@ -27,7 +27,7 @@ from tests.unit.tree.past import TreeHistory, full_state
 NAMES = ["/a", "/a/b", "/a/b/c", "/a/d", "/e", "/e/f", "/e/f/g", "/h"]
 WORLD = Id("world", "anyone")
 LISTS = [(ACL(31, WORLD), ACL(1, digest_id(f"u{n}:p"))) for n in range(6)] + [OPEN]
-LIMITS, STATS = (f"/zookeeper/quota/a/zookeeper_{what}" for what in ("limits", "stats"))
+LIMITS, STATS = (f"/zookeeper/quota/a/zookeeper_{kind}" for kind in ("limits", "stats"))
 
 
 class RandomHistory:
@@ -46,9 +46,9 @@ class RandomHistory:
         return self.past
 
     def _do_something(self) -> None:
-        chance, ask = self.chance, self.past.ask
-        session, acl = chance.choice(self.sessions), chance.choice(LISTS)
-        match chance.randrange(12):
+        rng, ask = self.chance, self.past.ask
+        session, acl = rng.choice(self.sessions), rng.choice(LISTS)
+        match rng.randrange(12):
             case 0 | 1 | 2:
                 ask(Op.CREATE, self._creation(self._free()), session)
             case 3:
@@ -64,7 +64,7 @@ class RandomHistory:
             case 8:
                 ask(Op.SET_ACL, SetACLRequest(self._taken(), acl, -1))
             case 9 | 10:
-                members = [self._member() for _ in range(chance.randrange(1, 4))]
+                members = [self._member() for _ in range(rng.randrange(1, 4))]
                 ask(Op.MULTI, multi(*members), session)
             case _:
                 self._change_sessions(session)
@@ -118,23 +118,23 @@ class RandomHistory:
 
 
 def random_moments(
-    past: TreeHistory, chance: random.Random
+    past: TreeHistory, rng: random.Random
 ) -> tuple[int, Callable[[str], int]]:
     """Return a snapshot's zxid, and a random later moment for each of its parts."""
-    begin, end = sorted(chance.choices(range(len(past.moments)), k=2))
+    begin, end = sorted(rng.choices(range(len(past.moments)), k=2))
     moments: dict[str, int] = {}
 
     def moment_of(part: str) -> int:
-        return moments.setdefault(part, chance.randint(begin, end))
+        return moments.setdefault(part, rng.randint(begin, end))
 
     return past.moments[begin].zxid, moment_of
 
 
 @pytest.mark.parametrize("seed", range(100))
 def test_log_replay_repairs_any_fuzzy_snapshot(seed: int) -> None:
-    past, chance = RandomHistory(seed).live(60), random.Random(seed)
+    past, rng = RandomHistory(seed).live(60), random.Random(seed)
     for _ in range(5):
-        zxid, moment_of = random_moments(past, chance)
+        zxid, moment_of = random_moments(past, rng)
         disk = past.disk(zxid, moment_of)
         recovered = recover(disk, disk)
         assert full_state(recovered.tree) == full_state(past.tree)
@@ -143,8 +143,8 @@ def test_log_replay_repairs_any_fuzzy_snapshot(seed: int) -> None:
 
 @pytest.mark.parametrize("seed", range(20))
 def test_log_replay_repairs_any_fuzzy_snapshot_stream(seed: int) -> None:
-    past, chance = RandomHistory(seed).live(60), random.Random(seed)
-    zxid, moment_of = random_moments(past, chance)
+    past, rng = RandomHistory(seed).live(60), random.Random(seed)
+    zxid, moment_of = random_moments(past, rng)
     reader = StreamReader()
     assert reader.feed(past.stream(moment_of)) == b""
     for sent, entry in past.log:

@@ -28,7 +28,7 @@ from node.wire.txn import HEADER_BYTES, CreateTxn, TxnHeader, pack_entry
 from tests.unit.clients.preparing import OPEN, multi
 from tests.unit.tree.past import TreeHistory, full_state
 
-ADAS, BOBS = ((ACL(31, digest_id(who)),) for who in ("ada:1", "bob:2"))
+ADAS, BOBS = ((ACL(31, digest_id(user)),) for user in ("ada:1", "bob:2"))
 Step = tuple[Any, ...]  # what is asked, and perhaps by which session
 
 

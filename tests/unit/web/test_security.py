@@ -79,7 +79,7 @@ def play(scene: Scene, *, hands: bool = False) -> None:
 
     async def whole() -> None:
         loop = asyncio.get_running_loop()
-        loop.set_exception_handler(lambda _loop, what: unhandled.append(what))
+        loop.set_exception_handler(lambda _loop, context: unhandled.append(context))
         async with asyncio.timeout(PATIENCE_S), serving(hands=hands) as served:
             await scene(served)
 
@@ -240,8 +240,8 @@ def test_empty_token_never_authorizes() -> None:
     nobody = Guard("", 80, exposed=False)
     for target in ("/", "/?token="):
         headers = {"host": "localhost", "cookie": f"{nobody.cookie}="}
-        asked = HttpRequest("GET", target, headers, b"")
-        assert nobody.rejection(asked) is not None
+        request = HttpRequest("GET", target, headers, b"")
+        assert nobody.rejection(request) is not None
 
 
 def test_token_is_created_once_and_atomically(
@@ -251,9 +251,9 @@ def test_token_is_created_once_and_atomically(
     with pytest.raises(KeyboardInterrupt):
         lab_token(tmp_path)
     monkeypatch.undo()
-    made = lab_token(tmp_path)
-    assert len(made) == 32
-    assert lab_token(tmp_path) == made
+    token = lab_token(tmp_path)
+    assert len(token) == 32
+    assert lab_token(tmp_path) == token
     assert (tmp_path / FILE).stat().st_mode & 0o077 == 0
 
 

@@ -40,9 +40,9 @@ def test_stalled_viewer_does_not_affect_fifty_others() -> None:
         watchers = [
             asyncio.create_task(watch(web, end, after=start)) for _ in range(WATCHERS)
         ]
-        for at, record in enumerate(run.records[300:]):
+        for index, record in enumerate(run.records[300:]):
             web.feed.append(record)  # returns at once, whoever reads or not
-            if at % 100 == 99:
+            if index % 100 == 99:
                 await asyncio.sleep(0.06)
         for seen in await asyncio.gather(*watchers):
             assert seen == list(range(start + 1, end + 1))

@@ -51,13 +51,13 @@ RUN = st.builds(
 @given(st.lists(RUN, max_size=6))
 def test_packets_round_trip_in_any_chunk_size(runs: list[Batch]) -> None:
     data, sent = pack_packets(*runs), [*one_by_one(runs)]
-    whole, end = unpack_packets(data)
-    assert ([*one_by_one(whole)], end) == (sent, len(data))
+    packets, end = unpack_packets(data)
+    assert ([*one_by_one(packets)], end) == (sent, len(data))
     buffer, found = b"", list[Batch]()
     for byte in data:
         buffer += bytes([byte])
-        some, end = unpack_packets(buffer)
-        found += one_by_one(some)
+        batch, end = unpack_packets(buffer)
+        found += one_by_one(batch)
         buffer = buffer[end:]
     assert found == sent
     assert buffer == b""
@@ -65,7 +65,7 @@ def test_packets_round_trip_in_any_chunk_size(runs: list[Batch]) -> None:
 
 def test_only_adjacent_packets_of_a_batchable_type_are_batched() -> None:
     kinds = "PROPOSAL PROPOSAL COMMIT COMMIT NEWLEADER NEWLEADER PROPOSAL".split()
-    sent = [Batch.of(PacketType[kind], at) for at, kind in enumerate(kinds)]
+    sent = [Batch.of(PacketType[kind], index) for index, kind in enumerate(kinds)]
     runs, _ = unpack_packets(pack_packets(*sent))
     assert [[zxid for zxid, _ in run.pairs] for run in runs] == [
         [0, 1], [2, 3], [4], [5], [6],

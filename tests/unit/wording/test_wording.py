@@ -75,12 +75,12 @@ def log_context(release: Release, *, state: str = "LOOKING") -> LogContext:
     return me
 
 
-def read_back(release: Release, said: Line) -> LogLine:
+def read_back(release: Release, log_entry: Line) -> LogLine:
     """Format a line in that release's layout, and parse it as `labctl read` does."""
-    place = logger(release, said.place)
+    place = logger(release, log_entry.place)
     return parse(
-        f"2026-11-22 07:44:42,818 [myid:1] - {said.level:<5}"
-        f" [{said.thread}:{place}@1] - {said.message}"
+        f"2026-11-22 07:44:42,818 [myid:1] - {log_entry.level:<5}"
+        f" [{log_entry.thread}:{place}@1] - {log_entry.message}"
     )
 
 
@@ -92,7 +92,8 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
     event, keys = row
     keys = OTHERWISE.get((release, type(event).__name__), keys)
     lines = [
-        read_back(release, said) for said in lines_for(log_context(release), event)
+        read_back(release, log_entry)
+        for log_entry in lines_for(log_context(release), event)
     ]
     known = [recognise(line) for line in lines]
     assert [found.key if found else None for found in known] == list(keys)
@@ -117,8 +118,8 @@ def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) 
 
 def test_vote_fields_round_trip_through_the_log() -> None:
     for release in RELEASES:
-        (said,) = lines_for(log_context(release), VOTE)
-        known = recognise(read_back(release, said))
+        (log_entry,) = lines_for(log_context(release), VOTE)
+        known = recognise(read_back(release, log_entry))
         assert known is not None
         assert known.params == {
             "mine": "LOOKING",
@@ -211,37 +212,37 @@ _THREADS = re.compile(
 
 def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
     real = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
-    real = {_THREADS.sub("[T:", one) for one in real}
+    real = {_THREADS.sub("[T:", item) for item in real}
     me = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
-    said = [line for event in LIFE for line in lines_for(me, event)]
+    log_entry = [line for event in LIFE for line in lines_for(me, event)]
     wrong = [
-        one
-        for line in said
-        for one in [_THREADS.sub("[T:", shape(*line[:2], line.level, line.message))]
-        if one not in real
+        item
+        for line in log_entry
+        for item in [_THREADS.sub("[T:", shape(*line[:2], line.level, line.message))]
+        if item not in real
     ]
-    assert len(said) > 60
+    assert len(log_entry) > 60
     # In that life the leader that told a learner to truncate kept no log of it.
     assert wrong == ["INFO [T:LearnerHandler] Sending TRUNC zxid=NxH for peer sid: N"]
 
 
 def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     """The sample has no timestamps or levels, and mixes three servers."""
-    real = {one.removeprefix(" ") for one in java_shapes(["article.log"])}
+    real = {entry.removeprefix(" ") for entry in java_shapes(["article.log"])}
     me = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
     me.created = (
         "Created server with tickTime 2000 minSessionTimeout 4000 maxSessionTimeout"
         " 40000 datadir D:\\zookeeper\\data3\\version-2 snapdir"
         " D:\\zookeeper\\data3\\version-2"
     )
-    said = {
+    log_entry = {
         shape(line.thread, line.place, "", line.message).removeprefix(" ")
         for event in LIFE
         for line in lines_for(me, event)
     }
     assert len(real) > 15
-    unsaid = {one for one in real if one not in said}
-    assert {one for one in unsaid if "Snapshotting" not in one} == set()
+    unsaid = {item for item in real if item not in log_entry}
+    assert {item for item in unsaid if "Snapshotting" not in item} == set()
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
@@ -257,15 +258,15 @@ def test_observer_vote_is_logged_as_unsigned_hex() -> None:
         4, "LOOKING", 1, lowest, lowest, lowest, 2, 0, "LOOKING"
     )
     for release in RELEASES:
-        (said,) = lines_for(log_context(release), vote)
-        assert "0x8000000000000000" in said.message
-        assert "0x-" not in said.message
-        assert recognise(read_back(release, said)) is not None
+        (log_entry,) = lines_for(log_context(release), vote)
+        assert "0x8000000000000000" in log_entry.message
+        assert "0x-" not in log_entry.message
+        assert recognise(read_back(release, log_entry)) is not None
 
 
 def test_unknown_values_get_a_placeholder_and_some_events_log_nothing() -> None:
-    (said,) = lines_for(log_context(V3_8), events.SlowSync(1500))
-    assert f"File size is {UNKNOWN} bytes" in said.message
+    (log_entry,) = lines_for(log_context(V3_8), events.SlowSync(1500))
+    assert f"File size is {UNKNOWN} bytes" in log_entry.message
     assert lines_for(log_context(V3_8), events.NodeStopped("SIGTERM", 0)) == []
 
 

@@ -32,13 +32,13 @@ def write(cli: Cli, sid: int, *paths: str) -> None:
     link.close()
 
 
-def cut(lab: OpenLab, fault: str, links: list[str], **more: object) -> None:
+def cut(lab: OpenLab, fault: str, links: list[str], **kwargs: object) -> None:
     for link in links:
         sender, _, receiver = link.partition(">")
         gate = {"id": f"{fault}>{receiver}", "to": int(receiver), "action": "cut"}
-        lab.admin.send(int(sender), "link-faults", {**gate, **more})
+        lab.admin.send(int(sender), "link-faults", {**gate, **kwargs})
     nodes = tuple(sorted({int(end) for link in links for end in link.split(">")}))
-    detail = f"from {more['from_type']}" if more else ""
+    detail = f"from {kwargs['from_type']}" if kwargs else ""
     lab.record_event(FaultSet(fault, "cut", nodes, tuple(links), detail, 0))
 
 
