@@ -124,7 +124,7 @@ async def write(server: Server, count: int) -> None:
     (caller,) = await open_sessions(server, 1)
     for number in range(count):
         caller.say(_create(number, f"/written-{number}", 0))
-    await caller.hear_all(count)
+    await caller.receive_all(count)
     caller.hang_up()
 
 
@@ -134,7 +134,7 @@ async def expire(server: Server, count: int) -> float:
     for number, caller in enumerate(callers):
         caller.say(_create(number, f"/ephemeral-{number}", 1))
         caller.say(request(-2, Op.PING))
-    await asyncio.gather(*[caller.hear_all(2) for caller in callers])
+    await asyncio.gather(*[caller.receive_all(2) for caller in callers])
     for caller in callers:
         caller.say(request(-2, Op.PING))
     await asyncio.gather(*[caller.hear() for caller in callers])

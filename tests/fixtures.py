@@ -28,5 +28,5 @@ def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
 @pytest.fixture
 def trio(shared: Cli) -> Cli:
     """The shared three-node lab, reset to its initial healthy state."""
-    shared.calm()
+    shared.ensure_healthy()
     return shared

@@ -17,8 +17,8 @@ def wait_for(
 ) -> T:
     """Poll until `probe` returns a truthy value, and return it.
 
-    On timeout, fail with `description` and the result of `seen`, or else the last polled
-    value.
+    On timeout, fail with `description` and the result of `seen`, or else the last
+    polled value.
     """
     end = time.monotonic() + within_s
     while not (found := probe()):

@@ -26,7 +26,7 @@ class Ensemble(NamedTuple):
     name: str = "zk"
     observers: int = 0
     ephemeral: bool = False
-    one_id: bool = False
+    same_id: bool = False
 
     def settings(self, column=0, prefix=""):
         return {
@@ -57,7 +57,8 @@ class Ensemble(NamedTuple):
 
     def servers(self):
         return {
-            f"{self.name}-{n}": 1 if self.one_id else n + 1 for n in range(self.running)
+            f"{self.name}-{n}": 1 if self.same_id else n + 1
+            for n in range(self.running)
         }
 
 
@@ -167,7 +168,7 @@ def swarm_config(e):
 def swarm_replicas(e):
     slot = "{{.Task.Slot}}"
     service = _services(e, e.official(1))["services"][f"{e.name}-0"]
-    service["environment"]["ZOO_MY_ID"] = 1 if e.one_id else slot
+    service["environment"]["ZOO_MY_ID"] = 1 if e.same_id else slot
     service |= {"hostname": f"{e.name}-{slot}", "deploy": {"replicas": e.running}}
     volumes = {f"{e.name}-0-{n}": {"name": f"disk{n}-{slot}"} for n in (0, 1)}
     return {"stack.yml": {"services": {e.name: service}, "volumes": volumes}}
@@ -179,7 +180,7 @@ def _stateful_set(e, data, *mounted, **container):
     container["volumeMounts"] = [
         {"name": item, "mountPath": f"/{item}"} for item in (*disks, *mounted)
     ]
-    if not e.one_id:
+    if not e.same_id:
         container["command"] = ["sh", "-c", COUNTS]
     pod = {
         "containers": [container],

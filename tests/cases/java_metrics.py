@@ -21,7 +21,7 @@ def metric_of(name: str, names: Iterable[str]) -> str:
     if PART.match(name) and f"cnt_{PART.sub('', name, count=1)}" in names:
         name = PART.sub("", name, count=1)
     if name.endswith(KEYED) and "_quota_" in name:
-        return name[name.index("quota_") :]  # before it stands the namespace
+        return name[name.index("quota_") :]  # without the namespace prefix
     return name
 
 

@@ -77,7 +77,7 @@ def test_mistake_gives_the_same_finding_in_every_deployment_format(
 @pytest.mark.parametrize("form", FORMS[:-1])  # a chart numbers its pods itself
 @pytest.mark.parametrize("listed", [1, 3])
 def test_duplicate_server_id_is_an_error(form, listed, tmp_path):
-    findings = finding_severities(form, Ensemble(listed, one_id=True), tmp_path)
+    findings = finding_severities(form, Ensemble(listed, same_id=True), tmp_path)
     assert findings & {("my-id-twice", FIX), ("c-copies", FIX)}
 
 

@@ -8,7 +8,7 @@ from labctl.diagnosis.doctor import addresses
 from labctl.execution.sandbox import Sandbox
 
 SAMPLES = Path(__file__).with_name("samples")
-# By file: the exit code, what the answer says (in this order), what it must not say.
+# By file: the exit code, the expected texts (in this order), and forbidden texts.
 EXPECTED = {
     "pasted-blanks.cfg": (1, ["no-break space", "' 2888' has a blank"], "trims"),
     "pasted-blank.yml": (1, ["yml:3", "no-break space"], "mapping values"),

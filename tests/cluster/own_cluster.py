@@ -19,7 +19,7 @@ from tests.waiting import wait_for
 
 PROGRAMS = ROOT / ".venv" / "kubernetes"
 _NAME, _NETWORK = "quorumlab-kube", "10.203.18"
-_PAUSE = "quorumlab-pause:local"  # what holds a pod's namespaces: it only sleeps
+_PAUSE = "quorumlab-pause:local"  # holds a pod's namespaces, and only sleeps
 _THERE = f"nsenter --net=/run/netns/{_NAME}".split()
 _ALONE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
 
@@ -48,7 +48,7 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     images = folder / "images.tar"
     subprocess.run(["docker", "save", "-o", str(images), image, _PAUSE], check=True)
     (folder / "role.json").write_text(json.dumps(role))
-    _delete_namespace()  # what a run left that was killed
+    _delete_namespace()  # leftovers of a killed run
     _create_namespace()
     script = [str(Path(__file__).with_name("host.sh")), f"{_NETWORK}.2", str(PROGRAMS)]
     with (folder / "host.log").open("wb") as log:

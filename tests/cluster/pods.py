@@ -37,9 +37,11 @@ class Pod:
         self.process: asyncio.subprocess.Process | None = None
         self.environment: dict[str, str] = {}
         self.mounts: dict[str, Path] = {}
-        self.told({"phase": "Pending"}, {"waiting": {"reason": "ContainerCreating"}})
+        self.announced(
+            {"phase": "Pending"}, {"waiting": {"reason": "ContainerCreating"}}
+        )
 
-    def told(self, status: Object, state: Object) -> None:
+    def announced(self, status: Object, state: Object) -> None:
         """Update the pod's status in the API server."""
         container = {"name": self.container["name"], "state": state}
         self.object["status"] = {**status, "containerStatuses": [container]}
@@ -54,7 +56,7 @@ class Pod:
         assert self.spec["restartPolicy"] == "Never"
         if self.container["image"].startswith("nowhere/"):
             reason = {"reason": "ErrImagePull", "message": "pull access denied"}
-            self.told({"phase": "Pending"}, {"waiting": reason})
+            self.announced({"phase": "Pending"}, {"waiting": reason})
             return
         self.environment = self._environment()
         self._mount()
@@ -68,18 +70,20 @@ class Pod:
             limit=1 << 24,
             start_new_session=True,
         )
-        self.told({"phase": "Running"}, {"running": {"startedAt": _now()}})
+        self.announced({"phase": "Running"}, {"running": {"startedAt": _now()}})
         assert self.process.stdout is not None
         async for line in self.process.stdout:
             self.lines.append((time.time(), line))
         code = await self.process.wait()
         ended = {"exitCode": code if code >= 0 else 128 - code, "finishedAt": _now()}
-        self.told({"phase": "Failed" if code else "Succeeded"}, {"terminated": ended})
+        self.announced(
+            {"phase": "Failed" if code else "Succeeded"}, {"terminated": ended}
+        )
 
     async def exec(self, command: list[str]) -> tuple[int, bytes, bytes]:
         """Run a command in the pod; return its exit code, stdout and stderr."""
         process = await asyncio.create_subprocess_exec(
-            *(self._inside(word) for word in command),
+            *(self._container_path(word) for word in command),
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.PIPE,
             env=self.environment,
@@ -96,7 +100,7 @@ class Pod:
     def _command(self) -> list[str]:
         """Return the pod's command, or the image's default command."""
         if asked := self.container.get("command"):
-            return [self._inside(word) for word in asked]
+            return [self._container_path(word) for word in asked]
         (self.mounts["/data"] / "myid").write_text(self.environment["ZOO_MY_ID"])
         return [sys.executable, "-m", "node", str(self.mounts["/conf/zoo.cfg"])]
 
@@ -138,7 +142,7 @@ class Pod:
                 host, _, ports = value.partition(":")
                 lines.append(f"{key}={self._resolved(host)}:{ports}")
             else:
-                lines.append(self._inside(line))
+                lines.append(self._container_path(line))
         lines += [f"clientPortAddress={self.address}"]
         lines += [f"admin.serverAddress={self.address}"]
         return "\n".join(lines) + "\n"
@@ -160,7 +164,7 @@ class Pod:
         number = pod.rpartition("-")[2]
         return f"{self.network}.{number if number.isdecimal() else 250}"
 
-    def _inside(self, text: str) -> str:
+    def _container_path(self, text: str) -> str:
         for path, place in self.mounts.items():
             text = text.replace(path, str(place))
         return text

@@ -44,7 +44,7 @@ class ApiServer:
         self.role = role
         self.objects: dict[tuple[str, str], Object] = {}
         self.pods: dict[str, Pod] = {}
-        self.objections: list[str] = []
+        self.violations: list[str] = []
         self.used: set[tuple[str, str]] = set()  # resource, verb
         self.tasks: set[asyncio.Task[None]] = set()
         self.network = "127.0.0"
@@ -59,11 +59,11 @@ class ApiServer:
         kind = request.content_type
         wrong = openapi.request_error(request.method, request.path, request.query, kind)
         if wrong or found is None:
-            self.objections.append(wrong or f"no such path: {request.path}")
-            return _status(HTTPStatus.BAD_REQUEST, self.objections[-1])
+            self.violations.append(wrong or f"no such path: {request.path}")
+            return _status(HTTPStatus.BAD_REQUEST, self.violations[-1])
         if request.headers.get("authorization") != f"Bearer {_TOKEN}":
             return _status(HTTPStatus.UNAUTHORIZED, "Unauthorized")
-        if lacking := self._lacking(request.method, found):
+        if lacking := self._missing_permission(request.method, found):
             return _status(HTTPStatus.FORBIDDEN, lacking)
         kind, name = found["kind"], found["name"] or ""
         if request.method == "POST":
@@ -86,7 +86,7 @@ class ApiServer:
                 self.pods.pop(name).end()
         return answer
 
-    def _lacking(self, method: str, asked: re.Match[str]) -> str:
+    def _missing_permission(self, method: str, asked: re.Match[str]) -> str:
         """Return the permissions that the role lacks for a request, or ""."""
         resource = "/".join(filter(None, (asked["kind"], asked["below"])))
         verbs = [_VERBS.get(method) or ("get" if asked["name"] else "list")]
@@ -103,7 +103,7 @@ class ApiServer:
     def _created(self, kind: str, wanted: Object) -> web.Response:
         name = wanted["metadata"]["name"]
         if wrong := openapi.check(wanted):
-            self.objections.append(wrong)
+            self.violations.append(wrong)
             return _status(HTTPStatus.UNPROCESSABLE_ENTITY, wrong)
         if (kind, name) in self.objects:
             return _status(HTTPStatus.CONFLICT, f'{kind} "{name}" already exists')
@@ -172,7 +172,7 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
     since = time.time() - int(request.query.get("sinceSeconds", 1 << 30))
     stamp = "%Y-%m-%dT%H:%M:%S.%f000Z " if "timestamps" in request.query else ""
     sent = 0
-    with suppress(ConnectionError):  # nobody reads any more
+    with suppress(ConnectionError):  # the client disconnected
         while True:
             over = pod.object["status"]["phase"] in ("Succeeded", "Failed")
             fresh = pod.lines[sent:]
@@ -237,7 +237,7 @@ async def _portforward(request: web.Request, pod: Pod) -> web.StreamResponse:
     return link
 
 
-# What a pod offers below its path -> who gives it.
+# A pod's subresources and their handlers.
 _BELOW = {"log": _log, "exec": _exec, "portforward": _portforward}
 
 

@@ -18,7 +18,7 @@ class Decoder(NamedTuple):
     name: str
     seeds: Callable[[], Sequence[bytes]]
     check: Callable[[bytes], None]
-    share: float = 1.0  # how many of the inputs it gets: dear ones get fewer
+    share: float = 1.0  # its share of the inputs: slow decoders get fewer
 
 
 DECODERS = (

@@ -43,7 +43,7 @@ def check_client(data: bytes) -> None:
 
 def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
-    hello, rest = data[:49], data[49:400]  # what most seeds begin with
+    hello, rest = data[:49], data[49:400]  # the prefix of most seeds
     whole, received = _send_in_turns(Standalone(), [hello, rest])
     drop, said_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
     assert received == said_bytewise

@@ -89,12 +89,12 @@ class _FakeTransport:
     """A fake transport that records what is written."""
 
     def __init__(self) -> None:
-        self.said = b""
+        self.output = b""
         self.closed = False
 
     def write(self, data: bytes) -> None:
         assert not self.closed, "spoke after hanging up"
-        self.said += data
+        self.output += data
 
     def close(self) -> None:
         self.closed = True
@@ -117,7 +117,7 @@ def check_http(data: bytes) -> None:
             if wire.closed:
                 break
             exchange.data_received(data[offset : offset + size])
-        outcomes.append((_status(wire.said), wire.closed))
+        outcomes.append((_status(wire.output), wire.closed))
     assert len(set(outcomes)) == 1
 
 

@@ -10,7 +10,7 @@ from random import Random
 
 from node.storage.disk import Disk
 
-SECTOR = 512  # bytes: what a disk writes whole or not at all
+SECTOR = 512  # bytes: the unit of an atomic disk write
 
 Image = dict[str, bytes]
 

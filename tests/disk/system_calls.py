@@ -28,7 +28,7 @@ from tests.disk.power import SECTOR
 
 RECORDED = "open close pwrite write ftruncate fsync replace unlink mkdir"
 FULLFSYNC = 51  # what macOS calls F_FULLFSYNC; Linux knows no such number
-SUBSETS_MOST = 4  # of so many changed names any may be lost; of more, the last ones
+SUBSETS_MOST = 4  # up to this many changed names, try losing every subset
 
 Image = dict[str, bytes]  # path below the root -> content; folders end with "/"
 
@@ -51,7 +51,7 @@ class Recorder:
     def __init__(self, root: Path, system: str) -> None:
         self.root = root
         self.system = system
-        self.before: list[Call] = []  # of which came what is there already
+        self.before: list[Call] = []  # created the existing content
         self.calls: list[Call] = []
         self._files: dict[str, int] = {}  # name -> number
         self._open: dict[int, int | str] = {}  # descriptor -> file, or a folder's name
@@ -139,8 +139,8 @@ class Recorder:
         return 0
 
     def replace(self, old: Any, new: Any) -> None:
-        number = self._let_go(old)
-        self._let_go(new)
+        number = self._closed_file_number(old)
+        self._closed_file_number(new)
         REAL.replace(old, new)
         before, after = self.name_of(old), self.name_of(new)
         if before is None or after is None:
@@ -150,14 +150,14 @@ class Recorder:
         self.calls.append(Call("renamed", number, before, after))
 
     def unlink(self, path: Any, **kwargs: Any) -> None:
-        number = self._let_go(path)
+        number = self._closed_file_number(path)
         REAL.unlink(path, **kwargs)
         name = self.name_of(path)
         if name is not None:
             del self._files[name]
             self.calls.append(Call("removed", number, name))
 
-    def _let_go(self, path: Any) -> int:
+    def _closed_file_number(self, path: Any) -> int:
         """Return a file's number, or 0; on Windows the file must not be open."""
         number = self._files.get(self.name_of(path) or "", 0)
         if self.system == "win32" and number in self._open.values():

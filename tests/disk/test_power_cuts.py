@@ -245,7 +245,7 @@ def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
 
 def test_older_snapshot_followed_by_a_log_gap_is_rejected() -> None:
     disk = PowerDisk({f"snapshot.{E1[1]:x}": snapshot_of(E1[:2])})
-    write_log(disk, E1[5:])  # what came before was never here: a SNAP brought it
+    write_log(disk, E1[5:])  # earlier transactions arrived in a SNAP
     name = f"snapshot.{E1[4]:x}"
 
     assert recover_image({**disk.files, name: snapshot_of(E1[:5])}).zxids == tuple(E1)

@@ -33,7 +33,7 @@ class DiskState(NamedTuple):
     accepted: int = 0
     current: int = 0
 
-    def may_become(self, other: "DiskState") -> "list[DiskState]":
+    def transition_states(self, other: "DiskState") -> "list[DiskState]":
         """Return the states allowed during the transition to `other`.
 
         A server with transactions of an epoch may also have it as its current epoch.
@@ -68,7 +68,7 @@ class Server:
         """Open the store as a newly started process would."""
         self.recorder.promise((self.held, held))
         if self.files is not None:
-            self.files.close()  # as the end of a process does
+            self.files.close()  # as a process exit does
         self.files = Files(self.folder / DATA)
         self.store = storage_on(self.files, self.folder, self.preallocate_bytes)
         recovery = self.store.recover()
@@ -191,7 +191,7 @@ def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
         machine.do(call)
         if call.kind == "promise":
             held, becomes = call.promise
-        allowed = held.may_become(becomes)
+        allowed = held.transition_states(becomes)
         for image in machine.left():
             assert judge.start(image) in allowed, (number, call, sorted(image))
     return len(judge.found)

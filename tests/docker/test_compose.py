@@ -61,7 +61,7 @@ class Project:
         assert process.returncode == 0, process.stderr
         return process.stdout
 
-    def first_words(self) -> str:
+    def startup_log(self) -> str:
         """Start one server; return its log up to the first election."""
         self.run("up", "-d", "zoo1")
         looks = lambda: "LOOKING" in self.run("logs", "zoo1")  # noqa: E731
@@ -107,13 +107,13 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
 ) -> None:
     """The project name changes when its directory is renamed, for example."""
     usual = project.variables["COMPOSE_PROJECT_NAME"]
-    assert EMPTY in project.first_words()
+    assert EMPTY in project.startup_log()
     project.run("down")
     project.variables["COMPOSE_PROJECT_NAME"] = f"{usual}-renamed"
-    assert EMPTY in project.first_words()
+    assert EMPTY in project.startup_log()
     project.run("down", "-v")
     project.variables["COMPOSE_PROJECT_NAME"] = usual
-    assert EMPTY not in project.first_words()
+    assert EMPTY not in project.startup_log()
 
 
 @pytest.mark.parametrize("line", documented("compose"))

@@ -73,7 +73,7 @@ class Members:
         """Return the output of a server's health check."""
         return docker("exec", self.of(sid), *HEALTH).strip()
 
-    def wait_said(self, sid: int, words: str, after: str = "") -> None:
+    def wait_logged(self, sid: int, words: str, after: str = "") -> None:
         """Wait until a server logs `words`, after the text `after`."""
 
         def log() -> str:
@@ -123,8 +123,8 @@ def test_recreated_container_keeps_the_reconfigured_quorum(
     changed = "a reconfig has changed the members to 1, 2: they count"
     docker("start", members.of(1))
     for _ in range(2):
-        # A vote takes a fifth of a second; who asks for the third time found none.
-        members.wait_said(1, "Notification time out: 800", after=changed)
+        # A vote takes 0.2 s; a server that sends its third vote has found no quorum.
+        members.wait_logged(1, "Notification time out: 800", after=changed)
         assert members.role(1) == "alive, serves nobody: no quorum"
         docker("rm", "-f", members.of(1))
         members.make(1, 1)  # a new container with the old volume, as of a new image
@@ -143,6 +143,6 @@ def test_server_serves_with_zoo_cfg_mounted_as_a_single_file(
     lines = [f"{key}={value}" for key, value in {**SETTINGS, **settings}.items()]
     config.write_text("\n".join([*lines, "dataDir=/data", members.line(1), ""]))
     members.make(1, 1, "-v", f"{config}:/conf/zoo.cfg")
-    members.wait_said(1, "Error writing next dynamic config file to disk")
+    members.wait_logged(1, "Error writing next dynamic config file to disk")
     assert "/conf/zoo.cfg: Device or resource busy" in docker("logs", members.of(1))
     members.wait_serving(1)

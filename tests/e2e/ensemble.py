@@ -270,7 +270,7 @@ class Ensemble:
         self.wait_for(lambda: server.mode() == "standalone", "it serves alone")
         return server
 
-    def wait_level(self) -> None:
+    def wait_in_sync(self) -> None:
         """Wait until all servers have processed the same last transaction."""
         level = "all stand at one zxid"
         self.wait_for(lambda: len({s.zxid() for s in self.servers}) == 1, level)
@@ -279,9 +279,9 @@ class Ensemble:
         self, probe: Callable[[], T], what: str, within_s: float = LONG_S
     ) -> T:
         """Wait for a condition; on timeout, show the end of every server's log."""
-        return wait_for(probe, what, self._last_words, within_s)
+        return wait_for(probe, what, self._log_tails, within_s)
 
-    def _last_words(self) -> str:
+    def _log_tails(self) -> str:
         return "".join(
             f"\n--- server {s.sid} ({s.mode() or 'not serving'})\n{_tail(s.log())}"
             for s in self.servers

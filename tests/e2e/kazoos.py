@@ -40,7 +40,7 @@ class Writer:
         self.hosts = hosts
         self.acknowledged: list[int] = []
         self.failures: list[BaseException] = []
-        self._enough = Event()
+        self._stop_requested = Event()
         # A write waits for a server forever: that must not keep pytest from exiting.
         self._thread = Thread(target=self._run, daemon=True)
 
@@ -51,7 +51,7 @@ class Writer:
 
     def __exit__(self, failure: object, *_: object) -> None:
         """Stop writing; after a failure there may be no server left to wait for."""
-        self._enough.set()
+        self._stop_requested.set()
         if failure is not None:
             self._thread.join(1)
             return
@@ -72,7 +72,7 @@ class Writer:
             with connected(self.hosts) as client:
                 client.ensure_path("/log")
                 number = 0
-                while not self._enough.is_set():
+                while not self._stop_requested.is_set():
                     self._write(client, number)
                     number += 1
         except BaseException as error:  # noqa: BLE001 (told to the test's thread)
@@ -80,13 +80,13 @@ class Writer:
 
     def _write(self, client: KazooClient, number: int) -> None:
         """Retry a write until it is acknowledged or the znode exists."""
-        while not self._enough.is_set():
+        while not self._stop_requested.is_set():
             try:
                 client.create(f"/log/{number}", b"%d" % number)
             except NodeExistsError:
                 pass  # an earlier try did arrive, only its answer was lost
             except (ConnectionLoss, SessionExpiredError, KazooTimeoutError):
-                self._enough.wait(0.05)
+                self._stop_requested.wait(0.05)
                 continue
             self.acknowledged.append(number)
             return

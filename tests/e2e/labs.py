@@ -21,7 +21,7 @@ __all__ = ["ROOT", "Cli", "labs", "sample_config_files"]
 _FIRST, _LAST, _BLOCK = 24_000, 32_000, 400  # below the kernel's ephemeral ports
 _RESERVED = 99  # the last port of the client family; no lab here is that big
 
-# The verb is killed in the moment in which every node has its fault.
+# Kills the command as soon as every node has applied its fault.
 _KILLED_WHEN_SET = """
 import os, signal
 from labctl.__main__ import main
@@ -42,7 +42,7 @@ class Cli:
         self.home = home
         self.base_port = base_port
         self.runtime = "process"
-        self.files = ""  # zoo.cfgs to come up with; if none, as labctl makes them
+        self.files = ""  # zoo.cfg files for `up`; empty: generated
         self.environment = {
             **os.environ,
             "PYTHONPATH": our_environment()["PYTHONPATH"],
@@ -86,7 +86,7 @@ class Cli:
         document: dict[str, Any] = json.loads(self.ok("status", "-o", "json"))
         return document
 
-    def calm(self, *words: str) -> str:
+    def ensure_healthy(self, *words: str) -> str:
         """Ensure a healthy three-node lab in which n2 leads epoch 1.
 
         A shared lab in that state is reused, with its data. Return the output of `up`,

@@ -47,7 +47,7 @@ class Terminal:
         shell = f"bash --noprofile --rcfile {start}"
         self._tmux("-f", os.devnull, "new-session", "-d", *size, shell)
         self._tmux("set-option", "-g", "history-limit", str(_HISTORY))
-        self.wait_ended(1)
+        self.wait_exited(1)
         return self
 
     def __exit__(
@@ -77,7 +77,7 @@ class Terminal:
         self._tmux("clear-history")
         ended = len(self.codes())
         self.type(command)
-        self.wait_ended(ended + 1)
+        self.wait_exited(ended + 1)
         return self.codes()[-1], self.shown()
 
     def shown(self) -> str:
@@ -98,7 +98,7 @@ class Terminal:
         joined = self._tmux("capture-pane", "-p", "-J", "-S", "-").splitlines()
         return [line for line in joined if cell_len(line.rstrip()) > COLUMNS]
 
-    def wait_ended(self, commands: int) -> None:
+    def wait_exited(self, commands: int) -> None:
         """Wait until this many commands have finished."""
         ended = f"the end of command {commands}"
         wait_for(lambda: len(self.codes()) >= commands, ended, self.shown)

@@ -37,7 +37,7 @@ def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> Non
     assert "WARN  Follower - Exception when following the leader" in killed
     assert "java.io.EOFException" in killed
     assert "QuorumPeer - LEADING" in killed
-    for line in watcher.stdout:  # who watches sees it, too
+    for line in watcher.stdout:  # also shown to watchers
         assert len(line.rstrip("\n")) <= 80
         if "┊ LEADING" in line:
             break

@@ -39,7 +39,7 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     assert cli.run("ex", "next").returncode == 1
     assert "costs 0.5" in cli.ok("ex", "hint")
 
-    cli.ok("start", "1")  # by another road: the killed one comes back first
+    cli.ok("start", "1")  # a variation: the killed node restarts first
     cli.ok("kill", "leader")
     done = cli.ok("ex", "check")
     assert "you predicted 1" in done
@@ -114,7 +114,7 @@ os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 
 
 def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
-    """As in `xterm -e labctl play`: the system then sends more than one signal."""
+    """As in `xterm -e labctl play`, where the system sends more than one signal."""
     console, terminal = os.openpty()
     game = subprocess.Popen(
         [

@@ -28,13 +28,13 @@ def test_diverged_tree_is_detected_and_counted(tmp_path: Path) -> None:
         follower, other = servers.followers()
         with connected(servers.leader().address) as client:
             client.create("/account", b"100")
-            servers.wait_level()
+            servers.wait_in_sync()
             follower.stop()
             falsify(follower, "/account", b"900")
             follower.start()
             servers.wait_for(follower.mode, "it serves again")
             client.create("/any")
-            servers.wait_level()
+            servers.wait_in_sync()
 
         def differs() -> list[object]:
             return [*follower.events_named("TreeDiffers")]

@@ -36,7 +36,7 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[DisposableEngin
 def remote_cli(cli: Cli, engine: DisposableEngine) -> Cli:
     """Return a `Cli` that uses the remote engine, with the locally built image."""
     cli.runtime = "docker"
-    cli.up("--brief")  # builds the image, if nobody did
+    cli.up("--brief")  # builds the image if it is missing
     cli.ok("down", "--yes")
     engine.load(IMAGE)
     cli.environment["DOCKER_HOST"] = engine.url

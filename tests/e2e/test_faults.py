@@ -72,7 +72,7 @@ class Writer(threading.Thread):
             except KazooException:
                 self.done.wait(0.05)
             self.done.wait(0.005)
-        self.client.stop()  # else it looks for the labs that come after this one
+        self.client.stop()  # or it would connect to later labs
         self.client.close()
 
     def wait_for_more(self) -> None:

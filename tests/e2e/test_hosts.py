@@ -46,7 +46,7 @@ def test_swarm_lab_survives_a_partitioned_host(
     cli: Cli, hosts: list[DisposableEngine]
 ) -> None:
     cli.runtime = "docker"
-    cli.up("--brief")  # builds the image, if nobody did
+    cli.up("--brief")  # builds the image if it is missing
     cli.ok("down", "--yes")
     for host in hosts:
         host.load(IMAGE)

@@ -50,7 +50,7 @@ class InstalledProject:
         self.site = Path(sysconfig.get_path("purelib", "venv", paths))
         with zipfile.ZipFile(wheel) as files:
             files.extractall(self.site)
-        others = sysconfig.get_path("purelib")  # what we need; our checkout is no part
+        others = sysconfig.get_path("purelib")  # dependencies, without our checkout
         (self.site / "others.pth").write_text(f"{others}\n")
         self.project = folder / "project"
         self.project.mkdir()

@@ -25,7 +25,7 @@ def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
         cli.environment["KUBECONFIG"] = str(tmp_path / "config")
         yield found
         cli.end()  # while there is a cluster to remove it from
-    assert found.objections == []
+    assert found.violations == []
 
 
 def test_kubernetes_lab_supports_faults_and_leaves_no_resources(

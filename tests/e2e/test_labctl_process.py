@@ -19,7 +19,7 @@ pytestmark = pytest.mark.e2e
 
 
 def is_free(lock: Path) -> bool:
-    """Return whether nobody holds the lock."""
+    """Return whether the lock is free."""
     with lock.open() as file:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -45,7 +45,7 @@ def in_order(story: str, *sentences: str) -> None:
 
 
 def test_three_nodes_start_in_order_and_the_second_leads(shared: Cli) -> None:
-    story = shared.calm("--nodes", "3")
+    story = shared.ensure_healthy("--nodes", "3")
     in_order(
         story,
         "start in order 1, 2, 3",

@@ -28,7 +28,7 @@ def test_znode_over_one_megabyte_is_stored_with_a_larger_jute_maxbuffer(
             with pytest.raises(ConnectionLoss):
                 client.set("/large", DATA + DATA)
         late.start()
-        servers.wait_level()
+        servers.wait_in_sync()
         late.stop()
         late.start()
         servers.wait_for(late.mode, "it has read its disk")

@@ -41,7 +41,7 @@ def test_a_lab_grows_and_shrinks_under_load_and_loses_nothing(cli: Cli) -> None:
 
 
 def test_add_on_a_static_lab_suggests_up_dynamic(shared: Cli) -> None:
-    shared.calm()
+    shared.ensure_healthy()
     refused = shared.run("add")
     assert refused.returncode == 5
     assert "labctl up --dynamic" in refused.stderr + refused.stdout

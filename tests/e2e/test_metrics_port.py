@@ -14,7 +14,7 @@ from tests.systems.support import SYSTEM
 
 pytestmark = pytest.mark.e2e
 
-# What public dashboards for ZooKeeper draw.
+# The metrics that public ZooKeeper dashboards use.
 DRAWN = """
 approximate_data_size avg_latency bytes_received_count commit_count
 connection_drop_count connection_rejected election_time ephemerals_count

@@ -27,7 +27,7 @@ def type_command(terminal: Terminal, command: Command) -> str:
     terminal.type(command.line)
     terminal.wait_until(PROMPT.strip())
     terminal.type(command.answer)
-    terminal.wait_ended(ended + 1)
+    terminal.wait_exited(ended + 1)
     assert terminal.codes()[-1] == 0
     return terminal.shown()
 

@@ -28,7 +28,7 @@ def test_an_ensemble_grows_and_shrinks_while_it_runs(tmp_path: Path) -> None:
             for event in servers[2].events_named("ConfigProposed", "ConfigActivated")
         ]
         three, five = (1, 2, 3), (1, 2, 3, 4, 5)
-        # Who comes late to the first election hears only that the three are in force.
+        # A latecomer to the first election learns only the three-server configuration.
         assert events[events.index(("ConfigActivated", three)) + 1 :][:2] == [
             ("ConfigProposed", five),
             ("ConfigActivated", five),

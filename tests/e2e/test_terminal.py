@@ -58,7 +58,7 @@ def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
         terminal.type(f"clear; {command}")
         terminal.wait_until(text)
         terminal.press("C-c", "C-c")
-        terminal.wait_ended(ended + 1)
+        terminal.wait_exited(ended + 1)
         assert terminal.codes()[-1] == 130
         assert "Traceback" not in terminal.shown()
         assert sum(node["up"] for node in shared.status()["nodes"]) == 3

@@ -221,5 +221,5 @@ def answers(url: str, context: ssl.SSLContext | None = None) -> bool:
     try:
         with urlopen(url, context=context) as answer:
             return b"ruok" in answer.read()
-    except OSError:  # it hangs up, in one of many ways
+    except OSError:  # the server disconnects, in one of many ways
         return False

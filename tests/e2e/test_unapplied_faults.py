@@ -9,7 +9,7 @@ from tests.e2e.labs import ROOT, Cli
 
 pytestmark = pytest.mark.e2e
 
-# The verb ends in the moment in which it would tell its so-many-th node.
+# Kills the command just before it sends the fault to its nth node.
 _KILLED = """
 import itertools, os, sys
 from labctl.__main__ import main

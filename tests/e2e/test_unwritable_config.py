@@ -18,7 +18,7 @@ def test_servers_keep_serving_when_zoo_cfg_is_unwritable(tmp_path: Path) -> None
             servers.wait_for(said, f"all say {words}")
 
         for server in servers.servers:
-            (server.folder / "zoo.cfg.tmp").mkdir()  # where a new one would be begun
+            (server.folder / "zoo.cfg.tmp").mkdir()  # the temporary file's path
         servers.start()
         all_say("Error writing next dynamic config file to disk")
         assert "are not in it" not in servers[1].log(), "nobody asked for others"

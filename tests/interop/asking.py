@@ -20,8 +20,8 @@ EVENT, EVENT_HEAD = -1, 16
 REPLY = struct.Struct(">iqi")
 STAT = struct.Struct(">qqqqiiiqiiq")
 CLOSED = "closed"
-# What a reply holds: b a string or buffer, n names in any order, s a Stat, a an ACL,
-# i a number, w who somebody is.
+# Reply fields: b a string or buffer, n names in any order, s a Stat, a an ACL,
+# i a number, w a whoAmI result.
 RECORDS = {
     drawn.CREATE: "b",
     drawn.CREATE2: "bs",
@@ -101,7 +101,7 @@ class Client:
         self.link.close()
         self.asked.clear()
 
-    def bye(self) -> None:
+    def close_session(self) -> None:
         """Close the session after all pending replies."""
         while self.asked:
             self.hear()

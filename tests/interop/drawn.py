@@ -52,7 +52,7 @@ def create_request(path: bytes, data: bytes = NULL) -> "RandomRequest":
     return RandomRequest(CREATE, buffer(path) + data + OPEN + struct.pack(">i", 0))
 
 
-# What makes a quota on the home.
+# The znodes that set a quota on the test's root.
 A_QUOTA = (
     (QUOTA + HOME, NULL),
     (LIMITS, buffer(LIMIT_TEXTS[1])),
@@ -109,7 +109,7 @@ class RequestGenerator:
         if self.clients > 1:  # 3.8.0 finds the watches of others, too
             del self._bodies[CHECK_WATCHES]
 
-    def draw_some(self, maximum: int) -> list[RandomRequest]:
+    def draw_batch(self, maximum: int) -> list[RandomRequest]:
         """Return requests for one client to send at once."""
         requests: list[RandomRequest] = []
         if self.quota:
@@ -119,7 +119,7 @@ class RequestGenerator:
             if requests[-1].op == AUTH:
                 return requests[-1:]  # its answer would overtake the others
             if requests[-1].op == SET_ACL:
-                break  # 3.8.0 judges what comes behind it by the old list
+                break  # 3.8.0 checks later requests against the old ACL
         return requests
 
     def learn(self, request: RandomRequest, reply: tuple[Any, ...]) -> None:

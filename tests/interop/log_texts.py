@@ -72,12 +72,12 @@ class _Method:
 
     def __init__(self, cls: ClassFile) -> None:
         self.cls = cls
-        self.last: tuple[str, ...] = ()  # what the instruction before gave
-        self.other: tuple[str, ...] = ()  # what the other branch gave
+        self.last: tuple[str, ...] = ()  # texts from the previous instruction
+        self.other: tuple[str, ...] = ()  # texts from the other branch
         self.kept: dict[int, tuple[str, ...]] = {}  # by local variable
         self.built: list[str] = []  # being joined, the innermost last
         self.outside = 0  # how many were, when the logger was named
-        self.says: tuple[str, ...] = ()  # the first text since then
+        self.message_texts: tuple[str, ...] = ()  # the first text since then
 
     def said(self, code: bytes) -> Iterator[tuple[str, str]]:
         """Yield level and text of each call of a logger."""
@@ -103,16 +103,16 @@ class _Method:
         if text is None:
             return
         self.last = (*self.other, text)
-        if len(self.built) <= self.outside and self.says in ((), self.other):
-            self.says = self.last
+        if len(self.built) <= self.outside and self.message_texts in ((), self.other):
+            self.message_texts = self.last
 
     def _member(
         self, called: Member, before: tuple[str, ...]
     ) -> Iterator[tuple[str, str]]:
         if called.types.endswith(f"L{_LOGGER};"):  # a field, or an outer class's
-            self.says, self.outside = (), len(self.built)
+            self.message_texts, self.outside = (), len(self.built)
         elif called.owner == _LOGGER and called.name in LEVELS:
-            for text in self.says or (HOLE,):
+            for text in self.message_texts or (HOLE,):
                 yield called.name.upper(), _FILLED.sub(HOLE, text)
         elif called.owner in _BUILDERS and self.built:
             if called.name == "toString":

@@ -69,7 +69,7 @@ def _leave_one_behind(servers: Ensemble) -> None:
 def _write_where_nobody_hears(servers: Ensemble) -> None:
     leader = servers.leader()
     session = Client(leader, ENDLESS_MS)
-    servers.wait_level()
+    servers.wait_in_sync()
     others = [server for server in servers.servers if server is not leader]
     for server in others:
         server.pause()

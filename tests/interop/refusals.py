@@ -34,7 +34,7 @@ class Row(NamedTuple):
     chinese: str
     java: tuple[int, str]
     ours: tuple[int, str]
-    lines: Mapping[str, str | None] = NOTHING  # of zoo.cfg; None: without it
+    lines: Mapping[str, str | None] = NOTHING  # zoo.cfg overrides; None removes a key
     files: Files = NOTHING
 
     def write(self, folder: Path) -> Path:

@@ -30,9 +30,9 @@ COMMANDS = (
     "stat_reset stats voting_view watch_summary watches watches_by_path zabstate "
     "nosuch"
 ).split()
-# Said beyond what Java says: a follower's `dump` in Java names no session.
+# Fields that only we report: a Java follower's `dump` lists no sessions.
 OURS_ALONE = {"dump": {"session_id_to_timeout_ms"}}
-ANSWERED = {"command", "error"}  # what every answer ends with
+ANSWERED = {"command", "error"}  # the last fields of every response
 SETTINGS = {"admin.enableServer": "true"}
 
 
@@ -45,7 +45,7 @@ class Responses(NamedTuple):
 
     words: dict[str, str]
     commands: dict[str, Any]
-    listed: set[str]  # the commands that it says it has
+    listed: set[str]  # the commands that the server lists
 
 
 class ResponsePair(NamedTuple):

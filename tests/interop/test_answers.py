@@ -54,7 +54,7 @@ IDS = [
     *(("world", "anyone"), ("world", "else"), ("nobody", "x")),
 ]
 PING = 11
-# Of clients, of the start script, of tests; no server looks for them in zoo.cfg.
+# Keys for clients, the start script or tests; servers do not read them from zoo.cfg.
 NOT_OF_SERVERS = re.compile(
     r"client\.secure|clientCnxnSocket|configuration|controllerPort|jmx\..*|kinit"
     r"|disableAutoWatchReset|request\.timeout|requireKerberosConfig|version"
@@ -63,7 +63,7 @@ NOT_OF_SERVERS = re.compile(
 
 
 class Responses(NamedTuple):
-    """What one server answered."""
+    """The responses of one server."""
 
     words: dict[str, str]
     commands: dict[str, tuple[str, str | None]]  # what it calls them, and the error

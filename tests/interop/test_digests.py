@@ -27,7 +27,7 @@ def send_random_requests(server: Server, seed: int) -> None:
     client.send(create_request(HOME))
     here.first_zxid = client.hear().zxid
     while sent < REQUESTS:
-        requests = generator.draw_some(12)
+        requests = generator.draw_batch(12)
         for request in requests:
             client.send(request)
         for request in requests:
@@ -35,7 +35,7 @@ def send_random_requests(server: Server, seed: int) -> None:
             if not client.asked:
                 break
         sent += len(requests)
-    client.bye()
+    client.close_session()
 
 
 def mismatches(servers: Ensemble, sids: tuple[int, ...]) -> list[int]:

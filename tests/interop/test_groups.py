@@ -13,7 +13,7 @@ pytestmark = [
     pytest.mark.skipif(bool(missing()), reason=missing()),
 ]
 
-# Server 3 has the highest id and no say: it cannot lead, and 1 and 2 need each other.
+# Server 3 has the highest id and no weight: it cannot lead; 1 and 2 need each other.
 SETTINGS = {"group.1": "1:2:3", "weight.3": 0}
 
 
@@ -52,4 +52,4 @@ def test_weights_decide_who_leads_and_what_is_a_quorum(
         assert servers.wait_serving() is servers[2]
         with connected(servers[3].address) as client:
             client.create("/with-all-again")
-        servers.wait_level()
+        servers.wait_in_sync()

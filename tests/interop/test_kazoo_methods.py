@@ -22,7 +22,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 Case = Callable[[KazooClient], object]
-ALONE_S = 30  # how long a recipe may wait for what nobody else holds
+ALONE_S = 30  # timeout for acquiring an uncontended lock
 ALONE_DAY = timedelta(days=1)
 
 

@@ -30,7 +30,7 @@ def test_mixed_ensemble_survives_closing_a_session_with_many_ephemerals(
     settings = {
         "tickTime": 2000,  # the default: all servers have much to do at once
         "forceSync": "no",
-        "snapCount": 1_000_000,  # so that the logs tell it all
+        "snapCount": 1_000_000,  # so that the logs hold everything
     }
     with Ensemble(tmp_path, [java, ours, ours], settings=settings) as servers:
         servers.start(1, 2)
@@ -39,7 +39,7 @@ def test_mixed_ensemble_survives_closing_a_session_with_many_ephemerals(
         assert leader.launcher is ours
         with connected(leader.address) as client:
             create_many_ephemerals(client)
-        servers.wait_level()
+        servers.wait_in_sync()
         for server in servers.servers:
             server.kill()
         servers[2].launcher = java  # which reads what ours has written

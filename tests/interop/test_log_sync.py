@@ -41,7 +41,7 @@ def test_learner_beyond_the_commit_window_syncs_from_the_log(tmp_path: Path) -> 
                 plan = leader.events_named("SyncPlanned")[-1]
                 assert (plan["sid"], plan["mode"]) == (behind.sid, "DIFF")
                 assert (plan["because"], plan["sent_txns"]) == ("in-log", 20)
-            servers.wait_level()
+            servers.wait_in_sync()
         for server in servers.servers:
             with connected(server.address) as client:
                 assert len(client.get_children("/")) == 150 + 2 * 20 + 1

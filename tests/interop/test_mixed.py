@@ -14,14 +14,14 @@ from tests.vectors.client import CREATE, Client, create
 
 pytestmark = pytest.mark.interop
 
-# Who runs servers 1, 2 and 3; started as below, server 3 leads first.
+# The implementations of servers 1, 2 and 3; started as below, server 3 leads first.
 LAYOUTS: dict[str, list[Launcher]] = {
     "ours leads two of Java": [java, java, ours],
     "Java leads Java and ours": [ours, java, java],
     "Java leads two of ours": [ours, ours, java],
     "ours leads ours and Java": [java, ours, ours],
 }
-# Of these, the ones in which one kind learns from the other, 1 from 3.
+# The layouts in which server 1 syncs from a server 3 of the other implementation.
 FROM_JAVA, FROM_OURS = "Java leads Java and ours", "ours leads ours and Java"
 MORE_THAN_THE_LEADER_REMEMBERS = 600  # commitLogCount is 500
 
@@ -63,7 +63,7 @@ def third_leads(servers: Ensemble) -> Ensemble:
         if not server.running:
             servers.start(server.sid)
     if servers.wait_serving().sid != 3:
-        servers.wait_level()  # of two that know the same, the higher id leads
+        servers.wait_in_sync()  # with equal logs, the higher id leads
         deposed = servers.leader()
         deposed.kill()
         servers.leader()
@@ -134,7 +134,7 @@ def test_write_logged_only_by_the_dead_leader_is_truncated(
 
 def _write_and_cut_off(mixed: Ensemble) -> None:
     session = Client(mixed[3], ENDLESS_MS)
-    mixed.wait_level()
+    mixed.wait_in_sync()
     mixed[1].pause()
     mixed[2].pause()
     session.ask("create", CREATE, create("/never-agreed-on", b""), wait=False)
@@ -210,7 +210,7 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
 def test_a_leader_that_died_with_nothing_in_flight_returns_by_diff(mixed: Ensemble):
     with connected(mixed.hosts) as client:
         _create_many(client, 20)
-    mixed.wait_level()
+    mixed.wait_in_sync()
     mixed[3].kill()
     with connected(mixed.leader().address) as client:
         _create_many(client, 20)

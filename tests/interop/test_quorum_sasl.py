@@ -42,7 +42,7 @@ def test_mixed_ensemble_works_with_required_quorum_sasl(tmp_path: Path) -> None:
         servers.start(3)
         with connected(leader.address) as client:
             client.create("/logged-in", b"1")
-        servers.wait_level()
+        servers.wait_in_sync()
         who = {event["user"] for event in leader.events_named("PeerLoggedIn")}
         assert who == {"zk"}
         leader.kill()
@@ -50,7 +50,7 @@ def test_mixed_ensemble_works_with_required_quorum_sasl(tmp_path: Path) -> None:
         with connected(servers[1].address) as client:
             client.set("/logged-in", b"2")
         servers.start(2)
-        servers.wait_level()
+        servers.wait_in_sync()
 
 
 def test_server_with_a_wrong_password_cannot_join(tmp_path: Path) -> None:

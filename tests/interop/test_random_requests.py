@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.stories]
 
 SEQUENCES = int(os.environ.get("RANDOM_SEQUENCES", "15"))
 SEED = int(os.environ.get("RANDOM_SEED", "1"))
-REQUESTS = 100  # of a sequence
+REQUESTS = 100  # per sequence
 AT_ONCE = 12  # requests that a client may send before it reads a reply
 SETTINGS = {
     "extendedTypesEnabled": "true",
@@ -81,7 +81,7 @@ def reset_server(server: Server, *, quota: bool) -> None:
     if quota:
         for path, data in drawn.A_QUOTA:
             assert send_request(keeper, drawn.create_request(path, data)).err == 0
-    keeper.bye()
+    keeper.close_session()
 
 
 class ClientPair:
@@ -99,10 +99,10 @@ class ClientPair:
             client.close()
             client.connect()
 
-    def bye(self) -> None:
+    def close_session(self) -> None:
         """End the sessions."""
         for client in self.both:
-            client.bye()
+            client.close_session()
 
     def ask(
         self, requests: list[RandomRequest]
@@ -132,7 +132,7 @@ def difference(ports: list[int], seed: int) -> Difference | None:
     found = first_difference(generator, everybody)
     if found is None:
         for twins in everybody:
-            twins.bye()
+            twins.close_session()
     return found and Difference(seed, *found)
 
 
@@ -146,11 +146,11 @@ def first_difference(
         if generator.chance.random() < 0.03:
             twins.reconnect()
         if generator.chance.random() < 0.03:
-            twins.bye()
+            twins.close_session()
             twins.both = [Client(server) for server in twins.servers]
             for other in everybody:
                 other.shuffled = True  # ephemerals go with a session in any order
-        requests = generator.draw_some(AT_ONCE)
+        requests = generator.draw_batch(AT_ONCE)
         sent += len(requests)
         for request, our_result, java_result in twins.ask(requests):
             if request.op == drawn.EXISTS and our_result.err == NO_AUTH:

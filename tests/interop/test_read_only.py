@@ -27,11 +27,11 @@ def java_that_reads_on(config: Path) -> list[str]:
 
 
 class Responses(NamedTuple):
-    """What a server without a leader answered."""
+    """The responses of a server without a leader."""
 
     words: dict[str, str]
     answers: dict[str, object]
-    turned_away: bool  # a client that wants to write
+    rejected: bool  # a client that wants to write
     afterwards: list[object]
 
 
@@ -50,7 +50,7 @@ def query_without_quorum(folder: Path, launcher: Launcher) -> Responses:
         servers.start()
         with connected(servers[3].address) as client:
             client.create("/a", b"before")
-            servers.wait_level()
+            servers.wait_in_sync()
         for sid in (2, 3):
             servers[sid].kill()
         alone = servers[1]
@@ -145,7 +145,7 @@ def test_read_only_four_letter_words_match_java(
 def test_client_without_the_read_only_flag_is_rejected(
     by_server: dict[str, Responses], name: str
 ) -> None:
-    assert by_server[name].turned_away
+    assert by_server[name].rejected
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])

@@ -31,10 +31,10 @@ def test_java_follows_and_leads_over_tls(tmp_path: Path) -> None:
         servers.start(3)
         with connected(leader.address) as client:
             client.create("/over-tls", b"1")
-        servers.wait_level()
+        servers.wait_in_sync()
         leader.kill()
         assert servers.wait_serving(1, 3) is servers[3], "the higher id leads"
         with connected(servers[1].address) as client:
             client.set("/over-tls", b"2")
         servers.start(2)
-        servers.wait_level()
+        servers.wait_in_sync()

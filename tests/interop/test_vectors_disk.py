@@ -127,7 +127,7 @@ def test_our_snapshot_has_the_same_sections_as_java(name: str):
     assert parts_of(mine) == parts
     assert len(parts["nodes"]) >= 4
     # Siblings may come in any order (Java's is that of a hash table), so only
-    # what stands before the nodes is the same byte for byte.
+    # the part before the nodes is the same byte for byte.
     assert mine[: parts["head"]] == theirs[: parts["head"]]
 
 

@@ -10,7 +10,7 @@ import psutil
 from tests.e2e.ensemble import LOOPBACK, Server
 from tests.unit.clients.standalone import REPLY, connect_request
 
-SMALL_BUFFER = 16 * 1024  # of a socket: what the kernel holds is not the node's
+SMALL_BUFFER = 16 * 1024  # socket buffer size, so that the kernel buffers little
 
 
 class Reply(NamedTuple):
@@ -40,7 +40,7 @@ class LoadClient:
         body = await self.reader.readexactly(length + 4 - REPLY.size)
         return Reply(xid, zxid, err, body)
 
-    async def hear_all(self, count: int) -> list[Reply]:
+    async def receive_all(self, count: int) -> list[Reply]:
         """Wait for this many replies."""
         return [await self.hear() for _ in range(count)]
 

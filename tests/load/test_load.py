@@ -63,7 +63,7 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
         for turn in range(20):
             requests = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
             caller.say(b"".join(requests))
-            replies = await caller.hear_all(len(requests))
+            replies = await caller.receive_all(len(requests))
             assert [(r.xid, r.err) for r in replies] == [(turn, 0)] * len(requests)
             assert all(b"%d" % turn in r.body for r in replies[1:]), "its own write"
             answered += len(requests)
@@ -103,7 +103,7 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
             caller.say(b"".join(read(n, "/big") for n in range(500)))
         for turn in range(50):  # meanwhile others are served
             first.say(write(turn, "/big", BIG) + read(turn, "/big"))
-            assert [r.err for r in await first.hear_all(2)] == [0, 0]
+            assert [r.err for r in await first.receive_all(2)] == [0, 0]
         # Each may owe 1 MB in `out`, as much in the transport, and one answer more.
         # The log's window of the last 500 transactions holds 50 x 500 KB.
         assert peak_mb(server) - before < 30 * 4 + 50 + 60
@@ -149,7 +149,7 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
     async def flood(caller: LoadClient, number: int) -> None:
         await create_znode(caller, f"/n{number}")
         caller.say(b"".join(write(n, f"/n{number}", data) for n in range(writes)))
-        replies = await caller.hear_all(writes)
+        replies = await caller.receive_all(writes)
         assert [(r.xid, r.err) for r in replies] == [(n, 0) for n in range(writes)]
 
     async def watch(server: Server, seen: list[int]) -> None:

@@ -25,7 +25,7 @@ SIMULATOR = (
     "tests/simulator/test_promises.py",
     "tests/simulator/test_schedules.py",
 )
-LEFT_OUT = (  # what costs more than it finds; the seeds that once failed stay in
+LEFT_OUT = (  # slow tests that kill few mutants; regression seeds stay in
     "test_guarantees_hold_under_random_schedules",
     "test_seed_is_deterministic",
     "test_drill_finds_its_target_bug",

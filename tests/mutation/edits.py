@@ -48,9 +48,9 @@ class Edit(NamedTuple):
 
     where: str  # the function, as `Class.method`; "" for a constant of the module
     kind: str
-    node: ast.AST  # what is changed
+    node: ast.AST  # the changed node
     apply: Callable[[], Undo]
-    path: Path = ()  # what stands around it
+    path: Path = ()  # its ancestors
     after: str = ""  # if the tree cannot say it
 
     def described(self) -> tuple[int, str, str]:

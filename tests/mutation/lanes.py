@@ -22,7 +22,7 @@ import pytest
 from tests.mutation.mutants import InvalidMutant, Mutant
 
 ENDLESS_CPU_S = 3.0  # no test may take ten times what it takes by itself, and this
-WAITS_S = 100  # of real time: a test that does nothing at all
+WAITS_S = 100  # wall-clock limit, for a test that blocks
 MEMORY_BYTES = 3 << 30
 SURVIVED, KILLED, STILLBORN = 0, 1, 2
 
@@ -72,7 +72,7 @@ class MutantRunner:
                 items.sort(key=partial(_tests_other_module, mutant))
                 if not items:
                     raise session.Interrupted(f"no tests for {mutant.file}")
-                pid, output_path = self._fork(partial(self._judge, mutant, items))
+                pid, output_path = self._fork(partial(self._run_mutant, mutant, items))
                 running[pid] = (mutant, output_path)
             pid, status = os.wait()
             mutant, output_path = running.pop(pid)
@@ -85,7 +85,7 @@ class MutantRunner:
 
     def _measure(self, items: list[pytest.Item]) -> None:
         """Time each test, and abort if one fails without a mutant."""
-        pid, output_path = self._fork(lambda: self._price(items))
+        pid, output_path = self._fork(lambda: self._time_tests(items))
         text = _read_all(output_path)
         os.waitpid(pid, 0)
         for line in text.splitlines():
@@ -95,7 +95,7 @@ class MutantRunner:
         if unpriced:
             raise pytest.UsageError(f"fails without any mutant: {unpriced[0]}")
 
-    def _price(self, items: list[pytest.Item]) -> tuple[int, str]:
+    def _time_tests(self, items: list[pytest.Item]) -> tuple[int, str]:
         costs = []
         for item, following in zip(items, [*items[1:], None], strict=True):
             began = time.process_time()
@@ -105,7 +105,7 @@ class MutantRunner:
             costs.append(f"{time.process_time() - began:.4f} {item.nodeid}")
         return SURVIVED, "\n".join(costs)
 
-    def _judge(self, mutant: Mutant, items: list[pytest.Item]) -> tuple[int, str]:
+    def _run_mutant(self, mutant: Mutant, items: list[pytest.Item]) -> tuple[int, str]:
         try:
             self.plant(mutant)
         except InvalidMutant as error:

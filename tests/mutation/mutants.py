@@ -15,7 +15,7 @@ from typing import Any, NamedTuple
 from tests.mutation.edits import edits
 
 ROOT = Path(__file__).resolve().parents[2]
-# Of the shell only its files: the rest needs a network.
+# In the shell, only file handling is mutated: the rest needs a network.
 ONLY = {
     "shell": ("system/durable.py", "shell/files.py"),
     "broadcast": ("broadcast/*.py", "rules.py"),

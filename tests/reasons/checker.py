@@ -143,7 +143,7 @@ def _is_request(words, event):
 
 
 def _is_ballot(row, context):
-    """Return whether a row of `why` is right about what the node heard."""
+    """Return whether a row of `why` matches the votes that the node received."""
     election = context.election
     voter = row["voter"]
     vote = Vote(row["epoch"], int(row["zxid"], 0), row["leader"])

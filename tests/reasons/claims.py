@@ -30,7 +30,7 @@ _PARTS = {
 
 
 class Context(NamedTuple):
-    """What a reason is about."""
+    """The event that a reason explains, with the facts known at that point."""
 
     facts: Facts
     sid: int
@@ -186,7 +186,7 @@ def counted_without_proof(c, missing, round_=None):
 
 
 def _rival_votes(c, loser):
-    """Return the votes of a rival whom this node has heard in its round."""
+    """Return a rival's votes that this node has received in its round."""
     if loser == c.sid or c.election.heard_from(loser):
         return c.facts.nodes[loser].own_votes
     return set()

@@ -1,4 +1,4 @@
-"""What a recording proves, worked out without any of the narrator's code."""
+"""Facts derived from a recording, independently of the narrator's code."""
 
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -34,7 +34,7 @@ class Election:
         return any(r.sender == sender and r.round == self.round for r in self.received)
 
     def supporters(self):
-        """Return who sent this node the vote that it holds."""
+        """Return the nodes that sent this node its current vote."""
         if self.decided is not None and self.decided.how == "join":
             return {
                 r.sender for r in self.received if r.vote.leader == self.vote.leader
@@ -64,12 +64,12 @@ class Node:
 
 
 class Facts:
-    """The state of a lab after each record that it is given."""
+    """The state of a lab, updated record by record."""
 
     def __init__(self, voters, observers):
         self.voters = set(voters)
         self.majority = len(self.voters) // 2 + 1
-        self.need = self.majority  # what the servers ask for
+        self.need = self.majority  # the quorum size in use
         self.nodes = {sid: Node(sid) for sid in (*voters, *observers)}
         self.faults = {}
         self.record = None

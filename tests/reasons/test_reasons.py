@@ -1,4 +1,4 @@
-"""Reasons are true, and the checker that says so can fail."""
+"""The narration's reasons are true, and the checker detects false ones."""
 
 import pytest
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from tests.released.trees import ROOT
 
-# What is asked of a lab whose servers run.
+# Commands to run while the lab's servers are up.
 LIVE = (
     ("up", "--runtime", "process"),
     ("do", "create /json 1", "get /json", "ls /", "stat /json", "set /json 2"),
@@ -26,7 +26,7 @@ LIVE = (
     ("why",),
     ("step", "0"),
 )
-# What can be asked when they are down, too.
+# Commands that also work while the servers are down.
 DOWN = (
     ("ls",),
     ("status",),
@@ -60,7 +60,7 @@ def fields(run: Run, asked: tuple[tuple[str, ...], ...], when: str) -> set[str]:
 
 
 def read_fields(run: Run, log: Path) -> set[str]:
-    """Return what `read` says of a server's log."""
+    """Return the output of `read` for a server's log."""
     return fields(run, (("read", str(log)),), "json")
 
 

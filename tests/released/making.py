@@ -39,7 +39,7 @@ def make(commit: str) -> Path:
     """Write the entry of this commit; return its folder."""
     entry = HERE / commit
     entry.mkdir(exist_ok=True)
-    home = Path(f"/tmp/quorumlab-home-{commit}")  # it stands in the files there
+    home = Path(f"/tmp/quorumlab-home-{commit}")  # written into the files there
     cli = OldCli(commit, home)
     home.mkdir()  # it must be ours alone
     try:
@@ -61,7 +61,7 @@ def make(commit: str) -> Path:
 
 def _live(cli: OldCli, entry: Path) -> set[str]:
     """Run two labs and remove one; return the JSON fields that `labctl` printed."""
-    first = 5200 + int(entry.name, 16) % 10 * 400  # where no test has its ports
+    first = 5200 + int(entry.name, 16) % 10 * 400  # outside the tests' port ranges
     hosts = ",".join(f"127.0.0.1:{first + n}" for n in range(3))
     ports = ("--runtime", "process", "--base-port", str(first))
     cli.ok("up", "--lab", "ended", *ports)

@@ -81,7 +81,7 @@ class Player:
     def __init__(self) -> None:
         self.stage = Stage()
         self.masters = False  # whether followers serve observers
-        self.stopped: set[int] = set()  # by SIGSTOP: they hear nothing
+        self.stopped: set[int] = set()  # by SIGSTOP: they receive nothing
 
     def play(self, command: str) -> list[str]:
         """Run one command, and return the state machines' output."""
@@ -172,19 +172,19 @@ class Player:
         self.stage.wires[wire(line)].popleft()
 
     def do_talk(self) -> None:
-        while self._hand_over():
+        while self._deliver_next():
             pass
 
     def do_settle(self) -> None:
         moving = True
         while moving:
-            moving = self._hand_over()
+            moving = self._deliver_next()
             for server in self.stage.servers.values():
                 while server.up and server.behind_sync:
                     moving = True
                     self.do_synced(str(server.sid))
 
-    def _hand_over(self) -> bool:
+    def _deliver_next(self) -> bool:
         """Deliver all pending messages; return whether there were any."""
         moved = False
         for (sender, receiver), waiting in list(self.stage.wires.items()):
@@ -222,14 +222,14 @@ class Player:
 
     def do_cut(self, *lines: str) -> None:
         for line, other in map(wire, lines):
-            self.stage.severed |= {(line, other), (other, line)}
+            self.stage.cut_pairs |= {(line, other), (other, line)}
             for pair in ((line, other), (other, line)):
                 self.stage.wires.pop(pair, None)
             self.stage.hang_up(line, other)
 
     def do_heal(self, *lines: str) -> None:
         for line, other in map(wire, lines):
-            self.stage.severed -= {(line, other), (other, line)}
+            self.stage.cut_pairs -= {(line, other), (other, line)}
 
     def do_vote(self, line: str, *words: str) -> None:
         sender, receiver = wire(line)

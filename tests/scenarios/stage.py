@@ -27,8 +27,8 @@ class Stage:
         self.answers: list[str] = []
         self.links: dict[Line, int] = {}  # (server, peer) -> link number there
         self.dials = do.UPSTREAM
-        self.severed: set[Line] = set()
-        self.sessions: dict[int, dict[int, int]] = {}  # heard of since the last PING
+        self.cut_pairs: set[Line] = set()
+        self.sessions: dict[int, dict[int, int]] = {}  # touched since the last PING
         self.now_ms = 0
 
     def say(self, answer: str) -> None:
@@ -43,7 +43,7 @@ class Stage:
 
     def send(self, sender: int, receiver: int, kind: str, message: Any) -> None:
         """Queue a message, unless its link is cut."""
-        if (sender, receiver) not in self.severed and receiver in self.servers:
+        if (sender, receiver) not in self.cut_pairs and receiver in self.servers:
             self.wires.setdefault((sender, receiver), deque()).append((kind, message))
 
     def arrive(self, sender: int, receiver: int, kind: str, message: Any) -> None:
@@ -69,7 +69,7 @@ class Stage:
         """Open a quorum connection immediately; its messages still await delivery."""
         callee = self.servers[leader]
         reason = "" if callee.up and callee.listening == listening else "refused"
-        if (caller, leader) in self.severed:
+        if (caller, leader) in self.cut_pairs:
             reason = "unreachable"
         if reason:
             self.tell(self.servers[caller], on.DialFailed("", leader, reason))
@@ -231,4 +231,4 @@ class Stage:
             case do.SyncDone():
                 self.say(f"n{sid} completes a sync")
             case _:
-                pass  # what only clients would notice
+                pass  # effects visible only to clients

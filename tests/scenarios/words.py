@@ -1,4 +1,4 @@
-"""How scenario files write zxids, votes and events."""
+"""The notation for zxids, votes and events in scenario files."""
 
 from typing import Any
 

@@ -121,8 +121,8 @@ class FastHost(Host):
     """A simulated host that provides its server's disk, clock and network."""
 
     streams_events = True
-    skew_ms = 0  # of the wall clock
-    port_taken = False  # by somebody outside the ensemble
+    skew_ms = 0  # wall clock offset
+    port_taken = False  # by a third-party process
     token = 0  # of the latest timer that was set
 
     def nonce(self) -> str:
@@ -150,7 +150,7 @@ class FastHost(Host):
     def _disconnect(self, mode: str) -> None:
         late_ms = self.world.rng.randint(0, 1500) if mode == POWER else 0
         for link in list(self.links.values()):
-            link.break_off("closed", losing=mode == POWER, after_ms=late_ms)
+            link.abort_stream("closed", losing=mode == POWER, after_ms=late_ms)
         for channel in self.clients.values():
             channel.end(Closed("closed"), losing=mode == POWER, after_ms=late_ms)
 
@@ -166,7 +166,7 @@ class FastHost(Host):
         """Break the quorum connections; return whether there were any."""
         links = list(self.links.values())
         for link in links:
-            link.break_off("reset", losing=True)
+            link.abort_stream("reset", losing=True)
             self.later(0, self.server.link_down, link.number, "reset")
         return bool(links)
 
@@ -420,9 +420,9 @@ class Link:
         """Close the connection without notifying our own server."""
         if self.chunks is None:
             self.flush()
-        self.break_off("closed", losing=False)
+        self.abort_stream("closed", losing=False)
 
-    def break_off(self, reason: str, *, losing: bool, after_ms: int = 0) -> None:
+    def abort_stream(self, reason: str, *, losing: bool, after_ms: int = 0) -> None:
         """Close our end of the connection, and notify the peer."""
         self.host.links.pop(self.number, None)
         self.chunks = None
@@ -436,7 +436,7 @@ class Link:
         if self.host.links.get(self.number) is not self:
             return
         if isinstance(item, Closed):
-            self.break_off("closed", losing=False)
+            self.abort_stream("closed", losing=False)
             self.host.server.link_down(self.number, item.why)
         elif isinstance(item, bytes):
             self._read_tree(item)
@@ -447,7 +447,7 @@ class Link:
     def _read_packets(self, sent: list[Batch]) -> None:
         for run in _split(sent, self.host.world.network.batch_rng):
             if self.host.links.get(self.number) is not self:
-                return  # an earlier packet made us hang up
+                return  # an earlier packet closed the connection
             if run.type == PacketType.SNAP:
                 self.reader = StreamReader()
                 self.tree_zxid = run.zxid

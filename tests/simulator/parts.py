@@ -8,12 +8,12 @@ Txn = tuple[int, bytes]
 
 
 class Disk:
-    """What one server has written; a crash keeps what was synced, and perhaps more."""
+    """One server's disk; a crash keeps the synced data, and perhaps more."""
 
     def __init__(self) -> None:
         self.snapshot: tuple[Txn, ...] = ()
         self.log: list[Txn] = []  # behind the snapshot
-        self.synced = 0  # so many entries of the log survive a crash
+        self.synced = 0  # number of log entries that survive a crash
         self.epochs: dict[str, int] = {}
 
     def sync(self) -> None:
@@ -40,7 +40,7 @@ class Server:
     def __init__(self, sid: int) -> None:
         self.sid = sid
         self.disk = Disk()
-        self.incarnation = 0  # counts boots; what is addressed to an older life is lost
+        self.incarnation = 0  # counts boots; messages to an earlier one are lost
         self.up = False
         self.peer: Peer
         self.tree: list[Txn] = []

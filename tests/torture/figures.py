@@ -12,7 +12,7 @@ from simulator.bugs.plant import BUGS
 from tests.simulator.reachable import ALWAYS, SELDOM
 
 PAIRS = "packet and state pairs that must be reached"
-# What one whole run must at least have done, or its green is worth nothing.
+# The minimum coverage that a full run must reach in order to pass.
 BAR = {
     ("simulator", "schedules without a broken promise"): 1_000,
     ("simulator", f"planted bugs found (of {len(BUGS)})"): len(BUGS),

@@ -46,7 +46,7 @@ class Fault(NamedTuple):
 
     name: str
     pairs: Callable[[int, list[int]], Pairs]
-    minority: Callable[[int, list[int]], list[int]]  # who can reach no majority
+    minority: Callable[[int, list[int]], list[int]]  # servers cut off from a majority
     flaps: int = 0
 
 
@@ -125,7 +125,7 @@ class LoadedEnsemble(NamedTuple):
 class PartitionResult(NamedTuple):
     """The measurements taken during one partition."""
 
-    back_s: float  # until the majority acknowledged a new write
+    recovery_s: float  # until the majority acknowledged a new write
     asked: int  # writes that a minority was asked for
     acknowledged: int  # there, while it was one
 
@@ -154,8 +154,8 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // len(faults) + 1)
         check_history("partitions", work.history, ensemble, archive)
-    slowest = max(endured, key=lambda name: endured[name].back_s)
-    shown = f"{endured[slowest].back_s:.2f} s ({slowest})"
+    slowest = max(endured, key=lambda name: endured[name].recovery_s)
+    shown = f"{endured[slowest].recovery_s:.2f} s ({slowest})"
     asked = sum(item.asked for item in endured.values())
     acknowledged = sum(item.acknowledged for item in endured.values())
     figures.note("partitions", "majority serves again, worst", shown)

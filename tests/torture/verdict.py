@@ -19,9 +19,9 @@ WRITES_MIN = 300  # fewer prove nothing
 
 
 def settle(ensemble: Ensemble) -> None:
-    """Wait until all servers serve and stand at the same zxid."""
+    """Wait until all servers are serving and have the same zxid."""
     ensemble.wait_serving()
-    ensemble.wait_level()
+    ensemble.wait_in_sync()
     for server in ensemble.servers:
         assert "Traceback" not in server.log(), f"{server.folder}\n{server.log()}"
 
@@ -40,7 +40,7 @@ class Archive:
 
     @property
     def folders(self) -> list[Path]:
-        """Where the logs are, one folder for each server."""
+        """The log folder of each server."""
         return list(self.servers.values())
 
     def __enter__(self) -> "Archive":

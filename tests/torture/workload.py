@@ -26,7 +26,7 @@ INSIST_S = 0.1  # between two writes that are not waited for
 PAUSE_S = 0.002  # between two requests of a client: the checkers must keep up
 
 
-Address = tuple[str, int]  # where a server takes clients
+Address = tuple[str, int]  # a server's client address
 
 
 def endpoints(ensemble: Ensemble) -> list[Address]:
@@ -180,7 +180,7 @@ class _Worker:
 
     def __init__(self, client: Client, rng: Random) -> None:
         self.client = client
-        self.dice = rng
+        self.rng = rng
         self.count = 0
         self.versions: dict[str, int] = {}
         self.mine: list[str] = []  # children we made in queues
@@ -195,7 +195,7 @@ class _Worker:
             await asyncio.sleep(PAUSE_S)
 
     async def _one(self) -> None:
-        client, rng = self.client, self.dice
+        client, rng = self.client, self.rng
         key = f"/k{rng.randrange(KEYS):02}"
         self.count += 1
         data = f"{client.number}.{self.count}"
@@ -228,7 +228,7 @@ class _Worker:
 
     async def _queue(self, data: str) -> None:
         """Create a sequential child, or delete one of this client's."""
-        client, queue = self.client, f"/q{self.dice.randrange(QUEUES)}"
+        client, queue = self.client, f"/q{self.rng.randrange(QUEUES)}"
         if len(self.mine) > QUEUE_MAX:
             await client.call("delete", self.mine.pop(0))
             return

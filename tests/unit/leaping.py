@@ -28,11 +28,11 @@ class VirtualTimeLoop(asyncio.SelectorEventLoop):
     """An event loop that runs on the virtual clock."""
 
     def __init__(self) -> None:
-        self._leap = _VirtualSelector()
-        super().__init__(self._leap)
+        self._advance = _VirtualSelector()
+        super().__init__(self._advance)
 
     def time(self) -> float:
-        return self._leap.now_s
+        return self._advance.now_s
 
 
 def now_ms() -> int:

@@ -47,7 +47,7 @@ def test_reached_by_returns_the_highest_zxid_on_a_majority(
         (False, {1: 9, 2: 4}, 4),
         (True, {1: 9}, 9),
         (True, {1: 9, 2: 4}, 4),  # who is there must have it
-        (True, {7: 9}, -1),  # a stranger
+        (True, {7: 9}, -1),  # an unknown id
     ],
 )
 def test_oracle_lets_one_of_two_proceed_only_if_the_other_is_down(

@@ -21,7 +21,7 @@ def buffer(data: bytes) -> bytes:
 class RecordedMessage(NamedTuple):
     """One message of a conversation."""
 
-    by: str  # who sent it: java, or the part that the recorder played
+    by: str  # the sender: java, or the recorder's role
     what: str  # its name: FOLLOWERINFO, getData, watch event…
     data: bytes
 
@@ -38,7 +38,7 @@ class RecordingConnection:
         self.link = link
         self.me = me
         self.said: list[RecordedMessage] = []
-        self._heard = b""
+        self._received = b""
         link.settimeout(60)
         link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
@@ -49,13 +49,13 @@ class RecordingConnection:
 
     def note(self, what: str) -> bytes:
         """Record the bytes received since the last message, and return them."""
-        data, self._heard = self._heard, b""
+        data, self._received = self._received, b""
         self.said.append(RecordedMessage("java", what, data))
         return data
 
     def drop(self) -> None:
         """Discard the bytes received since the last recorded message."""
-        self._heard = b""
+        self._received = b""
 
     def take(self, count: int) -> bytes:
         """Read exactly this many bytes."""
@@ -65,7 +65,7 @@ class RecordingConnection:
             if not part:
                 raise ConnectionError(f"closed after {data!r}")
             data += part
-        self._heard += data
+        self._received += data
         return data
 
     def int32(self) -> int:

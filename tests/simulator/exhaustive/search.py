@@ -18,7 +18,7 @@ from node.wire.quorum import PacketType
 from simulator.checkers.violation import Violation
 from tests.simulator.exhaustive.server import SIDS, Disk, Output, Server, fingerprint
 
-ROUNDS_MAX = 4  # of elections; the search goes no further from a later one
+ROUNDS_MAX = 4  # election rounds; the search stops at later ones
 WIRES = [
     (sender, receiver) for sender in SIDS for receiver in SIDS if sender != receiver
 ]

@@ -28,7 +28,7 @@ IGNORED = frozenset(
 
 
 class Disk(NamedTuple):
-    """What survives a power cut."""
+    """The state that survives a power cut."""
 
     log: tuple[int, ...] = ()
     accepted_epoch: int = 0
@@ -36,7 +36,7 @@ class Disk(NamedTuple):
 
 
 class Output:
-    """What one step sends, and the places in it where the power could fail."""
+    """The messages that one step sends, and its possible crash points."""
 
     def __init__(self) -> None:
         self.sent: list[tuple] = []  # kind, receiver, content

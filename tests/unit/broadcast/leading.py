@@ -60,7 +60,9 @@ class LeaderHarness:
         """Receive a packet on a link."""
         return self.leader.handle(on.Received(link, Batch.of(kind, zxid, data)))
 
-    def meet(self, sid: int, *, accepted: int = 0, link: int = 0) -> list[do.Effect]:
+    def add_learner(
+        self, sid: int, *, accepted: int = 0, link: int = 0
+    ) -> list[do.Effect]:
         """Connect a learner, and send its FOLLOWERINFO or OBSERVERINFO."""
         self.leader.handle(on.LinkUp(link or sid))
         kind = PacketType.FOLLOWERINFO
@@ -83,7 +85,7 @@ class LeaderHarness:
 
     def serve(self, *sids: int) -> "LeaderHarness":
         """Synchronize these learners, up to the broadcast phase."""
-        for step in (self.meet, self.ack_epoch, self.ack):
+        for step in (self.add_learner, self.ack_epoch, self.ack):
             for sid in sids:
                 step(sid)
         return self

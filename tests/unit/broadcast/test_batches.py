@@ -84,7 +84,7 @@ def test_forwarded_writes_are_batched_and_a_sync_is_queued_separately() -> None:
 def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
-    harness.meet(3)
+    harness.add_learner(3)
     harness.ack_epoch(3)
     harness.leader.handle(on.OwnAck(zxid))
     acks = bare(PacketType.ACK, z(1, 0), zxid)
@@ -104,7 +104,7 @@ def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
 
 def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
     harness = LeaderHarness().serve(2)
-    harness.meet(3)
+    harness.add_learner(3)
     harness.ack_epoch(3)
     acks = bare(PacketType.ACK, z(1, 0), z(1, 9))
     with pytest.raises(ProtocolViolation, match="never proposed"):

@@ -53,7 +53,7 @@ def test_leader_starts_the_init_limit_and_half_tick_timers() -> None:
 
 def test_each_phase_gets_its_own_initlimit() -> None:
     harness = LeaderHarness()
-    named = harness.meet(2)
+    named = harness.add_learner(2)
     assert timers(named) == {"init": 20_000}
     assert events(EpochProposed, named) == [EpochProposed(1, (1, 2), 2)]
     assert sent(named) == [("LEADERINFO", make_zxid(1, 0))]
@@ -77,8 +77,8 @@ def test_leader_steps_down_without_a_majority_within_init_limit(
 ) -> None:
     harness = LeaderHarness(voters=5)
     if steps:
-        harness.meet(2)
-        harness.meet(3)
+        harness.add_learner(2)
+        harness.add_learner(3)
     if steps > 1:
         harness.ack_epoch(2)
         harness.ack_epoch(3)
@@ -104,18 +104,18 @@ def test_single_voter_serves_immediately() -> None:
 
 def test_new_epoch_exceeds_every_accepted_epoch() -> None:
     harness = LeaderHarness(voters=5, history=History(accepted_epoch=4))
-    harness.meet(2, accepted=7)
+    harness.add_learner(2, accepted=7)
     assert harness.leader.epoch == 0
-    harness.meet(3, accepted=6)
+    harness.add_learner(3, accepted=6)
     assert harness.leader.epoch == harness.leader.history.accepted_epoch == 8
 
 
 def test_observer_epoch_raises_the_new_epoch_but_does_not_count_for_quorum() -> None:
     harness = LeaderHarness(voters=3, observers=1)
-    joined = harness.meet(4, accepted=7)
+    joined = harness.add_learner(4, accepted=7)
     assert events(LearnerJoined, joined) == [LearnerJoined(4, True, 7)]
     assert harness.leader.epoch == 0
-    named = harness.meet(2)
+    named = harness.add_learner(2)
     assert harness.leader.epoch == 8
     assert sent(named, 4) == sent(named, 2) == [("LEADERINFO", make_zxid(8, 0))]
 
@@ -125,7 +125,7 @@ def test_connected_learner_does_not_count_before_followerinfo() -> None:
     harness.leader.handle(on.LinkUp(2))
     harness.leader.handle(on.LinkUp(3))
     assert harness.leader.epoch == 0
-    assert sent(harness.meet(2), 3) == []
+    assert sent(harness.add_learner(2), 3) == []
 
 
 @pytest.mark.parametrize(("ahead", "refused"), [(0, False), (1, True)])
@@ -135,32 +135,32 @@ def test_accepted_epoch_too_far_ahead_is_rejected(ahead: int, *, refused: bool) 
     assert EPOCHS_AHEAD_MAX == 65_536
     if refused:
         with pytest.raises(ProtocolViolation, match=f"accepted epoch {epoch}, we 2"):
-            harness.meet(2, accepted=epoch)
+            harness.add_learner(2, accepted=epoch)
     else:
-        harness.meet(2, accepted=epoch)
+        harness.add_learner(2, accepted=epoch)
         assert harness.leader.epoch == epoch + 1
 
 
 def test_a_negative_epoch_is_refused() -> None:
     with pytest.raises(ProtocolViolation, match="accepted epoch -1"):
-        LeaderHarness().meet(2, accepted=-1)
+        LeaderHarness().add_learner(2, accepted=-1)
 
 
 @pytest.mark.parametrize(("accepted", "named"), [(0, EPOCH_MAX), (1, 0)])
 def test_leader_steps_down_when_epochs_are_exhausted(accepted: int, named: int) -> None:
     harness = LeaderHarness(history=History(accepted_epoch=EPOCH_MAX - 1 + accepted))
-    effects = harness.meet(2)
+    effects = harness.add_learner(2)
     assert harness.leader.epoch == named
     assert stepped_down(effects) == ([] if named else [NO_EPOCH_LEFT])
 
 
 def test_repeated_ackepoch_does_not_count_for_quorum() -> None:
     harness = LeaderHarness()
-    harness.meet(2)
+    harness.add_learner(2)
     effects = harness.ack_epoch(2, current=-1)
     assert events(EpochAcked, effects) == [EpochAcked(2, -1, 0)]
     assert harness.leader.phase.value == "discovery"
-    harness.meet(3)
+    harness.add_learner(3)
     harness.ack_epoch(3)
     assert harness.leader.phase.value == "synchronization"
 
@@ -168,7 +168,7 @@ def test_repeated_ackepoch_does_not_count_for_quorum() -> None:
 @pytest.mark.parametrize("data", [None, b"", bytes(3), bytes(5)])
 def test_ackepoch_without_an_epoch_is_rejected(data: bytes | None) -> None:
     harness = LeaderHarness()
-    harness.meet(2)
+    harness.add_learner(2)
     with pytest.raises(ProtocolViolation, match="ACKEPOCH without an epoch"):
         harness.hear(2, PacketType.ACKEPOCH, 0, data)
 
@@ -181,7 +181,7 @@ def test_follower_ahead_of_the_leader_is_rejected(
     current: int, last: int, *, ahead: bool
 ) -> None:
     harness = LeaderHarness(history=History(5))
-    harness.meet(2)
+    harness.add_learner(2)
     if ahead:
         with pytest.raises(ProtocolViolation, match="Follower is ahead of the leader"):
             harness.ack_epoch(2, current=current, last=last)
@@ -196,7 +196,7 @@ def test_follower_ahead_of_the_leader_is_rejected(
 def test_joining_follower_gets_newleader_and_the_pending_proposals() -> None:
     harness = LeaderHarness(observers=1).serve(2)
     (first,) = harness.propose()
-    harness.meet(3)
+    harness.add_learner(3)
     effects = harness.ack_epoch(3)
     assert sent(effects) == [
         ("DIFF", 0), ("NEWLEADER", make_zxid(1, 0)), ("PROPOSAL", first),
@@ -204,7 +204,7 @@ def test_joining_follower_gets_newleader_and_the_pending_proposals() -> None:
     _, new_leader, proposal = packets(effects)
     assert (proposal.data, new_leader.data) == (ENTRY, b"list")
     assert {send.links for send in of(do.Send, effects)} == {(3,)}
-    harness.meet(4)
+    harness.add_learner(4)
     assert [kind for kind, _ in sent(harness.ack_epoch(4))] == ["DIFF", "NEWLEADER"]
 
 
@@ -213,7 +213,7 @@ def test_newleader_is_sent_only_after_the_snapshot_transfer():
     harness.leader.history.sends_tree = True
     (first,) = harness.propose()
     for sid in (3, 4):
-        harness.meet(sid)
+        harness.add_learner(sid)
         assert sent(harness.ack_epoch(sid)) == [("SNAP", 0)]
     assert sent(harness.propose_one(), 3, 4) == []
     harness.leader.handle(on.OwnAck(first + 1))
@@ -232,7 +232,7 @@ def test_newleader_is_sent_only_after_the_snapshot_transfer():
 def test_sync_decision_is_reported_as_an_event() -> None:
     recent = [(make_zxid(1, n), ENTRY) for n in (4, 5, 6)]
     harness = LeaderHarness(history=History(make_zxid(1, 6), 1, 1, recent))
-    harness.meet(2)
+    harness.add_learner(2)
     effects = harness.ack_epoch(2, current=1, last=make_zxid(1, 4))
     assert events(SyncPlanned, effects) == [
         SyncPlanned(
@@ -251,7 +251,7 @@ def test_newleader_ack_also_acks_the_synced_transactions() -> None:
     zxids = harness.propose(2)
     harness.leader.handle(on.OwnAck(zxids[1]))
     harness.ack(2, zxids[1])
-    harness.meet(3)
+    harness.add_learner(3)
     harness.ack_epoch(3, last=0)
     harness.leader.handle(on.TreeSent(3))
     harness.ack(3)
@@ -264,7 +264,7 @@ def test_early_ack_is_counted_when_newleader_is_acked() -> None:
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
     harness.leader.handle(on.OwnAck(zxid))
-    harness.meet(3)
+    harness.add_learner(3)
     harness.ack_epoch(3)
     assert harness.ack(3, zxid) == []
     effects = harness.ack(3)
@@ -280,7 +280,7 @@ def test_epoch_ack_does_not_mask_a_proposal_ack_in_the_same_batch(
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
     harness.leader.handle(on.OwnAck(zxid))
-    harness.meet(3)
+    harness.add_learner(3)
     harness.ack_epoch(3)
     if synced:
         harness.ack(3)
@@ -294,7 +294,7 @@ def test_acks_of_synced_transactions_after_newleader_are_tolerated() -> None:
     history.current_epoch = history.accepted_epoch = 1
     harness = LeaderHarness(voters=5, history=history)
     for sid in (2, 3):
-        harness.meet(sid, accepted=1)
+        harness.add_learner(sid, accepted=1)
     for sid in (2, 3):
         harness.ack_epoch(sid, current=1, last=make_zxid(1, 1))
     harness.ack(2)
@@ -321,7 +321,7 @@ def test_a_silent_follower_is_cut_off_after_synclimit() -> None:
 def test_sync_limit_starts_at_uptodate_for_an_early_learner() -> None:
     harness = LeaderHarness(voters=5)
     for sid in (2, 3):
-        harness.meet(sid)
+        harness.add_learner(sid)
     for sid in (2, 3):
         harness.ack_epoch(sid)
     harness.ack(2)
@@ -333,7 +333,7 @@ def test_sync_limit_starts_at_uptodate_for_an_early_learner() -> None:
 
 def test_snapshot_progress_resets_the_learner_timeout() -> None:
     harness = LeaderHarness().serve(2)
-    harness.meet(3)
+    harness.add_learner(3)
     harness.half_ticks(20, 2)
     harness.leader.handle(on.TreeProgressed(3))
     assert lost_learners(harness.half_ticks(2 * 15 + 1, 2)) == []
@@ -391,7 +391,7 @@ def test_synced_learners_are_pinged_twice_per_tick() -> None:
     harness = LeaderHarness(observers=1)
     assert sent(harness.half_ticks(2)) == []
     harness.serve(2, 4)
-    harness.meet(3)
+    harness.add_learner(3)
     (zxid,) = harness.propose()
     for _ in range(3):
         effects = harness.leader.handle(TICK)
@@ -404,7 +404,7 @@ def test_synced_learners_are_pinged_twice_per_tick() -> None:
 
 def test_duplicate_sid_replaces_a_connection_silent_for_a_tick() -> None:
     harness = LeaderHarness().serve(2, 3)
-    assert harness.meet(3, link=9) == []
+    assert harness.add_learner(3, link=9) == []
     assert of(do.CloseLink, harness.half_ticks(2, 2)) == []
     effects = harness.half_ticks(1, 2)
     assert of(do.CloseLink, effects) == [do.CloseLink(3)]
@@ -417,7 +417,7 @@ def test_duplicate_sid_replaces_a_connection_silent_for_a_tick() -> None:
 def test_duplicate_sid_is_rejected_while_the_old_connection_is_active() -> None:
     harness = LeaderHarness().serve(2, 3)
     harness.half_ticks(4, 2, 3)
-    harness.meet(3, link=9)
+    harness.add_learner(3, link=9)
     assert of(do.CloseLink, harness.half_ticks(1, 2, 3)) == []
     effects = harness.half_ticks(1, 2, 3)
     assert of(do.CloseLink, effects) == [do.CloseLink(9)]
@@ -427,6 +427,6 @@ def test_duplicate_sid_is_rejected_while_the_old_connection_is_active() -> None:
 
 def test_a_snapshot_is_written_once_the_leader_is_established() -> None:
     harness = LeaderHarness()
-    before = [*harness.meet(2), *harness.ack_epoch(2)]
+    before = [*harness.add_learner(2), *harness.ack_epoch(2)]
     assert of(do.SaveTree, before) == []
     assert of(do.SaveTree, harness.ack(2)) == [do.SaveTree()]

@@ -91,7 +91,7 @@ def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
 
 def test_sync_from_link_1_is_not_treated_as_a_local_sync() -> None:
     harness = LeaderHarness()
-    harness.meet(2, link=1)
+    harness.add_learner(2, link=1)
     harness.ack_epoch(2, link=1)
     harness.ack(2, link=1)
     assert of(do.SyncDone, send_sync(harness, 1)) == []

@@ -37,7 +37,7 @@ class ReconfigLeader(LeaderHarness):
 
 def test_static_config_takes_its_version_from_newleader() -> None:
     harness = ReconfigLeader(version=0)
-    harness.meet(2)
+    harness.add_learner(2)
     effects = harness.ack_epoch(2)
     assert [e.version for e in events(ConfigProposed, effects)] == [make_zxid(1, 0)]
     new_leader = next(p for p in packets(effects) if p.type == PacketType.NEWLEADER)
@@ -81,7 +81,7 @@ def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
     harness = ReconfigLeader()
     harness.serve(2)
     harness.change(1, 2, 3, 4)
-    harness.meet(3)
+    harness.add_learner(3)
     effects = harness.ack_epoch(3)
     texts = [p.data or b"" for p in packets(effects) if p.type == PacketType.NEWLEADER]
     assert [text.endswith(b"version=1") for text in texts] == [True]
@@ -90,7 +90,7 @@ def test_learner_joining_during_a_reconfig_gets_the_committed_config() -> None:
 
 def test_non_member_can_connect_but_has_no_vote() -> None:
     harness = ReconfigLeader()
-    harness.meet(4)
+    harness.add_learner(4)
     assert harness.leader.epoch == 0  # two of three have not reported
     harness.serve(2)
     assert harness.leader.phase.value == "broadcast"

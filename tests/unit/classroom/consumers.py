@@ -75,7 +75,7 @@ GITHUB: dict[str, Any] = {
     },
 }
 
-# Jenkins' junit-10.xsd: what may stand in what, and what must be said of it.
+# Jenkins' junit-10.xsd: each element's allowed children and required attributes.
 _JUNIT: dict[str, tuple[set[str], set[str], set[str]]] = {
     "testsuites": ({"testsuite"}, set(), {"name", "time", "tests", "failures"}),
     "testsuite": (
@@ -97,7 +97,7 @@ _JUNIT: dict[str, tuple[set[str], set[str], set[str]]] = {
 
 
 def is_junit(element: ET.Element) -> None:
-    """Assert that an element and all in it are as the schema wants them."""
+    """Assert that an element and its descendants conform to the schema."""
     children, must, may = _JUNIT[element.tag]
     assert {child.tag for child in element} <= children, element.tag
     assert must <= set(element.attrib) <= must | may, element.tag

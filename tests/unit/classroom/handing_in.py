@@ -35,14 +35,14 @@ _DONE: dict[tuple[tuple[str, str], object], list[Record]] = {}
 
 
 def _performed(which: tuple[str, str], drawn: object, seed: int) -> list[Record]:
-    """Perform the solution once for each draw: what a seed draws is all it decides."""
+    """Run the solution, cached by the values that the seed draws."""
     if (which, drawn) not in _DONE:
         _DONE[which, drawn] = perform(library.find(*which), seed)
     return _DONE[which, drawn]
 
 
 def sealed_up(records: Sequence[Record], student: str, name: str) -> list[Record]:
-    """Return the records as the exercise would have sealed them."""
+    """Return the records sealed as an attempt at the exercise."""
     before, found = "", []
     for record in records:
         event: Any = record.event
@@ -70,7 +70,7 @@ def submissions(folder: Path) -> list[Path]:
 def road(
     name: str, student: str, *steps: Sequence[str], answered: bool = True
 ) -> list[Record]:
-    """Return the records of somebody who typed these commands in each step."""
+    """Return the records of a student who typed these commands in each step."""
     exercise = library.find(name)
     lab = ScriptedLab(seed_of(student, name))
     for step, commands in zip(exercise.steps, steps, strict=True):
@@ -86,5 +86,5 @@ def road(
 
 
 def idle(name: str) -> list[Record]:
-    """Return the records of somebody who only began."""
+    """Return the records of a student who only started the exercise."""
     return [r for r in solved(name, "x") if isinstance(r.event, StepBegan)][:1]

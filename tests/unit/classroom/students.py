@@ -23,7 +23,7 @@ class Student:
         self.type(*(form.replace(" N", " 1") for form in _PREDICT.findall(screen)))
 
     def finish_step(self):
-        """Do what `ex check` says; its first advice has to be enough."""
+        """Follow the first advice of `ex check`, which must be enough to finish."""
         screen = self.type("labctl ex check")
         if cause := re.search(r"^ blocked +(.*)", screen, re.MULTILINE):
             self.causes.append(cause[1])
@@ -36,7 +36,7 @@ class Student:
         return screen
 
     def work(self, screen, turn):
-        """Go from the first step to the end; `turn` may change each step's lines."""
+        """Work through all steps; `turn` may change each step's commands."""
         for number in range(1, 10):
             self.type(*turn(number, screen))
             screen = self.finish_step()

@@ -117,7 +117,7 @@ def test_hint_shows_its_cost_and_is_free_after_the_step(
 
 
 def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
-    """Return what a real lab records of this command from that moment on."""
+    """Return the records that a real lab writes for this command."""
     lab = ScriptedLab(1)
     lab.perform(command)
     records = lab.records

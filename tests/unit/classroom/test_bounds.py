@@ -25,7 +25,7 @@ MANY = bounds.CARRIED_MAX + 100
 
 
 def made(name: str, count: int) -> list[Record]:
-    """Return so many events of one kind, no two of which have anything in common."""
+    """Return `count` events of one type, all with distinct field values."""
     kind = KINDS[name]
     first = library.find(NAME).steps[0].id
     begin = (StepBegan(NAME, first, ""), LabOpened((1, 2, 3), (), "sim"))
@@ -51,7 +51,7 @@ def values(kind: Any, number: int) -> dict[str, Any]:
 
 
 def value(hint: Any, number: int) -> Any:
-    """Return a value of this type that no other number gives: with gaps between."""
+    """Return a value of this type that is unique to `number`, and not consecutive."""
     if get_origin(hint) is tuple:
         return (value(get_args(hint)[0], number),)
     if isinstance(hint, UnionType):
@@ -63,7 +63,7 @@ def value(hint: Any, number: int) -> Any:
 
 
 def steps(records: Sequence[Record]) -> int:
-    """Count the lines that run when these are put in order, bounded and marked."""
+    """Count the lines executed to order, bound and mark these records."""
     count = 0
 
     def trace(_frame: FrameType, event: str, _arg: object) -> Any:

@@ -1,4 +1,4 @@
-"""The course's pages say what the files beside them say.
+"""The course's pages agree with the exercise files.
 
 `pytest tests/unit/classroom/test_course.py --rewrite` writes the teacher's table of
 misconceptions again.
@@ -88,7 +88,7 @@ def test_eight_chapters_each_start_an_exercise() -> None:
         for chapter in chapters:
             text = chapter.read_text(encoding="utf-8")
             begun = re.findall(r"\$ labctl ex start (\S+)\n```", text)
-            assert begun, chapter.name  # and shows nobody's own paths
+            assert begun, chapter.name  # and shows no local paths
             assert re.findall("^## (.*)", text, re.MULTILINE)[0] in (
                 "Predict",
                 "先预测",

@@ -45,7 +45,7 @@ NAMES = ("first-quorum", "kill-leader", "stale-read")
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Right, half done, each misconception, idle, changed, empty, hostile."""
+    """A folder of correct, partial, mistaken, idle, forged and invalid submissions."""
     found = tmp_path_factory.mktemp("class")
     for name in NAMES:
         hand_in(found, name, "right", solved(name, "right"))
@@ -78,14 +78,14 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def by_another_road(student: str) -> list[Record]:
-    """A follower dies first and comes back; then the leader, by its number."""
+    """Solve it differently: restart a follower, then kill the leader by its id."""
     _, newer = library.find("kill-leader").steps
     first = ("up", "do 'create {path} 1'", "kill 1", "start 1", "status", "kill 2")
     return road("kill-leader", student, [f"labctl {c}" for c in first], newer.solution)
 
 
 def tampered(path: Path) -> None:
-    """Change what was predicted, and leave all else as it was sealed."""
+    """Change a prediction without updating the seal."""
     lines = gzip.decompress(path.read_bytes()).decode().splitlines()
     changed = [line.replace('"answer":"3"', '"answer":"1"') for line in lines]
     assert changed != lines
@@ -93,7 +93,7 @@ def tampered(path: Path) -> None:
 
 
 def piled_up() -> list[Record]:
-    """More faults at once than a lab can have: folding them would take for ever."""
+    """Return more simultaneous faults than a lab allows, too many to process."""
     records = solved("kill-leader", "piles-up")
     one = next(r for r in records if type(r.event).__name__ == "VerbGiven")
     faults = [

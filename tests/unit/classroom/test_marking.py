@@ -38,7 +38,7 @@ def test_unreached_marks_are_not_failures() -> None:
 
 
 def moved_behind(records: list[Record], kind: type, by: int) -> list[Record]:
-    """Return the records with the first of a kind moved towards the end."""
+    """Return the records with the first event of this type moved later."""
     index = next(index for index, r in enumerate(records) if isinstance(r.event, kind))
     left = records[:index] + records[index + 1 :]
     return [*left[: index + by], records[index], *left[index + by :]]

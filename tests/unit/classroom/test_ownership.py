@@ -201,7 +201,7 @@ def scores(sandbox, name):
 
 
 def reloaded(sandbox):
-    """Return a new process's sandbox on the same files, which all have a new date."""
+    """Return a new sandbox on the same files, with new modification times."""
     sandbox.close()
     for path in sandbox.home.rglob("*"):
         os.utime(path)

@@ -44,7 +44,7 @@ def presented(
     folder: Path | None = None,
     name: str = NAME,
 ) -> str:
-    """Present with these lines typed, then nobody there; return what was shown."""
+    """Run the presentation with these input lines, then EOF; return its output."""
     monkeypatch.setattr("sys.stdin", io.StringIO("".join(f"{s}\n" for s in said)))
     console, shown = terminal()
     present.present(name, "", folder, console, again=False)

@@ -74,7 +74,7 @@ def test_unrepeatable_exercise_is_graded_from_the_recording(
 
 
 def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
-    """Forged: a follower was killed, and the events tell of the leader's death."""
+    """A forged submission: a follower was killed, but the events show the leader."""
 
     def forged(record: Record) -> Record:
         event = record.event

@@ -15,7 +15,7 @@ def marked(lab: ScriptedLab) -> Marks:
 
 
 def performed(*lines: str) -> ScriptedLab:
-    """Perform verbs; the word `begin` stands for `ex start`."""
+    """Run the commands in a scripted lab; `begin` means `ex start`."""
     lab = ScriptedLab(1)
     for line in lines:
         if line == "begin":

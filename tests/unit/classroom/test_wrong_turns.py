@@ -56,7 +56,7 @@ def student(sandbox):
 
 
 def astray(sandbox, student, console, turn):
-    """Return the lines of a step as somebody types them who takes this turn."""
+    """Return a step's commands as typed by a student who makes this mistake."""
     kind, _, number = turn.partition(":")
     lines, at = commands(console), int(number or 1) - 1
     if kind == "hasty":
@@ -108,7 +108,7 @@ def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
 
 
 def mistyping(run):
-    """Misspell each verb, and type what the error offers instead."""
+    """Misspell each command, then type the correction that the error suggests."""
 
     def careless(line):
         words = line.split(" ")

@@ -12,7 +12,7 @@ from tests.vectors.load import as_3_8_0_reads_it
 
 DIGEST_BYTES = 12
 EVENT_XID = b"\xff\xff\xff\xff"
-# What Java lists in the order of its hash sets: the same bytes, shuffled.
+# Java lists these in hash order: the same bytes, shuffled.
 LISTS = [INT.pack(op) for op in (Op.GET_CHILDREN, Op.GET_CHILDREN2, Op.GET_EPHEMERALS)]
 
 

@@ -22,7 +22,7 @@ from tests.unit.clients.preparing import multi
 from tests.unit.clients.standalone import SETTINGS, Standalone, request
 from tests.unit.effort import effort
 
-MOST = 12  # times the work: what grows by doubling is not quite regular
+MOST = 12  # work for 10 times the size, with slack for containers that double
 Work = Callable[[], object]
 
 

@@ -115,7 +115,7 @@ def test_a_silent_session_expires() -> None:
     harness.service.tick(9_000)
     assert not conn.closing
     harness.ask(conn, Op.PING, xid=-2)
-    harness.service.tick(12_000)  # heard of in the meantime: ten seconds from now
+    harness.service.tick(12_000)  # touched meanwhile: ten seconds from now
     harness.service.tick(21_000)
     assert not conn.closing
     harness.service.notes.clear()

@@ -20,7 +20,7 @@ from tests.unit.effects import of
 
 LOOKING, FOLLOWING = PeerState.LOOKING, PeerState.FOLLOWING
 LEADING, OBSERVING = PeerState.LEADING, PeerState.OBSERVING
-LAST = 0x100000005  # the last zxid of everybody who says nothing else
+LAST = 0x100000005  # the default last zxid
 T = TypeVar("T")
 
 

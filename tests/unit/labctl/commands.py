@@ -10,12 +10,12 @@ from labctl.execution.parser import Invocation, tokenize
 # A gap, a list, an arrow, a mark, Chinese: there a command ends in any text.
 _END = re.compile(r" {2,}| · |→|`|\n|[^\x00-\x7f±…]|$")
 _WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
-# labctl itself, which does something, or about which something is said.
+# Words that follow "labctl" when it is the subject of a sentence.
 _NO_COMMAND = re.compile(
     r"(works on|needs|knows|builds|refuses|does|is|waits|was killed"
     r"|VERB|COMMAND|import)\b"
 )
-# What verbs take that looks like a word of the sentence.
+# Command arguments that look like ordinary words.
 _TAKEN = frozenset(
     "all down leader followers rest quorum history lock latest explain zxid ls start"
     " check hint retry next show submit predict reveal solve look lint new"

@@ -10,7 +10,7 @@ _ENDS = re.compile(
     r"labctl (down|wipe|prune(?! --dry-run))|\brm -|volume rm|(?<!no )(?<!不要 )down -v"
 )
 _ADVICE = (".hint", ".repair", ".next", ".files", ".engine", ".cfg")
-# After a lab has come up, its end is one of three things to go on with: `down` asks.
+# After `up`, `down` is one of three suggested commands; it asks for confirmation.
 _MENU = "next.break"
 
 

@@ -30,7 +30,7 @@ class Server:
     """A fake server that answers requests with NO_NODE, a disconnect or silence."""
 
     def __init__(self, manner: str) -> None:
-        self.manner = manner
+        self.behaviour = manner
         self.asked = 0
         self.met = asyncio.Event()
 
@@ -44,9 +44,9 @@ class Server:
                 (xid,) = struct.unpack_from(">i", await self._read(reader))
                 self.asked += 1
                 self.met.set()
-                if self.manner == "hangs up":
+                if self.behaviour == "hangs up":
                     break
-                if self.manner == "answers":
+                if self.behaviour == "answers":
                     writer.write(frame(struct.pack(">iqi", xid, 9, NO_NODE)))
         writer.close()
 

@@ -25,7 +25,7 @@ from tests.unit.labctl.streams import Stream
 
 ROOT = Path(__file__).parents[3]
 PAGES = ("README*.md", "docs/**/*.md")
-# What a shell does not hand on as it stands: anywhere, and between double quotes.
+# Characters that a shell interprets: anywhere, and between double quotes.
 # Single quotes hold words together in two of the three: cmd knows no such thing.
 SPECIAL = {
     "bash": (r"[|&;<>()$`\\'*?\[\]{}~#!]", r"[$`\\!]"),
@@ -36,7 +36,7 @@ _WORD = re.compile(r'"([^"]*)"|([^\s"]+)')
 # Facts that need no quotes: numbers, names of labs, faults and exercises.  Any other
 # one stays in < and >, which no shell takes: it is to be named {typed …}.
 _PLAIN = "down event fault id name nodes number paused pick sid terms"
-# Verbs that work on no lab, or on one that they find themselves.
+# Commands that need no lab, or find one themselves.
 LABLESS = {
     *(
         name
@@ -45,7 +45,7 @@ LABLESS = {
     ),
     *("up", "explain", "code", "--install-completion"),
 } - {"render"}
-# What a term means, a stranger's log, a submission; and a sentence about a verb.
+# A glossary term, a third-party log, a submission; and a sentence about a command.
 OF_NO_LAB = (
     *("term.herd-effect", "cause.log-crc.repair", "grade.why", "consent.needed"),
     "option.do.later",

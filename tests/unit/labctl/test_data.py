@@ -134,7 +134,7 @@ def test_acknowledged_write_missing_from_all_logs_is_a_violation(tmp_path: Path)
 def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
     path = saved(tmp_path, history())
     assert check_file(path, [log(101, 102), log(101, 102, session=9)]).by_zxid
-    # but the stranger's session wrote below our znode, so nothing is certain
+    # but another client's session wrote below our znode, so nothing is certain
     assert check_file(path, [log(101, 102), log(102, session=9)]).code == INCONCLUSIVE
 
 

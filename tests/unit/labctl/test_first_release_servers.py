@@ -27,28 +27,28 @@ class FirstServer(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         kind = self.path.removeprefix("/commands/quorumlab/")
         if kind == "standing":
-            self._say(200, self.faults)
+            self._respond(200, self.faults)
         elif kind in self.faults:
-            self._say(200, self.faults[kind])
+            self._respond(200, self.faults[kind])
         else:
             name = f"quorumlab/{kind}"
-            self._say(200, {"command": name, "error": f"Unknown command: {name}"})
+            self._respond(200, {"command": name, "error": f"Unknown command: {name}"})
 
     def do_POST(self) -> None:
         document = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         kind = self.path.removeprefix("/commands/quorumlab/")
         if kind not in self.faults:
-            self._say(405, "only GET is understood here")
+            self._respond(405, "only GET is understood here")
             return
         if self.command == "DELETE":
             self.faults[kind] = []
         else:
             self.faults[kind] += document
-        self._say(200, self.faults[kind])
+        self._respond(200, self.faults[kind])
 
     do_DELETE = do_POST  # noqa: N815  (its base class looks for that name)
 
-    def _say(self, status: int, document: object) -> None:
+    def _respond(self, status: int, document: object) -> None:
         text = json.dumps(document).encode()
         self.send_response(status)
         self.send_header("Content-Length", str(len(text)))

@@ -19,7 +19,7 @@ from labctl.system.lock import locked
 from labctl.system.ports import describe_listener, is_port_in_use
 from tests.waiting import wait_for
 
-# What the runtime needs of a node: a line on stdout, a nonce, and to be there.
+# The runtime needs only this from a node: a line on stdout, a nonce, a process.
 _FAKE = (
     "import os, signal, sys\n"
     "print('started', os.environ['QUORUMLAB_BOOT'], flush=True)\n"

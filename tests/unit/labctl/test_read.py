@@ -131,7 +131,7 @@ def test_every_log_key_has_an_explanation():
     assert not silent
 
 
-# --- the whole of what is told, as it was judged to be right --------------------------
+# --- complete reports, compared with the reviewed output ------------------------------
 
 EXPLAINED = VECTORS / "explained"
 READ: dict[str, tuple[str, ...]] = {
@@ -269,7 +269,7 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
 
 def test_function_calls_per_log_line_are_bounded() -> None:
     """Counts function calls instead of measuring time."""
-    lines = len(read_files(JAVA[:1]))  # what is compiled once, is by now
+    lines = len(read_files(JAVA[:1]))  # warms the regex cache
     counted = 0
 
     def count(_frame: FrameType, event: str, _arg: object) -> None:

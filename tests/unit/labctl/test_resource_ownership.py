@@ -90,7 +90,7 @@ def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
         folder.mkdir(parents=True)
     (begun / "attempt.json").touch()
     (begun.parent / "current").touch()
-    # What other labs on this machine left is found as well, and left alone.
+    # Leftovers of other labs on this machine are found too, and left alone.
     left_over = belongings.find(engine=False).left_over()
     (left,) = [
         resource for resource in left_over if resource.name.startswith(str(tmp_path))

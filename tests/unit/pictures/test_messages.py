@@ -29,8 +29,8 @@ def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
     "published",
     [
         "2p 2l 1l 2c 1c 3l 3c",
-        "2p 2l 1l 1c 2c 3l 3c",  # n1 tells its commit before the leader does
-        "1l 1c 2p 2l 2c 3l 3c",  # n1 tells both before the leader tells anything
+        "2p 2l 1l 1c 2c 3l 3c",  # n1 reports its commit before the leader
+        "1l 1c 2p 2l 2c 3l 3c",  # n1 reports both before the leader reports any
     ],
 )
 def test_arrows_are_delivered_regardless_of_event_publication_order(

@@ -6,7 +6,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 CHANGES = {"mkdir", "unlink", "rmdir", "touch", "write_text", "write_bytes", "rename"}
-# What else changes files, and why a power cut may take it back.
+# Other code that changes files, and why it need not survive a power cut.
 ELSEWHERE = {
     "node/faults/faulty_files.py open": "it is the power cut",
     "node/image/__main__.py mkdir": "made again at each start of a container",

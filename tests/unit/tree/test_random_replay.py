@@ -41,11 +41,11 @@ class RandomHistory:
 
     def live(self, steps: int) -> TreeHistory:
         for _ in range(steps):
-            self._do_something()
+            self._random_step()
             self.past.commit()
         return self.past
 
-    def _do_something(self) -> None:
+    def _random_step(self) -> None:
         rng, ask = self.chance, self.past.ask
         session, acl = rng.choice(self.sessions), rng.choice(LISTS)
         match rng.randrange(12):

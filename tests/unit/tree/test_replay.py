@@ -29,7 +29,7 @@ from tests.unit.clients.preparing import OPEN, multi
 from tests.unit.tree.past import TreeHistory, full_state
 
 ADAS, BOBS = ((ACL(31, digest_id(user)),) for user in ("ada:1", "bob:2"))
-Step = tuple[Any, ...]  # what is asked, and perhaps by which session
+Step = tuple[Any, ...]  # a request, and optionally its session
 
 
 def make(path: str, acl: tuple[ACL, ...] = OPEN, data: bytes = b"") -> Step:

@@ -59,7 +59,7 @@ KNOWN: tuple[tuple[events.Record | object, tuple[str, ...]], ...] = (
     (service_events.QuotaExceeded("/a", "bytes", 3, 2, True, 1), ("quota",)),
     (events.SessionExpired(0x1000, 4000), ("expires", "closes")),
 )
-# What a release did not say yet, or says in one line more.
+# Lines that a release does not log yet, or logs in addition.
 OTHERWISE: dict[tuple[Release, str], tuple[str, ...]] = {
     ((3, 9), "LearnerLost"): ("handler", "goodbye.sid"),
     ((3, 4), "SnapshotTaken"): ("snapshot",),
@@ -222,7 +222,7 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
         if item not in real
     ]
     assert len(log_entry) > 60
-    # In that life the leader that told a learner to truncate kept no log of it.
+    # In that run, the leader's log of the truncation was not kept.
     assert wrong == ["INFO [T:LearnerHandler] Sending TRUNC zxid=NxH for peer sid: N"]
 
 
