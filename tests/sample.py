@@ -36,11 +36,14 @@ def times(whole: int) -> int:
     return max(2, whole // 10) if SEED else whole
 
 
-def some(things: Sequence[Thing]) -> Sequence[Thing]:
+def some(resources: Sequence[Thing]) -> Sequence[Thing]:
     """Return all items, or a tenth when sampling; the first is always included."""
     if not SEED:
-        return things
-    return [things[0], *Random(SEED).sample(things[1:], times(len(things)) - 1)]
+        return resources
+    return [
+        resources[0],
+        *Random(SEED).sample(resources[1:], times(len(resources)) - 1),
+    ]
 
 
 def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:

@@ -21,12 +21,12 @@ DESTROYS = (
     r"|\b(?:rm|del|drop|clear|clean|prune|empty it|may go)\b|down -v|formatZK"
     r"|forceSync=no|删|清空|清除|清理|丢弃|覆盖"
 )
-DISPLACES = (
+MOVES_DATA = (
     r"\b(?:move|mv|aside|restore|backup|come back)\b"
     r"|(?:empty|new|fresh) (?:volume|folder)"
     r"|trust\.empty|移[开走出到]|还原|空卷"
 )
-REHOUSES = (
+CHANGES_DATA_DIR = (
     r"data(?:Log)?Dir(?:=| on)|(?:one|a|named|persistent) volume for|replace the disk"
 )
 HARMLESS = (  # a warning, or about something other than data
@@ -40,8 +40,8 @@ HARMLESS = (  # a warning, or about something other than data
 def destructive_words(advice):
     own = re.sub(rf"{HARMLESS}|\{{@[^}}]*\}}", "", advice)
     guarded = re.search(r"@step\.(?:relocate|evacuate|rejoin)", advice)
-    rehoused = [] if guarded else re.findall(REHOUSES, own)
-    return re.findall(f"{DESTROYS}|{DISPLACES}", own) + rehoused
+    rehoused = [] if guarded else re.findall(CHANGES_DATA_DIR, own)
+    return re.findall(f"{DESTROYS}|{MOVES_DATA}", own) + rehoused
 
 
 def test_no_repair_advice_contains_its_own_destructive_steps():
@@ -64,7 +64,7 @@ def test_every_data_repair_step_copies_first_and_deletes_nothing():
         for sentence, word in zip(CATALOG[key], ("copy", "复制"), strict=True):
             before, copies, _ = sentence.partition(word)
             assert copies, key
-            assert not re.search(DISPLACES, before), key
+            assert not re.search(MOVES_DATA, before), key
             assert not re.search(DESTROYS, sentence), key
 
 

@@ -7,7 +7,9 @@ from labctl.execution.sandbox import Sandbox
 
 HANDLER = "Unexpected exception causing shutdown while sock still open"
 MEMBERS = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n"
-WHOLE = "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/srv/zk\nclientPort=2181\n"
+COMPLETE_CONFIG = (
+    "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/srv/zk\nclientPort=2181\n"
+)
 
 
 def log_line(cls, message, *trace, level="WARN"):
@@ -120,14 +122,15 @@ def test_doctor_does_not_lint_other_files(text, run):
     "text",
     [
         MEMBERS,
-        "$ cat zoo.cfg\n" + WHOLE,
-        WHOLE + "server.1=x.x.x.x:2888:3888\nserver.2=x.x.x.x:2888:3888\n",
+        "$ cat zoo.cfg\n" + COMPLETE_CONFIG,
+        COMPLETE_CONFIG + "server.1=x.x.x.x:2888:3888\nserver.2=x.x.x.x:2888:3888\n",
         "tickTime=2000\n...\n" + MEMBERS,
         "My file:\n```ini\ntickTime=2000\n" + MEMBERS + "```\n",
-        WHOLE.replace("2181", "{{ port }}"),
-        WHOLE.replace("2181", "<%= @port %>"),
-        WHOLE + "{% for h in hosts %}\nserver.{{ loop.index }}={{ h }}:2888:3888\n",
-        WHOLE + "server.<id>=<host>:2888:3888\n",
+        COMPLETE_CONFIG.replace("2181", "{{ port }}"),
+        COMPLETE_CONFIG.replace("2181", "<%= @port %>"),
+        COMPLETE_CONFIG
+        + "{% for h in hosts %}\nserver.{{ loop.index }}={{ h }}:2888:3888\n",
+        COMPLETE_CONFIG + "server.<id>=<host>:2888:3888\n",
         "ZOO_SERVERS=a:2888:3888,b:2888:3888,c:2888:3888\n",
         "services:\n  zk:\n    image: corp/zookeeper\n    environment:\n"
         "      ZOO_MY_ID: 1\n      ZOO_SERVERS: server.1=zk:2888:3888\n",
@@ -141,5 +144,5 @@ def test_excerpts_templates_and_unknown_images_are_inconclusive(text, run):
 
 
 def test_a_single_server_has_no_other_servers(run):
-    reply = run("doctor", WHOLE + "server.1=0.0.0.0:2888:3888\n")
+    reply = run("doctor", COMPLETE_CONFIG + "server.1=0.0.0.0:2888:3888\n")
     assert (reply.code, "other servers" in reply.out) == (0, False)

@@ -27,7 +27,7 @@ GOOD: Mapping[str, bytes] = {
     "version-2/log.200000001": LOG,
     "version-2/snapshot.100000000": SNAPSHOT,
 }
-SPOILT: tuple[tuple[str, Mapping[str, bytes | None]], ...] = (
+CORRUPTIONS: tuple[tuple[str, Mapping[str, bytes | None]], ...] = (
     ("data-good", {}),
     ("data-log-empty", {"version-2/log.200000002": b""}),
     ("data-log-empty", {"version-2/log.200000002": LOG[:9]}),
@@ -52,7 +52,7 @@ def write_files(folder: Path, files: Mapping[str, bytes | None]) -> Path:
     return folder
 
 
-@pytest.mark.parametrize(("key", "change"), SPOILT)
+@pytest.mark.parametrize(("key", "change"), CORRUPTIONS)
 def test_data_dir_is_examined_without_modification(
     tmp_path: Path, key: str, change: Mapping[str, bytes | None]
 ) -> None:

@@ -172,7 +172,7 @@ def test_a_gzip_bomb_is_refused(
     assert raised.value.message.key == "read.no-file"
 
 
-def bomb(levels: int) -> str:
+def gzip_bomb(levels: int) -> str:
     lines = ["a0: &a0 [x, x, x, x, x, x, x, x, x, x]"]
     for n in range(1, levels):
         inner = ", ".join([f"*a{n - 1}"] * 10)
@@ -183,9 +183,9 @@ def bomb(levels: int) -> str:
 @pytest.mark.parametrize("levels", [6, 30])
 def test_a_yaml_bomb_is_refused(tmp_path: Path, levels: int) -> None:
     with pytest.raises(YamlError):
-        documents(bomb(levels))
+        documents(gzip_bomb(levels))
     path = tmp_path / "docker-compose.yml"
-    path.write_text(bomb(levels))
+    path.write_text(gzip_bomb(levels))
     (found,) = report.check_files([path], lambda _: ["192.0.2.1"])
     assert found.key == "c-yaml"
 

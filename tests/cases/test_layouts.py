@@ -22,7 +22,7 @@ from tests.cases.layouts import (
     wrapped,
 )
 
-CROSSED = dict(layout_combinations())
+COMBINED = dict(layout_combinations())
 STAMP = "2024-02-11 08:20:00,101"
 
 
@@ -32,12 +32,12 @@ def keys(lines: list[str]) -> list[str | None]:
 
 
 def test_layout_matrix_has_at_least_250_combinations() -> None:
-    assert len(CROSSED) >= 250
+    assert len(COMBINED) >= 250
 
 
 @pytest.mark.parametrize("outer", OUTER)
 def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
-    found = {inner: keys(CROSSED[f"{outer}/{inner}"]) for inner in INNER}
+    found = {inner: keys(COMBINED[f"{outer}/{inner}"]) for inner in INNER}
     assert found == {key: list(KEYS) for key in INNER}
 
 
@@ -62,7 +62,7 @@ def test_logs_are_read_in_any_encoding_and_with_gzip(
 ) -> None:
     found = {}
     for inner in INNER:
-        data = ENCODED[encoding](CROSSED[f"none/{inner}"])
+        data = ENCODED[encoding](COMBINED[f"none/{inner}"])
         path = tmp_path / "zookeeper.log"
         path.write_bytes(gzip.compress(data) if packed else data)
         reads = read_files([str(path)])
@@ -117,7 +117,7 @@ def test_a_layout_is_guessed_from_a_line(line: str, pattern: str) -> None:
 def test_detected_layout_is_reported_in_one_line(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    lines = CROSSED["compose/kafka"]
+    lines = COMBINED["compose/kafka"]
     Console("en").render(
         LogReport(explain_log(attribute_lines(read_lines(lines))), LineFilter())
     )
@@ -126,7 +126,7 @@ def test_detected_layout_is_reported_in_one_line(
 
 
 def test_truncated_line_is_still_recognized() -> None:
-    whole = CROSSED["none/kafka"]
+    whole = COMBINED["none/kafka"]
     assert keys([whole[0], f"[{STAMP}] ERROR Unable to load database on disk"]) == [
         "looking",
         "data.load",

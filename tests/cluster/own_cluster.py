@@ -20,8 +20,8 @@ from tests.waiting import wait_for
 PROGRAMS = ROOT / ".venv" / "kubernetes"
 _NAME, _NETWORK = "quorumlab-kube", "10.203.18"
 _PAUSE = "quorumlab-pause:local"  # holds a pod's namespaces, and only sleeps
-_THERE = f"nsenter --net=/run/netns/{_NAME}".split()
-_ALONE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
+_IN_NAMESPACE = f"nsenter --net=/run/netns/{_NAME}".split()
+_UNSHARE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
 
 
 def missing() -> str:
@@ -53,7 +53,7 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     script = [str(Path(__file__).with_name("host.sh")), f"{_NETWORK}.2", str(PROGRAMS)]
     with (folder / "host.log").open("wb") as log:
         host = subprocess.Popen(
-            [*_THERE, *_ALONE, *script], stdout=log, stderr=log, cwd=folder
+            [*_IN_NAMESPACE, *_UNSHARE, *script], stdout=log, stderr=log, cwd=folder
         )
     try:
         wait_for(

@@ -75,9 +75,9 @@ class Pod:
         async for line in self.process.stdout:
             self.lines.append((time.time(), line))
         code = await self.process.wait()
-        ended = {"exitCode": code if code >= 0 else 128 - code, "finishedAt": _now()}
+        finished = {"exitCode": code if code >= 0 else 128 - code, "finishedAt": _now()}
         self.announced(
-            {"phase": "Failed" if code else "Succeeded"}, {"terminated": ended}
+            {"phase": "Failed" if code else "Succeeded"}, {"terminated": finished}
         )
 
     async def exec(self, command: list[str]) -> tuple[int, bytes, bytes]:

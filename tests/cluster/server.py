@@ -57,9 +57,9 @@ class ApiServer:
         """Handle one request, or reject it with the reason."""
         found = _PATH.fullmatch(request.path)
         kind = request.content_type
-        wrong = openapi.request_error(request.method, request.path, request.query, kind)
-        if wrong or found is None:
-            self.violations.append(wrong or f"no such path: {request.path}")
+        error = openapi.request_error(request.method, request.path, request.query, kind)
+        if error or found is None:
+            self.violations.append(error or f"no such path: {request.path}")
             return _status(HTTPStatus.BAD_REQUEST, self.violations[-1])
         if request.headers.get("authorization") != f"Bearer {_TOKEN}":
             return _status(HTTPStatus.UNAUTHORIZED, "Unauthorized")
@@ -73,7 +73,7 @@ class ApiServer:
         if (kind, name) not in self.objects:
             return _status(HTTPStatus.NOT_FOUND, f'{kind} "{name}" not found')
         if found["below"]:
-            return await _BELOW[found["below"]](request, self.pods[name])
+            return await _SUBRESOURCES[found["below"]](request, self.pods[name])
         if request.method == "PATCH":
             change = await request.json()
             self.objects[kind, name] = _merged(self.objects[kind, name], change)
@@ -86,13 +86,13 @@ class ApiServer:
                 self.pods.pop(name).end()
         return answer
 
-    def _missing_permission(self, method: str, asked: re.Match[str]) -> str:
+    def _missing_permission(self, method: str, route: re.Match[str]) -> str:
         """Return the permissions that the role lacks for a request, or ""."""
-        resource = "/".join(filter(None, (asked["kind"], asked["below"])))
-        verbs = [_VERBS.get(method) or ("get" if asked["name"] else "list")]
-        if asked["below"] in ("exec", "portforward"):
+        resource = "/".join(filter(None, (route["kind"], route["below"])))
+        verbs = [_VERBS.get(method) or ("get" if route["name"] else "list")]
+        if route["below"] in ("exec", "portforward"):
             verbs.append("create")  # since Kubernetes 1.35
-        group = asked["group"] or ""
+        group = route["group"] or ""
         rules = [rule for rule in self.role if group in rule["apiGroups"]]
         rules = [rule for rule in rules if resource in rule["resources"]]
         allowed = {verb for rule in rules for verb in rule["verbs"]}
@@ -102,9 +102,9 @@ class ApiServer:
 
     def _created(self, kind: str, wanted: Object) -> web.Response:
         name = wanted["metadata"]["name"]
-        if wrong := openapi.check(wanted):
-            self.violations.append(wrong)
-            return _status(HTTPStatus.UNPROCESSABLE_ENTITY, wrong)
+        if error := openapi.check(wanted):
+            self.violations.append(error)
+            return _status(HTTPStatus.UNPROCESSABLE_ENTITY, error)
         if (kind, name) in self.objects:
             return _status(HTTPStatus.CONFLICT, f'{kind} "{name}" already exists')
         wanted["metadata"]["uid"] = secrets.token_hex(8)
@@ -199,11 +199,11 @@ async def _exec(request: web.Request, pod: Pod) -> web.StreamResponse:
         await link.send_bytes(b"\1" + output[offset : offset + (1 << 15)])
     await link.send_bytes(b"\2" + errors)
     causes = [{"reason": "ExitCode", "message": str(code)}]
-    ended: Object = {"status": "Success"}
+    finished: Object = {"status": "Success"}
     if code:
         text = f"command terminated with exit code {code}"
-        ended = {"status": "Failure", "message": text, "details": {"causes": causes}}
-    await link.send_bytes(b"\3" + json.dumps(ended).encode())
+        finished = {"status": "Failure", "message": text, "details": {"causes": causes}}
+    await link.send_bytes(b"\3" + json.dumps(finished).encode())
     await link.close()
     return link
 
@@ -238,7 +238,7 @@ async def _portforward(request: web.Request, pod: Pod) -> web.StreamResponse:
 
 
 # A pod's subresources and their handlers.
-_BELOW = {"log": _log, "exec": _exec, "portforward": _portforward}
+_SUBRESOURCES = {"log": _log, "exec": _exec, "portforward": _portforward}
 
 
 def _merged(old: Any, change: Any) -> Any:

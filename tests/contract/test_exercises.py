@@ -93,9 +93,9 @@ def test_lint_performs_a_solution_on_processes(cli: Cli, tmp_path: Path) -> None
     path.write_text(right, encoding="utf-8")
     assert "no problems" in cli.ok("ex", "lint", str(path), "--real")
     path.write_text(right.replace("kill leader", "kill 9"), encoding="utf-8")
-    refused = cli.run("ex", "lint", str(path), "--real")
-    assert refused.returncode == 1
-    assert "on processes: kill 9" in refused.stdout
+    result = cli.run("ex", "lint", str(path), "--real")
+    assert result.returncode == 1
+    assert "on processes: kill 9" in result.stdout
 
 
 def test_undo_reverts_commands_but_not_predictions() -> None:

@@ -28,14 +28,14 @@ WORDS = (
 def mutate(seeds: Sequence[bytes], rng: Random) -> bytes:
     """Return a mutated seed; one in sixteen is unchanged, to cover valid input."""
     data = bytearray(rng.choice(seeds))
-    wounds = rng.randrange(16)
-    for _ in range(wounds and 1 + wounds // 5):
+    mutations = rng.randrange(16)
+    for _ in range(mutations and 1 + mutations // 5):
         offset = rng.randrange(len(data) + 1)
-        rng.choice(WOUNDS)(data, offset, rng, seeds)
+        rng.choice(MUTATIONS)(data, offset, rng, seeds)
     return bytes(data)
 
 
-Wound = Callable[[bytearray, int, Random, Sequence[bytes]], None]
+Mutation = Callable[[bytearray, int, Random, Sequence[bytes]], None]
 
 
 def _flip_bit(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
@@ -103,7 +103,7 @@ def _splice(data: bytearray, offset: int, rng: Random, seeds: Sequence[bytes]) -
     data[offset:] = other[start : start + 4096]
 
 
-WOUNDS: tuple[Wound, ...] = (
+MUTATIONS: tuple[Mutation, ...] = (
     *(
         _flip_bit,
         _replace_byte,

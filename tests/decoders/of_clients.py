@@ -45,8 +45,8 @@ def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
     hello, rest = data[:49], data[49:400]  # the prefix of most seeds
     whole, received = _send_in_turns(Standalone(), [hello, rest])
-    drop, said_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
-    assert received == said_bytewise
+    drop, output_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
+    assert received == output_bytewise
     assert (whole.closing, whole.command) == (drop.closing, drop.command)
 
 
@@ -102,8 +102,8 @@ def check_records(data: bytes) -> None:
         greeting = client.unpack_connect_request(data)
     except MalformedRecord:
         return
-    again = client.unpack_connect_request(client.pack_connect_request(greeting))
-    assert again == greeting
+    decoded = client.unpack_connect_request(client.pack_connect_request(greeting))
+    assert decoded == greeting
 
 
 def check_four_letters(data: bytes) -> None:

@@ -15,8 +15,8 @@ def check_quorum(data: bytes) -> None:
         return
     assert offset <= len(data)
     for packet in one_by_one(runs):
-        again, _ = quorum.unpack_packet(quorum.pack_packets(packet), 0)
-        assert again == packet
+        decoded, _ = quorum.unpack_packet(quorum.pack_packets(packet), 0)
+        assert decoded == packet
     encoded = quorum.pack_packets(*runs)
     assert encoded == data[:offset], "what was taken is not what was said"
 
@@ -87,6 +87,6 @@ def check_greeting(data: bytes) -> None:
     greeting, end = found
     assert end <= len(data)
     if greeting.addresses:
-        again = notification.unpack_greeting(notification.pack_greeting(greeting))
-        assert again is not None
-        assert again[0] == greeting
+        decoded = notification.unpack_greeting(notification.pack_greeting(greeting))
+        assert decoded is not None
+        assert decoded[0] == greeting

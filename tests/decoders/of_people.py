@@ -31,9 +31,9 @@ def check_config(data: bytes) -> None:
         assert "\n" not in str(error)
         return
     for sid, server in found.servers.items():
-        again = members.parse_server(server.describe())
-        assert again is not None
-        assert again._replace(sid=sid).describe() == server.describe()
+        decoded = members.parse_server(server.describe())
+        assert decoded is not None
+        assert decoded._replace(sid=sid).describe() == server.describe()
     assert found.membership().endswith("version=0")
 
 
@@ -50,8 +50,8 @@ def check_properties(data: bytes) -> None:
     if adler32(data) % 4:
         return  # to write it is dearer than to read it
     written = "\n".join(f"{_escaped(p.key)}={_escaped(p.value)}" for p in found)
-    again = properties.parse_properties(written)
-    assert [p[:2] for p in again] == [p[:2] for p in found]
+    decoded = properties.parse_properties(written)
+    assert [p[:2] for p in decoded] == [p[:2] for p in found]
 
 
 def _escaped(text: str) -> str:
@@ -67,7 +67,7 @@ def _units(char: str) -> list[str]:
 
 
 def _admin() -> AdminPort:
-    told = SimpleNamespace(
+    published = SimpleNamespace(
         servers={1: SimpleNamespace(addresses=[SimpleNamespace(host="h")])},
         extra={"admin.serverPort": "0"},
         number=lambda _key, default: default,
@@ -78,11 +78,11 @@ def _admin() -> AdminPort:
         only_reads=lambda _name: False,
         run=lambda name, query: {"zxid": 1, "command": name, **query},
     )
-    made: Any = told
+    fake: Any = published
     refused: Any = 401, "application/json", b"{}", {}
     commands.snapshot = SimpleNamespace(answer=lambda *_: refused)
     owner = SimpleNamespace(fault_commands={})
-    return AdminPort(made, commands, owner)  # type: ignore[arg-type]  # of no node
+    return AdminPort(fake, commands, owner)  # type: ignore[arg-type]  # of no node
 
 
 class _FakeTransport:
@@ -135,6 +135,6 @@ def check_event(data: bytes) -> None:
     if record is None:
         return
     once = events.encode(record)
-    again = events.decode(once)
-    assert again is not None
-    assert events.encode(again) == once
+    decoded = events.decode(once)
+    assert decoded is not None
+    assert events.encode(decoded) == once

@@ -46,8 +46,8 @@ class PropertyViolation(AssertionError):
 def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
     """Fuzz a decoder with this many inputs, skipping the `first` ones."""
     seeds = decoder.seeds()
-    for whole in seeds:
-        decoder.check(whole)  # warms codecs up, and shows that the seeds are valid
+    for tree_seed in seeds:
+        decoder.check(tree_seed)  # warms codecs up, and shows that the seeds are valid
     rng = Random()
     clock = time.thread_time
     slowest, peak = 0.0, 0

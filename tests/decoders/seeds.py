@@ -194,7 +194,7 @@ def streams() -> tuple[bytes, ...]:
 @cache
 def records() -> tuple[bytes, ...]:
     """Return request bodies and quorum packet payloads."""
-    bodies = [frame[12:] for talk in client_frames() for frame in _frames(talk)]
+    bodies = [frame[12:] for frames in client_frames() for frame in _frames(frames)]
     inner = [
         pack_learner_info(LearnerInfo(3)),
         pack_request(7, 1, Op.SET_DATA, b"body"),

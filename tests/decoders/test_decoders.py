@@ -23,10 +23,12 @@ MANY = int(os.environ.get("QUORUMLAB_MUTANTS", times(80_000)))
 DRAWN = int(  # set for all lanes
     os.environ.setdefault("QUORUMLAB_SEED", str(SystemRandom().randrange(1 << 31)))
 )
-EACH = pytest.mark.parametrize("decoder", DECODERS, ids=lambda decoder: decoder.name)
+EACH_DECODER = pytest.mark.parametrize(
+    "decoder", DECODERS, ids=lambda decoder: decoder.name
+)
 
 
-@EACH
+@EACH_DECODER
 def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
     decoder: Decoder,
 ) -> None:
@@ -51,7 +53,7 @@ def outcomes() -> Mapping[str, Result | str]:
 
 @pytest.mark.torture
 @pytest.mark.timeout(1200)  # on a busy machine; alone it takes minutes
-@EACH
+@EACH_DECODER
 def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     decoder: Decoder, outcomes: Mapping[str, Result | str]
 ) -> None:

@@ -28,7 +28,7 @@ from tests.disk.power import SECTOR
 
 RECORDED = "open close pwrite write ftruncate fsync replace unlink mkdir"
 FULLFSYNC = 51  # what macOS calls F_FULLFSYNC; Linux knows no such number
-SUBSETS_MOST = 4  # up to this many changed names, try losing every subset
+SUBSETS_MAX = 4  # up to this many changed names, try losing every subset
 
 Image = dict[str, bytes]  # path below the root -> content; folders end with "/"
 
@@ -339,7 +339,7 @@ def _prefixes(changes: list[_Change]) -> Iterator[list[_Change]]:
 
 def _subsets(changes: list[_Change]) -> Iterator[list[_Change]]:
     """Yield every subset of the changes that may survive, in order."""
-    sure, unsure = changes[:-SUBSETS_MOST], changes[-SUBSETS_MOST:]
+    sure, unsure = changes[:-SUBSETS_MAX], changes[-SUBSETS_MAX:]
     for count in range(len(unsure) + 1):
         for kept in combinations(unsure, count):
             yield sure + list(kept)

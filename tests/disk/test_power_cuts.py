@@ -314,9 +314,9 @@ def test_interrupted_purge_completes_on_the_next_run(tmp_path: Path) -> None:
     results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
     ends = set()
     for when, image, _ in results:
-        again = PowerDisk(image)
-        storage = storage_on(again, tmp_path)
+        restarted = PowerDisk(image)
+        storage = storage_on(restarted, tmp_path)
         assert storage.recover().last_zxid == E1[5], when
         storage.purge()
-        ends.add(tuple(again.names()))
+        ends.add(tuple(restarted.names()))
     assert ends == {tuple(sorted(results[-1][1]))}

@@ -41,14 +41,14 @@ def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
     config = load_config(str(path))
     two = membership(config).committed.with_version(0x100000000)
     three = read_ensemble(f"{two.config.rpartition(chr(10))[0]}\n{THREE}")
-    held = (0, 0)
+    state = (0, 0)
     with recorded(tmp_path, system) as recorder:
         files = ConfigFiles(config)
         for now, coming in ((two, two), (two, three), (three, three)):
-            becomes = now.version, coming.version
-            recorder.promise({held, becomes})
+            next_state = now.version, coming.version
+            recorder.promise({state, next_state})
             files.save(now, coming)
-            recorder.promise({held := becomes})
+            recorder.promise({state := next_state})
     machine, allowed, judged = CallReplayer(recorder), {(0, 0)}, 0
     for call in recorder.calls:
         machine.do(call)

@@ -40,9 +40,9 @@ class DiskState(NamedTuple):
         """
         same = sum(a == b for a, b in zip(self.zxids, other.zxids, strict=False))
         histories = {
-            held.zxids[:end]
-            for held in (self, other)
-            for end in range(same, len(held.zxids) + 1)
+            state.zxids[:end]
+            for state in (self, other)
+            for end in range(same, len(state.zxids) + 1)
         }
         return [
             DiskState(zxids, accepted, current)
@@ -64,28 +64,28 @@ class Server:
         self.store: Store
         self.start(self.held)
 
-    def start(self, held: DiskState) -> None:
+    def start(self, state: DiskState) -> None:
         """Open the store as a newly started process would."""
-        self.recorder.promise((self.held, held))
+        self.recorder.promise((self.held, state))
         if self.files is not None:
             self.files.close()  # as a process exit does
         self.files = Files(self.folder / DATA)
         self.store = storage_on(self.files, self.folder, self.preallocate_bytes)
         recovery = self.store.recover()
-        assert zxids_in(recovery) == held.zxids
-        assert self.store.epochs(recovery.last_zxid) == held[1:]
-        self.promised(held)
+        assert zxids_in(recovery) == state.zxids
+        assert self.store.epochs(recovery.last_zxid) == state[1:]
+        self.promised(state)
 
-    def do(self, act: Callable[[], object], **becomes: Any) -> None:
+    def do(self, act: Callable[[], object], **next_state: Any) -> None:
         """Run an action, then record what the disk must hold from now on."""
-        held = self.held._replace(**becomes)
-        self.recorder.promise((self.held, held))
+        state = self.held._replace(**next_state)
+        self.recorder.promise((self.held, state))
         act()
-        self.promised(held)
+        self.promised(state)
 
-    def promised(self, held: DiskState) -> None:
-        self.held = held
-        self.recorder.promise((held, held))
+    def promised(self, state: DiskState) -> None:
+        self.held = state
+        self.recorder.promise((state, state))
 
     def write(self, *zxids: int, size: int = LONG) -> None:
         """Log transactions in one batch, the first of them a long one."""
@@ -164,16 +164,16 @@ class RecoveryChecker:
         }
         store = self._store(files)
         recovery = store.recover()
-        held = DiskState(zxids_in(recovery), *store.epochs(recovery.last_zxid))
+        state = DiskState(zxids_in(recovery), *store.epochs(recovery.last_zxid))
         for epoch in (1, 2, 3):
             following = max(recovery.last_zxid, make_zxid(epoch, 0)) + 1
             store = self._store(files)
             store.recover()
             store.append([(following, entry(following, 1))])  # less than what is torn
             store.flush()
-            again = storage_on(store.log_disk, self.folder, self.preallocate_bytes)
-            assert zxids_in(again.recover()) == (*held.zxids, following)
-        return held
+            restarted = storage_on(store.log_disk, self.folder, self.preallocate_bytes)
+            assert zxids_in(restarted.recover()) == (*state.zxids, following)
+        return state
 
     def _store(self, files: dict[str, bytes]) -> Store:
         disk = MemoryDisk()
@@ -186,12 +186,12 @@ def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
     with recorded(folder, system) as recorder:
         run_every_operation(Server(folder, recorder, preallocate_bytes))
     machine, judge = CallReplayer(recorder), RecoveryChecker(folder, preallocate_bytes)
-    held = becomes = DiskState()
+    state = next_state = DiskState()
     for number, call in enumerate(recorder.calls):
         machine.do(call)
         if call.kind == "promise":
-            held, becomes = call.promise
-        allowed = held.transition_states(becomes)
+            state, next_state = call.promise
+        allowed = state.transition_states(next_state)
         for image in machine.left():
             assert judge.start(image) in allowed, (number, call, sorted(image))
     return len(judge.found)

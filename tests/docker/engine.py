@@ -30,8 +30,13 @@ def compose() -> list[str]:
     """Return the command that runs compose, v2 or 1.29; empty if there is none."""
     for command in (["docker", "compose"], ["docker-compose"]):
         if shutil.which(command[0]):
-            asked = [*command, "version"]
-            if subprocess.run(asked, capture_output=True, check=False).returncode == 0:
+            inspect_args = [*command, "version"]
+            if (
+                subprocess.run(
+                    inspect_args, capture_output=True, check=False
+                ).returncode
+                == 0
+            ):
                 return command
     return []
 
@@ -43,8 +48,8 @@ def compose_missing() -> str:
 
 def base_image() -> str:
     """Return the base image: the configured one, or one that is available locally."""
-    asked = os.environ.get("QUORUMLAB_BASE_IMAGE", "")
-    for name in [asked, LOCAL_BASE, DEFAULT_BASE]:
+    inspect_args = os.environ.get("QUORUMLAB_BASE_IMAGE", "")
+    for name in [inspect_args, LOCAL_BASE, DEFAULT_BASE]:
         if name and _docker("image", "inspect", name).returncode == 0:
             return name
     return ""

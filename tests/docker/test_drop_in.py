@@ -174,8 +174,8 @@ def test_invalid_setup_exits_with_one_line_and_code_2(
 
 
 def test_image_has_a_license_label_and_adds_at_most_25_mb(image: str) -> None:
-    asked = "{{json .Config.Labels}}"
-    labels = json.loads(docker("image", "inspect", "-f", asked, image))
+    inspect_args = "{{json .Config.Labels}}"
+    labels = json.loads(docker("image", "inspect", "-f", inspect_args, image))
     assert labels["org.opencontainers.image.licenses"] == "Apache-2.0"
     sizes = [
         int(docker("image", "inspect", "-f", "{{.Size}}", name))

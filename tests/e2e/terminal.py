@@ -75,9 +75,9 @@ class Terminal:
         """Type a command; return its exit code and what it showed."""
         self._tmux("send-keys", "-R")
         self._tmux("clear-history")
-        ended = len(self.codes())
+        finished_count = len(self.codes())
         self.type(command)
-        self.wait_exited(ended + 1)
+        self.wait_exited(finished_count + 1)
         return self.codes()[-1], self.shown()
 
     def shown(self) -> str:
@@ -100,8 +100,8 @@ class Terminal:
 
     def wait_exited(self, commands: int) -> None:
         """Wait until this many commands have finished."""
-        ended = f"the end of command {commands}"
-        wait_for(lambda: len(self.codes()) >= commands, ended, self.shown)
+        finished_count = f"the end of command {commands}"
+        wait_for(lambda: len(self.codes()) >= commands, finished_count, self.shown)
 
     def _tmux(self, *words: str) -> str:
         process = subprocess.run(

@@ -83,8 +83,8 @@ def submit_and_grade(cli: Cli) -> None:
 def test_play_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
     port = str(cli.base_port)
     cli.environment["LABCTL_LANG"] = lang
-    refused = cli.run("play", "--answer", "me")
-    assert (refused.returncode, "n3" in refused.stderr) == (2, True)
+    result = cli.run("play", "--answer", "me")
+    assert (result.returncode, "n3" in result.stderr) == (2, True)
     output = cli.ok("play", "--answer", "n3", "--base-port", port)
     assert output.count("SIGKILL") == 1
     sentence = {"en": "You predicted n3, and n3 leads.", "zh": "你预测 n3，现在 n3"}

@@ -47,8 +47,8 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(trio: Cli) -> None:
     assert "new leader: " in output
     assert "n2 had to write right away and exited" in output
     assert "nothing happens until" not in output
-    refused = trio.run("start", "down")
-    assert (refused.returncode, "labctl heal f" in refused.stderr) == (1, True)
+    result = trio.run("start", "down")
+    assert (result.returncode, "labctl heal f" in result.stderr) == (1, True)
     trio.ok("heal", "--all")
     trio.ok("start", "down")
 

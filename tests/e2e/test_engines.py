@@ -53,9 +53,9 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
         client.create("/kept", b"through a restart")
 
     # Another lab: the engine has no subnet left for its network.
-    refused = remote_cli.run("up", "--runtime", "docker", "--lab", "second", "--brief")
-    assert (refused.returncode, len(refused.stderr.splitlines())) == (3, 2)
-    assert "no subnet left" in refused.stderr
+    result = remote_cli.run("up", "--runtime", "docker", "--lab", "second", "--brief")
+    assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
+    assert "no subnet left" in result.stderr
 
     engine.stop()
     gone = remote_cli.run("status")
@@ -77,11 +77,11 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
 
     full = engine.fill()
     remote_cli.environment["DOCKER_HOST"] = engine.url
-    refused = remote_cli.run("up", "--runtime", "docker", "--brief")
+    result = remote_cli.run("up", "--runtime", "docker", "--brief")
     full.unlink()
-    assert (refused.returncode, len(refused.stderr.splitlines())) == (3, 2)
-    assert "disk is full" in refused.stderr
-    assert "rolled back" in refused.stdout
+    assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
+    assert "disk is full" in result.stderr
+    assert "rolled back" in result.stdout
 
 
 def test_engine_crash_during_up_is_reported_and_down_recovers(
@@ -95,8 +95,8 @@ def test_engine_crash_during_up_is_reported_and_down_recovers(
     )
     wait_for(described.exists, "the lab is begun")
     engine.stop(signal.SIGKILL)
-    output, wrong = command.communicate(timeout=120)
-    assert (command.returncode, len(wrong.splitlines())) == (3, 2), wrong
+    output, stderr = command.communicate(timeout=120)
+    assert (command.returncode, len(stderr.splitlines())) == (3, 2), stderr
     assert "not rolled back" in output
     engine.start()
     assert "is gone" in remote_cli.ok("down", "--yes")
@@ -115,7 +115,7 @@ def test_docker_lab_survives_a_lost_folder_and_rejects_another_home(
     for other in labs(tmp_path / "other"):
         other.environment["LABCTL_LAB"] = cli.environment["LABCTL_LAB"]
         ports = ("--base-port", str(other.base_port))
-        refused = other.run("up", "--runtime", "docker", *ports)
-        assert refused.returncode == 5
-        assert str(cli.home) in refused.stderr, "whose it is"
+        result = other.run("up", "--runtime", "docker", *ports)
+        assert result.returncode == 5
+        assert str(cli.home) in result.stderr, "whose it is"
     assert cli.status()["quorum"], "the other one's rollback left it alone"

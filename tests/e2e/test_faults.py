@@ -146,9 +146,9 @@ def test_a_partition_outlives_the_restart_of_its_nodes(trio: Cli) -> None:
 
 @pytest.mark.stories
 def test_losing_a_commit_requires_out_of_model_and_the_fault_expires(trio: Cli) -> None:
-    refused = trio.run("cut", "2->3", "--lose", "COMMIT")
-    assert refused.returncode == 2
-    assert "reliable FIFO channels" in refused.stderr
+    result = trio.run("cut", "2->3", "--lose", "COMMIT")
+    assert result.returncode == 2
+    assert "reliable FIFO channels" in result.stderr
     trio.ok("cut", "2->3", "--lose", "COMMIT", "--out-of-model")
     client = client_of(trio, 1)
     for number in range(4):

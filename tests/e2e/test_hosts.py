@@ -54,7 +54,7 @@ def test_swarm_lab_survives_a_partitioned_host(
     cli.environment["DOCKER_HOST"] = hosts[0].url
     assert "n2 ▲ leads epoch 1" in " ".join(cli.up().split())
     connection = str(cli.status()["connection"])
-    places = [place.partition(":")[0] for place in connection.split(",")]
+    places = [address.partition(":")[0] for address in connection.split(",")]
     assert sorted(places) == [host.host for host in hosts[1:]]
     of_leader = next(host for host in hosts if host.host == places[1])
 

@@ -19,7 +19,7 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(300)]
 
 REPOSITORY = "https://example.org/quorumlab"
-THEIRS = "MINE = True\n"
+USER_MODULE = "MINE = True\n"
 TEST = """\
 import node
 
@@ -73,12 +73,12 @@ class InstalledProject:
 def elsewhere(request, tmp_path: Path, wheel: Path) -> InstalledProject:
     where = InstalledProject(tmp_path, wheel)
     if request.param == "node.py":
-        (where.project / "node.py").write_text(THEIRS)
+        (where.project / "node.py").write_text(USER_MODULE)
         return where
     folder = (where.project if request.param == "node/" else where.site) / "node"
     folder.mkdir()
-    (folder / "__init__.py").write_text(THEIRS)
-    (folder / "events.py").write_text(THEIRS)
+    (folder / "__init__.py").write_text(USER_MODULE)
+    (folder / "events.py").write_text(USER_MODULE)
     return where
 
 
@@ -113,11 +113,11 @@ def test_installed_lab_works_beside_another_module_named_node(
 
 def exercise_lab(elsewhere: InstalledProject, cli: Cli) -> None:
     """Start a lab with background load, and send commands from its live page."""
-    own = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
+    own_env = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
     ports = ("--runtime", "process", "--base-port", str(cli.base_port))
 
     def labctl(*words: str) -> str:
-        return elsewhere.run("-m", "labctl", *words, **own)
+        return elsewhere.run("-m", "labctl", *words, **own_env)
 
     labctl("up", *ports)
     labctl("load", "--background", "--rate", "20", "--for", "60s")
@@ -126,7 +126,7 @@ def exercise_lab(elsewhere: InstalledProject, cli: Cli) -> None:
     with subprocess.Popen(
         [elsewhere.python, "-m", "labctl", "watch", "--web", "--port", port],
         cwd=elsewhere.project,
-        env={**os.environ, **own, "PYTHONPATH": ""},
+        env={**os.environ, **own_env, "PYTHONPATH": ""},
         stdout=subprocess.PIPE,
         text=True,
     ) as page:

@@ -31,8 +31,8 @@ def test_write_by_one_client_is_readable_on_every_node(trio: Cli) -> None:
     assert "= epoch 1, counter 2" in story
     assert "it forwarded the write to n2" in story
     assert "/: a  e  zookeeper" in story
-    refused = trio.run("do", "create /a 1")
-    assert (refused.returncode, "NODE_EXISTS" in refused.stdout) == (1, True)
+    result = trio.run("do", "create /a 1")
+    assert (result.returncode, "NODE_EXISTS" in result.stdout) == (1, True)
     atomic = trio.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
     assert "NO_NODE at “delete /nothing”: no part of the multi" in atomic.stdout
     assert "/a = 1" in atomic.stdout

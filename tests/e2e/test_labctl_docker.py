@@ -50,9 +50,9 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     story = cli.ok("up", "--nodes", "3", *ports)
     assert "quorum: yes (3/3 voters) · leader n2 · epoch 1" in story
     lab = cli.environment["LABCTL_LAB"]
-    held = lab_resources(cli)
-    assert held["containers"] == {f"quorumlab-{lab}-{sid}" for sid in (1, 2, 3)}
-    assert held["networks"] == {f"quorumlab-{lab}"}
+    resources = lab_resources(cli)
+    assert resources["containers"] == {f"quorumlab-{lab}-{sid}" for sid in (1, 2, 3)}
+    assert resources["networks"] == {f"quorumlab-{lab}"}
     no_root_and_loopback_only(cli)
     status = cli.status()
     assert (status["runtime"], status["leader"]) == ("docker", 2)

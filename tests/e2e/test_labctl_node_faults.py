@@ -106,9 +106,9 @@ def test_node_recovers_from_a_torn_log_and_from_a_wipe(trio: Cli) -> None:
         assert "half a record is left" in trio.ok("crash", "1", "--torn-tail")
         assert "last record was half written" in trio.ok("start", "1")
 
-        refused = trio.run("wipe", "1,3")
-        assert refused.returncode == 5
-        assert "a majority that may have forgotten" in refused.stderr
+        result = trio.run("wipe", "1,3")
+        assert result.returncode == 5
+        assert "a majority that may have forgotten" in result.stderr
         story = trio.ok("wipe", "1")
         assert "killed first" in story
         assert re.search(r"n1: \d+ files deleted", story)
@@ -202,8 +202,8 @@ def test_write_can_be_stepped_from_proposal_to_commit(trio: Cli) -> None:
             lambda: held_messages(trio),
         )
         behind = next(m for m in held_messages(trio) if not m["first"])
-        refused = trio.run("deliver", behind["id"])
-        assert (refused.returncode, "not first in line" in refused.stderr) == (5, True)
+        result = trio.run("deliver", behind["id"])
+        assert (result.returncode, "not first in line" in result.stderr) == (5, True)
         assert "step mode is off" in trio.ok("go")
         assert b"/behind" in client.hear_reply("create")
         assert trio.status()["stepping"] is False

@@ -15,7 +15,7 @@ from tests.e2e.test_leftovers import lab_name, lose_the_folder
 from tests.released.trees import OldCli
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
-NOTHING = {"containers": set(), "networks": set(), "volumes": set()}
+NO_RESOURCES = {"containers": set(), "networks": set(), "volumes": set()}
 VARYING = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
 RENAMED = "import platform; platform.node = lambda: 'renamed.local'"
 
@@ -72,7 +72,7 @@ def test_lab_survives_a_change_of_host_name(cli):
     assert "new leader: n2 → n3" in output_of(cli, RENAMED, "kill", "2")
     assert "quorum: yes (3/3" in output_of(cli, RENAMED, "start", "2")
     output_of(cli, RENAMED, "down", "--yes")
-    assert lab_resources(cli) == NOTHING
+    assert lab_resources(cli) == NO_RESOURCES
 
 
 def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
@@ -80,7 +80,7 @@ def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
     OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *where)
     assert "quorum: yes (3/3" in output_of(cli, RENAMED, "status")
     output_of(cli, RENAMED, "down", "--yes")
-    assert lab_resources(cli) == NOTHING
+    assert lab_resources(cli) == NO_RESOURCES
 
 
 def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
@@ -96,7 +96,7 @@ def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
     owner.parent.mkdir(parents=True, exist_ok=True)
     owner.write_text(platform.node().partition(".")[0] + "\n")
     output_of(cli, RENAMED, "down", "--yes")
-    assert lab_resources(cli) == NOTHING
+    assert lab_resources(cli) == NO_RESOURCES
 
 
 def test_no_volume_remains_after_a_container_was_removed_by_hand(cli):
@@ -136,4 +136,4 @@ def test_up_uses_processes_when_containers_do_not_start(cli):
     (reason,) = [line for line in output.splitlines() if "this machine:" in line]
     assert "No module named" in reason
     assert (cli.status()["runtime"], cli.status()["leader"]) == ("process", 2)
-    assert lab_resources(cli) == NOTHING
+    assert lab_resources(cli) == NO_RESOURCES

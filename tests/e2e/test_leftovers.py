@@ -54,10 +54,10 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
         ("process", "left-over")
     }
     assert "left over  process" in cli.ok("ls", "-a")
-    refused = cli.run("down")
-    assert refused.returncode == 2
-    assert refused.stderr.count("\n") == 1
-    assert "--yes" in refused.stderr
+    result = cli.run("down")
+    assert result.returncode == 2
+    assert result.stderr.count("\n") == 1
+    assert "--yes" in result.stderr
     assert alive(running) == running
     assert "removed 3" in cli.ok("down", "--yes")
     assert alive(running) == []
@@ -76,8 +76,8 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     lose_the_folder(cli)
     listed = cli.ok("prune", "--dry-run")
     assert all(f"process {pid} of lab {lab_name(cli)}" in listed for pid in running)
-    refused = cli.run("prune")
-    assert (refused.returncode, "--yes" in refused.stderr) == (2, True)
+    result = cli.run("prune")
+    assert (result.returncode, "--yes" in result.stderr) == (2, True)
     assert alive(running) == running
     assert "removed 3" in cli.ok("prune", "--yes")
     assert alive(running) == []

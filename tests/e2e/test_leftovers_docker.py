@@ -13,7 +13,7 @@ from tests.e2e.test_labctl_docker import lab_resources
 from tests.e2e.test_leftovers import lab_name, leftovers, lose_the_folder
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
-NOTHING: dict[str, set[str]] = {
+NO_RESOURCES: dict[str, set[str]] = {
     "containers": set(),
     "networks": set(),
     "volumes": set(),
@@ -45,7 +45,7 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert (cli.run("prune").returncode, cli.run("down").returncode) == (2, 2)
     assert len(lab_resources(cli)["containers"]) == 3
     assert "removed 7" in cli.ok("down", "--yes")
-    assert lab_resources(cli) == NOTHING
+    assert lab_resources(cli) == NO_RESOURCES
 
 
 def test_one_shot_container_leaves_no_volume() -> None:
@@ -75,7 +75,7 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
         tag = f"quorumlab/node:{lab_name(cli)}"
         client.images.build(fileobj=file, tag=tag, labels={SOURCE: "old"}, rm=True)
         assert "removed 2" in cli.ok("prune", "--yes")
-        assert lab_resources(cli) == NOTHING
+        assert lab_resources(cli) == NO_RESOURCES
         # Not `prune`: it would remove others' old images from this machine, too.
         old = [image for image in labels.old_images(client) if image.name == tag]
         assert len(old) == 1

@@ -13,7 +13,7 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(300)]
 WATCHERS = 50
 LINE_MAX = 1 << 22
-Ends = tuple[asyncio.StreamReader, asyncio.StreamWriter]
+Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
 def port_of(web: Served) -> int:
@@ -28,7 +28,7 @@ def connections(web: Served) -> list[str]:
     return [row[2] for row in held if row[1] == ours and row[3] in {"01", "08"}]
 
 
-async def ask(web: Served, path: str) -> Ends:
+async def ask(web: Served, path: str) -> Streams:
     port = port_of(web)
     ends = await asyncio.open_connection("127.0.0.1", port, limit=LINE_MAX)
     cookie = f"Cookie: quorumlab-{port}={web.token}"
@@ -47,7 +47,7 @@ async def newest_entry(web: Served) -> tuple[str, int]:
     return window["boot"], window["before"] + len(window["entries"])
 
 
-async def count_entries(ends: Ends, start: int, end: asyncio.Future[int]) -> int:
+async def count_entries(ends: Streams, start: int, end: asyncio.Future[int]) -> int:
     """Read the event stream to its end; return the number of entries."""
     reader, writer = ends
     index = start

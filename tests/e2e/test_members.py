@@ -19,9 +19,9 @@ def test_a_lab_grows_and_shrinks_under_load_and_loses_nothing(cli: Cli) -> None:
     grown = cli.ok("add", "4,5")
     assert "2 of the old n1, n2, n3, and 3 of the new" in grown
     assert "quorum: yes (5/5 voters)" in grown
-    gone = cli.ok("remove", "leader")
-    assert f"new leader: n{first} → n" in gone
-    assert "takes over without an election" in gone
+    result = cli.ok("remove", "leader")
+    assert f"new leader: n{first} → n" in result
+    assert "takes over without an election" in result
     others = [sid for sid in range(1, 6) if sid != first]
     leader = cli.status()["leader"]
     last = next(sid for sid in others if sid != leader)
@@ -42,6 +42,6 @@ def test_a_lab_grows_and_shrinks_under_load_and_loses_nothing(cli: Cli) -> None:
 
 def test_add_on_a_static_lab_suggests_up_dynamic(shared: Cli) -> None:
     shared.ensure_healthy()
-    refused = shared.run("add")
-    assert refused.returncode == 5
-    assert "labctl up --dynamic" in refused.stderr + refused.stdout
+    result = shared.run("add")
+    assert result.returncode == 5
+    assert "labctl up --dynamic" in result.stderr + result.stdout

@@ -15,7 +15,7 @@ from tests.systems.support import SYSTEM
 pytestmark = pytest.mark.e2e
 
 # The metrics that public ZooKeeper dashboards use.
-DRAWN = """
+DASHBOARD_METRICS = """
 approximate_data_size avg_latency bytes_received_count commit_count
 connection_drop_count connection_rejected election_time ephemerals_count
 follower_sync_time fsynctime global_sessions leader_uptime learners
@@ -53,7 +53,7 @@ def test_metrics_used_by_dashboards_are_exported(exposition: str) -> None:
     families = {
         family.name: family for family in text_string_to_metric_families(exposition)
     }
-    missing = set(DRAWN) - families.keys()
+    missing = set(DASHBOARD_METRICS) - families.keys()
     assert missing == (
         set() if SYSTEM == "linux" else {"process_resident_memory_bytes"}
     )

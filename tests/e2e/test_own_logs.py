@@ -7,15 +7,15 @@ from labctl.diagnosis.logs.report import read_files
 from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
-GHOST = ("do", "--async", "--later", "--node", "leader")
-PATIENT = ("--session-timeout", "40s", "create /ghost 1")
+ASYNC_WRITE = ("do", "--async", "--later", "--node", "leader")
+LONG_SESSION_CREATE = ("--session-timeout", "40s", "create /ghost 1")
 
 
 def run_all_transitions(cli: Cli) -> None:
     """Run a first start, TRUNC, SNAP, a paused leader, an observer and quorum loss."""
     cli.up("--observers", "1")
     cli.ok("do", "create /base 1")
-    cli.run(*GHOST, *PATIENT)
+    cli.run(*ASYNC_WRITE, *LONG_SESSION_CREATE)
     cli.ok("hold", "leader->*", "--from", "PROPOSAL")
     cli.ok("send")
     cli.ok("kill", "leader")

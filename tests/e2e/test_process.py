@@ -100,13 +100,13 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) ->
         wait_for(lambda: called in setting.log(), "it has called 3", setting.log)
     found = re.findall(r"\[.*?:([\w$]+)@(\d+)\] - (.*)", setting.log())
     assert len(found) > 8
-    for place, number, message in found:
+    for location, number, message in found:
         lines = [
             Path(file).read_text().splitlines()[int(number) - 1 : int(number)]
-            for file in SOURCE_FILES[place]
+            for file in SOURCE_FILES[location]
         ]
         noticed = re.search(r"note\(|say\(", str(lines))
-        assert noticed, f"{place}@{number}: {message}: {lines}"
+        assert noticed, f"{location}@{number}: {message}: {lines}"
 
 
 def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:

@@ -23,11 +23,11 @@ def type_command(terminal: Terminal, command: Command) -> str:
         assert code == 0, shown
         return shown
     terminal.run("clear")
-    ended = len(terminal.codes())
+    finished_count = len(terminal.codes())
     terminal.type(command.line)
     terminal.wait_until(PROMPT.strip())
     terminal.type(command.answer)
-    terminal.wait_exited(ended + 1)
+    terminal.wait_exited(finished_count + 1)
     assert terminal.codes()[-1] == 0
     return terminal.shown()
 

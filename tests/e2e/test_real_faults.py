@@ -75,10 +75,15 @@ def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> Non
 
     cli.ok("limit", "3", "--cpus", "0.5", "--memory", "900m")
     name = f"quorumlab-{cli.environment['LABCTL_LAB']}-3"
-    asked = ("inspect", "-f", "{{.HostConfig.Memory}} {{.HostConfig.CpuQuota}}", name)
-    assert docker(*asked) == f"{900 << 20} 50000"
+    inspect_args = (
+        "inspect",
+        "-f",
+        "{{.HostConfig.Memory}} {{.HostConfig.CpuQuota}}",
+        name,
+    )
+    assert docker(*inspect_args) == f"{900 << 20} 50000"
     cli.ok("heal", "--all")
-    assert docker(*asked).endswith(" -1")
+    assert docker(*inspect_args).endswith(" -1")
 
 
 def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
@@ -96,7 +101,7 @@ def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
 
 def test_real_fault_on_a_process_lab_is_rejected(cli: Cli) -> None:
     cli.up()
-    refused = cli.run("cut", "2->1", "--real")
-    assert (refused.returncode, len(refused.stderr.splitlines())) == (2, 2)
-    assert "this needs containers" in refused.stderr
+    result = cli.run("cut", "2->1", "--real")
+    assert (result.returncode, len(result.stderr.splitlines())) == (2, 2)
+    assert "this needs containers" in result.stderr
     assert "no fault is active" in cli.ok("fault", "ls")

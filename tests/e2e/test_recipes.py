@@ -17,7 +17,7 @@ from tests.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
 
-PATIENCE_S = 60
+TIMEOUT_S = 60
 
 
 @pytest.fixture(scope="module")
@@ -71,32 +71,32 @@ def test_read_lock_is_shared_and_write_lock_is_exclusive(
 ) -> None:
     readers = [client.ReadLock("/lock") for client in clients[:2]]
     writer = clients[2].WriteLock("/lock")
-    assert all(reader.acquire(timeout=PATIENCE_S) for reader in readers)
+    assert all(reader.acquire(timeout=TIMEOUT_S) for reader in readers)
     assert not writer.acquire(blocking=False)
     for reader in readers:
         reader.release()
-    assert writer.acquire(timeout=PATIENCE_S)
+    assert writer.acquire(timeout=TIMEOUT_S)
     assert not readers[0].acquire(blocking=False)
 
 
 def test_semaphore_limits_concurrent_leases(clients: list[KazooClient]) -> None:
     first, second, third = (client.Semaphore("/s", max_leases=2) for client in clients)
-    assert first.acquire(timeout=PATIENCE_S)
-    assert second.acquire(timeout=PATIENCE_S)
+    assert first.acquire(timeout=TIMEOUT_S)
+    assert second.acquire(timeout=TIMEOUT_S)
     assert not third.acquire(blocking=False)
     first.release()
-    assert third.acquire(timeout=PATIENCE_S)
+    assert third.acquire(timeout=TIMEOUT_S)
 
 
 def test_election_recipe_has_one_leader_at_a_time(
     clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
-    led: SimpleQueue[int] = SimpleQueue()
+    leaders: SimpleQueue[int] = SimpleQueue()
     enough = [Event() for _ in clients]
 
     def lead(number: int) -> None:
-        led.put(number)
-        assert enough[number].wait(PATIENCE_S)
+        leaders.put(number)
+        assert enough[number].wait(TIMEOUT_S)
 
     runs = [
         thread_pool.submit(client.Election("/e").run, lead, number)
@@ -104,11 +104,11 @@ def test_election_recipe_has_one_leader_at_a_time(
     ]
     order = []
     for _ in clients:
-        order.append(led.get(timeout=PATIENCE_S))
-        assert led.empty(), "one leads at a time"
+        order.append(leaders.get(timeout=TIMEOUT_S))
+        assert leaders.empty(), "one leads at a time"
         enough[order[-1]].set()
     for run in runs:
-        run.result(PATIENCE_S)
+        run.result(TIMEOUT_S)
     assert sorted(order) == [0, 1, 2]
 
 
@@ -122,7 +122,7 @@ def test_each_item_of_a_queue_is_taken_once(
     def take(client: KazooClient) -> list[bytes]:
         queue, taken = client.LockingQueue("/q"), []
         for _ in range(4):
-            taken.append(queue.get(PATIENCE_S))
+            taken.append(queue.get(TIMEOUT_S))
             assert queue.consume()
         return taken
 
@@ -187,7 +187,7 @@ def test_tree_cache_tracks_changes(clients: list[KazooClient]) -> None:
     cache = TreeCache(reader, "/t")
     cache.listen(seen.put)
     cache.start()
-    while seen.get(timeout=PATIENCE_S).event_type != TreeEvent.INITIALIZED:
+    while seen.get(timeout=TIMEOUT_S).event_type != TreeEvent.INITIALIZED:
         pass
     writer.create("/t/a/b", b"1", makepath=True)
     wait_for(lambda: cache.get_data("/t/a/b"), "the new node is seen")

@@ -87,8 +87,8 @@ def test_wire_level_shows_annotated_packet_bytes(trio: Cli) -> None:
     assert "type 12 UPTODATE" in trio.ok(
         "replay", "latest", "--speed", "0", "--level", "wire"
     )
-    refused = trio.run("watch", "--level", "bits")
-    assert refused.returncode == 2
+    result = trio.run("watch", "--level", "bits")
+    assert result.returncode == 2
 
 
 def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(trio: Cli) -> None:

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.e2e
 
 
 ANYBODY = "digest anybody:x"
-SENSELESS = {
+INVALID = {
     b"": "Request body is required",
     b"{}": "Missing required field: percentage",
     b'{"percentage": 101}': "Percentage must be between 0 and 100",
@@ -101,8 +101,8 @@ def test_restore_replaces_the_tree_on_every_server(tmp_path: Path) -> None:
             client.set("/kept", b"later")
             client.create("/lost")
         follower = ensemble.followers()[0]
-        refused = fetch(follower, ANYBODY, "restore", file)
-        assert (refused.status, b"leads" in refused.body) == (409, True)
+        response = fetch(follower, ANYBODY, "restore", file)
+        assert (response.status, b"leads" in response.body) == (409, True)
         assert fetch(leader, "", "restore", file).status == 401
         assert fetch(leader, ANYBODY, "restore", file[:-1]).status == 500
         restored = fetch(leader, ANYBODY, "restore", file)
@@ -134,6 +134,9 @@ def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
             assert client.client_id == session
         page = f"http://localhost:{first.ports.admin}"
         assert fetch(first, ANYBODY, "shed", b'{"percentage": 0}', page).status == 403
-        for body, reason in SENSELESS.items():
-            refused = fetch(first, ANYBODY, "shed", body)
-            assert (refused.status, json.loads(refused.body)["error"]) == (400, reason)
+        for body, reason in INVALID.items():
+            response = fetch(first, ANYBODY, "shed", body)
+            assert (response.status, json.loads(response.body)["error"]) == (
+                400,
+                reason,
+            )

@@ -105,19 +105,19 @@ def test_four_letter_word_works_through_openssl(secured: TlsEnsemble) -> None:
     assert process.stdout == b"imok", process.stderr
 
 
-STRANGERS = {
+UNTRUSTED_CLIENTS = {
     "expired": lambda secured: secured.authority.sign("old", days=-1),
     "foreign": lambda _: Authority("strangers").sign("eve"),
     "no-certificate": lambda _: None,
 }
 
 
-@pytest.mark.parametrize("reason", STRANGERS)
+@pytest.mark.parametrize("reason", UNTRUSTED_CLIENTS)
 def test_client_without_a_valid_certificate_is_rejected(
     secured: TlsEnsemble, reason: str
 ) -> None:
     server = secured.ensemble[1]
-    identity = STRANGERS[reason](secured)
+    identity = UNTRUSTED_CLIENTS[reason](secured)
     path = identity.pem(secured.folder / "x.pem") if identity else None
     with pytest.raises(OSError):  # noqa: PT011
         _srvr(secured, secured.port, path)
@@ -211,10 +211,10 @@ def test_the_admin_server_speaks_https_and_http_unless_forced(
         ada = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
         nobody = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
         ada.load_cert_chain(authority.sign("ada").pem(tmp_path / "ada.pem"))
-        place = f"{LOOPBACK}:{server.ports.admin}/commands/ruok"
-        assert answers(f"https://{place}", ada)
-        assert not answers(f"https://{place}", nobody)
-        assert answers(f"http://{place}") is not forced
+        address = f"{LOOPBACK}:{server.ports.admin}/commands/ruok"
+        assert answers(f"https://{address}", ada)
+        assert not answers(f"https://{address}", nobody)
+        assert answers(f"http://{address}") is not forced
 
 
 def answers(url: str, context: ssl.SSLContext | None = None) -> bool:

@@ -29,7 +29,7 @@ from tests.load.crowd import memory_mb
 pytestmark = pytest.mark.e2e
 
 UNKNOWN = 99
-PATIENCE_S = 10
+TIMEOUT_S = 10
 LOST = ("LearnerLost", "LeadershipLost", "LeaderLost", "ServingStopped")
 ROUND_MAX = (1 << 63) - 1
 
@@ -211,8 +211,8 @@ def test_spoofed_votes_do_not_disturb_a_serving_ensemble(
 
 
 def _connect(port: int) -> socket.socket:
-    link = socket.create_connection((LOOPBACK, port), PATIENCE_S)
-    link.settimeout(PATIENCE_S)
+    link = socket.create_connection((LOOPBACK, port), TIMEOUT_S)
+    link.settimeout(TIMEOUT_S)
     return link
 
 

@@ -110,12 +110,12 @@ def test_lab_methods_return_after_the_cluster_settles(runtime: str):
 @pytest.mark.stories
 def test_user_container_reaches_the_servers_by_name():
     with ZooKeeperLab() as lab:
-        mine = DockerContainer(IMAGE).with_kwargs(
+        container = DockerContainer(IMAGE).with_kwargs(
             network=lab.network, entrypoint=["sleep", "600"]
         )
-        with mine:
+        with container:
             ask = "import socket; print(socket.create_connection(('n2', 2181)))"
-            assert mine.exec(["python3", "-c", ask]).exit_code == 0
+            assert container.exec(["python3", "-c", ask]).exit_code == 0
 
 
 def test_invalid_settings_raise_and_the_lab_needs_a_with_block():

@@ -79,10 +79,10 @@ def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
     theirs = intact_files(rng.randrange(len(ZXIDS)), log)
     done = []
     for _ in range(rng.choice((1, 1, 2, 3, 5))):
-        name, bend = rng.choice(sorted(files)), rng.choice(BENDS)
-        data = bend(files.pop(name), theirs.get(name), rng)
+        name, corrupt = rng.choice(sorted(files)), rng.choice(CORRUPTIONS)
+        data = corrupt(files.pop(name), theirs.get(name), rng)
         files |= {} if data is None else {name: data}
-        done.append(f"{bend.__name__[1:]} {name}")
+        done.append(f"{corrupt.__name__[1:]} {name}")
     if rng.random() < 0.1:  # from here on the log is to be elsewhere, or no more
         config["dataLogDir"] = rng.choice(("{folder}/elsewhere", "{folder}/data"))
         done.append("another dataLogDir")
@@ -93,14 +93,14 @@ def _lose(_mine: bytes, _theirs: bytes | None, _chance: random.Random) -> None:
     """Leave out a file."""
 
 
-def _cut(mine: bytes, _theirs: bytes | None, rng: random.Random) -> bytes:
-    return mine[: rng.randrange(len(mine) + 1)]
+def _cut(data: bytes, _theirs: bytes | None, rng: random.Random) -> bytes:
+    return data[: rng.randrange(len(data) + 1)]
 
 
-def _swap(mine: bytes, theirs: bytes | None, _chance: random.Random) -> bytes:
+def _swap(data: bytes, theirs: bytes | None, _chance: random.Random) -> bytes:
     """Take the same file of another server, or of an earlier day."""
-    return mine if theirs is None else theirs
+    return data if theirs is None else theirs
 
 
-BENDS: tuple[Callable[[bytes, bytes | None, random.Random], bytes | None], ...]
-BENDS = _lose, _cut, _swap
+CORRUPTIONS: tuple[Callable[[bytes, bytes | None, random.Random], bytes | None], ...]
+CORRUPTIONS = _lose, _cut, _swap

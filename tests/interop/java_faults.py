@@ -21,7 +21,7 @@ from tests.interop.java import java, java_main
 CLIENT, QUORUM, ELECTION = 18581, 18588, 18589
 DATED = "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS"
 DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required"
-PATIENCE_S = 120
+TIMEOUT_S = 120
 
 
 class JavaProcesses:
@@ -83,7 +83,7 @@ def firewall(port, *action):
 
 def wait_for_log(log, words, times=1):
     """Wait until the log contains the text this many times, and return the log."""
-    deadline = time.monotonic() + PATIENCE_S
+    deadline = time.monotonic() + TIMEOUT_S
     while (text := log.read_text()).count(words) < times:
         if time.monotonic() > deadline:
             raise TimeoutError(f"no {words!r} in:\n{text}")

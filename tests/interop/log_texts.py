@@ -17,7 +17,7 @@ from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.templates import recognise
 from tests.interop.classfile import ClassFile, Member, instructions
 
-HOLE = "<>"
+PLACEHOLDER = "<>"
 LEVELS = ("info", "warn", "error")
 _SERVER = "org/apache/zookeeper/server/"
 _LOGGER = "org/slf4j/Logger"
@@ -60,7 +60,7 @@ def unknown(jar: Path) -> list[Text]:
 
 def _known(text: Text) -> bool:
     head = f"2021-05-04 08:00:00,100 [myid:1] - {text.level:<5} [main:{text.cls}@1] - "
-    lines = [head + text.text.replace(HOLE, filled) for filled in ("3", "")]
+    lines = [head + text.text.replace(PLACEHOLDER, filled) for filled in ("3", "")]
     return any(recognise(parse(line)) is not None for line in lines)
 
 
@@ -92,10 +92,10 @@ class _Method:
                 self.built.append("")
             elif opcode in _FIELD or opcode in _CALL:
                 yield from self._member(self.cls.member(rest), before)
-            elif (place := _local(opcode, rest, _STORE)) is not None:
-                self.kept[place] = before
-            elif (place := _local(opcode, rest, _LOAD)) is not None:
-                for text in self.kept.get(place, ()):
+            elif (slot := _local(opcode, rest, _STORE)) is not None:
+                self.kept[slot] = before
+            elif (slot := _local(opcode, rest, _LOAD)) is not None:
+                for text in self.kept.get(slot, ()):
                     self._give(text)
             self.other = ()
 
@@ -112,13 +112,13 @@ class _Method:
         if called.types.endswith(f"L{_LOGGER};"):  # a field, or an outer class's
             self.message_texts, self.outside = (), len(self.built)
         elif called.owner == _LOGGER and called.name in LEVELS:
-            for text in self.message_texts or (HOLE,):
-                yield called.name.upper(), _FILLED.sub(HOLE, text)
+            for text in self.message_texts or (PLACEHOLDER,):
+                yield called.name.upper(), _FILLED.sub(PLACEHOLDER, text)
         elif called.owner in _BUILDERS and self.built:
             if called.name == "toString":
                 self._give(self.built.pop())
             elif called.name == "append" or called.types.startswith("(Ljava/lang/S"):
-                self.built[-1] += before[0] if len(before) == 1 else HOLE
+                self.built[-1] += before[0] if len(before) == 1 else PLACEHOLDER
 
 
 def _local(opcode: int, rest: int, family: tuple[int, int]) -> int | None:

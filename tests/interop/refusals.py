@@ -20,7 +20,7 @@ SNAPSHOTS = {
 }
 LAST_LOG, LAST_SNAPSHOT = max(LOGS), max(SNAPSHOTS)
 NO_SERVERS: Mapping[str, str | None] = {f"server.{sid}": None for sid in (1, 2, 3)}
-ELSEWHERE = {**NO_SERVERS, "dynamicConfigFile": "{folder}/members"}
+DYNAMIC_FILE = {**NO_SERVERS, "dynamicConfigFile": "{folder}/members"}
 MEMBERS = "".join(f"{k}={v}\n" for k, v in CONFIG.items() if k in NO_SERVERS).encode()
 EMPTY_LIST = "standaloneEnabled = false then number of participants should be >0"
 TWO_PORTS = "127.0.0.1:12889:13889"
@@ -143,7 +143,7 @@ IN_CONFIG = (
     Row(
         *("the same, with an empty dynamic file", "同上，因动态文件为空"),
         *((2, EMPTY_LIST), (2, EMPTY_LIST)),
-        {**ELSEWHERE, "standaloneEnabled": "false"},
+        {**DYNAMIC_FILE, "standaloneEnabled": "false"},
         {"members": b""},
     ),
     Row(
@@ -151,13 +151,13 @@ IN_CONFIG = (
         "动态文件为空，允许单机运行",
         STARTS,
         (2, "no servers to join (a standalone server has no dynamicConfigFile)"),
-        ELSEWHERE,
+        DYNAMIC_FILE,
         {"members": b""},
     ),
     Row(
         *("the dynamic file is missing", "动态文件不存在"),
         *((2, "No such file or directory"), (2, "No such file or directory")),
-        ELSEWHERE,
+        DYNAMIC_FILE,
     ),
     Row(
         *("servers here and in the dynamic file", "此处和动态文件里都有服务器"),
@@ -170,14 +170,14 @@ IN_CONFIG = (
         *("another key in the dynamic file", "动态文件里有别的键"),
         (2, "Unrecognised parameter: clientPort"),
         (2, "Unrecognised parameter: clientPort"),
-        ELSEWHERE,
+        DYNAMIC_FILE,
         {"members": MEMBERS + b"clientPort=2181\n"},
     ),
     Row(
         *("a version in the dynamic file", "动态文件里写了 version"),
         (2, "dynamic file shouldn't have version inside"),
         (2, "dynamic file shouldn't have version inside"),
-        ELSEWHERE,
+        DYNAMIC_FILE,
         {"members": MEMBERS + b"version=100\n"},
     ),
     Row(

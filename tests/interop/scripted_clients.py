@@ -14,7 +14,7 @@ from pathlib import Path
 from queue import Queue
 
 HERE = Path(__file__).parent
-PATIENCE_S = 60
+TIMEOUT_S = 60
 
 
 def command_for(library, build_folder):
@@ -69,7 +69,7 @@ class ScriptedClient:
         self.process.stdin.flush()
 
     def next(self, kind):
-        return self.output[kind].get(timeout=PATIENCE_S)
+        return self.output[kind].get(timeout=TIMEOUT_S)
 
     def has(self, kind):
         return not self.output[kind].empty()
@@ -107,7 +107,7 @@ def run_kazoo(hosts):
         if command == "connect":
             client = KazooClient(hosts, timeout=int(argument) / 1000)
             client.add_listener(on_state)
-            client.start(PATIENCE_S)
+            client.start(TIMEOUT_S)
             continue
         try:
             if command == "watch":

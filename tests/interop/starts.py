@@ -18,7 +18,7 @@ from node.__main__ import main
 from node.shell.server import Node
 from tests.interop.java import classpath
 
-JUDGE = Path(__file__).with_name("Verdicts.java")
+JAVA_SOURCE = Path(__file__).with_name("Verdicts.java")
 
 
 class StartupOutcome(NamedTuple):
@@ -58,7 +58,7 @@ def java_starts(configs: Iterable[Path]) -> list[StartupOutcome]:
         [
             *("java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
-            *("-cp", classpath(), str(JUDGE)),
+            *("-cp", classpath(), str(JAVA_SOURCE)),
         ],
         input="".join(f"{config}\n" for config in configs),
         capture_output=True,

@@ -31,13 +31,13 @@ COMMANDS = (
     "nosuch"
 ).split()
 # Fields that only we report: a Java follower's `dump` lists no sessions.
-OURS_ALONE = {"dump": {"session_id_to_timeout_ms"}}
+ONLY_OURS = {"dump": {"session_id_to_timeout_ms"}}
 ANSWERED = {"command", "error"}  # the last fields of every response
 SETTINGS = {"admin.enableServer": "true"}
 
 
 # Not compared by shape: Java's are those of its machine; metrics have a test below.
-BY_NAME_ALONE = {"system_properties", "monitor"}
+COMPARED_BY_KEYS = {"system_properties", "monitor"}
 
 
 class Responses(NamedTuple):
@@ -182,7 +182,7 @@ def test_every_java_admin_command_is_implemented_and_compared(
     roles: dict[str, ResponsePair],
 ) -> None:
     our_result, java_result = roles["leader"].ours.listed, roles["leader"].java.listed
-    assert java_result - {*COMMANDS} == BY_NAME_ALONE
+    assert java_result - {*COMMANDS} == COMPARED_BY_KEYS
     newer = {"snapshot", "restore", "shed_connections"}  # of 3.9
     assert our_result - java_result == {"quorumlab", *newer}
     assert not java_result - our_result
@@ -194,7 +194,7 @@ def test_admin_command_response_has_the_same_format_as_java(
     roles: dict[str, ResponsePair], role: str, name: str
 ) -> None:
     our_result, java_result = (seen.commands[name] for seen in roles[role])
-    alone = OURS_ALONE.get(name, set())
+    alone = ONLY_OURS.get(name, set())
     assert alone <= our_result.keys()
     our_result = {key: value for key, value in our_result.items() if key not in alone}
     assert shape(our_result) == shape(java_result)

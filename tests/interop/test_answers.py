@@ -55,7 +55,7 @@ IDS = [
 ]
 PING = 11
 # Keys for clients, the start script or tests; servers do not read them from zoo.cfg.
-NOT_OF_SERVERS = re.compile(
+NON_SERVER_KEYS = re.compile(
     r"client\.secure|clientCnxnSocket|configuration|controllerPort|jmx\..*|kinit"
     r"|disableAutoWatchReset|request\.timeout|requireKerberosConfig|version"
     r"|sasl\.client.*|server\.(principal|realm)"
@@ -219,4 +219,4 @@ def test_every_property_that_java_reads_is_known() -> None:
                 found |= {text.decode().removeprefix("zookeeper.") for text in texts}
     assert len(found) > 100
     unknown = {name for name in found if not find_key(name)}
-    assert {name for name in unknown if not NOT_OF_SERVERS.fullmatch(name)} == set()
+    assert {name for name in unknown if not NON_SERVER_KEYS.fullmatch(name)} == set()

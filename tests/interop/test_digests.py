@@ -21,11 +21,11 @@ SETTINGS = {"extendedTypesEnabled": "true"}
 
 def send_random_requests(server: Server, seed: int) -> None:
     """Send random requests, several at a time."""
-    generator, here = RequestGenerator(seed), asking.Server(server.ports.client)
+    generator, our_count = RequestGenerator(seed), asking.Server(server.ports.client)
     generator.quota = False
-    client, sent = Client(here), 0
+    client, sent = Client(our_count), 0
     client.send(create_request(HOME))
-    here.first_zxid = client.hear().zxid
+    our_count.first_zxid = client.hear().zxid
     while sent < REQUESTS:
         requests = generator.draw_batch(12)
         for request in requests:
@@ -74,5 +74,5 @@ def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
         assert digests(servers, 1, 2) > under_ours + 1
         # A container that is asked for as a plain node, or the other way round, is
         # foreseen wrongly by Java's leader: it says so itself, and so do we.
-        here, java_result = mismatches(servers, (1, 2))
-        assert here == java_result < 10
+        our_count, java_result = mismatches(servers, (1, 2))
+        assert our_count == java_result < 10

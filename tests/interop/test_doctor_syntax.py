@@ -12,7 +12,7 @@ from tests.interop.java import java_main
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
-JUDGE = Path(__file__).with_name("ParseConfigs.java")
+JAVA_SOURCE = Path(__file__).with_name("ParseConfigs.java")
 FILES = 500
 SEED = 1
 # The findings which say that a file cannot be parsed.
@@ -109,7 +109,7 @@ def mutated(folder, rng):
 
 def java_refusals(paths, hosts):
     """Return Java's error for each file, resolving names from `hosts` only."""
-    java, *arguments = java_main(str(JUDGE), *map(str, paths))
+    java, *arguments = java_main(str(JAVA_SOURCE), *map(str, paths))
     quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"
     command = [java, quiet, f"-Djdk.net.hosts.file={hosts}", *arguments]
     process = subprocess.run(command, capture_output=True, check=True)

@@ -24,7 +24,7 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories]
 EVERYBODY = make_acl("world", "anyone", all=True)
 LISTS = [[EVERYBODY, make_digest_acl(f"u{n}", "p", read=True)] for n in range(200)]
 QUICK = {"snapCount": 500, "forceSync": "no"}  # a kill takes nothing that was written
-STILL = 2000  # nodes that make a snapshot take a while
+FILLER_NODES = 2000  # nodes that make a snapshot take a while
 PATHS = [f"/busy/{n}" for n in range(300)]
 
 
@@ -32,7 +32,9 @@ def fill(client: KazooClient) -> None:
     """Create filler znodes, so that snapshots overlap with concurrent writes."""
     client.create("/busy")
     client.create("/still")
-    pending = [client.create_async(f"/still/{n}", b"x" * 500) for n in range(STILL)]
+    pending = [
+        client.create_async(f"/still/{n}", b"x" * 500) for n in range(FILLER_NODES)
+    ]
     for answer in pending:
         answer.get(timeout=60)
 

@@ -22,8 +22,8 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 Case = Callable[[KazooClient], object]
-ALONE_S = 30  # timeout for acquiring an uncontended lock
-ALONE_DAY = timedelta(days=1)
+ACQUIRE_TIMEOUT_S = 30  # timeout for acquiring an uncontended lock
+ONE_DAY = timedelta(days=1)
 
 
 def shape(stat: ZnodeStat) -> tuple[object, ...]:
@@ -46,16 +46,16 @@ def bob(client: KazooClient) -> list[Any]:
 def listened(client: KazooClient) -> object:
     records, ended = [], Event()
 
-    def hear(state: str) -> None:
+    def on_event(state: str) -> None:
         records.append(state)
         if state == KazooState.LOST:
             ended.set()
 
-    client.add_listener(hear)
+    client.add_listener(on_event)
     client.stop()
-    assert ended.wait(ALONE_S)
+    assert ended.wait(ACQUIRE_TIMEOUT_S)
     client.start()
-    client.remove_listener(hear)
+    client.remove_listener(on_event)
     client.stop()
     client.start()
     return records[:2]
@@ -99,9 +99,9 @@ def watched(client: KazooClient) -> object:
         moments[0 if value == b"1" else 2 if value is None else 1].set()
 
     client.set("/w", b"1")
-    assert moments[0].wait(ALONE_S)
+    assert moments[0].wait(ACQUIRE_TIMEOUT_S)
     client.delete("/w")
-    assert moments[2].wait(ALONE_S)
+    assert moments[2].wait(ACQUIRE_TIMEOUT_S)
     return seen
 
 
@@ -117,13 +117,13 @@ def children(client: KazooClient) -> object:
             came.set()
 
     client.create("/w/a")
-    assert came.wait(ALONE_S)
+    assert came.wait(ACQUIRE_TIMEOUT_S)
     return seen
 
 
 def acquire_and_release(recipe: Any) -> object:
     """Acquire and release a lock-like recipe."""
-    taken = recipe.acquire(timeout=ALONE_S)
+    taken = recipe.acquire(timeout=ACQUIRE_TIMEOUT_S)
     recipe.release()
     return taken
 
@@ -132,7 +132,7 @@ def barrier(client: KazooClient) -> object:
     gate = client.Barrier("/w")
     gate.create()
     closed = gate.wait(0)
-    return closed, gate.remove(), gate.wait(ALONE_S)
+    return closed, gate.remove(), gate.wait(ACQUIRE_TIMEOUT_S)
 
 
 def double_barrier(client: KazooClient) -> object:
@@ -144,9 +144,9 @@ def double_barrier(client: KazooClient) -> object:
 
 
 def elected(client: KazooClient) -> object:
-    led: list[str] = []
-    client.Election("/w", "me").run(led.append, "led")
-    return led
+    leaders: list[str] = []
+    client.Election("/w", "me").run(leaders.append, "led")
+    return leaders
 
 
 def counted(client: KazooClient) -> object:
@@ -166,7 +166,7 @@ def queued(client: KazooClient) -> object:
 def locking_queue(client: KazooClient) -> object:
     queue = client.LockingQueue("/w")
     queue.put(b"1")
-    return queue.get(ALONE_S), queue.holds_lock(), queue.consume(), len(queue)
+    return queue.get(ACQUIRE_TIMEOUT_S), queue.holds_lock(), queue.consume(), len(queue)
 
 
 def party(client: KazooClient, name: str) -> object:
@@ -180,7 +180,7 @@ def party(client: KazooClient, name: str) -> object:
 def partitioned(client: KazooClient) -> object:
     sharer = client.SetPartitioner("/w", ("a", "b"), time_boundary=0.2)
     while not sharer.acquired:
-        sharer.wait_for_acquire(ALONE_S)
+        sharer.wait_for_acquire(ACQUIRE_TIMEOUT_S)
     our_result = sorted(sharer)
     sharer.finish()
     return our_result
@@ -210,10 +210,10 @@ CASES: dict[str, Case] = {
     "Lock": lambda client: acquire_and_release(client.Lock("/w")),
     "LockingQueue": locking_queue,
     "MultiNonBlockingLease": lambda client: bool(
-        client.MultiNonBlockingLease(2, "/w", ALONE_DAY, "me")
+        client.MultiNonBlockingLease(2, "/w", ONE_DAY, "me")
     ),
     "NonBlockingLease": lambda client: bool(
-        client.NonBlockingLease("/w", ALONE_DAY, "me")
+        client.NonBlockingLease("/w", ONE_DAY, "me")
     ),
     "Party": lambda client: party(client, "Party"),
     "Queue": queued,
@@ -260,7 +260,10 @@ CASES: dict[str, Case] = {
     "set_async": lambda client: client.set_async("/none", b"").get(),
     "set_hosts": moved,
     "start": lambda client: (client.stop(), client.start(), client.connected),
-    "start_async": lambda client: (client.stop(), client.start_async().wait(ALONE_S)),
+    "start_async": lambda client: (
+        client.stop(),
+        client.start_async().wait(ACQUIRE_TIMEOUT_S),
+    ),
     "stop": lambda client: (client.stop(), client.connected, client.start()),
     "sync": lambda client: client.sync("/"),
     "sync_async": lambda client: client.sync_async("/none").get(),

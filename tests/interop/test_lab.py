@@ -57,9 +57,9 @@ def test_commands_on_an_all_java_lab_work_or_fail_in_one_line(cli):
         "step",
         "chaos --seed 7",
     ):
-        refused = cli.run(*line.split())
-        assert refused.returncode == 2, line
-        (reason,) = refused.stderr.splitlines()
+        result = cli.run(*line.split())
+        assert result.returncode == 2, line
+        (reason,) = result.stderr.splitlines()
         assert "Java" in reason or "Apache" in reason
     assert not cli.status()["faults"]
     with connected(cli.status()["connection"]) as client:

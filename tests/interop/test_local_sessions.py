@@ -142,12 +142,12 @@ def sessions(server: Server) -> tuple[int, int]:
     return int(values["zk_local_sessions"]), int(values["zk_global_sessions"])
 
 
-@pytest.mark.parametrize("place", PLACES)
+@pytest.mark.parametrize("role", PLACES)
 def test_local_session_behaves_the_same_on_every_server(
-    stories: tuple[str, dict[str, SessionResults]], place: str
+    stories: tuple[str, dict[str, SessionResults]], role: str
 ) -> None:
     upgrades, results = stories
-    our_result = results[place]
+    our_result = results[role]
     assert our_result.opened == our_result.written == (1, 0)
     plain = ("create", "set", "get", "sync", "multi", "still")
     assert {our_result.answers[name] for name in plain} == {"done"}
@@ -162,7 +162,7 @@ def test_local_session_behaves_the_same_on_every_server(
         # Java's follower asks the leader all the same, which does not know the
         # session; under load it passes that answer on.
         refusals = {"EphemeralOnLocalSessionError"}
-        if place.startswith("java under"):
+        if role.startswith("java under"):
             refusals.add("SessionExpiredError")
         assert created <= refusals
         assert our_result.ephemeral == (1, 0)

@@ -43,8 +43,8 @@ def test_mixed_ensemble_works_with_required_quorum_sasl(tmp_path: Path) -> None:
         with connected(leader.address) as client:
             client.create("/logged-in", b"1")
         servers.wait_in_sync()
-        who = {event["user"] for event in leader.events_named("PeerLoggedIn")}
-        assert who == {"zk"}
+        logged_in = {event["user"] for event in leader.events_named("PeerLoggedIn")}
+        assert logged_in == {"zk"}
         leader.kill()
         assert servers.wait_serving(1, 3) is servers[3], "the higher id leads"
         with connected(servers[1].address) as client:

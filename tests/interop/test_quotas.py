@@ -179,10 +179,10 @@ def is_answer(line: str) -> bool:
 
 
 def test_quota_results_and_usage_match_java(by_server: dict[str, QuotaResults]) -> None:
-    ours_, java_result = by_server["ours"], by_server["java"]
-    for item, other in zip(ours_.answers, java_result.answers, strict=True):
+    our_results, java_result = by_server["ours"], by_server["java"]
+    for item, other in zip(our_results.answers, java_result.answers, strict=True):
         assert item == other
-    refused = [step.path for step, err, _ in ours_.answers if err]
+    refused = [step.path for step, err, _ in our_results.answers if err]
     assert "/a/bytes" in refused
     assert "/b/2" in refused
 

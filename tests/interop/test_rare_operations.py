@@ -35,11 +35,11 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 PLAIN, EPHEMERAL, SEQUENTIAL, CONTAINER, TTL, TTL_SEQUENTIAL = 0, 1, 2, 4, 5, 6
-LOOK_MS = 500
+CHECK_INTERVAL_MS = 500
 DAY_MS = 86_400_000
 SETTINGS = {
     "extendedTypesEnabled": "true",
-    "znode.container.checkIntervalMs": LOOK_MS,
+    "znode.container.checkIntervalMs": CHECK_INTERVAL_MS,
 }
 
 
@@ -171,7 +171,11 @@ def ensemble_results(
 def java_that_cleans(config: Path) -> list[str]:
     """Return Java's command with the cleanup interval, which zoo.cfg cannot set."""
     command = java(config)
-    return [command[0], f"-Dznode.container.checkIntervalMs={LOOK_MS}", *command[1:]]
+    return [
+        command[0],
+        f"-Dznode.container.checkIntervalMs={CHECK_INTERVAL_MS}",
+        *command[1:],
+    ]
 
 
 def answers(server: Server) -> dict[str, object]:

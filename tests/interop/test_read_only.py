@@ -86,7 +86,9 @@ def is_read_only(client: KazooClient) -> bool:
 
 def accepts_writer(server: Server) -> bool:
     """Return whether a client without the read-only flag can connect."""
-    client = KazooClient(hosts=server.address, timeout=SESSION_S, connection_retry=ONCE)
+    client = KazooClient(
+        hosts=server.address, timeout=SESSION_S, connection_retry=QUICK_RETRY
+    )
     try:
         client.start(timeout=5)
     except Exception:  # noqa: BLE001 (whatever kazoo calls it)
@@ -98,7 +100,7 @@ def accepts_writer(server: Server) -> bool:
         client.close()
 
 
-ONCE = {"max_tries": 2, "delay": 0.1}
+QUICK_RETRY = {"max_tries": 2, "delay": 0.1}
 
 
 def request_outcomes(client: KazooClient) -> dict[str, object]:

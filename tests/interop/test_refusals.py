@@ -55,11 +55,11 @@ def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
 def test_java_exit_codes_match_the_documentation(code: int, tmp_path: Path) -> None:
     """The harness derives exit codes from exception types; check it against Java."""
     row = next(row for row in ROWS if row.java[0] == code)
-    ended = subprocess.run(
+    process = subprocess.run(
         java(row.write(tmp_path)), capture_output=True, text=True, check=False
     )
-    assert ended.returncode == code
-    assert row.java[1] in ended.stderr
+    assert process.returncode == code
+    assert row.java[1] in process.stderr
 
 
 @pytest.mark.interop
@@ -80,9 +80,9 @@ def differences(
     """Return the unexplained cases in which only one implementation starts."""
     ours, done, configs = [], [], []
     for seed in seeds:
-        config, bends = damaged_data_dir(folder / f"ours-{seed}", seed)
+        config, corruptions = damaged_data_dir(folder / f"ours-{seed}", seed)
         ours.append(our_start(config))
-        done.append(bends)
+        done.append(corruptions)
         configs.append(damaged_data_dir(folder / f"java-{seed}", seed)[0])
     java_result = java_starts(configs)
     assert {0, 1, 3} <= {start.code for start in java_result}, "folders of every kind"

@@ -97,7 +97,7 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
         m.data for m in conversation(name) if m.by == "java" and "SNAP" not in m.what
         and m.what != "snapshot stream"
     )  # fmt: skip
-    whole, end = quorum.unpack_packets(stream)
+    complete, end = quorum.unpack_packets(stream)
     assert end == len(stream)
     dripped, rest = [], b""
     for offset in range(len(stream)):
@@ -105,7 +105,7 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
         packets, used = quorum.unpack_packets(rest)
         dripped += packets
         rest = rest[used:]
-    assert [*one_by_one(dripped)] == [*one_by_one(whole)]
+    assert [*one_by_one(dripped)] == [*one_by_one(complete)]
     assert rest == b""
 
 

@@ -85,7 +85,7 @@ REPLIES: dict[str, Any] = {
     "sync": Path,
     "whoAmI": client.WhoAmIResponse,
 }
-TALK = conversation("client")
+CONVERSATION = conversation("client")
 OK = bytes(4)  # the err of a reply
 
 
@@ -97,7 +97,7 @@ def requests() -> list[RecordedMessage]:
     """Every recorded request with a record that we declare."""
     return [
         m
-        for m in TALK
+        for m in CONVERSATION
         if m.by == "client"
         and "Connect" not in m.what
         and "parse" not in m.what
@@ -108,7 +108,7 @@ def requests() -> list[RecordedMessage]:
 def replies() -> list[RecordedMessage]:
     """Every recorded reply without an error, with a record that we declare."""
     found = []
-    for message in TALK:
+    for message in CONVERSATION:
         kind, _, rest = message.what.partition(": ")
         name = rest.replace(",", ":").partition(":")[0].partition(" that")[0]
         if kind == "reply" and name in REPLIES and message.data[16:20] == OK:
@@ -136,7 +136,7 @@ def test_a_reply_survives_decoding_and_encoding(message: RecordedMessage):
 
 
 @pytest.mark.parametrize(
-    "message", [m for m in TALK if m.what == "watch event"], ids=name_of
+    "message", [m for m in CONVERSATION if m.what == "watch event"], ids=name_of
 )
 def test_a_watch_event_survives_decoding_and_encoding(message: RecordedMessage):
     _, xid, zxid, err = client.REPLY.unpack_from(message.data)
@@ -147,7 +147,7 @@ def test_a_watch_event_survives_decoding_and_encoding(message: RecordedMessage):
 
 
 @pytest.mark.parametrize(
-    "message", [m for m in TALK if "ConnectRe" in m.what], ids=name_of
+    "message", [m for m in CONVERSATION if "ConnectRe" in m.what], ids=name_of
 )
 def test_a_handshake_survives_decoding_and_encoding(message: RecordedMessage):
     body = message.data[4:]
@@ -160,7 +160,7 @@ def test_a_handshake_survives_decoding_and_encoding(message: RecordedMessage):
 
 
 def test_rejected_session_response_is_all_zeros():
-    refused = next(m for m in TALK if m.what == "ConnectResponse: refused")
+    refused = next(m for m in CONVERSATION if m.what == "ConnectResponse: refused")
     answer = client.ConnectResponse(0, 0, 0, bytes(16))
     assert client.frame(client.pack_connect_response(answer)) == refused.data
 
@@ -179,13 +179,13 @@ def test_error_codes_match_zookeeper():
         "unknown operation": client.Err.UNIMPLEMENTED,
     }
     for description, err in errors.items():
-        (reply,) = [m for m in TALK if m.what == f"reply: {description}"]
+        (reply,) = [m for m in CONVERSATION if m.what == f"reply: {description}"]
         _, xid, zxid, _ = client.REPLY.unpack_from(reply.data)
         assert client.reply(xid, zxid, err) == reply.data, description
 
 
 def test_a_multi_is_a_chain_of_headers_and_records():
-    request = next(m for m in TALK if m.what == "multi")
+    request = next(m for m in CONVERSATION if m.what == "multi")
     body, offset = request.data[12:], 0
     rebuilt, kinds = b"", []
     while True:

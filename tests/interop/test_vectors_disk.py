@@ -122,13 +122,13 @@ def test_one_batch_or_many_give_the_same_file(tmp_path: Path):
 def test_our_snapshot_has_the_same_sections_as_java(name: str):
     theirs = (DISK / name).read_bytes()
     tree = snapshot.load_file(theirs, name)
-    mine = b"".join(snapshot.file_chunks(tree, 0))
+    serialized = b"".join(snapshot.file_chunks(tree, 0))
     parts = parts_of(theirs)
-    assert parts_of(mine) == parts
+    assert parts_of(serialized) == parts
     assert len(parts["nodes"]) >= 4
     # Siblings may come in any order (Java's is that of a hash table), so only
     # the part before the nodes is the same byte for byte.
-    assert mine[: parts["head"]] == theirs[: parts["head"]]
+    assert serialized[: parts["head"]] == theirs[: parts["head"]]
 
 
 def test_corrupted_java_snapshot_is_rejected():
@@ -144,8 +144,8 @@ def test_the_tree_of_a_snap_survives_decoding_and_encoding():
     ]
     reader = snapshot.StreamReader()
     assert reader.feed(stream + b"next packet") == b"next packet"
-    mine = b"".join(snapshot.stream_chunks(reader.tree))
-    assert parts_of(snapshot.HEADER + mine) == parts_of(snapshot.HEADER + stream)
+    serialized = b"".join(snapshot.stream_chunks(reader.tree))
+    assert parts_of(snapshot.HEADER + serialized) == parts_of(snapshot.HEADER + stream)
 
 
 def test_a_snap_may_arrive_byte_by_byte():

@@ -75,13 +75,13 @@ def _run(packages: list[str], mutants: list[Mutant], lanes: int) -> list[Outcome
     os.nice(10)
     runner = MutantRunner(mutants, _tests, _plant, lanes, _print)
     paths = sorted({path for package in packages for path in TESTS[package]})
-    ended = pytest.main(
+    exit_code = pytest.main(
         ["-q", "-s", "-p", "no:cacheprovider", "--timeout=0", "--hypothesis-seed=0",
          "-m", "not torture and not stories and not e2e", *paths],
         plugins=[runner, _Setup()],
     )  # fmt: skip
     if len(runner.outcomes) < len(mutants):
-        sys.exit(int(ended) or 1)
+        sys.exit(int(exit_code) or 1)
     return runner.outcomes
 
 

@@ -24,7 +24,7 @@ from tests.mutation.mutants import InvalidMutant, Mutant
 ENDLESS_CPU_S = 3.0  # no test may take ten times what it takes by itself, and this
 WAITS_S = 100  # wall-clock limit, for a test that blocks
 MEMORY_BYTES = 3 << 30
-SURVIVED, KILLED, STILLBORN = 0, 1, 2
+SURVIVED, KILLED, INVALID = 0, 1, 2
 
 
 class Outcome(NamedTuple):
@@ -109,7 +109,7 @@ class MutantRunner:
         try:
             self.plant(mutant)
         except InvalidMutant as error:
-            return STILLBORN, str(error)
+            return INVALID, str(error)
         for item, following in zip(items, [*items[1:], None], strict=True):
             limit_s = ENDLESS_CPU_S + 10 * self._cost_s[item.nodeid]
             signal.setitimer(signal.ITIMER_VIRTUAL, limit_s)
@@ -126,7 +126,7 @@ class MutantRunner:
         if pid:
             os.close(say)
             return pid, answer
-        code, text = STILLBORN, ""
+        code, text = INVALID, ""
         try:
             resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
@@ -147,7 +147,7 @@ class MutantRunner:
                 mutant, "endless", signal.Signals(os.WTERMSIG(status)).name
             )
         else:
-            outcomes = {SURVIVED: "survived", KILLED: "killed", STILLBORN: "stillborn"}
+            outcomes = {SURVIVED: "survived", KILLED: "killed", INVALID: "stillborn"}
             outcome = Outcome(mutant, outcomes[os.WEXITSTATUS(status)], output_path)
         self.outcomes.append(outcome)
         self.report(outcome)

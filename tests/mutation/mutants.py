@@ -41,9 +41,9 @@ class Mutant(NamedTuple):
     @property
     def key(self) -> str:
         """An identifier that stays stable when other parts of the file change."""
-        place = f"{self.file} {self.where or 'constant'}"
+        location = f"{self.file} {self.where or 'constant'}"
         again = f" #{self.number}" if self.number > 1 else ""
-        return f"{place}: {self.before} → {self.after}{again}"
+        return f"{location}: {self.before} → {self.after}{again}"
 
 
 @cache

@@ -88,9 +88,9 @@ class Run(NamedTuple):
 def save_run(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
     """Save a sample's results to its file."""
     outcomes = list(outcomes)
-    fates = Counter(outcome.fate for outcome in outcomes)
+    fate_counts = Counter(outcome.fate for outcome in outcomes)
     survivors = sorted(o.mutant.key for o in outcomes if o.fate == "survived")
-    run = Run(package, seed, len(of_package(package)), dict(fates), survivors)
+    run = Run(package, seed, len(of_package(package)), dict(fate_counts), survivors)
     path = HERE / "results" / f"{package}-{seed}.json"
     path.parent.mkdir(exist_ok=True)
     text = json.dumps(run._asdict(), indent=1, ensure_ascii=False, sort_keys=True)
@@ -160,8 +160,8 @@ def _survivors(run: Run, verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
     yield "| where | mutation | verdict |"
     yield "| --- | --- | --- |"
     for key in sorted(run.survivors, key=lambda k: (k.split()[0], lines.get(k, 0))):
-        place, _, change = key.partition(": ")
-        file, _, where = place.partition(" ")
+        location, _, change = key.partition(": ")
+        file, _, where = location.partition(" ")
         verdict, reason = verdicts.get(key, ("", ""))
         said = f"{MEANING[verdict]}: {reason}" if reason else MEANING[verdict]
         at = f"{file}:{lines[key]}" if key in lines else f"{file}, changed since"
@@ -183,8 +183,8 @@ def _killed_since(
     yield "| mutation | test |"
     yield "| --- | --- |"
     for key, reason in sorted(tested):
-        place, _, change = key.partition(": ")
-        yield f"| `{place}` {_code(change)} | {reason} |"
+        location, _, change = key.partition(": ")
+        yield f"| `{location}` {_code(change)} | {reason} |"
 
 
 def _code(change: str) -> str:

@@ -12,7 +12,7 @@ from tests.mutation.__main__ import COUNTS, TESTS
 from tests.mutation.lanes import Outcome
 from tests.mutation.mutants import ROOT, Mutant, of_file, of_package, sample
 
-THING = '''"""A thing."""
+SAMPLE_SOURCE = '''"""A thing."""
 
 from typing import NamedTuple
 
@@ -75,7 +75,7 @@ Path("fates.json").write_text(json.dumps([int(code), len(mutants), fates]))
 
 def run(folder: Path, test: str) -> tuple[int, int, dict[str, list[str]]]:
     """Run every mutant of THING against a test, in a separate pytest process."""
-    (folder / "thing.py").write_text(THING)
+    (folder / "thing.py").write_text(SAMPLE_SOURCE)
     (folder / "test_thing.py").write_text(test)
     ran = subprocess.run(
         [sys.executable, "-c", RUN], cwd=folder, capture_output=True, text=True,
@@ -114,7 +114,7 @@ def test_mutation_run_aborts_if_the_tests_already_fail(tmp_path: Path):
 
 def test_every_mutation_kind_is_generated(tmp_path: Path):
     path = tmp_path / "thing.py"
-    path.write_text(THING)
+    path.write_text(SAMPLE_SOURCE)
     kinds = {mutant.kind for mutant in of_file(path)}
     assert kinds >= {
         "comparison", "and/or", "number", "dropped statement", "dropped element",

@@ -191,13 +191,15 @@ def _role(node, name, event):
         node.serving = node.synced = True
     elif name in ("ServingStopped", "LeaderLost"):
         node.serving = False
-    elif name == "LeadershipLost" or (name, getattr(event, "new", "")) == _LOOKS:
+    elif (
+        name == "LeadershipLost" or (name, getattr(event, "new", "")) == _STARTS_LOOKING
+    ):
         node.state = "LOOKING"
         node.leader = 0
         node.serving = False
 
 
-_LOOKS = ("StateChanged", "LOOKING")
+_STARTS_LOOKING = ("StateChanged", "LOOKING")
 
 
 def _learners(node, name, event):

@@ -51,28 +51,28 @@ def sequence(seed):
 
 
 def _command(rng, sids):
-    one = rng.choice(sids)
-    either = rng.choice((one, "leader"))
+    chosen = rng.choice(sids)
+    either = rng.choice((chosen, "leader"))
     choices = [
         f"kill {either}",
         f"crash {either}",
         f"restart {either}",
         "start all",
-        f"disk {one} --fsync-delay 3s --for 12s",
-        f"do --node {one} --async --session-timeout 4s --hold 9s 'create -e /s 1'",
-        f"do --node {one} 'create /a 1' 'set /a {one}' 'get /a'",
-        f"do --node {one} 'create -e /e 1' 'get /a'",
+        f"disk {chosen} --fsync-delay 3s --for 12s",
+        f"do --node {chosen} --async --session-timeout 4s --hold 9s 'create -e /s 1'",
+        f"do --node {chosen} 'create /a 1' 'set /a {chosen}' 'get /a'",
+        f"do --node {chosen} 'create -e /e 1' 'get /a'",
     ]
     if len(sids) > 1:
         side = ",".join(map(str, rng.sample(sids, rng.randint(1, len(sids) // 2))))
-        other = rng.choice([sid for sid in sids if sid != one])
+        other = rng.choice([sid for sid in sids if sid != chosen])
         packet = rng.choice(("ACK", "PROPOSAL", "COMMIT", "NEWLEADER", "NOTIFICATION"))
         choices += [
             f"partition {side} / rest",
             f"partition {either} / rest",
             f"kill {side}",
-            f"cut '{one}->{other}' --for 12s",
-            f"hold '{one}->{other}' --from {packet}",
+            f"cut '{chosen}->{other}' --for 12s",
+            f"hold '{chosen}->{other}' --from {packet}",
             f"pause {either} --for 12s",
             "heal --all",
             "heal --all",

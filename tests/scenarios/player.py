@@ -234,8 +234,8 @@ class Player:
     def do_vote(self, line: str, *words: str) -> None:
         sender, receiver = wire(line)
         state, leader, last, round_, epoch = words
-        said = vote(state, leader, last, round_, epoch)
-        self.stage.arrive(sender, receiver, "vote", said)
+        response = vote(state, leader, last, round_, epoch)
+        self.stage.arrive(sender, receiver, "vote", response)
 
     def do_call(self, line: str) -> None:
         self.stage.call(*wire(line))
@@ -301,8 +301,8 @@ class Player:
         last = server.peer.history.current_epoch << 32 | COUNTER_MAX
         self.stage.tell(server, on.TreeReceived(last))
 
-    def do_oracle(self, sid: str, said: str) -> None:
-        self.stage.tell(self._server(sid), on.OracleSaid(said == "alone"))
+    def do_oracle(self, sid: str, response: str) -> None:
+        self.stage.tell(self._server(sid), on.OracleSaid(response == "alone"))
 
     def do_counter(self, sid: str, counter: str) -> None:
         role: Any = self._server(sid).peer.role

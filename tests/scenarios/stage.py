@@ -14,7 +14,7 @@ from tests.packets import one_by_one
 from tests.scenarios.words import Line, describe, format_vote, show
 from tests.simulator.parts import Server
 
-_UNSAID = ("NotificationReceived", "ServingClients")
+_HIDDEN_EVENTS = ("NotificationReceived", "ServingClients")
 
 
 class Stage:
@@ -116,7 +116,7 @@ class Stage:
         sid = server.sid
         match effect:
             case Note(event):
-                if type(event).__name__ not in _UNSAID:
+                if type(event).__name__ not in _HIDDEN_EVENTS:
                     self.say(f"n{sid} {describe(event)}")
             case SendVote(to, notification):
                 self.say(format_vote(sid, effect))

@@ -265,10 +265,10 @@ class FastHost(Host):
             return
         self.world.checker.on_vote_sent(self, notification)
 
-        def hear() -> None:
+        def on_event() -> None:
             peer.run(peer.incarnation, peer.hear, self.sid, notification)
 
-        self.world.send_vote(self.sid, receiver, hear)
+        self.world.send_vote(self.sid, receiver, on_event)
 
     def hear(self, sid: int, notification: Notification) -> None:
         """Receive a vote."""

@@ -94,9 +94,9 @@ def test_a_failing_seed_is_replayed(capsys: pytest.CaptureFixture[str]) -> None:
 
 
 def test_planted_bugs_include_historical_zookeeper_bugs() -> None:
-    told = " ".join(bug.source for bug in BUGS.values())
+    sources = " ".join(bug.source for bug in BUGS.values())
     for number in (4643, 4646, 4785, 4394, 4925, 5094, 2832, 5010):
-        assert f"ZOOKEEPER-{number}" in told
+        assert f"ZOOKEEPER-{number}" in sources
     assert len(BUGS) >= 28
 
 

@@ -10,7 +10,7 @@ from tests.simulator.test_bugs import found_violation
 pytestmark = [pytest.mark.sim, pytest.mark.stories]
 
 SEEDS = 10  # it ends with the first that finds it
-MADE_FOR = {
+TARGET_BUGS = {
     "accepted-epoch-ignored": "promised_a_newer_epoch",
     "ack-before-sync": "acked_on_slow_disks",
     "bare-epoch-hides-tail": "snapshot_beyond_the_cut",
@@ -38,10 +38,10 @@ def test_correct_servers_pass_every_drill(name: str) -> None:
     assert result.operations > 0
 
 
-@pytest.mark.parametrize("bug", MADE_FOR)
+@pytest.mark.parametrize("bug", TARGET_BUGS)
 def test_drill_finds_its_target_bug(bug: str) -> None:
     with planted(bug):
-        drill = MADE_FOR[bug]
+        drill = TARGET_BUGS[bug]
         assert any(
             found_violation(run_schedule(seed, drill=drill)) for seed in range(SEEDS)
         )

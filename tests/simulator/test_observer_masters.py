@@ -4,7 +4,7 @@ from collections import Counter
 
 from tests.simulator.fast_mode import run_schedule
 
-ASKED = ("PING", "REQUEST", "REVALIDATE")
+RELAYED_TYPES = ("PING", "REQUEST", "REVALIDATE")
 
 
 def test_guarantees_hold_with_observer_masters() -> None:
@@ -15,4 +15,4 @@ def test_guarantees_hold_with_observer_masters() -> None:
         assert result.broken == "", f"seed {seed}"
         reached.update(result.reached)
     served = "observer master, observer broadcasting <- "
-    assert all(reached[served + kind] for kind in ASKED)
+    assert all(reached[served + kind] for kind in RELAYED_TYPES)

@@ -10,10 +10,10 @@ from tests.simulator.fast_mode import run_schedule
 # What 1,300 schedules found: votes for who is no voter in force, rounds of who cannot
 # be elected, a proposal taken for a commit, an old tail for one, a vote that claims
 # what is still on its way to the disk, questions that nobody answers.
-MUSEUM = (5, 9, 63, 81, 100, 110, 112, 117, 185, 206, 215, 391)
+REGRESSION_SEEDS = (5, 9, 63, 81, 100, 110, 112, 117, 185, 206, 215, 391)
 
 
-@pytest.mark.parametrize("seed", [*range(3), *MUSEUM])
+@pytest.mark.parametrize("seed", [*range(3), *REGRESSION_SEEDS])
 def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
     result = run_schedule(seed, reconfiguring=True)
     assert result.broken == ""

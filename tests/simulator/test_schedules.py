@@ -21,7 +21,7 @@ from tests.simulator.replay import REPLAY
 from tests.torture import figures
 
 STAGE = "simulator"
-LOT = times(100)  # schedules that one pool of processes runs
+BATCH_SIZE = times(100)  # schedules that one pool of processes runs
 # `make test` runs the first twenty, `make sim` two hundred, `make torture` a thousand.
 SHORT = [range(10), range(10, 20)]
 LONGER = [
@@ -34,7 +34,7 @@ FRESH_FROM = int(
         "QUORUMLAB_FRESH_SEED", str(SystemRandom().randrange(10**6, 10**9))
     )
 )
-MUSEUM = [
+REGRESSION_SEEDS = [
     (int(seed), how)
     for seed, how, *_ in (
         line.split()
@@ -82,19 +82,19 @@ def test_guarantees_hold_under_many_more_schedules(seeds: range) -> None:
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("lot", range(5))
 def test_guarantees_hold_under_fresh_seeds(lot: int) -> None:
-    first = FRESH_FROM + LOT * lot
-    seeds = range(first, first + LOT)
+    first = FRESH_FROM + BATCH_SIZE * lot
+    seeds = range(first, first + BATCH_SIZE)
     sys.stderr.write(f"fresh seeds {seeds}\n")
     run_clean(side_by_side(run_schedule, seeds), fresh=True)
 
 
 @pytest.mark.sim
-@pytest.mark.parametrize(("seed", "how"), MUSEUM)
+@pytest.mark.parametrize(("seed", "how"), REGRESSION_SEEDS)
 def test_a_seed_that_once_failed_stays_fixed(seed: int, how: str) -> None:
     result = run_schedule(seed, biased=how == "steered")
     flag = "" if how == "steered" else "--no-drills "
-    again = f"replay: {REPLAY} {flag}--seed {seed}"
-    assert not result.broken, f"{result.broken}; {again}"
+    replay_command = f"replay: {REPLAY} {flag}--seed {seed}"
+    assert not result.broken, f"{result.broken}; {replay_command}"
     assert result.commits > 0
 
 
@@ -102,11 +102,11 @@ def test_a_seed_that_once_failed_stays_fixed(seed: int, how: str) -> None:
 def test_guarantees_hold_while_old_files_are_purged() -> None:
     purges: list[OldFilesRemoved] = []
 
-    def hear(record: Record) -> None:
+    def on_event(record: Record) -> None:
         if isinstance(record.event, OldFilesRemoved):
             purges.append(record.event)
 
-    listener = Listener(hear, lambda *_: None)
+    listener = Listener(on_event, lambda *_: None)
     for seed in (1, 2, 4, 8):
         result = run_schedule(seed, purging=True, listener=listener)
         assert not result.broken, f"seed {seed}: {result.broken}"
@@ -130,10 +130,10 @@ def test_seed_is_deterministic_with_or_without_a_listener() -> None:
     seen: list[tuple[int, str, tuple[int, ...]]] = []
     listener = Listener(records.append, lambda *args: seen.append(args))
 
-    def told(seed: int) -> Result:
+    def run_seed(seed: int) -> Result:
         return run_schedule(seed, listener=listener)
 
-    assert run_schedule(11) == told(11) == run_schedule(11)
+    assert run_schedule(11) == run_seed(11) == run_schedule(11)
     assert records
     assert seen
 

@@ -84,13 +84,14 @@ def ensemble(*, relaying=False, settings=None) -> tuple[FastWorld, dict[str, Fas
     if not relaying:
         names = ("leader", "follower", "other follower", "observer", "other observer")
         return world, dict(zip(names, (leader, *followers, *observers), strict=True))
-    observer, cousin, sibling = observers
+    observer, other_observer, sibling = observers
     master, other = (
-        world.hosts[host.server.peer.upstream_sid] for host in (observer, cousin)
+        world.hosts[host.server.peer.upstream_sid]
+        for host in (observer, other_observer)
     )
     assert {master, other} == set(followers)
     assert sibling.server.peer.upstream_sid == master.sid
-    hosts = leader, master, other, observer, sibling, cousin
+    hosts = leader, master, other, observer, sibling, other_observer
     return world, dict(zip(RELAYED_ROLES, hosts, strict=True))
 
 

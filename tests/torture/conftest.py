@@ -38,8 +38,10 @@ def pytest_runtest_makereport(
     report = yield
     if report.failed and item.get_closest_marker("torture"):
         seed = os.environ.get("QUORUMLAB_SEED", _FRESH)
-        again = f"QUORUMLAB_SEED={seed} python -m pytest -m torture '{item.nodeid}'"
-        report.sections.append(("replay this", again))
+        replay_command = (
+            f"QUORUMLAB_SEED={seed} python -m pytest -m torture '{item.nodeid}'"
+        )
+        report.sections.append(("replay this", replay_command))
     return report
 
 

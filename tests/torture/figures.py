@@ -62,9 +62,9 @@ def count(stage: str, metric: str, seen: int = 1) -> None:
         file.write(json.dumps(Figure(stage, metric, "", "", seen, least)) + "\n")
 
 
-def reach(lots: Iterable[Mapping[str, int]]) -> None:
+def reach(batches: Iterable[Mapping[str, int]]) -> None:
     """Record the protocol coverage that some schedules reached."""
-    reached = Counter(pair for lot in lots for pair in lot)
+    reached = Counter(pair for lot in batches for pair in lot)
     with sheet().open("a") as file:
         file.write(json.dumps({"schedules": reached}) + "\n")
 

@@ -136,7 +136,7 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     trio.leader()
     trio.wait_serving()
     endpoints = [(network_address(trio.docker(sid))[1], 2181) for sid in SIDS]
-    back, logs = [], []
+    rejoin_times, logs = [], []
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
         for number in range(faults):
@@ -149,7 +149,7 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
                 trio.docker(victim).pause()
             write = work.wait_acknowledged(struck_at + 0.1)
             assert write.returned is not None
-            back.append(write.returned - struck_at)
+            rejoin_times.append(write.returned - struck_at)
             if how == "kill":
                 # A SNAP at the return replaces the log: keep what all three hold.
                 logs += _logs_of(trio, tmp_path / f"fault{number}")
@@ -164,7 +164,9 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     stage = f"containers: {how}"
     check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     figures.note(
-        stage, "times; served again after, worst", f"{faults}; {max(back):.2f} s"
+        stage,
+        "times; served again after, worst",
+        f"{faults}; {max(rejoin_times):.2f} s",
     )
 
 

@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
 
 STAGE = "kill -9"
 KILLS = times(40)
-CALM_WRITES = 80  # acknowledged between two kills, all three serving
+WRITES_BETWEEN_KILLS = 80  # acknowledged between two kills, all three serving
 
 
 def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
@@ -27,28 +27,30 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
         Archive(ensemble, tmp_path) as archive,
     ):
         ensemble.start()
-        back: list[tuple[bool, float]] = []
+        rejoin_times: list[tuple[bool, float]] = []
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_acknowledged(time.monotonic())
             for number in range(KILLS):
                 leads = number % 2 == 0
                 followers = ensemble.followers()
                 victim = ensemble.leader() if leads else rng.choice(followers)
-                back.append((leads, _kill(victim, work)))
+                rejoin_times.append((leads, _kill(victim, work)))
                 victim.start()
                 ensemble.wait_serving()
-                work.wait_for_more(CALM_WRITES)
+                work.wait_for_more(WRITES_BETWEEN_KILLS)
         check_history(STAGE, work.history, ensemble, archive)
-    after_leader = [s for was_leader, s in back if was_leader]
+    after_leader = [s for was_leader, s in rejoin_times if was_leader]
     middle, worst = median(after_leader), max(after_leader)
     figures.note(STAGE, "of them leaders", len(after_leader), f">= {KILLS // 2}")
     figures.note(STAGE, "acknowledged writes/s", f"{work.rate:.0f}")
     figures.note(STAGE, "leader killed: back, median", f"{middle:.2f} s")
     figures.note(STAGE, "leader killed: back, worst", f"{worst:.2f} s")
-    assert len(back) == KILLS, "void"
+    assert len(rejoin_times) == KILLS, "void"
     assert len(after_leader) >= KILLS // 2, "void"
-    assert len(work.history.acknowledged) >= KILLS * CALM_WRITES, "void: hardly a write"
-    figures.count(STAGE, "kills survived", len(back))
+    assert len(work.history.acknowledged) >= KILLS * WRITES_BETWEEN_KILLS, (
+        "void: hardly a write"
+    )
+    figures.count(STAGE, "kills survived", len(rejoin_times))
     delete_server_files(tmp_path)
 
 

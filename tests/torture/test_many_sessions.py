@@ -25,7 +25,7 @@ TIMEOUT_MS = 40_000  # between two rounds of pings, on any machine
 FILES = SESSIONS + 1_000
 LIMITS = {"tickTime": 2000, "maxSessionTimeout": TIMEOUT_MS}
 PING = request(-2, Op.PING)
-PATIENCE_S = 300.0
+TIMEOUT_S = 300.0
 
 
 @pytest.fixture(autouse=True)
@@ -64,7 +64,7 @@ async def open_many_sessions(servers: Ensemble) -> int:
     living = range(0, SESSIONS, 2)
     silent = [caller for number, caller in enumerate(callers) if number % 2]
     closed = asyncio.gather(*[caller.reader.read() for caller in silent])
-    async with asyncio.timeout(PATIENCE_S):
+    async with asyncio.timeout(TIMEOUT_S):
         while not closed.done():
             await ping([callers[number] for number in living])
             await asyncio.sleep(0.5)

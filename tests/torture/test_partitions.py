@@ -133,7 +133,7 @@ class PartitionResult(NamedTuple):
 def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
     tmp_path: Path, seed: int
 ):
-    endured: dict[str, PartitionResult] = {}
+    results: dict[str, PartitionResult] = {}
     with (
         Ensemble(tmp_path, [ours] * NODES, settings=SETTINGS) as ensemble,
         Archive(ensemble, tmp_path) as archive,
@@ -148,22 +148,22 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
             work.wait_acknowledged(time.monotonic())
             faults = some(FAULTS)
             for fault in faults:
-                endured[fault.name] = _run_partition(
+                results[fault.name] = _run_partition(
                     fault, LoadedEnsemble(ensemble, work, pinned)
                 )
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // len(faults) + 1)
         check_history("partitions", work.history, ensemble, archive)
-    slowest = max(endured, key=lambda name: endured[name].recovery_s)
-    shown = f"{endured[slowest].recovery_s:.2f} s ({slowest})"
-    asked = sum(item.asked for item in endured.values())
-    acknowledged = sum(item.acknowledged for item in endured.values())
+    slowest = max(results, key=lambda name: results[name].recovery_s)
+    shown = f"{results[slowest].recovery_s:.2f} s ({slowest})"
+    asked = sum(item.asked for item in results.values())
+    acknowledged = sum(item.acknowledged for item in results.values())
     figures.note("partitions", "majority serves again, worst", shown)
     figures.note("partitions", "writes asked in a minority", asked, "> 0")
     figures.note("partitions", "of them acknowledged there", acknowledged, "0")
     assert asked > 0, "void: nobody asked a minority for anything"
     assert acknowledged == 0
-    figures.count("partitions", "partitions survived", len(endured))
+    figures.count("partitions", "partitions survived", len(results))
     delete_server_files(tmp_path)
 
 

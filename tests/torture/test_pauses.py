@@ -28,7 +28,7 @@ SETTINGS: dict[str, object] = {"syncLimit": 5, "initLimit": 10, "preAllocSize": 
 
 def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, seed: int):
     assert PAUSE_S > SYNC_LIMIT_S, "void"
-    rng, back = Random(seed), []
+    rng, rejoin_times = Random(seed), []
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble,
         Archive(ensemble, tmp_path) as archive,
@@ -45,16 +45,16 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
                 followers = ensemble.followers()
                 server = rng.choice(followers) if number % 2 else ensemble.leader()
                 awake = [pinned[s.sid] for s in ensemble.servers if s is not server]
-                back.append(_pause(server, work, awake))
+                rejoin_times.append(_pause(server, work, awake))
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // PAUSES + 1)
         check_history("pauses", work.history, ensemble, archive)
         expired = sum("Expiring session" in server.log() for server in ensemble.servers)
-    worst = f"{max(back):.2f} s"
+    worst = f"{max(rejoin_times):.2f} s"
     figures.note("pauses", "majority serves again, worst", worst)
-    assert len(back) == PAUSES, "void"
+    assert len(rejoin_times) == PAUSES, "void"
     assert expired, "void: no session has expired"
-    figures.count("pauses", "SIGSTOPs survived", len(back))
+    figures.count("pauses", "SIGSTOPs survived", len(rejoin_times))
     delete_server_files(tmp_path)
 
 

@@ -36,14 +36,14 @@ def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
         began = time.monotonic()
         cli.up("--brief")
         took.append(time.monotonic() - began)
-        held = lab_resource_ids(cli)
-        assert len(held) == 7, "three containers, three volumes, a network"
-        assert held <= resource_ids(), "what is looked for can be found"
+        resources = lab_resource_ids(cli)
+        assert len(resources) == 7, "three containers, three volumes, a network"
+        assert resources <= resource_ids(), "what is looked for can be found"
         cli.ok("kill", "leader" if number % 2 else "follower:1")
         cli.ok("start", "down")
-        held |= lab_resource_ids(cli)
+        resources |= lab_resource_ids(cli)
         cli.ok("down", "--yes")
-        assert not held & resource_ids()
+        assert not resources & resource_ids()
         assert lab_resource_ids(cli) == set()
         assert processes(cli) == ""
     figures.note(

@@ -7,7 +7,7 @@ from labctl.clients.zxid_order import Txn, check
 from node.wire.client import Err, EventType, Op
 
 ALICE, BOB = 0xA, 0xB
-MADE = Call(
+CREATE_CALL = Call(
     *(1, ALICE, 1, "create", "/k", 0.0, 1.0),
     order=1,
     zxid=11,
@@ -22,7 +22,7 @@ CHANGED = Call(
     data="b",
     stat=ZnodeStat(11, 12, 1, 0, 0, 0, 11),
 )
-LOOKED = Call(
+READ_CALL = Call(
     *(1, ALICE, 2, "get", "/k", 4.0, 5.0),
     order=2,
     zxid=12,
@@ -38,108 +38,116 @@ def broken_rules(calls: list[Call], log: list[Txn], *events: Event) -> set[str]:
 
 
 def test_valid_history_breaks_no_rule() -> None:
-    assert broken_rules([MADE, CHANGED, LOOKED], LOG) == set()
+    assert broken_rules([CREATE_CALL, CHANGED, READ_CALL], LOG) == set()
 
 
 def test_rule_1_detects_two_writes_with_one_zxid() -> None:
     twin = CHANGED._replace(zxid=11, stat=None)
-    assert "rule 1" in broken_rules([MADE, twin], LOG)
+    assert "rule 1" in broken_rules([CREATE_CALL, twin], LOG)
 
 
 def test_rule_2_detects_a_later_write_with_a_smaller_zxid() -> None:
     late = CHANGED._replace(called=0.1, returned=0.2)
-    early = MADE._replace(called=0.5, returned=0.9)
+    early = CREATE_CALL._replace(called=0.5, returned=0.9)
     assert "rule 2" in broken_rules([early, late], LOG)
 
 
 def test_rule_3_detects_an_impossible_version() -> None:
-    assert MADE.stat is not None
-    wrong = CHANGED._replace(stat=MADE.stat._replace(mzxid=12, version=2))
-    assert broken_rules([MADE, wrong], LOG) == {"rule 3"}
+    assert CREATE_CALL.stat is not None
+    wrong = CHANGED._replace(stat=CREATE_CALL.stat._replace(mzxid=12, version=2))
+    assert broken_rules([CREATE_CALL, wrong], LOG) == {"rule 3"}
 
 
 def test_rule_3_detects_an_impossible_error() -> None:
     wrong = CHANGED._replace(err=Err.NO_NODE, stat=None)
-    assert broken_rules([MADE, wrong], LOG) == {"rule 3"}
+    assert broken_rules([CREATE_CALL, wrong], LOG) == {"rule 3"}
 
 
 def test_rule_3_detects_a_duplicate_sequence_number() -> None:
-    one = MADE._replace(path="/k", flags=2, value="/k0000000000")
+    one = CREATE_CALL._replace(path="/k", flags=2, value="/k0000000000")
     two = one._replace(cxid=2, zxid=12, order=2, called=2.0, returned=3.0, stat=None)
     log = [LOG[0], Txn(12, ALICE, 2, Op.CREATE2)]
     assert "rule 3" in broken_rules([one, two], log)
 
 
 def test_rule_4_detects_a_value_that_was_never_written() -> None:
-    assert broken_rules([MADE, CHANGED, LOOKED._replace(value="z")], LOG) == {"rule 4"}
+    assert broken_rules([CREATE_CALL, CHANGED, READ_CALL._replace(value="z")], LOG) == {
+        "rule 4"
+    }
 
 
 def test_rule_4_detects_a_read_older_than_the_own_write() -> None:
     """Alice reads a value that is older than her own write."""
     again = CHANGED._replace(client=1, session=ALICE, cxid=3, order=2)
-    old = LOOKED._replace(cxid=4, order=3, value="a", stat=MADE.stat)
+    old = READ_CALL._replace(cxid=4, order=3, value="a", stat=CREATE_CALL.stat)
     log = [LOG[0], Txn(12, ALICE, 3, Op.SET_DATA)]
-    assert broken_rules([MADE, again, old], log) == {"rule 4"}
+    assert broken_rules([CREATE_CALL, again, old], log) == {"rule 4"}
 
 
 def test_rule_4_allows_a_stale_read_by_another_session() -> None:
-    stale = LOOKED._replace(client=3, session=0xC, value="a", zxid=11, stat=MADE.stat)
-    assert broken_rules([MADE, CHANGED, stale], LOG) == set()
+    stale = READ_CALL._replace(
+        client=3, session=0xC, value="a", zxid=11, stat=CREATE_CALL.stat
+    )
+    assert broken_rules([CREATE_CALL, CHANGED, stale], LOG) == set()
 
 
 def test_rule_5_detects_a_decreasing_zxid() -> None:
-    old = LOOKED._replace(order=3, cxid=3, zxid=11, value="a", stat=MADE.stat)
-    assert "rule 5" in broken_rules([MADE, CHANGED, LOOKED, old], LOG)
+    old = READ_CALL._replace(order=3, cxid=3, zxid=11, value="a", stat=CREATE_CALL.stat)
+    assert "rule 5" in broken_rules([CREATE_CALL, CHANGED, READ_CALL, old], LOG)
 
 
-WATCHED = LOOKED._replace(
-    called=1.1, returned=1.2, zxid=11, value="a", stat=MADE.stat, watch=True
+WATCHED = READ_CALL._replace(
+    called=1.1, returned=1.2, zxid=11, value="a", stat=CREATE_CALL.stat, watch=True
 )
-AFTER = LOOKED._replace(cxid=3, order=4)
-TOLD = Event(1, ALICE, EventType.NODE_DATA_CHANGED, "/k", 3.5, 3)
+AFTER = READ_CALL._replace(cxid=3, order=4)
+WATCH_EVENT = Event(1, ALICE, EventType.NODE_DATA_CHANGED, "/k", 3.5, 3)
 
 
 def test_rule_6_requires_the_watch_event_before_the_new_data() -> None:
-    calls = [MADE, WATCHED, CHANGED, AFTER]
-    assert broken_rules(calls, LOG, TOLD) == set()
+    calls = [CREATE_CALL, WATCHED, CHANGED, AFTER]
+    assert broken_rules(calls, LOG, WATCH_EVENT) == set()
     assert broken_rules(calls, LOG) == {"rule 6"}
-    assert broken_rules(calls, LOG, TOLD._replace(order=5)) == {"rule 6"}
-    assert broken_rules(calls, LOG, TOLD._replace(path="/other")) == {"rule 6"}
+    assert broken_rules(calls, LOG, WATCH_EVENT._replace(order=5)) == {"rule 6"}
+    assert broken_rules(calls, LOG, WATCH_EVENT._replace(path="/other")) == {"rule 6"}
 
 
 def test_rule_7_detects_a_lost_acknowledged_write() -> None:
-    assert broken_rules([MADE, CHANGED], LOG[:1]) == {"rule 7"}
+    assert broken_rules([CREATE_CALL, CHANGED], LOG[:1]) == {"rule 7"}
 
 
 def test_rule_7_detects_a_duplicated_write() -> None:
     assert "rule 7" in broken_rules(
-        [MADE, CHANGED], [*LOG, Txn(13, BOB, 1, Op.SET_DATA)]
+        [CREATE_CALL, CHANGED], [*LOG, Txn(13, BOB, 1, Op.SET_DATA)]
     )
 
 
 def test_rule_7_detects_an_unrequested_write() -> None:
-    assert broken_rules([MADE], LOG) == {"rule 7"}
+    assert broken_rules([CREATE_CALL], LOG) == {"rule 7"}
 
 
 def test_an_unanswered_write_may_have_happened_or_not() -> None:
     lost = CHANGED._replace(returned=None, order=-1, zxid=-1, stat=None)
-    old = LOOKED._replace(zxid=11, value="a", stat=MADE.stat)
-    assert broken_rules([MADE, lost, LOOKED], LOG) == set()
-    assert broken_rules([MADE, lost, old], LOG[:1]) == set()
-    assert broken_rules([MADE, lost, LOOKED], LOG[:1]) == {"rule 4"}
+    old = READ_CALL._replace(zxid=11, value="a", stat=CREATE_CALL.stat)
+    assert broken_rules([CREATE_CALL, lost, READ_CALL], LOG) == set()
+    assert broken_rules([CREATE_CALL, lost, old], LOG[:1]) == set()
+    assert broken_rules([CREATE_CALL, lost, READ_CALL], LOG[:1]) == {"rule 4"}
 
 
 def test_ephemeral_may_disappear_only_when_its_session_closes() -> None:
-    mine = MADE._replace(flags=1, stat=ZnodeStat(11, 11, 0, 0, ALICE, 0, 11))
+    own_call = CREATE_CALL._replace(flags=1, stat=ZnodeStat(11, 11, 0, 0, ALICE, 0, 11))
     gone = Call(3, 0xC, 2, "get", "/k", 4.0, 5.0, order=2, err=Err.NO_NODE, zxid=12)
-    seen = LOOKED._replace(session=0xC, order=1, zxid=11, value="a", stat=mine.stat)
+    seen = READ_CALL._replace(
+        session=0xC, order=1, zxid=11, value="a", stat=own_call.stat
+    )
     log = [LOG[0], Txn(12, ALICE, 0, Op.CLOSE_SESSION)]
-    assert broken_rules([mine, seen, gone], log) == set()
-    assert broken_rules([mine, seen, gone], log[:1]) == {"rule 4"}
+    assert broken_rules([own_call, seen, gone], log) == set()
+    assert broken_rules([own_call, seen, gone], log[:1]) == {"rule 4"}
 
 
 def test_a_history_is_read_back_as_it_was_saved(tmp_path: Path) -> None:
-    history = History([MADE, WATCHED, CHANGED._replace(names=("x",))], [TOLD])
+    history = History(
+        [CREATE_CALL, WATCHED, CHANGED._replace(names=("x",))], [WATCH_EVENT]
+    )
     history.save(tmp_path / "history.jsonl")
     again = load(tmp_path / "history.jsonl")
     assert (again.calls, again.events) == (history.calls, history.events)

@@ -22,7 +22,7 @@ T = TypeVar("T")
 KEYS = 40
 QUEUES = 3
 QUEUE_MAX = 12  # children of one client in one queue
-INSIST_S = 0.1  # between two writes that are not waited for
+WRITE_INTERVAL_S = 0.1  # between two writes that are not waited for
 PAUSE_S = 0.002  # between two requests of a client: the checkers must keep up
 
 
@@ -254,7 +254,7 @@ async def _write_without_waiting(client: Client) -> None:
     while True:
         count += 1
         await client.send("set", path, data=f"{client.number}!{count}")
-        await asyncio.sleep(INSIST_S)
+        await asyncio.sleep(WRITE_INTERVAL_S)
 
 
 def _is_write_since(call: Call, moment: float) -> bool:

@@ -51,8 +51,8 @@ def test_the_only_voter_elects_itself_unless_its_data_is_lost(lost: bool) -> Non
 
 
 def test_read_only_mode_starts_after_a_delay_without_a_leader() -> None:
-    member_peer, begun = peer(2000)
-    assert SetTimer("read-only", 2000) in begun
+    member_peer, start_effects = peer(2000)
+    assert SetTimer("read-only", 2000) in start_effects
     assert member_peer.phase == "election"
 
     effects = member_peer.handle(TimerFired("read-only"), 2000)
@@ -84,8 +84,8 @@ def test_fast_election_skips_read_only_mode() -> None:
 
 
 def test_read_only_mode_is_off_without_the_setting() -> None:
-    member_peer, begun = peer(0)
-    assert SetTimer("read-only", 0) not in begun
+    member_peer, start_effects = peer(0)
+    assert SetTimer("read-only", 0) not in start_effects
     assert StopTimer("read-only") not in join_leader(member_peer)
 
 

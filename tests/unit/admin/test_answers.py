@@ -18,11 +18,11 @@ from node.wire.client import Op, Xid
 from tests.unit.clients.asking import read_request
 from tests.unit.clients.standalone import Standalone
 
-Look = Callable[..., View]
+Query = Callable[..., View]
 
 
 @pytest.fixture
-def run_query(tmp_path: Path) -> Look:
+def run_query(tmp_path: Path) -> Query:
     """Return a function that gives the view of a server with this zoo.cfg."""
 
     def view(*lines: str) -> View:
@@ -56,7 +56,7 @@ def run_query(tmp_path: Path) -> Look:
     ],
 )
 def test_four_letter_word_whitelist_always_allows_built_in_commands(
-    run_query: Look, lines: list[str], answered: set[str]
+    run_query: Query, lines: list[str], answered: set[str]
 ) -> None:
     words = FourLetterWords(run_query(*lines))
     for word in ("isro", "ruok", "srvr", "stat"):
@@ -64,7 +64,7 @@ def test_four_letter_word_whitelist_always_allows_built_in_commands(
         assert (words.answer(word) == refusal.encode()) is (word not in answered)
 
 
-def test_srvr_and_stat_report_read_only_mode(run_query: Look) -> None:
+def test_srvr_and_stat_report_read_only_mode(run_query: Query) -> None:
     view = run_query("readonlymode.enabled=true", "4lw.commands.whitelist=stat")
     words = FourLetterWords(view)
     assert b"READ-ONLY" not in words.answer("srvr")
@@ -86,7 +86,7 @@ def test_srvr_and_stat_report_read_only_mode(run_query: Look) -> None:
     ],
 )
 def test_alias_response_uses_the_primary_command_name(
-    run_query: Look, name: str, first: str
+    run_query: Query, name: str, first: str
 ) -> None:
     assert Commands(run_query()).run(name, {})["command"] == first
 
@@ -101,7 +101,7 @@ def test_ping_does_not_overwrite_the_last_cxid_in_cons() -> None:
     assert "lcxid=0x5," in line
 
 
-def test_srvr_reports_slow_fsyncs_and_read_only_mode(run_query: Look) -> None:
+def test_srvr_reports_slow_fsyncs_and_read_only_mode(run_query: Query) -> None:
     view = run_query()
     commands = Commands(view)
     text = commands.run("srvr", {})
@@ -114,7 +114,7 @@ def test_srvr_reports_slow_fsyncs_and_read_only_mode(run_query: Look) -> None:
     assert text["server_stats"]["fsync_threshold_exceed_count"] == 1
 
 
-def test_commands_report_an_error_when_not_serving(run_query: Look) -> None:
+def test_commands_report_an_error_when_not_serving(run_query: Query) -> None:
     view = run_query()
     view.node.service.stop()
     commands = Commands(view)

@@ -104,8 +104,8 @@ def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
     harness = LearnerHarness(History(z(4, 9), 4, 4))
     harness.syncing(6)
     harness.learner.handle(on.CannotTruncate(z(4, 2)))
-    again = LearnerHarness(harness.history)
-    effects = again.hear(PacketType.LEADERINFO, z(7, 0))
+    restarted = LearnerHarness(harness.history)
+    effects = restarted.hear(PacketType.LEADERINFO, z(7, 0))
     assert sent(effects) == [("ACKEPOCH", 0)]
 
 

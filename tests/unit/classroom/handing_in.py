@@ -31,14 +31,14 @@ def solved(
     return predicted(exercise, records, variables, instead)
 
 
-_DONE: dict[tuple[tuple[str, str], object], list[Record]] = {}
+_SOLUTION_CACHE: dict[tuple[tuple[str, str], object], list[Record]] = {}
 
 
 def _performed(which: tuple[str, str], drawn: object, seed: int) -> list[Record]:
     """Run the solution, cached by the values that the seed draws."""
-    if (which, drawn) not in _DONE:
-        _DONE[which, drawn] = perform(library.find(*which), seed)
-    return _DONE[which, drawn]
+    if (which, drawn) not in _SOLUTION_CACHE:
+        _SOLUTION_CACHE[which, drawn] = perform(library.find(*which), seed)
+    return _SOLUTION_CACHE[which, drawn]
 
 
 def sealed_up(records: Sequence[Record], student: str, name: str) -> list[Record]:

@@ -19,7 +19,7 @@ from labctl.i18n.text import text
 from node.events import Record
 from tests.unit.classroom.test_load import GOOD
 
-ASKED = StartOptions("first-quorum", "", "ada", "default", again=False)
+START_OPTIONS = StartOptions("first-quorum", "", "ada", "default", again=False)
 
 
 def test_commands_fail_without_an_attempt() -> None:
@@ -29,10 +29,10 @@ def test_commands_fail_without_an_attempt() -> None:
 
 
 def test_resumed_attempt_keeps_its_sealed_journal() -> None:
-    attempt_state, fresh = attempt.begin(ASKED)
+    attempt_state, fresh = attempt.begin(START_OPTIONS)
     assert fresh
     attempt.note(attempt_state, HintTaken("in-order", 1, ""))
-    again, fresh = attempt.begin(ASKED._replace(student=""))
+    again, fresh = attempt.begin(START_OPTIONS._replace(student=""))
     assert not fresh
     assert again == attempt_state == attempt.current()
     records = again.journal
@@ -43,11 +43,13 @@ def test_resumed_attempt_keeps_its_sealed_journal() -> None:
 
 
 def test_other_student_conflicts_and_again_restarts() -> None:
-    attempt.begin(ASKED)
+    attempt.begin(START_OPTIONS)
     with pytest.raises(LabError) as caught:
-        attempt.begin(ASKED._replace(student="bob"))
+        attempt.begin(START_OPTIONS._replace(student="bob"))
     assert caught.value.code == CONFLICT
-    attempt_state, fresh = attempt.begin(ASKED._replace(student="bob", again=True))
+    attempt_state, fresh = attempt.begin(
+        START_OPTIONS._replace(student="bob", again=True)
+    )
     assert (attempt_state.student, fresh) == ("bob", True)
     assert len(attempt_state.journal) == 1
 
@@ -57,7 +59,7 @@ def test_a_step_that_is_done_stays_done(
 ) -> None:
     now_s = 4e9
     monkeypatch.setattr(time, "time", lambda: now_s)
-    attempt_state, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(START_OPTIONS)
     now_s += 60
     console, runs = Console("en"), home / "runs"
     runs.mkdir()
@@ -81,7 +83,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
 ) -> None:
     now_s = 4e9
     monkeypatch.setattr(time, "time", lambda: now_s)
-    attempt_state, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(START_OPTIONS)
     now_s += 60
     (home / "runs").mkdir()
     records = recorded(attempt_state.began_ms, "labctl up --nodes 3")
@@ -95,7 +97,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
 def test_locked_prediction_shows_the_students_own_question(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    attempt_state, _ = attempt.begin(ASKED._replace(name="stale-read"))
+    attempt_state, _ = attempt.begin(START_OPTIONS._replace(name="stale-read"))
     student.predict("22", "shown", Console("en"))
     path = attempt.marks(attempt_state, Console("en"))[0].variables["path"]
     assert f"What does n1 return for {path}? 22" in capsys.readouterr().out
@@ -105,7 +107,7 @@ def test_locked_prediction_shows_the_students_own_question(
 def test_hint_shows_its_cost_and_is_free_after_the_step(
     capsys: pytest.CaptureFixture[str], done: bool
 ) -> None:
-    attempt_state, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(START_OPTIONS)
     if done:
         attempt.finish(attempt_state, attempt_state.exercise.steps[0], [])
     console = Console("en")
@@ -129,17 +131,17 @@ def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
 
 @pytest.mark.parametrize("written", ["", "{", "[]", '{"exercise": "first-quorum"}'])
 def test_damaged_attempt_gives_a_one_line_error(written: str) -> None:
-    attempt_state, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(START_OPTIONS)
     (attempt_state.folder / "attempt.json").write_text(written)
     with pytest.raises(LabError) as caught:
         attempt.current()
     assert caught.value.code == CONFLICT
-    _, fresh = attempt.begin(ASKED._replace(again=True))
+    _, fresh = attempt.begin(START_OPTIONS._replace(again=True))
     assert fresh
 
 
 def test_a_journal_without_a_step_is_damaged() -> None:
-    attempt_state, _ = attempt.begin(ASKED)
+    attempt_state, _ = attempt.begin(START_OPTIONS)
     (attempt_state.folder / "lab.jsonl").write_text("")
     with pytest.raises(LabError):
         attempt.step_of(attempt.current())
@@ -159,7 +161,9 @@ def test_user_exercise_folder_takes_precedence(
     assert library.path_of("small") == own / "small.yaml"
     assert library.find("kill-leader").title.en == "Small"
     assert len(library.files()) == shipped + 1
-    attempt_state, _ = attempt.begin(ASKED._replace(name=str(own / "small.yaml")))
+    attempt_state, _ = attempt.begin(
+        START_OPTIONS._replace(name=str(own / "small.yaml"))
+    )
     assert attempt.current().exercise == attempt_state.exercise
 
 
@@ -181,11 +185,11 @@ def test_step_knows_the_server_ids_of_its_lab(do: str, sids: tuple[int, ...]) ->
 
 @pytest.mark.parametrize("expected_text", ["", " ", "the tall one", "9", "0", "n4"])
 def test_missing_answer_shows_the_expected_form(expected_text: str) -> None:
-    attempt.begin(ASKED._replace(student=""))
+    attempt.begin(START_OPTIONS._replace(student=""))
     with pytest.raises(LabError) as caught:
         student.predict(expected_text, "", Console("en"))
     assert caught.value.code == USAGE
     assert caught.value.hint is not None
-    said_how = text(caught.value.hint, "en")
-    assert said_how.startswith("the servers are n1, n2, n3: labctl ex predict N;")
+    explanation = text(caught.value.hint, "en")
+    assert explanation.startswith("the servers are n1, n2, n3: labctl ex predict N;")
     assert "PredictionLocked" not in str(attempt.current().journal)

@@ -19,12 +19,18 @@ from tests.unit.classroom.handing_in import solved
 
 NAME = "stale-read"  # judges histories as well
 KINDS = {**EVENTS, **KNOWN}
-PILES_UP = {"TxnsLogged", "TxnsCommitted", "FaultSet", "SessionOpened", "PeerConnected"}
-PILES_UP |= {"NotificationReceived", "LearnerSynced", "VoteChanged"}
+ACCUMULATING = {
+    "TxnsLogged",
+    "TxnsCommitted",
+    "FaultSet",
+    "SessionOpened",
+    "PeerConnected",
+}
+ACCUMULATING |= {"NotificationReceived", "LearnerSynced", "VoteChanged"}
 MANY = bounds.CARRIED_MAX + 100
 
 
-def made(name: str, count: int) -> list[Record]:
+def make_events(name: str, count: int) -> list[Record]:
     """Return `count` events of one type, all with distinct field values."""
     kind = KINDS[name]
     first = library.find(NAME).steps[0].id
@@ -82,14 +88,14 @@ def steps(records: Sequence[Record]) -> int:
     return count
 
 
-@pytest.mark.parametrize("name", sorted(KINDS.keys() - PILES_UP))
+@pytest.mark.parametrize("name", sorted(KINDS.keys() - ACCUMULATING))
 def test_grading_work_is_linear_in_events(name: str) -> None:
-    assert steps(made(name, 200)) < 2.3 * steps(made(name, 100))
+    assert steps(make_events(name, 200)) < 2.3 * steps(make_events(name, 100))
 
 
-@pytest.mark.parametrize("name", sorted(PILES_UP))
+@pytest.mark.parametrize("name", sorted(ACCUMULATING))
 def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None:
-    records = made(name, MANY)
+    records = make_events(name, MANY)
     with pytest.raises(bounds.StateTooLarge) as caught:
         bounds.check(records)
     limits = (bounds.GAPS_MAX, bounds.CARRIED_MAX)

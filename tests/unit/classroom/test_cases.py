@@ -33,9 +33,9 @@ def own_exercise(name, student):
 
 
 def test_only_name_or_seed_selects_the_case():
-    def started(box, line):
-        assert box.run(f"ex start {line}").code == 0
-        with box.entered():
+    def started(lab_sandbox, line):
+        assert lab_sandbox.run(f"ex start {line}").code == 0
+        with lab_sandbox.entered():
             exercise = attempt.current().exercise
         return exercise.version, exercise.case
 

@@ -34,20 +34,20 @@ def table(lang: str) -> Iterator[str]:
     yield from (HEAD[lang], "| --- | --- | --- | --- |")
     for name in sorted(EXERCISES):
         exercise = load(EXERCISES[name])
-        for wrong in exercise.misconceptions:
+        for misconception in exercise.misconceptions:
             (question,) = (
                 question
-                for question in exercise.step(wrong.step).questions
-                if question.id == wrong.question
+                for question in exercise.step(misconception.step).questions
+                if question.id == misconception.question
             )
             question_text, answer = (
                 question.ask.render(lang, {}),
-                wrong.text.render(lang, {}),
+                misconception.text.render(lang, {}),
             )
             cells = (
                 f"`{name}`",
                 question_text,
-                question.shown(wrong.answer, lang),
+                question.shown(misconception.answer, lang),
                 answer,
             )
             yield _DRAWN.sub("…", f"| {' | '.join(cells)} |")

@@ -15,43 +15,43 @@ from labctl.i18n.text import CATALOG
 from simulator.bugs.plant import BUGS
 
 pytestmark = pytest.mark.stories
-BUGGED = ("bug-counting", "bug-replicas", "bug-sessions")
+BUG_EXERCISES = ("bug-counting", "bug-replicas", "bug-sessions")
 
 
-def begun(name: str, student: str = "ada") -> attempt.Attempt:
+def begin_attempt(name: str, student: str = "ada") -> attempt.Attempt:
     attempt_state, _ = attempt.begin(
         StartOptions(name, "", student, "default", again=True)
     )
     return attempt_state
 
 
-def noted(kind: type) -> list[Any]:
+def journal_events(kind: type) -> list[Any]:
     return [r.event for r in attempt.current().journal if isinstance(r.event, kind)]
 
 
 def test_a_log_is_shown_as_it_is_and_then_explained(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    begun("read-the-log")
+    begin_attempt("read-the-log")
     exhibit.look(Console("en"))
     assert "  16 [QuorumPeer[myid=2]" in capsys.readouterr().out
-    assert not noted(LogRead)
+    assert not journal_events(LogRead)
     exhibit.reveal(Console("en"))
     assert "▲ LEADING" in capsys.readouterr().out
-    (read,) = noted(LogRead)
+    (read,) = journal_events(LogRead)
     assert read[:3] == ("started", ("article.log",), 27)
-    leading = [c for c in noted(LogChange) if c.key == "leading"]
+    leading = [c for c in journal_events(LogChange) if c.key == "leading"]
     assert [(c.node, c.line, c.why) for c in leading] == [(2, 16, "higher-id")]
 
 
-@pytest.mark.parametrize("name", BUGGED)
+@pytest.mark.parametrize("name", BUG_EXERCISES)
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_exhibit_does_not_reveal_the_bug_name(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     drawn = set()
     for student in ("a", "b", "c", "d", "e", "f"):
-        attempt_state = begun(name, student)
+        attempt_state = begin_attempt(name, student)
         drawn.add(attempt_state.exercise.drawn(attempt_state.seed)["bug"])
         exhibit.look(Console(lang))
         exhibit.reveal(Console(lang))
@@ -60,13 +60,13 @@ def test_exhibit_does_not_reveal_the_bug_name(
         for bug in BUGS.values():
             assert bug.name not in output + kept
             assert CATALOG[f"bug.{bug.name}"][0] not in output + kept
-        (judged,) = noted(RunJudged)
+        (judged,) = journal_events(RunJudged)
         assert judged.verdict in output.replace("\n", " ")
     assert drawn == set(attempt_state.exercise.choices["bug"])
 
 
 def test_each_bugs_broken_rule_is_an_answer_option() -> None:
-    for name in BUGGED:
+    for name in BUG_EXERCISES:
         (step,) = library.find(name).steps
         (question,) = step.questions
         assert {run.breaks for run in step.simulated} <= set(question.options)
@@ -74,7 +74,7 @@ def test_each_bugs_broken_rule_is_an_answer_option() -> None:
 
 
 def test_a_step_without_an_exhibit_says_so() -> None:
-    begun("first-quorum")
+    begin_attempt("first-quorum")
     for act in (exhibit.look, exhibit.reveal):
         with pytest.raises(LabError) as caught:
             act(Console("en"))
@@ -82,7 +82,7 @@ def test_a_step_without_an_exhibit_says_so() -> None:
 
 
 def test_files_are_handed_out_with_the_student_s_own_values() -> None:
-    attempt_state = begun("broken-ensemble")
+    attempt_state = begin_attempt("broken-ensemble")
     drawn = attempt_state.exercise.drawn(attempt_state.seed)
     text = (attempt_state.files / "swapped" / "zoo2.cfg").read_text()
     assert f"dataDir={attempt_state.files}/swapped/data2\n" in text

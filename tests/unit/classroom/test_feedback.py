@@ -73,7 +73,7 @@ CHANGES = ("looking", "following", "leading", "observing", "diff", "snap", "trun
 CAUSES = [key.partition(".")[2] for key in CATALOG if key.startswith("logwhy.")]
 
 
-def told(change: LogChange, lang: str) -> str:
+def feedback_text(change: LogChange, lang: str) -> str:
     mark = Mark(
         "a/b",
         CHECK,
@@ -91,7 +91,8 @@ def told(change: LogChange, lang: str) -> str:
 @pytest.mark.parametrize("key", CHANGES)
 def test_log_change_evidence_is_described_in_words(key: str, reason: str) -> None:
     english, chinese = (
-        told(LogChange(3, 17, key, reason, ""), language) for language in LANGUAGES
+        feedback_text(LogChange(3, 17, key, reason, ""), language)
+        for language in LANGUAGES
     )
     assert english.startswith("n3 line 17: ")
     assert chinese.startswith("n3 第 17 行：")

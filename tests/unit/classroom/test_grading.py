@@ -39,7 +39,7 @@ from tests.unit.classroom.consumers import GITHUB, GRADESCOPE, is_junit
 from tests.unit.classroom.handing_in import hand_in, idle, road, solved, submissions
 from tests.unit.classroom.test_submission import bomb
 
-STRANGE = '=cmd|"<b>&'  # a formula, a tag, an entity
+HOSTILE_NAME = '=cmd|"<b>&'  # a formula, a tag, an entity
 NAMES = ("first-quorum", "kill-leader", "stale-read")
 
 
@@ -62,10 +62,10 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
                 hand_in(found, name, student, solved(name, student, instead))
         path = hand_in(found, name, "changed", solved(name, "changed"))
         path.write_bytes(path.read_bytes()[:-9])
-    hand_in(found, NAMES[0], STRANGE, solved(NAMES[0], STRANGE))
-    hand_in(found, NAMES[1], "road", by_another_road("road"))
+    hand_in(found, NAMES[0], HOSTILE_NAME, solved(NAMES[0], HOSTILE_NAME))
+    hand_in(found, NAMES[1], "road", alternative_solution("road"))
     tampered(hand_in(found, NAMES[1], "tampered", solved(NAMES[1], "tampered")))
-    hand_in(found, NAMES[1], "piles-up", piled_up())
+    hand_in(found, NAMES[1], "piles-up", too_many_faults())
     (found / "empty.sub.gz").touch()
     (found / "noise.sub.gz").write_bytes(bytes(range(256)))
     bomb(found / "bomb.sub.gz", [])
@@ -77,7 +77,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return found
 
 
-def by_another_road(student: str) -> list[Record]:
+def alternative_solution(student: str) -> list[Record]:
     """Solve it differently: restart a follower, then kill the leader by its id."""
     _, newer = library.find("kill-leader").steps
     first = ("up", "do 'create {path} 1'", "kill 1", "start 1", "status", "kill 2")
@@ -92,7 +92,7 @@ def tampered(path: Path) -> None:
     path.write_bytes(gzip.compress("\n".join([*changed, ""]).encode()))
 
 
-def piled_up() -> list[Record]:
+def too_many_faults() -> list[Record]:
     """Return more simultaneous faults than a lab allows, too many to process."""
     records = solved("kill-leader", "piles-up")
     one = next(r for r in records if type(r.event).__name__ == "VerbGiven")
@@ -109,7 +109,7 @@ def graded(folder: Path) -> list[Graded]:
     return [grade(path, console) for path in submissions(folder)]
 
 
-def of(graded: Sequence[Graded], name: str, student: str) -> Graded:
+def find_graded(graded: Sequence[Graded], name: str, student: str) -> Graded:
     (found,) = [
         result
         for result in graded
@@ -121,17 +121,19 @@ def of(graded: Sequence[Graded], name: str, student: str) -> Graded:
 def test_everybody_gets_the_right_marks(graded: list[Graded]) -> None:
     assert len(graded) == 30
     for name in NAMES:
-        assert of(graded, name, "right").percent == 100
-        assert of(graded, name, "idle").percent == 0
-        assert 0 < of(graded, name, "half").percent < 100
+        assert find_graded(graded, name, "right").percent == 100
+        assert find_graded(graded, name, "idle").percent == 0
+        assert 0 < find_graded(graded, name, "half").percent < 100
         for number, wrong in enumerate(library.find(name).misconceptions):
             if "{" not in wrong.answer:
-                marks = of(graded, name, f"wrong{number}")
+                marks = find_graded(graded, name, f"wrong{number}")
                 assert marks.percent == pytest.approx(wrong.scores, abs=0.06)
                 assert wrong.text in [line.reply for line in marks.lines]
-    road = of(graded, "kill-leader", "road")
-    assert road.percent == 100, [line.id for line in road.lines if not line.passed]
-    changed = of(graded, "kill-leader", "tampered")
+    commands_per_step = find_graded(graded, "kill-leader", "road")
+    assert commands_per_step.percent == 100, [
+        line.id for line in commands_per_step.lines if not line.passed
+    ]
+    changed = find_graded(graded, "kill-leader", "tampered")
     assert changed.why is not None
     assert (changed.why.key, changed.score) == ("sub.changed", 0)
     refused = {result.file: result.why for result in graded if result.marks is None}
@@ -151,7 +153,7 @@ def test_a_lost_mark_names_its_event_and_draws_its_moment(
     graded: list[Graded],
 ) -> None:
     """In every format that has room for it."""
-    submission = of(graded, "kill-leader", "wrong0")
+    submission = find_graded(graded, "kill-leader", "wrong0")
     (lost,) = [line for line in submission.lines if line.passed is False]
     moment = submission.moments[lost.id]
     event = moment.name
@@ -197,15 +199,17 @@ def test_missing_event_shows_the_last_moment_of_its_step(tmp_path: Path) -> None
 
 
 def test_class_page_escapes_untrusted_text(tmp_path: Path) -> None:
-    evil = "</title><script>alert(1)</script>"
+    hostile = "</title><script>alert(1)</script>"
     wrong = ("equal", "next", "1")
     records = [
-        r._replace(event=r.event._replace(type=evil), node=r.node)
+        r._replace(event=r.event._replace(type=hostile), node=r.node)
         if type(r.event).__name__ == "PacketSent"
         else r
-        for r in solved("kill-leader", evil, wrong)
+        for r in solved("kill-leader", hostile, wrong)
     ]
-    submission = grade(hand_in(tmp_path, "kill-leader", evil, records), Console("en"))
+    submission = grade(
+        hand_in(tmp_path, "kill-leader", hostile, records), Console("en")
+    )
     written = page.render([submission], "en")
     assert "<script" not in written
     for drawn in re.findall(r"svg\+xml;base64,([\w+/=]+)", written):
@@ -232,7 +236,7 @@ def test_csv_has_a_row_per_submission_and_no_formulas(graded: list[Graded]) -> N
     assert len(rows) == 30
     assert {row["percent"] for row in rows if row["student"] == "right"} == {"100"}
     (strange,) = [row for row in rows if "cmd" in row["student"]]
-    assert strange["student"] == "'" + STRANGE
+    assert strange["student"] == "'" + HOSTILE_NAME
     assert not [
         cell
         for row in rows
@@ -291,7 +295,7 @@ def test_class_page_is_self_contained_and_has_no_scripts(
 
 
 def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
-    submission = of(graded, "kill-leader", "half")
+    submission = find_graded(graded, "kill-leader", "half")
     accepts = fastjsonschema.compile(GRADESCOPE)
     for other in graded:
         accepts(json.loads(formats.as_gradescope([other], "zh")))
@@ -307,7 +311,7 @@ def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
 def test_github_classroom_gets_a_command_for_each_mark(
     graded: list[Graded], folder: Path
 ) -> None:
-    submission = of(graded, "kill-leader", "half")
+    submission = find_graded(graded, "kill-leader", "half")
     document = json.loads(formats.as_github([submission], "en"))
     fastjsonschema.compile(GITHUB)(document)
     tests = document["tests"]
@@ -322,7 +326,7 @@ def test_github_classroom_gets_a_command_for_each_mark(
         assert (code == INCONCLUSIVE) == (line.passed is None)
         codes.add(code)
     assert codes == {DONE, INCONCLUSIVE}
-    wrong = of(graded, "kill-leader", "wrong0")
+    wrong = find_graded(graded, "kill-leader", "wrong0")
     assert (
         only(folder / wrong.file, "equal/next", GradeOptions("text"), Console("en"))
         == ASKED_FALSE
@@ -330,7 +334,7 @@ def test_github_classroom_gets_a_command_for_each_mark(
 
 
 def test_nbgrader_gets_a_bare_number_last(graded: list[Graded]) -> None:
-    submission = of(graded, "kill-leader", "wrong0")
+    submission = find_graded(graded, "kill-leader", "wrong0")
     *reasons, last = formats.as_nbgrader([submission], "en").splitlines()
     assert float(last) == submission.score
     assert any("lowest id" in line for line in reasons)

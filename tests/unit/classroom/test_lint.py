@@ -21,7 +21,10 @@ def test_bundled_exercise_passes_lint(path: Path) -> None:
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_a_shipped_exercise_is_translated_and_replies_to_wrong_answers(path):
     exercise = library.find(str(path))
-    texts = [exercise.title, *(wrong.text for wrong in exercise.misconceptions)]
+    texts = [
+        exercise.title,
+        *(misconception.text for misconception in exercise.misconceptions),
+    ]
     for step in exercise.steps:
         texts += [step.say, step.explain, *(hint.text for hint in step.hints)]
         texts += [item for check in step.checks for item in (check.say, check.rule)]

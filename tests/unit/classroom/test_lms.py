@@ -31,7 +31,7 @@ def sandbox(tmp_path, monkeypatch):
         yield sandbox
 
 
-def work(folder, student, wrong=("", "", "")):
+def write_submission(folder, student, wrong=("", "", "")):
     path = folder / "scratch.sub.gz"
     records = sealed_up(solved(NAME, student, wrong), student, NAME)
     submission.write(
@@ -53,9 +53,13 @@ def zipped(files):
 def uploads(folder, number):
     """Return what one student of the class uploads. Even numbers make one mistake."""
     signed = f"{number:04}" if number == 0 else " ".join(reversed(CLASS[number]))
-    own = work(folder, signed) if number % 2 else work(folder, signed, WRONG)
+    own = (
+        write_submission(folder, signed)
+        if number % 2
+        else write_submission(folder, signed, WRONG)
+    )
     if number == TWICE:
-        return {"w.sub.gz": own, "w.sub-1.gz": work(folder, signed)}
+        return {"w.sub.gz": own, "w.sub-1.gz": write_submission(folder, signed)}
     if number == COPIED:
         return uploads(folder, COPIED + 1)
     special = {
@@ -91,7 +95,7 @@ def check_remarks(remarks):
 
 
 def test_canvas_download_becomes_a_canvas_gradebook(sandbox, tmp_path):
-    files = {"stranger_999_1_w.sub.gz": work(tmp_path, "Stranger")}
+    files = {"stranger_999_1_w.sub.gz": write_submission(tmp_path, "Stranger")}
     roster = [
         "Student,ID,SIS User ID,SIS Login ID,Section,Quiz (77),Current Score",
         ",,,,,Manual Posting,",
@@ -209,10 +213,12 @@ def test_subfolders_and_several_arguments_are_graded_and_the_rest_is_listed(
     sandbox, tmp_path
 ):
     (tmp_path / "in" / "ada").mkdir(parents=True)
-    (tmp_path / "in" / "ada" / "a.sub.gz").write_bytes(work(tmp_path, "ada"))
+    (tmp_path / "in" / "ada" / "a.sub.gz").write_bytes(
+        write_submission(tmp_path, "ada")
+    )
     (tmp_path / "in" / "notes.txt").touch()
     (tmp_path / "in" / "cut.zip").write_bytes(b"PK")
-    (tmp_path / "b.sub.gz").write_bytes(work(tmp_path, "bob", WRONG))
+    (tmp_path / "b.sub.gz").write_bytes(write_submission(tmp_path, "bob", WRONG))
     report = json.loads(sandbox.run("grade in b.sub.gz -f json").out)
     assert [(item["file"], item["score"]) for item in report["submissions"]] == [
         ("in/ada/a.sub.gz", 10),

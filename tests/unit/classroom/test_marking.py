@@ -15,13 +15,13 @@ from tests.unit.classroom.handing_in import idle, solved
 NAME = "kill-leader"
 
 
-def marked(records: list[Record]) -> Marks:
+def marks_for(records: list[Record]) -> Marks:
     return mark(library.find(NAME), records, seed_of("ada", NAME))
 
 
 def test_solution_scores_full_marks_and_doing_nothing_scores_zero() -> None:
-    assert marked(solved(NAME, "ada")).percent == 100
-    nothing = marked(idle(NAME))
+    assert marks_for(solved(NAME, "ada")).percent == 100
+    nothing = marks_for(idle(NAME))
     assert nothing.score == 0
     assert {answer.passed for answer in nothing.marks} == {None}
 
@@ -31,13 +31,13 @@ def test_unreached_marks_are_not_failures() -> None:
     second = [
         index for index, r in enumerate(records) if isinstance(r.event, StepBegan)
     ][1]
-    marks = marked(records[:second])
+    marks = marks_for(records[:second])
     assert {answer.passed for answer in marks.of("equal")} == {True}
     assert {answer.passed for answer in marks.of("newer")} == {None}
     assert 0 < marks.percent < 100
 
 
-def moved_behind(records: list[Record], kind: type, by: int) -> list[Record]:
+def move_later(records: list[Record], kind: type, by: int) -> list[Record]:
     """Return the records with the first event of this type moved later."""
     index = next(index for index, r in enumerate(records) if isinstance(r.event, kind))
     left = records[:index] + records[index + 1 :]
@@ -45,7 +45,7 @@ def moved_behind(records: list[Record], kind: type, by: int) -> list[Record]:
 
 
 def test_late_prediction_scores_nothing() -> None:
-    marks = marked(moved_behind(solved(NAME, "ada"), PredictionLocked, 5))
+    marks = marks_for(move_later(solved(NAME, "ada"), PredictionLocked, 5))
     (late,) = [answer for answer in marks.marks if answer.timing == LATE]
     assert (late.passed, late.score) == (False, 0)
 
@@ -55,14 +55,14 @@ def test_missing_prediction_is_reported_as_missing() -> None:
         r for r in solved(NAME, "ada") if not isinstance(r.event, PredictionLocked)
     ]
     answers = [
-        answer for answer in marked(records).marks if answer.kind == "prediction"
+        answer for answer in marks_for(records).marks if answer.kind == "prediction"
     ]
     assert {answer.timing for answer in answers} == {UNSAID}
     assert {answer.passed for answer in answers} == {False}
 
 
 def test_wrong_prediction_shows_the_correct_answer() -> None:
-    marks = marked(solved(NAME, "ada", ("equal", "next", "1")))
+    marks = marks_for(solved(NAME, "ada", ("equal", "next", "1")))
     wrong = marks.of("equal")[0]
     assert (wrong.passed, wrong.predicted, wrong.correct_answer) == (False, "1", "3")
     assert wrong.timing == ON_TIME
@@ -71,7 +71,7 @@ def test_wrong_prediction_shows_the_correct_answer() -> None:
     assert len(wrong.evidence) == 2  # the prediction, and the event that decided
 
 
-def hinted(number: int, times: int) -> Callable[[list[Record]], list[Record]]:
+def with_hints(number: int, times: int) -> Callable[[list[Record]], list[Record]]:
     def change(records: list[Record]) -> list[Record]:
         event = HintTaken("equal", number, "")
         return [records[0], *[records[0]._replace(event=event)] * times, *records[1:]]
@@ -80,12 +80,13 @@ def hinted(number: int, times: int) -> Callable[[list[Record]], list[Record]]:
 
 
 @pytest.mark.parametrize(
-    ("change", "cost"), [(hinted(1, 1), 0.5), (hinted(1, 3), 0.5), (hinted(9, 1), 0.0)]
+    ("change", "cost"),
+    [(with_hints(1, 1), 0.5), (with_hints(1, 3), 0.5), (with_hints(9, 1), 0.0)],
 )
 def test_hint_cost_is_charged_once(
     change: Callable[[list[Record]], list[Record]], cost: float
 ) -> None:
-    marks = marked(change(solved(NAME, "ada")))
+    marks = marks_for(change(solved(NAME, "ada")))
     assert marks.max_score - marks.score == cost
 
 
@@ -136,6 +137,6 @@ def test_check_earns_nothing_while_an_indirect_prerequisite_fails() -> None:
         for record in solved(NAME, "ada")
         if not getattr(record.event, "path", "").endswith("-2")
     ]
-    passed = {answer.id: answer.passed for answer in marked(records).marks}
+    passed = {answer.id: answer.passed for answer in marks_for(records).marks}
     assert not passed["newer/written"]
     assert (passed["newer/newer-wins"], passed["newer/caught-up"]) == (None, None)

@@ -11,7 +11,7 @@ from labctl.errors import LabError
 from labctl.i18n.text import text
 
 
-def written(folder, old="", new=""):
+def write_exercise(folder, old="", new=""):
     path = folder / "mine.YAML"
     template.new(str(path), Console("en"))
     path.write_text(path.read_text().replace(old, new, 1))
@@ -20,7 +20,7 @@ def written(folder, old="", new=""):
 
 def test_file_extension_is_case_insensitive(tmp_path, monkeypatch):
     monkeypatch.setenv("LABCTL_EXERCISES", str(tmp_path))
-    assert library.find(str(written(tmp_path))) == library.find("mine")
+    assert library.find(str(write_exercise(tmp_path))) == library.find("mine")
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_file_extension_is_case_insensitive(tmp_path, monkeypatch):
 )
 def test_hard_to_see_mistakes_get_a_specific_error(tmp_path, old, new, named):
     with pytest.raises(LabError) as caught:
-        load(written(tmp_path, old, new))
+        load(write_exercise(tmp_path, old, new))
     assert named in text(caught.value.message, "en")
 
 
@@ -48,13 +48,13 @@ KILL = "VerbGiven, verb: kill, nodes: [1]"
 
 
 def test_number_for_a_list_field_gets_a_warning(tmp_path):
-    _, (note,) = review(written(tmp_path, KILL, "ElectionDecided, votes: 5"))
+    _, (note,) = review(write_exercise(tmp_path, KILL, "ElectionDecided, votes: 5"))
     assert "n5 is among them" in text(note, "en")
 
 
 @pytest.mark.parametrize(("count", "solved"), [(2, True), (5, False)])
 def test_votes_can_be_counted(tmp_path, count, solved):
-    path = written(tmp_path, KILL, f"ElectionDecided, votes.count: {count}")
+    path = write_exercise(tmp_path, KILL, f"ElectionDecided, votes.count: {count}")
     assert (not list(lint(path, 1))) == solved
 
 
@@ -63,10 +63,14 @@ def test_votes_can_be_counted(tmp_path, count, solved):
     [("", ["lint.doubt.stated"]), ("basis: written", []), ("basis: reasoning", [])],
 )
 def test_fixed_answer_without_a_basis_gets_a_warning(tmp_path, basis, doubts):
-    path = written(tmp_path, 'answer: "{leader}"', f"answer: 2\n        {basis}")
+    path = write_exercise(tmp_path, 'answer: "{leader}"', f"answer: 2\n        {basis}")
     assert [remark.what.key for remark in lint(path, 1)] == doubts
 
 
 def test_basis_must_name_a_check_of_the_step(tmp_path):
     with pytest.raises(LabError, match=r"predict.0.basis: .* luck"):
-        load(written(tmp_path, 'answer: "{leader}"', "answer: 2\n        basis: luck"))
+        load(
+            write_exercise(
+                tmp_path, 'answer: "{leader}"', "answer: 2\n        basis: luck"
+            )
+        )

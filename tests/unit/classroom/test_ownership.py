@@ -102,7 +102,7 @@ def test_rerun_skips_rejected_and_undone_commands(sandbox):
 # --- before and after a command ---------------------------------------------------
 
 
-def at_keyboard(sandbox, line, answer):
+def run_with_input(sandbox, line, answer):
     display = SpanStream()
     code = sandbox.run(line, stdin=Keyboard([answer], display), out=display).code
     return code, display.getvalue()
@@ -113,7 +113,7 @@ def at_keyboard(sandbox, line, answer):
 )
 def test_a_person_is_asked_before_a_prediction_is_forfeited(sandbox, name, command):
     run(sandbox, f"ex start {name}")
-    code, shown = at_keyboard(sandbox, command, "n")
+    code, shown = run_with_input(sandbox, command, "n")
     assert code == 5
     assert "forfeits" in shown
     assert not sandbox.folder.exists()
@@ -125,7 +125,7 @@ def test_a_real_lab_is_replaced_only_with_consent(sandbox, monkeypatch, answer, 
     run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
     run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     monkeypatch.setattr(ownership, "simulated", lambda _folder: False)
-    _, shown = at_keyboard(sandbox, "kill 2", answer)
+    _, shown = run_with_input(sandbox, "kill 2", answer)
     assert "Delete it with its data" in shown
     assert total(sandbox) == score
 

@@ -51,7 +51,7 @@ def presented(
     return shown.getvalue()
 
 
-def everything() -> list[tuple[str, str]]:
+def all_variants() -> list[tuple[str, str]]:
     return [
         (path.stem, variant)
         for path in library.files()
@@ -59,22 +59,24 @@ def everything() -> list[tuple[str, str]]:
     ]
 
 
-@pytest.mark.parametrize(("name", "variant"), everything())
+@pytest.mark.parametrize(("name", "variant"), all_variants())
 def test_every_page_fits_a_plain_terminal(name: str, variant: str) -> None:
     """Also the one that answers every misconception at once."""
     exercise = library.find(name, variant)
     talk = present.prepare_talk(exercise, Path("/srv/class"))
     counted: dict[str, dict[str, int]] = {}
-    for wrong in exercise.misconceptions:
-        answer = fill(wrong.answer, talk.variables)
-        counted.setdefault(f"{wrong.step}/{wrong.question}", {})[answer] = 7
-    place = Position(variant, 0, counted)
+    for misconception in exercise.misconceptions:
+        answer = fill(misconception.answer, talk.variables)
+        counted.setdefault(f"{misconception.step}/{misconception.question}", {})[
+            answer
+        ] = 7
+    position = Position(variant, 0, counted)
     for slide in part_of(talk).slides:  # on the projector: one right answer, told late
         assert slide.body.count('class="right"') == (slide.kind == "reveal")
     for page in present.pages_of(talk):
         for lang in LANGUAGES:
             console, shown = terminal(lang)
-            present._show_page(talk, page, place, console)
+            present._show_page(talk, page, position, console)
             console.print(Text("present.prompt", {"page": 10, "pages": 40}))
             lines = shown.getvalue().replace("\x1b[2J\x1b[H", "").splitlines()
             assert len(lines) <= ROWS, (page, shown.getvalue())
@@ -153,7 +155,7 @@ def test_a_misconception_is_named_with_the_values_that_were_drawn():
     talk = present.prepare_talk(library.find("stale-read"), None)
     new = talk.variables["new"]
     console, shown = terminal()
-    place = Position("", 0, {"held/shown": {str(new): 3}})
-    present._show_page(talk, Page(REVEAL, 0, 1), place, console)
+    position = Position("", 0, {"held/shown": {str(new): 3}})
+    present._show_page(talk, Page(REVEAL, 0, 1), position, console)
     heading = console.text(Text("present.who-said", {"said": new}))
     assert heading.strip() in shown.getvalue()

@@ -32,7 +32,9 @@ STUDENT, FRESH = "ada", 4_711
 NAME = "kill-leader"
 
 
-def again(folder: Path, records: Sequence[Record], name: str = NAME) -> Graded:
+def grade_with_rerun(
+    folder: Path, records: Sequence[Record], name: str = NAME
+) -> Graded:
     path = hand_in(folder, name, STUDENT, records)
     return grade(path, Console("en"), fresh=FRESH)
 
@@ -67,7 +69,7 @@ def test_honest_solution_keeps_full_marks_in_a_rerun(
 def test_unrepeatable_exercise_is_graded_from_the_recording(
     name: str, tmp_path: Path
 ) -> None:
-    graded = again(tmp_path, solved(name, STUDENT), name)
+    graded = grade_with_rerun(tmp_path, solved(name, STUDENT), name)
     assert graded.remark is not None
     assert graded.remark.key == "rerun.unrepeatable"
     assert graded.percent == 100
@@ -82,7 +84,7 @@ def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
             return record._replace(event=event._replace(nodes=(1,)))
         return record
 
-    graded = again(tmp_path, [forged(r) for r in solved(NAME, STUDENT)])
+    graded = grade_with_rerun(tmp_path, [forged(r) for r in solved(NAME, STUDENT)])
     assert grade(tmp_path / graded.file, Console("en")).percent == 100, "as recorded"
     assert outcomes(graded)["equal/killed"] == ("passed", "failed")
     assert outcomes(graded)["equal/elected"] == ("passed", "unreached")
@@ -94,19 +96,21 @@ def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
 
 def test_rerun_never_raises_the_score(tmp_path: Path) -> None:
     wrong = ("equal", "next", "1")
-    graded = again(tmp_path, solved(NAME, STUDENT, wrong))
+    graded = grade_with_rerun(tmp_path, solved(NAME, STUDENT, wrong))
     assert outcomes(graded)["equal/next"] == ("failed", "failed")
     assert graded.percent == grade(tmp_path / graded.file, Console("en")).percent
 
 
-def of_lab(*events: Any) -> list[Record]:
+def lab_records(*events: Any) -> list[Record]:
     return [
         Record(f"e{index}", "x", 0, "b", index, 1000.0 * index, (), "", event)
         for index, event in enumerate(events)
     ]
 
 
-def did(client: str, node: int, op: str, path: str, result: str = "ok 0x1") -> Any:
+def client_event(
+    client: str, node: int, op: str, path: str, result: str = "ok 0x1"
+) -> Any:
     return ClientDid(client, node, op, path, "7", result, 0.0, 1.0)
 
 
@@ -114,18 +118,18 @@ OPENED = LabOpened((1, 2, 3), (4,), "process")
 
 
 def test_events_are_decoded_into_commands() -> None:
-    records = of_lab(
+    records = lab_records(
         OPENED,
         VerbGiven("up", ("--together",), (1, 2, 3, 4)),
-        did("do", 1, "create", "/a"),
-        did("do", 1, "set", "/a", "BAD_VERSION"),
+        client_event("do", 1, "create", "/a"),
+        client_event("do", 1, "set", "/a", "BAD_VERSION"),
         VerbGiven("do", ("create -e /b 7",), (2,)),
-        did("do", 2, "create", "/b"),
-        did("call", 1, "get", "/a"),
-        did("call", 2, "get", "/a"),
+        client_event("do", 2, "create", "/b"),
+        client_event("call", 1, "get", "/a"),
+        client_event("call", 2, "get", "/a"),
         VerbGiven("hold", ("2->1", "--from COMMIT", "--for 8s"), (1, 2)),
         FaultHealed("f1", "time-up"),
-        did("call", 1, "get", "/a"),
+        client_event("call", 1, "get", "/a"),
         VerbGiven("kill", ("leader",), (2,)),
         VerbGiven("chaos", (), (1, 2)),
     )
@@ -163,7 +167,9 @@ def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
     records = solved(NAME, STUDENT)
     index = [type(r.event) for r in records].index(VerbGiven)
     limit = records[index]._replace(id="c", event=VerbGiven("limit", ("1",), (1,)))
-    graded = again(tmp_path, [*records[: index + 1], limit, *records[index + 1 :]])
+    graded = grade_with_rerun(
+        tmp_path, [*records[: index + 1], limit, *records[index + 1 :]]
+    )
     assert graded.remark is not None
     assert graded.remark.key == "rerun.stopped"
     assert outcomes(graded)["equal/killed"] == ("passed", "failed")
@@ -171,7 +177,7 @@ def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
 
 
 Change = Callable[[VerbGiven], VerbGiven]
-SENSELESS: dict[str, Any] = {
+INVALID: dict[str, Any] = {
     "words": VerbGiven("hold", ("; rm -rf /",), (1,)),
     "no-words": VerbGiven("cut", (), ()),
     "unknown-node": VerbGiven("kill", ("9",), (9,)),
@@ -183,14 +189,14 @@ SENSELESS: dict[str, Any] = {
 }
 
 
-@pytest.mark.parametrize("name", SENSELESS)
+@pytest.mark.parametrize("name", INVALID)
 def test_invalid_command_stops_the_rerun(name: str) -> None:
-    event = SENSELESS[name]
+    event = INVALID[name]
     opened = [] if isinstance(event, LabOpened) else [OPENED]
     up = VerbGiven("up", (), (1, 2, 3))
     events = [event, up] if not opened else [OPENED, up, event]
     exercise = library.find(NAME)
-    done = rerun.rerun(exercise, of_lab(*events), seed_of(STUDENT, NAME), FRESH)
+    done = rerun.rerun(exercise, lab_records(*events), seed_of(STUDENT, NAME), FRESH)
     assert done.stopped is not None
     assert text(done.stopped, "zh")
 
@@ -199,8 +205,8 @@ def test_commands_and_virtual_time_are_bounded(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     up = VerbGiven("up", (), (1, 2, 3))
-    look = did("call", 1, "get", "/a")
-    given_often = [OPENED, up, *[look] * (2 * rerun.COMMANDS_MAX)]
+    get_event = client_event("call", 1, "get", "/a")
+    given_often = [OPENED, up, *[get_event] * (2 * rerun.COMMANDS_MAX)]
     exercise, waited = library.find(NAME), list[int]()
     acts: list[str] = []
     act = ScriptedLab.act
@@ -213,13 +219,13 @@ def test_commands_and_virtual_time_are_bounded(
         return act(lab, words) if words[0] == "up" else Captured(0, "", "")
 
     monkeypatch.setattr(ScriptedLab, "act", counted)
-    done = rerun.rerun(exercise, of_lab(*given_often), 1, FRESH)
+    done = rerun.rerun(exercise, lab_records(*given_often), 1, FRESH)
     assert done.stopped is not None
     assert len(acts) == 2 * rerun.COMMANDS_MAX  # at two paces
     waited.clear()
     slow = [
         record._replace(at_ms=1e9 * index)
-        for index, record in enumerate(of_lab(OPENED, up, *[look] * 30))
+        for index, record in enumerate(lab_records(OPENED, up, *[get_event] * 30))
     ]
     rerun.rerun(exercise, slow, 1, FRESH)
     assert max(waited) <= rerun.GAP_MS_MAX

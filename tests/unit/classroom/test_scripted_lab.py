@@ -13,7 +13,7 @@ from node.events import (
 )
 
 
-def performed(*lines: str) -> ScriptedLab:
+def run_commands(*lines: str) -> ScriptedLab:
     lab = ScriptedLab(1)
     for line in lines:
         lab.perform(f"labctl {line}")
@@ -31,14 +31,14 @@ def test_servers_start_in_order_or_together() -> None:
     for words, leader in (("up", 2), ("up --together", 3)):
         (led,) = [
             r.node
-            for r in performed(words).records
+            for r in run_commands(words).records
             if isinstance(r.event, LeaderEstablished)
         ]
         assert led == leader
 
 
 def test_held_commit_is_delayed_but_not_lost() -> None:
-    lab = performed(
+    lab = run_commands(
         "up",
         "do 'create /a 1'",
         "hold 'leader->1' --from COMMIT",
@@ -54,7 +54,7 @@ def test_held_commit_is_delayed_but_not_lost() -> None:
 
 
 def test_write_with_wrong_version_is_refused() -> None:
-    lab = performed("up", "do 'create /a 1'", "do 'set /a 2 7'", "do 'get /b'")
+    lab = run_commands("up", "do 'create /a 1'", "do 'set /a 2 7'", "do 'get /b'")
     assert [value for *_, value in answers(lab)] == [
         "1",
         "BAD_VERSION",
@@ -63,14 +63,14 @@ def test_write_with_wrong_version_is_refused() -> None:
 
 
 def test_wiped_node_is_resynchronized() -> None:
-    lab = performed("up", "do 'create /a 1'", "kill 3", "wipe 3", "start 3")
+    lab = run_commands("up", "do 'create /a 1'", "kill 3", "wipe 3", "start 3")
     index = [type(r.event) for r in lab.records].index(NodeWiped)
     (sync,) = [r.event for r in lab.records[index:] if isinstance(r.event, SyncPlanned)]
     assert (sync.sid, sync.mode, sync.learner_last) == (3, "SNAP", 0)
 
 
 def test_a_second_lab_begins_with_empty_disks_and_other_ids() -> None:
-    lab = performed("up", "do 'create /a 1'", "down", "up", "do 'get /a'")
+    lab = run_commands("up", "do 'create /a 1'", "down", "up", "do 'get /a'")
     assert answers(lab)[-1][2] == "NO_NODE"
     ids = [r.id for r in lab.records]
     assert len(ids) == len(set(ids))
@@ -91,7 +91,7 @@ def test_a_second_lab_begins_with_empty_disks_and_other_ids() -> None:
 )
 def test_refused_command_raises_an_error(lines: list[str], reason: str) -> None:
     with pytest.raises(LabError, match=reason):
-        performed(*lines)
+        run_commands(*lines)
 
 
 def test_reconfig_adds_and_removes_members_and_hands_over_leadership() -> None:

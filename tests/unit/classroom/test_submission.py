@@ -35,17 +35,17 @@ def changed(line: str, **variables: object) -> str:
     return json.dumps({**json.loads(line), **variables})
 
 
-def first_of(lines: list[str], kind: str) -> int:
+def first_index(lines: list[str], kind: str) -> int:
     return next(
         index for index, line in enumerate(lines) if f'"event":"{kind}"' in line
     )
 
 
-def at_first(kind: str, **variables: object) -> Write:
+def with_changed_event(kind: str, **variables: object) -> Write:
     """Write the submission with a field of the first such event changed."""
 
     def write(path: Path, lines: list[str]) -> None:
-        index = first_of(lines, kind)
+        index = first_index(lines, kind)
         packed(
             path,
             [*lines[:index], changed(lines[index], **variables), *lines[index + 1 :]],
@@ -66,7 +66,7 @@ def bomb(path: Path, _lines: list[str]) -> None:
             file.write(bytes(1 << 20))
 
 
-def cut_to(part: slice) -> Write:
+def truncated(part: slice) -> Write:
     def write(path: Path, lines: list[str]) -> None:
         packed(path, lines)
         path.write_bytes(path.read_bytes()[part])
@@ -74,12 +74,12 @@ def cut_to(part: slice) -> Write:
     return write
 
 
-def twice(path: Path, lines: list[str]) -> None:
+def written_twice(path: Path, lines: list[str]) -> None:
     packed(path, lines)
     path.write_bytes(path.read_bytes() * 2)
 
 
-def to_elsewhere(path: Path, _lines: list[str]) -> None:
+def as_symlink(path: Path, _lines: list[str]) -> None:
     (path.parent / "secret").write_text("not yours")
     path.symlink_to(path.parent / "secret")
 
@@ -91,8 +91,8 @@ def with_line(words: str) -> Write:
 HOSTILE: dict[str, tuple[Write, str]] = {
     "empty": (lambda path, _: path.write_bytes(b""), "empty"),
     "no-gzip": (lambda path, _: path.write_text("hello"), "not-packed"),
-    "half": (cut_to(slice(-20)), "not-packed"),
-    "two-in-one": (twice, "not-packed"),
+    "half": (truncated(slice(-20)), "not-packed"),
+    "two-in-one": (written_twice, "not-packed"),
     "nothing-inside": (lambda path, _: packed(path, []), "empty"),
     "no-text": (
         lambda path, _: path.write_bytes(gzip.compress(b"\xff\xfe")),
@@ -109,14 +109,14 @@ HOSTILE: dict[str, tuple[Write, str]] = {
     "garbage-line": (with_line("{}"), "line"),
     "unknown-event": (with_line('{"v":2,"event":"Shell","cmd":"rm"}'), "line"),
     "long-line": (with_line("x" * (submission.LINE_BYTES_MAX + 1)), "line"),
-    "text-as-number": (at_first("LeaderEstablished", epoch="1"), "line"),
-    "huge-number": (at_first("LeaderEstablished", epoch=1 << 80), "line"),
-    "list-in-list": (at_first("LeaderEstablished", sids=[[1]]), "line"),
-    "many-in-list": (at_first("LeaderEstablished", sids=[1] * 300), "line"),
-    "node-of-nowhere": (at_first("LeaderEstablished", node=100_000), "line"),
-    "time-without-end": (at_first("LeaderEstablished", at_ms=1e300), "line"),
+    "text-as-number": (with_changed_event("LeaderEstablished", epoch="1"), "line"),
+    "huge-number": (with_changed_event("LeaderEstablished", epoch=1 << 80), "line"),
+    "list-in-list": (with_changed_event("LeaderEstablished", sids=[[1]]), "line"),
+    "many-in-list": (with_changed_event("LeaderEstablished", sids=[1] * 300), "line"),
+    "node-of-nowhere": (with_changed_event("LeaderEstablished", node=100_000), "line"),
+    "time-without-end": (with_changed_event("LeaderEstablished", at_ms=1e300), "line"),
     "bomb": (bomb, "bomb"),
-    "link": (to_elsewhere, "no-file"),
+    "link": (as_symlink, "no-file"),
     "pipe": (lambda path, _: os.mkfifo(path), "no-file"),
     "folder": (lambda path, _: path.mkdir(), "no-file"),
     "large": (
@@ -154,9 +154,9 @@ def test_unmodified_submission_is_intact(tmp_path: Path, lines: list[str]) -> No
 @pytest.mark.parametrize(
     "write",
     [
-        at_first("PredictionLocked", answer="3"),
-        at_first("PredictionLocked", at_ms=0.5),
-        at_first("LeaderEstablished", node=3),
+        with_changed_event("PredictionLocked", answer="3"),
+        with_changed_event("PredictionLocked", at_ms=0.5),
+        with_changed_event("LeaderEstablished", node=3),
         head(student="bob"),
         head(digest="0" * 64),
         lambda path, lines: packed(path, lines[:-1]),
@@ -178,7 +178,7 @@ def test_modified_submission_scores_nothing(
 def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
     tmp_path: Path, lines: list[str]
 ) -> None:
-    index = first_of(lines, "PredictionLocked")
+    index = first_index(lines, "PredictionLocked")
     body = [*lines[1:index], changed(lines[index], answer="3"), *lines[index + 1 :]]
     digest = submission._digest(body, json.loads(lines[0])["origin"])
     packed(tmp_path / "eve.sub.gz", [changed(lines[0], digest=digest), *body])

@@ -26,10 +26,10 @@ STORY = (ACT, ENDED, LEADS, COMMITS)
 
 LEADER = {"event": "LeaderEstablished"}
 COMMIT = {"event": "TxnsCommitted"}
-NOTHING = {"event": "LeadershipLost"}
+ABSENT_EVENT = {"event": "LeadershipLost"}
 
 
-def judged(
+def verdict_for(
     kind: str, spec: Any, records: tuple[Record, ...] = STORY, **variables: Any
 ) -> bool | None:
     return judge(
@@ -51,32 +51,32 @@ def judged(
         ("eventually", {**COMMIT, "first": "0x200000001"}, True),
         ("eventually", {**LEADER, "node": "{unknown}"}, None),
         ("eventually", {**LEADER, "node": "{three}"}, True),
-        ("never", NOTHING, True),
+        ("never", ABSENT_EVENT, True),
         ("never", LEADER, False),
         ("sequence", [LEADER, COMMIT], True),
         ("sequence", [COMMIT, LEADER], False),
         ("count", {"match": LEADER, "is": 1}, True),
         ("count", {"match": LEADER, "is": ">= 2"}, False),
-        ("count", {"match": NOTHING, "is": 0}, True),
+        ("count", {"match": ABSENT_EVENT, "is": 0}, True),
         ("before", {"first": LEADER, "then": COMMIT}, True),
         ("before", {"first": COMMIT, "then": LEADER}, False),
-        ("before", {"first": NOTHING, "then": LEADER}, False),
-        ("before", {"first": LEADER, "then": NOTHING}, None),
+        ("before", {"first": ABSENT_EVENT, "then": LEADER}, False),
+        ("before", {"first": LEADER, "then": ABSENT_EVENT}, None),
         ("state", {"servers": 0, "serving": False}, True),
         ("state", {"node": 1, "word": "DOWN"}, True),
         ("state", {"node": 1, "word": "LEADING"}, False),
         ("state", {"node": 9, "word": "DOWN"}, None),
         ("not", {"eventually": LEADER}, False),
         ("not", {"eventually": {**LEADER, "node": "{unknown}"}}, None),
-        ("all", [{"eventually": LEADER}, {"never": NOTHING}], True),
-        ("all", [{"eventually": LEADER}, {"eventually": NOTHING}], False),
-        ("any", [{"eventually": NOTHING}, {"eventually": LEADER}], True),
-        ("any", [{"eventually": NOTHING}, {"never": LEADER}], False),
+        ("all", [{"eventually": LEADER}, {"never": ABSENT_EVENT}], True),
+        ("all", [{"eventually": LEADER}, {"eventually": ABSENT_EVENT}], False),
+        ("any", [{"eventually": ABSENT_EVENT}, {"eventually": LEADER}], True),
+        ("any", [{"eventually": ABSENT_EVENT}, {"never": LEADER}], False),
         (
             "all",
             [
                 {"eventually": LEADER},
-                {"before": {"first": LEADER, "then": NOTHING}},
+                {"before": {"first": LEADER, "then": ABSENT_EVENT}},
             ],
             None,
         ),
@@ -85,12 +85,12 @@ def judged(
 def test_a_check_is_true_false_or_not_reached(
     kind: str, spec: Any, passed: bool | None
 ) -> None:
-    assert judged(kind, spec, three=3) is passed
+    assert verdict_for(kind, spec, three=3) is passed
 
 
 @pytest.mark.parametrize("kind", ["eventually", "never"])
 def test_checks_are_unreached_without_any_action(kind: str) -> None:
-    assert judged(kind, LEADER, (LEADS,)) is None
+    assert verdict_for(kind, LEADER, (LEADS,)) is None
 
 
 def test_evidence_lists_the_matching_events() -> None:
@@ -138,12 +138,12 @@ def test_history_checks_judge_client_replies(
     history: list[ClientDid], lost: bool, stale: bool
 ) -> None:
     records = tuple(record(index, 0, event) for index, event in enumerate(history))
-    assert judged("history", "no-lost-acks", records) is lost
-    assert judged("history", "no-stale-reads", records) is stale
+    assert verdict_for("history", "no-lost-acks", records) is lost
+    assert verdict_for("history", "no-stale-reads", records) is stale
 
 
 def test_down_does_not_count_as_an_action() -> None:
     down = record(0, 0, VerbGiven("down", (), ()))
     assert not is_action(down)
     assert is_action(ACT)
-    assert judged("never", LEADER, (down,)) is None, "not reached"
+    assert verdict_for("never", LEADER, (down,)) is None, "not reached"

@@ -10,11 +10,11 @@ from labctl.classroom.scoring.marking import Marks, mark
 NAME = "first-quorum"
 
 
-def marked(lab: ScriptedLab) -> Marks:
+def marks_for(lab: ScriptedLab) -> Marks:
     return mark(library.find(NAME), lab.records, seed_of("ada", NAME))
 
 
-def performed(*lines: str) -> ScriptedLab:
+def run_commands(*lines: str) -> ScriptedLab:
     """Run the commands in a scripted lab; `begin` means `ex start`."""
     lab = ScriptedLab(1)
     for line in lines:
@@ -26,23 +26,23 @@ def performed(*lines: str) -> ScriptedLab:
 
 
 def test_captured_leader_ignores_events_after_the_step() -> None:
-    marks = marked(performed("begin", "up", "kill leader"))
+    marks = marks_for(run_commands("begin", "up", "kill leader"))
     assert marks.variables["leader"] == 2
 
 
 def test_repeated_step_is_judged_by_the_second_try() -> None:
-    marks = marked(performed("begin", "up --together", "down", "up"))
+    marks = marks_for(run_commands("begin", "up --together", "down", "up"))
     assert marks.variables["leader"] == 2
 
 
 def test_preexisting_lab_provides_no_evidence() -> None:
-    marks = marked(performed("up", "begin", "kill leader", "start down"))
+    marks = marks_for(run_commands("up", "begin", "kill leader", "start down"))
     assert "leader" not in marks.variables
     assert not any(answer.passed for answer in marks.of("in-order"))
 
 
 def test_events_from_before_the_step_never_count() -> None:
-    done = performed("up", "begin", "do 'create /a 1'")
+    done = run_commands("up", "begin", "do 'create /a 1'")
     index = next(
         index for index, r in enumerate(done.records) if isinstance(r.event, StepBegan)
     )

@@ -55,7 +55,7 @@ def student(sandbox):
     return Student(run)
 
 
-def astray(sandbox, student, console, turn):
+def mistaken_commands(sandbox, student, console, turn):
     """Return a step's commands as typed by a student who makes this mistake."""
     kind, _, number = turn.partition(":")
     lines, at = commands(console), int(number or 1) - 1
@@ -94,7 +94,9 @@ def test_every_exercise_has_three_mistake_scenarios():
 )
 def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
     def lines(number, console):
-        typed = astray(sandbox, student, console, turn if number == step else "")
+        typed = mistaken_commands(
+            sandbox, student, console, turn if number == step else ""
+        )
         if turn == "no-next" and number == step - 1:
             typed += ["labctl ex check", *library.find(name).steps[number].do]
         return typed
@@ -107,7 +109,7 @@ def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
     assert not cause or re.search(cause, student.causes[0])
 
 
-def mistyping(run):
+def with_typos(run):
     """Misspell each command, then type the correction that the error suggests."""
 
     def careless(line):
@@ -124,13 +126,13 @@ def mistyping(run):
 @pytest.mark.parametrize("habit", ["leftover", "copied", "slow", "typos", "closes"])
 def test_a_student_reaches_the_end_of_three_exercises(sandbox, student, habit):
     def lines(_number, console):
-        typed = astray(sandbox, student, console, habit)
+        typed = mistaken_commands(sandbox, student, console, habit)
         if habit == "slow":
             return [item for line in typed for item in (line, "labctl wait 2m")]
         return typed[:1] if habit == "closes" else typed  # the rest is off the screen
 
     if habit == "typos":
-        student.run = mistyping(student.run)
+        student.run = with_typos(student.run)
     for name in ("kill-leader", "stale-read", "trunc-uncommitted"):
         student.type("labctl up" if habit == "leftover" else "labctl down --yes")
         student.work(student.type(f"labctl ex start {name} --student {habit}"), lines)

@@ -22,7 +22,7 @@ from tests.unit.clients.preparing import multi
 from tests.unit.clients.standalone import SETTINGS, Standalone, request
 from tests.unit.effort import effort
 
-MOST = 12  # work for 10 times the size, with slack for containers that double
+GROWTH_MAX = 12  # work for 10 times the size, with slack for containers that double
 Work = Callable[[], object]
 
 
@@ -170,6 +170,9 @@ def a_snapshot(count: int) -> Work:
 def test_work_scales_linearly_with_load(
     build_workload: Callable[[int], Work], many: int
 ) -> None:
-    tenth, whole = effort(build_workload(many // 10)), effort(build_workload(many))
-    assert whole.calls <= MOST * tenth.calls
-    assert whole.copied <= MOST * tenth.copied
+    tenth, full_effort = (
+        effort(build_workload(many // 10)),
+        effort(build_workload(many)),
+    )
+    assert full_effort.calls <= GROWTH_MAX * tenth.calls
+    assert full_effort.copied <= GROWTH_MAX * tenth.copied

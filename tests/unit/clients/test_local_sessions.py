@@ -104,11 +104,11 @@ def test_first_ephemeral_upgrades_the_session_to_global() -> None:
 
 def test_local_session_resumes_although_the_leader_does_not_know_it() -> None:
     harness, conn = open_local_session()
-    own = {"session": conn.session, "password": password_of(conn.session)}
+    credentials = {"session": conn.session, "password": password_of(conn.session)}
     harness.service.disconnect(conn)
-    again = harness.connect(**own)
+    reconnected = harness.connect(**credentials)
     harness.service.revalidated(conn.session, False)
-    assert read_connect_response(again)[0] == conn.session
+    assert read_connect_response(reconnected)[0] == conn.session
     assert harness.tracker.touch(conn.session, 10_000, 0) is False
 
 

@@ -30,13 +30,13 @@ def server_with_client() -> tuple[Standalone, Connection]:
     conn = harness.connect()
     harness.ask(conn, Op.CREATE, create("/a", b"one"))
     harness.ask(conn, Op.CREATE, pack(CreateRequest("/null", None, OPEN, 0)))
-    harness.ask(conn, Op.CREATE, pack(CreateRequest("/secret", b"", BOBS, 0)))
+    harness.ask(conn, Op.CREATE, pack(CreateRequest("/secret", b"", BOB_ACL, 0)))
     take_frames(conn)
     return harness, conn
 
 
 OPEN = (ACL(31, Id("world", "anyone")),)
-BOBS = (ACL(31, Id("digest", "bob:x")),)
+BOB_ACL = (ACL(31, Id("digest", "bob:x")),)
 
 
 @pytest.mark.parametrize("name", READS)

@@ -71,9 +71,9 @@ def test_unknown_session_expires_and_read_only_session_resumes() -> None:
     gone = harness.connect(session=77, password=password_of(77), read_only=True)
     assert read_connect_response(gone) == (0, 0)
 
-    own = {"session": conn.session, "password": password_of(conn.session)}
-    again = harness.connect(read_only=True, **own)
-    assert read_connect_response(again)[0] == conn.session
+    credentials = {"session": conn.session, "password": password_of(conn.session)}
+    reconnected = harness.connect(read_only=True, **credentials)
+    assert read_connect_response(reconnected)[0] == conn.session
     assert conn.closing
 
 

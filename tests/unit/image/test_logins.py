@@ -57,8 +57,8 @@ def test_allow_anonymous_login_disables_enforced_auth(folders: dict[str, str]):
 
 
 def test_client_credentials_are_written_to_the_jaas_file() -> None:
-    own = {"ZOO_CLIENT_USER": "ada", "ZOO_CLIENT_PASSWORD": "x"}
-    assert 'username="ada"' in logins({**CLIENTS, **own}).jaas
+    own_env = {"ZOO_CLIENT_USER": "ada", "ZOO_CLIENT_PASSWORD": "x"}
+    assert 'username="ada"' in logins({**CLIENTS, **own_env}).jaas
     assert "Client {" not in logins(CLIENTS).jaas
 
 

@@ -16,7 +16,7 @@ _NO_COMMAND = re.compile(
     r"|VERB|COMMAND|import)\b"
 )
 # Command arguments that look like ordinary words.
-_TAKEN = frozenset(
+_ARGUMENT_WORDS = frozenset(
     "all down leader followers rest quorum history lock latest explain zxid ls start"
     " check hint retry next show submit predict reveal solve look lint new"
     " present clients".split()
@@ -50,4 +50,4 @@ def _is_argument(word: str, before: list[str]) -> bool:
     with suppress(LabError):
         tokenize(invocation)
     option = invocation.flags.get(before[-1])
-    return word in _TAKEN or bool(option and option.count)
+    return word in _ARGUMENT_WORDS or bool(option and option.count)

@@ -172,13 +172,13 @@ def test_config_from_another_lab_gets_the_new_lab_name_and_event_path(
     other = tmp_path / "n1"
     lab = plan(LabSpec(nodes=1), "other", "process", tmp_path)
     write_node(other, lab.node(1), zoo_cfg(lab, lab.node(1), tmp_path))
-    mine = adopt(LabSpec(config=str(other / "zoo.cfg")), "mine", tmp_path / "mine")
+    adopted = adopt(LabSpec(config=str(other / "zoo.cfg")), "mine", tmp_path / "mine")
     path = tmp_path / "zoo.cfg"
-    path.write_text(adopted_cfg(mine, mine.node(1), "/mine.jsonl"))
+    path.write_text(adopted_cfg(adopted, adopted.node(1), "/mine.jsonl"))
     extra = load_config(str(path)).extra
     assert (extra["quorumlab.lab"], extra["quorumlab.events"]) == (
         "mine",
         "/mine.jsonl",
     )
-    assert mine.node(1).data_dir == lab.node(1).data_dir
-    assert not mine.node(1).owns_data
+    assert adopted.node(1).data_dir == lab.node(1).data_dir
+    assert not adopted.node(1).owns_data

@@ -22,8 +22,8 @@ VERBS = tuple(subcommands())
 
 
 def labctl(home: Path, *words: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
-    own = {"LABCTL_HOME": str(home), "LABCTL_LANG": "en"}
-    return forked.labctl(words, {**os.environ, **own, **kwargs})
+    own_env = {"LABCTL_HOME": str(home), "LABCTL_LANG": "en"}
+    return forked.labctl(words, {**os.environ, **own_env, **kwargs})
 
 
 def test_help_all_lists_every_command(tmp_path: Path) -> None:

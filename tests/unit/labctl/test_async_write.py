@@ -24,7 +24,7 @@ from labctl.execution.execute import execute
 from labctl.execution.parser import parse
 from labctl.lifecycle.wait import wait
 
-FOR_EVER_S = 3600.0  # nothing below waits so long
+FOREVER_S = 3600.0  # nothing below waits so long
 
 
 class AdminServers:
@@ -64,7 +64,7 @@ def test_wait_no_sessions_polls_until_the_last_session_ends(
     monkeypatch.setattr("labctl.system.clock.sleep", pauses.append)
     admin = AdminServers((7, 8), (8,), ())
     fake_lab = lab(admin)
-    wait(fake_lab, "no-sessions", FOR_EVER_S)
+    wait(fake_lab, "no-sessions", FOREVER_S)
     assert (admin.asked, len(pauses)) == (3, 2)
     assert fake_lab.said == ["wait.yes"]
 
@@ -99,7 +99,7 @@ def reported_stages(
     """Return the session and stages that an unanswered async write reports."""
 
     async def send(*_: object) -> None:
-        await asyncio.sleep(FOR_EVER_S)
+        await asyncio.sleep(FOREVER_S)
 
     fake_lab = SimpleNamespace(folder=folder, topology=SimpleNamespace(nodes=()))
     monkeypatch.setattr(unawaited_write, "open_lab", lambda *_: fake_lab)
@@ -195,9 +195,7 @@ def test_a_session_that_expired_is_not_replaced() -> None:
             self.left = True
 
     client: Any = Expired()
-    assert not asyncio.run(
-        unawaited_write._keep_alive(client, lambda: True, FOR_EVER_S)
-    )
+    assert not asyncio.run(unawaited_write._keep_alive(client, lambda: True, FOREVER_S))
     assert client.left
 
 
@@ -207,9 +205,7 @@ def test_keep_alive_gives_up_when_no_server_is_reachable(
     monkeypatch.setattr(unawaited_write, "_GIVE_UP_S", -1.0)
     client: Any = Client()
     client.writer = None
-    assert not asyncio.run(
-        unawaited_write._keep_alive(client, lambda: True, FOR_EVER_S)
-    )
+    assert not asyncio.run(unawaited_write._keep_alive(client, lambda: True, FOREVER_S))
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from tests.unit.labctl.streams import LOOKING, Stream, votes_for_itself
 
 LAB = 0
 SENT = events.NotificationSent(1, "LEADING", 1, 2, 0, 1)
-HEARD = events.NotificationReceived(2, "LEADING", 1, 2, 0, 1, 2, 0, LOOKING)
+VOTE_RECEIVED = events.NotificationReceived(2, "LEADING", 1, 2, 0, 1, 2, 0, LOOKING)
 LOST = events.LeaderLost(2, "closed", 9000)
 
 
@@ -68,18 +68,18 @@ def test_leader_loss_after_a_resume_is_traced_to_the_pause() -> None:
 
 
 def test_delayed_vote_is_attributed_to_the_clearing_of_the_link_fault() -> None:
-    records = records_of((2, SENT), (2, cleared("f1", "asked")), (1, HEARD))
+    records = records_of((2, SENT), (2, cleared("f1", "asked")), (1, VOTE_RECEIVED))
     assert unblocking_event(records, 0, 2) == 1
 
 
 def test_clearing_an_unrelated_link_fault_does_not_explain_a_delivery() -> None:
     other = fault_events.LinkFaultCleared("f1>3", 3, "cut", "asked")
-    records = records_of((2, SENT), (2, other), (1, HEARD))
+    records = records_of((2, SENT), (2, other), (1, VOTE_RECEIVED))
     assert unblocking_event(records, 0, 2) is None
 
 
 def test_delivery_to_a_paused_node_is_attributed_to_its_resume() -> None:
-    records = records_of((2, SENT), (LAB, NodeResumed(1)), (1, HEARD))
+    records = records_of((2, SENT), (LAB, NodeResumed(1)), (1, VOTE_RECEIVED))
     assert unblocking_event(records, 0, 2) == 1
 
 

@@ -23,14 +23,16 @@ NO_NODE = -101
 # A session so long that nothing below is noticed by its time limits; an answer that
 # a person waits for in vain is an error of its own.
 SESSION_MS = 3_600_000
-SPOKEN = frame(pack_connect_response(ConnectResponse(0, SESSION_MS, 7, bytes(16))))
+CONNECT_RESPONSE = frame(
+    pack_connect_response(ConnectResponse(0, SESSION_MS, 7, bytes(16)))
+)
 
 
 class Server:
     """A fake server that answers requests with NO_NODE, a disconnect or silence."""
 
-    def __init__(self, manner: str) -> None:
-        self.behaviour = manner
+    def __init__(self, behaviour: str) -> None:
+        self.behaviour = behaviour
         self.asked = 0
         self.met = asyncio.Event()
 
@@ -39,7 +41,7 @@ class Server:
     ) -> None:
         with contextlib.suppress(asyncio.IncompleteReadError):
             await self._read(reader)
-            writer.write(SPOKEN)
+            writer.write(CONNECT_RESPONSE)
             while True:
                 (xid,) = struct.unpack_from(">i", await self._read(reader))
                 self.asked += 1
@@ -82,11 +84,11 @@ class Ensemble:
 
 
 @contextlib.asynccontextmanager
-async def ensemble(*manners: str) -> AsyncIterator[Ensemble]:
+async def ensemble(*behaviours: str) -> AsyncIterator[Ensemble]:
     servers = Ensemble()
     async with contextlib.AsyncExitStack() as stack:
-        for manner in manners:
-            server = Server(manner)
+        for behaviour in behaviours:
+            server = Server(behaviour)
             port = await asyncio.start_server(server.serve, LOOPBACK, 0)
             stack.callback(port.close)
             servers.servers.append(server)

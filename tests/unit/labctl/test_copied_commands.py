@@ -46,7 +46,7 @@ LABLESS = {
     *("up", "explain", "code", "--install-completion"),
 } - {"render"}
 # A glossary term, a third-party log, a submission; and a sentence about a command.
-OF_NO_LAB = (
+WITHOUT_LAB = (
     *("term.herd-effect", "cause.log-crc.repair", "grade.why", "consent.needed"),
     "option.do.later",
 )
@@ -121,13 +121,13 @@ def all_suggestions() -> frozenset[tuple[str, str]]:
 @pytest.mark.parametrize("shell", SPECIAL)
 def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) -> None:
     bare, quoted = SPECIAL[shell]
-    wrong = [
-        (place, command)
-        for place, command in all_suggestions()
+    problems = [
+        (location, command)
+        for location, command in all_suggestions()
         if re.search(bare, re.sub(r'"[^"]*"', "", command))
         or any(re.search(quoted, inner) for inner in re.findall(r'"([^"]*)"', command))
     ]
-    assert not wrong
+    assert not problems
 
 
 def words_of(command: str) -> list[str]:
@@ -135,8 +135,8 @@ def words_of(command: str) -> list[str]:
 
 
 def test_suggested_commands_use_only_known_commands_and_options() -> None:
-    wrong = []
-    for place, command in all_suggestions():
+    problems = []
+    for location, command in all_suggestions():
         try:
             tokenize(Invocation(words_of(command)[1:]))
         except LabError as error:
@@ -144,8 +144,8 @@ def test_suggested_commands_use_only_known_commands_and_options() -> None:
                 continue
             if command.split()[1] in ("--version", *_COMPLETION_FLAGS):
                 continue
-            wrong.append((place, command, error))
-    assert not wrong
+            problems.append((location, command, error))
+    assert not problems
 
 
 @pytest.mark.skipif(which("bash") is None, reason="there is no bash")
@@ -184,24 +184,24 @@ def test_next_step_suggestions_contain_no_placeholders() -> None:
 
 
 def test_suggested_commands_include_the_lab_option() -> None:
-    wrong = [
-        (place, command)
-        for place, command in of_phrases()
+    problems = [
+        (location, command)
+        for location, command in of_phrases()
         if command.split()[1] not in LABLESS and "--help" not in command
-        if "--lab " not in command and place not in OF_NO_LAB
+        if "--lab " not in command and location not in WITHOUT_LAB
     ]
-    assert not wrong
+    assert not problems
 
 
 def test_argument_examples_have_no_unquoted_shell_metacharacters() -> None:
-    wrong = []
+    problems = []
     for name in CATALOG.below("option."):
         for message in CATALOG[f"option.{name}"]:
             parts = message.split(" · ") if " · " in message else []
-            wrong += [
+            problems += [
                 command for command in parts if re.search(r"[<>!*']", bare(command))
             ]
-    assert not wrong
+    assert not problems
 
 
 def bare(message: str) -> str:

@@ -53,7 +53,7 @@ def test_pod_log_interrupted_at_any_byte_yields_each_line_once(abrupt):
         def __init__(self, cuts):
             self.cuts = cuts
 
-        def _log(self, pod, query, patience_s):
+        def _log(self, pod, query, timeout_s):
             yield "".join(log).encode()[: self.cuts.pop()]
             if abrupt:
                 with cluster._connection_errors():

@@ -137,8 +137,8 @@ def test_down_keeps_a_data_dir_locked_by_another_server(
     lock = folder / "n2" / "data" / "version-2" / "quorumlab.lock"
     lock.parent.mkdir(parents=True)
     lock.write_text("process 7 on elsewhere")
-    with lock.open() as held:
-        take(held.fileno())
+    with lock.open() as lock_file:
+        take(lock_file.fileno())
         with pytest.raises(LabError, match="process 7 on elsewhere") as raised:
             down("x", Console("en"), sure=True)
         assert raised.value.message.params["who"] == "process 7 on elsewhere"

@@ -6,21 +6,21 @@ from labctl.narration.counting import count_text
 from node.events import QuorumGrouped, Record
 from tests.unit.labctl.streams import Stream
 
-BY_HEADS = Text("why.enough")
+PLAIN_MAJORITY = Text("why.enough")
 
 
 def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
     world = initial_state((1, 2, 3, 4, 5), ())
     assert world.need == 3
     assert world.agree((1, 2, 3))
-    assert count_text(world, BY_HEADS, (1, 2, 3)) is BY_HEADS
+    assert count_text(world, PLAIN_MAJORITY, (1, 2, 3)) is PLAIN_MAJORITY
 
     lines = "group.1=1:2:3 group.2=4 group.3=5"
     grouped = advance(world, groups_record(lines))
     assert grouped.need == 2
     assert grouped.agree((4, 5))
     assert not grouped.agree((1, 2, 3))
-    message = count_text(grouped, BY_HEADS, (1, 2, 3))
+    message = count_text(grouped, PLAIN_MAJORITY, (1, 2, 3))
     assert text(message, "en") == (
         "n1, n2, n3: more than half of group 1; 1 of 3 groups, need 2"
     )

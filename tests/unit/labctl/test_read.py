@@ -171,7 +171,7 @@ SLOW = line("FileTxnLog", "fsync-ing the write ahead log in S took 9ms which wil
 OPEN = line(
     "QuorumCnxManager", "Cannot open channel to 2 at election address /1.1.1.1:3"
 )
-HEARD = line("LearnerHandler", "Follower sid: 2 : info : x", "INFO")
+FOLLOWER_CONNECTED = line("LearnerHandler", "Follower sid: 2 : info : x", "INFO")
 LOOKING = line("QuorumPeer", "LOOKING", "INFO")
 FAILED = line("Learner", "Unexpected exception, tries=0, connecting to /1.1.1.1:2")
 DIFF = line("Learner", "Getting a diff from the leader 0x0", "INFO")
@@ -183,8 +183,10 @@ def test_slow_fsync_needs_action_only_when_repeated() -> None:
 
 
 def test_failed_peer_connection_is_expected_if_the_peer_responds_later() -> None:
-    assert verdicts(OPEN, HEARD) == [("expected", "read.open.later")]
-    assert verdicts(HEARD, OPEN, HEARD) == [("expected", "read.open.again")]
+    assert verdicts(OPEN, FOLLOWER_CONNECTED) == [("expected", "read.open.later")]
+    assert verdicts(FOLLOWER_CONNECTED, OPEN, FOLLOWER_CONNECTED) == [
+        ("expected", "read.open.again")
+    ]
     assert verdicts(OPEN) == [("act", "read.open.never")]
 
 

@@ -19,7 +19,7 @@ from tests.unit.labctl.template_keys import KEYS
 
 LIST = Path(__file__).parents[2] / "vectors" / "logs" / "templates.tsv"
 LEVELS = {"I": "INFO", "W": "WARN", "E": "ERROR"}
-_HOLE = re.compile(r'<(?=[A-Za-z("])(?:[^<>]|<[^<>]*>)*>')
+_PLACEHOLDER = re.compile(r'<(?=[A-Za-z("])(?:[^<>]|<[^<>]*>)*>')
 LAYOUTS = {
     "log4j": "2021-05-04 08:00:00,100 [myid:1] - {level:<5} [main:{cls}@1] - {text}",
     "logback": "2025-05-04 08:00:00,100 [myid:] - {level:<5}"
@@ -64,7 +64,7 @@ def filled(text: str) -> str:
             return "/127.0.0.1:2888"
         return "3"
 
-    return _HOLE.sub(fill, text)
+    return _PLACEHOLDER.sub(fill, text)
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)

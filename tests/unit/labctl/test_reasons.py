@@ -203,12 +203,14 @@ def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
 
 
 def test_consecutive_writes_are_stored_as_one_zxid_range() -> None:
-    held = NodeLog()
+    node_log = NodeLog()
     for first in range(1, 100_001, 500):
         logged = events.TxnsLogged(E1 + first, E1 + first + 499, 500)
-        held = advance_log(advance_log(held, logged), events.TxnsCommitted(*logged))
-    assert held.logged == held.committed == ((E1 + 1, E1 + 100_000),)
-    assert count(held.logged) == 100_000
+        node_log = advance_log(
+            advance_log(node_log, logged), events.TxnsCommitted(*logged)
+        )
+    assert node_log.logged == node_log.committed == ((E1 + 1, E1 + 100_000),)
+    assert count(node_log.logged) == 100_000
 
 
 def test_zxid_ranges_of_different_epochs_are_not_merged() -> None:
@@ -218,25 +220,25 @@ def test_zxid_ranges_of_different_epochs_are_not_merged() -> None:
 
 
 def test_snap_sync_replaces_the_tracked_log() -> None:
-    held = NodeLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
-    held = advance_log(held, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
-    assert fate(held, E1 + 1, (), 2) == "before"
-    assert fate(held, E1 + 3, (), 2) == "cut"
-    assert held.last == E2 + 5
+    node_log = NodeLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
+    node_log = advance_log(node_log, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
+    assert fate(node_log, E1 + 1, (), 2) == "before"
+    assert fate(node_log, E1 + 3, (), 2) == "cut"
+    assert node_log.last == E2 + 5
 
 
 def test_recovery_drops_entries_that_were_not_on_disk() -> None:
-    held = NodeLog(logged=((E1 + 1, E1 + 3),))
-    assert recovered(held, E1 + 2).cut == ((E1 + 3, E1 + 3),)
-    assert recovered(held, E1 + 5).logged == ((E1 + 1, E1 + 5),)
+    node_log = NodeLog(logged=((E1 + 1, E1 + 3),))
+    assert recovered(node_log, E1 + 2).cut == ((E1 + 3, E1 + 3),)
+    assert recovered(node_log, E1 + 5).logged == ((E1 + 1, E1 + 5),)
     assert recovered(NodeLog(), E1 + 5) == NodeLog(base=E1 + 5)
-    assert truncated(held, 0).logged == ()
+    assert truncated(node_log, 0).logged == ()
 
 
 def test_only_uncommitted_entries_of_an_older_epoch_are_doomed() -> None:
-    held = NodeLog(logged=((E1 + 1, E1 + 3),))
-    assert doomed(held, ((E1 + 1, E1 + 2),), 2) == ((E1 + 3, E1 + 3),)
-    assert doomed(held, ((E1 + 1, E1 + 2),), 1) == ()
+    node_log = NodeLog(logged=((E1 + 1, E1 + 3),))
+    assert doomed(node_log, ((E1 + 1, E1 + 2),), 2) == ((E1 + 3, E1 + 3),)
+    assert doomed(node_log, ((E1 + 1, E1 + 2),), 1) == ()
 
 
 # --- replay and diff ---------------------------------------------------------------

@@ -63,9 +63,9 @@ def test_cleanup_skips_a_locked_lab(
     monkeypatch.setattr(belongings, "remove", gone.append)
     busy, free = tmp_path / "busy" / "x", tmp_path / "free" / "x"
     busy.parent.mkdir()
-    things = [process(busy), process(free)]
+    resources = [process(busy), process(free)]
     with locked(busy, "up"), pytest.raises(LabError) as raised:
-        list(remove_all(things))
+        list(remove_all(resources))
     assert raised.value.code == PARTLY
     assert gone == [process(free)]
 

@@ -23,8 +23,8 @@ from tests.sample import times
 
 
 def sim(home: Path, *words: str) -> subprocess.CompletedProcess[str]:
-    own = {"LABCTL_HOME": str(home), "PYTHONUTF8": "1"}
-    return labctl(("sim", *words), {**os.environ, **own})
+    own_env = {"LABCTL_HOME": str(home), "PYTHONUTF8": "1"}
+    return labctl(("sim", *words), {**os.environ, **own_env})
 
 
 def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:

@@ -28,11 +28,11 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
             label for label in (*found.arrows, *found.marks, *found.bands) if label.text
         ]
         labels.sort(key=lambda label: label.box.top)
-        for index, one in enumerate(labels):
+        for index, current in enumerate(labels):
             for other in labels[index + 1 :]:
-                if other.box.top >= one.box.bottom:
+                if other.box.top >= current.box.bottom:
                     break
-                assert not one.box.overlaps(other.box), (seed, one, other)
+                assert not current.box.overlaps(other.box), (seed, current, other)
         arrows += len(found.arrows)
         named += sum(bool(label.text) for label in found.arrows)
     assert named > 0.8 * arrows, "a picture without words says nothing"

@@ -80,11 +80,11 @@ def test_uncommitted_tail_of_a_dead_leader_is_doomed_then_truncated() -> None:
 
 def test_transaction_count_includes_those_received_by_snap() -> None:
     run = load(RUNS / "pictures-snap.jsonl.gz")
-    held = {}
+    transactions = {}
     for entry in entries(run):
         servers = entry.get("changes", {}).get("servers", {})
-        held |= {sid: server["transactions"] for sid, server in servers.items()}
-    assert held[2] == max(held.values()) > 0
+        transactions |= {sid: server["transactions"] for sid, server in servers.items()}
+    assert transactions[2] == max(transactions.values()) > 0
 
 
 def entries(run: Recording) -> list[Entry]:

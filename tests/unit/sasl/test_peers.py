@@ -17,16 +17,16 @@ def calling(password: str = "secret") -> PeerLogin:
 @pytest.mark.parametrize("piece", [1, 7, 1000])
 def test_handshake_completes_and_preserves_trailing_bytes(piece: int) -> None:
     server_side, client_side = accepting(), calling()
-    to_there, to_here = packet(IN_PROGRESS, b""), b""
+    to_remote, to_local = packet(IN_PROGRESS, b""), b""
     while not (server_side.done and client_side.done):
-        while to_there:
-            to_here += server_side.feed(to_there[:piece])
-            to_there = to_there[piece:]
+        while to_remote:
+            to_local += server_side.feed(to_remote[:piece])
+            to_remote = to_remote[piece:]
         if server_side.done:
-            to_here += b"more"
-        while to_here:
-            to_there += client_side.feed(to_here[:piece])
-            to_here = to_here[piece:]
+            to_local += b"more"
+        while to_local:
+            to_remote += client_side.feed(to_local[:piece])
+            to_local = to_local[piece:]
     assert client_side.rest + client_side.feed(b"") == b"more"
 
 

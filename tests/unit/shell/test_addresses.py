@@ -37,13 +37,13 @@ def test_connect_falls_back_to_the_second_address() -> None:
         )
         places = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", port)]
         calls: list[Any] = []
-        _, place = await connect(
+        _, address = await connect(
             SOCKETS, lambda: CallbackProtocol(calls.append), places
         )
         await came.wait()
         calls[0].close()
         listeners.close()
-        return place
+        return address
 
     assert asyncio.run(identify_peer()) == ("127.0.0.1", port)
 

@@ -65,8 +65,10 @@ def test_a_killed_server_leaves_no_lock(tmp_path: Path) -> None:
         "from node.shell.data_folders import locked_data_folders\n"
         "with locked_data_folders(load_config(sys.argv[1])): os.kill(os.getpid(), 9)\n"
     )
-    ended = subprocess.run([sys.executable, "-c", program, settings.path], check=False)
-    assert ended.returncode == -9
+    process = subprocess.run(
+        [sys.executable, "-c", program, settings.path], check=False
+    )
+    assert process.returncode == -9
     with locked_data_folders(settings):
         assert str(os.getpid()) in (tmp_path / "data/version-2" / LOCK).read_text()
 

@@ -10,12 +10,12 @@ import pytest
 from node.shell.files import Files
 from node.system import durable
 
-Asked = list[str]
+Calls = list[str]
 
 
-def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Asked:
+def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Calls:
     """Emulate F_FULLFSYNC with the given outcome; return the list of sync calls."""
-    calls: Asked = []
+    calls: Calls = []
 
     def fcntl(_fd: int, _order: int) -> int:
         calls.append("full")

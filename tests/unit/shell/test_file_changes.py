@@ -7,7 +7,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 CHANGES = {"mkdir", "unlink", "rmdir", "touch", "write_text", "write_bytes", "rename"}
 # Other code that changes files, and why it need not survive a power cut.
-ELSEWHERE = {
+EXEMPT = {
     "node/faults/faulty_files.py open": "it is the power cut",
     "node/image/__main__.py mkdir": "made again at each start of a container",
     "node/image/__main__.py touch": "written anew at each start",
@@ -50,8 +50,10 @@ def test_durable_file_changes_happen_only_in_the_storage_modules() -> None:
         if "from pathlib import Path" in path.read_text(encoding="utf-8")
         for change in changes(path)
     }
-    assert {place for place in found if place.startswith(places)}, "void: none is seen"
-    strange = {place for place in found if not place.startswith(places)}
-    assert strange <= ELSEWHERE.keys(), (
+    assert {location for location in found if location.startswith(places)}, (
+        "void: none is seen"
+    )
+    strange = {location for location in found if not location.startswith(places)}
+    assert strange <= EXEMPT.keys(), (
         "use node.shell.files, or durable.make_folder: a power cut would take this back"
     )

@@ -18,7 +18,11 @@ from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection, Site
 from node.shell.metrics_port import MetricsPort
 
-STRANGE = ("zookeeper:7000", "zookeeper.lab.svc.cluster.local:8080", "zk.example.com")
+FOREIGN_HOSTS = (
+    "zookeeper:7000",
+    "zookeeper.lab.svc.cluster.local:8080",
+    "zk.example.com",
+)
 READ = (
     *("configuration", "connections", "dirs", "dump", "environment", "get_trace_mask"),
     *("hash", "is_read_only", "last_snapshot", "leader", "monitor", "observers"),
@@ -84,13 +88,13 @@ def admin(config: Config) -> AdminPort:
     return AdminPort(config, commands, owner)
 
 
-@pytest.mark.parametrize("name", STRANGE)
+@pytest.mark.parametrize("name", FOREIGN_HOSTS)
 def test_metrics_accept_any_host_header(config: Config, name: str) -> None:
     port = MetricsPort(config, lambda: "znode_count 5.0\n", lambda _note: None)
     assert request_status(port, "/metrics", name) == 200
 
 
-@pytest.mark.parametrize("name", STRANGE)
+@pytest.mark.parametrize("name", FOREIGN_HOSTS)
 def test_status_commands_accept_any_host_header(admin: AdminPort, name: str) -> None:
     for command in ("", "mntr", "nosuch", *READ):
         assert request_status(admin, f"/commands/{command}", name) == 200

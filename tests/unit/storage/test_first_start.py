@@ -21,9 +21,9 @@ def test_log_without_a_snapshot_is_accepted_with_trust_empty(tmp_path: Path) -> 
     harness.store.recover()
     harness.append(1, 2)
     harness.store.flush()
-    again = StoreHarness(tmp_path, "snapshot.trust.empty=true")
-    again.logs.files = harness.logs.files
-    assert again.store.recover().last_zxid == 2
-    assert again.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))
-    assert again.store.truncate(1)
-    assert again.logged() == [1]
+    restarted = StoreHarness(tmp_path, "snapshot.trust.empty=true")
+    restarted.logs.files = harness.logs.files
+    assert restarted.store.recover().last_zxid == 2
+    assert restarted.disk.read("snapshot.0") == b"".join(file_chunks(Tree(), 0))
+    assert restarted.store.truncate(1)
+    assert restarted.logged() == [1]

@@ -19,7 +19,7 @@ NAMES = [
     *(f"log.{zxid:x}" for zxid in (1, 11, 18, 25, 41)),
     "currentEpoch",
 ]
-WHOLE = b"".join(file_chunks(Tree(), 0))
+VALID_SNAPSHOT = b"".join(file_chunks(Tree(), 0))
 HOUR_MS = 3_600_000
 DAILY = "autopurge.purgeInterval=24"
 
@@ -76,9 +76,9 @@ def test_snapshots_are_ordered_numerically_by_zxid() -> None:
 @pytest.mark.parametrize(
     ("name", "data", "whole"),
     [
-        ("snapshot.5", WHOLE, True),
-        ("snapshot.5", WHOLE[:-1], False),
-        ("snapshot.5", WHOLE[:20], False),
+        ("snapshot.5", VALID_SNAPSHOT, True),
+        ("snapshot.5", VALID_SNAPSHOT[:-1], False),
+        ("snapshot.5", VALID_SNAPSHOT[:20], False),
         ("snapshot.5", b"", False),
         ("snapshot.5.gz", b"\x1f\x8b and so on, without our end", True),
         ("snapshot.5.snappy", b"", False),
@@ -103,7 +103,7 @@ def test_concurrently_deleted_snapshot_is_not_complete() -> None:
 def add_snapshots_and_logs(harness: StoreHarness) -> None:
     """Give a store five snapshots, with log files between them."""
     for zxid in range(1, 6):
-        harness.disk.replace(f"snapshot.{zxid:x}", WHOLE)
+        harness.disk.replace(f"snapshot.{zxid:x}", VALID_SNAPSHOT)
         log = TxnLog(harness.logs, 0)
         log.append([(zxid, create(zxid))])
         batch = log.take()
@@ -210,7 +210,7 @@ def test_snapshot_interrupts_a_purge_which_resumes_later(
 
 def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
     harness = StoreHarness(tmp_path, DAILY)
-    harness.disk.replace("snapshot.0", WHOLE)
+    harness.disk.replace("snapshot.0", VALID_SNAPSHOT)
     add_snapshots_and_logs(harness)
     harness.store.purge()
     harness.snapper.work()

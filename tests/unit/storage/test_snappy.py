@@ -48,14 +48,16 @@ def test_literals_of_any_length_are_decoded(size: int) -> None:
     assert decompress_block(varint(size) + literal(data)) == data
 
 
-@pytest.mark.parametrize("back", [1, 2, 7, 2047, 2048, 65_535, 65_536, 70_000])
+@pytest.mark.parametrize("distance", [1, 2, 7, 2047, 2048, 65_535, 65_536, 70_000])
 @pytest.mark.parametrize("length", [4, 11, 12, 64])
-def test_copies_with_short_and_long_offsets_are_decoded(back: int, length: int) -> None:
+def test_copies_with_short_and_long_offsets_are_decoded(
+    distance: int, length: int
+) -> None:
     data = bytes(number * 7 % 251 for number in range(70_000))
     expected = bytearray(data)
     for _ in range(length):
-        expected.append(expected[-back])
-    block = varint(len(expected)) + literal(data) + copy(back, length)
+        expected.append(expected[-distance])
+    block = varint(len(expected)) + literal(data) + copy(distance, length)
     assert decompress_block(block) == expected
 
 

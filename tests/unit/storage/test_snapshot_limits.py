@@ -23,7 +23,7 @@ from node.tree.znodes import Tree, Znode
 from node.wire.jute import MalformedRecord
 from node.wire.limits import BUFFER_MAX
 
-NOTHING = bytes(4)  # no sessions, or no ACLs
+EMPTY_LIST = bytes(4)  # no sessions, or no ACLs
 
 
 def text(value: str) -> bytes:
@@ -36,8 +36,8 @@ def node(path: str, data: bytes | None, acl: int = -1) -> bytes:
     return text(path) + held + struct.pack(">qqqqqiiiqq", acl, *range(1, 10))
 
 
-def body(*parts: bytes, acls: bytes = NOTHING) -> bytes:
-    return NOTHING + acls + b"".join(parts) + END + SIGNATURE
+def body(*parts: bytes, acls: bytes = EMPTY_LIST) -> bytes:
+    return EMPTY_LIST + acls + b"".join(parts) + END + SIGNATURE
 
 
 def read(stream: bytes) -> Tree:
@@ -132,24 +132,24 @@ LARGEST_ACL = 2 * BUFFER_MAX // ACL_ENTRY_BYTES
 @pytest.mark.parametrize("entries", [-2, LARGEST_ACL + 1])
 def test_an_acl_of_an_absurd_size_is_malformed(entries: int) -> None:
     with pytest.raises(MalformedRecord, match=f"an ACL of {entries} entries"):
-        read(NOTHING + acl(5, entries, given=0))
+        read(EMPTY_LIST + acl(5, entries, given=0))
 
 
 def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
-    begun = NOTHING + acl(5, LARGEST_ACL, given=2)
+    begun = EMPTY_LIST + acl(5, LARGEST_ACL, given=2)
     assert StreamReader().feed(begun) is None
 
 
 @pytest.mark.parametrize(("length", "reason"), [(-2, "length -2"),
                          (2 * BUFFER_MAX + 1, "unreasonable length")])  # fmt: skip
 def test_an_absurd_length_is_malformed(length: int, reason: str) -> None:
-    path = NOTHING * 2 + struct.pack(">i", length)
+    path = EMPTY_LIST * 2 + struct.pack(">i", length)
     with pytest.raises(MalformedRecord, match=reason):
         StreamReader().feed(path)
 
 
 def test_reader_waits_for_the_rest_of_a_maximum_length_field() -> None:
-    path = NOTHING * 2 + struct.pack(">i", 2 * BUFFER_MAX)
+    path = EMPTY_LIST * 2 + struct.pack(">i", 2 * BUFFER_MAX)
     assert StreamReader().feed(path) is None
 
 
@@ -167,13 +167,13 @@ def test_jute_maxbuffer_limits_streams_but_not_snapshot_files(
 
 def test_a_path_that_is_null_is_malformed() -> None:
     with pytest.raises(MalformedRecord, match=r"unreasonable length -1$"):
-        read(body(node("", b"").replace(NOTHING, b"\xff" * 4, 1)))
+        read(body(node("", b"").replace(EMPTY_LIST, b"\xff" * 4, 1)))
 
 
 @pytest.mark.parametrize("section", [0, 1])
 def test_a_negative_count_is_malformed(section: int) -> None:
     with pytest.raises(MalformedRecord, match="a count of -1"):
-        StreamReader().feed(NOTHING * section + b"\xff" * 4)
+        StreamReader().feed(EMPTY_LIST * section + b"\xff" * 4)
 
 
 def pieces(data: bytes, size: int) -> Iterator[bytes]:

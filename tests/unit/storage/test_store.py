@@ -142,11 +142,11 @@ def test_recovery_syncs_the_newest_files_it_read(tmp_path: Path) -> None:
     harness.store.flush()
     harness.disk.write("snapshot.1", 0, b"".join(file_chunks(Tree(), 1)))
     harness.logs.write("log.2", 0, harness.logs.read("log.1", 0, 16))
-    again = StoreHarness(tmp_path)
-    again.disk.files, again.logs.files = harness.disk.files, harness.logs.files
-    again.store.recover()
-    assert set(again.disk.durable) == {"snapshot.1"}, "the newest"
-    assert set(again.logs.durable) == {"log.2"}
+    restarted = StoreHarness(tmp_path)
+    restarted.disk.files, restarted.logs.files = harness.disk.files, harness.logs.files
+    restarted.store.recover()
+    assert set(restarted.disk.durable) == {"snapshot.1"}, "the newest"
+    assert set(restarted.logs.durable) == {"log.2"}
 
 
 def test_missing_epochs_come_from_the_log_and_are_kept(harness: StoreHarness) -> None:
@@ -363,9 +363,9 @@ def test_transactions_logged_after_a_restart_follow_the_earlier_ones(
 ) -> None:
     harness.append(1, 2)
     harness.store.flush()
-    again = StoreHarness(tmp_path, "preAllocSize=1")
-    again.disk.files, again.logs.files = harness.disk.files, harness.logs.files
-    assert again.store.recover().last_zxid == 2
-    again.store.append([(3, create(3))])
-    again.store.flush()
-    assert again.logged() == [1, 2, 3]
+    restarted = StoreHarness(tmp_path, "preAllocSize=1")
+    restarted.disk.files, restarted.logs.files = harness.disk.files, harness.logs.files
+    assert restarted.store.recover().last_zxid == 2
+    restarted.store.append([(3, create(3))])
+    restarted.store.flush()
+    assert restarted.logged() == [1, 2, 3]

@@ -52,11 +52,11 @@ def test_leading_zero_in_an_ip_acl_is_decimal_not_octal() -> None:
 
 def test_acls_are_numbered_in_order_of_first_use() -> None:
     table = AclTable()
-    bobs = acl_bytes((ACL(31, BOB),))
+    bob_acl = acl_bytes((ACL(31, BOB),))
 
-    assert [table.number(raw) for raw in (OPEN_ACL, bobs, OPEN_ACL)] == [1, 2, 1]
+    assert [table.number(raw) for raw in (OPEN_ACL, bob_acl, OPEN_ACL)] == [1, 2, 1]
     assert table.entries(2) == (ACL(31, BOB),)
-    assert table.find(bobs) == 2
+    assert table.find(bob_acl) == 2
     assert table.find(b"") is None
 
 

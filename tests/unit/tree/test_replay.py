@@ -28,7 +28,7 @@ from node.wire.txn import HEADER_BYTES, CreateTxn, TxnHeader, pack_entry
 from tests.unit.clients.preparing import OPEN, multi
 from tests.unit.tree.past import TreeHistory, full_state
 
-ADAS, BOBS = ((ACL(31, digest_id(user)),) for user in ("ada:1", "bob:2"))
+ADA_ACL, BOB_ACL = ((ACL(31, digest_id(user)),) for user in ("ada:1", "bob:2"))
 Step = tuple[Any, ...]  # a request, and optionally its session
 
 
@@ -65,16 +65,22 @@ TTL = Op.CREATE_TTL, CreateTTLRequest("/a", b"", OPEN, 5, 999)
 
 CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
     "create: its list is not in the table": (
-        [make("/a"), make("/b", ADAS)],
+        [make("/a"), make("/b", ADA_ACL)],
         *(1, {"": 2, "/b": 2}),
     ),
     "create: the number of its list is another's by now": (
         # Ada's list is used no more when the table is written; here it gets a number.
-        [make("/a", ADAS), drop("/a"), make("/b", ADAS), drop("/b"), make("/c", BOBS)],
+        [
+            make("/a", ADA_ACL),
+            drop("/a"),
+            make("/b", ADA_ACL),
+            drop("/b"),
+            make("/c", BOB_ACL),
+        ],
         *(2, {"": 5, "/c": 5}),
     ),
     "create: the path was another node's, who wrote last": (
-        [make("/a"), write("/a", b"old"), drop("/a"), make("/a", BOBS, b"new")],
+        [make("/a"), write("/a", b"old"), drop("/a"), make("/a", BOB_ACL, b"new")],
         *(1, {"/a": 4}),
     ),
     "create: the parent was written before": (
@@ -86,7 +92,7 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
         *(1, {"/a": 4, "/a/c": 4}),
     ),
     "create: below a parent that has gone": (
-        [make("/a"), make("/a/b"), drop("/a/b"), drop("/a"), make("/a", BOBS)],
+        [make("/a"), make("/a/b"), drop("/a/b"), drop("/a"), make("/a", BOB_ACL)],
         *(1, {"/a": 4}),
     ),
     "delete: gone already, and the parent does not know": (
@@ -102,22 +108,22 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
         *(1, {"/a": 3}),
     ),
     "setData: newer already": (
-        [make("/a"), write("/a", b"1"), write("/a", b"22"), set_acl("/a", BOBS)],
+        [make("/a"), write("/a", b"1"), write("/a", b"22"), set_acl("/a", BOB_ACL)],
         *(1, {"/a": 3}),
     ),
     "setACL: its list is not in the table": (
-        [make("/a"), set_acl("/a", ADAS), set_acl("/a", BOBS)],
+        [make("/a"), set_acl("/a", ADA_ACL), set_acl("/a", BOB_ACL)],
         *(1, {"/a": 3}),
     ),
     "setACL: gone already": (
-        [make("/a"), set_acl("/a", ADAS), drop("/a")],
+        [make("/a"), set_acl("/a", ADA_ACL), drop("/a")],
         *(1, {"/a": 3}),
     ),
     "multi: all of it is there": (
         [
             make("/a"),
-            (Op.MULTI, multi(make("/a/b", ADAS), write("/a/b", b"1"), drop("/a/b"))),
-            (Op.MULTI, multi(make("/a/b", BOBS), make("/a/c"), write("/a", b"2"))),
+            (Op.MULTI, multi(make("/a/b", ADA_ACL), write("/a/b", b"1"), drop("/a/b"))),
+            (Op.MULTI, multi(make("/a/b", BOB_ACL), make("/a/c"), write("/a", b"2"))),
         ],
         *(1, {"/a": 3, "/a/b": 3, "/a/c": 3}),
     ),
@@ -204,7 +210,7 @@ def test_replay_over_a_snapshot_that_is_ahead_restores_the_tree(case: str) -> No
 
 
 def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
-    both = multi(make("/a/b", ADAS), make("/a/c", BOBS), drop("/a/b"))
+    both = multi(make("/a/b", ADA_ACL), make("/a/c", BOB_ACL), drop("/a/b"))
     past = history_of([make("/a"), (Op.MULTI, both)])
     within = range(past.behind(1), past.behind(2))
     assert len(within) > 3

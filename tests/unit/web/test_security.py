@@ -15,7 +15,7 @@ from labctl.web.site import Site
 from tests.unit.pictures.generated import big_run
 
 TOKEN = "s3cret"
-PATIENCE_S = 60.0
+TIMEOUT_S = 60.0
 Scene = Callable[["Served"], Awaitable[None]]
 
 
@@ -80,7 +80,7 @@ def play(scene: Scene, *, hands: bool = False) -> None:
     async def whole() -> None:
         loop = asyncio.get_running_loop()
         loop.set_exception_handler(lambda _loop, context: unhandled.append(context))
-        async with asyncio.timeout(PATIENCE_S), serving(hands=hands) as served:
+        async with asyncio.timeout(TIMEOUT_S), serving(hands=hands) as served:
             await scene(served)
 
     asyncio.run(whole())

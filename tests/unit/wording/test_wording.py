@@ -60,7 +60,7 @@ KNOWN: tuple[tuple[events.Record | object, tuple[str, ...]], ...] = (
     (events.SessionExpired(0x1000, 4000), ("expires", "closes")),
 )
 # Lines that a release does not log yet, or logs in addition.
-OTHERWISE: dict[tuple[Release, str], tuple[str, ...]] = {
+RELEASE_DIFFERENCES: dict[tuple[Release, str], tuple[str, ...]] = {
     ((3, 9), "LearnerLost"): ("handler", "goodbye.sid"),
     ((3, 4), "SnapshotTaken"): ("snapshot",),
     ((3, 4), "TreeDiffers"): (),
@@ -77,10 +77,10 @@ def log_context(release: Release, *, state: str = "LOOKING") -> LogContext:
 
 def read_back(release: Release, log_entry: Line) -> LogLine:
     """Format a line in that release's layout, and parse it as `labctl read` does."""
-    place = logger(release, log_entry.place)
+    location = logger(release, log_entry.place)
     return parse(
         f"2026-11-22 07:44:42,818 [myid:1] - {log_entry.level:<5}"
-        f" [{log_entry.thread}:{place}@1] - {log_entry.message}"
+        f" [{log_entry.thread}:{location}@1] - {log_entry.message}"
     )
 
 
@@ -90,7 +90,7 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
     release: Release, row: tuple[object, tuple[str, ...]]
 ) -> None:
     event, keys = row
-    keys = OTHERWISE.get((release, type(event).__name__), keys)
+    keys = RELEASE_DIFFERENCES.get((release, type(event).__name__), keys)
     lines = [
         read_back(release, log_entry)
         for log_entry in lines_for(log_context(release), event)
@@ -132,9 +132,11 @@ def test_vote_fields_round_trip_through_the_log() -> None:
         }
 
 
-def shape(thread: str, place: str, level: str, message: str) -> str:
+def shape(thread: str, location: str, level: str, message: str) -> str:
     """A line without what differs from one run to the next."""
-    text = f"{level} [{thread}:{place}] {message.strip()}".replace("/…", "/1.1.1.1:1")
+    text = f"{level} [{thread}:{location}] {message.strip()}".replace(
+        "/…", "/1.1.1.1:1"
+    )
     text = re.sub(r"0x[0-9a-f]+", "0xH", text)
     text = re.sub(r"/\S*/snapshot\.[0-9a-f]+|…/snapshot\.[0-9a-f]+", "SNAPSHOT", text)
     text = re.sub(r"log\.[0-9a-f]+", "LOG", text)
@@ -159,7 +161,7 @@ def java_shapes(names: list[str]) -> set[str]:
     }
 
 
-LIFE: tuple[object, ...] = (
+LIFECYCLE: tuple[object, ...] = (
     events.NodeStarted("participant", (1, 2), (), 1, 0, 200, 50, 6, 7),
     events.Recovered(-1, 0, 0, 0, 0, torn=False),
     events.ListenerOpened("client", "127.0.0.1", 40000),
@@ -214,8 +216,8 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
     real = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
     real = {_THREADS.sub("[T:", item) for item in real}
     me = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
-    log_entry = [line for event in LIFE for line in lines_for(me, event)]
-    wrong = [
+    log_entry = [line for event in LIFECYCLE for line in lines_for(me, event)]
+    problems = [
         item
         for line in log_entry
         for item in [_THREADS.sub("[T:", shape(*line[:2], line.level, line.message))]
@@ -223,7 +225,9 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
     ]
     assert len(log_entry) > 60
     # In that run, the leader's log of the truncation was not kept.
-    assert wrong == ["INFO [T:LearnerHandler] Sending TRUNC zxid=NxH for peer sid: N"]
+    assert problems == [
+        "INFO [T:LearnerHandler] Sending TRUNC zxid=NxH for peer sid: N"
+    ]
 
 
 def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
@@ -237,7 +241,7 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     )
     log_entry = {
         shape(line.thread, line.place, "", line.message).removeprefix(" ")
-        for event in LIFE
+        for event in LIFECYCLE
         for line in lines_for(me, event)
     }
     assert len(real) > 15
