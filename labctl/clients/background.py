@@ -53,7 +53,7 @@ def start(
 ) -> ClientProcess:
     """Start a client: as a coroutine in a simulated lab, or else as a process."""
     if simulated := clock.virtual():
-        return simulated.world.spawn(work())
+        return simulated.machine.spawn(work())
     with log.open("wb") as out:
         return spawn(python("-m", *module), stdout=out, stderr=out)
 
@@ -125,7 +125,7 @@ def stop_all(folder: Path, what: str = "") -> int:
 
     def still_running() -> bool:
         if simulated := clock.virtual():
-            return len(simulated.world.living_clients()) > len(running(folder))
+            return len(simulated.machine.living_clients()) > len(running(folder))
         return any(client.pid and is_alive(client.pid) for client in clients)
 
     deadline = clock.monotonic() + _EXIT_TIMEOUT_S

@@ -95,7 +95,7 @@ class Client:
         self, kind: str, path: str, **fields: object
     ) -> "asyncio.Future[Call]":
         """Send a request, connecting first if necessary; return its reply's future."""
-        await self.join()
+        await self.connect()
         self.cxid += 1
         call = self.calls[self.cxid] = self.new_call(kind, path, **fields)
         return self._request(call.cxid, _OPS[kind], request_body(call))
@@ -106,7 +106,7 @@ class Client:
         call = Call(self.number, self.session, self.cxid, kind, path, now, None)
         return call._replace(link=self.link, endpoint=self.endpoint)._replace(**fields)
 
-    async def join(self) -> None:
+    async def connect(self) -> None:
         """Wait for a connection and a session, however long it takes.
 
         AllServersDown if all servers are known to be dead.
@@ -117,14 +117,14 @@ class Client:
 
     async def request_raw(self, op: int, body: bytes) -> Reply:
         """Send a request that is not recorded in the history, such as a multi."""
-        await self.join()
+        await self.connect()
         self.cxid += 1
         reply: Reply = await self._request(self.cxid, op, body)
         return reply
 
     async def authenticate(self, scheme: str, proof: str) -> None:
         """Authenticate for the lifetime of this connection."""
-        await self.join()
+        await self.connect()
         packet = wire.AuthPacket(0, scheme, proof.encode())
         await self._request(wire.Xid.AUTH, Op.AUTH, pack(packet))
 
@@ -133,7 +133,7 @@ class Client:
         self.replies[xid] = asyncio.get_running_loop().create_future()
         return self.replies[xid]
 
-    async def leave(self, limit_s: float = 2.0) -> None:
+    async def close_session(self, limit_s: float = 2.0) -> None:
         """Close the session, so that its ephemeral znodes are deleted at once."""
         if self.writer is not None:
             with contextlib.suppress(ConnectionLost, AllServersDown, TimeoutError):

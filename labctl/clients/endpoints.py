@@ -71,14 +71,14 @@ async def client_session(
     try:
         yield client
     finally:
-        await client.leave()
+        await client.close_session()
 
 
 async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
     client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_check(lab))
     try:
-        await with_timeout(client.join(), sids)
+        await with_timeout(client.connect(), sids)
     except LabError as error:
         if error.message.key != "data.silent":
             raise

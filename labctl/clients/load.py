@@ -176,7 +176,7 @@ class _LoadRunner:
         work.cancel()
         with contextlib.suppress(asyncio.CancelledError):
             await work
-        await asyncio.gather(*(client.leave() for client in clients))
+        await asyncio.gather(*(client.close_session() for client in clients))
 
     async def _work(self, clients: list[Client]) -> None:
         await self._prepare(clients[0])

@@ -60,13 +60,13 @@ class _Round:
     async def run(self, *, good: bool) -> Cost:
         """Let each client acquire and release the lock once."""
         try:
-            await asyncio.gather(*(client.join() for client in self.clients))
+            await asyncio.gather(*(client.connect() for client in self.clients))
             await self.clients[0].call("create", self.root)
             take_lock = self._queued_lock if good else self._naive_lock
             await asyncio.gather(*map(take_lock, self.clients))
             await self.clients[0].call("delete", self.root)
         finally:
-            await asyncio.gather(*(client.leave() for client in self.clients))
+            await asyncio.gather(*(client.close_session() for client in self.clients))
         requests = sum(call.kind != "ping" for call in self.history.calls)
         return Cost(tuple(self.woken), requests, self.most_inside)
 

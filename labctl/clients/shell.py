@@ -50,7 +50,7 @@ def shell(
                         on_line(line)
                     succeeded.append(_run_line(lab, run, client, line))
         finally:
-            run(client.leave())
+            run(client.close_session())
     return DONE if all(succeeded) else ASKED_FALSE
 
 

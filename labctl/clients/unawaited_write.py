@@ -70,7 +70,7 @@ async def run_writer(spec: WriteSpec, name: str) -> None:
     first = addresses(lab, [spec.node])
     client = Client(0, first, History(), spec.timeout_ms)
     with registered(lab.folder, "async", spec.line, name) as path:
-        await client.join()
+        await client.connect()
         later = math.isinf(spec.after_s)
         set_stage(path, OPEN if later else SEND_REQUESTED, session=show(client.session))
 
@@ -114,11 +114,11 @@ async def _keep_alive(
                 return False
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(max(1.0, client.timeout_ms / 3000)):
-                    await client.join()
+                    await client.connect()
         else:
             give_up_at = clock.monotonic() + _GIVE_UP_S
         if client.session not in (session, 0):  # it expired; nobody asked for another
-            await client.leave()
+            await client.close_session()
             return False
         await asyncio.sleep(_POLL_S)
     return True

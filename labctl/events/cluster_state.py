@@ -45,7 +45,7 @@ class NodeState(NamedTuple):
     log: NodeLog = NodeLog()  # on disk: its transactions
 
     @property
-    def word(self) -> str:
+    def status(self) -> str:
         """The node's status label: DOWN, PAUSED, STARTING, or its server state."""
         if not self.up:
             return "DOWN"

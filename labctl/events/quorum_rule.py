@@ -18,10 +18,10 @@ def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
     simulated = clock.virtual()
     if simulated is None:
         return
-    need = simulated.world.votes_needed(voters)
+    need = simulated.machine.votes_needed(voters)
     if need == Quorum(voters).need:
         return
-    at_ms = simulated.world.now_ms + _DELAY_MS
+    at_ms = simulated.machine.now_ms + _DELAY_MS
     event = QuorumRuleChanged(need, len(voters))
     origin = Origin(folder.name, "rule", "node/quorum.py:1")
     append_event(folder, origin, 1, at_ms, event)

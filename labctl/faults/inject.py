@@ -217,7 +217,9 @@ def schedule_expiry(lab: OpenLab, fault: str) -> None:
     if simulated := clock.virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
         left_s = (entry.until_ms - clock.now_ms()) / 1000
-        simulated.world.timers.call_later(left_s, _time_is_up, lab.topology.lab, fault)
+        simulated.machine.timers.call_later(
+            left_s, _time_is_up, lab.topology.lab, fault
+        )
         return
     spawn(python("-m", "labctl.faults.timekeeper", str(lab.folder), fault), cwd="/")
 

@@ -84,7 +84,7 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     number = _deciding_event(timeline, sid)
     reason = explain_event(timeline, number, sid) if number else Reason(sid, 0, state)
     chain = (*reason.chain, *_consequences(timeline, sid, number))
-    if cluster.peers[sid].word == LOOKING and reason.votes:  # its election goes on
+    if cluster.peers[sid].status == LOOKING and reason.votes:  # its election goes on
         reason = reason._replace(
             votes=ballots(cluster, sid), rules=vote_comparisons(cluster, sid)
         )
@@ -131,12 +131,12 @@ def state_of(cluster: ClusterState, sid: int) -> Text:
     peer = cluster.peers[sid]
     params: dict[str, object] = {
         "sid": sid,
-        "shape": shape(peer.word),
+        "shape": shape(peer.status),
         "epoch": peer.epoch,
         "leader": peer.leader,
         "phase": peer.phase,
     }
-    if peer.word in ("DOWN", "PAUSED", LOOKING, "STARTING"):
+    if peer.status in ("DOWN", "PAUSED", LOOKING, "STARTING"):
         return Text("why.is", params)
     key = "why.leads" if peer.state == LEADING else "why.follows"
     if not peer.serving:

@@ -119,7 +119,7 @@ def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
         peer.log.logged, up_to(agreed, peer.log.base)
     )  # log and snapshot
     return {
-        "state": peer.word,
+        "state": peer.status,
         "phase": peer.phase if peer.up else "",
         "leader": peer.leader,
         "epoch": peer.current_epoch or peer.epoch,

@@ -182,7 +182,7 @@ def _rows(
 def _changed_node(before: ClusterState, after: ClusterState) -> int:
     """Return the node whose state changed; 0 if none."""
     for sid, peer in after.peers.items():
-        if peer is not before.peers[sid] and peer.word != before.peers[sid].word:
+        if peer is not before.peers[sid] and peer.status != before.peers[sid].status:
             return sid
     return 0
 
@@ -203,7 +203,7 @@ def _marks(
     states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope
 ) -> list[Mark]:
     return [
-        Mark(number, sid, y_of[number], states[number].peers[sid].word)
+        Mark(number, sid, y_of[number], states[number].peers[sid].status)
         for number in range(scope.first, scope.last + 1)
         if (sid := _changed_node(states[number - 1], states[number]))
     ]
@@ -231,8 +231,8 @@ def _bands(
 def _active_bands(state: ClusterState) -> list[tuple[str, int, str]]:
     bands = []
     for sid, peer in state.peers.items():
-        if peer.word in ("DOWN", "PAUSED"):
-            bands.append((peer.word.lower(), sid, ""))
+        if peer.status in ("DOWN", "PAUSED"):
+            bands.append((peer.status.lower(), sid, ""))
         elif peer.phase:
             bands.append((peer.phase, sid, ""))
     for name, fault in state.faults.items():

@@ -85,7 +85,7 @@ def _states_line(timeline: Timeline, number: int) -> Text:
     peers = timeline.at(number).peers
     line = "   "
     for sid, peer in sorted(peers.items()):
-        line += f"  n{sid} {GLYPHS[peer.word]}"
+        line += f"  n{sid} {GLYPHS[peer.status]}"
     return Text("as-is", {"text": line})
 
 

@@ -55,7 +55,7 @@ class SimRuntime(LocalFiles):
 
     def start(self, sid: int) -> None:
         """Start one node."""
-        self._clock.world.start(sid, self._folder(sid), environment(self.folder, sid))
+        self._clock.machine.start(sid, self._folder(sid), environment(self.folder, sid))
 
     def terminate(self, sid: int) -> None:
         """Ask the node to shut down cleanly."""
@@ -85,7 +85,7 @@ class SimRuntime(LocalFiles):
     def run(self, sid: int) -> NodeRun:
         """Return the state of the node's process."""
         if virtual_clock := virtual():
-            return _run(virtual_clock.world.servers.get(sid))
+            return _run(virtual_clock.machine.servers.get(sid))
         return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
     def exchange(
@@ -109,7 +109,7 @@ class SimRuntime(LocalFiles):
         raise ConnectionRefusedError("Connection refused")
 
     def _running(self, sid: int) -> "ServerProcess | None":
-        server = self._clock.world.servers.get(sid)
+        server = self._clock.machine.servers.get(sid)
         return server if server and server.exit_code is None else None
 
     def _data_folders(self, sid: int) -> tuple[Path, Path]:

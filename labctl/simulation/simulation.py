@@ -204,7 +204,7 @@ class Simulation:
             record_verdicts(
                 machine, self.folder
             )  # they only observe: not in the digest
-        stdin = "".join(f"{line}\n" for line in virtual.typed)
+        stdin = "".join(f"{line}\n" for line in virtual.input_lines)
         files = {**entry.files, **virtual.files}
         digest = events_hash.hexdigest()[:16]
         return ScriptEntry(entry.args, stdin, files, digest, machine.now_ms), outcome

@@ -80,18 +80,18 @@ class Clock:
 class VirtualClock(Clock):
     """The clock of one command in a simulated lab; it also records its input."""
 
-    def __init__(self, world: "VirtualMachine") -> None:
-        self.world = world
-        self.typed: list[str] = []
+    def __init__(self, machine: "VirtualMachine") -> None:
+        self.machine = machine
+        self.input_lines: list[str] = []
         self.files: dict[str, str] = {}
 
     def monitor(self) -> "Monitor | None":
         """Return the simulation's monitor."""
-        return self.world.monitor
+        return self.machine.monitor
 
     def record_input(self, line: str) -> None:
         """Record an input line in the simulated lab's script."""
-        self.typed.append(line)
+        self.input_lines.append(line)
 
     def pid(self) -> int:
         """Return 0, since simulated clients have no real process."""
@@ -99,23 +99,23 @@ class VirtualClock(Clock):
 
     def now_ms(self) -> float:
         """Return the virtual time."""
-        return self.world.now_ms
+        return self.machine.now_ms
 
     def stamp_ms(self) -> float:
         """Return a unique virtual timestamp for a new event."""
-        return self.world.stamp_s() * 1000
+        return self.machine.stamp_s() * 1000
 
     def monotonic(self) -> float:
         """Return the seconds since the lab began."""
-        return self.world.now_s
+        return self.machine.now_s
 
     def sleep(self, seconds: float) -> None:
         """Advance the simulation."""
-        self.world.run(seconds)
+        self.machine.run(seconds)
 
     def token(self, size: int) -> str:
         """Return random bytes in hex, derived from the seed."""
-        return self.world.token(size)
+        return self.machine.token(size)
 
     def run(self, coroutine: Coroutine[Any, Any, T]) -> T:
         """Advance the simulation until the coroutine finishes."""
@@ -128,12 +128,12 @@ class VirtualClock(Clock):
         """Yield a function that runs coroutines in one simulated client process."""
         from simulator.lab.sockets import Process
 
-        process = Process(self.world.network)
+        process = Process(self.machine.network)
 
         def run(coroutine: Coroutine[Any, Any, T]) -> Any:
             task = process.create_task(coroutine)
             while not task.done():
-                self.world.run(1, task.done)
+                self.machine.run(1, task.done)
             return task.result()
 
         try:

@@ -221,8 +221,8 @@ def _draw_servers(cluster: ClusterState) -> str:
     for sid, peer in sorted(cluster.peers.items()):
         side = min(other for other in cluster.peers if f"{sid}>{other}" not in links)
         sides[side] = sides.get(side, "") + (
-            f'<div class="{peer.word}"><b>{_GLYPHS.get(peer.word, "?")} n{sid}</b>'
-            f"{peer.word}</div>"
+            f'<div class="{peer.status}"><b>{_GLYPHS.get(peer.status, "?")} n{sid}</b>'
+            f"{peer.status}</div>"
         )
     return f"<figure>{'<hr>'.join(sides.values())}</figure>"
 

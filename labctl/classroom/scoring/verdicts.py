@@ -164,7 +164,7 @@ def _state(spec: Any, step_state: StepState) -> Verdict:
         if not sids:
             return Verdict(None)
         peer = cluster.peers[sids[0]]
-        actual = {"word": peer.word, "leader": peer.leader, "epoch": peer.epoch}
+        actual = {"word": peer.status, "leader": peer.leader, "epoch": peer.epoch}
         actual["serving"] = peer.serving
     passed = all(
         fits(value, actual.get(name))

@@ -49,7 +49,7 @@ class Transcript:
             if parts and parts[4].startswith(_BOOT) and parts[2] == "main":
                 self.boot = _Boot(self.topology, self.sid, parts)
             if self.boot is not None:
-                records += self.boot.hear(line, parts)
+                records += self.boot.read_line(line, parts)
         return records
 
 
@@ -82,7 +82,7 @@ class _Boot:
     def thread(self) -> str:
         return self.line[2]
 
-    def hear(self, text: str, line: re.Match[str] | None) -> list[events.Record]:
+    def read_line(self, text: str, line: re.Match[str] | None) -> list[events.Record]:
         self.fresh = []
         if line is not None:
             self.line = line

@@ -86,7 +86,7 @@ class Client:
     def __init__(self, *_: object) -> None:
         self.addresses: list[object] = []
 
-    async def join(self) -> None:
+    async def connect(self) -> None:
         """Do nothing: the client is always connected."""
 
     async def close(self) -> None:
@@ -186,11 +186,11 @@ def test_a_session_that_expired_is_not_replaced() -> None:
         writer = None
         left = False
 
-        async def join(self) -> None:
+        async def connect(self) -> None:
             """Get a new session, because the old one has expired."""
             self.session, self.writer = 0x78, object()
 
-        async def leave(self) -> None:
+        async def close_session(self) -> None:
             """Record that the session was closed."""
             self.left = True
 

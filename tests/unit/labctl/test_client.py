@@ -153,8 +153,8 @@ def test_connecting_fails_when_every_server_process_has_exited() -> None:
             servers.ended.add(1)
             client = servers.client()
             with pytest.raises(LabError) as raised:
-                await with_timeout(client.join(), [1])
-            await client.leave()
+                await with_timeout(client.connect(), [1])
+            await client.close_session()
             assert (raised.value.message.key, raised.value.code) == (
                 "data.gone",
                 TIMED_OUT,
