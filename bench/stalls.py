@@ -137,7 +137,7 @@ async def expire(server: Server, count: int) -> float:
     await asyncio.gather(*[caller.receive_all(2) for caller in callers])
     for caller in callers:
         caller.say(request(-2, Op.PING))
-    await asyncio.gather(*[caller.hear() for caller in callers])
+    await asyncio.gather(*[caller.receive() for caller in callers])
     silent_s = time.monotonic()
     await asyncio.gather(*[_wait_closed(caller) for caller in callers])
     return silent_s

@@ -21,12 +21,18 @@ def cli(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Cli]:
 
 @pytest.fixture(scope="module")
 def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
-    """The lab that the tests of a file share; see `trio`."""
+    """The lab that the tests of a file share; see `lab_cli`."""
     yield from labs(tmp_path_factory.mktemp("shared") / "home")
 
 
 @pytest.fixture
-def trio(shared: Cli) -> Cli:
+def lab_cli(shared: Cli) -> Cli:
     """The shared three-node lab, reset to its initial healthy state."""
     shared.ensure_healthy()
     return shared
+
+
+@pytest.fixture
+def trio(lab_cli: Cli) -> Cli:
+    """`lab_cli`, under the name that tests/browser/test_live.py uses."""
+    return lab_cli

@@ -21,7 +21,7 @@ SERVERS = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
 os.environ["TESTCONTAINERS_RYUK_DISABLED"] = "true"
 
 
-class Trio:
+class DockerEnsemble:
     """Three containers on a network of their own."""
 
     def __init__(self, image: str, stack: ExitStack):
@@ -102,39 +102,43 @@ def exec_output(container: Container, command: list[str]) -> str:
 
 
 @pytest.fixture
-def trio(image: str) -> Iterator[Trio]:
+def ensemble(image: str) -> Iterator[DockerEnsemble]:
     """Run three servers in containers, and assert that nothing remains afterwards."""
     with ExitStack() as stack:
-        trio = Trio(image, stack)
-        owned = trio.owned()
+        ensemble = DockerEnsemble(image, stack)
+        owned = ensemble.owned()
         assert owned <= engine.resource_ids(), "what is looked for can be found"
-        yield trio
+        yield ensemble
     assert not owned & engine.resource_ids()
 
 
-def test_three_containers_fail_over_and_the_old_leader_rejoins(trio: Trio):
-    first = trio.leader()
-    trio.wait_serving()
-    with connected(trio.address(first)) as client:
+def test_three_containers_fail_over_and_the_old_leader_rejoins(
+    ensemble: DockerEnsemble,
+):
+    first = ensemble.leader()
+    ensemble.wait_serving()
+    with connected(ensemble.address(first)) as client:
         client.create("/kept", b"through a death")
-    trio.docker(first).kill()
-    second = trio.leader()
+    ensemble.docker(first).kill()
+    second = ensemble.leader()
     assert second != first
-    with connected(trio.address(second)) as client:
+    with connected(ensemble.address(second)) as client:
         assert client.get("/kept")[0] == b"through a death"
         client.create("/while-it-was-away")
-    trio.docker(first).start()
-    wait_for(lambda: trio.mode(first) == "follower", f"{first} follows")
-    with connected(trio.address(first)) as client:
+    ensemble.docker(first).start()
+    wait_for(lambda: ensemble.mode(first) == "follower", f"{first} follows")
+    with connected(ensemble.address(first)) as client:
         assert client.exists("/while-it-was-away")
         assert client.get("/kept")[0] == b"through a death"
 
 
-def test_container_runs_as_non_root_is_healthy_and_stops_cleanly(trio: Trio):
-    trio.leader()
-    handle = trio.docker(1)
+def test_container_runs_as_non_root_is_healthy_and_stops_cleanly(
+    ensemble: DockerEnsemble,
+):
+    ensemble.leader()
+    handle = ensemble.docker(1)
     assert exec_output(handle, ["id", "-u"]).strip() == "1000"
-    health = lambda: trio.docker(1).attrs["State"]["Health"]["Status"]  # noqa: E731
+    health = lambda: ensemble.docker(1).attrs["State"]["Health"]["Status"]  # noqa: E731
     wait_for(lambda: health() == "healthy", "a healthy container", health)
     handle.stop()  # the engine's own patience, 10 s
-    assert trio.docker(1).attrs["State"]["ExitCode"] == 0, "SIGTERM ends it cleanly"
+    assert ensemble.docker(1).attrs["State"]["ExitCode"] == 0, "SIGTERM ends it cleanly"

@@ -40,23 +40,23 @@ def writing(cli: Cli) -> Iterator[None]:
         client.close()
 
 
-def test_immediate_exit_on_a_full_disk_is_reported_as_such(trio: Cli) -> None:
-    with writing(trio):
-        output = trio.ok("disk", "leader", "--full")
+def test_immediate_exit_on_a_full_disk_is_reported_as_such(lab_cli: Cli) -> None:
+    with writing(lab_cli):
+        output = lab_cli.ok("disk", "leader", "--full")
     assert "No space left on device" in output
     assert "new leader: " in output
     assert "n2 had to write right away and exited" in output
     assert "nothing happens until" not in output
-    result = trio.run("start", "down")
+    result = lab_cli.run("start", "down")
     assert (result.returncode, "labctl heal f" in result.stderr) == (1, True)
-    trio.ok("heal", "--all")
-    trio.ok("start", "down")
+    lab_cli.ok("heal", "--all")
+    lab_cli.ok("start", "down")
 
 
-def test_exhausted_loss_fault_is_not_suggested_for_healing(trio: Cli) -> None:
+def test_exhausted_loss_fault_is_not_suggested_for_healing(lab_cli: Cli) -> None:
     """The leader pings constantly, so the fault is used up by the next command."""
-    trio.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
-    output = trio.ok("cut", "1->3", "--for", "1s")
+    lab_cli.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
+    output = lab_cli.ok("cut", "1->3", "--for", "1s")
     assert "its time is up" in output
     assert " next     labctl kill leader" in output
-    assert trio.ok("heal", "--all").startswith(" no fault is active")
+    assert lab_cli.ok("heal", "--all").startswith(" no fault is active")

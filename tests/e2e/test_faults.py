@@ -20,7 +20,7 @@ TICK_MS = 400  # syncLimit 5: two seconds of silence are noticed
 
 @pytest.fixture(scope="module")
 def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
-    """A shared three-node lab with short timeouts; see `trio`."""
+    """A shared three-node lab with short timeouts; see `lab_cli`."""
     folder = tmp_path_factory.mktemp("faults")
     for cli in labs(folder / "home"):
         cli.files = sample_config_files(folder, cli.base_port, tick_ms=TICK_MS)
@@ -82,17 +82,17 @@ class Writer(threading.Thread):
 
 
 @pytest.mark.stories
-def test_held_commits_cause_a_stale_read_until_healed(trio: Cli) -> None:
-    ahead, behind = client_of(trio, 1), client_of(trio, 3)
+def test_held_commits_cause_a_stale_read_until_healed(lab_cli: Cli) -> None:
+    ahead, behind = client_of(lab_cli, 1), client_of(lab_cli, 3)
     ahead.create("/x", b"old")
     behind.sync("/x")
-    output = trio.ok("hold", "leader->3", "--from", "COMMIT")
+    output = lab_cli.ok("hold", "leader->3", "--from", "COMMIT")
     assert "n2 is the leader" in output
     assert "a read on n3 still shows the old value" in output
     ahead.set("/x", b"new")
     assert ahead.get("/x")[0] == b"new"
     assert behind.get("/x")[0] == b"old"
-    trio.ok("heal", "2->3")
+    lab_cli.ok("heal", "2->3")
     wait_for(lambda: behind.retry(behind.get, "/x")[0] == b"new", "the new value")
     for client in (ahead, behind):
         client.stop()
@@ -100,106 +100,114 @@ def test_held_commits_cause_a_stale_read_until_healed(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_one_way_cut_is_detected_by_the_receiving_side(trio: Cli) -> None:
-    story = trio.ok("cut", "3->2")
+def test_one_way_cut_is_detected_by_the_receiving_side(lab_cli: Cli) -> None:
+    story = lab_cli.ok("cut", "3->2")
     assert "one way only" in story
     assert "noticed  n2 after" in story
     assert "n2 leads epoch 1 with n1" in story
     assert "outside: n3" in story
-    matrix = json.loads(trio.ok("net", "-o", "json"))["links"]
+    matrix = json.loads(lab_cli.ok("net", "-o", "json"))["links"]
     states = {(item["from"], item["to"]): item["state"] for item in matrix}
     assert states[3, 2] == "cut"
     assert states[2, 3] == "open"
-    assert "quorum: yes (3/3 voters)" in trio.ok("heal", *fault_ids(trio))
+    assert "quorum: yes (3/3 voters)" in lab_cli.ok("heal", *fault_ids(lab_cli))
 
 
-def test_timed_fault_expires(trio: Cli) -> None:
-    output = trio.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
+def test_timed_fault_expires(lab_cli: Cli) -> None:
+    output = lab_cli.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
     delay = re.search(r"(f\d+) ends by itself", output)
     assert delay is not None
-    until_healed(trio)
+    until_healed(lab_cli)
     ended = f'"fault":"{delay[1]}>3","to":3,"action":"delay","why":"time-up"'
-    assert ended in (trio.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
-    story = trio.ok("partition", "1", "--for", "1s")
+    assert (
+        ended in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
+    )
+    story = lab_cli.ok("partition", "1", "--for", "1s")
     assert re.search(r"f\d+ is over: its time is up", story)
     assert "noticed  by nobody" in story
 
 
-def test_timed_pause_expires_even_if_labctl_is_killed(trio: Cli) -> None:
-    trio.killed_when_set("pause", "3", "--for", "2s")
-    until_healed(trio)
-    wait_for(lambda: trio.status()["nodes"][2]["serving"], "n3 serves", trio.status)
-    events = (trio.home / "labs" / "default" / "lab.jsonl").read_text()
+def test_timed_pause_expires_even_if_labctl_is_killed(lab_cli: Cli) -> None:
+    lab_cli.killed_when_set("pause", "3", "--for", "2s")
+    until_healed(lab_cli)
+    wait_for(
+        lambda: lab_cli.status()["nodes"][2]["serving"], "n3 serves", lab_cli.status
+    )
+    events = (lab_cli.home / "labs" / "default" / "lab.jsonl").read_text()
     assert re.search(r'"event":"FaultHealed".*"why":"time-up"', events)
 
 
 @pytest.mark.stories
-def test_a_partition_outlives_the_restart_of_its_nodes(trio: Cli) -> None:
-    trio.ok("partition", "1", "/", "rest")
-    trio.ok("kill", "1")
-    assert [fault["nodes"] for fault in list_faults(trio)] == [[1, 2, 3]]
-    trio.ok("start", "1")
-    assert trio.status()["nodes"][0]["state"] == "LOOKING"
-    story = trio.ok("heal", "--all")
+def test_a_partition_outlives_the_restart_of_its_nodes(lab_cli: Cli) -> None:
+    lab_cli.ok("partition", "1", "/", "rest")
+    lab_cli.ok("kill", "1")
+    assert [fault["nodes"] for fault in list_faults(lab_cli)] == [[1, 2, 3]]
+    lab_cli.ok("start", "1")
+    assert lab_cli.status()["nodes"][0]["state"] == "LOOKING"
+    story = lab_cli.ok("heal", "--all")
     assert "quorum: yes (3/3 voters)" in story
 
 
 @pytest.mark.stories
-def test_losing_a_commit_requires_out_of_model_and_the_fault_expires(trio: Cli) -> None:
-    result = trio.run("cut", "2->3", "--lose", "COMMIT")
+def test_losing_a_commit_requires_out_of_model_and_the_fault_expires(
+    lab_cli: Cli,
+) -> None:
+    result = lab_cli.run("cut", "2->3", "--lose", "COMMIT")
     assert result.returncode == 2
     assert "reliable FIFO channels" in result.stderr
-    trio.ok("cut", "2->3", "--lose", "COMMIT", "--out-of-model")
-    client = client_of(trio, 1)
+    lab_cli.ok("cut", "2->3", "--lose", "COMMIT", "--out-of-model")
+    client = client_of(lab_cli, 1)
     for number in range(4):
         client.create(f"/gap{number}")
     client.stop()
     client.close()
-    events = (trio.home / "labs" / "default" / "n2" / "events.jsonl").read_text
+    events = (lab_cli.home / "labs" / "default" / "n2" / "events.jsonl").read_text
     wait_for(lambda: '"event":"MessageLost"' in events(), "a message is lost")
-    until_healed(trio)
+    until_healed(lab_cli)
 
 
-def test_partition_set_by_a_killed_labctl_can_be_healed(trio: Cli) -> None:
-    trio.killed_when_set("partition", "leader", "/", "rest")
-    (fault,) = trio.status()["faults"]
+def test_partition_set_by_a_killed_labctl_can_be_healed(lab_cli: Cli) -> None:
+    lab_cli.killed_when_set("partition", "leader", "/", "rest")
+    (fault,) = lab_cli.status()["faults"]
     assert fault["kind"] == "partition"
-    trio.ok("heal", fault["id"])
-    assert fault_ids(trio) == []
+    lab_cli.ok("heal", fault["id"])
+    assert fault_ids(lab_cli) == []
 
 
 @pytest.mark.stories
-def test_a_leader_in_the_minority_loses_no_acknowledged_write(trio: Cli) -> None:
-    writer = Writer(trio.status()["connection"])
+def test_a_leader_in_the_minority_loses_no_acknowledged_write(lab_cli: Cli) -> None:
+    writer = Writer(lab_cli.status()["connection"])
     writer.start()
     writer.wait_for_more()
-    story = trio.ok("partition", "leader", "/", "rest")
+    story = lab_cli.ok("partition", "leader", "/", "rest")
     assert re.search(r"f\d+: partition n2 / n1 n3", story)
     assert "nothing heard from n2 for syncLimit × tickTime = 2 s" in story
     assert "new leader: n2 → n3, epoch 1 → 2" in story
     assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in story
     writer.wait_for_more()
-    assert [fault["kind"] for fault in list_faults(trio)] == ["partition"]
-    assert "quorum: yes (3/3 voters) · leader n3 · epoch 2" in trio.ok("heal", "--all")
+    assert [fault["kind"] for fault in list_faults(lab_cli)] == ["partition"]
+    assert "quorum: yes (3/3 voters) · leader n3 · epoch 2" in lab_cli.ok(
+        "heal", "--all"
+    )
     writer.done.set()
     writer.join()
     for sid in (1, 2, 3):
-        reader = client_of(trio, sid)
+        reader = client_of(lab_cli, sid)
         reader.sync("/load")
         existing = {f"/load/{name}" for name in reader.get_children("/load")}
         assert set(writer.kept) <= existing
         reader.stop()
         reader.close()
-    assert fault_ids(trio) == []
+    assert fault_ids(lab_cli) == []
 
 
 @pytest.mark.stories
-def test_chaos_plan_is_reproducible_from_its_seed(trio: Cli) -> None:
+def test_chaos_plan_is_reproducible_from_its_seed(lab_cli: Cli) -> None:
     words = ("chaos", "--seed", "7", "--every", "2s", "--for", "6s", "--spare", "1")
-    plans = [trio.ok(*words, "--dry-run", "-o", "json") for _ in range(2)]
+    plans = [lab_cli.ok(*words, "--dry-run", "-o", "json") for _ in range(2)]
     assert plans[0] == plans[1]
     assert all(1 not in step["nodes"] for step in json.loads(plans[0])["steps"])
-    story = trio.ok(*words)
+    story = lab_cli.ok(*words)
     assert "chaos ends: all faults healed" in story
     assert "quorum: yes (3/3 voters)" in story
-    assert fault_ids(trio) == []
+    assert fault_ids(lab_cli) == []

@@ -25,54 +25,58 @@ def clients_of(cli: Cli) -> list[BackgroundClient]:
     return running(cli.home / "labs" / "default")
 
 
-def test_write_by_one_client_is_readable_on_every_node(trio: Cli) -> None:
-    story = trio.ok("do", "create /a 1", "create -e /e x", "get /a", "ls /", "stat /a")
+def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
+    story = lab_cli.ok(
+        "do", "create /a 1", "create -e /e x", "get /a", "ls /", "stat /a"
+    )
     assert "created /a, persistent" in story
     assert "= epoch 1, counter 2" in story
     assert "it forwarded the write to n2" in story
     assert "/: a  e  zookeeper" in story
-    result = trio.run("do", "create /a 1")
+    result = lab_cli.run("do", "create /a 1")
     assert (result.returncode, "NODE_EXISTS" in result.stdout) == (1, True)
-    atomic = trio.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
+    atomic = lab_cli.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
     assert "NO_NODE at “delete /nothing”: no part of the multi" in atomic.stdout
     assert "/a = 1" in atomic.stdout
-    assert "nobody" not in trio.ok("call", "get /a")
-    document = json.loads(trio.ok("call", "get /a", "-o", "json"))
+    assert "nobody" not in lab_cli.ok("call", "get /a")
+    document = json.loads(lab_cli.ok("call", "get /a", "-o", "json"))
     assert document["same"] is True
     assert [document["nodes"][str(n)]["value"] for n in (1, 2, 3)] == ["1"] * 3
-    assert "  a = 1  v0" in trio.ok("tree", "--node", "3")
-    assert "hold the same" in trio.ok("tree", "--diff", "1", "3")
-    recorded = (trio.home / "labs/default/lab.jsonl").read_text()
+    assert "  a = 1  v0" in lab_cli.ok("tree", "--node", "3")
+    assert "hold the same" in lab_cli.ok("tree", "--diff", "1", "3")
+    recorded = (lab_cli.home / "labs/default/lab.jsonl").read_text()
     assert recorded.count("ClientDid") >= 9
 
 
-def test_piped_shell_input_is_executed_line_by_line(trio: Cli) -> None:
+def test_piped_shell_input_is_executed_line_by_line(lab_cli: Cli) -> None:
     lines = "# a comment\ncreate /p 1\nwatch /p\nset /p 2\nget /p\nfly\nget /p\n"
     lines += "quit\nrm /p\n"
-    process = piped(trio, lines, "sh", "--node", "3")
+    process = piped(lab_cli, lines, "sh", "--node", "3")
     assert process.returncode == 1, process.stderr
     assert "watch: /p has new data" in process.stdout
     assert process.stdout.count("/p = 2") == 2
     assert "fly is not a command" in process.stderr
-    assert piped(trio, "get /p\n", "sh").returncode == 0
+    assert piped(lab_cli, "get /p\n", "sh").returncode == 0
 
 
 def test_naive_lock_causes_a_herd_effect_and_the_correct_lock_does_not(
-    trio: Cli,
+    lab_cli: Cli,
 ) -> None:
-    bad = json.loads(trio.ok("recipe", "lock", "--bad", "--clients", "8", "-o", "json"))
+    bad = json.loads(
+        lab_cli.ok("recipe", "lock", "--bad", "--clients", "8", "-o", "json")
+    )
     good = json.loads(
-        trio.ok("recipe", "lock", "--good", "--clients", "8", "-o", "json")
+        lab_cli.ok("recipe", "lock", "--good", "--clients", "8", "-o", "json")
     )
     assert bad["woken"] == [7, 6, 5, 4, 3, 2, 1, 0]
     assert good["woken"] == [1, 1, 1, 1, 1, 1, 1, 0]
     assert (bad["most_inside"], good["most_inside"]) == (1, 1)
 
 
-def test_watches_and_sessions_are_listed_on_the_connected_node(trio: Cli) -> None:
+def test_watches_and_sessions_are_listed_on_the_connected_node(lab_cli: Cli) -> None:
     watcher = subprocess.Popen(
         [sys.executable, "-m", "labctl", "sh", "--node", "3"],
-        env=trio.environment,
+        env=lab_cli.environment,
         cwd=ROOT,
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
@@ -83,19 +87,19 @@ def test_watches_and_sessions_are_listed_on_the_connected_node(trio: Cli) -> Non
     watcher.stdin.flush()
 
     def held() -> dict[str, dict[str, list[str]]]:
-        document = json.loads(trio.ok("watches", "-o", "json"))
+        document = json.loads(lab_cli.ok("watches", "-o", "json"))
         nodes: dict[str, dict[str, list[str]]] = document["nodes"]
         return nodes
 
     wait_for(lambda: "/me" in held()["3"], "n3 holds a watch", held)
     nodes = held()
     assert (nodes["1"], nodes["2"]) == ({}, {})
-    (session,) = json.loads(trio.ok("sessions", "-o", "json"))["sessions"]
+    (session,) = json.loads(lab_cli.ok("sessions", "-o", "json"))["sessions"]
     assert (session["node"], session["ephemerals"]) == (3, ["/me"])
     assert session["known_to"] == [1, 2, 3]
-    assert "/me" in trio.ok("sessions")
+    assert "/me" in lab_cli.ok("sessions")
     watcher.communicate("quit\n", timeout=60)
-    assert "no watches are set" in trio.ok("watches")
+    assert "no watches are set" in lab_cli.ok("watches")
 
 
 def tell_another_truth(path: Path) -> None:
@@ -114,29 +118,29 @@ def tell_another_truth(path: Path) -> None:
 
 @pytest.mark.stories
 def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
-    trio: Cli,
+    lab_cli: Cli,
 ) -> None:
-    assert trio.run("check", "history").returncode == 4
-    behind = trio.ok("load", "--background", "--for", "5m", "--rate", "80")
+    assert lab_cli.run("check", "history").returncode == 4
+    behind = lab_cli.ok("load", "--background", "--for", "5m", "--rate", "80")
     pid = int(behind.split("process ")[1].split(";")[0])
-    assert "load" in trio.ok("status")
-    assert trio.run("check", "history").returncode == 5
-    sessions = json.loads(trio.ok("sessions", "-o", "json"))["sessions"]
+    assert "load" in lab_cli.ok("status")
+    assert lab_cli.run("check", "history").returncode == 5
+    sessions = json.loads(lab_cli.ok("sessions", "-o", "json"))["sessions"]
     assert len(sessions) == 4
-    trio.ok("kill", "leader")
-    trio.ok("start", "down")
+    lab_cli.ok("kill", "leader")
+    lab_cli.ok("start", "down")
     subprocess.run(["kill", str(pid)], check=True)
-    wait_for(lambda: not clients_of(trio), "no client is left")
-    output = (trio.home / "labs/default/load.log").read_text
+    wait_for(lambda: not clients_of(lab_cli), "no client is left")
+    output = (lab_cli.home / "labs/default/load.log").read_text
     wait_for(lambda: "acknowledged" in output(), "the load's last words", output)
-    verdict = trio.ok("check", "history")
+    verdict = lab_cli.ok("check", "history")
     assert "✓ zxids: " in verdict
     assert "✓ linearizability" in verdict
     assert "verdict: every guarantee held" in verdict
 
-    (path,) = trio.home.glob("labs/default/histories/*.jsonl")
+    (path,) = lab_cli.home.glob("labs/default/histories/*.jsonl")
     tell_another_truth(path)
-    process = trio.run("check", "history")
+    process = lab_cli.run("check", "history")
     assert (process.returncode, "BROKEN" in process.stdout) == (8, True), process.stdout
 
 

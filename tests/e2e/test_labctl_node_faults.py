@@ -63,12 +63,12 @@ def wait_for_held_message(cli: Cli, kind: str) -> dict[str, Any]:
 
 
 def test_power_cut_loses_only_unacknowledged_writes(
-    trio: Cli,
+    lab_cli: Cli,
 ) -> None:
-    client = client_of(trio, 3)
+    client = client_of(lab_cli, 3)
     try:
         client.create("/first")
-        slow = trio.ok("disk", "follower:1", "--fsync-delay", "800ms")
+        slow = lab_cli.ok("disk", "follower:1", "--fsync-delay", "800ms")
         assert re.search(r"fault f\d+ is active", slow)
         acknowledged: set[str] = set()
         enough = threading.Event()
@@ -80,15 +80,15 @@ def test_power_cut_loses_only_unacknowledged_writes(
                 number += 1
 
         writer = in_background(write_on)
-        story = trio.ok("crash", "1", "--lose-unsynced")
+        story = lab_cli.ok("crash", "1", "--lose-unsynced")
         enough.set()
         writer.result(60)
         lost = re.search(r"(\d+) txns? \(\d+ bytes\) written but not yet synced", story)
         assert lost is not None, story
         assert int(lost[1]) > 0
         assert "no election: n2 stays leader" in story
-        assert "syncs n1 by DIFF" in trio.ok("start", "1")
-        one = client_of(trio, 1)
+        assert "syncs n1 by DIFF" in lab_cli.ok("start", "1")
+        one = client_of(lab_cli, 1)
         try:
             one.sync("/")
             assert acknowledged
@@ -99,21 +99,21 @@ def test_power_cut_loses_only_unacknowledged_writes(
         client.stop()
 
 
-def test_node_recovers_from_a_torn_log_and_from_a_wipe(trio: Cli) -> None:
-    client = client_of(trio, 2)
+def test_node_recovers_from_a_torn_log_and_from_a_wipe(lab_cli: Cli) -> None:
+    client = client_of(lab_cli, 2)
     try:
         client.create("/kept", b"x")
-        assert "half a record is left" in trio.ok("crash", "1", "--torn-tail")
-        assert "last record was half written" in trio.ok("start", "1")
+        assert "half a record is left" in lab_cli.ok("crash", "1", "--torn-tail")
+        assert "last record was half written" in lab_cli.ok("start", "1")
 
-        result = trio.run("wipe", "1,3")
+        result = lab_cli.run("wipe", "1,3")
         assert result.returncode == 5
         assert "a majority that may have forgotten" in result.stderr
-        story = trio.ok("wipe", "1")
+        story = lab_cli.ok("wipe", "1")
         assert "killed first" in story
         assert re.search(r"n1: \d+ files deleted", story)
-        assert re.search(r"syncs n1 by (SNAP|DIFF)", trio.ok("start", "1"))
-        one = client_of(trio, 1)
+        assert re.search(r"syncs n1 by (SNAP|DIFF)", lab_cli.ok("start", "1"))
+        one = client_of(lab_cli, 1)
         try:
             assert one.get("/kept")[0] == b"x"
         finally:
@@ -123,8 +123,8 @@ def test_node_recovers_from_a_torn_log_and_from_a_wipe(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_paused_node_can_be_crashed_or_wiped(trio: Cli) -> None:
-    paused_then_struck(trio)
+def test_paused_node_can_be_crashed_or_wiped(lab_cli: Cli) -> None:
+    paused_then_struck(lab_cli)
 
 
 def paused_then_struck(cli: Cli) -> None:
@@ -143,34 +143,34 @@ def paused_then_struck(cli: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_full_disk_stops_one_node_while_the_others_serve(trio: Cli) -> None:
-    trio.ok("disk", "1", "--full")
-    client = client_of(trio, 2)
+def test_full_disk_stops_one_node_while_the_others_serve(lab_cli: Cli) -> None:
+    lab_cli.ok("disk", "1", "--full")
+    client = client_of(lab_cli, 2)
     try:
         client.create("/while-full")
-        trio.ok("wait", "n1=DOWN", "--timeout", "60")
-        assert trio.status()["quorum"]
-        trio.ok("heal", "--all")
-        assert "syncs n1 by" in trio.ok("start", "1")
-        assert trio.status()["nodes"][0]["serving"]
+        lab_cli.ok("wait", "n1=DOWN", "--timeout", "60")
+        assert lab_cli.status()["quorum"]
+        lab_cli.ok("heal", "--all")
+        assert "syncs n1 by" in lab_cli.ok("start", "1")
+        assert lab_cli.status()["nodes"][0]["serving"]
     finally:
         client.stop()
 
 
 @pytest.mark.stories
-def test_clock_skew_affects_only_ctime(trio: Cli) -> None:
-    client = client_of(trio, 1)
+def test_clock_skew_affects_only_ctime(lab_cli: Cli) -> None:
+    client = client_of(lab_cli, 1)
     try:
         client.create("/before", ephemeral=True)
         before = client.exists("/before").ctime
-        trio.ok("clock", "leader", "+10m")
+        lab_cli.ok("clock", "leader", "+10m")
         client.create("/after")
         after = client.exists("/after").ctime
         assert after - before >= 600_000
-        status = trio.status()
+        status = lab_cli.status()
         assert (status["leader"], status["epoch"]) == (2, 1)
         assert client.exists("/before") is not None
-        trio.ok("heal", "--all")
+        lab_cli.ok("heal", "--all")
         client.create("/healed")
         assert before < client.exists("/healed").ctime < after
     finally:
@@ -178,43 +178,43 @@ def test_clock_skew_affects_only_ctime(trio: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_write_can_be_stepped_from_proposal_to_commit(trio: Cli) -> None:
-    with silent_client(trio, 2) as client:
-        assert "hold their messages" in trio.ok("step")
+def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
+    with silent_client(lab_cli, 2) as client:
+        assert "hold their messages" in lab_cli.ok("step")
         client.ask("create", CREATE, create("/by-hand", b""), wait=False)
-        proposal = wait_for_held_message(trio, "PROPOSAL")
+        proposal = wait_for_held_message(lab_cli, "PROPOSAL")
         assert "create /by-hand" in proposal["content"]
-        assert trio.status()["stepping"] is True
+        assert lab_cli.status()["stepping"] is True
 
-        trio.ok("step", "1")
-        wait_for_held_message(trio, "ACK")  # the follower's disk takes its time
-        assert {m["type"] for m in held_messages(trio)} == {"PROPOSAL", "ACK"}
+        lab_cli.ok("step", "1")
+        wait_for_held_message(lab_cli, "ACK")  # the follower's disk takes its time
+        assert {m["type"] for m in held_messages(lab_cli)} == {"PROPOSAL", "ACK"}
         assert select.select([client.link], [], [], 0)[0] == [], "no answer yet"
-        trio.ok("step", "2")
+        lab_cli.ok("step", "2")
         assert b"/by-hand" in client.hear_reply("create")
-        commits = [m for m in held_messages(trio) if m["type"] == "COMMIT"]
+        commits = [m for m in held_messages(lab_cli) if m["type"] == "COMMIT"]
         assert len(commits) == 2
 
         client.ask("create", CREATE, create("/behind", b""), wait=False)
         wait_for(
-            lambda: len(held_messages(trio)) >= 4,
+            lambda: len(held_messages(lab_cli)) >= 4,
             "four wait",
-            lambda: held_messages(trio),
+            lambda: held_messages(lab_cli),
         )
-        behind = next(m for m in held_messages(trio) if not m["first"])
-        result = trio.run("deliver", behind["id"])
+        behind = next(m for m in held_messages(lab_cli) if not m["first"])
+        result = lab_cli.run("deliver", behind["id"])
         assert (result.returncode, "not first in line" in result.stderr) == (5, True)
-        assert "step mode is off" in trio.ok("go")
+        assert "step mode is off" in lab_cli.ok("go")
         assert b"/behind" in client.hear_reply("create")
-        assert trio.status()["stepping"] is False
+        assert lab_cli.status()["stepping"] is False
 
 
 @pytest.mark.stories
-def test_election_can_be_stepped_vote_by_vote(trio: Cli) -> None:
-    trio.ok("step")
-    assert "the lab is stepping" in trio.ok("kill", "leader")
-    assert {m["type"] for m in held_messages(trio)} == {"NOTIFICATION"}
-    story = trio.ok("step", "30")
+def test_election_can_be_stepped_vote_by_vote(lab_cli: Cli) -> None:
+    lab_cli.ok("step")
+    assert "the lab is stepping" in lab_cli.ok("kill", "leader")
+    assert {m["type"] for m in held_messages(lab_cli)} == {"NOTIFICATION"}
+    story = lab_cli.ok("step", "30")
     expected_phrases = [
         *("votes for n3", "the wait for a better vote ends", "n3  ? → ▲ LEADING"),
         *("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE"),
@@ -222,4 +222,4 @@ def test_election_can_be_stepped_vote_by_vote(trio: Cli) -> None:
     at = [story.find(words) for words in expected_phrases]
     assert -1 not in at, story
     assert at == sorted(at)
-    assert "leader n3 · epoch 2" in trio.ok("heal", "--all")
+    assert "leader n3 · epoch 2" in lab_cli.ok("heal", "--all")

@@ -69,29 +69,31 @@ def test_three_nodes_start_in_order_and_the_second_leads(shared: Cli) -> None:
     assert status["nodes"][0]["client"] == f"127.0.0.1:{shared.base_port}"
 
 
-def test_up_with_different_options_conflicts_with_the_existing_lab(trio: Cli) -> None:
-    other = trio.run("up", "--nodes", "5")
+def test_up_with_different_options_conflicts_with_the_existing_lab(
+    lab_cli: Cli,
+) -> None:
+    other = lab_cli.run("up", "--nodes", "5")
     assert other.returncode == 5
     assert "--nodes: has 3, asked for 5" in other.stdout
     assert "another --lab" in other.stderr
 
 
-def test_locked_lab_error_names_the_holder(trio: Cli) -> None:
-    with locked(trio.home / "labs" / "default", "restart"):
-        process = trio.run("kill", "1")
+def test_locked_lab_error_names_the_holder(lab_cli: Cli) -> None:
+    with locked(lab_cli.home / "labs" / "default", "restart"):
+        process = lab_cli.run("kill", "1")
     assert process.returncode == 5
     assert f"pid {os.getpid()}, `restart`" in process.stderr
-    assert trio.status()["quorum"] is True
+    assert lab_cli.status()["quorum"] is True
 
 
 def test_server_of_another_lab_on_our_ports_is_marked_foreign(
-    trio: Cli, tmp_path: Path
+    lab_cli: Cli, tmp_path: Path
 ) -> None:
     """The other lab uses the same ports, but its boot ids differ from ours."""
-    other = Cli(tmp_path / "other", trio.base_port)
+    other = Cli(tmp_path / "other", lab_cli.base_port)
     folder = other.home / "labs" / "default"
     folder.mkdir(parents=True)
-    described = (trio.home / "labs" / "default" / "lab.json").read_text()
+    described = (lab_cli.home / "labs" / "default" / "lab.json").read_text()
     (folder / "lab.json").write_text(described)
     status = other.status()
     assert status["quorum"] is False
@@ -100,37 +102,37 @@ def test_server_of_another_lab_on_our_ports_is_marked_foreign(
     process = other.run("up")
     assert process.returncode == 3
     assert "is taken by pid" in process.stderr
-    assert trio.status()["quorum"] is True
+    assert lab_cli.status()["quorum"] is True
 
 
-def test_wait_reports_its_result_in_the_exit_code(trio: Cli) -> None:
-    assert trio.run("wait", "quorum", "--lab", "none").returncode == 4
-    assert trio.run("wait", "synced", "--timeout", "60").returncode == 0
-    assert trio.run("wait", "n2=LEADING").returncode == 0
-    late = trio.run("wait", "no-leader", "--timeout", "0.2")
+def test_wait_reports_its_result_in_the_exit_code(lab_cli: Cli) -> None:
+    assert lab_cli.run("wait", "quorum", "--lab", "none").returncode == 4
+    assert lab_cli.run("wait", "synced", "--timeout", "60").returncode == 0
+    assert lab_cli.run("wait", "n2=LEADING").returncode == 0
+    late = lab_cli.run("wait", "no-leader", "--timeout", "0.2")
     assert late.returncode == 6
     assert "quorum: yes" in late.stderr
 
 
-def test_json_output_contains_no_prose(trio: Cli) -> None:
-    document = json.loads(trio.ok("up", "-o", "json"))
+def test_json_output_contains_no_prose(lab_cli: Cli) -> None:
+    document = json.loads(lab_cli.ok("up", "-o", "json"))
     keys = {"lab", "runtime", "quorum", "leader", "epoch", "nodes"}
     assert keys <= set(document)
     assert {"id", "state", "client", "admin", "zxid", "up"} <= set(document["nodes"][0])
 
 
-def test_logs_use_zookeeper_wording(trio: Cli) -> None:
-    text = trio.ok("logs", "2", "--lines", "200")
+def test_logs_use_zookeeper_wording(lab_cli: Cli) -> None:
+    text = lab_cli.ok("logs", "2", "--lines", "200")
     in_order(text, "LOOKING", "New election. My id =  2", "LEADING")
     assert all(line.startswith("n2 | ") for line in text.splitlines())
 
 
-def test_logs_are_followed_across_a_restart(trio: Cli) -> None:
-    following = trio.popen("logs", "-f", "1", "--lines", "1")
+def test_logs_are_followed_across_a_restart(lab_cli: Cli) -> None:
+    following = lab_cli.popen("logs", "-f", "1", "--lines", "1")
     try:
         assert following.stdout is not None
         assert following.stdout.readline().startswith("n1 | ")  # now it follows
-        trio.ok("restart", "1")
+        lab_cli.ok("restart", "1")
         for line in following.stdout:
             if "Learner received UPTODATE message" in line:
                 break
@@ -142,29 +144,31 @@ def test_logs_are_followed_across_a_restart(trio: Cli) -> None:
     assert following.returncode == 130
 
 
-def test_a_killed_follower_starts_no_election_and_up_starts_only_it(trio: Cli) -> None:
-    pids = {node["id"]: node["pid"] for node in trio.status()["nodes"]}
+def test_a_killed_follower_starts_no_election_and_up_starts_only_it(
+    lab_cli: Cli,
+) -> None:
+    pids = {node["id"]: node["pid"] for node in lab_cli.status()["nodes"]}
     in_order(
-        trio.ok("kill", "follower:1"),
+        lab_cli.ok("kill", "follower:1"),
         "lost follower n1",
         "2 of 3 remain, need 2: still a majority, it stays leader",
         "no election: n2 stays leader",
     )
-    assert "starting the nodes that are down: n1" in trio.ok("up")
-    after = {node["id"]: node["pid"] for node in trio.status()["nodes"]}
+    assert "starting the nodes that are down: n1" in lab_cli.ok("up")
+    after = {node["id"]: node["pid"] for node in lab_cli.status()["nodes"]}
     assert {sid for sid in pids if pids[sid] != after[sid]} == {1}
-    assert "is already up" in trio.ok("up")
+    assert "is already up" in lab_cli.ok("up")
 
 
-def test_a_killed_leader_is_replaced_and_clients_lose_nothing(trio: Cli) -> None:
-    hosts = trio.status()["connection"]
+def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> None:
+    hosts = lab_cli.status()["connection"]
     client = KazooClient(hosts=hosts, timeout=20)
     client.start(timeout=60)
     try:
         session = client.client_id
         client.create("/kept", b"before")
         client.create("/mine", b"", ephemeral=True)
-        story = trio.ok("kill", "2")
+        story = lab_cli.ok("kill", "2")
         in_order(
             story,
             "n2 is the leader",
@@ -177,7 +181,7 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(trio: Cli) -> None
             "labctl start 2",
         )
         client.retry(client.create, "/after", b"the reign of n3")
-        story = trio.ok("start", "2")
+        story = lab_cli.ok("start", "2")
         assert any(f"syncs n2 by {mode}" in story for mode in ("DIFF", "TRUNC", "SNAP"))
         in_order(story, "n2  ? → ● FOLLOWING", "quorum: yes (3/3 voters) · leader n3")
         assert client.client_id == session
@@ -191,22 +195,22 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(trio: Cli) -> None
 
 
 def test_commands_during_a_partition_report_the_outcome_and_a_hint(
-    trio: Cli,
+    lab_cli: Cli,
 ) -> None:
-    apart = trio.ok("partition", "1")
+    apart = lab_cli.ok("partition", "1")
     assert "next     labctl heal f1" in apart
-    killed = trio.ok("kill", "leader")
+    killed = lab_cli.ok("kill", "leader")
     assert "2 of 3 voters up, need 2, but no majority agrees on one" in killed
     assert "must start" not in killed
-    assert "but no majority agrees on a leader" in trio.ok("why")
-    in_order(trio.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)")
+    assert "but no majority agrees on a leader" in lab_cli.ok("why")
+    in_order(lab_cli.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)")
 
 
-def test_failed_request_names_the_missing_znode(trio: Cli) -> None:
-    orphan = trio.run("do", "create /x/y/z 1", "get /x")
+def test_failed_request_names_the_missing_znode(lab_cli: Cli) -> None:
+    orphan = lab_cli.run("do", "create /x/y/z 1", "get /x")
     assert "its parent /x/y does not exist" in orphan.stdout
     assert "there is no /x\n" in orphan.stdout
-    assert 'labctl do "get …"' in trio.run("get", "/x").stderr
+    assert 'labctl do "get …"' in lab_cli.run("get", "/x").stderr
 
 
 def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) -> None:

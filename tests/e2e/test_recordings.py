@@ -17,11 +17,11 @@ from tests.unit.labctl.test_causal_order import check_pictures
 pytestmark = pytest.mark.e2e
 
 
-def test_each_write_is_drawn_as_proposal_ack_commit(trio: Cli) -> None:
+def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
     for number in range(3):
         time.sleep(WINDOW_MS / 1000)  # quiet: else a node sums up what it did
-        trio.ok("do", f"create /q{number} 1")
-    run = load_run(trio)
+        lab_cli.ok("do", f"create /q{number} 1")
+    run = load_run(lab_cli)
     drawn = layout(run, whole(run)).arrows
     kinds: dict[str, list[str]] = {}
     for item in sorted(drawn, key=lambda item: (item.y2, item.y1)):
@@ -41,29 +41,31 @@ def load_run(cli: Cli) -> Recording:
     return load(file)
 
 
-def test_why_traces_a_restarted_follower_back_to_the_start_command(trio: Cli) -> None:
-    trio.ok("kill", "1")
-    trio.ok("start", "1")
-    (answer,) = json.loads(trio.ok("why", "1", "-o", "json"))["answers"]
+def test_why_traces_a_restarted_follower_back_to_the_start_command(
+    lab_cli: Cli,
+) -> None:
+    lab_cli.ok("kill", "1")
+    lab_cli.ok("start", "1")
+    (answer,) = json.loads(lab_cli.ok("why", "1", "-o", "json"))["answers"]
     assert "labctl start 1" in answer["chain"][0]["what"]
     assert answer["chain"][1]["kind"] == "NodeStarted"
 
 
-def test_expired_pause_is_recorded_as_resumed(trio: Cli) -> None:
-    trio.ok("pause", "3", "--for", "1s")
-    trio.ok("wait", "synced")
-    assert "PAUSED" not in trio.ok("why", "3")
-    story = trio.ok("replay", "latest", "--speed", "0")
+def test_expired_pause_is_recorded_as_resumed(lab_cli: Cli) -> None:
+    lab_cli.ok("pause", "3", "--for", "1s")
+    lab_cli.ok("wait", "synced")
+    assert "PAUSED" not in lab_cli.ok("why", "3")
+    story = lab_cli.ok("replay", "latest", "--speed", "0")
     assert story.index("n3  ❚ paused") < story.index("n3  resumed")
 
 
 @pytest.mark.stories
-def test_faults_are_recorded_as_repeatable_commands(trio: Cli) -> None:
-    trio.ok("cut", "3->1", "--for", "1s")
-    trio.ok("hold", "2->*", "--from", "COMMIT", "--for", "1s")
-    trio.ok("delay", "1-2", "20ms", "--for", "1s")
-    trio.ok("partition", "1", "/", "2,3", "--for", "1s")
-    story = trio.ok("replay", "latest", "--speed", "0")
+def test_faults_are_recorded_as_repeatable_commands(lab_cli: Cli) -> None:
+    lab_cli.ok("cut", "3->1", "--for", "1s")
+    lab_cli.ok("hold", "2->*", "--from", "COMMIT", "--for", "1s")
+    lab_cli.ok("delay", "1-2", "20ms", "--for", "1s")
+    lab_cli.ok("partition", "1", "/", "2,3", "--for", "1s")
+    story = lab_cli.ok("replay", "latest", "--speed", "0")
     assert [
         line.partition("$ labctl ")[2].split("  ")[0]
         for line in story.splitlines()
@@ -76,26 +78,26 @@ def test_faults_are_recorded_as_repeatable_commands(trio: Cli) -> None:
     ]
 
 
-def test_wire_level_shows_annotated_packet_bytes(trio: Cli) -> None:
-    story = trio.ok("stop", "1", "--level", "wire") + trio.ok(
+def test_wire_level_shows_annotated_packet_bytes(lab_cli: Cli) -> None:
+    story = lab_cli.ok("stop", "1", "--level", "wire") + lab_cli.ok(
         "start", "1", "--level", "wire"
     )
     assert "type 11 FOLLOWERINFO" in story
     assert "state LOOKING" in story
     assert "00 00 00 0c             type 12 UPTODATE" in story
-    assert "type 12 UPTODATE" not in trio.ok("restart", "1")
-    assert "type 12 UPTODATE" in trio.ok(
+    assert "type 12 UPTODATE" not in lab_cli.ok("restart", "1")
+    assert "type 12 UPTODATE" in lab_cli.ok(
         "replay", "latest", "--speed", "0", "--level", "wire"
     )
-    result = trio.run("watch", "--level", "bits")
+    result = lab_cli.run("watch", "--level", "bits")
     assert result.returncode == 2
 
 
-def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(trio: Cli) -> None:
-    watcher = trio.popen("watch", "--columns")
+def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(lab_cli: Cli) -> None:
+    watcher = lab_cli.popen("watch", "--columns")
     assert watcher.stdout is not None
     assert "n1 ● FOLLOWING" in watcher.stdout.readline()
-    trio.ok("kill", "leader")
+    lab_cli.ok("kill", "leader")
     for line in watcher.stdout:
         assert len(line.rstrip("\n")) <= 80
         if "leads epoch 2" in line:

@@ -47,28 +47,28 @@ def run_and_kill(cli: Cli, at: int, *words: str) -> None:
     ],
 )
 def test_unapplied_fault_is_shown_and_can_be_healed(
-    trio: Cli, words: tuple[str, ...], at: int, unapplied: list[int]
+    lab_cli: Cli, words: tuple[str, ...], at: int, unapplied: list[int]
 ) -> None:
-    run_and_kill(trio, at, *words)
-    (fault,) = trio.status()["faults"]
+    run_and_kill(lab_cli, at, *words)
+    (fault,) = lab_cli.status()["faults"]
     assert (fault["kind"], fault["unapplied"]) == (words[0], unapplied)
     nodes = ", ".join(f"n{sid}" for sid in unapplied)
-    assert f"recorded, but not applied on {nodes}" in trio.ok("status")
-    trio.ok("heal", fault["id"])
-    assert trio.status()["faults"] == []
+    assert f"recorded, but not applied on {nodes}" in lab_cli.ok("status")
+    lab_cli.ok("heal", fault["id"])
+    assert lab_cli.status()["faults"] == []
 
 
-def test_applied_fault_is_not_listed_as_unapplied(trio: Cli) -> None:
-    trio.ok("cut", "1->3", "--lose", "PING", "--out-of-model")
-    (fault,) = trio.status()["faults"]
+def test_applied_fault_is_not_listed_as_unapplied(lab_cli: Cli) -> None:
+    lab_cli.ok("cut", "1->3", "--lose", "PING", "--out-of-model")
+    (fault,) = lab_cli.status()["faults"]
     assert fault["unapplied"] == []
-    trio.ok("heal", "--all")
+    lab_cli.ok("heal", "--all")
 
 
-def test_unapplied_fault_is_applied_when_the_node_restarts(trio: Cli) -> None:
-    run_and_kill(trio, 1, "disk", "3", "--fsync-delay", "10ms")
-    trio.ok("restart", "3")
-    (fault,) = trio.status()["faults"]
+def test_unapplied_fault_is_applied_when_the_node_restarts(lab_cli: Cli) -> None:
+    run_and_kill(lab_cli, 1, "disk", "3", "--fsync-delay", "10ms")
+    lab_cli.ok("restart", "3")
+    (fault,) = lab_cli.status()["faults"]
     assert (fault["kind"], fault["unapplied"]) == ("disk", [])
-    trio.ok("heal", "--all")
-    assert trio.status()["faults"] == []
+    lab_cli.ok("heal", "--all")
+    assert lab_cli.status()["faults"] == []

@@ -104,9 +104,9 @@ class Client:
     def close_session(self) -> None:
         """Close the session after all pending replies."""
         while self.asked:
-            self.hear()
+            self.receive()
         self.send(RandomRequest(drawn.CLOSE_SESSION, b""))
-        while self.hear().err == CLOSED:  # by an earlier request, and opened again
+        while self.receive().err == CLOSED:  # by an earlier request, and opened again
             self.send(RandomRequest(drawn.CLOSE_SESSION, b""))
         self.close()
 
@@ -121,7 +121,7 @@ class Client:
         with contextlib.suppress(ConnectionError):
             self._frame(struct.pack(">ii", xid, request.op) + body)
 
-    def hear(self) -> Answer:
+    def receive(self) -> Answer:
         """Return the next reply, reconnecting if the server closed the connection."""
         events: list[bytes] = []
         while True:

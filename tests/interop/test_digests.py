@@ -25,13 +25,13 @@ def send_random_requests(server: Server, seed: int) -> None:
     generator.quota = False
     client, sent = Client(our_count), 0
     client.send(create_request(HOME))
-    our_count.first_zxid = client.hear().zxid
+    our_count.first_zxid = client.receive().zxid
     while sent < REQUESTS:
         requests = generator.draw_batch(12)
         for request in requests:
             client.send(request)
         for request in requests:
-            generator.learn(request, client.hear().body)
+            generator.learn(request, client.receive().body)
             if not client.asked:
                 break
         sent += len(requests)

@@ -51,7 +51,7 @@ class Difference(NamedTuple):
 def send_request(client: Client, request: RandomRequest) -> Answer:
     """Send one request and return its reply."""
     client.send(request)
-    return client.hear()
+    return client.receive()
 
 
 def delete_subtree(client: Client, path: bytes) -> None:
@@ -112,7 +112,7 @@ class ClientPair:
             for client in self.both:
                 client.send(request)
         for request in requests:
-            our_result, java_result = (client.hear() for client in self.both)
+            our_result, java_result = (client.receive() for client in self.both)
             if self.shuffled:
                 our_result = our_result._replace(events=sorted(our_result.events))
                 java_result = java_result._replace(events=sorted(java_result.events))

@@ -33,7 +33,7 @@ class LoadClient:
         """Send without waiting."""
         self.writer.write(data)
 
-    async def hear(self) -> Reply:
+    async def receive(self) -> Reply:
         """Wait for one reply."""
         head = await self.reader.readexactly(REPLY.size)
         length, xid, zxid, err = REPLY.unpack(head)
@@ -42,7 +42,7 @@ class LoadClient:
 
     async def receive_all(self, count: int) -> list[Reply]:
         """Wait for this many replies."""
-        return [await self.hear() for _ in range(count)]
+        return [await self.receive() for _ in range(count)]
 
     def hang_up(self) -> None:
         """Abort the connection."""

@@ -44,7 +44,7 @@ def node(folder: Path, **settings: object) -> Ensemble:
 
 async def create_znode(caller: LoadClient, path: str, data: bytes = b"") -> None:
     caller.say(request(1, Op.CREATE, pack(CreateRequest(path, data, OPEN_ACL, 0))))
-    assert (await caller.hear()).err == 0
+    assert (await caller.receive()).err == 0
 
 
 def read(xid: int, path: str) -> bytes:
@@ -78,7 +78,7 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
         assert sum(counts) == BUSY * 100
         for caller in idle:
             caller.say(request(-2, Op.PING))
-        pongs = await asyncio.gather(*[caller.hear() for caller in idle])
+        pongs = await asyncio.gather(*[caller.receive() for caller in idle])
         assert {pong.xid for pong in pongs} == {-2}
         # A session costs a connection, a transport and some table rows: < 40 KiB.
         assert memory_mb(server) - before < 80
@@ -120,7 +120,7 @@ def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
         records = []
         for _ in range(40):
             await asyncio.sleep(0.01)
-            reply = await caller.hear()
+            reply = await caller.receive()
             assert len(reply.body) == 4 + len(BIG) + 68
             records.append(reply.xid)
         return records
@@ -187,7 +187,7 @@ def test_one_host_may_not_take_all_connections(tmp_path: Path) -> None:
         with pytest.raises((asyncio.IncompleteReadError, ConnectionError)):
             await open_session(server)
         callers[0].say(request(-2, Op.PING))
-        assert (await callers[0].hear()).xid == -2
+        assert (await callers[0].receive()).xid == -2
         callers.pop().hang_up()
         while True:
             try:

@@ -33,8 +33,8 @@ from simulator.world import Scenario, World
 class Listener(NamedTuple):
     """A listener for the servers' events and for what is done to the servers."""
 
-    hear: Callable[[Record], None]
-    see: Callable[[int, str, tuple[int, ...]], None]  # at_ms, kind, servers
+    on_record: Callable[[Record], None]
+    on_action: Callable[[int, str, tuple[int, ...]], None]  # at_ms, kind, servers
 
 
 # Servers 4 and 5 form a quorum but 1, 2 and 3 do not, unlike in a head count.
@@ -84,7 +84,9 @@ class FastWorld(World):
         self.listener = listener
         self.vote_arrivals_ms: dict[tuple[int, int], int] = {}  # by sender and receiver
 
-    def send_vote(self, sender: int, receiver: int, hear: Callable[[], None]) -> None:
+    def send_vote(
+        self, sender: int, receiver: int, deliver: Callable[[], None]
+    ) -> None:
         """Deliver a vote after the sender's earlier ones, unless it gets lost."""
         network = self.network
         if network.cut(sender, receiver) or network.rng.random() < network.loss:
@@ -92,7 +94,7 @@ class FastWorld(World):
         previous_ms = self.vote_arrivals_ms.get((sender, receiver), 0)
         at_ms = max(self.now_ms + network.delay_ms(), previous_ms)
         self.vote_arrivals_ms[sender, receiver] = at_ms
-        self.later(at_ms - self.now_ms, hear)
+        self.later(at_ms - self.now_ms, deliver)
 
     def published(self, host: Host, published: Note, name: str) -> None:
         """Show an event to the checkers, and to the narrator if there is one."""
@@ -109,12 +111,12 @@ class FastWorld(World):
         )
         self.checker.on_event(host, record)
         if self.listener is not None:
-            self.listener.hear(record)
+            self.listener.on_record(record)
 
     def report(self, kind: str, *sids: int) -> None:
         """Show the narrator what is done to the servers."""
         if self.listener is not None:
-            self.listener.see(self.now_ms, kind, sids)
+            self.listener.on_action(self.now_ms, kind, sids)
 
 
 class FastHost(Host):
@@ -265,12 +267,12 @@ class FastHost(Host):
             return
         self.world.checker.on_vote_sent(self, notification)
 
-        def on_event() -> None:
-            peer.run(peer.incarnation, peer.hear, self.sid, notification)
+        def deliver() -> None:
+            peer.run(peer.incarnation, peer.receive, self.sid, notification)
 
-        self.world.send_vote(self.sid, receiver, on_event)
+        self.world.send_vote(self.sid, receiver, deliver)
 
-    def hear(self, sid: int, notification: Notification) -> None:
+    def receive(self, sid: int, notification: Notification) -> None:
         """Receive a vote."""
         self.world.checker.coverage.heard(self.server.peer, notification)
         self.server.vote_received(sid, notification, "")

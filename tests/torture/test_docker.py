@@ -26,7 +26,7 @@ pytestmark = [
     pytest.mark.timeout(900),
 ]
 
-image, trio = conftest.image, containers.trio  # fixtures
+image, ensemble = conftest.image, containers.ensemble  # fixtures
 SIDS = (1, 2, 3)
 KILLS = times(6)  # half of them the leader
 PAUSE_S = 7.0  # beyond syncLimit (5 s) and the sessions' 4 s
@@ -41,9 +41,9 @@ def network_address(container: Container) -> tuple[str, str]:
 
 
 @contextmanager
-def disconnected(trio: containers.Trio, sid: int) -> Iterator[None]:
+def disconnected(ensemble: containers.DockerEnsemble, sid: int) -> Iterator[None]:
     """Disconnect a container from its network, and reconnect it on exit."""
-    container = trio.docker(sid)
+    container = ensemble.docker(sid)
     name, _ = network_address(container)
     assert container.client is not None
     network = container.client.networks.get(name)
@@ -55,12 +55,14 @@ def disconnected(trio: containers.Trio, sid: int) -> Iterator[None]:
 
 
 @contextmanager
-def dropping_peer_packets(trio: containers.Trio, sid: int) -> Iterator[None]:
+def dropping_peer_packets(
+    ensemble: containers.DockerEnsemble, sid: int
+) -> Iterator[None]:
     """Drop all packets that a container receives from the other two."""
-    pid = str(trio.docker(sid).attrs["State"]["Pid"])
+    pid = str(ensemble.docker(sid).attrs["State"]["Pid"])
     inside = ["nsenter", "-t", pid, "-n", "iptables"]
     for other in set(SIDS) - {sid}:
-        _, address = network_address(trio.docker(other))
+        _, address = network_address(ensemble.docker(other))
         subprocess.run(
             [*inside, "-A", "INPUT", "-s", address, "-j", "DROP"], check=True
         )
@@ -79,7 +81,7 @@ class Fault(NamedTuple):
     """A network fault to apply to the leader."""
 
     name: str
-    strike: Callable[[containers.Trio, int], AbstractContextManager[None]]
+    strike: Callable[[containers.DockerEnsemble, int], AbstractContextManager[None]]
 
 
 # tick 0.5 s: syncLimit is 5 s of silence, initLimit 10 s.  A leader that hears
@@ -93,7 +95,7 @@ FAULTS = [
 
 @pytest.mark.parametrize("fault", FAULTS, ids=[fault.name for fault in FAULTS])
 def test_a_real_partition_of_the_leader_loses_nothing(
-    trio: containers.Trio,
+    ensemble: containers.DockerEnsemble,
     tmp_path: Path,
     seed: int,
     fault: Fault,
@@ -102,25 +104,29 @@ def test_a_real_partition_of_the_leader_loses_nothing(
         os.getuid() or not shutil.which("iptables")
     ):
         pytest.skip("iptables in a container's network needs root and iptables")
-    leader_sid = trio.leader()
-    trio.wait_serving()
+    leader_sid = ensemble.leader()
+    ensemble.wait_serving()
     rest = [sid for sid in SIDS if sid != leader_sid]
     endpoints = [
-        (network_address(trio.docker(sid))[1], 2181) for sid in (*rest, leader_sid)
+        (network_address(ensemble.docker(sid))[1], 2181) for sid in (*rest, leader_sid)
     ]
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
-        with fault.strike(trio, leader_sid):
+        with fault.strike(ensemble, leader_sid):
             cut_at = time.monotonic()
-            wait_for(lambda: _leads(trio, rest), "the majority leads")
+            wait_for(lambda: _leads(ensemble, rest), "the majority leads")
             write = work.wait_acknowledged(cut_at)
-            wait_for(lambda: not trio.mode(leader_sid), f"{leader_sid} serves nobody")
-        wait_for(lambda: trio.mode(leader_sid) == "follower", f"{leader_sid} follows")
+            wait_for(
+                lambda: not ensemble.mode(leader_sid), f"{leader_sid} serves nobody"
+            )
+        wait_for(
+            lambda: ensemble.mode(leader_sid) == "follower", f"{leader_sid} follows"
+        )
         work.wait_for_more(WRITES_MIN)
     read_all_znodes(
-        work.history, [(network_address(trio.docker(sid))[1], 2181) for sid in SIDS]
+        work.history, [(network_address(ensemble.docker(sid))[1], 2181) for sid in SIDS]
     )
-    logs = _logs_of(trio, tmp_path / "end")
+    logs = _logs_of(ensemble, tmp_path / "end")
     stage = f"containers: leader {fault.name}"
     check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     assert write.returned is not None
@@ -130,37 +136,37 @@ def test_a_real_partition_of_the_leader_loses_nothing(
 
 @pytest.mark.parametrize("how", ["kill", "pause"])
 def test_containers_that_are_killed_or_paused_lose_nothing(
-    trio: containers.Trio, tmp_path: Path, seed: int, how: str
+    ensemble: containers.DockerEnsemble, tmp_path: Path, seed: int, how: str
 ):
     faults = KILLS if how == "kill" else 1
-    trio.leader()
-    trio.wait_serving()
-    endpoints = [(network_address(trio.docker(sid))[1], 2181) for sid in SIDS]
+    ensemble.leader()
+    ensemble.wait_serving()
+    endpoints = [(network_address(ensemble.docker(sid))[1], 2181) for sid in SIDS]
     rejoin_times, logs = [], []
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
         for number in range(faults):
-            leader_sid = trio.leader()
+            leader_sid = ensemble.leader()
             victim = leader_sid if number % 2 == 0 else leader_sid % len(SIDS) + 1
             struck_at = time.monotonic()
             if how == "kill":
-                trio.docker(victim).kill()
+                ensemble.docker(victim).kill()
             else:
-                trio.docker(victim).pause()
+                ensemble.docker(victim).pause()
             write = work.wait_acknowledged(struck_at + 0.1)
             assert write.returned is not None
             rejoin_times.append(write.returned - struck_at)
             if how == "kill":
                 # A SNAP at the return replaces the log: keep what all three hold.
-                logs += _logs_of(trio, tmp_path / f"fault{number}")
-                trio.docker(victim).start()
+                logs += _logs_of(ensemble, tmp_path / f"fault{number}")
+                ensemble.docker(victim).start()
             else:
                 time.sleep(max(0.0, struck_at + PAUSE_S - time.monotonic()))
-                trio.docker(victim).unpause()
-            trio.wait_serving()
+                ensemble.docker(victim).unpause()
+            ensemble.wait_serving()
             work.wait_for_more(WRITES_MIN // faults + 1)
     read_all_znodes(work.history, endpoints)
-    logs += _logs_of(trio, tmp_path / "end")
+    logs += _logs_of(ensemble, tmp_path / "end")
     stage = f"containers: {how}"
     check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     figures.note(
@@ -170,16 +176,16 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     )
 
 
-def _leads(trio: containers.Trio, sids: list[int]) -> bool:
-    return any(trio.mode(sid) == "leader" for sid in sids)
+def _leads(ensemble: containers.DockerEnsemble, sids: list[int]) -> bool:
+    return any(ensemble.mode(sid) == "leader" for sid in sids)
 
 
-def _logs_of(trio: containers.Trio, target: Path) -> list[Path]:
+def _logs_of(ensemble: containers.DockerEnsemble, target: Path) -> list[Path]:
     """Copy the logs of all three, killed or not, out of their containers."""
     folders = [target / str(sid) / "version-2" for sid in SIDS]
     for sid, folder in zip(SIDS, folders, strict=True):
         folder.parent.mkdir(parents=True)
-        source = f"{trio.docker(sid).id}:/datalog/version-2"
+        source = f"{ensemble.docker(sid).id}:/datalog/version-2"
         command = ["docker", "cp", "-q", source, str(folder.parent)]
         subprocess.run(command, check=True)
     return folders

@@ -59,7 +59,7 @@ async def open_many_sessions(servers: Ensemble) -> int:
     for number, caller in enumerate(callers):
         create = CreateRequest(f"/s{number}", b"", OPEN_ACL, 1)
         caller.say(request(1, Op.CREATE, pack(create)))
-    created = await asyncio.gather(*[caller.hear() for caller in callers])
+    created = await asyncio.gather(*[caller.receive() for caller in callers])
     assert {reply.err for reply in created} == {0}
     living = range(0, SESSIONS, 2)
     silent = [caller for number, caller in enumerate(callers) if number % 2]
@@ -85,7 +85,7 @@ async def ping(callers: Sequence[LoadClient]) -> None:
     """Ping on every session, and wait for the replies."""
     for caller in callers:
         caller.say(PING)
-    replies = await asyncio.gather(*[caller.hear() for caller in callers])
+    replies = await asyncio.gather(*[caller.receive() for caller in callers])
     assert {(reply.xid, reply.err) for reply in replies} <= {(-2, 0)}
 
 

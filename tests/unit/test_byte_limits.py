@@ -87,11 +87,11 @@ def test_a_learner_that_lacks_too_many_bytes_gets_a_snap() -> None:
 def test_learner_gives_up_an_oversized_diff_and_asks_for_a_snap(kind, monkeypatch):
     monkeypatch.setattr(learner, "SYNC_BYTES_MAX", 3 * MIB)
     following = LearnerHarness(observer=kind == PacketType.INFORM).syncing()
-    following.hear(PacketType.DIFF, z(1, 4))
+    following.receive(PacketType.DIFF, z(1, 4))
     for counter in (1, 2, 3):
-        following.hear(kind, z(1, counter), bytes(MIB))
+        following.receive(kind, z(1, counter), bytes(MIB))
     with pytest.raises(ProtocolViolation, match="too many writes"):
-        following.hear(kind, z(1, 4), bytes(MIB))
+        following.receive(kind, z(1, 4), bytes(MIB))
     assert following.history.needs_tree
 
 

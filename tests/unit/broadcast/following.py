@@ -35,7 +35,7 @@ class LearnerHarness:
         self.learner = Learner(3, membership(), self.history, LIMITS, observer=observer)
         self.opening = self.learner.start()
 
-    def hear(
+    def receive(
         self, kind: PacketType, zxid: int = 0, data: bytes | None = None
     ) -> list[do.Effect]:
         return self.learner.handle(on.Received(UP, Batch.of(kind, zxid, data)))
@@ -43,21 +43,21 @@ class LearnerHarness:
     def syncing(self, epoch: int = 1) -> "LearnerHarness":
         """Accept an epoch."""
         self.learner.handle(on.LinkUp(UP))
-        self.hear(PacketType.LEADERINFO, z(epoch, 0))
+        self.receive(PacketType.LEADERINFO, z(epoch, 0))
         return self
 
     def serving(self, epoch: int = 1) -> "LearnerHarness":
         """Synchronize with an empty DIFF, and start serving."""
         self.syncing(epoch)
-        self.hear(PacketType.DIFF, self.history.last_zxid)
-        self.hear(PacketType.NEWLEADER, z(epoch, 0))
-        self.hear(PacketType.UPTODATE, -1)
+        self.receive(PacketType.DIFF, self.history.last_zxid)
+        self.receive(PacketType.NEWLEADER, z(epoch, 0))
+        self.receive(PacketType.UPTODATE, -1)
         return self
 
     def propose(self, *zxids: int, entry: bytes = ENTRY) -> list[do.Effect]:
         effects: list[do.Effect] = []
         for zxid in zxids:
-            effects += self.hear(PacketType.PROPOSAL, zxid, entry)
+            effects += self.receive(PacketType.PROPOSAL, zxid, entry)
         return effects
 
     def tail(self) -> list[int]:

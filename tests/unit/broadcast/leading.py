@@ -54,7 +54,7 @@ class LeaderHarness:
         self.leader = Leader(Membership(1, ensemble), history or History(), LIMITS)
         self.opening = self.leader.start()
 
-    def hear(
+    def receive(
         self, link: int, kind: PacketType, zxid: int, data: bytes | None = None
     ) -> list[do.Effect]:
         """Receive a packet on a link."""
@@ -69,19 +69,19 @@ class LeaderHarness:
         if sid in self.observers:
             kind = PacketType.OBSERVERINFO
         info = pack_learner_info(LearnerInfo(sid))
-        return self.hear(link or sid, kind, make_zxid(accepted, 0), info)
+        return self.receive(link or sid, kind, make_zxid(accepted, 0), info)
 
     def ack_epoch(
         self, sid: int, *, current: int = 0, last: int = 0, link: int = 0
     ) -> list[do.Effect]:
         """Send a learner's ACKEPOCH."""
         data = current.to_bytes(4, "big", signed=True)
-        return self.hear(link or sid, PacketType.ACKEPOCH, last, data)
+        return self.receive(link or sid, PacketType.ACKEPOCH, last, data)
 
     def ack(self, sid: int, zxid: int = -1, *, link: int = 0) -> list[do.Effect]:
         """Let a learner acknowledge a zxid, or NEWLEADER."""
         last = make_zxid(self.leader.epoch, 0) if zxid < 0 else zxid
-        return self.hear(link or sid, PacketType.ACK, last)
+        return self.receive(link or sid, PacketType.ACK, last)
 
     def serve(self, *sids: int) -> "LeaderHarness":
         """Synchronize these learners, up to the broadcast phase."""
@@ -108,5 +108,5 @@ class LeaderHarness:
         for _ in range(count):
             effects += self.leader.handle(TICK)
             for sid in alive:
-                effects += self.hear(sid, PacketType.PING, 0, b"")
+                effects += self.receive(sid, PacketType.PING, 0, b"")
         return effects

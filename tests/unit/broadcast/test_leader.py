@@ -170,7 +170,7 @@ def test_ackepoch_without_an_epoch_is_rejected(data: bytes | None) -> None:
     harness = LeaderHarness()
     harness.add_learner(2)
     with pytest.raises(ProtocolViolation, match="ACKEPOCH without an epoch"):
-        harness.hear(2, PacketType.ACKEPOCH, 0, data)
+        harness.receive(2, PacketType.ACKEPOCH, 0, data)
 
 
 @pytest.mark.parametrize(

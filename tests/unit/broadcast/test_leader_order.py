@@ -59,7 +59,7 @@ def test_an_observers_ack_commits_nothing() -> None:
 
 def send_sync(harness: LeaderHarness, link: int) -> list[do.Effect]:
     request = pack_request(7, 1, 9, b"")
-    return harness.hear(link, PacketType.REQUEST, -1, request)
+    return harness.receive(link, PacketType.REQUEST, -1, request)
 
 
 def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
@@ -109,10 +109,10 @@ def test_a_forwarded_request_is_prepared_with_its_clients_auth() -> None:
 def test_sessions_are_touched_and_revalidated() -> None:
     harness = LeaderHarness().serve(2)
     touches = pack_touches({7: 4000, 8: 5000})
-    assert harness.hear(2, PacketType.PING, 0, touches) == [
+    assert harness.receive(2, PacketType.PING, 0, touches) == [
         do.Touch(2, {7: 4000, 8: 5000})
     ]
-    assert harness.hear(2, PacketType.REVALIDATE, -1, touches) == [
+    assert harness.receive(2, PacketType.REVALIDATE, -1, touches) == [
         do.Revalidate(2, 7, 4000), do.Revalidate(2, 8, 5000),
     ]  # fmt: skip
 
@@ -120,10 +120,10 @@ def test_sessions_are_touched_and_revalidated() -> None:
 def test_unexpected_packet_from_a_learner_is_rejected() -> None:
     harness = LeaderHarness().serve(2)
     with pytest.raises(ProtocolViolation, match="from a learner"):
-        harness.hear(2, PacketType.PROPOSAL, 0)
+        harness.receive(2, PacketType.PROPOSAL, 0)
     harness.leader.handle(on.LinkUp(3))
     with pytest.raises(ProtocolViolation, match="while CONNECTED"):
-        harness.hear(3, PacketType.ACK, 0)
+        harness.receive(3, PacketType.ACK, 0)
 
 
 def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:

@@ -73,7 +73,7 @@ def test_learner_sends_its_accepted_epoch_on_connecting(
 
 def test_accepted_epoch_is_saved_before_ackepoch_is_sent() -> None:
     harness = LearnerHarness(History(z(4, 9), 4, 3))
-    effects = harness.hear(PacketType.LEADERINFO, z(6, 0))
+    effects = harness.receive(PacketType.LEADERINFO, z(6, 0))
     assert effects[0] == do.SaveEpoch("acceptedEpoch", 6)
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, False)]
     (packet,) = packets(effects)
@@ -83,7 +83,7 @@ def test_accepted_epoch_is_saved_before_ackepoch_is_sent() -> None:
 
 def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
     harness = LearnerHarness(History(z(4, 9), 6, 3))
-    effects = harness.hear(PacketType.LEADERINFO, z(6, 0))
+    effects = harness.receive(PacketType.LEADERINFO, z(6, 0))
     assert of(do.SaveEpoch, effects) == []
     assert events(EpochAccepted, effects) == [EpochAccepted(6, 3, True)]
     assert of(do.Send, effects)[0].batches[0].data == b"\xff\xff\xff\xff"
@@ -91,13 +91,13 @@ def test_already_accepted_epoch_is_acked_with_minus_one() -> None:
 
 def test_leader_with_an_older_epoch_is_rejected() -> None:
     with pytest.raises(ProtocolViolation, match="less than accepted epoch, 6"):
-        LearnerHarness(History(z(4, 9), 6, 3)).hear(PacketType.LEADERINFO, z(5, 0))
+        LearnerHarness(History(z(4, 9), 6, 3)).receive(PacketType.LEADERINFO, z(5, 0))
 
 
 @pytest.mark.parametrize("kind", ["NEWLEADER", "PROPOSAL", "DIFF", "PING"])
 def test_other_packets_are_rejected_before_leaderinfo(kind: str) -> None:
     with pytest.raises(ProtocolViolation, match="in discovery"):
-        LearnerHarness().hear(PacketType[kind])
+        LearnerHarness().receive(PacketType[kind])
 
 
 def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
@@ -105,7 +105,7 @@ def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
     harness.syncing(6)
     harness.learner.handle(on.CannotTruncate(z(4, 2)))
     restarted = LearnerHarness(harness.history)
-    effects = restarted.hear(PacketType.LEADERINFO, z(7, 0))
+    effects = restarted.receive(PacketType.LEADERINFO, z(7, 0))
     assert sent(effects) == [("ACKEPOCH", 0)]
 
 
@@ -128,7 +128,9 @@ def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
     assert effects[:2] == [do.Append([(z(1, 1), ENTRY)]), do.Sync()]
     assert sent(effects[2:]) == [("ACK", z(1, 1))]
     assert harness.history.last_zxid == z(1, 1)
-    assert harness.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
+    assert harness.receive(PacketType.COMMIT, z(1, 1)) == [
+        do.Deliver([(z(1, 1), ENTRY)])
+    ]
     assert harness.history.committed_zxid == z(1, 1)
     assert harness.tail() == []
 
@@ -167,60 +169,62 @@ def test_commits_follow_the_order_of_proposals() -> None:
     harness = LearnerHarness().serving()
     harness.propose(z(1, 1), z(1, 2))
     with pytest.raises(ProtocolViolation, match="next pending txn 0x100000001"):
-        harness.hear(PacketType.COMMIT, z(1, 2))
+        harness.receive(PacketType.COMMIT, z(1, 2))
     fresh = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
-        fresh.hear(PacketType.COMMIT, z(1, 1))
+        fresh.receive(PacketType.COMMIT, z(1, 1))
 
 
 def test_pings_syncs_and_revalidations_are_answered() -> None:
     harness = LearnerHarness().serving()
-    assert harness.hear(PacketType.PING, z(1, 3)) == [do.Pong(z(1, 3))]
-    assert harness.hear(PacketType.SYNC) == [do.SyncDone()]
+    assert harness.receive(PacketType.PING, z(1, 3)) == [do.Pong(z(1, 3))]
+    assert harness.receive(PacketType.SYNC) == [do.SyncDone()]
     for alive in (True, False):
         verdict = pack_revalidation(7, alive=alive)
-        effects = harness.hear(PacketType.REVALIDATE, -1, verdict)
+        effects = harness.receive(PacketType.REVALIDATE, -1, verdict)
         assert effects == [do.Revalidated(7, alive)]
 
 
 @pytest.mark.parametrize("kind", ["INFORM", "ACK", "DIFF", "NEWLEADER", "UPTODATE"])
 def test_follower_rejects_unexpected_packets_during_broadcast(kind: str) -> None:
     with pytest.raises(ProtocolViolation, match="in broadcast"):
-        LearnerHarness().serving().hear(PacketType[kind], z(1, 1), ENTRY)
+        LearnerHarness().serving().receive(PacketType[kind], z(1, 1), ENTRY)
 
 
 def test_observer_applies_inform_packets_without_acking() -> None:
     harness = LearnerHarness(observer=True).serving()
     first = [(z(1, 1), ENTRY)]
     logged = [do.Append(first), do.Deliver(first), do.Sync()]
-    assert harness.hear(PacketType.INFORM, z(1, 1), ENTRY) == logged
+    assert harness.receive(PacketType.INFORM, z(1, 1), ENTRY) == logged
     assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 1)
     assert harness.propose(z(1, 9)) == []
-    assert harness.hear(PacketType.COMMIT, z(1, 9)) == []
+    assert harness.receive(PacketType.COMMIT, z(1, 9)) == []
     with pytest.raises(ProtocolViolation, match="Got zxid"):
-        harness.hear(PacketType.INFORM, z(1, 3), ENTRY)
+        harness.receive(PacketType.INFORM, z(1, 3), ENTRY)
 
 
 def test_a_java_leader_may_send_newleader_between_a_proposal_and_its_commit():
     harness = LearnerHarness().syncing()
-    harness.hear(PacketType.DIFF, 0)
-    assert harness.hear(PacketType.PROPOSAL, z(1, 1), ENTRY) == []
-    effects = harness.hear(PacketType.NEWLEADER, z(1, 0))
+    harness.receive(PacketType.DIFF, 0)
+    assert harness.receive(PacketType.PROPOSAL, z(1, 1), ENTRY) == []
+    effects = harness.receive(PacketType.NEWLEADER, z(1, 0))
     assert of(do.Append, effects) == [do.Append([(z(1, 1), ENTRY)])]
     assert of(do.Deliver, effects) == []
     assert sent(effects) == [("ACK", z(1, 0)), ("ACK", z(1, 1))]
-    assert harness.hear(PacketType.COMMIT, z(1, 1)) == [do.Deliver([(z(1, 1), ENTRY)])]
+    assert harness.receive(PacketType.COMMIT, z(1, 1)) == [
+        do.Deliver([(z(1, 1), ENTRY)])
+    ]
 
 
 def test_inform_before_newleader_is_applied_at_newleader() -> None:
     harness = LearnerHarness(observer=True).syncing()
-    harness.hear(PacketType.DIFF, z(1, 2))
-    assert harness.hear(PacketType.INFORM, z(1, 1), ENTRY) == []
-    effects = harness.hear(PacketType.NEWLEADER, z(1, 0))
+    harness.receive(PacketType.DIFF, z(1, 2))
+    assert harness.receive(PacketType.INFORM, z(1, 1), ENTRY) == []
+    effects = harness.receive(PacketType.NEWLEADER, z(1, 0))
     assert of(do.Append, effects) == [do.Append([(z(1, 1), ENTRY)])]
     assert of(do.Deliver, effects) == [do.Deliver([(z(1, 1), ENTRY)])]
     assert sent(effects) == [("ACK", z(1, 0))]
-    assert harness.hear(PacketType.INFORM, z(1, 2), ENTRY)[-1] == do.Sync()
+    assert harness.receive(PacketType.INFORM, z(1, 2), ENTRY)[-1] == do.Sync()
 
 
 # --- silence ---------------------------------------------------------------
@@ -236,7 +240,7 @@ def test_ping_from_the_leader_resets_the_timeout() -> None:
     harness = LearnerHarness().serving()
     for _ in range(9):
         harness.learner.handle(TICK)
-    harness.hear(PacketType.PING)
+    harness.receive(PacketType.PING)
     assert harness.silence() == 10
 
 

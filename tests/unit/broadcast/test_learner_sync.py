@@ -23,13 +23,13 @@ from tests.unit.effects import events, of
 
 def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None:
     harness = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
-    opened = harness.hear(PacketType.DIFF, z(1, 4))
+    opened = harness.receive(PacketType.DIFF, z(1, 4))
     assert events(SyncReceived, opened) == [SyncReceived("DIFF", z(1, 4), z(1, 2))]
     assert harness.propose(z(1, 3)) == []
-    assert harness.hear(PacketType.COMMIT, z(1, 3)) == []
+    assert harness.receive(PacketType.COMMIT, z(1, 3)) == []
     assert harness.propose(z(1, 4)) == []
     assert harness.tail() == []
-    effects = harness.hear(PacketType.NEWLEADER, z(2, 0))
+    effects = harness.receive(PacketType.NEWLEADER, z(2, 0))
     names = [type(e).__name__ for e in effects if type(e).__name__ != "Note"]
     assert names == [
         "Append",
@@ -49,7 +49,7 @@ def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None
 
 def test_gap_or_repeat_in_a_diff_is_rejected() -> None:
     harness = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
-    harness.hear(PacketType.DIFF, z(1, 5))
+    harness.receive(PacketType.DIFF, z(1, 5))
     harness.propose(z(1, 3))
     with pytest.raises(ProtocolViolation, match="Got zxid 0x100000005 after"):
         harness.propose(z(1, 5))
@@ -59,9 +59,9 @@ def test_gap_or_repeat_in_a_diff_is_rejected() -> None:
 
 def test_learner_starts_serving_on_uptodate() -> None:
     harness = LearnerHarness().syncing()
-    harness.hear(PacketType.DIFF)
-    harness.hear(PacketType.NEWLEADER, z(1, 0))
-    effects = harness.hear(PacketType.UPTODATE, -1)
+    harness.receive(PacketType.DIFF)
+    harness.receive(PacketType.NEWLEADER, z(1, 0))
+    effects = harness.receive(PacketType.UPTODATE, -1)
     assert events(UpToDate, effects) == [UpToDate(1, 3)]
     assert sent(effects) == [("ACK", z(1, 0))]
     assert of(do.Serve, effects) == [do.Serve("FOLLOWING", 1)]
@@ -70,35 +70,35 @@ def test_learner_starts_serving_on_uptodate() -> None:
 
 def test_uptodate_before_newleader_is_refused() -> None:
     with pytest.raises(ProtocolViolation, match="while syncing"):
-        LearnerHarness().syncing().hear(PacketType.UPTODATE, -1)
+        LearnerHarness().syncing().receive(PacketType.UPTODATE, -1)
 
 
 @pytest.mark.parametrize("zxid", [z(2, 0), z(0, 0)])
 def test_a_newleader_of_another_epoch_is_refused(zxid: int) -> None:
     with pytest.raises(ProtocolViolation, match="NEWLEADER"):
-        LearnerHarness().syncing().hear(PacketType.NEWLEADER, zxid)
+        LearnerHarness().syncing().receive(PacketType.NEWLEADER, zxid)
 
 
 def test_a_second_newleader_is_refused() -> None:
     harness = LearnerHarness().syncing()
-    harness.hear(PacketType.NEWLEADER, z(1, 0))
+    harness.receive(PacketType.NEWLEADER, z(1, 0))
     with pytest.raises(ProtocolViolation, match="NEWLEADER"):
-        harness.hear(PacketType.NEWLEADER, z(1, 0))
+        harness.receive(PacketType.NEWLEADER, z(1, 0))
 
 
 @pytest.mark.parametrize("kind", ["PING", "SYNC", "REVALIDATE"])
 def test_packets_for_serving_learners_are_ignored_while_syncing(kind: str) -> None:
-    assert LearnerHarness().syncing().hear(PacketType[kind], 0, b"") == []
+    assert LearnerHarness().syncing().receive(PacketType[kind], 0, b"") == []
 
 
 def test_snapshot_is_adopted_only_at_newleader() -> None:
     harness = LearnerHarness(History(z(1, 2), 1, 1, [(z(1, 2), ENTRY)])).syncing(2)
-    harness.hear(PacketType.SNAP, z(1, 8))
+    harness.receive(PacketType.SNAP, z(1, 8))
     assert harness.learner.handle(on.TreeReceived(z(1, 8))) == []
     assert harness.history.last_zxid == z(1, 2)
     harness.propose(z(1, 9))
-    harness.hear(PacketType.COMMIT, z(1, 9))
-    effects = harness.hear(PacketType.NEWLEADER, z(2, 0))
+    harness.receive(PacketType.COMMIT, z(1, 9))
+    effects = harness.receive(PacketType.NEWLEADER, z(2, 0))
     assert of(do.AdoptTree, effects) == [do.AdoptTree(z(1, 8))]
     assert effects.index(do.AdoptTree(z(1, 8))) < effects.index(do.Flush())
     assert harness.history.window == (z(1, 9), z(1, 9))
@@ -107,14 +107,14 @@ def test_snapshot_is_adopted_only_at_newleader() -> None:
 def test_proposals_already_in_the_snapshot_are_skipped() -> None:
     """Java's leader resends all pending proposals after a SNAP."""
     harness = LearnerHarness().syncing()
-    harness.hear(PacketType.SNAP, z(1, 8))
+    harness.receive(PacketType.SNAP, z(1, 8))
     harness.learner.handle(on.TreeReceived(z(1, 8)))
     harness.propose(z(1, 6), z(1, 7))
     run = Batch(PacketType.PROPOSAL, [(z(1, n), ENTRY) for n in (8, 9, 10)])
     harness.learner.handle(on.Received(do.UPSTREAM, run))
     for counter in (6, 7, 8, 9):
-        harness.hear(PacketType.COMMIT, z(1, counter))
-    effects = harness.hear(PacketType.NEWLEADER, z(1, 0))
+        harness.receive(PacketType.COMMIT, z(1, counter))
+    effects = harness.receive(PacketType.NEWLEADER, z(1, 0))
     assert of(do.Append, effects) == [do.Append([(z(1, n), ENTRY) for n in (9, 10)])]
     assert of(do.Deliver, effects) == [do.Deliver([(z(1, 9), ENTRY)])]
     assert sent(effects) == [("ACK", z(1, 0)), ("ACK", z(1, 10))]
@@ -123,7 +123,7 @@ def test_proposals_already_in_the_snapshot_are_skipped() -> None:
 def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
     harness = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
-    effects = harness.hear(PacketType.TRUNC, z(1, 1))
+    effects = harness.receive(PacketType.TRUNC, z(1, 1))
     assert events(SyncReceived, effects) == [SyncReceived("TRUNC", z(1, 1), z(1, 3))]
     assert of(do.Truncate, effects) == [do.Truncate(z(1, 1))]
     assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 1)
@@ -133,7 +133,7 @@ def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
 def test_failed_truncation_keeps_the_history_and_requests_a_snapshot() -> None:
     recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
     harness = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
-    harness.hear(PacketType.TRUNC, z(1, 1))
+    harness.receive(PacketType.TRUNC, z(1, 1))
     effects = harness.learner.handle(on.CannotTruncate(z(1, 1)))
     assert events(LeaderLost, effects) == [LeaderLost(3, "cannot-truncate", 0)]
     assert harness.history.last_zxid == harness.history.committed_zxid == z(1, 3)

@@ -97,7 +97,7 @@ def test_non_member_can_connect_but_has_no_vote() -> None:
     info = pack_learner_info(LearnerInfo(5, config_version=2))
     harness.leader.handle(on.LinkUp(5))
     with pytest.raises(ProtocolViolation, match="a later configuration"):
-        harness.hear(5, PacketType.FOLLOWERINFO, 0, info)
+        harness.receive(5, PacketType.FOLLOWERINFO, 0, info)
 
 
 class ReconfigLearner:
@@ -110,17 +110,17 @@ class ReconfigLearner:
         self.learner = Learner(3, self.membership, History(), LIMITS, observer=observer)
         self.learner.start()
         self.learner.handle(on.LinkUp(UP))
-        self.hear(PacketType.LEADERINFO, make_zxid(1, 0))
-        self.hear(PacketType.DIFF, 0)
+        self.receive(PacketType.LEADERINFO, make_zxid(1, 0))
+        self.receive(PacketType.DIFF, 0)
 
-    def hear(
+    def receive(
         self, kind: PacketType, zxid: int, data: bytes | None = None
     ) -> list[do.Effect]:
         return self.learner.handle(on.Received(UP, Batch.of(kind, zxid, data)))
 
     def serve(self, config: Ensemble) -> list[do.Effect]:
-        self.hear(PacketType.NEWLEADER, make_zxid(1, 0), config.config.encode())
-        return self.hear(PacketType.UPTODATE, -1)
+        self.receive(PacketType.NEWLEADER, make_zxid(1, 0), config.config.encode())
+        return self.receive(PacketType.UPTODATE, -1)
 
 
 def designated_leader(leader: int) -> bytes:
@@ -132,11 +132,13 @@ def test_follower_saves_a_reconfig_before_acking_it() -> None:
     harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)
-    effects = harness.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
+    effects = harness.receive(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
     kinds = [type(effect) for effect in effects]
     assert kinds.index(do.Configure) < kinds.index(do.Append) < kinds.index(do.Send)
     assert harness.membership.in_flight
-    committed = harness.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(3))
+    committed = harness.receive(
+        PacketType.COMMITANDACTIVATE, zxid, designated_leader(3)
+    )
     assert harness.membership.committed.version == zxid
     assert not of(do.Abandon, committed)
     assert of(do.Deliver, committed)
@@ -147,8 +149,8 @@ def test_follower_switches_to_the_designated_leader() -> None:
     harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, version=zxid)
-    harness.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
-    effects = harness.hear(PacketType.COMMITANDACTIVATE, zxid, designated_leader(2))
+    harness.receive(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
+    effects = harness.receive(PacketType.COMMITANDACTIVATE, zxid, designated_leader(2))
     assert effects[-1] == do.Abandon("handed over", 2)
 
 
@@ -157,7 +159,7 @@ def test_promoted_observer_reconnects() -> None:
     harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     entry = reconfig(ensemble(1, 2, 3, version=zxid), zxid)
-    effects = harness.hear(
+    effects = harness.receive(
         PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry
     )
     assert effects[-1] == do.Abandon("role changed")
@@ -169,7 +171,7 @@ def test_removed_observer_reconnects_as_a_follower() -> None:
     harness.serve(harness.membership.committed)
     zxid = make_zxid(1, 1)
     entry = reconfig(ensemble(2, 3, version=zxid), zxid)
-    effects = harness.hear(
+    effects = harness.receive(
         PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry
     )
     assert effects[-1] == do.Abandon("role changed")
@@ -181,7 +183,7 @@ def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
     harness = ReconfigLearner()
     zxid = make_zxid(1, 1)
     config = ensemble(1, 2, 3, 4, version=zxid)
-    harness.hear(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
+    harness.receive(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
     effects = harness.serve(config)
     assert (harness.membership.committed.version, harness.membership.in_flight) == (
         1,
@@ -197,4 +199,4 @@ def test_reconfig_commit_without_a_designated_leader_is_rejected(
     harness = ReconfigLearner()
     harness.serve(harness.membership.committed)
     with pytest.raises(ProtocolViolation, match="designates nobody"):
-        harness.hear(PacketType.COMMITANDACTIVATE, make_zxid(1, 1), data)
+        harness.receive(PacketType.COMMITANDACTIVATE, make_zxid(1, 1), data)

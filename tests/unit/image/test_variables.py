@@ -9,12 +9,12 @@ from node.image.dialects import BITNAMI, OFFICIAL, Setting
 from node.image.members import ImageError
 from node.image.variables import NO_EFFECT, GeneratedConfig, read
 
-TRIO = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
+SERVERS = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
 THREE = "zoo1:2888:3888,zoo2:2888:3888;zoo3:2888:3888:observer"
 
 
 def read_with_three_servers(**variables: str) -> GeneratedConfig:
-    return read({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "1", **variables})
+    return read({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "1", **variables})
 
 
 def test_defaults_match_the_official_image() -> None:
@@ -40,7 +40,7 @@ def test_zoo_cfg_extra_overrides_other_settings() -> None:
     lines = read_with_three_servers(ZOO_CFG_EXTRA="snapCount=1000 tickTime=500").lines
     assert lines.index("tickTime=500") > lines.index("tickTime=2000")
     assert "snapCount=1000" in lines
-    assert lines[-3:] == tuple(TRIO.split())
+    assert lines[-3:] == tuple(SERVERS.split())
 
 
 def test_empty_variable_uses_the_default() -> None:
@@ -58,12 +58,21 @@ def test_client_port_defaults_to_2181_if_the_server_line_has_none() -> None:
 @pytest.mark.parametrize(
     ("variables", "words"),
     [
-        ({"ZOO_SERVERS": TRIO}, "say which of 1 (zoo1), 2 (zoo2), 3 (zoo3) this is"),
-        ({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "4"}, "no server.4: it lists 1, 2, 3"),
-        ({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "one"}, "must be a number"),
-        ({"ZOO_SERVERS": f"{TRIO} server.1=d:1:2", "ZOO_MY_ID": "1"}, "server.1 is th"),
-        ({"ZOO_SERVERS": TRIO.replace("zoo2", "zoo1")}, "server.1 and server.2 are bo"),
-        ({"ZOO_SERVERS": TRIO.replace(" ", ",")}, "between two of them there is a sp"),
+        ({"ZOO_SERVERS": SERVERS}, "say which of 1 (zoo1), 2 (zoo2), 3 (zoo3) this is"),
+        ({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "4"}, "no server.4: it lists 1, 2, 3"),
+        ({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "one"}, "must be a number"),
+        (
+            {"ZOO_SERVERS": f"{SERVERS} server.1=d:1:2", "ZOO_MY_ID": "1"},
+            "server.1 is th",
+        ),
+        (
+            {"ZOO_SERVERS": SERVERS.replace("zoo2", "zoo1")},
+            "server.1 and server.2 are bo",
+        ),
+        (
+            {"ZOO_SERVERS": SERVERS.replace(" ", ",")},
+            "between two of them there is a sp",
+        ),
         ({"ZOO_SERVERS": "zoo1:2888:3888"}, "'zoo1:2888:3888' is no server.N="),
         ({"ZOO_SERVERS": "server.1=zoo1:2888"}, "'zoo1:2888' is no host:port:port"),
         ({"ZOO_ENABLE_AUTH": "yes", "ZOO_MY_ID": "1"}, "ZOO_ENABLE_AUTH is Bitnami's"),
@@ -95,20 +104,20 @@ def test_invalid_variables_raise_a_one_line_error(
 def test_a_volume_of_another_server_is_refused() -> None:
     """Swapping volumes between servers would mix their histories."""
     with pytest.raises(ImageError, match="myid says 3, the variable 1"):
-        read({"ZOO_SERVERS": TRIO, "ZOO_MY_ID": "1"}, kept_id="3\n")
+        read({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "1"}, kept_id="3\n")
 
 
 def test_missing_id_is_taken_from_myid_or_the_host_name() -> None:
-    assert read({"ZOO_SERVERS": TRIO}, kept_id="2\n").my_id == "2"
-    by_name = read({"ZOO_SERVERS": TRIO}, host="zoo3")
+    assert read({"ZOO_SERVERS": SERVERS}, kept_id="2\n").my_id == "2"
+    by_name = read({"ZOO_SERVERS": SERVERS}, host="zoo3")
     assert by_name.my_id == "3"
     assert by_name.warnings == ("no id is given: zoo3 is server.3, so it is 3",)
-    pods = TRIO.replace("zoo", "zk-").replace(":2888", ".zk.lab.svc:2888")
+    pods = SERVERS.replace("zoo", "zk-").replace(":2888", ".zk.lab.svc:2888")
     assert read({"ZOO_SERVERS": pods}, host="zk-2").my_id == "2"
 
 
 def test_wildcard_peer_address_produces_a_warning() -> None:
-    sheet = read_with_three_servers(ZOO_SERVERS=TRIO.replace("zoo1", "0.0.0.0"))
+    sheet = read_with_three_servers(ZOO_SERVERS=SERVERS.replace("zoo1", "0.0.0.0"))
     assert [text[:19] for text in sheet.warnings] == ["server.1 is 0.0.0.0"]
 
 
