@@ -96,7 +96,7 @@ def test_version_line_of_a_member_file_is_ignored() -> None:
 
 
 @pytest.mark.parametrize(
-    "request",
+    "change",
     [
         {"joining": "server.4=h4:2888"},
         {"joining": "server.4=h4:2888:3888"},  # no client port
@@ -111,8 +111,8 @@ def test_version_line_of_a_member_file_is_ignored() -> None:
         {"whole": "server.1=h1:2888:3888;2181"},
     ],
 )
-def test_invalid_reconfig_returns_bad_arguments(request: dict[str, Any]) -> None:
-    assert err_of(ReconfigPreparer().ask(**request)) == Err.BAD_ARGUMENTS
+def test_invalid_reconfig_returns_bad_arguments(change: dict[str, Any]) -> None:
+    assert err_of(ReconfigPreparer().ask(**change)) == Err.BAD_ARGUMENTS
 
 
 def test_reconfig_errors_are_checked_in_priority_order() -> None:
