@@ -21,12 +21,12 @@ def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("change", [0, 1], ids=["the old one", "the new one"])
+@pytest.mark.parametrize("config_index", [0, 1], ids=["the old one", "the new one"])
 def test_counting_only_one_config_during_reconfig_is_detected(
-    change: int, monkeypatch: pytest.MonkeyPatch
+    config_index: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def agrees(self: JointMajority, sids: Iterable[int]) -> bool:
-        return self.both[change].agrees(frozenset(sids))
+        return self.both[config_index].agrees(frozenset(sids))
 
     monkeypatch.setattr(JointMajority, "agrees", agrees)
     found = (run_schedule(seed, reconfiguring=True).broken for seed in range(200))
