@@ -59,11 +59,11 @@ class Authority:
         self.identity = _signed(name, by.identity if by else None, is_ca=True)
 
     def sign_name_only(self, name: str) -> Identity:
-        """Return an identity that names this machine, but not its address."""
+        """Issue a certificate for this host's name, without its IP address."""
         return _signed(name, self.identity, address=False)
 
     def sign(self, name: str, *, days: int = 2, hosts: bool = True) -> Identity:
-        """Return a new identity for this machine; negative `days`: expired."""
+        """Issue a certificate for this host; a negative `days` makes it expired."""
         return _signed(name, self.identity, days=days, hosts=hosts)
 
     def trust_store(self, path: Path) -> Path:

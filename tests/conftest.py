@@ -85,7 +85,7 @@ def pytest_collection_modifyitems(
 
 
 def pytest_collection_finish() -> None:
-    """Spare the garbage collector from walking thousands of collected tests."""
+    """Freeze the collected tests, so that the garbage collector skips them."""
     gc.collect()
     gc.freeze()
 

@@ -24,7 +24,7 @@ STUBS = Path(mypy.__file__).parent / "typeshed" / "stdlib"
 
 @cache
 def missing(module: str, system: str) -> frozenset[str]:
-    """Return what a module has on Linux, and not on this system."""
+    """Return the module's names that exist on Linux but not on `system`."""
     path = STUBS / f"{module}.pyi"
     if not path.exists():
         path = STUBS / module / "__init__.pyi"
@@ -34,7 +34,7 @@ def missing(module: str, system: str) -> frozenset[str]:
 
 
 def _names(body: list[ast.stmt], system: str) -> Iterator[str]:
-    """Yield the names that these lines of a stub define on a system."""
+    """Yield the names that a type stub's body defines on the given system."""
     known = SimpleNamespace(platform=system, version_info=sys.version_info)
     for line in body:
         match line:

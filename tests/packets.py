@@ -7,7 +7,7 @@ from node.wire.quorum import Batch
 
 
 def one_by_one(runs: Iterable[Batch]) -> Iterator[Batch]:
-    """Yield every packet alone, as a lab delivers messages step by step."""
+    """Yield each packet of the batches separately, as step mode delivers them."""
     for run in runs:
         for (zxid, data), authinfo in zip_longest(run.pairs, run.authinfos):
             ids = () if authinfo is None else (authinfo,)

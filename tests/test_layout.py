@@ -1,4 +1,4 @@
-"""The layout in the README is the layout on disk."""
+"""The folder layout listed in each README matches the repository."""
 
 import re
 import subprocess
@@ -10,7 +10,7 @@ ROOT = Path(__file__).resolve().parents[1]
 
 
 def folders_in_git(folder: str) -> set[str]:
-    """Return the folders right below this one that hold files of the project."""
+    """Return the direct subfolders that contain files tracked by git."""
     listed = subprocess.run(
         ["git", "ls-files", folder or "."],
         cwd=ROOT, check=True, capture_output=True, text=True,

@@ -1,4 +1,4 @@
-"""The style guide as a test: what ruff cannot see is checked here with `ast`."""
+"""Enforces the style rules that ruff cannot check, using `ast`."""
 
 import ast
 import re

@@ -75,7 +75,7 @@ def _shown_answer(question: Question, answer: str | None, lang: str) -> str:
 
 
 def _choices(question: Question, sids: tuple[int, ...]) -> list[str]:
-    """Return the answers to offer as buttons; none for a free-text question."""
+    """Return the answers to offer as buttons; none if the answer must be typed."""
     if question.kind == "node":
         return [f"n{sid}" for sid in sids]
     count = len(question.options) if question.kind == "choice" else 0

@@ -22,7 +22,7 @@ _REGISTERED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
 
 
 class Access(Enum):
-    """What a command needs of its lab. This decides how a simulated lab runs it."""
+    """The lab access that a command needs, which decides how a simulation runs it."""
 
     NONE = auto()  # no lab at all
     RECORDING = auto()  # only what was recorded

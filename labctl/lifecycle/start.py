@@ -37,7 +37,7 @@ def start_nodes(
 
 
 def _stalled_by_bug() -> bool:
-    """Return whether a detected guarantee violation explains the stalled start."""
+    """Return whether the simulation's monitor has reported a stalled ensemble."""
     monitor = clock.current().monitor()
     return monitor is not None and "stalled" in monitor.verdicts
 

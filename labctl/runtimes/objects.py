@@ -1,4 +1,4 @@
-"""Finds and removes labs' Kubernetes objects by their ownership labels.
+"""Finds and removes the Kubernetes objects that belong to labs.
 
 A cluster is asked only if a lab of this home has something there: LABCTL_HOME/clusters
 names the contexts.
@@ -49,7 +49,7 @@ def description(
 
 
 def marks_on(item: Object) -> dict[str, str]:
-    """Return the ownership labels and annotations of a Kubernetes object."""
+    """Return a Kubernetes object's annotations, which record its ownership."""
     return item["metadata"].get("annotations") or {}
 
 

@@ -24,7 +24,7 @@ class EphemeralRange(NamedTuple):
     reserved: frozenset[int] = frozenset()
 
     def of(self, ports: Iterable[int]) -> list[int]:
-        """Return which of these ports are in the range, ascending."""
+        """Return those of the given ports that are ephemeral, in ascending order."""
         return sorted(
             port
             for port in ports
@@ -32,7 +32,7 @@ class EphemeralRange(NamedTuple):
         )
 
     def params(self, ports: list[int]) -> dict[str, object]:
-        """Return the params for a warning about these ports."""
+        """Return the text parameters for a warning about these ports."""
         low = self.first > _SUGGESTED_PORTS_END
         instead = Text(
             "ephemeral.below" if low else "ephemeral.reserve", {"first": self.first}

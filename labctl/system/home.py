@@ -1,6 +1,6 @@
 """Where the lab keeps its files: one folder per lab below LABCTL_HOME.
 
-labs/NAME/lab.json          what was asked for: nodes, ports, runtime
+labs/NAME/lab.json          the topology: nodes, ports, runtime
 labs/NAME/lock              who is changing the lab right now
 labs/NAME/owner             the name under which its containers are marked
 labs/NAME/clock.jsonl       the offset of its engine's clock, if there is one
@@ -9,7 +9,7 @@ labs/NAME/n1/data/          its disk: myid, epochs, log, snapshots
 labs/NAME/n1/node.log       its log, in ZooKeeper's wording
 labs/NAME/n1/events.jsonl   its event stream
 labs/NAME/n1/run.json       the running process: pid and boot nonce
-labs/NAME/sim/              a simulated lab's seed and verbs, see `sim_script`
+labs/NAME/sim/              a simulated lab's seed and commands, see `sim_script`
 clusters                    contexts of kubeconfig where labs have pods
 failed/NAME-TIME/           the logs of a bring-up that was rolled back
 runs/ID.jsonl.gz            recordings that were kept, see `labctl.cluster.runs`
@@ -27,7 +27,7 @@ _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 
 
 def home() -> Path:
-    """Return the state folder: LABCTL_HOME, or the platform's place for state."""
+    """Return the state folder: LABCTL_HOME, or the platform's default."""
     if folder := os.environ.get("LABCTL_HOME"):
         return Path(folder).expanduser().absolute()
     if sys.platform == "darwin":
@@ -57,7 +57,7 @@ def lab_folder(name: str) -> Path:
 
 
 def lab_names() -> list[str]:
-    """Return the labs that have a description on this machine."""
+    """Return the names of the labs that exist in the state folder."""
     return sorted(path.parent.name for path in home().glob("labs/[!.]*/lab.json"))
 
 

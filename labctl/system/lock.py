@@ -37,7 +37,7 @@ class LabLock:
 
 @contextlib.contextmanager
 def locked(folder: Path, command: str) -> Iterator[LabLock]:
-    """Lock the lab for one modifying command; a dead owner's lock is free.
+    """Lock a lab for one modifying command; the lock ends if its holder dies.
 
     The lock is the kernel's, so it ends with its process; the text in the file
     only names the owner.  It lives beside the lab's folder, which `down` deletes
@@ -54,7 +54,7 @@ def locked(folder: Path, command: str) -> Iterator[LabLock]:
 
 
 def lock_holder(path: Path) -> str:
-    """Return the file's content if it is locked, or else "".
+    """Return the lock file's description of its holder, or "" if it is unlocked.
 
     This works even if the owner is in another container or on another machine.
     """
@@ -67,9 +67,9 @@ def lock_holder(path: Path) -> str:
 
 
 def _acquire(path: Path, lab: str) -> TextIO:
-    """Open and lock the file; once more if `down` deleted it in between.
+    """Open and lock the lock file, retrying if `down` deleted it meanwhile.
 
-    If the timekeeper holds it, wait: the user did not start that command.
+    If the fault expiry process holds it, wait: the user did not start that command.
     """
     deadline = time.monotonic() + _TIMEKEEPER_WAIT_S
     while True:

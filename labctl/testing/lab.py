@@ -32,7 +32,7 @@ SETTINGS: Settings = {
 
 
 class ZooKeeperLab(Lab):
-    """Quorum servers for a test, from `with` to the end of its block."""
+    """A ZooKeeper ensemble for a test, used as a context manager."""
 
     def __init__(
         self,
@@ -58,7 +58,7 @@ class ZooKeeperLab(Lab):
 
     @property
     def lab(self) -> "OpenLab":
-        """The internal lab object; this imports quorumlab's `node` into the test."""
+        """The internal lab object; using it imports quorumlab's `node` package."""
         _check_node()
         from labctl.cluster.lab import OpenLab
         from labctl.config.topology import load
@@ -71,7 +71,7 @@ class ZooKeeperLab(Lab):
 
     @property
     def spec(self) -> "LabSpec":
-        """The size, runtime and settings. Like `lab`, it needs our `node`."""
+        """The lab's size, runtime and settings; using it imports `node`."""
         _check_node()
         from labctl.config.topology import LabSpec
 
@@ -80,7 +80,7 @@ class ZooKeeperLab(Lab):
 
     @property
     def network(self) -> str:
-        """The containers' network; its names are `n1`, `n2`, …, the port is 2181."""
+        """The Docker network, on which servers are `n1`, `n2`, … at port 2181."""
         assert self._options["runtime"] == "docker", "processes have none"
         return str(self._request("network"))
 
@@ -94,7 +94,7 @@ class ZooKeeperLab(Lab):
         return str(self._request("timeline"))
 
     def _failure_report(self) -> str:
-        """Save the page of the run; return the timeline and the page's path."""
+        """Export the run as HTML; return the timeline text and the file's path."""
         if self._host is None:
             return ""
         path = Path(mkdtemp(prefix="quorumlab-failed-"), "run.html")

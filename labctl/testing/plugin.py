@@ -1,4 +1,4 @@
-"""The pytest plugin: one fixture, which costs nothing until a test asks for it."""
+"""The pytest plugin: provides the `zookeeper_lab` fixture, loaded lazily."""
 
 from collections.abc import Generator, Iterator
 from typing import TYPE_CHECKING
@@ -10,7 +10,7 @@ if TYPE_CHECKING:
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Add the options that lose replies."""
+    """Add the command-line options that inject lost replies."""
     group = parser.getgroup("zookeeper_lab")
     group.addoption(
         "--zk-lose-replies",
@@ -26,7 +26,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Reject a write number that cannot exist."""
+    """Reject an invalid write number in the lost-reply options."""
     number = config.getoption("zk_lose_reply")
     if number is not None and number < 1:
         raise pytest.UsageError("--zk-lose-reply counts writes from 1")
@@ -45,7 +45,7 @@ def zookeeper_lab() -> "Iterator[ZooKeeperLab]":
 def pytest_fixture_setup(
     request: pytest.FixtureRequest,
 ) -> Generator[None, object, object]:
-    """Apply the options that lose replies to any fixture that provides a lab."""
+    """Apply the lost-reply options to any fixture that provides a lab."""
     value = yield
     option = request.config.option
     if option.zk_lose_replies or option.zk_lose_reply:
@@ -59,7 +59,7 @@ def pytest_fixture_setup(
 def pytest_runtest_protocol(
     item: pytest.Item, nextitem: pytest.Item | None
 ) -> bool | None:
-    """With --zk-lose-replies, run a test of a lab once for each write."""
+    """With --zk-lose-replies, rerun a lab test once for each write it makes."""
     if not item.config.getoption("zk_lose_replies"):
         return None
     from labctl.testing.reruns import run_losing_each_reply
@@ -72,7 +72,7 @@ def pytest_runtest_protocol(
 def pytest_runtest_makereport(
     item: pytest.Item,
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Add the timeline of each of its labs to the report of a failed test."""
+    """Add each lab's timeline to the report of a failed test."""
     report = yield
     if report.when == "call" and report.failed:
         for value in getattr(item, "funcargs", {}).values():

@@ -38,7 +38,7 @@ def prepare_lab(value: object, request: pytest.FixtureRequest) -> None:
 
 
 def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> None:
-    """Report the first run that fails, or else the undisturbed one."""
+    """Rerun a test losing each reply in turn; report the first failure, if any."""
     item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
     item.stash[LOSE_REPLY] = 0
     reports = runtestprotocol(item, log=False, nextitem=nextitem)

@@ -16,18 +16,18 @@ _Node = TypeVar("_Node", bound=ast.stmt | ast.expr)
 
 
 class OutOfSteps(BaseException):
-    """The budget is spent.  Not an Exception, so `except Exception` lets it pass."""
+    """The step budget is exhausted. A BaseException, so student code won't catch it."""
 
 
 class Budget:
-    """Counts the steps of one call."""
+    """Counts the execution steps of one call into student code, up to a limit."""
 
     def __init__(self) -> None:
         self.steps_left = 0
         self.interruption: BaseException | None = None
 
     def reset(self, steps: int) -> None:
-        """Begin a new call."""
+        """Reset the step budget for a new call."""
         self.steps_left = steps
         self.interruption = None
 
@@ -42,7 +42,7 @@ class Budget:
 
 
 def instrument(tree: ast.Module) -> ast.Module:
-    """Return the tree with calls to `TICK`; line numbers stay as they are."""
+    """Insert step-counting calls into a syntax tree, preserving line numbers."""
     instrumented: ast.Module = _Instrumenter().visit(tree)
     return ast.fix_missing_locations(instrumented)
 

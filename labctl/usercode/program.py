@@ -22,11 +22,11 @@ _WIDTH_MAX = 200  # characters of a message or a printed line
 
 
 class Suspend(BaseException):
-    """The base of a track's own signals: `Program.call` lets these pass."""
+    """Base class of control-flow exceptions that `Program.call` lets propagate."""
 
 
 class Program:
-    """A student's file after its top level has run."""
+    """A student's file, loaded and ready to have its functions called."""
 
     def __init__(
         self, source: Source, modules: Mapping[str, object | None] | None = None
@@ -70,13 +70,13 @@ class Program:
         return result
 
     def interrupt(self, signal: Suspend | CodeError) -> NoReturn:
-        """Leave the student's code; `call` raises the signal even if it is caught."""
+        """Abort the student's code; `call` re-raises `signal` even if it is caught."""
         if self._budget.interruption is None:
             self._budget.interruption = signal
         raise self._budget.interruption
 
     def current_line(self) -> int:
-        """Return the student's line that has called us; 0 if there is none."""
+        """Return the line of student code on the call stack; 0 if there is none."""
         frame = currentframe()
         while frame is not None and frame.f_code.co_filename != self._filename:
             frame = frame.f_back

@@ -50,7 +50,7 @@ def _is_order_of(steps: object, answer: object) -> bool:
 
 
 class Rule(NamedTuple):
-    """How one function is called, and what it may return."""
+    """A rule function's signature: its arguments and its allowed results."""
 
     arguments: Callable[..., tuple[Any, ...]]  # fresh copies that print well
     accepts: Callable[[Any], bool]
@@ -83,7 +83,7 @@ OURS: dict[str, Callable[..., Any]] = {name: getattr(rules, name) for name in RU
 
 
 class Question(NamedTuple):
-    """One distinct call of a rule."""
+    """One call of a rule function, identified by its name and arguments."""
 
     name: str
     args: tuple[Any, ...]
@@ -91,15 +91,15 @@ class Question(NamedTuple):
 
 
 class EndlessElection(CodeError):
-    """The servers answer each other's votes forever."""
+    """Raised when an election never ends because servers keep exchanging votes."""
 
 
 class MissingAnswer(CodeError):
-    """Recorded answers do not cover a call."""
+    """Raised when a replayed rule call has no recorded result."""
 
 
 class StudentRules:
-    """Answers the servers' calls from a student's program or from recorded answers."""
+    """Evaluates the servers' rule calls with student code, or recorded results."""
 
     def __init__(self, written: tuple[str, ...], program: Program | None) -> None:
         self.written = written
@@ -122,7 +122,7 @@ class StudentRules:
 
     @classmethod
     def recorded(cls, answers: Mapping[str, Any]) -> "StudentRules":
-        """Use recorded answers; ValueError if they are malformed."""
+        """Build rules that replay recorded results; ValueError if malformed."""
         names = set()
         for question, answer in answers.items():
             name = question.partition("(")[0]
@@ -142,7 +142,7 @@ class StudentRules:
         return replaced_rules({name: partial(self.ask, name) for name in self.written})
 
     def ask(self, name: str, *args: Any) -> Any:
-        """Return a rule's answer; CodeError if the program fails."""
+        """Call a rule and return its result; CodeError if the student's code fails."""
         args = RULES[name].arguments(*args)
         question = Question(name, args, f"{name}({', '.join(map(repr, args))})")
         self._counts[question.text] += 1
@@ -192,7 +192,7 @@ class StudentRules:
 
 
 def _plain(answer: Any) -> Any:
-    """Return an accepted answer as JSON has it."""
+    """Convert a validated rule result to its JSON form."""
     if isinstance(answer, list | tuple):
         return [str(step) for step in answer]
     return int(answer) if _is_int(answer) else answer

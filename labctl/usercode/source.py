@@ -19,7 +19,7 @@ class CodeError(BaseException):
     """
 
     def __init__(self, message: Text, line: int = 0, hint: Text | None = None) -> None:
-        """`line` is in the student's file; 0 if no line is to blame."""
+        """`line` is the line in the student's file; 0 if there is none."""
         super().__init__(message.key)
         self.message = message
         self.line = line
@@ -69,7 +69,7 @@ def is_stub(function: ast.FunctionDef) -> bool:
 
 
 def read_source(path: Path) -> Source:
-    """Read a file as editors save it; LabError if it is unreadable or too large."""
+    """Read a student's file in any common encoding; LabError if it is unusable."""
     try:
         with path.open("rb") as file:
             data = file.read(SIZE_MAX + 1)

@@ -38,7 +38,7 @@ class Chunk:
     """Consecutive entries, with the scene and cluster state before the first."""
 
     def __init__(self, before: int, scene: str, state: ClusterState) -> None:
-        """`before` is the number of the last entry before it."""
+        """`before` is the number of the entry just before this chunk."""
         self.before = before
         self.scene = scene
         self.state = state
@@ -46,13 +46,13 @@ class Chunk:
         self.records: list[Record] = []
 
     def text(self, boot: str) -> str:
-        """Return the chunk as the page loads it."""
+        """Serialize the chunk for the page."""
         head = json.dumps({"boot": boot, "before": self.before})[:-1]
         return f'{head}, "scene": {self.scene}, "entries": [{",".join(self.entries)}]}}'
 
 
 class Feed:
-    """Turns records into entries and views. Use it from one event loop only."""
+    """Converts records into timeline entries and views; not thread-safe."""
 
     def __init__(
         self, name: str, voters: tuple[int, ...], observers: tuple[int, ...]
@@ -192,7 +192,7 @@ class Feed:
         self.updated = asyncio.Event()
 
     async def changed(self, seen: int) -> int:
-        """Wait until the version differs from `seen`; return the new one."""
+        """Wait until the feed's version differs from `seen`; return the new one."""
         while self.version == seen:
             await self.updated.wait()
         return self.version

@@ -24,7 +24,7 @@ class Guard:
     """Accepts or rejects the requests to one server."""
 
     def __init__(self, token: str, port: int, *, exposed: bool) -> None:
-        """`exposed`: the server listens beyond the loopback."""
+        """`exposed` means that the server listens on a non-loopback address."""
         self.token = token
         self.exposed = exposed
         self.use_port(port)

@@ -230,7 +230,7 @@ class Connection:
         return True
 
     async def _wait_for_disconnect(self) -> None:
-        """Return when the client disconnects; anything it sends is ignored."""
+        """Wait for the client to disconnect, discarding anything it sends."""
         with suppress(OSError):
             while await self.reader.read(1 << 12):
                 pass

@@ -45,7 +45,7 @@ class Address(NamedTuple):
 
     @property
     def exposed(self) -> bool:
-        """Whether other machines can reach it."""
+        """Whether other machines can reach this address."""
         if self.host == "localhost":
             return False
         try:
@@ -92,7 +92,7 @@ async def _serve(lab: OpenLab, address: Address) -> None:
 
 
 async def listen(server: HttpServer, address: Address) -> int:
-    """Listen; return the port."""
+    """Start listening on the address, and return the port."""
     ports = [address.port] if address.port else range(PORT, PORT + _PORTS_TRIED + 1)
     for port in ports:
         try:

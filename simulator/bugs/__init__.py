@@ -1,1 +1,1 @@
-"""Planted bugs, a few lines each: real ones from ZooKeeper, and classics."""
+"""Small planted bugs: real ones from ZooKeeper's history, and classic mistakes."""

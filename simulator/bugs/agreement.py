@@ -21,7 +21,7 @@ BUGS = Bugs()
 
 @BUGS.add("stale-timer-elects", "our own draft")
 def _stale_timer_elects() -> list[Swap]:
-    """An election ends when a stale timer fires, without recounting the votes."""
+    """Bug: a stale timer ends an election without a recount of the votes."""
     handle = Election.handle
     count = Election._count
 
@@ -44,7 +44,7 @@ def _stale_timer_elects() -> list[Swap]:
 
 @BUGS.add("half-is-enough", "classic")
 def _half_is_enough() -> list[Swap]:
-    """A quorum is half of the voters, not more than half."""
+    """Bug: a quorum is half of the voters, not more than half."""
 
     def is_quorum(servers: Collection[int], voters: Collection[int]) -> bool:
         return len(servers) >= max(1, len(voters) // 2)
@@ -54,7 +54,7 @@ def _half_is_enough() -> list[Swap]:
 
 @BUGS.add("tie-is-a-majority", "classic")
 def _tie_is_a_majority() -> list[Swap]:
-    """Exactly half of an even number of voters counts as a majority."""
+    """Bug: exactly half of an even number of voters counts as a majority."""
 
     def is_quorum(servers: Collection[int], voters: Collection[int]) -> bool:
         return 2 * len(servers) >= len(voters)
@@ -64,7 +64,7 @@ def _tie_is_a_majority() -> list[Swap]:
 
 @BUGS.add("all-must-agree", "classic")
 def _all_must_agree() -> list[Swap]:
-    """A quorum is all of the voters, so one failure stops the service."""
+    """Bug: a quorum is all of the voters, so one failure stops the service."""
 
     def is_quorum(servers: Collection[int], voters: Collection[int]) -> bool:
         return len(servers) == len(voters)
@@ -74,7 +74,7 @@ def _all_must_agree() -> list[Swap]:
 
 @BUGS.add("leads-too-early", "Zab, phase 2")
 def _leads_too_early() -> list[Swap]:
-    """The leader serves before a quorum acknowledged NEWLEADER."""
+    """Bug: the leader serves before a quorum has acknowledged NEWLEADER."""
     in_step = Leader._synced_sids
 
     def count_unsynchronized(self: Leader) -> set[int]:
@@ -86,7 +86,7 @@ def _leads_too_early() -> list[Swap]:
 
 @BUGS.add("old-ballots-count", "FastLeaderElection")
 def _old_ballots_count() -> list[Swap]:
-    """Ballots of an older round are counted in a newer one."""
+    """Bug: ballots of an older round are counted in a newer one."""
     compare = Election._compare
 
     def count_all(self: Election, heard: VoteReceived) -> list[Any]:
@@ -100,7 +100,7 @@ def _old_ballots_count() -> list[Swap]:
 
 @BUGS.add("leader-behind-follower", "Zab, phase 1")
 def _leader_behind_follower() -> list[Swap]:
-    """A leader leads although a follower has a newer history."""
+    """Bug: a leader continues although a follower has a newer history."""
 
     def accept_newer_follower(
         self: Leader, learner: LearnerHandler, packet: Batch
@@ -120,7 +120,7 @@ def _leader_behind_follower() -> list[Swap]:
 
 @BUGS.add("outstanding-left-out", "Zab, phase 2")
 def _outstanding_left_out() -> list[Swap]:
-    """A joining learner is not sent the outstanding proposals."""
+    """Bug: a joining learner is not sent the outstanding proposals."""
     synchronize = Leader._synchronize
 
     def omit_outstanding(self: Leader, learner: LearnerHandler) -> list[do.Effect]:

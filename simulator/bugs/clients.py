@@ -21,7 +21,7 @@ BUGS = Bugs()
 
 @BUGS.add("follower-expires", "ZOOKEEPER-5010")
 def _follower_expires() -> list[Swap]:
-    """A server removes ephemerals by itself when a connection ends."""
+    """Bug: a server removes ephemerals by itself when a connection ends."""
     disconnect = Service.disconnect
 
     def expire(self: Service, conn: Connection) -> None:
@@ -34,7 +34,7 @@ def _follower_expires() -> list[Swap]:
 
 @BUGS.add("time-runs-back", "classic")
 def _time_runs_back() -> list[Swap]:
-    """A server accepts a client that has seen a newer zxid than its own."""
+    """Bug: a server accepts a client that has seen a newer zxid than its own."""
     open_session = Handshaker._open_session
 
     def open_any(
@@ -47,7 +47,7 @@ def _time_runs_back() -> list[Swap]:
 
 @BUGS.add("read-overtakes-write", "classic")
 def _read_overtakes_write() -> list[Swap]:
-    """A read is answered before the same session's earlier write."""
+    """Bug: a read is answered before the same session's earlier write."""
     handle_request = Service._request
 
     def answer_early(self: Service, conn: Connection, request: Pending) -> None:
@@ -61,7 +61,7 @@ def _read_overtakes_write() -> list[Swap]:
 
 @BUGS.add("sync-at-once", "ZOOKEEPER-2136")
 def _sync_at_once() -> list[Swap]:
-    """A server answers a sync by itself, however far it lags."""
+    """Bug: a server answers a sync without the leader, however far it lags."""
     handle_request = Service._request
 
     def answer_early(self: Service, conn: Connection, request: Pending) -> None:
@@ -78,7 +78,7 @@ def _sync_at_once() -> list[Swap]:
 
 @BUGS.add("event-after-answer", "classic")
 def _event_after_answer() -> list[Swap]:
-    """The reply to a write is sent before the watch event that it triggers."""
+    """Bug: the reply to a write is sent before the watch event that it triggers."""
     notify = FinalProcessor._notify
     deliver = FinalProcessor.deliver
 
@@ -98,7 +98,7 @@ def _event_after_answer() -> list[Swap]:
 
 @BUGS.add("watch-fires-again", "classic")
 def _watch_fires_again() -> list[Swap]:
-    """A one-time watch is not removed after it fires."""
+    """Bug: a one-time watch is not removed after it fires."""
 
     def fire(self: Watches[Any], event_type: int, path: str) -> list[Any]:
         kinds = CHILD if event_type == EventType.NODE_CHILDREN_CHANGED else DATA
@@ -109,13 +109,13 @@ def _watch_fires_again() -> list[Swap]:
 
 @BUGS.add("watch-lost-in-move", "classic")
 def _watch_lost_in_move() -> list[Swap]:
-    """Setting watches again does not fire the events that the client missed."""
+    """Bug: restoring watches does not fire the events that the client missed."""
     return [(reads, "_missed_event", lambda _list_index, _node, _since_zxid: 0)]
 
 
 @BUGS.add("refused-multi-stays", "ZOOKEEPER-1624")
 def _refused_multi_stays() -> list[Swap]:
-    """A failed multi is not rolled back, so later requests see part of it."""
+    """Bug: a failed multi is not rolled back, so later requests see part of it."""
 
     def keep_changes(self: OutstandingChanges) -> None:
         self._undo = []
@@ -125,7 +125,7 @@ def _refused_multi_stays() -> list[Swap]:
 
 @BUGS.add("sequence-number-again", "classic")
 def _sequence_number_again() -> list[Swap]:
-    """A delete decrements the parent's counter, so a sequence number is reused."""
+    """Bug: a delete decrements the parent's counter, so a sequence number repeats."""
     remove = OutstandingChanges.remove
 
     def remove_and_decrement(self: OutstandingChanges, path: str, zxid: int) -> None:
@@ -137,7 +137,7 @@ def _sequence_number_again() -> list[Swap]:
 
 @BUGS.add("ephemerals-on-their-way", "classic")
 def _ephemerals_on_their_way() -> list[Swap]:
-    """Closing a session misses its ephemerals that are not committed yet."""
+    """Bug: closing a session misses its ephemerals that are not committed yet."""
 
     def committed_ephemerals(self: OutstandingChanges, session: int) -> list[str]:
         return [p for p in self.tree.ephemerals.get(session, ()) if self.at(p)]
@@ -147,7 +147,7 @@ def _ephemerals_on_their_way() -> list[Swap]:
 
 @BUGS.add("ephemerals-stay", "classic")
 def _ephemerals_stay() -> list[Swap]:
-    """No server deletes the ephemerals of a session that has ended."""
+    """Bug: no server deletes the ephemerals of a session that has ended."""
     take_out = application._delete_node
 
     def keep(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:

@@ -12,7 +12,7 @@ BUGS = Bugs()
 
 @BUGS.add("log-ends-at-a-tear", "storage")
 def _log_ends_at_a_tear() -> list[Swap]:
-    """Recovery stops at a torn record, ignoring the log files after it."""
+    """Bug: recovery stops at a torn record, ignoring the log files after it."""
 
     def read(
         self: TxnLog, after: int, up_to: int | None = None
@@ -32,7 +32,7 @@ def _log_ends_at_a_tear() -> list[Swap]:
 
 @BUGS.add("snapshot-outlives-trunc", "ZOOKEEPER-1549")
 def _snapshot_outlives_trunc() -> list[Swap]:
-    """A TRUNC truncates the log but keeps a newer snapshot."""
+    """Bug: a TRUNC truncates the log but keeps a newer snapshot."""
 
     def cut_log_only(self: Store, zxid: int) -> None:
         self.log.truncate(zxid)

@@ -26,7 +26,7 @@ def _omit_effect(kind: type[Any], method: str) -> list[Swap]:
 
 @BUGS.add("epoch-before-history", "ZOOKEEPER-4643")
 def _epoch_before_history() -> list[Swap]:
-    """The currentEpoch file is written before that epoch's history is durable."""
+    """Bug: currentEpoch is written before that epoch's history is durable."""
 
     def accept(self: Learner, packet: Batch) -> list[do.Effect]:
         effects = _accept_history(self, packet)
@@ -37,19 +37,19 @@ def _epoch_before_history() -> list[Swap]:
 
 @BUGS.add("ack-before-history", "ZOOKEEPER-4646, ZOOKEEPER-3911")
 def _ack_before_history() -> list[Swap]:
-    """NEWLEADER is acknowledged before the history is durable."""
+    """Bug: NEWLEADER is acknowledged before the history is durable."""
     return _omit_effect(do.Flush, "_accept_history")
 
 
 @BUGS.add("diff-never-logged", "ZOOKEEPER-4785, ZOOKEEPER-3911")
 def _diff_never_logged() -> list[Swap]:
-    """Transactions of a DIFF are applied in memory and never logged."""
+    """Bug: the transactions of a DIFF are applied in memory but never logged."""
     return _omit_effect(do.Append, "_accept_history")
 
 
 @BUGS.add("commit-lost-in-sync", "ZOOKEEPER-4394")
 def _commit_lost_in_sync() -> list[Swap]:
-    """A COMMIT between the ACK of NEWLEADER and UPTODATE finds no proposal."""
+    """Bug: a COMMIT between the ACK of NEWLEADER and UPTODATE finds no proposal."""
     commit = Learner._commit_in_sync
 
     def commit_in_sync(self: Learner, run: Batch) -> list[do.Effect]:
@@ -61,7 +61,7 @@ def _commit_lost_in_sync() -> list[Swap]:
 
 @BUGS.add("hole-in-window", "ZOOKEEPER-4925")
 def _hole_in_window() -> list[Swap]:
-    """Transactions committed during sync are missing from the committed log."""
+    """Bug: transactions committed during sync are missing from the committed log."""
 
     def accept(self: Learner, packet: Batch) -> list[do.Effect]:
         recent = list(self.history.recent)
@@ -75,7 +75,7 @@ def _hole_in_window() -> list[Swap]:
 
 @BUGS.add("memory-ahead-of-disk", "ZOOKEEPER-5094")
 def _memory_ahead_of_disk() -> list[Swap]:
-    """After a TRUNC, the last zxid in memory is still the one from before."""
+    """Bug: after a TRUNC, the last zxid in memory keeps its old value."""
     cut = History.cut
 
     def cut_disk_only(self: History, zxid: int) -> None:
@@ -88,7 +88,7 @@ def _memory_ahead_of_disk() -> list[Swap]:
 
 @BUGS.add("bare-epoch-hides-tail", "ZOOKEEPER-2832")
 def _bare_epoch_hides_tail() -> list[Swap]:
-    """A learner reports its epoch's first zxid, so its tail is never truncated."""
+    """Bug: a learner reports its epoch's first zxid, so its tail is not truncated."""
     accept = Learner._accept_epoch
 
     def accept_epoch(self: Learner, packet: Batch) -> list[do.Effect]:
@@ -104,7 +104,7 @@ def _bare_epoch_hides_tail() -> list[Swap]:
 
 @BUGS.add("ack-before-sync", "classic")
 def _ack_before_sync() -> list[Swap]:
-    """A follower acknowledges a proposal before its disk holds it."""
+    """Bug: a follower acknowledges a proposal before it is on disk."""
     log = Learner._log
 
     def log_later(self: Learner, proposals: list[Proposal]) -> list[do.Effect]:
@@ -116,13 +116,13 @@ def _ack_before_sync() -> list[Swap]:
 
 @BUGS.add("epoch-not-promised", "Zab, phase 1")
 def _epoch_not_promised() -> list[Swap]:
-    """A follower does not save acceptedEpoch, and forgets it on a restart."""
+    """Bug: a follower does not save acceptedEpoch, and forgets it on a restart."""
     return _omit_effect(do.SaveEpoch, "_accept_epoch")
 
 
 @BUGS.add("accepted-epoch-ignored", "Zab, phase 1")
 def _accepted_epoch_ignored() -> list[Swap]:
-    """A follower joins a leader whose epoch is older than one it has accepted."""
+    """Bug: a follower joins a leader whose epoch is older than its acceptedEpoch."""
     accept = Learner._accept_epoch
 
     def accept_any(self: Learner, packet: Batch) -> list[do.Effect]:

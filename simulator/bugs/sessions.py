@@ -30,7 +30,7 @@ def _ignore_session_error(error: int) -> list[Swap]:
 
 @BUGS.add("session-expires-early", "classic")
 def _session_expires_early() -> list[Swap]:
-    """A session's expiry time is rounded down to a tick instead of up."""
+    """Bug: a session's expiry time is rounded down to a tick instead of up."""
 
     def touch(self: SessionTracker, session: int, timeout_ms: int, now_ms: int) -> bool:
         return _touch(self, session, timeout_ms, now_ms - self.tick_ms)
@@ -40,7 +40,7 @@ def _session_expires_early() -> list[Swap]:
 
 @BUGS.add("touches-lost", "classic")
 def _touches_lost() -> list[Swap]:
-    """A follower does not report its active sessions in its PING replies."""
+    """Bug: a follower does not report its active sessions in its PING replies."""
     pong = Requests.pong
 
     def pong_without_sessions(self: Requests, effect: do.Pong) -> None:
@@ -52,7 +52,7 @@ def _touches_lost() -> list[Swap]:
 
 @BUGS.add("no-time-under-a-new-leader", "classic")
 def _no_time_under_a_new_leader() -> list[Swap]:
-    """A new leader gives each session only half of its timeout."""
+    """Bug: a new leader gives each session only half of its timeout."""
     lead = Requests.lead
 
     def lead_with_half_timeouts(self: Requests) -> None:
@@ -66,13 +66,13 @@ def _no_time_under_a_new_leader() -> list[Swap]:
 
 @BUGS.add("clock-of-the-last-look", "our own")
 def _clock_of_the_last_look() -> list[Swap]:
-    """A new session's timeout counts from the leader's last expiry check."""
+    """Bug: a new session's timeout counts from the leader's last expiry check."""
     return [(SessionTracker, "advance", lambda _self, _now_ms: None)]
 
 
 @BUGS.add("dead-session-revalidated", "classic")
 def _dead_session_revalidated() -> list[Swap]:
-    """A leader revalidates a session that has already ended."""
+    """Bug: a leader revalidates a session that has already ended."""
 
     def revive(self: Requests, session: int, timeout_ms: int, owner: object) -> bool:
         _alive(self, session, timeout_ms, owner)
@@ -83,19 +83,19 @@ def _dead_session_revalidated() -> list[Swap]:
 
 @BUGS.add("dead-session-writes", "ZOOKEEPER-1208")
 def _dead_session_writes() -> list[Swap]:
-    """A write is accepted from a session that has ended."""
+    """Bug: a write is accepted from a session that has ended."""
     return _ignore_session_error(Err.SESSION_EXPIRED)
 
 
 @BUGS.add("session-moved-unchecked", "ZOOKEEPER-710")
 def _session_moved_unchecked() -> list[Swap]:
-    """A server accepts requests of a session that has moved to another server."""
+    """Bug: a server accepts requests of a session that has moved to another one."""
     return _ignore_session_error(Err.SESSION_MOVED)
 
 
 @BUGS.add("session-may-not-move", "classic")
 def _session_may_not_move() -> list[Swap]:
-    """A session cannot move: any server but its first one refuses it."""
+    """Bug: every server except a session's first one rejects that session."""
 
     def refuse(self: Requests, session: int, timeout_ms: int, owner: object) -> bool:
         tracked = self.tracker._sessions.get(session)
@@ -108,7 +108,7 @@ def _session_may_not_move() -> list[Swap]:
 
 @BUGS.add("reconnect-forgets-writes", "our own")
 def _reconnect_forgets_writes() -> list[Swap]:
-    """A session that reconnects does not wait for its writes that are in flight."""
+    """Bug: a session that reconnects does not wait for its in-flight writes."""
 
     def same_xid(request: Pending, applied: Applied) -> bool:
         return request.xid == applied.cxid and request.op in COMMITTED
@@ -121,5 +121,5 @@ def _reconnect_forgets_writes() -> list[Swap]:
 
 @BUGS.add("stall-expires-sessions", "our own")
 def _stall_expires_sessions() -> list[Swap]:
-    """Time during which the leader was paused counts against session timeouts."""
+    """Bug: time during which the leader was paused counts against sessions."""
     return [(SessionClock, "read", lambda _self, now_ms: now_ms)]

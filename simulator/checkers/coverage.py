@@ -18,7 +18,7 @@ class Coverage(Counter[str]):
     """Counts each combination of state and message in one schedule."""
 
     def heard(self, peer: Peer, notification: Notification) -> None:
-        """Count a vote by its receiver, its sender and its round."""
+        """Count a received vote by the receiver's and sender's state, and its round."""
         receiver = peer.state.name
         sender = PeerState(notification.state).name
         lead = notification.round - peer.election.round

@@ -74,7 +74,7 @@ class AgreedHistory:
             self.child_changes.setdefault(parent_of(path), []).append(zxid)
 
     def at(self, path: str, zxid: int) -> Znode | None:
-        """Return a znode as it was after that transaction."""
+        """Return a znode's state as of the given zxid."""
         states = self.znodes.get(path, [])
         index = bisect_right(states, zxid, key=lambda item: item[0])
         return states[index - 1][1] if index else None

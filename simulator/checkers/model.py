@@ -34,7 +34,7 @@ _NUMBERED = re.compile(r"\d{10}$")
 
 
 class Node(NamedTuple):
-    """One znode at one moment."""
+    """The state of one znode in the reference model."""
 
     data: bytes | None
     owner: int

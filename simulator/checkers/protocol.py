@@ -54,7 +54,7 @@ class CheckedServer(Protocol):
     server: Server
 
     def now_ms(self) -> int:
-        """Return the time on its monotonic clock."""
+        """Return the server's monotonic time in milliseconds."""
 
     @property
     def disks(self) -> Mapping[int, SimDisk]:
@@ -62,7 +62,7 @@ class CheckedServer(Protocol):
 
 
 class ServingPeriod:
-    """How much of a server's current serving period has been checked."""
+    """The checker's progress through a server's current period of serving."""
 
     def __init__(self, incarnation: int, epoch: int) -> None:
         self.incarnation = incarnation

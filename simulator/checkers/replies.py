@@ -104,7 +104,7 @@ class ReplyChecker:
         return err
 
     def _check_sync(self, request: PendingRequest, zxid: int) -> None:
-        """Check that a sync caught up; a deposed leader's successors do not count."""
+        """Check that a sync caught up, ignoring writes under later leaders."""
         required = max(
             (z for e, z in request.seen.items() if e <= self.epoch), default=0
         )

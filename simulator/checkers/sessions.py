@@ -18,7 +18,7 @@ from simulator.checkers.violation import Violation
 
 
 class ResumeRequest(NamedTuple):
-    """The state of a session at the moment its client asked to resume it."""
+    """A session's state at the time its client asked to resume it."""
 
     session: int
     ended: int  # zxid that closed it; 0 if it was alive

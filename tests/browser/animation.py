@@ -44,7 +44,7 @@ SETTLE = "document.getAnimations().forEach((it) => moving.includes(it) || it.fin
 
 
 def frames(page: Page, shot: Path) -> Iterator[tuple[Image.Image, int]]:
-    """Yield each frame with its duration."""
+    """Yield each frame of the animation with its duration."""
     while not page.evaluate("quorumlab.player.atEnd"):
         arrival_ms, end_ms = page.evaluate(STEP)
         for ms in range(FRAME_MS if end_ms else 0, end_ms + 1, FRAME_MS):

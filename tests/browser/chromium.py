@@ -75,7 +75,7 @@ class Page(Browser):
         return self.driver.execute_cdp_cmd(method, params)
 
     def renew(self) -> None:
-        """Open a new tab, without the cookies, storage and errors of the last one."""
+        """Open a fresh tab, without the previous tab's cookies, storage and errors."""
         origin = self.evaluate("location.origin")
         self.reopen()
         self.ask("Storage.clearDataForOrigin", origin=origin, storageTypes="all")

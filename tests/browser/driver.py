@@ -1,4 +1,4 @@
-"""The one browser driver: Selenium. Each engine's module only says how it starts.
+"""The Selenium browser driver; each browser's module adds only its startup code.
 
 Selenium is imported late, because every run of the tests imports this file.
 """
@@ -38,11 +38,11 @@ class Browser:
         self._requests: list[str] = []
 
     def _start(self, stack: ExitStack) -> Any:
-        """Return a Selenium driver; register in `stack` whatever else must stop."""
+        """Start a Selenium driver, and register any further cleanup in `stack`."""
         raise NotImplementedError
 
     def _collect(self) -> None:
-        """Add what the browser has reported since the last call to the two lists."""
+        """Fetch the console errors and requests reported since the last call."""
         raise NotImplementedError
 
     def __enter__(self) -> Self:

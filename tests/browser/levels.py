@@ -7,7 +7,7 @@ from tests.browser.site import Reader
 
 
 def settle(reader: Reader) -> None:
-    """Wait for Python, and skip the animation."""
+    """Wait until the page's Python is idle, and skip the animation."""
     reader.page.evaluate("quorumlab.session.idle.then(() => quorumlab.player.end())")
 
 
@@ -23,7 +23,7 @@ def click_move(reader: Reader, line: str) -> None:
 
 
 def solve(reader: Reader, level_id: str) -> None:
-    """Play the open level's reference solution, which must earn the star for par."""
+    """Play the level's reference solution, and assert it meets the move target."""
     level = library.find(level_id)
     puzzle = level.puzzle
     settle(reader)

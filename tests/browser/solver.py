@@ -19,7 +19,7 @@ class Edit(NamedTuple):
 
 
 class Solution(NamedTuple):
-    """One step: what to predict, which files to repair, how many commands to run."""
+    """One step's solution: its predictions, file repairs and command count."""
 
     predictions: list[str]  # as the card's buttons and fields take them
     edits: list[Edit]

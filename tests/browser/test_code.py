@@ -1,4 +1,4 @@
-"""The Code screen, by real clicks and keys."""
+"""Browser tests of the code editor screen, using real clicks and keys."""
 
 import pytest
 

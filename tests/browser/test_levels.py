@@ -1,4 +1,4 @@
-"""The level screen: undo, hints, progress, challenge links, and handing in."""
+"""Browser tests of puzzle levels: undo, hints, progress, links and submission."""
 
 import json
 

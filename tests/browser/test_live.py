@@ -66,7 +66,7 @@ def point(page: Page, key: str) -> None:
 
 
 def click(page: Page, key: str, command: str) -> None:
-    """Select a server or a link, then click the move that shows this command."""
+    """Select a server or a link, then click the button for this command."""
     point(page, key)
     shows = f"(it) => it.querySelector('code').textContent === {json.dumps(command)}"
     page.evaluate(f"[...document.querySelectorAll('.move')].find({shows}).click()")

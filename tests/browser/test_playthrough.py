@@ -1,4 +1,4 @@
-"""Every story and level is played by real clicks, in each browser, size and language.
+"""Plays every lesson and level by real clicks, in each browser, size and language.
 
 A console error or a request to another host fails in `reading`. CI's sample is one
 combination, with two stories and two levels.
@@ -81,7 +81,7 @@ def test_all_stories_and_levels_are_played(browser, size, lang, url, tmp_path):
 
 
 def play_story(reader: Reader, index: int) -> None:
-    """Answer every second story correctly, and skip to its rule."""
+    """Play a lesson to its conclusion, answering correctly in every second one."""
     if reader.page.evaluate("quorumlab.app.screen.index") != index:
         reader.click("#progress button", index)
     right = reader.page.evaluate(RIGHT_CHOICE)

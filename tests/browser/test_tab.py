@@ -35,7 +35,7 @@ def reader(request, url, tmp_path):
 
 
 def answer(reader: Reader, choice: int) -> list[str]:
-    """Answer, and click through the story; return the captions on the way."""
+    """Answer a lesson's question and click through it; return the captions shown."""
     reader.click(".choice", choice)
     reader.click("#play")
     reader.page.evaluate("quorumlab.player.seek(0)")

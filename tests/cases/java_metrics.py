@@ -26,7 +26,7 @@ def metric_of(name: str, names: Iterable[str]) -> str:
 
 
 def unexplained(names: Iterable[str]) -> set[str]:
-    """Return the metrics that the table does not know."""
+    """Return the metric names that metrics.yaml does not list."""
     known = {name.removeprefix("zk_") for name in names}
     metrics = {metric_of(name, known) for name in known}
     patterns = [pattern for _, row in MISSING for pattern in row]

@@ -1,4 +1,4 @@
-"""Advice never loses data: only steps in advice.txt change it, after a backup."""
+"""Repair advice never loses data: it modifies data only after a backup step."""
 
 import re
 from pathlib import Path

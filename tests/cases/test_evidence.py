@@ -1,4 +1,4 @@
-"""Input as people paste it: `read` and `doctor` need evidence for every claim."""
+"""`read` and `doctor` handle pasted input, and need evidence for every finding."""
 
 import pytest
 

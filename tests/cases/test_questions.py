@@ -50,7 +50,7 @@ def test_off_topic_question_gets_no_answer(sandbox, question):
 
 
 def outcomes(sandbox, name):
-    """Count right and wrong answers; a refusal or a mere passage is neither."""
+    """Count right and wrong answers; "no match" and fallback passages are neither."""
     counts = Counter()
     for question, entries in table(name).items():
         reply = sandbox.run(["explain", question, "-o", "json"])

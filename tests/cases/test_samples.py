@@ -1,4 +1,4 @@
-"""`doctor` and `read` claim only what they checked, and use the evidence at hand."""
+"""`doctor` and `read` report only what they checked, using all available evidence."""
 
 from pathlib import Path
 

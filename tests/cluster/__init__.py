@@ -1,1 +1,1 @@
-"""A Kubernetes cluster for tests: a strict API server, pods that are processes."""
+"""A fake Kubernetes cluster for tests: a strict API server, with processes as pods."""

@@ -82,7 +82,7 @@ def kubectl(folder: Path, *words: str) -> str:
 
 
 def _create_namespace() -> None:
-    """Create the host's network namespace: `_NETWORK`.1 is ours, .2 is the host's."""
+    """Create the host's network namespace, linked to ours by the `_NETWORK` subnet."""
     for command in (
         f"ip netns add {_NAME}",
         f"ip link add qlkube type veth peer name cable netns {_NAME}",

@@ -1,4 +1,4 @@
-"""Parses `table.txt`, runs its scenes, and reports where the lab deviates."""
+"""Parses `table.txt`, runs its scenarios, and reports deviations from it."""
 
 import json
 import re
@@ -48,7 +48,7 @@ class Row(NamedTuple):
 
 
 def scenes() -> dict[str, list[Row]]:
-    """Return the rows of each scene."""
+    """Return the table's rows, grouped by scenario."""
     parts = re.split(r"^== (.+)\n", TABLE.read_text("utf-8"), flags=re.MULTILINE)
     return {
         name: [_row(text) for text in f"\n{scene}".split("\n$ ")[1:]]
@@ -82,7 +82,7 @@ def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
 
 
 def differences(due: Row, real: Row) -> Iterator[str]:
-    """Yield each way in which a command broke the contract."""
+    """Yield each difference between a command's expected and actual outcome."""
     for name in ("code", "states", "events"):
         if getattr(due, name) not in (MORE, getattr(real, name)):
             yield f"{name}: {getattr(real, name)!r}, not {getattr(due, name)!r}"

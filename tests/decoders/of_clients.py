@@ -10,7 +10,7 @@ from tests.unit.clients.standalone import Standalone
 
 
 class _Clients:
-    """A server shared by the checks, and rebuilt periodically."""
+    """An in-memory server shared by the fuzz checks, and rebuilt periodically."""
 
     def __init__(self) -> None:
         self.left = 0
@@ -57,7 +57,7 @@ def _bytes(data: bytes) -> list[bytes]:
 def _send_in_turns(
     world: Standalone, turns: Sequence[bytes | list[bytes]]
 ) -> tuple[Any, bytes]:
-    """Send the input in turns, whole or in pieces, and commit between turns."""
+    """Send the input in rounds, whole or in pieces, committing between rounds."""
     service = world.service
     conn = service.connect("127.0.0.1:5000", 0)
     assert conn is not None

@@ -112,7 +112,7 @@ def check_stream(data: bytes) -> None:
 
 
 def check_epoch(data: bytes) -> None:
-    """An epoch file holds one number or is refused."""
+    """Check that an epoch file is parsed as one number, or is rejected."""
     disk = MemoryDisk()
     disk.replace("currentEpoch", data)
     try:

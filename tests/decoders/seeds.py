@@ -151,7 +151,7 @@ def entries() -> tuple[tuple[int, bytes], ...]:
 
 @cache
 def logs() -> tuple[bytes, ...]:
-    """Log files, ours and Java's."""
+    """Return sample transaction log files, written by our server and by Java's."""
     disk = MemoryDisk()
     log = TxnLog(disk, preallocate_bytes=0)
     for zxid, entry in entries():
@@ -178,7 +178,7 @@ def tree() -> Tree:
 
 @cache
 def snapshots() -> tuple[bytes, ...]:
-    """Snapshot files, ours and Java's."""
+    """Return sample snapshot files, written by our server and by Java's."""
     recorded = [path.read_bytes() for path in DISK.glob("snapshot.*")]
     small = [data for data in (java.SNAPSHOT, *recorded) if len(data) < 2000]
     return (b"".join(file_chunks(tree(), 1)), b"".join(file_chunks(Tree(), 0)), *small)

@@ -98,7 +98,7 @@ class PowerDisk:
 
 
 def sectors(data: bytes) -> range:
-    """Return where the sectors of a file begin."""
+    """Return the offsets at which a file's disk sectors begin."""
     return range(0, len(data), SECTOR)
 
 
@@ -112,7 +112,7 @@ def with_sectors_kept(old: bytes, new: bytes, kept: list[bool]) -> bytes:
 
 
 def subsets(count: int) -> Iterator[list[bool]]:
-    """Yield every way to keep some of the last `count` sectors."""
+    """Yield every combination of the last `count` sectors that may survive."""
     for bits in range(1 << count):
         yield [bool(bits >> bit & 1) for bit in range(count)]
 

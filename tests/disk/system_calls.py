@@ -34,7 +34,7 @@ Image = dict[str, bytes]  # path below the root -> content; folders end with "/"
 
 
 class Call(NamedTuple):
-    """A recorded system call, or a durability promise made between calls."""
+    """A recorded system call, or a marker of what must be durable at that point."""
 
     kind: str  # write | resize | sync | made | renamed | removed | names | promise
     file: int = 0  # a number of its own, whatever its name
@@ -158,7 +158,7 @@ class Recorder:
             self.calls.append(Call("removed", number, name))
 
     def _closed_file_number(self, path: Any) -> int:
-        """Return a file's number, or 0; on Windows the file must not be open."""
+        """Return a file's id, or 0; on Windows, assert that the file is closed."""
         number = self._files.get(self.name_of(path) or "", 0)
         if self.system == "win32" and number in self._open.values():
             raise PermissionError(13, "The file is being used", str(path))

@@ -146,7 +146,7 @@ def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
 def test_power_cut_during_adopt_leaves_the_old_or_new_history(
     tmp_path: Path, theirs: list[int], purged: bool
 ) -> None:
-    """A mixture would be a state that no server ever had."""
+    """A mix of old and new history would be a state that no server ever had."""
     old = E1[:6] + E2[:4]
     disk = disk_with_uncommitted_tail(purged=purged)
 
@@ -283,7 +283,7 @@ def test_power_cut_during_recovery_loses_nothing() -> None:
 def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
     tmp_path: Path,
 ) -> None:
-    """This holds even if the newer snapshots turn out to be corrupt."""
+    """Older snapshots stay recoverable even if the newer ones are corrupt."""
     disk = PowerDisk({"snapshot.0": BASE})
     for end in range(1, 7):
         write_log(disk, E1[end - 1 : end])

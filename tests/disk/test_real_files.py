@@ -34,7 +34,7 @@ class DiskState(NamedTuple):
     current: int = 0
 
     def transition_states(self, other: "DiskState") -> "list[DiskState]":
-        """Return the states allowed during the transition to `other`.
+        """Return the disk states allowed during the transition to `other`.
 
         A server with transactions of an epoch may also have it as its current epoch.
         """
@@ -53,7 +53,7 @@ class DiskState(NamedTuple):
 
 
 class Server:
-    """A store on real files that reports its durability promises to the recorder."""
+    """A store on real files that tells the recorder what must be durable."""
 
     def __init__(self, folder: Path, recorder: Recorder, preallocate_bytes: int):
         self.folder = folder

@@ -1,4 +1,4 @@
-"""The project's image, built from this tree."""
+"""A fixture that builds the project's Docker image from this source tree."""
 
 import pytest
 

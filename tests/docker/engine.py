@@ -75,7 +75,7 @@ def build_from(context: BuildContext, name: str) -> subprocess.CompletedProcess[
 
 
 def resource_ids() -> set[str]:
-    """Return the ids of all containers and networks there are, and all volumes."""
+    """Return the ids of all Docker containers, networks and volumes."""
     found: set[str] = set()
     for kind in ("container", "network", "volume"):
         all_flag = ["-a"] if kind == "container" else []

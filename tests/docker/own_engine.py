@@ -74,7 +74,7 @@ def _connect_to_bridge(port: int, interface: str, *into: str) -> None:
 
 
 class DisposableEngine:
-    """An engine that can be stopped, started, cut off, and run out of space."""
+    """A Docker engine that tests can stop, start, disconnect and fill up."""
 
     def __init__(self, folder: Path, number: int = 1) -> None:
         """Create the engine's namespace and disk; `start` starts it."""
@@ -123,7 +123,7 @@ class DisposableEngine:
         )
 
     def stop(self, number: signal.Signals = signal.SIGTERM) -> None:
-        """Stop the engine; its containers stop now, or when it restarts."""
+        """Stop the engine with a signal; containers stop now or at its restart."""
         if self.process is not None:
             self.process.send_signal(number)
             self.process.wait()

@@ -49,7 +49,7 @@ class Project:
         }
 
     def run(self, *arguments: str) -> str:
-        """Run one compose command to its end; return what it prints."""
+        """Run one compose command to completion, and return its output."""
         process = subprocess.run(
             [*engine.compose(), *arguments],
             cwd=self.folder,

@@ -22,10 +22,10 @@ os.environ["TESTCONTAINERS_RYUK_DISABLED"] = "true"
 
 
 class DockerEnsemble:
-    """Three containers on a network of their own."""
+    """Three server containers on their own Docker network."""
 
     def __init__(self, image: str, stack: ExitStack):
-        """Start all three; what started is torn down by the stack."""
+        """Start three containers, registering their cleanup in `stack`."""
         self.network = network = stack.enter_context(Network())
         self.containers = [
             stack.enter_context(
@@ -63,7 +63,7 @@ class DockerEnsemble:
         return f"127.0.0.1:{self.containers[sid - 1].get_exposed_port(2181)}"
 
     def mode(self, sid: int) -> str:
-        """Return leader, follower, or nothing."""
+        """Return a server's mode: leader, follower, or "" if it is not serving."""
         if self.docker(sid).status != "running":
             return ""
         answer = exec_output(self.docker(sid), ["python3", "-c", _SRVR])

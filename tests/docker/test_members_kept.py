@@ -30,7 +30,7 @@ def docker(*words: str) -> str:
 
 
 class Members:
-    """Containers on a network of their own; a volume keeps the data of each."""
+    """Server containers on their own network, each with a data volume."""
 
     def __init__(self, image: str) -> None:
         """Create the network; resource names are unique to this process."""
@@ -47,7 +47,7 @@ class Members:
         return f"127.0.0.1:{self.ports[sid]}"
 
     def make(self, sid: int, listed: int, *options: str) -> None:
-        """Create a server's container, with this many members in its variables."""
+        """Create a server's container, with `listed` members in its environment."""
         servers = " ".join(self.line(sid) for sid in range(1, listed + 1))
         created = docker(
             *("run", "-d", "--name", self.of(sid), "--network", self.name),

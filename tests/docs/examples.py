@@ -61,12 +61,12 @@ def lookup(section: str, line: str) -> Any:
 
 
 def matches(line: str, pattern: str) -> bool:
-    """Only `*` is special in a pattern."""
+    """Return whether a line matches a pattern whose only wildcard is `*`."""
     return fnmatchcase(line, pattern.replace("[", "[[]"))
 
 
 def group_of(line: str) -> str:
-    """Return how a line is tested: a key of `groups`, `simulated`, or "" for not."""
+    """Return the test group of a command: a `groups` key, `simulated`, or ""."""
     for group, patterns in PLAN["groups"].items():
         if any(matches(line, pattern) for pattern in patterns):
             return group
@@ -76,7 +76,7 @@ def group_of(line: str) -> str:
 
 
 def scripts_of(group: str) -> list[tuple[str, ...]]:
-    """Return a group's scripts.  A block belongs to the group of its last line."""
+    """Return a test group's scripts; a block's last line determines its group."""
     found = sorted(script for script in SCRIPTS if group_of(script[-1]) == group)
     assert found, f"no page shows a command of the group {group}"
     return found
@@ -88,7 +88,7 @@ def documented(group: str) -> list[str]:
 
 
 def words(line: str, **values: object) -> list[str]:
-    """Split a line, and fill in the placeholders, which are in capitals."""
+    """Split a command line, and fill in its upper-case placeholders."""
     known = PLAN["placeholders"] | values
     names = "|".join(map(re.escape, sorted(known, key=len, reverse=True)))
     placeholder = re.compile(rf"(?<![\w-])({names})(?![\w-])")

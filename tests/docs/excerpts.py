@@ -53,12 +53,12 @@ def matches_real(shown: list[str], printed: list[str]) -> bool:
 
 
 def masked(line: str) -> str:
-    """Return a line without what varies on real servers, or the padding around it."""
+    """Mask the values in a line that vary on real servers, and their padding."""
     return " ".join(_VARIES.sub("#", line).split())
 
 
 def falsified(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
-    """Yield a copy of the lines for each number in them, with that number raised.
+    """Yield copies of the lines, each with one of their numbers increased.
 
     Node names, counts, epochs and zxids are all numbers.  With `real`, the numbers
     that vary on real servers are left alone.
@@ -77,7 +77,7 @@ def falsified(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
 
 
 def renewed(shown: list[str], printed: list[str]) -> list[str]:
-    """Return the excerpt of the output that is closest to what the page shows."""
+    """Return the excerpt of the new output that best matches the page's old one."""
     if matches(shown, printed):
         return shown
     if GAP not in shown:

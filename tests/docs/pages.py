@@ -44,7 +44,7 @@ class Command(NamedTuple):
 
     @property
     def answer(self) -> str:
-        """What the reader types when the command asks a question."""
+        """The input that the user types when the command prompts."""
         asked = [line for line in self.shown if PROMPT in line]
         return asked[0].partition(PROMPT)[2] if asked else ""
 

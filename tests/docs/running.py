@@ -32,7 +32,7 @@ class _Display(Capture):
 
 
 class _Keyboard(io.StringIO):
-    """Standard input of a terminal, which echoes what is typed."""
+    """A fake terminal standard input that echoes what is typed."""
 
     def __init__(self, typed: str, display: Capture) -> None:
         super().__init__(typed + "\n")
@@ -48,7 +48,7 @@ class _Keyboard(io.StringIO):
 
 
 def in_process(page: str, folder: Path) -> Outputs:
-    """Run a page in this process, on simulated labs."""
+    """Run a documentation page's commands in this process, on simulated labs."""
     _link_inputs(folder)
     environment = {
         "PATH": os.environ["PATH"],
@@ -98,14 +98,14 @@ def with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
 
 
 def lines_of(output: str, home: Path) -> list[str]:
-    """Return the lines as a page prints them: with the usual home and a fixed date."""
+    """Normalize output for the docs: the default home folder and a fixed date."""
     output = _STYLE.sub("", output).replace(str(home), _HOME)
     output = _RECORDING.sub("20260101-120000", output)
     return [line.rstrip() for line in output.splitlines()]
 
 
 def _link_inputs(folder: Path) -> None:
-    """Let commands read the project's files, and write only into this folder."""
+    """Link the project's input files into the commands' working folder."""
     for name in ("conf", "docs", "tests"):
         (folder / name).symlink_to(ROOT / name)
 

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.stories
 
 @pytest.fixture(autouse=True)
 def _isolated(tmp_path, monkeypatch):
-    """Work in an empty folder, out of reach of this machine's engine and cluster."""
+    """Work in an empty folder, without access to Docker or Kubernetes."""
     (tmp_path / "conf").symlink_to(ROOT / "conf")
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("LABCTL_LANG", "en")
@@ -44,7 +44,7 @@ def test_documented_command_works(script):
 
 
 def provide(path, source):
-    """Make a file from a folder here, from a page's first block, or by copying."""
+    """Create an example's input file from a fixture folder, a docs page or a copy."""
     if path.suffix == ".zip":
         shutil.make_archive(path.stem, "zip", source)
     elif source.endswith(".md"):

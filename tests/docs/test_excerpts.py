@@ -1,4 +1,4 @@
-"""The comparison of transcripts accepts and rejects the right things."""
+"""Tests the comparison of documented transcripts with real output."""
 
 import pytest
 

@@ -40,7 +40,7 @@ def data_directory(cli, node):
 
 
 def backup_scripts():
-    """Return the page's blocks: copy a folder, copy a volume, restore the volumes."""
+    """Return the backup guide's scripts: copy a folder, copy a volume, restore."""
     scripts = ["\n".join(script) for script in scripts_of("backup")]
     return sorted(scripts, key=lambda script: script.count("docker"))
 

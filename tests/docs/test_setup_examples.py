@@ -72,7 +72,7 @@ def test_pip_builds_the_wheel_for_the_grading_workflow(tmp_path):
 
 @pytest.mark.parametrize("line", documented("developer"))
 def test_developer_command_works(line):
-    """Nothing is rewritten, and two seeds stand for 500."""
+    """No files are rewritten, and two seeds are run instead of 500."""
     command = [word for word in words(line, **{"499": 1}) if word != "--rewrite"]
     environment = {**os.environ, "QUORUMLAB_SAMPLE": ""}
     assert run(command, ROOT, environment)

@@ -1,9 +1,9 @@
 """An ensemble of real server processes on free loopback ports.
 
 It writes each server's `zoo.cfg` and `myid`, starts, kills and restarts the
-processes and asks them how they are by four-letter word.  What runs is a
+processes and queries their state by four-letter word.  What runs is a
 `Launcher`: our node here, Java's in `tests/interop/java.py`, so that the two can
-be mixed in one ensemble and measured by one ruler.
+be mixed in one ensemble and measured alike.
 """
 
 import itertools
@@ -81,7 +81,7 @@ class Server:
 
     @property
     def events(self) -> Path:
-        """Where our node writes its events; Java's leaves it empty."""
+        """The path of our node's event file; a Java server leaves it empty."""
         return self.folder / "events.jsonl"
 
     def events_named(self, *names: str) -> list[dict[str, Any]]:
@@ -156,7 +156,7 @@ class Server:
             return ""
 
     def mode(self) -> str:
-        """Return leader, follower, observer, standalone, or nothing."""
+        """Return the server's mode: leader, follower, observer, standalone or ""."""
         match = re.search(r"^Mode: (\S+)", self.ask("srvr"), re.MULTILINE)
         return match[1] if match else ""
 

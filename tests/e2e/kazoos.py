@@ -93,6 +93,6 @@ class Writer:
 
 
 def written_numbers(client: KazooClient) -> set[int]:
-    """Return the numbers that are in the tree."""
+    """Return the sequence numbers of the `Writer`'s znodes that exist."""
     client.sync("/log")
     return {int(name) for name in client.get_children("/log")}

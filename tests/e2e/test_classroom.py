@@ -114,7 +114,7 @@ os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 
 
 def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
-    """As in `xterm -e labctl play`, where the system sends more than one signal."""
+    """Closing the terminal, as with `xterm -e labctl play`, sends several signals."""
     console, terminal = os.openpty()
     game = subprocess.Popen(
         [

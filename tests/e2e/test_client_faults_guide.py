@@ -1,4 +1,4 @@
-"""The examples of docs/guides/client-faults.md, and the mode that loses each reply."""
+"""Tests the examples in docs/guides/client-faults.md, and `--zk-lose-replies`."""
 
 import re
 import subprocess

@@ -1,4 +1,4 @@
-"""`ZooKeeperLab`: its base port, the faults of servers, and `wait=False`."""
+"""Tests `ZooKeeperLab`'s base port, server faults and `wait=False`."""
 
 import time
 from contextlib import contextmanager

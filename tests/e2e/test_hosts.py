@@ -1,4 +1,4 @@
-"""A swarm of several hosts: a server on each; a host is cut off, and comes back."""
+"""Tests a multi-host swarm, with one host disconnected and then reconnected."""
 
 from collections.abc import Iterator
 from contextlib import ExitStack

@@ -22,7 +22,7 @@ def why(servers, sid):
 
 
 def check_kept_out(servers, sid, logged, shown):
-    """Start this server last; it must stay out and give the reason."""
+    """Start this server last; assert that it cannot join, and reports why."""
     servers.start(*({1, 2, 3} - {sid}))
     server = servers[sid]
     server.start()

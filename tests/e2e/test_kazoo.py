@@ -1,4 +1,4 @@
-"""kazoo, ZooKeeper's usual Python client, against three of our processes."""
+"""Runs kazoo, ZooKeeper's usual Python client, against three of our servers."""
 
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.e2e
 
 @pytest.fixture(scope="module")
 def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
-    """Three of our servers for all tests of this file."""
+    """Three of our servers, shared by all tests in this file."""
     with Ensemble(tmp_path_factory.mktemp("kazoo"), [ours] * 3) as servers:
         yield servers
 

@@ -28,7 +28,7 @@ def lab_resources(cli: Cli) -> dict[str, set[Any]]:
 
 
 def no_root_and_loopback_only(cli: Cli) -> None:
-    """Assert that no node runs as root, and that no port leaves the loopback."""
+    """Assert that no node runs as root, and that ports bind only to loopback."""
     import docker  # only where an engine is
 
     client = docker.from_env()

@@ -49,7 +49,7 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
 
 
 def test_one_shot_container_leaves_no_volume() -> None:
-    """Wipes and real faults use one; the image declares two anonymous volumes."""
+    """Wipes and real faults use a one-shot container; its image declares volumes."""
     from labctl.runtimes.engine import connect, run_once  # only where an engine is
 
     image = build()

@@ -1,4 +1,4 @@
-"""Ports that are not plain fixed ones: any free client port, and metrics over TLS."""
+"""Special listeners: an automatically chosen client port, and metrics over TLS."""
 
 import socket
 import ssl

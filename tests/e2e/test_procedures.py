@@ -62,7 +62,7 @@ def test_data_dir_autocreation_can_be_disabled(tmp_path):
 
 
 def test_db_existence_validation_keeps_a_wiped_server_from_voting(tmp_path):
-    """A wiped server must not help elect one that lacks acknowledged writes."""
+    """A wiped server must not help elect a leader that lacks acknowledged writes."""
     with Ensemble(tmp_path, [ours] * 3, settings={"db.autocreate": "false"}) as servers:
         markers = [server.data.parent / "initialize" for server in servers.servers]
         for marker in markers:
@@ -127,7 +127,7 @@ def test_autopurge_removes_old_files_under_load(tmp_path):
 
 @pytest.mark.interop
 def test_java_purge_tool_works_on_a_live_server(tmp_path):
-    """PurgeTxnLog, as a cron job runs it beside a live server."""
+    """Runs Java's PurgeTxnLog beside a live server, as a cron job would."""
     with (
         Ensemble(tmp_path, [ours] * 3, settings={"snapCount": 20}) as servers,
         under_load(servers) as operator,
@@ -146,7 +146,7 @@ def test_java_purge_tool_works_on_a_live_server(tmp_path):
 
 
 def test_snapshot_and_restore_after_quorum_loss(tmp_path):
-    """The backup is taken under load; the guide keeps clients out of the restore."""
+    """The backup is taken under load; clients are stopped during the restore."""
     settings = {"admin.enableServer": "true"}
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
         with under_load(servers) as operator:
@@ -195,7 +195,7 @@ def keytool(store, *args):
 
 @pytest.mark.interop
 def test_quorum_tls_with_self_signed_keytool_certificates(tmp_path):
-    """Each certificate names its host in the CN only, so DNS has to confirm it."""
+    """Each certificate names its host only in the CN, so DNS must confirm it."""
     trust = tmp_path / "truststore.jks"
     settings = {
         "sslQuorum": "true",
@@ -260,7 +260,7 @@ def test_rolling_switch_to_sasl(tmp_path):
 
 @pytest.mark.parametrize("new_sid", [1, 4])
 def test_grow_and_shrink_by_rolling_restart(tmp_path, new_sid):
-    """Without reconfigEnabled, and the new server starts first (ZOOKEEPER-3829)."""
+    """Runs without reconfigEnabled; the new server starts first (ZOOKEEPER-3829)."""
     with Ensemble(tmp_path, [ours] * 4) as servers:
         new = servers[new_sid]
         old = [server for server in servers.servers if server is not new]
@@ -297,7 +297,7 @@ def reconfig(operator, joining=None, leaving=None, members=None):
 
 @pytest.mark.parametrize("listing", ["observers", "participant", "leader only"])
 def test_servers_can_be_added_by_reconfig_under_load(tmp_path, listing):
-    """The three initial configurations that a joining server may have."""
+    """Covers the three initial configurations that a joining server may have."""
     with Ensemble(tmp_path, [ours] * 5, settings=SETTINGS) as servers:
         old, new = servers.servers[:3], servers.servers[3:]
         for server in old:

@@ -1,4 +1,4 @@
-"""On real processes: the READMEs' commands, and the client guide's kazoo snippet."""
+"""Runs the READMEs' commands and the client guide's kazoo snippet on real servers."""
 
 import os
 import re
@@ -30,7 +30,7 @@ class Block:
     def commands(self) -> list[tuple[list[str], str]]:
         """Return each labctl command with the output that the README shows.
 
-        `make up` is one, too; what else `make` does needs no lab.
+        `make up` is included; other `make` targets need no lab.
         """
         parts = re.split(r"^\$ ", self.text, flags=re.MULTILINE)[1:]
         parts = [part.replace("make up", "labctl up --nodes 3") for part in parts]

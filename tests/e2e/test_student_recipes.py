@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
 class Finished(BaseException):
-    """Ends a recipe that runs forever."""
+    """Raised to stop a recipe that would otherwise run forever."""
 
 
 def solutions(recipe):

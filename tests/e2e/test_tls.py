@@ -52,7 +52,7 @@ class TlsEnsemble:
             config.write(f"secureClientPortAddress={LOOPBACK}\n")
 
     def client(self, identity: Identity, name: str) -> KazooClient:
-        """Return kazoo with a certificate, not started."""
+        """Return an unstarted kazoo client that uses this certificate."""
         path = str(identity.pem(self.folder / f"{name}.pem"))
         return KazooClient(
             f"{LOOPBACK}:{self.port}",

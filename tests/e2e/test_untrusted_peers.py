@@ -232,7 +232,7 @@ def _epoch(server: Server) -> str:
 
 
 def _losses(ensemble: Ensemble) -> list[str]:
-    """Return every loss of a follower, a leader or the service, by any server."""
+    """Return every event in which a server lost a follower, its leader or service."""
     return [
         str(event)
         for server in ensemble.servers

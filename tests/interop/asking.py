@@ -72,7 +72,7 @@ class Server:
 
 
 class Client:
-    """One client: a session, and the connection that it has at the moment."""
+    """A raw client with one session and its current connection."""
 
     def __init__(self, server: Server) -> None:
         """Open a session."""
@@ -177,7 +177,7 @@ class Reader:
         return self.data[self.at :]
 
     def fields(self, record: str, server: Server) -> tuple[object, ...]:
-        """Read fields by their format letters; an error reply has no fields."""
+        """Decode a reply's fields by their format letters; an error has none."""
         if not self.rest():
             return ()
         return tuple(self._field(letter, server) for letter in record)

@@ -90,7 +90,7 @@ def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
 
 
 def _lose(_mine: bytes, _theirs: bytes | None, _chance: random.Random) -> None:
-    """Leave out a file."""
+    """Damage the directory by omitting this file."""
 
 
 def _cut(data: bytes, _theirs: bytes | None, rng: random.Random) -> bytes:
@@ -98,7 +98,7 @@ def _cut(data: bytes, _theirs: bytes | None, rng: random.Random) -> bytes:
 
 
 def _swap(data: bytes, theirs: bytes | None, _chance: random.Random) -> bytes:
-    """Take the same file of another server, or of an earlier day."""
+    """Replace a file with another server's copy, or with an older version."""
     return data if theirs is None else theirs
 
 

@@ -48,7 +48,7 @@ DAY_MS = 86_400_000
 
 
 def create_request(path: bytes, data: bytes = NULL) -> "RandomRequest":
-    """Return a request for a plain node."""
+    """Return a request that creates a persistent znode."""
     return RandomRequest(CREATE, buffer(path) + data + OPEN + struct.pack(">i", 0))
 
 
@@ -123,7 +123,7 @@ class RequestGenerator:
         return requests
 
     def learn(self, request: RandomRequest, reply: tuple[Any, ...]) -> None:
-        """Remember the name of a sequential node."""
+        """Remember the name of a sequential znode that a request created."""
         if request.op in CREATES and reply and reply[0][-10:].isdigit():
             self.made.append(reply[0])
 

@@ -35,7 +35,7 @@ def c_client_missing() -> str:
 
 
 def java(config: Path) -> list[str]:
-    """Return the command that runs Java's server on a zoo.cfg: a `Launcher`."""
+    """Return the command that runs Java ZooKeeper on a zoo.cfg."""
     return java_main("org.apache.zookeeper.server.quorum.QuorumPeerMain", str(config))
 
 

@@ -1,4 +1,4 @@
-"""Cause one fault on real Java servers, and keep the log that a user would bring.
+"""Injects one fault into real Java servers, and saves the resulting log.
 
 Each fault runs in a network namespace of its own, so its ports and firewall rules
 touch nothing else:

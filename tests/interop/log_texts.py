@@ -1,6 +1,6 @@
 """Extracts the server's log message templates from a ZooKeeper jar.
 
-What a line fills in stands as `<>`.  Run on a jar, it prints those texts that
+Placeholders are written as `<>`.  Run on a jar, it prints those texts that
 `labctl read` does not know:
 
     python -m tests.interop.log_texts zookeeper-3.9.3.jar
@@ -37,7 +37,7 @@ class Text(NamedTuple):
 
 
 def texts(jar: Path) -> list[Text]:
-    """Return what the classes of the server's packages log at INFO and above."""
+    """Return the message templates that server classes log at INFO and above."""
     found: set[Text] = set()
     with zipfile.ZipFile(jar) as archive:
         for name in archive.namelist():
@@ -65,9 +65,9 @@ def _known(text: Text) -> bool:
 
 
 class _Method:
-    """Follows one method from its first instruction to its last, branches and all.
+    """Traces one Java method's bytecode, including branches, to find log messages.
 
-    A text is a tuple, since `which ? "this" : "that"` is two.
+    A message is a tuple of alternatives, since `cond ? "a" : "b"` gives two.
     """
 
     def __init__(self, cls: ClassFile) -> None:
@@ -80,7 +80,7 @@ class _Method:
         self.message_texts: tuple[str, ...] = ()  # the first text since then
 
     def said(self, code: bytes) -> Iterator[tuple[str, str]]:
-        """Yield level and text of each call of a logger."""
+        """Yield the level and message template of each logger call."""
         for opcode, rest in instructions(code):
             before, self.last = self.last, ()
             if opcode in _CONSTANT:

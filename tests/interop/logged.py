@@ -90,7 +90,7 @@ def _lose_the_quorum(servers: Ensemble) -> None:
 
 
 def _launcher(folder: Path) -> Launcher:
-    """Java with log4j in place of slf4j's simple logger."""
+    """Return a launcher for Java that uses log4j instead of slf4j-simple."""
     settings = folder / "log4j.properties"
     settings.write_text(
         "log4j.rootLogger=INFO, out\n"

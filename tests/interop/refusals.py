@@ -51,7 +51,7 @@ def _same_error(
 
 
 def _damaged(name: str, offset: int, byte: bytes) -> Files:
-    """Return the file with another byte at this place."""
+    """Return the file's content with one byte replaced at this offset."""
     data = intact_files()[name]
     return {name: data[:offset] + byte + data[offset + 1 :]}
 

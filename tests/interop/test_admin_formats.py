@@ -128,7 +128,7 @@ def is_empty_expiry_bucket(name: str, inner: Any) -> bool:
 
 
 def text_shape(text: str) -> str:
-    """Return an answer without its numbers, dates, paths and addresses."""
+    """Normalize a response by masking numbers, dates, paths and addresses."""
     text = re.sub(r"^0 expire at .*:\n", "", text, flags=re.MULTILINE)
     text = re.sub(r"expire at .*:", "expire at DATE:", text)
     text = re.sub(r"0x[0-9a-f]+|-?\d[\d.]*", "N", text)  # -1: nothing yet

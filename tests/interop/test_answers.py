@@ -63,7 +63,7 @@ NON_SERVER_KEYS = re.compile(
 
 
 class Responses(NamedTuple):
-    """The responses of one server."""
+    """One server's responses to the queries."""
 
     words: dict[str, str]
     commands: dict[str, tuple[str, str | None]]  # what it calls them, and the error

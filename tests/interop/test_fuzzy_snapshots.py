@@ -73,7 +73,7 @@ def go_on_changing(client: KazooClient, enough: Event) -> None:
 
 
 def client_view(client: KazooClient) -> dict[str, object]:
-    """Return data, Stat, ACL and children of all that changed, as clients see it."""
+    """Return the data, Stat, ACL and children of all changed znodes, via a client."""
     client.sync("/")
     found: dict[str, object] = {}
     waiting = ["/busy"]

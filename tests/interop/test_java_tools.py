@@ -117,7 +117,7 @@ def test_c_client_works_against_our_server(ensemble: Ensemble):
 
 
 def zxid_of(path: Path) -> int:
-    """Return the number that a log's or snapshot's name ends with."""
+    """Return the zxid in the file name of a log or snapshot."""
     return int(path.suffix[1:], 16)
 
 

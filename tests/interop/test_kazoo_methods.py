@@ -1,4 +1,4 @@
-"""Every public method of kazoo's client, once to our server and once to Java's.
+"""Calls every public kazoo client method on our server and on Java's.
 
 Both give the same outcome: the value, or the error's name.  A method that has no
 case here fails, so a new kazoo cannot bring one unnoticed.
@@ -33,7 +33,7 @@ def shape(stat: ZnodeStat) -> tuple[object, ...]:
 
 
 def with_shape(answer: tuple[Any, ZnodeStat]) -> object:
-    """Return a value and the shape of the Stat beside it."""
+    """Return a value paired with the comparable fields of its Stat."""
     return answer[0], shape(answer[1])
 
 
@@ -88,7 +88,7 @@ def named(one: object) -> object:
 
 
 def watched(client: KazooClient) -> object:
-    """Return what a watch of data and one of children have seen, in order."""
+    """Return the events that a data watch and a child watch received, in order."""
     client.create("/w", b"0")
     seen: list[object] = []
     moments = [Event(), Event(), Event()]
@@ -280,7 +280,7 @@ def public_methods() -> set[str]:
 
 
 def outcome(server: Server, name: str) -> object:
-    """Return what a method gives, or the name of the error it raises."""
+    """Return a kazoo method's result, or the name of the error it raises."""
     with connected(server.address) as client:
         client.create(f"/{name}")
         client.chroot = f"/{name}"

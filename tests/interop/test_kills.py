@@ -1,4 +1,4 @@
-"""kill -9 every three seconds in a mixed ensemble of five voters and two observers."""
+"""Kills a server every three seconds in a mixed Java and Python ensemble."""
 
 import re
 
@@ -30,7 +30,7 @@ def logged_twice(log):
 
 
 def wipe_and_resync(cli, load, sid):
-    """Check that the server lacks no write, then repair it as the manual says."""
+    """Check that a server lacks no write, then wipe and resync it as documented."""
     acknowledged = set(load.acknowledged)
     with connected(cli.status()["nodes"][sid - 1]["client"]) as client:
         assert written_numbers(client) >= acknowledged

@@ -103,7 +103,7 @@ def test_which_is_java_exercise_is_solvable(cli):
 
 @pytest.fixture
 def java_image(tmp_path):
-    """Debian's ZooKeeper and JVM in an image laid out as the official one is."""
+    """An image with Debian's ZooKeeper and JVM, laid out like the official one."""
     root = tmp_path / "image"
     home = distribution.jvm().parents[1]
     unused = shutil.ignore_patterns("jmods", "legal", "man", "src.zip", "docs")

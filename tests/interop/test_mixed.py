@@ -127,7 +127,7 @@ def test_slightly_lagging_learner_gets_a_diff(mixed: Ensemble):
 def test_write_logged_only_by_the_dead_leader_is_truncated(
     launchers: list[Launcher], tmp_path: Path
 ):
-    """Pause both followers, write once, kill the leader."""
+    """Pauses both followers, writes once, and then kills the leader."""
     with Ensemble(tmp_path, launchers) as servers:
         _write_and_cut_off(third_leads(servers))
 
@@ -170,7 +170,7 @@ def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
 
 @layouts()
 def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
-    """The leader expires sessions; learners tell it in PINGs which ones live."""
+    """The leader expires sessions; learners report the live ones in PING replies."""
     sessions = [Client(server, timeout_ms=1000) for server in mixed.servers]
     for sid, session in enumerate(sessions, start=1):
         session.ask("create", CREATE, create(f"/alive{sid}", b"", 1))

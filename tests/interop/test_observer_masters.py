@@ -1,4 +1,4 @@
-"""Observers that learn from a follower: ours from Java's, and Java's from ours."""
+"""Observer masters across implementations: our observers on Java's, and vice versa."""
 
 from contextlib import ExitStack
 from pathlib import Path

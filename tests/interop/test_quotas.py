@@ -23,7 +23,7 @@ REFUSALS = "_quota_exceeded_error_per_namespace"
 
 
 class Step(NamedTuple):
-    """A write, and the data that it brings; None deletes."""
+    """One write and its data; None means a delete."""
 
     how: str  # create | set | delete
     path: str
@@ -143,7 +143,7 @@ def run_step(client: KazooClient, step: Step) -> tuple[str, object]:
 
 
 def usage(client: KazooClient) -> list[tuple[object, ...]]:
-    """Return every stats node, with those parts of its Stat that cannot differ."""
+    """Return each quota stats znode, with the deterministic fields of its Stat."""
     found: list[tuple[object, ...]] = []
     for name in sorted(client.get_children(QUOTA)):
         path = f"{QUOTA}/{name}/zookeeper_stats"
@@ -154,7 +154,7 @@ def usage(client: KazooClient) -> list[tuple[object, ...]]:
 
 
 def metrics_matching(server: Server, part: str) -> dict[str, int]:
-    """Return the metrics whose name has this part."""
+    """Return the metrics whose name contains this substring."""
     lines = (line.partition("\t") for line in server.ask("mntr").splitlines())
     return {name: int(value) for name, _, value in lines if part in name}
 

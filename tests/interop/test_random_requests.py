@@ -1,4 +1,4 @@
-"""The same random requests to our server and to Java's: the same replies and events.
+"""Sends the same random requests to our server and Java's, and compares replies.
 
 A few clients ask in turn, several requests at a time, lose their connections and come
 back.  For a long run: `RANDOM_SEQUENCES=2000 RANDOM_SEED=1000 pytest
@@ -88,7 +88,7 @@ class ClientPair:
     """Sends the same requests to our server and to Java's."""
 
     def __init__(self, servers: list[Server]) -> None:
-        """Open a session on each."""
+        """Open a session on each server."""
         self.servers = servers
         self.both = [Client(server) for server in servers]
         self.shuffled = False  # the next events may come in any order
@@ -163,7 +163,7 @@ def first_difference(
 
 @pytest.fixture(params=["alone", "leader", "follower"])
 def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]:
-    """The client ports of our server in a role, and of Java's, alone.
+    """The client ports of our server in each role, and of a standalone Java server.
 
     Java's leader answers the same, only that its CommitProcessor (3.8.0) now and then
     never answers a session again: in two of ten runs of 20,000 requests.

@@ -200,7 +200,7 @@ def answer(client: KazooClient, request: RawRequest) -> object:
 
 
 def without_times(body: bytes) -> object:
-    """Return a reply's body, but of its Stat only what both must agree on."""
+    """Return a reply's body without the Stat fields that may differ by server."""
     if len(body) < STAT.size:
         return body
     stat = STAT.unpack(body[-STAT.size :])
@@ -208,7 +208,7 @@ def without_times(body: bytes) -> object:
 
 
 def multi_shape(body: bytes) -> object:
-    """Return the types and errors of a multi's results, and the length of all."""
+    """Return a multi reply's result types and error codes, and its total length."""
     return len(body), body[: MULTI_HEADER.size]
 
 

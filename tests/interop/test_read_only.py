@@ -27,7 +27,7 @@ def java_that_reads_on(config: Path) -> list[str]:
 
 
 class Responses(NamedTuple):
-    """The responses of a server without a leader."""
+    """The responses of a server that has no leader."""
 
     words: dict[str, str]
     answers: dict[str, object]

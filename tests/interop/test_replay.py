@@ -25,7 +25,7 @@ _SESSION_AT = 12  # in a ConnectResponse, length included
 
 @pytest.fixture(scope="module")
 def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    """Server 1 of an ensemble like the one that was recorded."""
+    """Server 1 of an ensemble configured like the one in the recording."""
     folder = tmp_path_factory.mktemp("replay")
     with Ensemble(folder, [ours] * 4, observers=[4], settings={"tickTime": 500}) as e:
         e.start(1, 2)
@@ -94,7 +94,7 @@ def _read_exactly(link: socket.socket, count: int) -> bytes:
 
 
 def _masked(frame: bytes, session: bytes) -> bytes:
-    """Blank out clocks and session; sort the names if it lists children."""
+    """Mask times and the session id in a frame, and sort any list of children."""
     if frame[4:8] == _EVENT:  # 3.8.0 writes -1 here, newer Javas and we the zxid
         frame = frame[:8] + bytes(8) + frame[16:]
     blank = _CLOCK.sub(bytes(8), frame.replace(session, bytes(8)))

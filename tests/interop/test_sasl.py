@@ -121,7 +121,7 @@ def outcome(request: IAsyncResult) -> object:
 
 
 def zkcli(folder: Path, address: str, password: str) -> str:
-    """Read a node with Java's client, unmodified; return what came of it.
+    """Read a znode with Java's unmodified zkCli, and return the outcome.
 
     It prints data and events from two threads: their order means nothing.
     """

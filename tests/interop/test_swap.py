@@ -1,4 +1,4 @@
-"""Java → Python → Java, one server at a time, while clients work."""
+"""Swaps servers from Java to Python and back, one at a time, under client load."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Throttling: our node and Java's, alone, with the same limits."""
+"""Compares throttling on standalone Python and Java servers with equal limits."""
 
 from pathlib import Path
 

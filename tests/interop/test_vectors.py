@@ -1,4 +1,4 @@
-"""Byte for byte: our codecs against what Java ZooKeeper 3.8.0 said.
+"""Compares our codecs byte for byte with messages recorded from Java 3.8.0.
 
 Every recorded message is decoded and encoded again; then a few are built from
 values we know, so that a codec cannot cheat by keeping bytes it never read.

@@ -1,4 +1,4 @@
-"""Byte for byte on the client port: requests, replies and events of Java 3.8.0."""
+"""Checks client requests, replies and events byte for byte against Java 3.8.0."""
 
 import struct
 from typing import Any, NamedTuple
@@ -13,40 +13,40 @@ from tests.vectors.raw import RecordedMessage
 
 
 class Path(NamedTuple):
-    """A reply that is a path: create's, sync's."""
+    """A reply that holds only a path, as for create and sync."""
 
     path: Text
 
 
 class PathAndStat(NamedTuple):
-    """create2's reply."""
+    """The reply to create2."""
 
     path: Text
     stat: client.Stat
 
 
 class DataAndStat(NamedTuple):
-    """getData's reply."""
+    """The reply to getData."""
 
     data: Buffer
     stat: client.Stat
 
 
 class AclAndStat(NamedTuple):
-    """getACL's reply."""
+    """The reply to getACL."""
 
     acl: tuple[client.ACL, ...]
     stat: client.Stat
 
 
 class Names(NamedTuple):
-    """getChildren's and getEphemerals' reply."""
+    """The reply to getChildren and getEphemerals."""
 
     names: tuple[Text, ...]
 
 
 class NamesAndStat(NamedTuple):
-    """getChildren2's reply."""
+    """The reply to getChildren2."""
 
     names: tuple[Text, ...]
     stat: client.Stat
@@ -94,7 +94,7 @@ def name_of(message: RecordedMessage) -> str:
 
 
 def requests() -> list[RecordedMessage]:
-    """Every recorded request with a record that we declare."""
+    """Return every recorded request whose record type our codec defines."""
     return [
         m
         for m in CONVERSATION
@@ -106,7 +106,7 @@ def requests() -> list[RecordedMessage]:
 
 
 def replies() -> list[RecordedMessage]:
-    """Every recorded reply without an error, with a record that we declare."""
+    """Return every successful recorded reply whose type our codec defines."""
     found = []
     for message in CONVERSATION:
         kind, _, rest = message.what.partition(": ")

@@ -1,4 +1,4 @@
-"""Byte for byte on disk: logs, snapshots and epochs that Java 3.8.0 wrote."""
+"""Checks our codecs byte for byte on logs, snapshots and epochs from Java 3.8.0."""
 
 import shutil
 import struct
@@ -39,7 +39,7 @@ SNAPSHOTS = sorted(path.name for path in DISK.glob("snapshot.*"))
 
 @pytest.fixture
 def disk(tmp_path: Path) -> Files:
-    """A copy of Java's folder."""
+    """A copy of the data directory that Java wrote."""
     shutil.copytree(DISK, tmp_path / "version-2")
     return Files(tmp_path / "version-2")
 
@@ -172,7 +172,7 @@ def test_we_recover_from_javas_folder(disk: Files):
 
 
 def test_java_snapshot_equals_the_replay_of_the_java_log():
-    """Replaying the log from nothing gives the tree that Java dumped."""
+    """Replaying the whole log into an empty tree gives Java's snapshot."""
     offset = int(SNAPSHOTS[-1].partition(".")[2], 16)
     dumped = snapshot.load_file((DISK / SNAPSHOTS[-1]).read_bytes())
     replayed = snapshot.load_file((DISK / SNAPSHOTS[0]).read_bytes())
@@ -195,7 +195,7 @@ def test_epochs_are_plain_numbers(disk: Files, tmp_path: Path):
 
 
 def parts_of(data: bytes) -> dict[str, Any]:
-    """Cut a snapshot into sessions, ACLs and nodes, without our codecs."""
+    """Split a snapshot into sessions, ACLs and znodes, without using our codecs."""
     offset = len(snapshot.HEADER)
     (count,) = struct.unpack_from(">i", data, offset)
     sessions = {data[offset + 4 + 12 * n : offset + 16 + 12 * n] for n in range(count)}

@@ -1,4 +1,4 @@
-"""Clients that write, watch and lock while a lab's servers come and go."""
+"""A workload of clients that write, watch and lock while servers restart."""
 
 import socket
 from concurrent.futures import ThreadPoolExecutor
@@ -126,6 +126,6 @@ def is_java(address):
 
 
 def servers(cli):
-    """Return what really answers on each node's port: java or python."""
+    """Return the implementation serving on each node's port: java or python."""
     nodes = cli.status()["nodes"]
     return ["java" if is_java(node["client"]) else "python" for node in nodes]

@@ -30,7 +30,7 @@ class LoadClient:
         self.writer = writer
 
     def say(self, data: bytes) -> None:
-        """Send without waiting."""
+        """Send bytes without waiting for a reply."""
         self.writer.write(data)
 
     async def receive(self) -> Reply:

@@ -93,7 +93,7 @@ class _Setup:
     """A pytest plugin with the settings that differ from `make test`."""
 
     def pytest_configure(self) -> None:
-        """Let Hypothesis draw the same examples for every mutant, and shrink none."""
+        """Make Hypothesis deterministic for every mutant, and disable shrinking."""
         import hypothesis  # pytest wants to be first
 
         hypothesis.settings.register_profile(

@@ -1,4 +1,4 @@
-"""Where a source file can be mutated: one small change of its syntax tree at a time.
+"""Generates the mutations of a source file, one small syntax tree change each.
 
 Only what runs is changed: bodies of functions and constants of a module.  Messages,
 annotations and assertions stay as they are: nobody should test those.
@@ -72,7 +72,7 @@ class Edit(NamedTuple):
 
 
 def edits(tree: ast.Module) -> Iterator[Edit]:
-    """Yield every change that this file allows, in a fixed order."""
+    """Yield every possible mutation of a syntax tree, in a fixed order."""
     for statement in tree.body:
         if isinstance(statement, ast.Assign):
             yield from _numbers(statement, "")
@@ -283,7 +283,7 @@ def _set(node: ast.AST, field: str, value: object) -> Undo:
 
 
 def _put(block: list[Any], index: int, fresh: list[Any]) -> Undo:
-    """Replace one item of a block by these."""
+    """Replace one statement of a block with the given statements."""
     old = block[index]
     block[index : index + 1] = fresh
     return partial(block.__setitem__, slice(index, index + len(fresh)), [old])

@@ -46,7 +46,7 @@ class MutantRunner:
         lanes: int = 2,
         report: Callable[[Outcome], object] = lambda _: None,
     ) -> None:
-        """`tests` says which paths may kill a mutant, `plant` puts it in."""
+        """`tests` gives the test paths for a mutant; `plant` applies the mutant."""
         self.mutants = mutants
         self.tests = tests
         self.plant = plant

@@ -74,7 +74,7 @@ Path("fates.json").write_text(json.dumps([int(code), len(mutants), fates]))
 
 
 def run(folder: Path, test: str) -> tuple[int, int, dict[str, list[str]]]:
-    """Run every mutant of THING against a test, in a separate pytest process."""
+    """Run every mutant of the sample module against a test, in a pytest process."""
     (folder / "thing.py").write_text(SAMPLE_SOURCE)
     (folder / "test_thing.py").write_text(test)
     ran = subprocess.run(

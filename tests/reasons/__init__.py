@@ -1,1 +1,1 @@
-"""The reason checker: every explanation is verified against the recording."""
+"""The reason checker, which verifies labctl's explanations against the recording."""

@@ -1,4 +1,4 @@
-"""Collects the reasons that a recording is given, and reports the false ones.
+"""Collects labctl's explanations of a recording, and reports the false ones.
 
 Sources: the narration during a command and in a replay, the captions and frames of the
 page, `why` for the lab, for each node and for each decision, and `votes`.
@@ -24,10 +24,10 @@ from tests.reasons.facts import Facts, Vote
 
 
 class Checker:
-    """Walks through one recording."""
+    """Verifies every explanation that labctl gives for one recording."""
 
     def __init__(self, run, live_lines):
-        """`live_lines` holds the line that a command printed, by the record's id."""
+        """`live_lines` maps record ids to the narration that a command printed."""
         self.run = run
         self.live_lines = live_lines
         self.facts = Facts(run.voters, run.observers)
@@ -38,7 +38,7 @@ class Checker:
         self.number = 0
 
     def check(self, pauses):
-        """Check every record; ask `why` and `votes` after the numbers in `pauses`."""
+        """Check every record; run `why` and `votes` at the indices in `pauses`."""
         entries = Entries(start_state(self.run))
         for record in self.run.records:
             self.number += 1
@@ -109,7 +109,7 @@ class Checker:
                 self._report("votes", words, faults_in_decision(words, context))
 
     def _answer(self, source, reason):
-        """Check the count, rules and ballots of an answer; its chain is narration."""
+        """Verify the vote count, rules and ballots in a `why` explanation."""
         answer = document(reason, "en")
         if not reason.number:
             return answer
@@ -125,7 +125,7 @@ class Checker:
 
 
 def _is_request(words, event):
-    """Return whether a caption has a value in its place: in the request or reply."""
+    """Return whether a caption shows a value as part of the right request or reply."""
     name = event.path.rpartition("/")[2]
     if words.startswith(("The client hears", "The client reads")):
         wrote = words.startswith("The client hears")
@@ -185,7 +185,7 @@ def _is_vote_change(words, facts):
 
 
 class _VotesScreen:
-    """Keeps what `votes` would print; it is its own table."""
+    """A fake console that captures the table that `votes` prints."""
 
     quiet = False
 

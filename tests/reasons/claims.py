@@ -1,4 +1,4 @@
-"""Verifies the English text of a reason, claim by claim.
+"""Verifies each factual claim in the English text of an explanation.
 
 A claim is a pattern and a function that says whether the recording bears it out.
 Whatever no pattern matches may only repeat the numbers of its event, and may not
@@ -30,7 +30,7 @@ _PARTS = {
 
 
 class Context(NamedTuple):
-    """The event that a reason explains, with the facts known at that point."""
+    """The event and recorded facts that an explanation is checked against."""
 
     facts: Facts
     sid: int
@@ -51,7 +51,7 @@ class Context(NamedTuple):
 
 
 def claim(*patterns):
-    """Register a check; <N> is a node, <#> a number, <Z> a zxid, <L> nodes."""
+    """Register a claim pattern; <N> is a node, <#> a number, <Z> a zxid, <L> nodes."""
 
     def register(check):
         for pattern in patterns:
@@ -64,7 +64,7 @@ def claim(*patterns):
 
 
 def faults_in(text, context):
-    """Yield what is wrong with this reason."""
+    """Yield the false or unsupported claims in an explanation's text."""
     rest = text
     context = context._replace(text=text)
     for regex, parts, check in CLAIMS:
@@ -86,7 +86,7 @@ def faults_in(text, context):
 
 
 def faults_in_decision(text, context):
-    """Yield what is wrong with the reason for a decision, which may break a rule."""
+    """Yield the errors in the explanation of a server's decision, legal or not."""
     yield from faults_in(text, context)
     if broken := broken_rules(context):
         if "changed rule" not in text:
@@ -108,7 +108,7 @@ def _numbers_of(context):
 
 
 def counted_by(context):
-    """Return whom a decision counts, and whom the recording lets it count."""
+    """Return the servers that a decision counted, and those it could legally count."""
     event = context.event
     node = context.node
     match context.kind:
@@ -123,7 +123,7 @@ def counted_by(context):
 
 
 def broken_rules(context):
-    """Return which rules the server broke in this event."""
+    """Return the protocol rules that the server violated in this event."""
     event = context.event
     majority = context.facts.majority
     broken = set()
@@ -186,7 +186,7 @@ def counted_without_proof(c, missing, round_=None):
 
 
 def _rival_votes(c, loser):
-    """Return a rival's votes that this node has received in its round."""
+    """Return a rival's votes that this node received in its current round."""
     if loser == c.sid or c.election.heard_from(loser):
         return c.facts.nodes[loser].own_votes
     return set()

@@ -1,11 +1,11 @@
-"""Facts derived from a recording, independently of the narrator's code."""
+"""Derives facts from a recording, independently of the narrator's code."""
 
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
 
 class Vote(NamedTuple):
-    """Votes compare as tuples: that is ZooKeeper's rule."""
+    """A vote; tuple comparison gives ZooKeeper's vote order."""
 
     epoch: int
     zxid: int
@@ -34,7 +34,7 @@ class Election:
         return any(r.sender == sender and r.round == self.round for r in self.received)
 
     def supporters(self):
-        """Return the nodes that sent this node its current vote."""
+        """Return the servers that sent this node the same vote that it holds."""
         if self.decided is not None and self.decided.how == "join":
             return {
                 r.sender for r in self.received if r.vote.leader == self.vote.leader
@@ -64,7 +64,7 @@ class Node:
 
 
 class Facts:
-    """The state of a lab, updated record by record."""
+    """A lab's state, rebuilt record by record independently of the narrator."""
 
     def __init__(self, voters, observers):
         self.voters = set(voters)
@@ -102,7 +102,7 @@ class Facts:
         return len(holders & self.voters)
 
     def zxids_of(self, label):
-        """Return the writes that a caption may call `name=value`."""
+        """Return the zxids of the writes that match a `name=value` caption label."""
         name, _, value = label.partition("=")
         ending = f"/{name} {value}".rstrip()
         return [zxid for zxid, line in self.requests.items() if line.endswith(ending)]

@@ -36,7 +36,7 @@ server.1=127.0.0.1:2888:3888
 
 
 def sequence(seed):
-    """Return the commands of a seed; odd seeds go through the planted bugs in turn."""
+    """Return a seed's command sequence; odd seeds cycle through the planted bugs."""
     rng = Random(seed)
     voters = 1 + seed // 2 % 7 if seed % 3 else rng.choice((3, 4, 5))
     observers = rng.choice((0, 0, 0, 1, 2)) if voters > 1 else 0
@@ -81,12 +81,12 @@ def _command(rng, sids):
 
 
 def harmless_bug():
-    """Let `--bug none` be planted."""
+    """Register a no-op bug, so that `--bug none` is accepted."""
     return patch.dict(BUGS, {NO_BUG: Bug(NO_BUG, "", list)})
 
 
 def check(commands, seed=1):
-    """Run the commands in a new lab; return the checker that has gone through it."""
+    """Run commands in a new lab; return the checker after verifying the run."""
     live_lines = {}
 
     def keep(world, record):

@@ -1,4 +1,4 @@
-"""Statements about quorums follow the rule that the servers really count by."""
+"""Explanations of quorums use the servers' actual rule, even if a bug changed it."""
 
 from labctl.events.cluster_state import initial_state
 from labctl.execution.sandbox import Sandbox

@@ -1,4 +1,4 @@
-"""The narration's reasons are true, and the checker detects false ones."""
+"""labctl's explanations are true, and the reason checker detects false ones."""
 
 import pytest
 

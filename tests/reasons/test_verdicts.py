@@ -1,4 +1,4 @@
-"""A planted bug that a client can observe ends in a verdict in a client's terms."""
+"""A planted bug that clients can observe is reported as a client-visible violation."""
 
 import json
 import re
@@ -52,7 +52,7 @@ def play(sandbox, bug, commands):
 
 
 def sim_harms(bug):
-    """Yield the last word of each schedule in which `labctl sim` finds the bug."""
+    """Yield the final verdict of each schedule in which `labctl sim` finds the bug."""
     with Sandbox() as sandbox:
         for seed in range(1, 200):
             result = sandbox.run(f"sim --bug {bug} --seed {seed} --brief")

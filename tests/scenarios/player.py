@@ -1,4 +1,4 @@
-"""Runs a scenario file: commands at the margin, the expected output indented.
+"""Runs a scenario file: unindented commands, each followed by its expected output.
 
     # what this scene shows
     servers 3              voters 1..3 (`servers 3 + 1` adds an observer)
@@ -76,7 +76,7 @@ TIMEOUT_MS = 4000  # of every session
 
 
 class Player:
-    """Runs a scenario's commands on a `Stage`."""
+    """Runs a scenario file's commands on the in-memory servers of a `Stage`."""
 
     def __init__(self) -> None:
         self.stage = Stage()

@@ -15,7 +15,7 @@ _TIMES = ("took_ms", "after_ms")
 
 
 def wire(text: str) -> Line:
-    """Read `1->2`, or `1-2` where the direction does not matter."""
+    """Parse a link: `1->2`, or `1-2` where the direction does not matter."""
     sender, receiver = text.replace(">", "").split("-")
     return int(sender), int(receiver)
 
@@ -35,7 +35,7 @@ def entry(text: str) -> bytes:
 
 
 def show(value: int) -> str:
-    """Return a zxid as epoch:counter, which is easier on the eye than hex."""
+    """Format a zxid as epoch:counter, which is more readable than hex."""
     if value < 0:
         return "-"
     counter = counter_of(value)
@@ -43,7 +43,7 @@ def show(value: int) -> str:
 
 
 def vote(state: str, leader: str, last: str, round_: str, epoch: str) -> Notification:
-    """Read a vote: LOOKING 3 1:5 2 1 is for server 3, in round 2, of epoch 1."""
+    """Parse a vote: `LOOKING 3 1:5 2 1` is for server 3, in round 2, of epoch 1."""
     known = PeerState[state]
     return Notification(known, int(leader), zxid(last), int(round_), int(epoch))
 

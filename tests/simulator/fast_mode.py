@@ -31,7 +31,7 @@ from simulator.world import Scenario, World
 
 
 class Listener(NamedTuple):
-    """A listener for the servers' events and for what is done to the servers."""
+    """A listener for server events and injected faults."""
 
     on_record: Callable[[Record], None]
     on_action: Callable[[int, str, tuple[int, ...]], None]  # at_ms, kind, servers
@@ -114,7 +114,7 @@ class FastWorld(World):
             self.listener.on_record(record)
 
     def report(self, kind: str, *sids: int) -> None:
-        """Show the narrator what is done to the servers."""
+        """Pass an injected fault or other external action to the narrator."""
         if self.listener is not None:
             self.listener.on_action(self.now_ms, kind, sids)
 
@@ -161,7 +161,7 @@ class FastHost(Host):
         self.slow_ms = by_ms
 
     def skew(self, by_ms: int) -> None:
-        """Set how far off the wall clock is."""
+        """Set the wall clock's offset."""
         self.skew_ms = by_ms
 
     def reset(self) -> bool:
@@ -232,7 +232,7 @@ class FastHost(Host):
             self.server.fire(name)
 
     def settle_soon(self) -> None:
-        """Settle once everything that is ready now has been handled."""
+        """Schedule `settle` after all currently ready events have been handled."""
         if not self.settling:
             self.settling = True
             self.later(0, self.settle)
@@ -246,7 +246,7 @@ class FastHost(Host):
         self.server.settle()
 
     def run_in_background(self, job: Callable[[], Any], on_done: Callable) -> None:
-        """Run a job at once, in no virtual time."""
+        """Run a background job immediately, taking no virtual time."""
         on_done(job())
 
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
@@ -375,10 +375,10 @@ class FastHost(Host):
 
 
 class Link:
-    """One server's end of a quorum connection, as `node.shell.quorum_port` has it."""
+    """One end of a simulated quorum connection, like `node.shell.quorum_port`'s."""
 
     def __init__(self, host: FastHost, number: int, peer: int) -> None:
-        """Link UPSTREAM (0) is ours to the leader; others are learners'."""
+        """Link number UPSTREAM (0) leads to the leader; others lead to learners."""
         self.host = host
         self.number = number
         self.peer = peer
@@ -389,7 +389,7 @@ class Link:
         self.tree_zxid = 0
 
     def flush(self) -> None:
-        """Send what is queued, unless a tree has to go first."""
+        """Send the queued packets, unless a snapshot must be sent first."""
         if self.out and self.chunks is None:
             expiring = _count_before_hold(
                 self.host.world.network, self.channel.endpoints, self.out
@@ -431,7 +431,7 @@ class Link:
         self.channel.end(Closed(reason), losing=losing, after_ms=after_ms)
 
     def arrived(self, item: Any) -> None:
-        """Deliver an item, unless it was meant for an earlier incarnation."""
+        """Deliver an item, unless the receiver has restarted since it was sent."""
         self.host.run(self.host.incarnation, self._take, item)
 
     def _take(self, item: Any) -> None:
@@ -483,7 +483,7 @@ def connect(learner: FastHost, leader: FastHost) -> None:
 def _count_before_hold(
     network: Network, link: tuple[int, int], runs: list[Batch]
 ) -> int:
-    """Return how many batches get through before a hold cuts the link."""
+    """Return how many batches pass before a hold fault blocks the link."""
     for index, run in enumerate(runs):
         if PacketType(run.type).name == network.holds.get(link):
             del network.holds[link]

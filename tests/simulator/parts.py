@@ -8,7 +8,7 @@ Txn = tuple[int, bytes]
 
 
 class Disk:
-    """One server's disk; a crash keeps the synced data, and perhaps more."""
+    """One server's in-memory disk; a crash keeps at least the synced data."""
 
     def __init__(self) -> None:
         self.snapshot: tuple[Txn, ...] = ()

@@ -16,7 +16,7 @@ def show(at_ms: float, description: object, sids: tuple[int, ...]) -> None:
 
 
 def main(words: list[str]) -> str | None:
-    """Return the violated guarantee, if there is one."""
+    """Replay a seed; return the violated guarantee, if there is one."""
     parser = argparse.ArgumentParser(REPLAY, description=__doc__)
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--bug", choices=BUGS, metavar="NAME")

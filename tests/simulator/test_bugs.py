@@ -39,7 +39,7 @@ QUICK = (
 
 
 def found_violation(result: Result) -> bool:
-    """Return whether a guarantee was violated, and not by the planted code crashing."""
+    """Return whether a guarantee was violated, excluding crashes in planted code."""
     assert not result.broken.startswith(OWN_ERRORS), result.broken
     return bool(result.broken)
 
@@ -112,7 +112,7 @@ def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
 
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
-    """Otherwise the bug would be "found" through its own TypeError."""
+    """A mismatch would raise a TypeError, which would count as finding the bug."""
     for owner, attribute, wrong in BUGS[name].swaps():
         right = getattr(owner, attribute)
         if callable(right):

@@ -1,4 +1,4 @@
-"""Ensembles that grow and shrink under crashes, power cuts and partitions, by seed."""
+"""Seeded reconfigurations under crashes, power cuts and partitions."""
 
 from collections.abc import Iterable
 

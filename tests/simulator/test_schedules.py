@@ -1,4 +1,4 @@
-"""Whole servers under crashes, power cuts and partitions, by seed.
+"""Runs whole servers through seeded schedules of crashes and partitions.
 
 Half of the long run's seeds are fixed, half are fresh and printed.  A failure
 prints its seed and the one command that replays it.

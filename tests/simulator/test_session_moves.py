@@ -35,7 +35,7 @@ MOVES = [
 
 
 class RawClient:
-    """One connection; like kazoo, it counts its xids from 1."""
+    """A raw client connection; like kazoo, it numbers its xids from 1."""
 
     def __init__(self, host: FastHost, session: int = 0) -> None:
         self.host = host
@@ -193,7 +193,7 @@ def test_write_just_before_a_session_upgrade_succeeds(role):
 @pytest.mark.parametrize("role", ROLES)
 @pytest.mark.parametrize("operations", [0, 1])
 def test_moved_session_that_sends_a_multi_is_disconnected(role, operations):
-    """ZOOKEEPER-2886."""
+    """Regression test for ZOOKEEPER-2886."""
     world, hosts = ensemble()
     old = RawClient(hosts[role])
     RawClient(hosts["other follower"], old.session)

@@ -1,4 +1,4 @@
-"""A session that is opened while its leader catches up has its whole time-out."""
+"""A session opened while its leader catches up still gets its full timeout."""
 
 from random import Random
 

@@ -8,7 +8,7 @@ from labctl.runtimes.build_context import BuildContext
 
 
 def test_build_context_names_files_with_slashes():
-    """`make windows` asks for a copy, which `foreign_image.py` then builds."""
+    """Under `make windows`, this also saves the context for `foreign_image.py`."""
     archive = BuildContext.collect().as_tar()
     if copy := os.environ.get("QUORUMLAB_CONTEXT_COPY"):
         Path(copy).write_bytes(archive.getvalue())

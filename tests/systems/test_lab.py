@@ -1,7 +1,7 @@
-"""What a lab needs from the system, tried on whichever system runs the tests.
+"""Tests the operating system features that a lab needs, on the current system.
 
 `make windows` runs this under wine, `make macos` without what a Mac lacks.  On plain
-Linux other tests cover the same ground, so there these count as stories.
+Linux other tests cover the same ground, so there these are slow tests.
 """
 
 import os

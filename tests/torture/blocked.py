@@ -29,7 +29,7 @@ def command(
 
 
 def cut(ensemble: Ensemble, pairs: Iterable[tuple[int, int]], **kwargs: object) -> None:
-    """Cut each of these directions; `kwargs` goes into every link fault."""
+    """Cut each of these one-way links; `more` adds fields to every link fault."""
     commands: dict[int, list[dict[str, object]]] = {}
     for sender, receiver in pairs:
         fault = {"to": receiver, "action": "cut", **kwargs}
@@ -47,6 +47,6 @@ def heal(ensemble: Ensemble) -> None:
 
 
 def both_ways(first: Iterable[int], other: Iterable[int]) -> list[tuple[int, int]]:
-    """Return all directions between two groups of servers."""
+    """Return all one-way links between two groups of servers."""
     there = [(a, b) for a in first for b in other if a != b]
     return there + [(b, a) for a, b in there]

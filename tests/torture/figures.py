@@ -50,13 +50,13 @@ def sheet() -> Path:
 
 
 def note(stage: str, metric: str, seen: object, asked: object = "") -> None:
-    """Record a figure."""
+    """Record a statistic for the torture run's summary."""
     with sheet().open("a") as file:
         file.write(json.dumps(Figure(stage, metric, str(seen), str(asked))) + "\n")
 
 
 def count(stage: str, metric: str, seen: int = 1) -> None:
-    """Add to a figure that is summed across tests; its minimum is in BAR."""
+    """Add to a statistic that is summed across tests; its minimum is in BAR."""
     least = BAR.get((stage, metric), 0)
     with sheet().open("a") as file:
         file.write(json.dumps(Figure(stage, metric, "", "", seen, least)) + "\n")
@@ -80,7 +80,7 @@ NOTHING = RunStatistics([], Counter())
 
 
 def take() -> RunStatistics:
-    """Return all figures, with counts summed, and clear the file."""
+    """Return all statistics, with counts summed, and clear their file."""
     path = sheet()
     lines = path.read_text().splitlines() if path.exists() else []
     path.unlink(missing_ok=True)
@@ -98,7 +98,7 @@ def take() -> RunStatistics:
 
 
 def unreached(reached: Counter[str]) -> list[str]:
-    """Name the pairs that were never reached, and those that no table knows."""
+    """List the packet and state pairs never reached, and any unexpected ones."""
     messages = [f"never reached: {pair}" for pair in sorted(ALWAYS - reached.keys())]
     for pair, reason in SELDOM.items():
         if pair not in reached:
@@ -108,7 +108,7 @@ def unreached(reached: Counter[str]) -> list[str]:
 
 
 def summed(figures: Iterable[Figure]) -> list[Figure]:
-    """Sum the counted figures that have the same name."""
+    """Sum the counters that have the same name."""
     found: dict[object, Figure] = {}
     for number, figure in enumerate(figures):
         key = number if figure.least < 0 else figure[:2]
@@ -137,7 +137,7 @@ def below_minimum(figures: Iterable[Figure]) -> list[str]:
 
 
 def table(figures: list[Figure]) -> list[str]:
-    """Lay figures out in columns."""
+    """Format the statistics as a text table."""
     rows = [("stage", "figure", "seen", "asked"), *(row[:4] for row in figures)]
     widths = [max(len(row[column]) for row in rows) for column in range(4)]
     return [

@@ -34,7 +34,7 @@ SETTINGS: dict[str, object] = {"preAllocSize": 64, "snapCount": 100_000}
 
 
 def with_failing_fsync(when: int) -> Launcher:
-    """Run a node whose `when`-th fdatasync fails."""
+    """Return a launcher for a node whose `when`-th fdatasync call fails."""
     rules = ["-e", "trace=fdatasync", "-e", f"inject=fdatasync:error=EIO:when={when}"]
     quiet = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
     return lambda config: [*quiet, *rules, *ours(config)]

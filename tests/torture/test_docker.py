@@ -181,7 +181,7 @@ def _leads(ensemble: containers.DockerEnsemble, sids: list[int]) -> bool:
 
 
 def _logs_of(ensemble: containers.DockerEnsemble, target: Path) -> list[Path]:
-    """Copy the logs of all three, killed or not, out of their containers."""
+    """Copy the transaction logs out of all three containers, running or not."""
     folders = [target / str(sid) / "version-2" for sid in SIDS]
     for sid, folder in zip(SIDS, folders, strict=True):
         folder.parent.mkdir(parents=True)

@@ -1,4 +1,4 @@
-"""kill -9, forty times: nothing that was acknowledged is ever lost."""
+"""No acknowledged write is lost across forty kill -9s."""
 
 import time
 from pathlib import Path
@@ -55,7 +55,7 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
 
 
 def _kill(victim: Server, work: Workload) -> float:
-    """Kill a server; return after how many seconds a new write is acknowledged."""
+    """Kill a server; return the seconds until a new write is acknowledged."""
     victim.kill()
     dead = time.monotonic()
     write = work.wait_acknowledged(dead)

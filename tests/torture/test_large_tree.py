@@ -67,7 +67,7 @@ def _grow(*servers: Server) -> None:
 
 
 def _kibibytes(server: Server, metric: str) -> int:
-    """Return a figure of a process's memory from /proc."""
+    """Return a memory statistic of the server process from /proc, in KiB."""
     assert server.process is not None
     status = Path(f"/proc/{server.process.pid}/status").read_text()
     (line,) = [line for line in status.splitlines() if line.startswith(f"{metric}:")]

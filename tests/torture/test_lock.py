@@ -29,7 +29,7 @@ HOLD_S = 0.002
 
 
 class Contender(Thread):
-    """Takes and releases the lock until told to stop."""
+    """A client that takes and releases the lock until told to stop."""
 
     def __init__(self, client: KazooClient, holders: set[str], stop: Event):
         super().__init__(daemon=True)

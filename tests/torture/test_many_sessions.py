@@ -30,7 +30,7 @@ TIMEOUT_S = 300.0
 
 @pytest.fixture(autouse=True)
 def many_files() -> Iterator[None]:
-    """Allow a socket for each session; the nodes inherit it."""
+    """Raise the open-file limit to allow one socket per session."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if hard < FILES:
         pytest.skip(f"{FILES} open files are needed, {hard} are allowed here")
@@ -96,7 +96,7 @@ def _names(servers: Ensemble) -> set[str]:
 
 
 def _expired(servers: Ensemble) -> list[int]:
-    """Return the sessions that a leader said had expired."""
+    """Return the sessions that a leader reported as expired."""
     return [
         event["session"]
         for server in servers.servers

@@ -56,7 +56,7 @@ def isolate(sid: int, others: Iterable[int]) -> Pairs:
 
 
 def ring(members: list[int]) -> Pairs:
-    """Let each server reach its two neighbours only: five different majorities."""
+    """Return the cuts that leave each server linked only to its two neighbours."""
     size = len(members)
     return [
         (members[a], members[b])

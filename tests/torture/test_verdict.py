@@ -13,7 +13,7 @@ from tests.torture.verdict import merged_history
 
 
 def log(folder: Path, *zxids: tuple[int, int], session: int = 7) -> Path:
-    """Write a log with these (epoch, counter)."""
+    """Write a log with transactions at the given (epoch, counter) zxids."""
     folder.mkdir()
     data = b"ZKLG" + bytes(12)
     for epoch, counter in zxids:

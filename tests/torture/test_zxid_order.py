@@ -33,7 +33,7 @@ LOG = [Txn(11, ALICE, 1, Op.CREATE2), Txn(12, BOB, 1, Op.SET_DATA)]
 
 
 def broken_rules(calls: list[Call], log: list[Txn], *events: Event) -> set[str]:
-    """Return which rules were broken."""
+    """Return the numbers of the zxid checker's rules that a history violates."""
     return {found.split(":")[0] for found in check(History(calls, events), log)}
 
 

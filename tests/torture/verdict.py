@@ -19,7 +19,7 @@ WRITES_MIN = 300  # fewer prove nothing
 
 
 def settle(ensemble: Ensemble) -> None:
-    """Wait until all servers are serving and have the same zxid."""
+    """Wait until all servers are serving and have the same last zxid."""
     ensemble.wait_serving()
     ensemble.wait_in_sync()
     for server in ensemble.servers:

@@ -81,12 +81,12 @@ class Workload:
 
     @property
     def rate(self) -> float:
-        """Acknowledged writes a second, outages included."""
+        """Acknowledged writes per second, including outages."""
         end = self.ended or time.monotonic()
         return len(self.history.acknowledged) / (end - self.started)
 
     def acknowledged_after(self, moment: float, *clients: int) -> Call | None:
-        """Return the first acknowledged write that was sent after a moment, if any."""
+        """Return the first acknowledged write sent after the given time, if any."""
         calls = self.history.calls
         for index in range(len(calls) - 1, -1, -1):
             if (calls[index].returned or moment) < moment:
@@ -100,7 +100,7 @@ class Workload:
         return None
 
     def wait_acknowledged(self, moment: float, *clients: int) -> Call:
-        """Wait until a write sent after a moment is acknowledged."""
+        """Wait until a write sent after the given time is acknowledged."""
         found = self._wait_for(
             lambda: self.acknowledged_after(moment, *clients), "an acknowledged write"
         )
@@ -108,7 +108,7 @@ class Workload:
         return found
 
     def wait_for_more(self, count: int) -> None:
-        """Wait until this many more writes were acknowledged, whatever they were."""
+        """Wait until this many more writes of any kind are acknowledged."""
         goal = len(self.history.acknowledged) + count
         more = f"{count} more writes"
         self._wait_for(lambda: len(self.history.acknowledged) >= goal, more)

@@ -18,7 +18,7 @@ class Effort(NamedTuple):
 
 
 def effort(work: Callable[[], object]) -> Effort:
-    """Do some work and return what it cost."""
+    """Run `work`, and return its cost in calls and allocated bytes."""
     calls = copied = 0
 
     def count(_frame: FrameType, event: str, _argument: Any) -> None:

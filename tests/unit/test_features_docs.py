@@ -38,7 +38,7 @@ HEAD = ("| | feature | here | test |", "| | 功能 | 本节点 | 测试 |")
 
 
 class Feature(NamedTuple):
-    """One row: its number, its status, words in two languages, and its tests."""
+    """One feature table row: number, status, bilingual description, and tests."""
 
     number: str
     status: str
@@ -53,7 +53,7 @@ class Feature(NamedTuple):
         return text + COLON[language] + self.why[language] if self.why[0] else text
 
     def evidence(self, language: int) -> str:
-        """Return links to the tests, and what they leave out."""
+        """Return links to the feature's tests, and notes on what is untested."""
         parts = []
         for test in self.tests:
             name = test.split("::")[-1].split("/")[-1]
@@ -73,7 +73,7 @@ def file_of(test: str) -> Path:
 
 
 def read_row(line: str) -> Feature:
-    """Read one row."""
+    """Parse one row of the feature table."""
     head, english, chinese, cited, *reason = line.split(" | ")
     number, status = head.split()
     tests = () if cited == "-" else tuple(cited.split())
@@ -83,7 +83,7 @@ def read_row(line: str) -> Feature:
 
 @cache
 def areas() -> dict[str, list[Feature]]:
-    """Return all rows by their area, whose name is in two languages."""
+    """Return all feature rows, grouped by their bilingual area name."""
     found: dict[str, list[Feature]] = {}
     for line in (TESTS / "cases/features.txt").read_text("utf-8").splitlines():
         if line.startswith("= "):

@@ -1,4 +1,4 @@
-"""The node reads the settings in the authentication and topology guides as they say."""
+"""The settings shown in the authentication and topology guides parse as documented."""
 
 import re
 from pathlib import Path

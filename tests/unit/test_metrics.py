@@ -8,7 +8,7 @@ from node.admin.metrics import Metrics, exposition, mntr_values
 
 
 def metrics_after_failover() -> Metrics:
-    """A server that looked, followed, lost its leader, looked again and led."""
+    """The metrics of a server that followed, lost its leader, and then led."""
     metrics = Metrics()
     decided = on.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "vote", 30)
     for now_ms, event in (

@@ -102,7 +102,7 @@ def test_request_from_the_old_server_of_a_moved_session_is_dropped(
 
 
 def test_sync_of_a_moved_session_is_still_answered(harness: RelayHarness) -> None:
-    """Otherwise each later answer would go to the sync before it."""
+    """Otherwise each later sync reply would be matched to the previous request."""
     harness.move(OTHER)
     harness.sent.clear()
     harness.forward(ONE, Op.SYNC)

@@ -1,4 +1,4 @@
-"""The decisions in node/rules.py, at their boundaries."""
+"""Boundary tests of the decision functions in node/rules.py."""
 
 import pytest
 

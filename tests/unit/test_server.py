@@ -28,7 +28,7 @@ OPEN = ACL(31, Id("world", "anyone"))
 
 
 class Disk:
-    """A disk that syncs when it is told to."""
+    """A stub disk that syncs only when the test says so."""
 
     def __init__(self) -> None:
         self.appended: list[int] = []
@@ -185,7 +185,7 @@ def test_revalidation_first_proposes_the_queued_requests(
 def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
     world: StubEnvironment, standalone: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """Seed 1403: a TRUNC cut it from the log, and an older snapshot brought it back."""
+    """Otherwise a snapshot could restore a transaction that a TRUNC later removes."""
     done: list[str] = []
     world.store.drop_snapshot = lambda: done.append("dropped")
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"

@@ -1,4 +1,4 @@
-"""docs/reference/settings.md is made from the table that the node obeys.
+"""docs/reference/settings.md is generated from the node's settings table.
 
 `pytest tests/unit/test_settings_docs.py --rewrite` writes both pages again.
 """

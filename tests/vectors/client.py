@@ -1,4 +1,4 @@
-"""The recorder's client role: sends every kind of request and records the replies."""
+"""Records test vectors as a client: sends every request type, saves the replies."""
 
 import socket
 import struct

@@ -1,4 +1,4 @@
-"""The recorder's roles on the election and quorum ports."""
+"""Records test vectors by acting as a peer on the election and quorum ports."""
 
 import socket
 import struct

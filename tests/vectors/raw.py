@@ -1,4 +1,4 @@
-"""Just enough of ZooKeeper's framing to tell where one message ends.
+"""Minimal ZooKeeper framing, enough to find where each message ends.
 
 The recorder must not use the codecs that its recordings test, so it has its own
 few lines of `struct`.  Everything is big-endian; a buffer or string is a length
@@ -26,7 +26,7 @@ class RecordedMessage(NamedTuple):
     data: bytes
 
     def as_json(self) -> dict[str, str]:
-        """Return the message as the vectors' files keep it."""
+        """Return the message in the JSON format of the test vector files."""
         return {"by": self.by, "what": self.what, "hex": self.data.hex()}
 
 
@@ -93,7 +93,7 @@ _PACKETS = (
 
 
 class Packet(NamedTuple):
-    """A quorum packet, its authinfo skipped."""
+    """A quorum packet, without its authinfo field."""
 
     name: str
     zxid: int

@@ -2,7 +2,7 @@
 
 The recorder plays an election peer, a follower, an observer, a leader and a
 client against real Java servers, and keeps every message both sides say.  Run
-it again only to record more: the vectors in the repository are the judge.
+it again only to record more: the committed vectors are the reference.
 """
 
 import json

@@ -12,7 +12,7 @@ _REPEAT_S = 0.05  # an exception in a callback of the garbage collector gets los
 
 @contextmanager
 def cpu_alarm(cpu_s: float, on_alarm: Callable[[], None]) -> Iterator[None]:
-    """Call `on_alarm` repeatedly once the time is used up (not in a browser)."""
+    """Call `on_alarm` repeatedly after `cpu_s` of CPU time (not in a browser)."""
     with ExitStack() as cleanup:
 
         def handle(number: int) -> None:

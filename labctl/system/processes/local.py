@@ -33,7 +33,7 @@ def find(pid: int) -> str | None:
 
 
 def is_alive(pid: int, start: str = "") -> bool:
-    """Return whether the process with this start time is running, or is hidden."""
+    """Return whether this pid, with this start time, runs or cannot be inspected."""
     try:
         return find(pid) is not None and start in ("", start_time(pid))
     except LabError:

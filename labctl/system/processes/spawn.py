@@ -11,7 +11,7 @@ from labctl.shipped import our_environment
 def spawn(
     command: Sequence[str], environment: Mapping[str, str] | None = None, **options: Any
 ) -> subprocess.Popen[bytes]:
-    """Start a command; `options` are Popen's, and streams lead nowhere by default."""
+    """Start a detached process; its standard streams default to the null device."""
     program, *arguments = command
     variables = dict(environment or our_environment())
     for stream in ("stdin", "stdout", "stderr"):

@@ -1,4 +1,4 @@
-"""The processes of Linux, macOS and Windows, as psutil shows and controls them.
+"""Inspects and controls processes on Linux, macOS and Windows, using psutil.
 
 A process that exists but cannot be inspected is a LabError, never "gone": the data it
 works on is not ours to delete.  Acting on a process that is gone does nothing; acting
@@ -26,7 +26,7 @@ _EXIT_TIMEOUT_S = 30
 
 
 def find(pid: int) -> str | None:
-    """Return a process's command line; "" while it exits, None once it has."""
+    """Return a process's command line; "" while it is exiting, None if it is gone."""
     _check_visible()
     for _ in range(_ATTEMPTS):
         if not psutil.pid_exists(pid):
@@ -53,7 +53,7 @@ def all_processes() -> Iterator[tuple[int, str]]:
 
 
 def start_time(pid: int) -> str:
-    """Return a process's start time, to tell it from a later one with its pid."""
+    """Return a process's start time, used to detect pid reuse."""
     with suppress(psutil.Error, OSError):
         created = psutil.Process(pid).create_time()
         if sys.platform == "linux":  # in ticks since boot: the clock may be set
@@ -63,7 +63,7 @@ def start_time(pid: int) -> str:
 
 
 def runs_in(pid: int, folder: Path) -> bool:
-    """Return whether this is the process's working directory, or it is exiting."""
+    """Return whether `folder` is the process's working directory, or it is exiting."""
     with suppress(psutil.Error, OSError):
         return folder.samefile(psutil.Process(pid).cwd())
     return find(pid) == ""

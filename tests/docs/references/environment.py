@@ -24,7 +24,7 @@ def parts(lang: str) -> dict[str, str]:
 
 
 def _in_source() -> set[str]:
-    """Return the variables that are read, except the image's, which have their page."""
+    """Return the environment variables that the source reads, except the image's."""
     names = set()
     for package in ("labctl", "node", "simulator", "conf"):
         for path in (ROOT / package).rglob("*.py"):

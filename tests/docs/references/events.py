@@ -1,4 +1,4 @@
-"""The events of a recording, from their classes."""
+"""Generates the reference table of events from the event classes."""
 
 from labctl.classroom.exercises.validation import EVENT_KINDS
 from tests.docs.references.markdown import code, table, translated

@@ -1,4 +1,4 @@
-"""The keys of an exercise file, from its JSON Schema."""
+"""Generates the reference of exercise file keys from the JSON Schema."""
 
 import json
 from collections.abc import Iterator
@@ -43,7 +43,7 @@ def parts(lang: str) -> dict[str, str]:
 
 
 def _objects(name: str, schema: Any) -> Iterator[tuple[str, dict[str, Any]]]:
-    """Yield every object that has named keys, with the name that leads to it."""
+    """Yield every schema object that has properties, with its key path."""
     if not isinstance(schema, dict):
         return
     if "properties" in schema:

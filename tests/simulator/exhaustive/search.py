@@ -294,7 +294,7 @@ class Search:
     # --- the guarantees ---------------------------------------------------------
 
     def _check_end(self, world: World) -> None:
-        """When nothing more can happen, every running server serves all writes."""
+        """Check that in a terminal state, every running server serves all writes."""
         for sid in SIDS:
             server = self._server(world, sid)
             if not server.peer:
@@ -309,7 +309,7 @@ class Search:
 
 
 def check_leader(world: World, sid: int, tree: tuple[int, ...], epoch: int) -> World:
-    """An epoch has one leader, and the newest has everything that clients saw."""
+    """Check that an epoch has one leader, and the newest has all visible writes."""
     if any(led == epoch for led, _ in world.leaders):
         raise Violation(f"Leadership: n{sid} is the second leader of epoch {epoch}")
     newest = all(led < epoch for led, _ in world.leaders)

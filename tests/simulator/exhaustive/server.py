@@ -28,7 +28,7 @@ IGNORED = frozenset(
 
 
 class Disk(NamedTuple):
-    """The state that survives a power cut."""
+    """A server's durable state, which survives a power cut."""
 
     log: tuple[int, ...] = ()
     accepted_epoch: int = 0
@@ -63,7 +63,7 @@ def fingerprint(value):
 
 
 class Server:
-    """A server that is down until its "boot" event."""
+    """One server of the state search; it is down until its "boot" event."""
 
     def __init__(self, sid: int, disk: Disk) -> None:
         self.sid = sid

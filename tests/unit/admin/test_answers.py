@@ -23,7 +23,7 @@ Query = Callable[..., View]
 
 @pytest.fixture
 def run_query(tmp_path: Path) -> Query:
-    """Return a function that gives the view of a server with this zoo.cfg."""
+    """Return a function that builds a server's admin view from a zoo.cfg."""
 
     def view(*lines: str) -> View:
         text = "\n".join([f"dataDir={tmp_path}", *lines])

@@ -41,7 +41,7 @@ class LearnerHarness:
         return self.learner.handle(on.Received(UP, Batch.of(kind, zxid, data)))
 
     def syncing(self, epoch: int = 1) -> "LearnerHarness":
-        """Accept an epoch."""
+        """Drive the learner through discovery, so that it accepts this epoch."""
         self.learner.handle(on.LinkUp(UP))
         self.receive(PacketType.LEADERINFO, z(epoch, 0))
         return self

@@ -21,7 +21,7 @@ T = TypeVar("T")
 
 
 def sent(effects: list[do.Effect], *links: int) -> list[tuple[str, int]]:
-    """Return what is sent on one of these links, or on any: type and zxid."""
+    """Return the type and zxid of the packets sent on the given links (or all)."""
     return [
         (PacketType(run.type).name, zxid)
         for send in of(do.Send, effects)
@@ -32,7 +32,7 @@ def sent(effects: list[do.Effect], *links: int) -> list[tuple[str, int]]:
 
 
 def stepped_down(effects: list[do.Effect]) -> list[str]:
-    """Return why it stopped leading, if it did."""
+    """Return the reason why the leader stepped down, if it did."""
     return [abandon.why for abandon in of(do.Abandon, effects)]
 
 
@@ -42,7 +42,7 @@ def packets(effects: list[do.Effect]) -> list[Batch]:
 
 
 class LeaderHarness:
-    """Server 1 leads; a learner's link has the number of its sid."""
+    """A harness in which server 1 leads; each learner's link number is its sid."""
 
     def __init__(
         self, voters: int = 3, observers: int = 0, history: History | None = None
@@ -103,7 +103,7 @@ class LeaderHarness:
         return self.leader.handle(on.Propose([(self.leader.next_zxid, ENTRY)]))
 
     def half_ticks(self, count: int, *alive: int) -> list[do.Effect]:
-        """Let half ticks pass, in each of which these learners answer a PING."""
+        """Advance by half ticks, with the given learners answering each PING."""
         effects: list[do.Effect] = []
         for _ in range(count):
             effects += self.leader.handle(TICK)

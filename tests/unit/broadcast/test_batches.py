@@ -41,7 +41,7 @@ def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
 
 
 def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
-    """Otherwise our next vote would claim transactions that are on no disk."""
+    """Otherwise the next vote would claim transactions that were never logged."""
     harness = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
         harness.learner.handle(on.Received(UP, proposals(1, 2, 4)))
@@ -116,7 +116,7 @@ def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
 def test_outcome_does_not_depend_on_how_packets_are_batched(
     data: st.DataObject,
 ) -> None:
-    """This includes single packets, as delivered in step mode."""
+    """Covers single packets too, as step mode delivers them."""
     committed = data.draw(st.lists(st.integers(0, 8), max_size=4).map(sorted))
     stream: list[Batch] = []
     for logged, upto in enumerate(committed, 1):

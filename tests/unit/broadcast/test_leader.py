@@ -246,7 +246,7 @@ def test_sync_decision_is_reported_as_an_event() -> None:
 
 
 def test_newleader_ack_also_acks_the_synced_transactions() -> None:
-    """Its ACK of NEWLEADER says that its disk holds all that came before it."""
+    """An ACK of NEWLEADER means the learner has logged all earlier transactions."""
     harness = LeaderHarness(voters=3).serve(2)
     zxids = harness.propose(2)
     harness.leader.handle(on.OwnAck(zxids[1]))
@@ -260,7 +260,7 @@ def test_newleader_ack_also_acks_the_synced_transactions() -> None:
 
 
 def test_early_ack_is_counted_when_newleader_is_acked() -> None:
-    """Java acks what it logs of a DIFF as soon as it is on disk."""
+    """A Java learner acks the transactions of a DIFF as soon as they are on disk."""
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
     harness.leader.handle(on.OwnAck(zxid))
@@ -344,7 +344,7 @@ def test_snapshot_progress_resets_the_learner_timeout() -> None:
 def test_follower_that_pings_but_never_acks_is_disconnected(
     half_ticks: int, bears: int
 ) -> None:
-    """Its disk may be stuck, and unacked proposals would pile up in memory."""
+    """The follower's disk may be stuck, and unacked proposals would pile up."""
     harness = LeaderHarness(voters=5).serve(2, 3, 4)
     harness.half_ticks(half_ticks, 2, 3, 4)
     (zxid,) = harness.propose()

@@ -1,4 +1,4 @@
-"""A reconfig in progress, on the leader and on a learner."""
+"""Tests a reconfig in progress, on the leader and on a learner."""
 
 import pytest
 
@@ -20,7 +20,7 @@ from tests.unit.test_membership import ensemble, reconfig
 
 
 class ReconfigLeader(LeaderHarness):
-    """Server 1 leads voters 1 to 3; 4 may want to join."""
+    """A harness in which server 1 leads voters 1 to 3; server 4 may join."""
 
     def __init__(self, version: int = 1) -> None:
         super().__init__()
@@ -101,7 +101,7 @@ def test_non_member_can_connect_but_has_no_vote() -> None:
 
 
 class ReconfigLearner:
-    """Server 1 follows 3, of voters 1 to 3."""
+    """A harness in which server 1 follows server 3, with voters 1 to 3."""
 
     def __init__(self, observer: bool = False) -> None:
         voters, observers = ((2, 3), (1,)) if observer else ((1, 2, 3), ())

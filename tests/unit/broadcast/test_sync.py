@@ -1,4 +1,4 @@
-"""DIFF, TRUNC or SNAP: LearnerHandler.syncFollower, case by case."""
+"""Tests the choice of DIFF, TRUNC or SNAP, after Java's LearnerHandler.syncFollower."""
 
 import pytest
 from hypothesis import given

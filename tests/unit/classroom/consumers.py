@@ -97,7 +97,7 @@ _JUNIT: dict[str, tuple[set[str], set[str], set[str]]] = {
 
 
 def is_junit(element: ET.Element) -> None:
-    """Assert that an element and its descendants conform to the schema."""
+    """Assert that an XML element and its children conform to the JUnit schema."""
     children, must, may = _JUNIT[element.tag]
     assert {child.tag for child in element} <= children, element.tag
     assert must <= set(element.attrib) <= must | may, element.tag

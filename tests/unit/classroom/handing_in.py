@@ -1,4 +1,4 @@
-"""Submissions for the tests: solved in the simulator, then changed in every way."""
+"""Builds test submissions: solved in the simulator, then modified as needed."""
 
 from collections.abc import Sequence
 from pathlib import Path
@@ -35,14 +35,14 @@ _SOLUTION_CACHE: dict[tuple[tuple[str, str], object], list[Record]] = {}
 
 
 def _performed(which: tuple[str, str], drawn: object, seed: int) -> list[Record]:
-    """Run the solution, cached by the values that the seed draws."""
+    """Run the reference solution, cached for each distinct set of variables."""
     if (which, drawn) not in _SOLUTION_CACHE:
         _SOLUTION_CACHE[which, drawn] = perform(library.find(*which), seed)
     return _SOLUTION_CACHE[which, drawn]
 
 
 def sealed_up(records: Sequence[Record], student: str, name: str) -> list[Record]:
-    """Return the records sealed as an attempt at the exercise."""
+    """Return the records with a valid journal hash chain."""
     before, found = "", []
     for record in records:
         event: Any = record.event
@@ -86,5 +86,5 @@ def road(
 
 
 def idle(name: str) -> list[Record]:
-    """Return the records of a student who only started the exercise."""
+    """Return the records of a student who started an exercise and did nothing."""
     return [r for r in solved(name, "x") if isinstance(r.event, StepBegan)][:1]

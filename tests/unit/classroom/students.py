@@ -36,7 +36,7 @@ class Student:
         return screen
 
     def work(self, screen, turn):
-        """Work through all steps; `turn` may change each step's commands."""
+        """Work through all steps; `turn` may modify each step's command lines."""
         for number in range(1, 10):
             self.type(*turn(number, screen))
             screen = self.finish_step()
@@ -51,7 +51,7 @@ def commands(screen):
 
 
 def copied(sandbox):
-    """Return the step's commands with a neighbour's values."""
+    """Return the step's commands with another student's variable values."""
     with sandbox.entered():
         attempt_state = attempt.current()
     own = attempt_state.exercise.drawn(attempt_state.seed)

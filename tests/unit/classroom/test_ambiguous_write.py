@@ -1,4 +1,4 @@
-"""The exercise `ambiguous-write`, done in other ways than it suggests."""
+"""Tests alternative solutions of the `ambiguous-write` exercise."""
 
 import re
 

@@ -119,7 +119,7 @@ def test_hint_shows_its_cost_and_is_free_after_the_step(
 
 
 def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
-    """Return the records that a real lab writes for this command."""
+    """Return the records that a real lab writes for a command, from `since_ms` on."""
     lab = ScriptedLab(1)
     lab.perform(command)
     records = lab.records

@@ -57,7 +57,7 @@ def values(kind: Any, number: int) -> dict[str, Any]:
 
 
 def value(hint: Any, number: int) -> Any:
-    """Return a value of this type that is unique to `number`, and not consecutive."""
+    """Return a distinct, non-adjacent value of this type for each `number`."""
     if get_origin(hint) is tuple:
         return (value(get_args(hint)[0], number),)
     if isinstance(hint, UnionType):
@@ -69,7 +69,7 @@ def value(hint: Any, number: int) -> Any:
 
 
 def steps(records: Sequence[Record]) -> int:
-    """Count the lines executed to order, bound and mark these records."""
+    """Count the lines executed to sort, bounds-check and score these records."""
     count = 0
 
     def trace(_frame: FrameType, event: str, _arg: object) -> Any:

@@ -1,4 +1,4 @@
-"""An answer that is read from the recording counts once the step has been done."""
+"""An answer captured from the recording is scored only once its step is done."""
 
 import pytest
 

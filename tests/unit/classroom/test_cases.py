@@ -1,4 +1,4 @@
-"""Students who give their names get exercises with different answers."""
+"""Named students get personalized exercise cases with different answers."""
 
 import json
 from functools import cache
@@ -65,7 +65,7 @@ def test_a_name_can_be_given_until_the_work_begins():
 
 
 def test_the_released_definitions_are_unchanged():
-    """Old submissions are graded against these files: change a later version."""
+    """Old submissions are graded against these files; edit a new version instead."""
     unreleased = ("ambiguous-write", "paused-holder")
     paths = [path for path in sorted(library.files()) if path.stem not in unreleased]
     exercises = [load(path) for path in paths]

@@ -40,7 +40,7 @@ def check(sandbox, track, code):
 
 @pytest.fixture(scope="module")
 def honest(tmp_path_factory):
-    """A submission whose counter passes only the first stage."""
+    """A genuine submission whose counter recipe passes only the first stage."""
     folder = tmp_path_factory.mktemp("honest")
     (folder / "counter.py").write_text(NO_RETRY, encoding="utf-8")
     with Sandbox() as sandbox:
@@ -51,7 +51,7 @@ def honest(tmp_path_factory):
 
 
 def forged(honest, folder, *, stages=None, **changes):
-    """Write the submission with another file or claim, and with valid checksums."""
+    """Write the submission with a forged file or result, and valid checksums."""
     (event,) = code_files.decisive_checks(honest.records)
     file = code_files.attached(honest.records, event.digest)
     digest = code_files.store(folder, CheckedFile(**file._asdict() | changes))

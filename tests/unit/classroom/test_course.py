@@ -1,4 +1,4 @@
-"""The course's pages agree with the exercise files.
+"""The course pages agree with the exercise files that they describe.
 
 `pytest tests/unit/classroom/test_course.py --rewrite` writes the teacher's table of
 misconceptions again.

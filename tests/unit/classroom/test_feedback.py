@@ -1,4 +1,4 @@
-"""A step fits a terminal of 80 columns and 24 lines, and evidence is put in words."""
+"""A step's output fits an 80x24 terminal, and its evidence is narrated."""
 
 import io
 import re

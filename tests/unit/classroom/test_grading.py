@@ -1,4 +1,4 @@
-"""A folder of thirty submissions gets the right marks, in every format."""
+"""A folder of thirty submissions gets the right scores, in every format."""
 
 import base64
 import csv
@@ -45,7 +45,7 @@ NAMES = ("first-quorum", "kill-leader", "stale-read")
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A folder of correct, partial, mistaken, idle, forged and invalid submissions."""
+    """A folder of correct, partial, wrong, idle, tampered and malicious submissions."""
     found = tmp_path_factory.mktemp("class")
     for name in NAMES:
         hand_in(found, name, "right", solved(name, "right"))
@@ -85,7 +85,7 @@ def alternative_solution(student: str) -> list[Record]:
 
 
 def tampered(path: Path) -> None:
-    """Change a prediction without updating the seal."""
+    """Change a submission's prediction without updating its hash chain."""
     lines = gzip.decompress(path.read_bytes()).decode().splitlines()
     changed = [line.replace('"answer":"3"', '"answer":"1"') for line in lines]
     assert changed != lines
@@ -152,7 +152,7 @@ def test_everybody_gets_the_right_marks(graded: list[Graded]) -> None:
 def test_a_lost_mark_names_its_event_and_draws_its_moment(
     graded: list[Graded],
 ) -> None:
-    """In every format that has room for it."""
+    """Checked in every report format that can include the event."""
     submission = find_graded(graded, "kill-leader", "wrong0")
     (lost,) = [line for line in submission.lines if line.passed is False]
     moment = submission.moments[lost.id]
@@ -262,7 +262,7 @@ def test_junit_counts_passed_failed_and_skipped(graded: list[Graded]) -> None:
 
 
 class Checker(HTMLParser):
-    """Counts tags, and sees that each is closed."""
+    """An HTML parser that counts tags and checks that each is closed."""
 
     def __init__(self) -> None:
         super().__init__()

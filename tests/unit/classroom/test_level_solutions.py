@@ -1,4 +1,4 @@
-"""Every bundled level is solved at par, and a short search finds nothing better."""
+"""Every bundled level's solution meets its move target, and no shorter one is found."""
 
 from itertools import combinations, product
 

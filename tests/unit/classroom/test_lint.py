@@ -1,4 +1,4 @@
-"""`ex lint` finds what is wrong with an exercise, and nothing with ours."""
+"""`ex lint` finds errors in broken exercises, and none in the bundled ones."""
 
 from pathlib import Path
 

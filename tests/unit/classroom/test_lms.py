@@ -1,4 +1,4 @@
-"""From an LMS download and a roster to a gradebook, without losing anybody."""
+"""Builds a gradebook from an LMS download and a roster, losing no student."""
 
 import csv
 import io
@@ -51,7 +51,7 @@ def zipped(files):
 
 
 def uploads(folder, number):
-    """Return what one student of the class uploads. Even numbers make one mistake."""
+    """Return one student's uploads; even-numbered students make one mistake."""
     signed = f"{number:04}" if number == 0 else " ".join(reversed(CLASS[number]))
     own = (
         write_submission(folder, signed)

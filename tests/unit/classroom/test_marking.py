@@ -1,4 +1,4 @@
-"""Marks: predictions in time, hints that cost, steps that were not reached."""
+"""Scoring: late predictions, hint costs, and steps that were not reached."""
 
 from collections.abc import Callable
 
@@ -131,7 +131,7 @@ def test_invalid_answer_is_refused(asked: Question, expected_text: str) -> None:
 
 
 def test_check_earns_nothing_while_an_indirect_prerequisite_fails() -> None:
-    """`caught-up` needs `newer-wins`, which needs the second write."""
+    """The check `caught-up` needs `newer-wins`, which needs the second write."""
     records = [
         record
         for record in solved(NAME, "ada")

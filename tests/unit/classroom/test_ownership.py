@@ -27,7 +27,7 @@ def sandbox(tmp_path, monkeypatch):
 
 
 def run(sandbox, *lines):
-    """Run the lines with the attempt's own values; return what the last one printed."""
+    """Run commands with the attempt's variables; return the last one's output."""
     for line in lines:
         variables = {}
         if "{" in line:
@@ -39,7 +39,7 @@ def run(sandbox, *lines):
 
 
 def graded(sandbox, *options):
-    """Submit the open attempt and return its score for each mark."""
+    """Submit the current attempt, and return its score for each item."""
     path = str(sandbox.home / "work.sub.gz")
     sandbox.run(["ex", "submit", "-o", path])
     report = json.loads(sandbox.run(["grade", path, "-f", "json", *options]).out)
@@ -201,7 +201,7 @@ def scores(sandbox, name):
 
 
 def reloaded(sandbox):
-    """Return a new sandbox on the same files, with new modification times."""
+    """Return a new sandbox on the same files, with their timestamps refreshed."""
     sandbox.close()
     for path in sandbox.home.rglob("*"):
         os.utime(path)

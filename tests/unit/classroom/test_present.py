@@ -44,7 +44,7 @@ def presented(
     folder: Path | None = None,
     name: str = NAME,
 ) -> str:
-    """Run the presentation with these input lines, then EOF; return its output."""
+    """Run `ex present` with these input lines, then EOF; return the output."""
     monkeypatch.setattr("sys.stdin", io.StringIO("".join(f"{s}\n" for s in said)))
     console, shown = terminal()
     present.present(name, "", folder, console, again=False)
@@ -61,7 +61,7 @@ def all_variants() -> list[tuple[str, str]]:
 
 @pytest.mark.parametrize(("name", "variant"), all_variants())
 def test_every_page_fits_a_plain_terminal(name: str, variant: str) -> None:
-    """Also the one that answers every misconception at once."""
+    """This includes the page that answers every misconception at once."""
     exercise = library.find(name, variant)
     talk = present.prepare_talk(exercise, Path("/srv/class"))
     counted: dict[str, dict[str, int]] = {}

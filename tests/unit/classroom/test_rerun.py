@@ -76,7 +76,7 @@ def test_unrepeatable_exercise_is_graded_from_the_recording(
 
 
 def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
-    """A forged submission: a follower was killed, but the events show the leader."""
+    """The forged events show a leader's death, but only a follower was killed."""
 
     def forged(record: Record) -> Record:
         event = record.event
@@ -148,7 +148,7 @@ def test_events_are_decoded_into_commands() -> None:
 
 
 def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
-    """n3 led the recorded lab; in the one of the rerun it is n2."""
+    """n3 leads in the recorded lab, but n2 leads in the rerun."""
     before = ScriptedLab(1)
     before.perform("labctl up --together")
     _, _, recorded = list(replay_states(before.records))[-1]

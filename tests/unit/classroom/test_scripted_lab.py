@@ -1,4 +1,4 @@
-"""A stage performs the commands of an exercise, and keeps what they record."""
+"""`ScriptedLab` runs an exercise's commands, and keeps their records."""
 
 import pytest
 

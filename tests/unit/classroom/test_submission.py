@@ -22,7 +22,7 @@ Write = Callable[[Path, list[str]], object]
 
 @pytest.fixture(scope="module")
 def lines(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
-    """The lines of an honest submission."""
+    """The lines of a valid, unmodified submission."""
     path = hand_in(tmp_path_factory.mktemp("ada"), NAME, "ada", solved(NAME, "ada"))
     return gzip.decompress(path.read_bytes()).decode().splitlines()
 
@@ -42,7 +42,7 @@ def first_index(lines: list[str], kind: str) -> int:
 
 
 def with_changed_event(kind: str, **variables: object) -> Write:
-    """Write the submission with a field of the first such event changed."""
+    """Write the submission with one field changed in the first event of a kind."""
 
     def write(path: Path, lines: list[str]) -> None:
         index = first_index(lines, kind)

@@ -1,4 +1,4 @@
-"""The temporal checks, each true, false and not reached."""
+"""Each temporal check can be true, false or not reached."""
 
 from typing import Any
 

@@ -1,4 +1,4 @@
-"""Which events belong to a step, and which of them an answer is taken from."""
+"""Tests which events belong to a step, and which one supplies its answer."""
 
 from labctl.classroom.attempts.exhibit import revealed
 from labctl.classroom.attempts.scripted_lab import ScriptedLab

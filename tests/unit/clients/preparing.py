@@ -30,7 +30,7 @@ BOB = digest_id("bob:secret")
 
 
 class Leader:
-    """Prepares one request after another; commits when it is told to."""
+    """A test leader that prepares requests in order, and commits on demand."""
 
     def __init__(
         self,
@@ -81,7 +81,7 @@ class Leader:
 
 
 def err_of(entry: bytes) -> int:
-    """Return the error of an entry, 0 if it is none."""
+    """Return a log entry's error code; 0 if it is not an error."""
     if header_of(entry).type != Op.ERROR:
         return 0
     return read(ErrorTxn, entry, HEADER_BYTES)[0].err

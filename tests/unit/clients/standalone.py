@@ -1,4 +1,4 @@
-"""A server without a quorum, a socket or a clock: service, preparer and tree."""
+"""An in-memory test server without a quorum, sockets or a clock."""
 
 import struct
 from typing import Any

@@ -28,7 +28,7 @@ LIMITS = CleanerLimits(EVERY_MS, 600_000, 0, ttl_nodes=True)
 
 
 def tree_with_owners(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree:
-    """Return a tree with the nodes /0, /1, … of these owners."""
+    """Return a tree with znodes /0, /1, … that have these ephemeral owners."""
     tree = Tree()
     for number, owner in enumerate(owners):
         node = Znode(b"", 1, owner, 1)

@@ -1,4 +1,4 @@
-"""The whole client side, driven with raw frames against a recording of Java."""
+"""Replays raw client frames recorded from Java, and compares our replies."""
 
 from node.clients.connection import Connection
 from node.storage.txnlog import TxnLog
@@ -17,7 +17,7 @@ LISTS = [INT.pack(op) for op in (Op.GET_CHILDREN, Op.GET_CHILDREN2, Op.GET_EPHEM
 
 
 def without_digest(entry: bytes) -> bytes:
-    """Return an entry as we write it: Java adds a digest to all but errors."""
+    """Strip the digest that Java adds to every log entry except errors."""
     return entry if header_of(entry).type == Op.ERROR else entry[:-DIGEST_BYTES]
 
 

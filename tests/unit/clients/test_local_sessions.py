@@ -31,7 +31,7 @@ UPGRADING = LOCAL._replace(upgrade_sessions=True)
 def open_local_session(
     settings: ClientSettings = LOCAL,
 ) -> tuple[Standalone, Connection]:
-    """Return a server and a client of it whose session is local."""
+    """Return a server and a connected client with a local session."""
     harness = Standalone(settings)
     known = harness.service.state.local
     harness.tracker.may_be_local = lambda session, _: session in known

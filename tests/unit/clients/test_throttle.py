@@ -1,4 +1,4 @@
-"""Throttling: too many handshakes are turned away, too many requests wait."""
+"""Throttling: excess handshakes are rejected, and excess requests wait."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""The right and wrong recipes in tests/data/recipes, and how the wrong ones fail."""
+"""Lists the correct and buggy recipes in tests/data/recipes, and how each fails."""
 
 from pathlib import Path
 

@@ -1,4 +1,4 @@
-"""Students' rules: typical mistakes, and correct answers that differ from ours."""
+"""Sample student rules: typical mistakes, and correct alternatives to ours."""
 
 from pathlib import Path
 

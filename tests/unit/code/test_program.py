@@ -1,4 +1,4 @@
-"""Loading a student's file: errors name the student's line, and loops end."""
+"""Loading a student's file: errors cite its line, and endless loops are stopped."""
 
 from types import SimpleNamespace
 

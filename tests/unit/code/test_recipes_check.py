@@ -1,4 +1,4 @@
-"""`labctl code` on the recipes: lessons, errors and records."""
+"""`labctl code` on recipes: failure explanations, errors and recorded checks."""
 
 import base64
 import json

@@ -1,4 +1,4 @@
-"""Every right recipe passes; every wrong one fails, and the lab repeats its run."""
+"""Correct recipes pass; buggy ones fail, and the lab replays their failing run."""
 
 import json
 import shlex
@@ -54,7 +54,7 @@ def test_wrong_recipe_fails_in_a_few_steps(name):
 
 @pytest.mark.parametrize("name", WRONG)
 def test_simulated_lab_gives_the_replies_of_the_counterexample(name):
-    """The same replies make the clients act the same, so the harm is the same."""
+    """Equal replies make the clients act alike, so the same violation occurs."""
     source = source_of(name)
     student = StudentRecipe(SPECS[track_of(source).name], source)
     world = World(student.spec, student.next_action, student.stat_fields)

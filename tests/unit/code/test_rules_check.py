@@ -1,4 +1,4 @@
-"""`labctl code` on the rules track."""
+"""Tests `labctl code` on the rules assignment."""
 
 import json
 from pathlib import Path

@@ -287,7 +287,7 @@ def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
 
 
 def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
-    """With peers in two different rounds, it could otherwise resend without end."""
+    """With peers in two different rounds, an observer could resend endlessly."""
     machine = started(4, observers=(4,))
     for sid, calls in ((2, True), (1, True), (2, True), (1, False), (2, False)):
         effects = machine.handle(received_from(sid, vote_for(sid, round_=2 + sid)))
@@ -351,7 +351,7 @@ def test_joining_requires_a_notification_from_the_leader_itself() -> None:
 
 
 def test_decided_peers_of_the_same_round_count_toward_the_quorum() -> None:
-    """Three of five: two that have decided, and one that still looks."""
+    """The quorum is three of five: two decided peers, and one still LOOKING."""
     machine = started(1, voters=(1, 2, 3, 4, 5))
     machine.handle(received_from(2, vote_for(5)))
     assert elected(machine.handle(received_from(5, vote_for(5, LEADING)))) is None

@@ -25,7 +25,7 @@ def in_a_loop(test: Callable[[], Coroutine[Any, Any, None]]) -> Callable[[], Non
 
 
 def lab() -> tuple[LinkFaults, FakeTransport, Any]:
-    """Return the link faults, a fake transport to server 2, and its wrapper."""
+    """Return a link fault table, a fake transport to server 2, and its wrapper."""
     faults, wire = LinkFaults("lab", {2, 3}), FakeTransport()
     line = faults.wrap(wire, packets_in)
     assert faults.identify_peer(line, 2)

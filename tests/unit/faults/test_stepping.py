@@ -1,4 +1,4 @@
-"""Step mode in one node: messages wait, go one by one, and keep their order."""
+"""Step mode in one node: messages are held, and released singly in order."""
 
 import json
 from collections.abc import Iterator

@@ -25,7 +25,7 @@ SERVERS = {
 
 @pytest.fixture
 def folders(tmp_path: Path) -> dict[str, str]:
-    """The variables of a server whose directories are all writable."""
+    """The environment variables of a server whose directories are writable."""
     for name in ("conf", "data", "log"):
         (tmp_path / name).mkdir()
     return {

@@ -83,7 +83,7 @@ def diff(sid: int, last: int = 0, because: str = "same") -> events.SyncPlanned:
 
 
 def first_quorum() -> Stream:
-    """n1, n2, n3 start in order; n2 leads; n3 joins."""
+    """Return a stream in which n1, n2 and n3 start in order, and n2 leads."""
     stream = Stream()
     stream.at(
         0.0,
@@ -119,7 +119,7 @@ def first_quorum() -> Stream:
 
 
 def leader_killed() -> Stream:
-    """n2 died: n1 and n3 notice, vote, and n3 leads epoch 2."""
+    """Return a stream in which leader n2 dies, and n3 leads epoch 2."""
     stream = Stream()
     for sid in (1, 3):
         stream.at(

@@ -38,7 +38,7 @@ server.2=127.0.0.1:26889:26989;0.0.0.0:26182
 
 
 def write_configs_with_client_ports(tmp_path: Path) -> str:
-    """Write configs with client ports in the server lines; return their glob."""
+    """Write configs with client ports in the `server.N` lines; return their glob."""
     for sid in (1, 2):
         data = tmp_path / f"d{sid}"
         data.mkdir()

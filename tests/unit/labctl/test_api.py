@@ -68,7 +68,7 @@ def test_lab_of_processes_works_beside_a_module_named_node(tmp_path):
 
 @pytest.fixture
 def zap(tmp_path, monkeypatch):
-    """Declare `zap` in this process, and in those that it starts."""
+    """Declare a test command `zap`, in this process and in its subprocesses."""
     folder = tmp_path / "site"
     folder.mkdir()
     (folder / "sitecustomize.py").write_text(DECLARATION)

@@ -1,4 +1,4 @@
-"""`do --async` keeps its session as long as asked; `wait no-sessions` sees it end."""
+"""`do --async` holds its session as requested; `wait no-sessions` sees it end."""
 
 import asyncio
 import math
@@ -77,7 +77,7 @@ def test_wait_no_sessions_times_out_if_a_session_remains() -> None:
 
 
 class Client:
-    """A fake client that connects at once, with a different negotiated timeout."""
+    """A fake client that connects at once; its timeout is not the requested one."""
 
     session, timeout_ms = 0x77, 40_000
     writer: object = "connected"

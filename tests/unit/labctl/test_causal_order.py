@@ -119,7 +119,7 @@ def test_no_picture_shows_a_commit_above_its_proposal(name: str) -> None:
 
 
 def check_pictures(run: Recording) -> None:
-    """PROPOSAL, ACK, COMMIT: in this order from top to bottom, in every format."""
+    """Check that every format draws PROPOSAL, ACK and COMMIT from top to bottom."""
     drawn = layout(run, whole(run)).arrows
     assert all(item.y2 > item.y1 for item in drawn if item.arrow.received)
     proposed: dict[tuple[int, str], int] = {}

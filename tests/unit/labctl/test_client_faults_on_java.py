@@ -1,4 +1,4 @@
-"""Client faults need every node to be ours: a lab with a Java node refuses them."""
+"""Client faults need Python servers: a lab with a Java node rejects them."""
 
 import pytest
 

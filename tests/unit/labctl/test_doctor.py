@@ -28,7 +28,7 @@ Change = Callable[[list[str]], list[str]]
 
 
 def ensemble(folder: Path, change: Change, *, of: int = 1) -> list[Path]:
-    """Write three good files; change one of them."""
+    """Write three valid zoo.cfg files, then apply a change to one of them."""
     paths = []
     for sid in (1, 2, 3):
         data = folder / f"data{sid}"

@@ -1,4 +1,4 @@
-"""Events of an engine with its own clock are placed on this machine's time scale."""
+"""Event timestamps from a Docker engine's clock are converted to the local clock."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Ephemeral ports: `up` warns in one line, `doctor` says it as well."""
+"""Both `up` and `doctor` warn about lab ports in the ephemeral range."""
 
 from pathlib import Path
 

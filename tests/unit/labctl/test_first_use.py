@@ -1,4 +1,4 @@
-"""Mistakes that new users make get an answer that they can act on."""
+"""Typical beginner mistakes get an actionable error message."""
 
 import pytest
 

@@ -17,7 +17,7 @@ def program(path):
 
 @pytest.fixture
 def homebrew(tmp_path, monkeypatch):
-    """Move every prefix that is searched into a temporary folder; return Intel's."""
+    """Redirect the Homebrew prefixes to a temporary folder; return the Intel one."""
     moved = [f"{tmp_path}{root}" for root in distribution._HOMEBREW]
     monkeypatch.setattr(distribution, "_HOMEBREW", moved)
     monkeypatch.setattr(distribution, "DEBIAN", tmp_path / "none")

@@ -69,7 +69,7 @@ def test_lab_file_uses_version_2_only_with_java_nodes(word, version):
 
 
 def logged(name):
-    """A log of the real 3.8.0, in the layout that the lab asks for."""
+    """Return a log from Java ZooKeeper 3.8.0, in the lab's log layout."""
     text = (SHIPPED / "conf/exercises/logs" / name).read_text()
     text = text.replace("Starting quorum peer", "Reading configuration from: ")
     head = r"(?m)^(\S+) (\S+),(\d+) \[myid:\d\] - (\w+) +\[(.*):(\S+)@\d+\] - "

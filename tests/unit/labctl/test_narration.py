@@ -160,7 +160,7 @@ def test_lists_use_the_separator_of_their_language() -> None:
 
 
 def narrated_keys() -> set[str]:
-    """The keys that narrators use for two samples of each event."""
+    """Return the catalog keys used to narrate two samples of each event."""
     stream = Stream()
     others = {"on": True, "alone": True, "old_voters": (1,)}
     for kind in EVENTS:

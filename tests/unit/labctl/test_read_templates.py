@@ -1,4 +1,4 @@
-"""Every line that ZooKeeper can log is known, and each warning has its verdict."""
+"""`labctl read` knows every ZooKeeper log template, and classifies each warning."""
 
 import re
 from collections.abc import Iterable
@@ -38,7 +38,7 @@ WITHOUT_ADVICE = set(  # their text alone supports no verdict
 
 
 class Row(NamedTuple):
-    """One template."""
+    """One ZooKeeper log message template."""
 
     level: str
     cls: str

@@ -10,7 +10,7 @@ from labctl.runtimes.swarm import hosts_of
 
 
 def manager(*hosts: tuple[str, str, str], control: bool = True) -> Any:
-    """Return the client of an engine that runs on the first of these hosts."""
+    """Return a fake Docker client for an engine on the first of these hosts."""
     nodes = [
         {
             "ID": name,

@@ -1,4 +1,4 @@
-"""Reads the data of an exported page."""
+"""Extracts the embedded data from an exported HTML page."""
 
 import base64
 import json

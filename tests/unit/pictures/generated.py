@@ -15,7 +15,7 @@ class EnoughEvents(Exception):
 
 
 def seeded_run(seed: int, events: int) -> Recording:
-    """Return the first events of the schedule of this seed."""
+    """Return a recording of the first events of this seed's fault schedule."""
     rng = Random(seed)
     with scheduled(seed, Scenario.drawn(rng), Console("en")) as world:
 

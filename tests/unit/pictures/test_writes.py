@@ -1,4 +1,4 @@
-"""The picture's blocks: one per write, hollow until a majority has it."""
+"""The picture draws one block per write, hollow until a majority has logged it."""
 
 from labctl.browser.recording import record
 from labctl.events.lab_events import ClientDid

@@ -1,4 +1,4 @@
-"""A serving node leaves the log, the configuration files and its output to threads."""
+"""A serving node does its log, config and output I/O in background threads."""
 
 import asyncio
 import io
@@ -19,7 +19,7 @@ from tests.unit.storage.stores import create
 
 @asynccontextmanager
 async def serving(folder: Path) -> AsyncIterator[Node]:
-    """Yield a standalone node that serves, without any port."""
+    """Yield a serving standalone node that listens on no port."""
     path = folder / "zoo.cfg"
     path.write_text(f"dataDir={folder}/data\nclientPort=2181\n")
     config = load_config(str(path))
@@ -105,7 +105,7 @@ def test_snapshots_and_the_end_of_a_role_wait_for_a_reconfig(tmp_path):
 
 
 class BlockedOutput(io.StringIO):
-    """An output whose reader has stopped until `open` is set."""
+    """An output stream that blocks until `open` is set."""
 
     def __init__(self) -> None:
         super().__init__()

@@ -105,7 +105,7 @@ def test_failed_save_leaves_no_temporary_files(
 
 
 def test_reconfig_is_remembered_when_zoo_cfg_cannot_be_replaced(tmp_path: Path) -> None:
-    """This happens when zoo.cfg is bind-mounted as a single file."""
+    """zoo.cfg cannot be replaced when it is bind-mounted as a single file."""
     path = configured(tmp_path)
     (tmp_path / "zoo.cfg.tmp").mkdir()
     config = load_config(str(path))

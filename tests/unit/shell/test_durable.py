@@ -53,7 +53,7 @@ def test_unsupported_full_fsync_falls_back_to_fsync(
 
 
 def test_failed_sync_is_not_retried(monkeypatch: pytest.MonkeyPatch) -> None:
-    """A second sync might succeed, though what the first one lost stays lost."""
+    """A retried fsync might succeed although the first one already lost the data."""
     calls = macos(monkeypatch, errno.EIO)
     with pytest.raises(OSError, match="Input/output"):
         durable.sync_data(0)

@@ -19,7 +19,7 @@ EXEMPT = {
 
 
 def changes(path: Path) -> Iterator[str]:
-    """Yield the calls in a file that change what a folder holds."""
+    """Yield a source file's calls that create, rename or delete files."""
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         match node:
             case ast.Call(func=ast.Attribute(value=owner, attr=name), args=args):

@@ -1,4 +1,4 @@
-"""With `clientPort=0` the server holds its port as soon as it knows the number."""
+"""With `clientPort=0`, the server keeps its chosen port bound from the start."""
 
 import socket
 import subprocess

@@ -1,4 +1,4 @@
-"""A full disk: the log and the event stream are lost, the server is not."""
+"""On a full disk, log and event output is dropped but the server keeps running."""
 
 import errno
 import io
@@ -45,7 +45,7 @@ def test_events_are_dropped_when_their_file_cannot_be_reopened(tmp_path: Path) -
 
 
 class FullFile(io.StringIO):
-    """A file that nothing can be written to any more."""
+    """A fake file whose writes fail because the disk is full."""
 
     def write(self, _text: str) -> int:
         raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))

@@ -29,7 +29,7 @@ def run(request, monkeypatch):
 
 
 class RecordingProtocol(asyncio.Protocol):
-    """Records the first thing that happens: data, or why the connection ended."""
+    """A protocol that records its first data, or why the connection ended."""
 
     def __init__(self):
         self.outcome = asyncio.get_running_loop().create_future()

@@ -53,7 +53,7 @@ class Server:
 
 
 def connected(owner: Any) -> tuple[QuorumPort, Link, StalledTransport]:
-    """Return a port and its link 7."""
+    """Return a quorum port and one connected link, numbered 7."""
     port = QuorumPort.__new__(QuorumPort)
     port.links, port.owner, port.faults = {}, owner, LinkFaults("", ())
     link, deaf = Link(port, 7), StalledTransport()

@@ -57,7 +57,7 @@ class StoreHarness:
     """A store with fake disks, workers and clock, and a record of its callbacks."""
 
     def __init__(self, folder: Path, *lines: str) -> None:
-        """`lines` are added to zoo.cfg."""
+        """`lines` are extra settings for zoo.cfg."""
         config = folder / "zoo.cfg"
         text = "\n".join((f"dataDir={folder}", "clientPort=0", *lines))
         config.write_text(text + "\n")
@@ -93,7 +93,7 @@ class StoreHarness:
 
 
 def create(zxid: int) -> bytes:
-    """Return a transaction that makes /n<zxid>."""
+    """Return a transaction that creates /n<zxid>."""
     record = pack(CreateTxn(f"/n{zxid}", b"", OPEN, False, 0))
     return pack_entry(TxnHeader(5, 1, zxid, 10, Op.CREATE), record)
 

@@ -1,4 +1,4 @@
-"""The real disk does what the one in memory does."""
+"""The real disk and the in-memory disk behave the same."""
 
 import os
 from pathlib import Path

@@ -28,7 +28,7 @@ PATHS = tuple(f"{parent}/{n}{'x' * 100}" for parent in PARENTS for n in range(10
 
 @pytest.fixture
 def crowded(monkeypatch: pytest.MonkeyPatch) -> TreeHistory:
-    """A leader whose session has more ephemerals than jute.maxbuffer has room for."""
+    """A leader with a session whose ephemerals' paths exceed jute.maxbuffer."""
     monkeypatch.setattr(limits, "buffer_max", 1024)
     past = TreeHistory()
     past.ask(Op.CREATE_SESSION, INT.pack(4000), SESSION)
@@ -72,7 +72,7 @@ def test_close_session_deletes_listed_and_unlisted_ephemerals(
 def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     crowded: TreeHistory,
 ) -> None:
-    """Java writes such a log, and cannot read it again."""
+    """Java writes such an oversized record, but cannot read it back."""
     before = crowded.zxid
     entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     crowded.commit()

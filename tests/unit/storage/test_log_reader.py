@@ -12,7 +12,7 @@ FIRST = 5
 
 
 def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogReader:
-    """Return the reader of a log in two files, and of a snapshot of that size."""
+    """Return a log reader over two log files and a snapshot of the given size."""
     disk = MemoryDisk()
     log = TxnLog(disk, 0)
     for n in range(txns):

@@ -286,7 +286,7 @@ def test_snapshot_without_a_root_is_rejected() -> None:
 
 @pytest.mark.parametrize("piece_bytes", [100, 101, 4096])
 def test_snapshot_file_is_read_in_pieces(piece_bytes: int, monkeypatch) -> None:
-    """A piece may end anywhere, and a znode may be longer than one."""
+    """A chunk may end anywhere, and a znode may span several chunks."""
     data = b"".join(file_chunks(wide_tree(30, 500), 0))
     disk = MemoryDisk()
     disk.write("snapshot.0", 0, data)

@@ -1,4 +1,4 @@
-"""When a snapshot is due."""
+"""Tests the conditions that trigger a snapshot."""
 
 from pathlib import Path
 

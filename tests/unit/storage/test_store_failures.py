@@ -43,7 +43,7 @@ def raise_disk_full(*_: object) -> None:
 
 
 def open_store_with_log(folder: Path) -> Store:
-    """Return a store that has logged 1 and 2 on top of its first snapshot."""
+    """Return a store that has logged zxids 1 and 2 after its first snapshot."""
     config = folder / "zoo.cfg"
     config.write_text(f"dataDir={folder}\nclientPort=0\n")
     disk, worker = MemoryDisk(), SynchronousWorker()

@@ -1,4 +1,4 @@
-"""The log: its bytes, its batches, and every way a tail can be torn."""
+"""The transaction log: its byte format, batching, and torn tails."""
 
 import pytest
 from hypothesis import given
@@ -257,7 +257,7 @@ def test_empty_log_file_is_tolerated_only_at_the_end() -> None:
 @pytest.mark.parametrize("kept", range(len(HEADER.rstrip(b"\0"))))
 @pytest.mark.parametrize("zeros", [0, 5000])
 def test_torn_header_is_tolerated_in_the_last_file(kept: int, zeros: int) -> None:
-    """Seed 733908391: a header is durable before any record, so nothing is lost."""
+    """A file's header is synced before any record, so a torn one loses nothing."""
     disk = write_log(1)
     disk.write("log.2", 0, HEADER[:kept] + bytes(zeros))
     assert check_files(disk) == "log.2"

@@ -151,7 +151,7 @@ def test_preallocation_grows_before_the_margin_is_used_up() -> None:
 
 
 def test_nothing_is_left_of_a_torn_file_that_is_written_over() -> None:
-    """A long first record was torn, and a short one replaces it."""
+    """A long first record is torn, then overwritten by a shorter one."""
     disk = write_log(1)
     long = MemoryDisk()
     sizes_after_writes(long, 3000)

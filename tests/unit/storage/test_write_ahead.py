@@ -1,4 +1,4 @@
-"""A received tree is written to a temporary file, which `adopt` renames."""
+"""A received snapshot is written to a temporary file, which `adopt` renames."""
 
 from pathlib import Path
 

@@ -109,11 +109,11 @@ class TreeHistory(Leader):
         self.moments.append(Moment(zxid, nodes, sessions, lists))
 
     def behind(self, zxid: int) -> int:
-        """Return the index of the first moment after a transaction."""
+        """Return the index of the first recorded state after a transaction."""
         return next(n for n, item in enumerate(self.moments) if item.zxid == zxid)
 
     def snapshot(self, moment_of: Callable[[str], int]) -> bytes:
-        """Return the body of a snapshot, each part of it as it was at its moment.
+        """Build a fuzzy snapshot; `moment_of` picks the recorded state for each part.
 
         The parts are `sessions`, `lists`, and the nodes by their paths.
         """

@@ -303,7 +303,7 @@ NAMES = ["/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/1"]
 
 @given(st.lists(st.tuples(st.sampled_from("csd"), st.sampled_from(NAMES))))
 def test_tree_matches_a_dictionary_model(steps: list[tuple[str, str]]) -> None:
-    """Against a model of one dictionary, with the leader's checks done by hand."""
+    """Compares the tree with a plain dictionary that applies the leader's checks."""
     tree, model = Tree(), dict[str, bytes]()
     for zxid, (action, path) in enumerate(steps, start=1):
         above = path.rpartition("/")[0]

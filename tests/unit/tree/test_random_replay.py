@@ -101,7 +101,7 @@ class RandomHistory:
         return self.chance.randbytes(self.chance.randrange(9))
 
     def _change_sessions(self, session: int) -> None:
-        """End a session and begin another, or make or remove a quota."""
+        """Replace a session with a new one, or create or remove a quota."""
         past = self.past
         if self.chance.randrange(3):
             past.ask(Op.CLOSE_SESSION, b"", session)
@@ -120,7 +120,7 @@ class RandomHistory:
 def random_moments(
     past: TreeHistory, rng: random.Random
 ) -> tuple[int, Callable[[str], int]]:
-    """Return a snapshot's zxid, and a random later moment for each of its parts."""
+    """Return a snapshot's zxid, and a random later state for each of its parts."""
     begin, end = sorted(rng.choices(range(len(past.moments)), k=2))
     moments: dict[str, int] = {}
 

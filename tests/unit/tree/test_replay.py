@@ -228,7 +228,7 @@ def test_legacy_close_session_replays_over_a_fuzzy_snapshot() -> None:
 
 
 def test_legacy_create_replay_does_not_count_children_twice() -> None:
-    """A child that the parent has counted is not counted again."""
+    """Replay must not count a child that the parent's snapshot already counts."""
     past = history_of([make("/a"), make("/a/b"), make("/a/c"), make("/a/d")])
     past.log = [(zxid, entry[:-4]) for zxid, entry in past.log]
     assert full_state(replayed(past, 1, {"/a": 3})) == full_state(past.tree)

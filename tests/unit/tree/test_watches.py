@@ -106,7 +106,7 @@ def test_has_matches_any_of_the_given_watch_types() -> None:
 
 
 def test_ttl_and_container_owners_are_not_sessions() -> None:
-    """0xff in the highest byte is the mark of a time to live (EphemeralType)."""
+    """An owner with 0xff in its top byte marks a TTL node (EphemeralType)."""
     assert TTL_MARK & 0xFFFFFFFFFFFFFFFF == 0xFF00000000000000
     assert not is_session(TTL_MARK + 5000)
     assert not is_session(CONTAINER_OWNER)

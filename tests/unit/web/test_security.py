@@ -20,7 +20,7 @@ Scene = Callable[["Served"], Awaitable[None]]
 
 
 class Served:
-    """A server on a port of its own, and the feed behind it."""
+    """A live page server on its own port, with its event feed."""
 
     def __init__(self, server: HttpServer, feed: Feed, port: int) -> None:
         self.server = server
@@ -32,7 +32,7 @@ class Served:
         return f"Cookie: quorumlab-{self.port}={TOKEN}"
 
     async def ask(self, line: str, *headers: str, body: bytes = b"") -> bytes:
-        """Send one request, with our Host unless another is given."""
+        """Send one HTTP request, with a valid Host header unless one is given."""
         own = () if any(h.startswith("Host:") for h in headers) else (self.host,)
         size = (f"Content-Length: {len(body)}",) if body else ()
         head = "\r\n".join((f"{line} HTTP/1.1", *own, *size, *headers, "", ""))

@@ -12,7 +12,7 @@ EVENTS = 3_000
 
 
 async def watch(web: Served, until: int, *, after: int) -> list[int]:
-    """Follow events like a browser: resume after each, reload when told so."""
+    """Follow the event stream like a browser, resuming and reloading as needed."""
     seen: list[int] = []
     while after < until:
         reader, writer = await asyncio.open_connection("127.0.0.1", web.port)

@@ -1,4 +1,4 @@
-"""The client's records, byte for byte."""
+"""Byte-exact tests of the client protocol's records."""
 
 import pytest
 from hypothesis import given

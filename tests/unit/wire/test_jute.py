@@ -24,14 +24,14 @@ from node.wire.limits import BUFFER_MAX
 
 
 class Inner(NamedTuple):
-    """A record inside another."""
+    """A sample record that is nested in another."""
 
     number: Int
     name: Text
 
 
 class Everything(NamedTuple):
-    """One field of each kind."""
+    """A sample record with one field of each jute type."""
 
     flag: Bool
     small: Int

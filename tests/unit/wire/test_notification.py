@@ -37,7 +37,7 @@ def test_notification_round_trips(notification: Notification) -> None:
 
 
 def test_notification_bytes_match_zookeeper() -> None:
-    """Server 1 of a static three-node config, without the length."""
+    """The bytes are server 1's vote in a static three-node config, without length."""
     config = "x" * 138
     data = pack_notification(Notification(0, 1, 0x500000001, 1, 6, config=config))
     assert data[:44].hex() == (

@@ -1,4 +1,4 @@
-"""Transactions, byte for byte."""
+"""Byte-exact tests of transaction encoding."""
 
 import pytest
 

@@ -133,7 +133,7 @@ def test_vote_fields_round_trip_through_the_log() -> None:
 
 
 def shape(thread: str, location: str, level: str, message: str) -> str:
-    """A line without what differs from one run to the next."""
+    """Normalize a log line by masking the values that vary between runs."""
     text = f"{level} [{thread}:{location}] {message.strip()}".replace(
         "/…", "/1.1.1.1:1"
     )
@@ -146,7 +146,7 @@ def shape(thread: str, location: str, level: str, message: str) -> str:
 
 
 def java_shapes(names: list[str]) -> set[str]:
-    """The shapes of all lines of these logs."""
+    """Return the normalized form of every line in these Java logs."""
 
     def lines() -> Iterator[LogLine]:
         for name in names:

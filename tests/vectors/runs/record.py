@@ -1,4 +1,4 @@
-"""Record the runs in this folder again: real labs, real faults (`python -m …`)."""
+"""Re-records this folder's runs from real labs and faults; run it with `python -m`."""
 
 import os
 import shutil

@@ -205,7 +205,7 @@ def _names(name: str, service: Located, copies: int) -> set[str]:
 
 
 def _external_names(service: Located) -> set[str]:
-    """Return the host names that a service declares outside its compose project."""
+    """Return the names in a service's extra_hosts, links and external_links."""
     lists = [service.get(key) for key in ("extra_hosts", "links", "external_links")]
     words = " ".join(value.text or " ".join(value.entries) for value in lists)
     return set(re.split("[ :=]", words.lower()))
