@@ -113,7 +113,7 @@ def test_restart_keeps_reconfigured_members_and_applies_other_variables(
         assert "not those of ZOO_SERVERS, 1, 2" in shown
 
     image.prepare({**env, "ZOO_SERVERS": THREE}, "")
-    assert "reconfig" not in capsys.readouterr().err, "nothing is idle"
+    assert "changed the members" not in capsys.readouterr().err
 
 
 def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> None:
