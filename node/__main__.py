@@ -126,7 +126,7 @@ def _check_own_host(config: Config) -> None:
 
 
 def _listen_on_free_port(config: Config) -> list[socket.socket]:
-    """Let the system choose the client port; the log and the events will name it."""
+    """Bind a client port chosen by the system, for `clientPort=0`."""
     try:
         return listen_on_free_port(config.client_host or None)
     except OSError as error:
@@ -135,7 +135,7 @@ def _listen_on_free_port(config: Config) -> list[socket.socket]:
 
 
 def _check_key_stores(config: Config) -> None:
-    """Raise ConfigError for key stores that cannot be read, before a folder is made."""
+    """Raise ConfigError for unreadable key stores, before creating directories."""
     for read_settings in (client_tls, quorum_tls, admin_tls, metrics_tls):
         credentials_of(read_settings(config))
 

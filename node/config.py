@@ -94,7 +94,7 @@ class Config(NamedTuple):
         return self.servers[self.my_id].role if self.servers else "standalone"
 
     def where(self, key: str) -> str:
-        """Return `file:line` of a key, or the file if the key is not in it."""
+        """Return `file:line` of a key, or just the file if the key is not set."""
         return self.places.get(key, self.path)
 
     def ensemble(self) -> Ensemble:
@@ -102,25 +102,25 @@ class Config(NamedTuple):
         return ensemble_of(self.servers.values(), self.version, self.groups)
 
     def membership(self) -> str:
-        """Return the text that notifications and NEWLEADER carry."""
+        """Return the membership as text, as sent in votes and NEWLEADER."""
         return self.ensemble().config
 
     def flag(self, key: str, *, default: bool = False) -> bool:
-        """Return an extra key as true or false; a ConfigError names the key."""
+        """Return an `extra` setting as a boolean; ConfigError if it is invalid."""
         value = self.extra.get(key, str(default)).lower()
         if value in ("true", "false"):
             return value == "true"
         raise ConfigError(f"{self.where(key)}: {key} must be true or false")
 
     def number(self, key: str, default: int, least: int = -0x80000000) -> int:
-        """Return an extra key as a number; a ConfigError names the key."""
+        """Return an `extra` setting as a number; ConfigError if it is invalid."""
         try:
             return read_number(self.extra.get(key, str(default)), least)
         except ValueError as error:
             raise ConfigError(f"{self.where(key)}: {key} {error}") from None
 
     def interval_ms(self, key: str) -> int:
-        """Return an extra key as an interval, 0 if unset; a ConfigError names it."""
+        """Return an `extra` setting as an interval in ms; 0 if it is unset."""
         try:
             return read_interval_ms(self.extra.get(key, "0"))
         except ValueError as error:
@@ -144,7 +144,7 @@ def read_config(path: str, text: str) -> Config:
 
 
 class _Reader:
-    """Reads one file; every error goes through `_fail` with its line."""
+    """Parses one zoo.cfg; `_fail` reports every error with its line."""
 
     def __init__(self, path: str, text: str) -> None:
         self.path = path
@@ -229,7 +229,7 @@ class _Reader:
         )
 
     def _client_address(self, own_server: ServerSpec | None) -> tuple[str, int]:
-        """Return where clients connect: our own line may say so, too."""
+        """Return the client address, from clientPort or our own `server.N` line."""
         key = "clientPortAddress"
         host, port = self._text(key, ""), self._port("clientPort")
         if host and "clientPort" not in self.keys:
@@ -248,7 +248,7 @@ class _Reader:
     def _standalone_address(
         self, line: ServerSpec, host: str, port: int
     ) -> tuple[str, int]:
-        """Take the client addresses that zoo.cfg lacks from its only server line."""
+        """Fill in a standalone server's client address from its `server.N` line."""
         if line.secure_port and "secureClientPort" not in self.unread:
             origin = f"server.{line.sid}"
             for key, value in (
@@ -262,7 +262,7 @@ class _Reader:
         return host or line.client_host, line.client_port
 
     def _wants_free_port(self, servers: Mapping[int, ServerSpec]) -> bool:
-        """Return whether `clientPort=0` asks for a port; beside TLS it means none."""
+        """Return whether `clientPort=0` means any free port (with TLS: no port)."""
         secure = self.unread.get("secureClientPort")
         if secure is not None and secure.value != "0":
             return False
@@ -320,7 +320,7 @@ class _Reader:
         return limit
 
     def _metrics(self) -> tuple[str, int, int]:
-        """Return the host and the HTTP and HTTPS ports for Prometheus; 0: closed."""
+        """Return the Prometheus host, HTTP port and HTTPS port; 0 means disabled."""
         key = "metricsProvider.className"
         name = self._text(key, "DefaultMetricsProvider").rpartition(".")[2]
         host = self._text("metricsProvider.httpHost", "0.0.0.0")
@@ -381,7 +381,7 @@ class _Reader:
         self.unread |= members
 
     def _groups(self, servers: Mapping[int, ServerSpec]) -> Groups | None:
-        """Return which voters form groups, and what their votes weigh."""
+        """Parse the `group.N` and `weight.N` settings of a hierarchical quorum."""
         keys = [key for key in self.unread if key.startswith(GROUP_KEYS)]
         lines = {key: self._text(key, "") for key in keys}
         voters = [
@@ -393,7 +393,7 @@ class _Reader:
             self._fail(str(error), keys[0])
 
     def _next_ensemble(self) -> Ensemble | None:
-        """Return what a reconfig proposed, if it may not be in force yet."""
+        """Return the proposed but possibly uncommitted membership, if any."""
         try:
             proposed = next_ensemble(self.path) if self.dynamic else None
         except (OSError, ValueError) as error:
@@ -458,7 +458,7 @@ class _Reader:
             )
 
     def _extra(self) -> dict[str, str]:
-        """Return the keys that other modules read; warn of those with no effect."""
+        """Return the settings that other modules read; warn about ignored ones."""
         for name, prop in self.unread.items():
             if warning := ignored_warning(name, prop.value):
                 if ignores_protection(name, prop.value):

@@ -365,7 +365,7 @@ def ignored_warning(name: str, value: str) -> str:
 
 
 def ignores_protection(name: str, value: str) -> bool:
-    """Return whether an ignored line asks for a protection that is off by default.
+    """Return whether an ignored setting tries to enable a security feature.
 
     Its key may have Java's prefix, the wrong case, or a byte order mark before it.
     """

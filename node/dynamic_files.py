@@ -18,7 +18,7 @@ _CLIENT = ("clientPort", "clientPortAddress")
 
 
 def version_of(path: str) -> int:
-    """Return the version in a dynamic file's name; 0 if a person named it."""
+    """Return the version in a dynamic config's file name; 0 if it has none."""
     try:
         return int(path.rpartition(".")[2], 16)
     except ValueError:
@@ -26,7 +26,7 @@ def version_of(path: str) -> int:
 
 
 def next_ensemble(path: str) -> Ensemble | None:
-    """Return what a reconfig proposed to the server of this zoo.cfg; None if nothing.
+    """Read the membership proposed in zoo.cfg.dynamic.next; None if absent.
 
     OSError or ValueError if the file is there and cannot be read.
     """
@@ -49,7 +49,7 @@ def with_dynamic_pointer(text: str, path: Path, members: Ensemble, me: int) -> s
 
 
 def without_members(text: str, also: tuple[str, ...] = ()) -> str:
-    """Return zoo.cfg without what the dynamic file says; comments stay."""
+    """Return zoo.cfg without its membership lines, keeping comments."""
     kept = []
     for line in text.splitlines():
         line_keys = [prop.key for prop in parse_properties(line)]

@@ -28,7 +28,7 @@ class TimerFired(NamedTuple):
 
 
 class Note(NamedTuple):
-    """Publish an event: what happened, why, and where in our source it was noticed."""
+    """An effect that publishes an event, with the source line that produced it."""
 
     event: Any  # one of node.events
     cause: tuple[str, ...]  # ids of earlier events, where the machine knows them
@@ -39,7 +39,7 @@ EXTERNAL_CAUSE = ""  # as the cause of an event: nothing that this node knows le
 
 
 def note(event: Any, *cause: str) -> Note:
-    """Return a Note that carries its caller's line, so a student can find it."""
+    """Wrap an event in a `Note` effect that records the caller's source line."""
     frame = sys._getframe(1)
     module = frame.f_globals["__name__"].replace(".", "/")
     return Note(event, cause, f"{module}.py:{frame.f_lineno}")

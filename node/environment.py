@@ -46,7 +46,7 @@ class Storage(Protocol):
         """Make everything appended durable now, and drop the waiting callbacks."""
 
     def truncate(self, zxid: int) -> Recovery | None:
-        """Cut the log and read the tree again; None if that is impossible."""
+        """Truncate the log and reload the tree; None if that is impossible."""
 
     def adopt(self, tree: Tree, zxid: int) -> None:
         """Replace the data on disk with a tree that a leader sent."""
@@ -78,11 +78,11 @@ class Environment(Protocol):
 
     @property
     def store(self) -> Storage:
-        """The disk."""
+        """The server's durable storage."""
 
     @property
     def streams_events(self) -> bool:
-        """Whether anybody reads the events as they happen."""
+        """Whether an event stream is configured, so that events have a live reader."""
 
     def now_ms(self) -> int:
         """Return the time on a monotonic clock."""
@@ -97,7 +97,7 @@ class Environment(Protocol):
         """Record an event; return its id."""
 
     def because(self, cause: tuple[str, ...]) -> None:
-        """Name the cause of the events that follow."""
+        """Set the cause to record for subsequently published events."""
 
     def set_timer(self, name: str, after_ms: int) -> None:
         """Schedule `fire(name)`; setting a timer again replaces it."""
@@ -106,7 +106,7 @@ class Environment(Protocol):
         """Cancel a timer."""
 
     def settle_soon(self) -> None:
-        """Call `settle` once everything that is ready now has been handled."""
+        """Schedule `settle` after all currently ready input has been handled."""
 
     def publish_soon(self) -> None:
         """Call `publish_txn_ranges` after a short delay, to batch more writes."""

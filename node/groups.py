@@ -33,7 +33,7 @@ class Groups(NamedTuple):
 
     @property
     def need(self) -> int:
-        """How many groups are a majority."""
+        """The number of groups that form a majority."""
         return len(self.weighted_groups) // 2 + 1
 
     @property
@@ -72,7 +72,7 @@ class Groups(NamedTuple):
 
     @property
     def text(self) -> str:
-        """The lines joined into one; `parse_groups` parses it."""
+        """The group and weight lines as one string, the input of `parse_groups`."""
         return " ".join(self.lines())
 
     def lines(self) -> list[str]:

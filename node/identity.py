@@ -27,7 +27,7 @@ _PROVIDERS = {
 
 
 def auth_settings(config: Config) -> AuthSettings:
-    """Return how clients prove who they are; ConfigError names the line."""
+    """Return the client authentication settings; ConfigError if invalid."""
     extra = config.extra
     users = sasl_users(config)
     names = extra.get("ensembleAuthName", "")
@@ -50,7 +50,7 @@ def auth_settings(config: Config) -> AuthSettings:
 
 
 def acl_rules(config: Config) -> AclRules:
-    """Return which schemes an access control list may name, and who bypasses it."""
+    """Return the allowed ACL schemes, and the settings that bypass ACL checks."""
     schemes = {"world", "ip"}
     if config.flag(f"{_DIGEST}enabled", default=True):
         schemes.add("digest")
@@ -107,7 +107,7 @@ def sasl_users(config: Config) -> Mapping[str, str] | None:
 
 
 def users_of(login: Login) -> dict[str, str]:
-    """Return the passwords that a section holds, by user."""
+    """Return the passwords in a JAAS section, by user name."""
     return {
         key.removeprefix(_USER): password
         for key, password in login.options.items()

@@ -129,7 +129,7 @@ def _parse(key: str, untrimmed: str) -> None:
 
 
 def _provider(name: str) -> None:
-    """Only ZooKeeper's own classes can be judged: others may be on the class path."""
+    """Check a provider class name; only ZooKeeper's own classes can be verified."""
     own = "org.apache.zookeeper.metrics."
     known = name in [f"{own}{kind}MetricsProvider" for kind in _PROVIDERS]
     third_party = re.fullmatch(r"[\w$]+(?:\.[\w$]+)+", name, re.ASCII)

@@ -11,7 +11,7 @@ LATEST = 1024  # how many recent values a summary keeps for its quantiles
 
 
 class Summary:
-    """Values of one kind: count, sum, minimum, maximum and the most recent ones."""
+    """A summary metric: count, sum, minimum, maximum and the most recent values."""
 
     __slots__ = ("count", "latest", "maximum", "minimum", "total")
 
@@ -43,7 +43,7 @@ class Summary:
         self.latest.extend(values)
 
     def quantile(self, share: float) -> float:
-        """Return the value that this share of the latest ones does not exceed."""
+        """Return the `share` quantile of the most recent values."""
         values = sorted(self.latest)
         return values[min(len(values) - 1, int(share * len(values)))] if values else 0.0
 

@@ -23,7 +23,7 @@ SERVER_FORM = (
 
 
 class Address(NamedTuple):
-    """Where a member's two ports are."""
+    """A member's host with its quorum and election ports."""
 
     host: str
     quorum_port: int
@@ -67,7 +67,7 @@ class ServerSpec(NamedTuple):
         )
 
     def client_address_problem(self, host: str, port: int) -> str:
-        """Return what is wrong with our clientPort and its host; "" if nothing is.
+        """Describe any conflict between clientPort and this line; "" if none.
 
         This is our own line, and may name a client address, too.
         """
@@ -116,7 +116,7 @@ def _numeric_host(host: str) -> IPv4Address | IPv6Address | None:
 
 
 def shared_port(server: ServerSpec, other: ServerSpec) -> int:
-    """Return a port that both would listen on at one host; 0 if there is none."""
+    """Return a port that both servers would bind on the same host; 0 if none."""
     ports = _ports_of(server) & _ports_of(other)
     return min(ports)[1] if ports else 0
 
@@ -126,7 +126,7 @@ def _ports_of(server: ServerSpec) -> set[tuple[str, int]]:
 
 
 def server_problem(server: ServerSpec, others: Iterable[ServerSpec]) -> str:
-    """Return what is wrong with a line, given the others; "" if nothing is."""
+    """Describe a `server.N` line's error or conflict with others; "" if none."""
     if server.role not in (PARTICIPANT, OBSERVER):
         return f"Unrecognised peertype: {server.role}"
     for host, port in sorted(_ports_of(server)):
@@ -170,7 +170,7 @@ def parse_server(line: str) -> ServerSpec | None:
 
 
 def _address(text: str) -> tuple[Address, str] | None:
-    """Read `host:port:port` and perhaps a role; None if it is neither."""
+    """Parse `host:port:port[:role]`; None if it is malformed."""
     fields = _split_host(text)
     if fields is None or len(fields) not in (3, 4) or not fields[0]:
         return None
@@ -182,7 +182,7 @@ def _address(text: str) -> tuple[Address, str] | None:
 
 
 def _client_address(text: str) -> tuple[str, str] | None:
-    """Split `host:port` or `port`; None if it is neither."""
+    """Parse `host:port` or `port`; None if it is malformed."""
     fields = _split_host(text) if text else ["", "0"]
     if fields is None or len(fields) > 2:
         return None

@@ -34,7 +34,7 @@ class Membership:
         dynamic: bool = False,
         observer_masters: bool = False,
     ) -> None:
-        """Begin with what the files say; `dynamic` is reconfigEnabled.
+        """Start from the configured membership; `dynamic` is reconfigEnabled.
 
         `observer_masters`: followers serve observers, so that the leader need not.
         """
@@ -67,7 +67,7 @@ class Membership:
 
     @property
     def standalone(self) -> bool:
-        """Whether there is no ensemble: one server, and no list that names it."""
+        """Whether this is a standalone server, with no member list."""
         return not self.committed.config and self.members == {self.me}
 
     @property
@@ -76,12 +76,12 @@ class Membership:
         return self.last_seen.version != self.committed.version
 
     def propose(self, ensemble: Ensemble) -> None:
-        """A new configuration is proposed, or a leader's NEWLEADER carries it."""
+        """Record a proposed configuration, from a reconfig or from NEWLEADER."""
         self.last_seen = ensemble
         self._update_quorum()
 
     def commit(self, ensemble: Ensemble) -> None:
-        """A configuration is in force; an older one changes nothing."""
+        """Make a configuration the committed one, unless it is older."""
         if ensemble.version <= self.committed.version:
             return
         self.committed = ensemble

@@ -134,7 +134,7 @@ class Peer:
                 )
 
     def _on_oracle_answer(self, verdict: on.OracleSaid, now_ms: int) -> list[Effect]:
-        """Obey the oracle: a LOOKING server starts over and may elect itself.
+        """Apply the quorum oracle's answer; a LOOKING server restarts its election.
 
         A leader finds out at its next tick whether it may continue.
         """
@@ -143,7 +143,7 @@ class Peer:
         return heard if self.role else heard + self._look(now_ms)
 
     def _listen_failed(self, event: on.ListenFailed, now_ms: int) -> list[Effect]:
-        """A would-be leader returns to LOOKING; a follower does without observers."""
+        """Handle a bind failure: a leader gives up, a follower serves no observers."""
         if isinstance(self.role, Leader):
             failed = note(PortUnavailable("quorum", *event))
             return [failed, *self._end_role(NO_PORT, now_ms)]
@@ -262,7 +262,7 @@ class Peer:
         return [*effects, *self.role.start(upstream_sid)]
 
     def _next_master(self, leader: int) -> int:
-        """Return the voter whose turn it is to serve us as an observer.
+        """Return the next observer master to try, in round-robin order.
 
         Each observer starts with a different follower.  If that one cannot serve us, we
         look again and the next one has its turn; the leader comes last.
@@ -302,7 +302,7 @@ class Peer:
         return [*changed, *self._look(now_ms)]
 
     def _take_over(self, leader: int, now_ms: int) -> list[Effect]:
-        """Follow, or be, the leader that a reconfig designated: nobody votes."""
+        """Follow or become the leader that a reconfig designated, without a vote."""
         history = self.history
         vote = Vote(leader, history.last_zxid, history.current_epoch)
         state = self.election.designate(vote)

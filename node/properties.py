@@ -1,7 +1,7 @@
 r"""Java's properties format: what `zoo.cfg` is written in.
 
 `key=value`, `key: value` or `key value`; `#` and `!` begin comments; a trailing
-backslash continues the line; inside, backslash escapes (so the article's
+backslash continues the line; inside, backslash escapes (so
 `D:\\zookeeper\\data1` means `D:\zookeeper\data1`).
 """
 

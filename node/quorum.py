@@ -1,4 +1,4 @@
-"""Majorities: the one fact about sets that makes consensus possible.
+"""Quorum rules: simple, hierarchical, joint and oracle-based majorities.
 
 Any two majorities of the same voters share a server.  So whatever one majority
 promised, every later majority has a server that knows it.
@@ -27,11 +27,11 @@ class Majority:
         return rules.is_quorum(self.voters.intersection(sids), self.voters)
 
     def confirms(self, sids: Iterable[int]) -> bool:
-        """Return whether these servers are enough to vouch for a leader."""
+        """Return whether these servers suffice to confirm an established leader."""
         return self.agrees(sids)
 
     def reached_by(self, marks: Mapping[int, int]) -> int:
-        """Return the highest mark that a majority has reached; -1 if none.
+        """Return the highest value (zxid) that a majority has reached; -1 if none.
 
         `marks` holds a number by sid, for example the last zxid each has on disk:
         what a majority has reached is committed.  Only the voters' marks count.
@@ -57,18 +57,18 @@ class HierarchicalMajority(Majority):
     """A majority of groups of voters; see `node.groups`."""
 
     def __init__(self, groups: Groups) -> None:
-        """Let a vote count as much as its weight; `need` is the smallest quorum."""
+        """Count votes by group and weight; `need` is the smallest quorum's size."""
         super().__init__(sid for sid, _ in groups.weights)
         self.groups: Groups = groups
         self.need = groups.smallest_quorum_size()
         self.candidates = groups.candidates
 
     def agrees(self, sids: Iterable[int]) -> bool:
-        """Return whether these servers decide enough groups."""
+        """Return whether these servers have a majority in a majority of groups."""
         return self.groups.agree(frozenset(sids))
 
     def reached_by(self, marks: Mapping[int, int]) -> int:
-        """Return the highest mark that a quorum has reached; -1 if none."""
+        """Return the highest value (zxid) that a quorum has reached; -1 if none."""
         for mark in sorted({*marks.values()}, reverse=True):
             if self.agrees(sid for sid, reached in marks.items() if reached >= mark):
                 return mark
@@ -83,43 +83,43 @@ class JointMajority(Majority):
     """
 
     def __init__(self, old: Majority, new: Majority) -> None:
-        """A quorum is a majority of each; `need` is that of the larger."""
+        """Require a majority of both `old` and `new`; `need` is the larger size."""
         super().__init__(old.voters | new.voters)
         self.both = (old, new)
         self.need = max(old.need, new.need)
 
     def agrees(self, sids: Iterable[int]) -> bool:
-        """Return whether these servers include a majority of each."""
+        """Return whether these servers are a majority of both configurations."""
         supporters = frozenset(sids)
         return all(majority.agrees(supporters) for majority in self.both)
 
     def reached_by(self, marks: Mapping[int, int]) -> int:
-        """Return the highest mark that a majority of each has reached; -1 if none."""
+        """Return the highest value (zxid) reached in both configs; -1 if none."""
         return min(majority.reached_by(marks) for majority in self.both)
 
 
 class OracleMajority(Majority):
-    """Two voters, of whom one may go on alone while an oracle says so.
+    """A two-voter quorum, in which an oracle may let one voter continue alone.
 
     A connected server must still agree; only one that is down is excused.  If the
     oracle is wrong and both are up, they diverge.  After QuorumOracleMaj.
     """
 
     def __init__(self, voters: Iterable[int], *, alone: bool) -> None:
-        """Both must agree; if `alone`, one is enough."""
+        """Require both voters, or only one if the oracle allows it (`alone`)."""
         super().__init__(voters)
         self.need = 1 if alone else 2
 
     def agrees(self, sids: Iterable[int]) -> bool:
-        """Return whether these servers include both voters, or one that is excused."""
+        """Return whether both voters agree, or one that may continue alone."""
         return len(self.voters.intersection(sids)) >= self.need
 
     def confirms(self, sids: Iterable[int]) -> bool:
-        """Return whether one of them leads: perhaps alone, until we join."""
+        """Return whether any voter confirms the leader, which may be leading alone."""
         return not self.voters.isdisjoint(sids)
 
     def reached_by(self, marks: Mapping[int, int]) -> int:
-        """Return the highest mark that every connected voter reached; -1 if none."""
+        """Return the highest zxid that every connected voter reached; -1 if none."""
         known = [mark for sid, mark in marks.items() if sid in self.voters]
         return min(known) if len(known) >= self.need else -1
 
@@ -143,7 +143,7 @@ class Ensemble(NamedTuple):
 
     @property
     def reconfigured(self) -> bool:
-        """Whether it came from a reconfig, not just a versioned list from files."""
+        """Whether this configuration came from a reconfig rather than from files."""
         return counter_of(self.version) > 0
 
     def server(self, sid: int) -> ServerSpec | None:

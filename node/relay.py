@@ -81,7 +81,7 @@ class ObserverRelay:
         return owner == link or op == Op.CLOSE_SESSION
 
     def take_touched(self) -> dict[int, int]:
-        """Return the sessions that observers heard from since the last time."""
+        """Return the sessions that observers reported active since the last call."""
         sessions = self.service.tree.sessions
         if len(self.owners) > 2 * len(sessions):  # most have ended
             self.owners = {s: n for s, n in self.owners.items() if s in sessions}

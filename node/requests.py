@@ -57,7 +57,7 @@ DIGEST_NODES_MAX = 10_000  # in flight; with more the digest comes a little late
 
 
 class Requests:
-    """Routes requests from our clients and our learners' to the agreement."""
+    """Routes write requests from our clients and learners to the broadcast."""
 
     def __init__(
         self,
@@ -67,7 +67,7 @@ class Requests:
         perform: Callable[[list[Effect]], None],
         proposed: ProposedRange,
     ) -> None:
-        """Begin without leading; the session tracker is used only while we lead.
+        """Start as a non-leader; the session tracker is used only while we lead.
 
         `perform` runs the peer's effects; `proposed` gathers the zxids of
         our own proposals for the event stream.
@@ -94,7 +94,7 @@ class Requests:
     # --- start and end of leadership --------------------------------------------
 
     def lead(self) -> None:
-        """Track every known session, each with its full timeout."""
+        """Start leading: track every known session, each with its full timeout."""
         tree = self.service.tree
         now_ms = self.env.now_ms()
         self.tracker = self._new_tracker()
@@ -161,7 +161,7 @@ class Requests:
         self.preparer.use_tree(tree)
 
     def learner_up(self, link: int) -> None:
-        """Create the identity under which a learner owns its sessions."""
+        """Create the owner token for the sessions connected through a learner."""
         self.owners[link] = object()
 
     def learner_down(self, link: int) -> None:
@@ -227,7 +227,7 @@ class Requests:
             self.env.send((UPSTREAM,), [Batch(PacketType.REQUEST, pairs, authinfos)])
 
     def _resume_sessions(self, *, leading: bool) -> None:
-        """Decide, or ask the leader, whether sessions that moved here are alive."""
+        """Revalidate the sessions that moved here, locally or through the leader."""
         service = self.service
         revalidations = service.revalidations[:]
         service.revalidations.clear()
@@ -305,7 +305,7 @@ class Requests:
         return proposals
 
     def _add_digest(self, batch: list[Proposal]) -> None:
-        """Attach the expected digest to a batch's last entry, for all to compare."""
+        """Attach the expected tree digest to a batch's last transaction."""
         tree = self.service.tree
         changing = self.preparer.changing()
         if not tree.digest.enabled or len(changing) > DIGEST_NODES_MAX:
@@ -341,7 +341,7 @@ class Requests:
     # --- sessions -----------------------------------------------------------------
 
     def pong(self, effect: do.Pong) -> None:
-        """Tell the leader which sessions we heard from."""
+        """Answer the leader's PING with the sessions that were active here."""
         touches = pack_touches(self.relay.take_touched() | self.service.touched())
         self._upstream(PacketType.PING, effect.zxid, touches)
 
@@ -393,7 +393,7 @@ class Requests:
         )
 
     def may_end(self, session: int) -> bool:
-        """Return whether this server decides when this live session ends."""
+        """Return whether this server has the authority to expire this session."""
         if session in self.service.state.local:
             return True
         leading = isinstance(self.peer.role, Leader) and self.service.serving
@@ -421,7 +421,7 @@ class Requests:
         return alive
 
     def _change_owner(self, session: int, owner: object) -> None:
-        """Give a session to a server, and remember which learner it has left."""
+        """Move a session to a new owner, and remember the learner that it left."""
         previous = self.tracker.owner_of(session)
         self.tracker.set_owner(session, owner)
         for link, learner in self.owners.items():

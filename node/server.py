@@ -1,4 +1,4 @@
-"""One server without sockets, files or a clock: all state machines combined.
+"""One server without I/O: combines all the state machines, and runs their effects.
 
     what happened -> machine.handle(event) -> effects -> disk, peers, tree, clients
 
@@ -48,7 +48,7 @@ FOLLOWING, LEADING = PeerState.FOLLOWING, PeerState.LEADING
 
 
 class Server:
-    """One member of the ensemble, whatever its environment is."""
+    """One ensemble member, independent of its real or simulated environment."""
 
     def __init__(self, config: Config, env: Environment) -> None:
         """Recover from the disk; nothing else happens before `boot`.
@@ -123,13 +123,13 @@ class Server:
         self.perform(self.peer.handle(event, self.env.now_ms()))
 
     def vote_received(self, sid: int, notification: Notification, message: str) -> None:
-        """A vote arrived; `message` names the sender's event."""
+        """Handle a received vote; `message` is the id of the sender's event."""
         now_ms = self.env.now_ms()
         self.handle(VoteReceived(sid, notification, message, now_ms), (message,))
         self.settle()
 
     def received(self, link: int, batch: Batch, event_id: str = "") -> None:
-        """A batch of packets arrived; it waits if a tree is still being written."""
+        """Handle a batch of packets; defer it while a snapshot is being written."""
         if self.writing_tree and link == UPSTREAM:
             self.deferred_bytes += sum(len(data or b"") for _, data in batch.pairs)
             if self.deferred_bytes > DEFERRED_BYTES_MAX:
@@ -139,7 +139,7 @@ class Server:
         self.handle(on.Received(link, batch), (event_id,) if event_id else ())
 
     def tree_received(self, link: int, zxid: int, tree: Tree) -> None:
-        """A SNAP's tree has arrived: write it, then resume reading its link."""
+        """Write a snapshot received with SNAP, then resume reading its link."""
         self.incoming_tree = tree
         self.writing_tree = True
         self.deferred_bytes = 0
@@ -162,7 +162,7 @@ class Server:
         self.settle()
 
     def restore(self, tree: Tree, done: Callable[[int], None]) -> None:
-        """Replace the leader's tree, and thereby everybody's.
+        """Replace the leader's tree, and through it the whole ensemble's.
 
         Once we serve again, `done` gets the zxid of the tree, or -1 if it is not ours.
         """
@@ -171,41 +171,41 @@ class Server:
         self.tree_received(UPSTREAM, zxid, tree)
 
     def tree_progressed(self, link: int) -> None:
-        """A chunk of a SNAP's tree was sent or received: the link is alive."""
+        """Note a sent or received snapshot chunk as activity on its link."""
         self.handle(on.TreeProgressed(link))
 
     def listening(self) -> None:
-        """Our quorum port is open."""
+        """Handle the quorum port having been opened."""
         self.handle(on.Listening())
 
     def listen_failed(self, address: str, port: int, why: str) -> None:
-        """Our quorum port is unavailable."""
+        """Handle a failure to open the quorum port."""
         self.handle(on.ListenFailed(address, port, why))
 
     def oracle_said(self, alone: bool) -> None:  # noqa: FBT001
-        """The oracle grants or revokes permission to continue alone."""
+        """Handle the oracle granting or revoking permission to continue alone."""
         self.handle(on.OracleSaid(alone))
         self.settle()
 
     def link_up(self, link: int) -> None:
-        """A quorum connection is open."""
+        """Handle a newly opened quorum connection."""
         self.requests.learner_up(link)
         self.handle(on.LinkUp(link))
         self.settle()
 
     def link_down(self, link: int, why: str) -> None:
-        """A quorum connection ended."""
+        """Handle the end of a quorum connection."""
         self.requests.learner_down(link)
         self.handle(on.LinkDown(link, why))
         self.settle()
 
     def dial_failed(self, host: str, port: int, why: str) -> None:
-        """The leader's quorum port did not answer."""
+        """Handle a failed connection to the leader's quorum port."""
         self.handle(on.DialFailed(host, port, why))
         self.settle()
 
     def fire(self, name: str) -> None:
-        """A timer has expired."""
+        """Handle an expired timer."""
         self.handle(TimerFired(name))
         self.settle()
 
@@ -262,7 +262,7 @@ class Server:
         }
 
     def publish_txn_ranges(self) -> None:
-        """Publish what has been gathered about writes, if anything."""
+        """Publish the batched events about proposed, logged and committed zxids."""
         if self.txn_ranges.waiting:
             for gathered in self.txn_ranges.take():
                 self.env.publish(gathered)
@@ -277,7 +277,7 @@ class Server:
         self.own_ack = effect.zxid
 
     def _append(self, effect: do.Append) -> None:
-        """Log transactions; a follower has just received them."""
+        """Append transactions to the log; a follower has just received them."""
         self.env.store.append(effect.proposals)
         self.log_grew = True
         if self.peer.state is FOLLOWING and self.service.serving:
@@ -300,7 +300,7 @@ class Server:
             self.requests.delivered(last, applied)
 
     def _report_mismatches(self) -> None:
-        """Our tree differs from the leader's: count each mismatch, report the first."""
+        """Count each tree digest mismatch with the leader, and report the first."""
         mismatches = self.service.tree.digest.mismatches
         counters = self.service.state.measures.counters
         counters["digest_mismatches_count"] += len(mismatches)
@@ -310,13 +310,13 @@ class Server:
         mismatches.clear()
 
     def _apply_tail(self, effect: do.ApplyTail) -> None:
-        """Apply the tail that our next vote claims; keep it out of any snapshot."""
+        """Apply uncommitted logged transactions, keeping them out of snapshots."""
         self.env.store.drop_snapshot()
         entries = [entry for _, entry in effect.proposals]
         self.service.deliver(entries, self.env.now_ms())
 
     def _read_log(self, effect: do.ReadLog) -> None:
-        """Queue a read of what a learner lacks; `settle` starts it."""
+        """Queue a log read of the transactions a learner lacks; `settle` starts it."""
         self.log_reads.append(effect)
         self.env.settle_soon()
 
@@ -327,12 +327,12 @@ class Server:
             self.env.run_in_background(read, partial(self._log_read, link))
 
     def _log_read(self, link: int, txns: Txns) -> None:
-        """Pass on what was read; link numbers are not reused, so it may come late."""
+        """Pass on a log read's result; a late one is safe, as link ids are unique."""
         self.handle(on.LogRead(link, txns))
         self.env.settle_soon()
 
     def _close_links(self, _effect: do.CloseLinks) -> None:
-        """A role ends: what it proposed and committed is published before that."""
+        """Close all links when a role ends, after publishing its pending events."""
         self.publish_txn_ranges()
         self.incoming_tree = None
         if self.writing_tree:
@@ -350,7 +350,7 @@ class Server:
         self.env.store.save_tree(self.service.tree, zxid)
 
     def _tree_for(self, link: int) -> Iterator[bytes]:
-        """Yield the chunks of a SNAP; what has to follow them is queued at the end."""
+        """Yield a SNAP's chunks, then queue the packets that must follow them."""
         yield from stream_chunks(self.service.tree)
         self.handle(on.TreeSent(link))
 
@@ -435,7 +435,7 @@ class Server:
                 self._save_tree()
 
     def clock_stepped(self) -> None:
-        """A lab has moved our paused clock: that is time passing, not a stall."""
+        """Count a manual advance of the paused clock as real time, not a stall."""
         self.service.state.clock.skip_to(self.env.now_ms())
         self.half_tick()
 

@@ -23,7 +23,7 @@ SID_MAX = 254  # with extendedTypesEnabled
 
 
 def started(config: Config, pid: int) -> NodeStarted:
-    """Return the first event of a process."""
+    """Return the event that reports the server process's start."""
     return NodeStarted(
         config.role,
         tuple(sorted(config.voters)),
@@ -107,7 +107,7 @@ def membership(config: Config) -> Membership:
 
 
 def observers_port(config: Config) -> int:
-    """Return where followers serve observers; 0: observers call the leader."""
+    """Return the observer master port; 0 if observers connect to the leader."""
     return port(config, "observerMasterPort", 0)
 
 
@@ -121,7 +121,7 @@ def port(config: Config, key: str, default: int) -> int:
 
 
 def commit_log_count(config: Config) -> int:
-    """Return how many committed transactions are remembered for followers."""
+    """Return how many committed transactions are kept in memory for DIFF syncs."""
     return config.number("commitLogCount", WINDOW, least=1)
 
 

@@ -1,4 +1,4 @@
-"""Events about writes: one for a whole batch, with first and last zxid.
+"""Batches write events into zxid ranges, instead of one event per transaction.
 
 A busy server commits thousands of transactions a second; an event for each one would
 cost more than the transaction.  So they are published at once while there are few, and
@@ -27,7 +27,7 @@ class TxnRange:
         self.first = self.last = self.txns = 0
 
     def add(self, first: int, last: int, txns: int = 1) -> None:
-        """Count transactions."""
+        """Add transactions to the current zxid range."""
         if not self.txns:
             self.first = first
         self.last = last
@@ -41,16 +41,16 @@ class TxnRange:
 
 
 class ProposedRange(TxnRange):
-    """Also says what the transactions of a small batch are, for a lab's pictures."""
+    """A range of proposed zxids that also summarizes each write of a small batch."""
 
     def __init__(self, *, in_lab: bool) -> None:
-        """Outside a lab, no event holds a path or a value."""
+        """Summaries of paths and values are included only if `in_lab`."""
         super().__init__(TxnsProposed)
         self.in_lab = in_lab
         self.summaries: dict[int, tuple[str, int]] = {}  # request and session, by zxid
 
     def has_room(self, count: int) -> bool:
-        """Return whether this many more transactions would still be described."""
+        """Return whether this many more transactions fit within the summary limit."""
         return self.txns + count <= DESCRIBED_MAX
 
     def take(self) -> TxnsProposed:
@@ -83,11 +83,11 @@ class TxnRanges:
 
     @property
     def waiting(self) -> bool:
-        """Whether anything has not been published yet."""
+        """Whether any zxid range has not been published yet."""
         return bool(self.proposed.txns or self.logged.txns or self.committed.txns)
 
     def take(self) -> list[Note]:
-        """Return the events for what was gathered, and start again."""
+        """Return the events for the pending ranges, and reset them."""
         self._published += 1
         ranges = (self.proposed, self.logged, self.committed)
         return [note(span.take()) for span in ranges if span.txns]

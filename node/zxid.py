@@ -20,7 +20,7 @@ def epoch_of(zxid: int) -> int:
 
 
 def counter_of(zxid: int) -> int:
-    """Return the place of this transaction within its epoch; 0 is not a write."""
+    """Return a zxid's counter within its epoch; counter 0 is not a write."""
     return zxid & COUNTER_MAX
 
 
@@ -31,5 +31,5 @@ def follows(last: int, zxid: int) -> bool:
 
 
 def show(zxid: int) -> str:
-    """Return the zxid as ZooKeeper prints it: `0x100000002`; -1 is all ones."""
+    """Format a zxid as ZooKeeper does: `0x100000002`; -1 is all ones."""
     return f"0x{zxid & 0xFFFFFFFFFFFFFFFF:x}"

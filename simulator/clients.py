@@ -136,7 +136,7 @@ class Client:
         self.later(self.timeout_ms // 3, self._keep_alive)
 
     def _accepted(self, incarnation: int, connection_number: int) -> None:
-        """Set up both channels and send the ConnectRequest."""
+        """Handle an accepted connection: set up channels, send the ConnectRequest."""
         host = self.host
         network = self.world.network
         if connection_number != self.connection_number:
@@ -355,7 +355,7 @@ class Client:
             self.abandon_session()
 
     def _send_rare_request(self, rare_rng: Random) -> None:
-        """Send the requests typical of a lock or a queue."""
+        """Send uncommon requests, such as those of a lock or queue recipe."""
         path = rare_rng.choice(SHARED_PATHS)
         roll = rare_rng.random()
         data = b"rare %d" % rare_rng.randint(0, 999)
@@ -372,7 +372,7 @@ class Client:
             self._send_multi(path, data, check)
 
     def _send_expiring_request(self, rng: Random) -> None:
-        """Use containers and TTL nodes; the model checks what the cleaner deletes."""
+        """Send a request that uses a container or TTL node."""
         container = rng.choice(CONTAINER_PATHS)
         ttl_path = rng.choice(TTL_PATHS)
         child = f"{rng.choice((container, ttl_path))}/{-self.number}"
@@ -455,7 +455,7 @@ class Client:
 
 
 class Operator(Client):
-    """A client with full rights that changes the membership now and then.
+    """A privileged client that reconfigures the ensemble at random intervals.
 
     Servers join, leave, and turn into observers and back, amid crashes and partitions.
     Often the leader itself is removed. No change waits for the previous one.

@@ -28,7 +28,7 @@ class File:
         self.dirty: list[tuple[int, int]] = []  # from, to: written since the sync
 
     def write(self, offset: int, data: bytes) -> None:
-        """Put bytes into the cache."""
+        """Write bytes to the simulated page cache."""
         end = offset + len(data)
         if end > len(self.data):
             self.data.extend(bytes(end - len(self.data)))

@@ -103,7 +103,7 @@ class Faults:
         return rng.choice(list(self.world.hosts.values()))
 
     def _inject_kill(self, host: Host, rng: Random, how: str = KILL) -> bool:
-        """Start the crash countdown on one server, or on several."""
+        """Arm a delayed crash on one server, or on several."""
         victims = [host]
         if rng.random() < 0.3:
             hosts = list(self.world.hosts.values())

@@ -112,7 +112,7 @@ class Host(ABC):
         self.stalled_until_ms = self.world.now_ms + for_ms
 
     def die(self, how: str, steps: int = -1) -> None:
-        """Crash the process after `steps` steps of its disk job (-1: random)."""
+        """Crash the process `steps` steps into its disk job (-1: a random number)."""
         rng = self.world.rng
         self.crash_countdown = -1
         self.crash_trigger = None
@@ -136,7 +136,7 @@ class Host(ABC):
     def run(
         self, incarnation: int, callback: Callable[..., None], *args: object
     ) -> None:
-        """Run a callback if that incarnation is still up, then run the checkers."""
+        """Run a callback unless the process has restarted, then run the checkers."""
         if incarnation != self.incarnation or not self.up:
             return
         if self.inbox is not None:
@@ -163,14 +163,14 @@ class Host(ABC):
             self.run(incarnation, callback, *args)
 
     def crash_point(self) -> None:
-        """Decrement the crash countdown, and crash if it has run out."""
+        """Count one step toward an armed crash, and crash when the count runs out."""
         if self.crash_countdown >= 0:
             self.crash_countdown -= 1
             if self.crash_countdown < 0:
                 raise Crashed(self.crash_how)
 
     def check_crash_trigger(self, event: object) -> None:
-        """Start the crash countdown if this is the trigger event."""
+        """Arm the delayed crash if this is the event that it waits for."""
         if self.crash_trigger and type(event).__name__ == self.crash_trigger[0]:
             _, self.crash_countdown, self.crash_how = self.crash_trigger
             self.crash_trigger = None

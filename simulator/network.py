@@ -38,11 +38,11 @@ class Network:
         self.loss = 0.0  # of notifications
 
     def socket_latency_us(self) -> int:
-        """Draw how long one write to a socket takes to arrive."""
+        """Return a random latency for one socket write, in microseconds."""
         return self.rng.randint(*SOCKET_LATENCY_US)
 
     def delay_ms(self) -> int:
-        """Draw how long one message on a channel takes to arrive."""
+        """Return a random delay for one message on a channel, in milliseconds."""
         return self.rng.randint(0, self.delay_max_ms)
 
     def slow(self, delay_max_ms: int, loss: float = 0.0) -> None:
@@ -72,13 +72,13 @@ class Network:
         self.holds.update(dict.fromkeys(pairs, from_type))
 
     def release(self, pairs: Links) -> None:
-        """End holds, so that the held packets arrive."""
+        """Remove the holds on these links, so that the held packets arrive."""
         for pair in pairs:
             if self.holds.pop(pair, "begun") == "begun":
                 self.close_cut([pair])
 
     def next_arrival(self, queue: deque[Any]) -> Any:
-        """Take the next arrival; several writes of packets may be coalesced."""
+        """Pop the next delivery from a queue, possibly coalescing several writes."""
         item = queue.popleft()
         if isinstance(item, list):
             while (
@@ -97,7 +97,7 @@ class Channel:
         endpoints: tuple[int, int],
         receive: Callable[[Any], None],
     ) -> None:
-        """`receive` gets what arrives, in the order it was sent."""
+        """`receive` is called with each item, in the order in which they were sent."""
         self.network = network
         self.endpoints = endpoints
         self.receive = receive

@@ -89,7 +89,7 @@ def play(
 def _plan(
     world: World, rng: Random, kinds: Kinds, bias: Random | None, drill: str
 ) -> list[PlannedFault]:
-    """Draw the faults, and begin the drills if there are any beside them."""
+    """Generate the random fault plan, and start any drills."""
     if drill:
         Drills(world, Random(f"drills {world.seed}"), drill)
         return []
@@ -124,7 +124,7 @@ def _run_with_faults(world: World, rng: Random, *, rare_requests: bool) -> None:
 
 
 def _leave_bare_quorum(world: World) -> None:
-    """Stop as many voters as the ensemble must be able to do without."""
+    """Stop as many voters as possible while leaving a quorum."""
     voters = sorted(world.voters)
     Random(f"quorum {world.seed}").shuffle(voters)
     for sid in voters:
@@ -166,7 +166,7 @@ def _run_recovery(world: World) -> None:
 
 
 def _abandoned_sessions(world: World, probe: Client) -> set[int]:
-    """Return sessions that no living client holds: they ought to expire."""
+    """Return the sessions that no live client holds, which should expire."""
     in_use = {client.session for client in (*world.clients, probe)}
     return world.checker.agreed_history.model.sessions.keys() - in_use
 

@@ -32,7 +32,7 @@ class Written(NamedTuple):
 
 
 class SingleServer:
-    """The state after a list of transactions.  A write returns a new server."""
+    """A server's state after some transactions; a write returns a new instance."""
 
     def __init__(self, log: tuple[bytes, ...] = ()) -> None:
         self.log = log

@@ -41,7 +41,7 @@ class Scenario(NamedTuple):
 
     @classmethod
     def drawn(cls, rng: Random, nodes: int = 0) -> "Scenario":
-        """Draw an ensemble's size, unless it is specified, and its settings."""
+        """Choose a random ensemble size (unless given) and random settings."""
         voters = rng.choice(SIZES)
         observers = rng.choice((0, 0, 1))
         if nodes:
@@ -97,7 +97,7 @@ class World:
             self.boot(host)
 
     def boot(self, host: Host) -> None:
-        """Start a process unless one runs; repair power-cut damage like an operator.
+        """Start a host's server if it is down, repairing any power-cut damage.
 
         A removed server also gets a member list that includes it, so it can rejoin.
         """
@@ -159,7 +159,7 @@ class World:
         )
 
     def locked_out_hosts(self) -> list[Host]:
-        """Return the servers that cannot follow: they accepted a later epoch."""
+        """Return the servers that accepted a newer epoch than the leader's."""
         leader = self.leader()
         if leader is None:
             return []

@@ -147,7 +147,7 @@ class Feed:
         return self.rows() if name == "rows" else None
 
     def window(self, before: int = 0) -> str | None:
-        """Return the chunk that ends before this entry; with 0, the newest two."""
+        """Return the chunk that ends before this entry; 0 gets the newest two."""
         if not before:
             return _merge_chunks([*self.chunks][-2:]).text(self.boot)
         index = (before - 2) // CHUNK

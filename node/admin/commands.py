@@ -161,7 +161,7 @@ class Commands:
         }
 
     def _hash(self, _: Query) -> Document:
-        """Return what the tree's digest was, every 128 transactions."""
+        """Return the history of tree digests, taken every 128 transactions."""
         remembered = self.view.node.service.tree.digest.remembered
         return {
             "digests": [
@@ -342,12 +342,12 @@ class Commands:
 
 
 def _with_decimal_keys(table: Mapping[int, Any]) -> Document:
-    """Return a table by session, its id in decimal text, as ZooKeeper writes JSON."""
+    """Convert a table's session id keys to decimal strings, as in ZooKeeper's JSON."""
     return {str(session): value for session, value in table.items()}
 
 
 def _addresses(host_ports: Sequence[tuple[str, int]]) -> Document:
-    """Return addresses in all the ways in which class MultipleAddresses shows them."""
+    """Format addresses with the JSON fields of ZooKeeper's MultipleAddresses."""
     addresses = [f"{host}:{port}" for host, port in host_ports]
     ports = list(dict.fromkeys(port for _, port in host_ports))
     return {

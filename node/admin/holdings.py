@@ -37,7 +37,7 @@ def timeouts(service: Service) -> dict[int, int]:
 
 
 def paths_by_session(service: Service) -> dict[int, list[str]]:
-    """Return `wchc`: by session, the paths it watches here."""
+    """Return the watched paths of each session, for the `wchc` command."""
     paths: dict[int, list[str]] = {}
     for path, sessions in sessions_by_path(service).items():
         for session in sessions:
@@ -46,7 +46,7 @@ def paths_by_session(service: Service) -> dict[int, list[str]]:
 
 
 def sessions_by_path(service: Service) -> dict[str, list[int]]:
-    """Return `wchp`: every watched path, of whatever kind the watch is."""
+    """Return the sessions that watch each path, for the `wchp` command."""
     by_path: dict[str, dict[int, None]] = {}
     for table in service.watches.tables:
         for path, watchers in table.items():

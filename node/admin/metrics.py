@@ -184,7 +184,7 @@ def exposition(
     keyed: Mapping[str, Mapping[str, int]],
     counted: Iterable[Measures],
 ) -> str:
-    """Return everything in Prometheus's text format, version 0.0.4.
+    """Return all metrics in Prometheus's text format, version 0.0.4.
 
     `numbers` is the state now; what is text there (the version, the state) has
     no place here.  `keyed` has one number for each of several keys.

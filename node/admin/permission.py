@@ -45,7 +45,7 @@ class RateLimiter:
     """A command's `enabled` setting and its rate limit."""
 
     def __init__(self, view: View, command: str) -> None:
-        """Read `admin.COMMAND.enabled` and the pause between two uses."""
+        """Read `admin.COMMAND.enabled` and the minimum interval between calls."""
         self.view = view
         self.command = command
         config = view.node.config
@@ -54,7 +54,7 @@ class RateLimiter:
         self._next_ms = 0  # when it may be used again
 
     def refused(self) -> Response | None:
-        """Return an error if the command is disabled or rate-limited; else use it."""
+        """Return an error if disabled or rate-limited; otherwise record the call."""
         if not self.enabled:
             reason = f"{self.command.capitalize()} command is disabled"
             return json_response(503, self.command, reason)

@@ -1,4 +1,4 @@
-"""`/commands/shed_connections`: disconnects a share of the clients to rebalance.
+"""`/commands/shed_connections`: disconnects a percentage of clients to rebalance.
 
 Before a server is taken out, or when a returning one has no clients.  A client sees its
 connection close, takes the next server of its list and goes on with its session.  After
@@ -15,10 +15,10 @@ NAMES = ("shed_connections", "shed")
 
 
 class ShedCommand:
-    """Closes as many connections as asked for, evenly chosen."""
+    """Closes the requested percentage of client connections, evenly spread."""
 
     def __init__(self, view: View) -> None:
-        """The command reaches the node through `view`."""
+        """Create the command; it accesses the node through `view`."""
         self.view = view
 
     def refused(self, authorization: str | None) -> Response | None:

@@ -44,7 +44,7 @@ class EventStreamInfo(Protocol):
 
 
 class ViewedNode(Protocol):
-    """The node's interface to its view."""
+    """The node interface that the admin `View` reads."""
 
     config: Config
     pid: int
@@ -59,7 +59,7 @@ class ViewedNode(Protocol):
 
     @property
     def events(self) -> EventStreamInfo:
-        """The event stream, which knows lab and boot."""
+        """The node's event stream, with its lab name and boot id."""
 
     @property
     def service(self) -> Service:
@@ -71,7 +71,7 @@ class ViewedNode(Protocol):
 
     @property
     def in_step_mode(self) -> bool:
-        """Whether a lab delivers messages one by one."""
+        """Whether step mode is on, in which peer messages are delivered manually."""
 
     @property
     def metrics(self) -> Metrics:
@@ -100,7 +100,7 @@ class View:
     """Computes a node's status and metrics."""
 
     def __init__(self, node: ViewedNode) -> None:
-        """Keep `node`, which is read afresh at every call."""
+        """Store `node`; its state is read anew on every call."""
         self.node = node
         self.trace_mask = TRACE_MASK
 
@@ -139,12 +139,12 @@ class View:
         return node.metrics, node.service.state.measures, write_times
 
     def exposition(self) -> str:
-        """Return all metrics as Prometheus reads them."""
+        """Return all metrics in the Prometheus text format."""
         numbers = self.gauges() | process_numbers()
         return exposition(numbers, self.keyed_metrics(), self.all_measures())
 
     def keyed_metrics(self) -> dict[str, Mapping[str, int]]:
-        """Return the metrics that have one number for each of several keys."""
+        """Return the labelled metrics, which have one value per key."""
         metrics: dict[str, Mapping[str, int]] = dict(
             per_namespace(self.node.service.tree)
         )
@@ -260,7 +260,7 @@ class View:
         }
 
     def environment(self) -> dict[str, object]:
-        """Return what `envi` shows; what only a Java machine has is "<NA>"."""
+        """Return the `envi` output; JVM-only properties are "<NA>"."""
         import platform  # seldom asked
         import tempfile
 

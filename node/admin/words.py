@@ -16,7 +16,7 @@ ALWAYS_ANSWERED = frozenset(("envi", "gtmk", "ruok", "stmk"))
 
 
 class FourLetterWords:
-    """Answers those words that `4lw.commands.whitelist` allows."""
+    """Answers the four-letter words that `4lw.commands.whitelist` allows."""
 
     def __init__(self, view: View) -> None:
         """Read the whitelist; the commands read the node's state through `view`."""
@@ -165,7 +165,7 @@ class FourLetterWords:
         return "Connection stats reset.\n"
 
     def _dump(self) -> str:
-        """Sessions, who owns which ephemerals, and the connections.
+        """Return the `dump` output: sessions, their ephemerals, and connections.
 
         ZooKeeper lists connections by when they would be closed for their silence.
         This server closes a connection when its session ends, and not before.
@@ -229,7 +229,7 @@ def _lines(pairs: dict[str, object]) -> str:
 
 
 def _indented(table: dict[str, list[str]], *, colon: str = "", end: str = "\n") -> str:
-    """Return each key on a line, and what belongs to it indented below."""
+    """Format a table with each key on a line, and its values indented below."""
     text = ""
     for key, values in table.items():
         text += f"{key}{colon}\n" + "".join(f"\t{value}\n" for value in values)

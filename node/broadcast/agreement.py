@@ -1,4 +1,4 @@
-"""Total order: proposals, acks, and the commits that follow from them.
+"""The leader's broadcast logic: proposals, acks, and the resulting commits.
 
 A transaction is committed when a quorum has it on disk and everything
 before it is committed.  The leader's own disk is one voter among the others.
@@ -45,7 +45,7 @@ class Agreement:
         self.receiving_snap: tuple[int, ...] = ()  # they get only what is committed
 
     def update_recipients(self) -> None:
-        """Recompute who gets live traffic after a learner joins or leaves."""
+        """Recompute which learners get broadcasts, after one joins or leaves."""
         self.followers = self.observers = self.receiving_snap = ()
         for link, learner in self.learners.items():
             if learner.stage not in FORWARDING:

@@ -35,7 +35,7 @@ def last_in(txns: Sequence[Proposal]) -> int:
 
 
 class Tail(NamedTuple):
-    """The transactions that `cut` removed."""
+    """The transactions that `History.cut` removed from the end of the log."""
 
     last_zxid: int
     committed_zxid: int
@@ -66,7 +66,7 @@ class History:
         self._trim()
 
     def committed(self, proposals: Sequence[Proposal]) -> None:
-        """Add committed transactions, at least one, to the window."""
+        """Add a non-empty batch of commits to the in-memory committed log."""
         self.committed_zxid = last_in(proposals)
         self.recent.extend(proposals)
         self._bytes_bound += sum([len(entry) for _, entry in proposals])
@@ -74,7 +74,7 @@ class History:
             self._trim()
 
     def _trim(self) -> None:
-        """Drop the oldest transactions until the window fits its limit in bytes."""
+        """Drop the oldest commits until the committed log fits its byte limit."""
         size = sum(len(entry) for _, entry in self.recent)
         while size > limits.WINDOW_BYTES and len(self.recent) > 1:
             size -= len(self.recent.popleft()[1])
@@ -97,7 +97,7 @@ class History:
         self.committed_zxid = tail.committed_zxid
 
     def replace(self, zxid: int) -> None:
-        """Reset the window after a snapshot has replaced the tree."""
+        """Reset the in-memory committed log after a snapshot replaced the tree."""
         self.recent.clear()
         self.needs_tree = self.lost = False
         self.last_zxid = self.committed_zxid = zxid
@@ -109,11 +109,11 @@ class History:
 
     @property
     def window(self) -> tuple[int, int]:
-        """The oldest and newest zxid in the window of committed transactions."""
+        """The oldest and newest zxid in the in-memory committed log."""
         oldest = first_in(self.recent) if self.recent else self.committed_zxid
         return oldest, self.committed_zxid
 
     def after(self, zxid: int) -> tuple[Proposal, ...]:
-        """Return the window's transactions after `zxid`, oldest first."""
+        """Return the in-memory committed transactions after `zxid`, oldest first."""
         start = bisect_right(self.recent, zxid, key=itemgetter(0))
         return tuple(islice(self.recent, start, None))

@@ -155,7 +155,7 @@ class Leader:
                 return self._handle_rare(event)
 
     def _handle_rare(self, event: on.Event) -> list[do.Effect]:
-        """Handle the events that are no part of a write: links, trees and timers."""
+        """Handle the events off the write path: links, snapshots and timers."""
         match event:
             case on.SyncRequested():
                 return self.agreement.sync(do.UPSTREAM)
@@ -226,7 +226,7 @@ class Leader:
         return [note(joined), leader_info_packet(learner.link, self.epoch)]
 
     def _resolve_sid_claims(self) -> list[do.Effect]:
-        """Decide which of two links keeps a sid: the older, if it is still alive.
+        """Decide which of two links with one sid to keep: the older, if alive.
 
         A learner that is writing our tree to disk can be silent for a long time.  In
         that case both links stay until one of them acks NEWLEADER.
@@ -251,7 +251,7 @@ class Leader:
         return effects
 
     def _propose_epoch(self) -> list[do.Effect]:
-        """Once a majority has reported, pick an epoch newer than any they accepted."""
+        """Once a quorum has reported, propose an epoch above all accepted ones."""
         identified = [
             learner
             for learner in self.learners.values()

@@ -72,7 +72,7 @@ class Learner:
         *,
         observer: bool = False,
     ) -> None:
-        """`history` is shared with later roles."""
+        """Create a learner; `history` is shared with the server's later roles."""
         self.sid = membership.me
         self.leader = leader
         self.upstream_sid = leader  # or a follower that relays for the leader
@@ -328,7 +328,7 @@ class Learner:
         return effects
 
     def _write_history(self) -> list[do.Effect]:
-        """Write the tree and the proposals that arrived before NEWLEADER."""
+        """Persist the snapshot and the proposals that arrived before NEWLEADER."""
         effects: list[do.Effect] = []
         if self.tree_zxid != -1:
             self.history.replace(self.tree_zxid)
@@ -423,7 +423,7 @@ class Learner:
                 raise ProtocolViolation(f"packet type {batch.type} in broadcast")
 
     def _pinged(self, batch: Batch) -> list[do.Effect]:
-        """Answer the last PING; those with data list sessions that have moved."""
+        """Answer the last PING; a PING with data lists sessions that have moved."""
         effects: list[do.Effect] = []
         for _, data in batch.pairs:
             if data:

@@ -45,7 +45,7 @@ class LearnerConfig:
         return effects + proposed(self.membership, unlogged)
 
     def use(self, pending: Iterable[Proposal], serve: do.Effect) -> list[do.Effect]:
-        """Activate that configuration on UPTODATE, unless it changes our role.
+        """Activate NEWLEADER's config on UPTODATE, unless it changes our role.
 
         A Java leader may also send one that is only proposed; its commit follows.
         """

@@ -82,7 +82,7 @@ class LearnerHandler:
         self.up_to_date_at = 0  # the tick of its UPTODATE
 
     def record_activity(self, half_tick: int, limits: Limits) -> None:
-        """Record a sign of life: restart the timeout of its current stage."""
+        """Record activity from the learner, restarting its current timeout."""
         self.last_packet_at = half_tick
         self.deadline = half_tick // 2 + limits.sync_limit
         if self.stage is not Stage.BROADCASTING:
@@ -97,7 +97,7 @@ class LearnerHandler:
         return int.from_bytes(packet.data, "big", signed=True)
 
     def acks_newleader(self, acks: Batch, newleader: int) -> bool:
-        """Process its ACKs; return whether they include the ACK of NEWLEADER.
+        """Process the learner's ACKs; return whether one acknowledges NEWLEADER.
 
         Java acks what it logs of a DIFF as soon as it is on disk, and that may be
         before it acks NEWLEADER.
@@ -113,7 +113,7 @@ class LearnerHandler:
         return epochs != []
 
     def votes(self, quorum: Majority) -> bool:
-        """Return whether its acks count toward a quorum."""
+        """Return whether this learner's acks count toward a quorum."""
         return not self.observer and self.sid in quorum.voters
 
 
@@ -189,7 +189,7 @@ def successor(learners: dict[int, LearnerHandler], quorum: Majority) -> int:
 def lost(
     learner: LearnerHandler, why: str, have: set[int], quorum: Majority
 ) -> LearnerLost:
-    """Return the event that reports a lost learner, and which sids we still have."""
+    """Return the event that reports a lost learner and the remaining sids."""
     return LearnerLost(
         learner.sid,
         learner.observer,
@@ -201,7 +201,7 @@ def lost(
 
 
 def refused(learner: LearnerHandler, port_of: str, why: str) -> list[do.Effect]:
-    """Report a link that we closed before it was accepted as a learner's."""
+    """Return the event for a link closed before it was accepted as a learner."""
     if why in ("closed", "reset", "replaced"):
         return []
     return [note(PeerRefused(port_of, learner.sid, "", why))]

@@ -51,7 +51,7 @@ class ObserverMaster:
     def __init__(
         self, membership: Membership, history: History, limits: Limits
     ) -> None:
-        """`history` is shared with the follower."""
+        """Create an observer master that shares the follower's `history`."""
         self.membership = membership
         self.history = history
         self.limits = limits

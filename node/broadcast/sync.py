@@ -79,7 +79,7 @@ def tree_sent(
 
 
 def _announce(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Effect]:
-    """Announce the sync mode to the learner and in the event stream."""
+    """Send the sync mode to the learner, and publish it as an event."""
     last = learner.last_zxid
     newest = history.committed_zxid
     planned = SyncPlanned(
@@ -113,7 +113,7 @@ def request_log_read(
 
 
 def log_read(learner: LearnerHandler, txns: Sequence[Proposal]) -> LearnerHandler:
-    """Keep transactions read from the log for a learner; if none, do not retry."""
+    """Store transactions read from the log for a learner; never retry the read."""
     learner.from_log += tuple(txns[1:] if learner.from_log else txns)
     if not txns:
         learner.log_reads = LOG_READS_MAX

@@ -1,4 +1,4 @@
-"""The audit log: who changed what, from where, and whether it was allowed.
+"""The audit log: records each write's user, address and result.
 
 Only the server that a client is connected to logs its requests, as in ZooKeeper
 (AuditHelper); reads are not logged.

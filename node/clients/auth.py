@@ -57,14 +57,14 @@ def authenticate(
 
 
 def certify(conn: Connection, name: str, settings: AuthSettings) -> None:
-    """Add the subject of the client's certificate, in RFC 2253 form."""
+    """Add the client certificate's subject (RFC 2253) as an identity."""
     if name and name == settings.super_subject:
         add(conn, Id("super", name))
     add(conn, Id("x509", name))
 
 
 def log_in(conn: Connection, login: str, settings: AuthSettings) -> str:
-    """Add the user of a SASL login; return the name that ACLs know it by."""
+    """Add a SASL user as an identity; return the name that ACLs use for it."""
     user = short_name(
         login, host=not settings.without_host, realm=not settings.without_realm
     )
@@ -75,7 +75,7 @@ def log_in(conn: Connection, login: str, settings: AuthSettings) -> str:
 
 
 def short_name(user: str, *, host: bool, realm: bool) -> str:
-    """Return `ada/host@REALM` without its host or without its realm."""
+    """Shorten `user/host@REALM` by dropping its host, its realm or both."""
     name, at, home = user.partition("@")
     if not host:
         name = name.partition("/")[0]

@@ -25,7 +25,7 @@ class CleanerLimits(NamedTuple):
 
 
 class Cleaner:
-    """Scans a leader's tree periodically, a part at a time."""
+    """Periodically scans the leader's tree, in slices, for expired znodes."""
 
     def __init__(self, tree: Tree, limits: CleanerLimits, now_ms: int) -> None:
         """Schedule the first scan one interval from now."""

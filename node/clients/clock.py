@@ -8,7 +8,7 @@ LATE_MS = 50  # a timer may be this late on a server that is running
 
 
 class SessionClock:
-    """Monotonic time, minus the time by which the server's periodic timer was late."""
+    """Monotonic time, excluding periods in which the server was stalled."""
 
     def __init__(self, period_ms: int) -> None:
         """The server calls `tick` every `period_ms`."""
@@ -28,5 +28,5 @@ class SessionClock:
         self.skip_to(now_ms)
 
     def skip_to(self, now_ms: int) -> None:
-        """Count all the time since the last tick, however long that was."""
+        """Advance to `now_ms`, counting the whole gap even if it looks like a stall."""
         self._due_ms = now_ms + self.period_ms + LATE_MS

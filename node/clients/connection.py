@@ -88,7 +88,7 @@ class Latency:
         self.last_ms = took_ms[-1]
 
     def average_ms(self) -> float:
-        """Return the mean."""
+        """Return the mean latency in milliseconds."""
         return self.total_ms / self.count if self.count else 0.0
 
 

@@ -53,7 +53,7 @@ class FinalProcessor:
     def __init__(
         self, state: ClientState, handshaker: Handshaker, opened: Callable[[int], None]
     ) -> None:
-        """`opened` is called for each new session, here or elsewhere."""
+        """`opened` is called for each new session, on this server or another."""
         self.state = state
         self.handshaker = handshaker
         self.opened = opened
@@ -117,7 +117,7 @@ class FinalProcessor:
             self._drain(conn, now_ms)
 
     def _drain(self, conn: Connection, now_ms: int) -> None:
-        """Answer the requests queued ahead of the next write."""
+        """Answer the reads queued ahead of the connection's next write."""
         pending = conn.pending
         while pending and not conn.closing and pending[0].op not in COMMITTED:
             if pending[0].op == Op.SYNC:
@@ -169,7 +169,7 @@ class FinalProcessor:
             self.opened(applied.session)
 
     def _session_closed(self, applied: Applied) -> None:
-        """Close the connection of a session that has ended, if it is here."""
+        """Close an ended session's connection, if it is on this server."""
         state = self.state
         if user := state.settings.audit_user:
             state.notes.extend(session_end_events(user, applied))

@@ -80,7 +80,7 @@ class Logins:
     # --- SASL ---------------------------------------------------------------------
 
     def _answer_sasl(self, conn: Connection, request: Pending) -> None:
-        """Take the next step of a login; without users every step is empty."""
+        """Handle the next SASL token; with no users configured, replies are empty."""
         settings = self.settings
         try:
             token = read_buffer(request.body, 0)[0]

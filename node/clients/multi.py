@@ -1,4 +1,4 @@
-"""Parsing a multi: operations that happen together or not at all."""
+"""Parses multi requests, whose operations are applied atomically."""
 
 import struct
 from collections.abc import Iterator
@@ -77,7 +77,7 @@ def makes_ephemeral(op: int, body: bytes) -> bool:
 
 
 def _kind_by_flags(operation: CreateRequest | CreateTTLRequest) -> int:
-    """Return the kind of a create; in a multi only its flags decide."""
+    """Return a create's opcode; in a multi, only its flags determine it."""
     if operation.flags == CONTAINER_FLAG:
         return Op.CREATE_CONTAINER
     return Op.CREATE_TTL if operation.flags in TTL_FLAGS else Op.CREATE

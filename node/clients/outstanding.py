@@ -87,7 +87,7 @@ class OutstandingChanges:
         return change
 
     def create(self, path: str, zxid: int, owner: int, acl: bytes, size: int) -> int:
-        """Add a node; return its parent's count of children ever created."""
+        """Add a pending node; return the parent's total count of created children."""
         parent = self.edit(parent_of(path), zxid)
         parent.cversion = wrapped(parent.cversion + 1)
         parent.child_count += 1
@@ -102,7 +102,7 @@ class OutstandingChanges:
         self.edit(parent_of(path), zxid).child_count -= 1
 
     def number(self, acl: bytes) -> int | bytes:
-        """Return the number of the open ACL, or the bytes of any other.
+        """Return the open ACL's id, or the encoded bytes of any other ACL.
 
         Numbers are assigned when transactions are applied, and an ACL that no node has
         yet may lose its number before this change is applied.
@@ -124,7 +124,7 @@ class OutstandingChanges:
         self._undo = []
 
     def keep(self) -> None:
-        """Keep the changes since `begin`."""
+        """Commit the changes since `begin`, discarding the undo log."""
         self._undo = None
 
     def undo(self) -> None:
@@ -143,14 +143,14 @@ class OutstandingChanges:
 
 
 def child_count(known: Change | Znode) -> int:
-    """Return how many children a node will have."""
+    """Return a node's child count, including outstanding changes."""
     if isinstance(known, Change):
         return known.child_count
     return len(known.children or ())
 
 
 def data_bytes(known: Change | Znode) -> int:
-    """Return how many bytes of data a node will have."""
+    """Return a node's data size, including outstanding changes."""
     return known.size if isinstance(known, Change) else len(known.data or b"")
 
 

@@ -136,7 +136,7 @@ class Preparer:
         return self._outstanding.paths()
 
     def is_public(self, path: str) -> bool:
-        """Return whether everybody will be able to read a node and its ancestors."""
+        """Return whether a node and its ancestors will be world-readable."""
         while True:
             known = self._outstanding.at(path)
             if known is None or not self.tree.acls.world_may_read(known.acl):
@@ -355,7 +355,7 @@ class Preparer:
             raise Refused(self._session_err)
 
     def _check_global_session(self, request: Request) -> None:
-        """Refuse a request unless all servers know its session."""
+        """Refuse a request unless its session is global (not a local session)."""
         if self.tracker is not None:
             err = self.tracker.check(request.session, request.owner, local_too=False)
             if err:
@@ -412,12 +412,12 @@ class Preparer:
 
 
 def _missing(path: str) -> Refused:
-    """Return the refusal for a path at which there is no node."""
+    """Return the error for a path that has no node."""
     return Refused(Err.NO_NODE if is_valid(path) else Err.BAD_ARGUMENTS)
 
 
 def _check_size(size: int) -> None:
-    """Refuse a transaction that has grown so large that no server could read it.
+    """Refuse a transaction that exceeds the maximum record size.
 
     `auth` in an ACL may stand for many names, in each operation of a multi.
     """

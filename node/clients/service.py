@@ -135,7 +135,7 @@ class Service:
         self.state.tree = self.state.reads.tree = tree
 
     def tick(self, now_ms: int) -> None:
-        """Handle timeouts and publish what has accumulated since the last tick."""
+        """Handle timeouts, and publish the events accumulated since the last tick."""
         self.state.now_ms = now_ms
         self.state.report_throttled()
         self.state.expire_local()
@@ -197,7 +197,7 @@ class Service:
         certify(conn, name, self.settings.auth)
 
     def disconnect(self, conn: Connection) -> None:
-        """Forget a connection that has closed, whoever closed it."""
+        """Unregister a connection that either side has closed."""
         if conn not in self.connections:
             return
         self.state.forget(conn)
@@ -239,7 +239,7 @@ class Service:
             self._buffer_partial_frame(conn, chunk[at:] if at else chunk)
 
     def _serve(self, conn: Connection, chunk: bytes, now_ms: int) -> int:
-        """Answer or queue every complete frame; return where the rest begins.
+        """Answer or queue every complete frame; return the offset of the rest.
 
         This loop is the server's hot path, so it is written for speed: one `unpack`
         gives length, xid, type and path length of a frame; getData and exists of a

@@ -45,7 +45,7 @@ class SessionTracker:
         may_be_local: Callable[[int, object], bool] = _never,
         clock: SessionClock | None = None,
     ) -> None:
-        """`may_be_local` says whether another server may have an unknown session."""
+        """`may_be_local` tells whether an unknown session may be local elsewhere."""
         self.tick_ms = tick_ms
         self.may_be_local = may_be_local
         self.clock = clock or SessionClock(tick_ms // 2)
@@ -92,7 +92,7 @@ class SessionTracker:
         return True
 
     def set_owner(self, session: int, owner: object) -> None:
-        """Accept a session's requests from one owner only."""
+        """Set the only server (owner) from which a session's requests are accepted."""
         known = self._sessions.get(session)
         if known is not None:
             known.owner = owner
@@ -117,7 +117,7 @@ class SessionTracker:
         return Err.OK if known.owner is owner else Err.SESSION_MOVED
 
     def close(self, session: int) -> None:
-        """Refuse the session's requests from now on: its close is queued."""
+        """Mark a session as closing, so that its further requests are refused."""
         known = self._sessions.get(session)
         if known is not None:
             known.closing = True
@@ -171,7 +171,7 @@ class SessionTracker:
 
 
 def make_session_id(sid: int, now_ms: int) -> int:
-    """Return a server's first session id; it counts up from there.
+    """Return a server's first session id; later ids count up from it.
 
     The server's number in the highest byte, then the low 40 bits of the time: two
     servers never issue the same id, nor does one after a restart.  A znode's owner

@@ -147,7 +147,7 @@ class ClientState:
             del self.hosts[conn.ip]
 
     def submit(self, conn: Connection, request: Pending) -> None:
-        """Send a request to the leader; its place in `pending` keeps the order."""
+        """Send a request to the leader, queuing it to preserve the reply order."""
         conn.pending.append(request)
         self.outstanding += 1
         limit = self.settings.requests_max
@@ -237,7 +237,7 @@ class ClientState:
         self.dirty[conn] = None
 
     def replied(self, conn: Connection, frame: bytes, zxid: int, took_ms: int) -> None:
-        """Queue a reply and count it for its client."""
+        """Queue a reply, and update the client's statistics."""
         conn.latency.add(took_ms)
         conn.last_zxid = zxid
         conn.last_response_ms = self.now_ms

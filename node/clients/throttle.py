@@ -22,7 +22,7 @@ class TokenBucket:
     """A token bucket that limits the rate of new sessions."""
 
     def __init__(self, limits: ThrottleLimits) -> None:
-        """The bucket is full at first."""
+        """Start with a full bucket."""
         self.limits = limits
         scale = limits.global_weight if limits.weighted else 1
         self.capacity = limits.tokens * scale

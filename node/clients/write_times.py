@@ -23,7 +23,7 @@ SUMMARIES = (
 
 
 class WriteTimes:
-    """Times batches of transactions; `answered` counts our own clients' writes.
+    """Measures the latency of transaction batches and of our clients' writes.
 
     Most writes take the same few milliseconds, so equal values are only counted, and
     are added to the summaries together.

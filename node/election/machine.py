@@ -48,7 +48,7 @@ class Start(NamedTuple):
 
 
 class VoteReceived(NamedTuple):
-    """A notification arrived; `id` names the sender's event, `now_ms` the time."""
+    """A notification arrived; `id` is the sender's event id, `now_ms` the time."""
 
     sender: int
     notification: Notification

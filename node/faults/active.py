@@ -18,11 +18,11 @@ class TimedFault(Protocol):
 
     @property
     def id(self) -> str:
-        """The fault's id, with the peer's id for a link fault: f1, f1>3."""
+        """The fault's id; a link fault appends the peer's id, as in `f1>3`."""
 
     @property
     def for_ms(self) -> int:
-        """How long it lasts; 0: until it is cleared."""
+        """The fault's duration in milliseconds; 0 means until it is cleared."""
 
 
 F = TypeVar("F", bound=TimedFault)

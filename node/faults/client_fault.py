@@ -35,7 +35,7 @@ class ClientFault(NamedTuple):
 
     @property
     def selective(self) -> bool:
-        """Whether it picks out some messages; if not, it affects pings too."""
+        """Whether the fault selects only some messages; if not, it hits pings too."""
         return bool(self.op or self.path or self.count)
 
 

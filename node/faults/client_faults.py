@@ -42,7 +42,7 @@ TICKETS_MAX = 4 * COUNT_MAX
 
 
 class Owner(Protocol):
-    """The node, as its client faults see it."""
+    """The node interface that client faults need."""
 
     @property
     def server(self) -> Server:
@@ -142,7 +142,7 @@ class ClientFaults:
         ]
 
     def update_proxies(self) -> None:
-        """Add the proxies that are missing, and let each look at the faults again."""
+        """Add any missing proxies, and make each re-evaluate the active faults."""
         for client in self.owner.clients():
             self.connected(client)
         for proxy in self.proxies:
@@ -181,7 +181,7 @@ class ClientFaults:
                 self.update_proxies()
 
     def _expire(self, sessions: list[int]) -> list[int]:
-        """End the sessions that this server decides on; return those."""
+        """Expire those sessions that this server has authority over; return them."""
         server = self.owner.server
         ended = [session for session in sessions if server.requests.may_end(session)]
         for session in ended:

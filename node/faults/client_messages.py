@@ -43,11 +43,11 @@ class RequestSummary(NamedTuple):
 
     @property
     def path(self) -> str:
-        """Its path; for a multi, all paths, separated by spaces."""
+        """The request's path; for a multi, all paths separated by spaces."""
         return " ".join(dict.fromkeys(part.path for part in self.operations))
 
     def matches(self, op: str, pattern: str) -> bool:
-        """Return whether it is selected; a multi is if one of its operations is."""
+        """Return whether the request (or any part of a multi) matches the filter."""
         group = "write" if self.is_write else "read"
         selects_all = op in ("", "any", group, self.name)
         return any(

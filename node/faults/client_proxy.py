@@ -118,14 +118,14 @@ class ClientProxy(asyncio.Protocol):
         return self.conn.session or self._claimed_session
 
     def holds_message_for(self, fault: ClientFault) -> bool:
-        """Return whether this fault has selected a message that is still under way."""
+        """Return whether a message matched by this fault is still in transit."""
         selected = [*(self.inbound.faults or ()), *(self.outbound.faults or ())]
         for _, faults in self._marked.values():
             selected += faults
         return fault in selected
 
     def update(self) -> None:
-        """Deliver what the faults allow, and step aside once none is left."""
+        """Deliver what the faults allow; remove the proxy once no fault applies."""
         if self not in self.table.proxies:
             return
         self._is_isolated()
@@ -160,7 +160,7 @@ class ClientProxy(asyncio.Protocol):
             self._drop_connection()
 
     def connection_lost(self, _exc: Exception | None) -> None:
-        """Tell the server, after the requests that are merely late."""
+        """Notify the server of the close, after any delayed requests."""
         self.outbound.clear()
         if self._server_closed:
             self.table.proxies.pop(self, None)
@@ -170,15 +170,15 @@ class ClientProxy(asyncio.Protocol):
             self.inbound.put(CLOSE)
 
     def pause_writing(self) -> None:
-        """Pass on that the client reads too slowly."""
+        """Forward back pressure from a slow client to the server."""
         self.client.pause_writing()
 
     def resume_writing(self) -> None:
-        """Pass on that the client has caught up."""
+        """Tell the server that the client can accept data again."""
         self.client.resume_writing()
 
     def _parse(self) -> None:
-        """Move complete messages to the queue; the server judges anything else."""
+        """Queue complete messages; pass malformed input on for the server to reject."""
         while not self._unframed and len(self._unparsed) >= INT.size:
             (length,) = INT.unpack_from(self._unparsed)
             is_command = bytes(self._unparsed[:4]) in FOUR_LETTER_WORDS
@@ -245,7 +245,7 @@ class ClientProxy(asyncio.Protocol):
             self.socket.resume_reading()
 
     def get_write_buffer_size(self) -> int:
-        """Return the bytes that wait for a slow reader, not those that faults hold."""
+        """Return the socket's buffered bytes, excluding those that faults hold."""
         if self.socket.is_closing():
             return 0
         return int(self.socket.get_write_buffer_size())
@@ -328,7 +328,7 @@ class ClientProxy(asyncio.Protocol):
     # --- effects of the faults --------------------------------------------------
 
     def _is_isolated(self) -> bool:
-        """Return whether nothing may pass; report that the first time."""
+        """Return whether the client is isolated; publish an event the first time."""
         if self._unframed or (self._awaits_handshake and not self.inbound):
             return False  # it may be a four-letter word, which the lab itself needs
         for fault in self.table.for_session(self.session):
@@ -352,7 +352,7 @@ class ClientProxy(asyncio.Protocol):
         return first
 
     def _drop_connection(self) -> None:
-        """Close both sides at once."""
+        """Close both the client's and the server's side of the connection at once."""
         self.outbound.clear()
         self._close_socket()
         self._close_server_side()
@@ -394,7 +394,7 @@ def _losing(faults: list[ClientFault]) -> ClientFault | None:
 
 
 def _frames(data: bytes) -> Iterator[bytes]:
-    """Split what the server writes, which is always whole frames."""
+    """Split the server's output, which is always whole frames, into frames."""
     start = 0
     while start < len(data):
         end = start + INT.size + INT.unpack_from(data, start)[0]

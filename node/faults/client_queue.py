@@ -1,4 +1,4 @@
-"""One direction of a client's connection: messages wait here, and never overtake."""
+"""A FIFO queue of the messages in one direction of a client's connection."""
 
 import asyncio
 import math
@@ -14,7 +14,7 @@ CLOSE = b""  # in a queue: the sender has closed the connection
 
 
 class FaultTable(Protocol):
-    """The node's client faults, as one connection sees them."""
+    """The interface to the node's client faults that a connection's queue uses."""
 
     rng: Random
     tracing: bool
@@ -35,13 +35,13 @@ class FaultTable(Protocol):
 
 
 class Match(NamedTuple):
-    """The faults that select a message."""
+    """The faults that match one message."""
 
     certain: list[ClientFault]
     to_count: list[ClientFault]  # whether these affect it depends on their count
 
     def add(self, fault: ClientFault) -> None:
-        """Add a fault whose selection the message fits."""
+        """Add a fault whose filter matches the message."""
         if fault.count:
             self.to_count.append(fault)
         else:
@@ -49,7 +49,7 @@ class Match(NamedTuple):
 
 
 class Route(NamedTuple):
-    """How a queue treats its messages."""
+    """The callbacks with which a queue handles its messages."""
 
     messages: tuple[str, ...]  # the kinds that travel this way: requests, replies, …
     is_blocked: Callable[[], bool]
@@ -127,7 +127,7 @@ class MessageQueue:
         self.flush()
 
     def _schedule(self, faults: list[ClientFault]) -> None:
-        """Work out until when each of these faults keeps the first message."""
+        """Compute how long each of these faults delays the first queued message."""
         arrived_s, message = self._messages[0]
         self.faults = faults
         self._due_s = {}

@@ -40,7 +40,7 @@ class ConnectionTrace:
             self.publish(note(event, EXTERNAL_CAUSE))
 
     def closed(self, session: int) -> None:
-        """Record the writes that the connection's end has left unanswered."""
+        """Record the writes left unanswered when the connection closed."""
         for write in self._writes.values():
             value = _value(write)
             event = ClientWrote(session, write.name, write.path, value, "unknown", 0)

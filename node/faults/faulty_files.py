@@ -27,7 +27,7 @@ from node.storage.txnlog import (
 
 
 class Folder(Disk, Protocol):
-    """A real folder: a disk whose files can be reached by their paths, too."""
+    """A `Disk` backed by a real directory, whose files also have paths."""
 
     directory: Path
 
@@ -75,7 +75,7 @@ class FaultyFiles:
         return self.folder.size(name)
 
     def write(self, name: str, offset: int, data: bytes) -> None:
-        """Write into the cache, if there is space."""
+        """Write to the page cache, unless a full-disk fault is active."""
         with self._step:
             self._need_space()
             size = self.size(name) if self._path(name).exists() else -1
@@ -93,7 +93,7 @@ class FaultyFiles:
             self._durable({name})
 
     def replace(self, name: str, data: bytes) -> None:
-        """Replace a file, durably, if there is space."""
+        """Replace a file durably, unless a full-disk fault is active."""
         with self._step:
             self._need_space()
             self.folder.replace(name, data)
@@ -147,7 +147,7 @@ class FaultyFiles:
             file.truncate(undo.size)
 
     def _tear(self, appended: list[Undo]) -> bool:
-        """Leave half of the first lost record, or of a dummy one, at the log's end."""
+        """Simulate a torn write: leave half a record at the end of the log."""
         if appended and self._path(appended[0].name).exists():
             name = appended[0].name
             at = appended[0].offset

@@ -81,7 +81,7 @@ class LinkFaults:
         publish: Callable[[Note], object] = lambda _note: None,
         chance: random.Random | None = None,
     ) -> None:
-        """Without a lab's name no fault can be set."""
+        """Create the fault table; faults can be set only if `lab` is named."""
         self.publish = publish
         self.chance = chance or random.Random()
         self.enabled = bool(lab)
@@ -129,7 +129,7 @@ class LinkFaults:
             await self._changed.wait()
 
     def loses(self, faults: Iterable[LinkFault], kind: str) -> bool:
-        """Return whether one of these faults loses this message, and count it."""
+        """Return whether a `lose` fault drops this message, and count the drop."""
         for fault in faults:
             if fault.action != "lose" or fault.from_type not in ("", kind):
                 continue
@@ -376,7 +376,7 @@ def packets_in(data: bytes) -> Iterable[tuple[str, bytes]]:
 
 
 def _delay_of(fault: LinkFault, chance: random.Random) -> float:
-    """Return how long a message waits for this fault, in milliseconds."""
+    """Return how long this fault delays a message, in milliseconds."""
     spread = fault.jitter_ms
     return fault.delay_ms + chance.uniform(-spread, spread)
 

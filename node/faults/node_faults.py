@@ -78,7 +78,7 @@ class NodeFaults:
         return self.listed()
 
     def clear(self, name: str = "*", why: str = "asked") -> None:
-        """End one fault, or all; one that has ended already is no error."""
+        """Clear one fault, or all; clearing an unknown fault is not an error."""
         for fault in self.active.take(name):
             self.publish(
                 note(NodeFaultCleared(fault.id, fault.action, why), EXTERNAL_CAUSE)

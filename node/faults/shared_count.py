@@ -19,10 +19,10 @@ PostToPeer = Callable[[int, int, object], Awaitable[object]]
 
 
 class SharedCount:
-    """This server's copy of each fault's tickets."""
+    """This server's replica of each fault's ordered list of matched messages."""
 
     def __init__(self, sid: int, boot: str, post: PostToPeer) -> None:
-        """`boot` names this run of the process, so that no ticket is issued twice."""
+        """`boot` identifies this process run, which keeps message tickets unique."""
         self.sid = sid
         self.boot = boot
         self.post = post
@@ -34,7 +34,7 @@ class SharedCount:
         return len(self._tickets.get(fault, ()))
 
     def merge(self, fault: str, tickets: Iterable[str]) -> list[str]:
-        """Append the tickets that are new here; return all of them."""
+        """Append the new message tickets to a fault's list; return the list."""
         merged = list(dict.fromkeys([*self._tickets.get(fault, ()), *tickets]))
         self._tickets[fault] = merged
         if len(self._tickets) > FAULTS_KEPT:

@@ -61,7 +61,7 @@ class Stepping:
         publish: Callable[[Note], object],
         wall_s: Callable[[], float] = time.time,
     ) -> None:
-        """Step mode is off at first."""
+        """Start with step mode turned off."""
         self.link_faults = link_faults
         self.clock = clock
         self.wall_s = wall_s

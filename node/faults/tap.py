@@ -1,4 +1,4 @@
-"""The tap: while a lab watches, each message to a peer is published with its bytes.
+"""The message tap: publishes the bytes of each peer message while a lab watches.
 
 The watcher renews its request every second, so the tap closes if the watcher dies.
 """
@@ -50,7 +50,7 @@ class Tap:
         return bool(self._until_s) and self.now_s() < self._until_s
 
     def handle(self, body: bytes) -> dict[str, Any]:
-        """Apply `{"for_ms": N}`: keep the tap open for that long from now."""
+        """Apply `{"for_ms": N}`: publish peer messages for the next N ms."""
         asked = checked(document(body), "a tap", ("for_ms",))
         for_ms = number(asked, "for_ms", LONGEST_MS, least=1)
         self._until_s = self.now_s() + for_ms / 1000
@@ -61,7 +61,7 @@ class Tap:
         self._until_s = 0.0
 
     def listed(self) -> dict[str, Any]:
-        """Return how long it stays open."""
+        """Return how much longer the tap stays enabled."""
         left_s = max(0.0, self._until_s - self.now_s()) if self._until_s else 0.0
         return {"left_ms": round(left_s * 1000)}
 

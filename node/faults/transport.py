@@ -11,7 +11,7 @@ class Transport(Protocol):
     """A connection's sending side: asyncio's transport, or one with faults."""
 
     def write(self, data: bytes) -> None:
-        """Write, now or later."""
+        """Write data, possibly after a delay."""
 
     def close(self) -> None:
         """Close once everything was written."""

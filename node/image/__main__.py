@@ -58,7 +58,7 @@ def _report_health(args: Sequence[str]) -> None:
 
 
 def _exec(command: list[str]) -> None:
-    """Replace this process, so that the engine's signals reach the node."""
+    """Exec a command in this process, so that Docker's signals reach it."""
     try:
         os.execvp(command[0], command)  # noqa: S606 (what the person asked for)
     except FileNotFoundError:
@@ -88,7 +88,7 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
 
 
 def folders(environment: Mapping[str, str]) -> list[Path]:
-    """Return where the node writes: snapshots and myid first, then its log."""
+    """Return the node's data directory, then its transaction log directory."""
     data_dir = environment.get("ZOO_DATA_DIR") or dialect_of(environment).data_dir
     log_dir = environment.get("ZOO_DATA_LOG_DIR") or "/datalog"
     return [Path(data_dir), Path(log_dir)]
@@ -117,7 +117,7 @@ def with_file_variables(environment: Mapping[str, str]) -> dict[str, str]:
 
 
 def _write(config: Path, generated: GeneratedConfig) -> Path:
-    """Write zoo.cfg to its place, or beside the data where that is read-only."""
+    """Write zoo.cfg to its usual path, or to the data directory if read-only."""
     for warning in generated.warnings:
         sys.stderr.write(f"quorumlab: {warning}\n")
     try:
@@ -181,7 +181,7 @@ def _writable(path: Path) -> Path:
 
 
 def _drop_root(*owned: Path) -> None:
-    """Started as root, give the data to the node's user, then become that user."""
+    """If running as root, chown the data to the node's user and switch to it."""
     if sys.platform == "win32" or os.getuid() != 0:
         return
     for folder in owned:

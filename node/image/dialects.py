@@ -51,7 +51,7 @@ class Dialect(NamedTuple):
 
     @property
     def keys(self) -> dict[str, str]:
-        """The key of zoo.cfg that each variable sets."""
+        """The zoo.cfg key that each environment variable sets."""
         return {
             setting.variable: setting.key
             for setting in self.settings
@@ -60,7 +60,7 @@ class Dialect(NamedTuple):
 
     @property
     def variables(self) -> frozenset[str]:
-        """Every variable that it reads by name."""
+        """The names of all environment variables that this image reads."""
         return self.others | {self.my_id, self.servers, self.client_port, *self.keys}
 
     def reads(self, name: str) -> bool:

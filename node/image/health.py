@@ -1,4 +1,4 @@
-"""The container's health check: serving in a quorum, merely alive, or silent.
+"""The container's health check: in a quorum, only alive, or unresponsive.
 
 `srvr` tells the two apart, and is the one word that ZooKeeper answers unless told
 otherwise; where it is not allowed, the AdminServer knows.  The official image has

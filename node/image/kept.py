@@ -53,7 +53,7 @@ def with_saved_members(text: str, config: Path, me: int) -> tuple[str, str]:
 
 
 def _newest_dynamic_file(config: Path) -> Path | None:
-    """Return the newest list of members; None if it is from ZOO_SERVERS itself."""
+    """Return the newest dynamic config file; None if no reconfig produced it."""
     versions = config.parent.glob(f"{config.name}{DYNAMIC_SUFFIX}.*")
     newest = max(versions, key=lambda path: version_of(path.name), default=None)
     if newest is None or not counter_of(version_of(newest.name)):

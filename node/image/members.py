@@ -22,7 +22,7 @@ class ImageError(Exception):
 
 
 class OwnIdentity(NamedTuple):
-    """Which member this container is."""
+    """This container's server id within the ensemble."""
 
     sid: str  # "": standalone
     has_client_port: bool
@@ -84,7 +84,7 @@ def identify(
 
 
 def _sid_by_host(servers: Mapping[int, str], host: str) -> str:
-    """Return the id of the one line whose host is ours, with or without a domain."""
+    """Return the id of the only `server.N` line whose host name is ours."""
     hosts = {sid: _parsed(text).host for sid, text in servers.items()}
     matches = [s for s, h in hosts.items() if host and h.partition(".")[0] == host]
     if len(matches) == 1:

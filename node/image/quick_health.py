@@ -14,7 +14,7 @@ _TIMEOUT_S = 2
 
 
 def serving() -> str:
-    """Return the mode that the server serves in; "" if the full check is needed."""
+    """Return the server's mode from `srvr`; "" if the full check is needed."""
     defaults = {"ZOO_CONF_DIR": "/conf", "ZOO_DATA_DIR": "/data"}
     for folder in (
         os.environ.get(name) or default for name, default in defaults.items()

@@ -21,7 +21,7 @@ _TIMEOUT_S = 10
 
 
 def zk_server(args: list[str]) -> int:
-    """`zkServer.sh status [zoo.cfg]`, and `start-foreground` for a shell's command."""
+    """Emulate `zkServer.sh status [zoo.cfg]` and `zkServer.sh start-foreground`."""
     from node.image.__main__ import config_path  # nc and curl start faster without
     from node.image.health import SERVING, health
 
@@ -41,7 +41,7 @@ def zk_server(args: list[str]) -> int:
 
 
 def zk_cli(args: list[str]) -> int:
-    """`zkCli.sh [-server HOST:PORT] [COMMAND]`."""
+    """Emulate `zkCli.sh [-server HOST:PORT] [COMMAND]`."""
     from node.image.zkcli import main
 
     return main(args)
@@ -77,7 +77,7 @@ def _send_input(connection: socket.socket, shut_down: bool) -> None:  # noqa: FB
 
 
 def curl(args: list[str]) -> int:
-    """`curl [-f] URL`, for the AdminServer."""
+    """Emulate `curl [-f] URL`, for querying the AdminServer."""
     names = ["fail", "silent", "show-error", "max-time="]
     pairs, urls = gnu_getopt(args, "fsSLm:o:", names)
     options = dict(pairs)
@@ -89,7 +89,7 @@ def curl(args: list[str]) -> int:
 
 
 def wget(args: list[str]) -> int:
-    """`wget [--spider] [-O FILE] URL`, for the AdminServer; it tries once."""
+    """Emulate `wget [--spider] [-O FILE] URL` for the AdminServer; no retries."""
     names = ["quiet", "no-verbose", "spider", "tries=", "timeout="]
     pairs, urls = gnu_getopt(args, "qnvO:T:t:", names)
     options = dict(pairs)
@@ -100,7 +100,7 @@ def wget(args: list[str]) -> int:
 
 
 def _get(urls: list[str], seconds: str | None) -> tuple[bool, bytes]:
-    """Return whether the server refused, and what it sent."""
+    """Fetch a URL; return whether the response is an HTTP error, and its body."""
     if len(urls) != 1 or "://" in (target := urls[0].removeprefix("http://")):
         raise GetoptError("name one http:// address")
     url = urlsplit(f"//{target}")
@@ -125,7 +125,7 @@ TOOLS: Mapping[str, Callable[[list[str]], int]] = {
 
 
 def run(name: str, *args: str) -> int:
-    """Run a tool; whatever goes wrong is one line and an exit code."""
+    """Run a tool; report any error as one line and an exit code."""
     try:
         return TOOLS[name](list(args))
     except (GetoptError, ValueError, OverflowError) as error:

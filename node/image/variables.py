@@ -61,7 +61,7 @@ class GeneratedConfig(NamedTuple):
 def read(
     environment: Mapping[str, str], *, host: str = "", kept_id: str = ""
 ) -> GeneratedConfig:
-    """Return what the official image, or Bitnami's, would make of the variables.
+    """Generate the config that the official or Bitnami image would produce.
 
     `host` is this container's name, `kept_id` what its volume says already.
     """
@@ -130,7 +130,7 @@ def dialect_of(environment: Mapping[str, str]) -> Dialect:
 
 
 def _bitnami_derived_lines(environment: Mapping[str, str]) -> Iterator[str]:
-    """The lines that follow from a switch, not from a variable of their own."""
+    """Return the zoo.cfg lines implied by Bitnami's on/off variables."""
     if environment.get(TLS_CLIENT, "").lower() not in YES:
         yield f"clientPort={environment.get(BITNAMI.client_port) or CLIENT_PORT}"
     if environment.get(METRICS, "").lower() in YES:
@@ -138,7 +138,7 @@ def _bitnami_derived_lines(environment: Mapping[str, str]) -> Iterator[str]:
 
 
 def _parse_jvm_flags(environment: Mapping[str, str]) -> tuple[list[str], list[str]]:
-    """Return what `-Dzookeeper.KEY=VALUE` sets, and which flags are for a JVM alone."""
+    """Split JVM flags into `-Dzookeeper.KEY=VALUE` settings and JVM-only flags."""
     lines, jvm_warnings = [], []
     for name in _JVM:
         for flag in shlex.split(environment.get(name, "")):

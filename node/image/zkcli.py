@@ -107,7 +107,7 @@ class Session:
 
 
 def main(args: list[str]) -> int:
-    """Run one command, or those of standard input; exit as the last one did."""
+    """Run one command, or those on stdin; return the last one's exit code."""
     options = {"-server": "localhost:2181", "-timeout": "30000"}
     while args[1:] and args[0] in options:
         name, options[name], *args = args
@@ -131,7 +131,7 @@ def main(args: list[str]) -> int:
 
 
 def _connect(servers: str, timeout_ms: int) -> Session:
-    """Try the servers in turn for a while: they may still be electing."""
+    """Connect to the servers in turn, retrying while they may still be electing."""
     end = time.monotonic() + min(timeout_ms / 1000, 3)
     while time.monotonic() < end:
         for server in servers.split(","):

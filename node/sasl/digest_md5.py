@@ -24,7 +24,7 @@ class LoginRefused(Exception):
     """
 
     def __init__(self, why: str, user: str = "") -> None:
-        """Remember the user, if one was named."""
+        """Store the reason, and the user name if one was given."""
         super().__init__(why)
         self.why = why
         self.user = user
@@ -44,7 +44,7 @@ class DigestServer:
         self.user = ""  # once it has logged in
 
     def answer(self, token: bytes) -> bytes:
-        """Return the challenge, then the proof that we know the password, too.
+        """Answer a client token: first with the challenge, then with `rspauth`.
 
         Raises LoginRefused.
         """
@@ -82,7 +82,7 @@ class DigestClient:
     def __init__(
         self, user: str, password: str, cnonce: str, uri: tuple[str, str]
     ) -> None:
-        """`cnonce` is our own nonce, `uri` as the other side has it."""
+        """`cnonce` is the client nonce; `uri` must match the server's."""
         self.user = user
         self.password = password
         self.cnonce = cnonce
@@ -151,7 +151,7 @@ def _directive(name: str, value: str) -> str:
 
 
 def _proof(directives: Mapping[str, str], password: str, method: str) -> str:
-    """Return a hash that only the password's owner can compute (RFC 2831, 2.1.2.1)."""
+    """Compute the DIGEST-MD5 response hash from the password (RFC 2831, 2.1.2.1)."""
     secret = _md5(
         _bytes(f"{directives['username']}:{directives.get('realm', '')}:{password}")
     )

@@ -23,7 +23,7 @@ _FLAGS = ("required", "requisite", "sufficient", "optional")
 
 
 class JaasError(ValueError):
-    """The file is malformed; `line` says where.  The message quotes no value."""
+    """A JAAS file is malformed at `line`; the message never quotes a secret."""
 
     def __init__(self, message: str, line: int) -> None:
         super().__init__(message)

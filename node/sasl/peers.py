@@ -30,7 +30,7 @@ class PeerLoginSettings(NamedTuple):
 
 
 class PeerLogin:
-    """One side of one login; bytes in, bytes out.
+    """One side of a SASL login between servers, as a state machine without I/O.
 
     Once it is `done`, `rest` holds what came after it.
     """

@@ -148,7 +148,7 @@ class AdminPort:
     def _handle_post(
         self, method: str, name: str, authorization: str | None
     ) -> Response | BodyConsumer:
-        """Return the body consumer of a command that changes state, or an error."""
+        """Return the body consumer for a state-changing POST command, or an error."""
         if method != "POST":
             return 405, "text/plain", f"{name} wants a POST\n".encode()
         if name in SHED:

@@ -262,7 +262,7 @@ class Client(asyncio.Protocol):
             asyncio.get_running_loop().call_soon(self._resume_requests)
 
     def _resume_requests(self) -> None:
-        """Serve the requests that waited until earlier answers were written."""
+        """Serve the requests that were deferred until earlier replies were written."""
         conn = self.conn
         owner = self.port.owner
         if conn is not None and conn.has_backlog and not self.slow:

@@ -28,7 +28,7 @@ class ConfigFiles:
     """Writes one server's zoo.cfg and the dynamic configuration files beside it."""
 
     def __init__(self, config: Config) -> None:
-        """Resolve the directory, so that a restart from elsewhere uses the same one."""
+        """Resolve the config directory to an absolute path, which survives restarts."""
         path = Path(config.path)
         self.path = path.parent.resolve() / path.name
         self.disk = Files(self.path.parent)
@@ -56,7 +56,7 @@ class ConfigFiles:
             self.disk.remove(next_file)
 
     def _save_committed(self, committed: Ensemble) -> None:
-        """Write the members' file first, then let zoo.cfg name it."""
+        """Write the dynamic config file first, then point zoo.cfg to it."""
         if not committed.version:
             return
         name = f"{self.path.name}{DYNAMIC_SUFFIX}.{committed.version:x}"

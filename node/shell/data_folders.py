@@ -110,7 +110,7 @@ def _reject_misplaced_files(config: Config, data: Path, log: Path) -> None:
 
 
 def _check_log_location(config: Config, data: Path, log: Path) -> list[str]:
-    """Refuse to start if the log is in its previous location; warn if that is gone.
+    """Refuse to start if the log directory moved but the old one still has logs.
 
     Java begins with the last snapshot, and what was written since is forgotten.
     """

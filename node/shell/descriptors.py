@@ -34,13 +34,13 @@ class Admission:
     def __init__(
         self, port_of: str = "quorum", publish: Callable[[Note], object] | None = None
     ) -> None:
-        """`publish` is told of refusals, at most once in `REPORT_EVERY_S`."""
+        """`publish` reports refusals, at most once every `REPORT_EVERY_S`."""
         self.port_of = port_of
         self.publish = publish
         self._report_at_s = 0.0
 
     def admits(self, descriptor: int) -> bool:
-        """Return whether a connection may keep this descriptor."""
+        """Return whether this descriptor is below the range that is reserved."""
         limit, _ = file_limits() or (0, 0)
         reserved = disk_reserve(limit)
         if self.port_of not in PEER_PORTS:

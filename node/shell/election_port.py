@@ -72,7 +72,7 @@ class ElectionPortOwner(Protocol):
 
     @property
     def peer(self) -> Peer:
-        """The peer, whose current state keeps stale votes from being sent."""
+        """The peer, whose state is checked so that stale votes are not sent."""
 
     def publish(self, published: Note, message_id: str = "") -> str:
         """Publish an event; return its id."""
@@ -398,7 +398,7 @@ def _is_alert(error: Exception | None) -> bool:
 
 
 def _addresses_in(greeting: Greeting) -> HostPorts:
-    """Return where a non-member says that it listens."""
+    """Return the election addresses that a non-member announces in its greeting."""
     parts = [address.rpartition(":") for address in greeting.addresses]
     return tuple((host.strip("[]"), int(port)) for host, _, port in parts)
 
@@ -427,5 +427,5 @@ def set_socket_options(transport: Any, *, keepalive: bool = False) -> None:
 
 
 def java_style_host(server: ServerSpec) -> str:
-    """Return an address as Java prints it, with a slash before a bare number."""
+    """Format an address as Java does, with a slash before a numeric host."""
     return f"/{server.host}" if server.host[:1].isdigit() else server.host

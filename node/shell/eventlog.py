@@ -1,4 +1,4 @@
-"""The event stream of one node: JSON Lines, one object per event, ids for causes."""
+"""A node's event stream: JSON Lines, one object per event, linked by cause ids."""
 
 import contextlib
 import sys
@@ -61,7 +61,7 @@ class EventLog:
         return event_id
 
     def flush(self) -> None:
-        """Let readers see everything that was written."""
+        """Flush the buffered events, so that readers see them."""
         if self.out is not None:
             try:
                 self.out.flush()

@@ -14,7 +14,7 @@ class WrongHostError(OSError):
 
 
 class HandshakeError(OSError):
-    """The TCP connection was open, but no TLS session came about."""
+    """The TCP connection opened, but the TLS handshake failed."""
 
 
 def why_refused(error: OSError) -> str:
@@ -77,7 +77,7 @@ def system_reason(error: OSError) -> str:
 
 
 def close_reason(error: Exception | None) -> str:
-    """Return `closed`, `reset` (the peer left something unread), or the error."""
+    """Return why a connection ended: `closed`, `reset`, or the error's text."""
     if error is None:
         return "closed"
     if isinstance(error, ssl.SSLError):

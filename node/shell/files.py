@@ -112,7 +112,7 @@ class Files:
         self._close({self._open_name})
 
     def _fd(self, name: str) -> int:
-        """Return the file's descriptor; the last one asked for stays open."""
+        """Return the file's descriptor; the most recently used one stays open."""
         if name != self._open_name or self._open_fd < 0:
             self.close()
             path = self.directory / name

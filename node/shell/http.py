@@ -27,7 +27,7 @@ class StreamedBody(Protocol):
         """Yield the sizes of the chunks; their sum is the body's length."""
 
     def headers(self, length: int) -> Mapping[str, str]:
-        """Return more headers, once the length is known."""
+        """Return additional response headers, given the body's length."""
 
     def chunks(self) -> Iterator[bytes]:
         """Yield the body in chunks."""
@@ -78,7 +78,7 @@ class BufferedBody:
     """Buffers a short request body and handles it once it is complete."""
 
     def __init__(self, handle: Callable[[bytes], Response]) -> None:
-        """`handle` gets the complete body and returns the response."""
+        """`handle` is called with the complete body, and returns the response."""
         self.handle = handle
         self.body = b""
 

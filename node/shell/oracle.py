@@ -12,7 +12,7 @@ class OracleFile:
     """Polls the oracle file and reports when its answer changes."""
 
     def __init__(self, path: str, on_change: Callable[[bool], None]) -> None:
-        """The answer is no until the file says yes; without a path it stays no."""
+        """Start with the answer "no", which is permanent if there is no `path`."""
         self.path = path
         self.on_change = on_change
         self.alone = False

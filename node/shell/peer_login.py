@@ -48,7 +48,7 @@ class SaslSockets(Sockets):
     async def listen(
         self, factory: Factory, host: str | None, port: int
     ) -> asyncio.Server | TlsListener:
-        """Listen; incoming peers log in, or must if the settings require it."""
+        """Listen for peers, which may log in, or must if the settings require it."""
         pending: set[_IncomingLogin] = set()
         server = await super().listen(
             lambda: _IncomingLogin(self, factory, pending), host, port
@@ -91,7 +91,7 @@ class _SaslListener(TlsListener):
 
 
 class LoginFailedError(OSError):
-    """The other side did not let us log in, or could not prove who it is."""
+    """A peer rejected our SASL login, or failed to authenticate itself."""
 
 
 class _LoginProtocol(asyncio.Protocol):
@@ -156,7 +156,7 @@ class _IncomingLogin(_LoginProtocol):
             self.transport.abort()
 
     def eof_received(self) -> None:
-        """Pass on a peer that greets and disconnects: the port connects back."""
+        """Hand over a peer that greets and disconnects, so the port can call back."""
         if self.greeting and self.greeted:
             self._admit_without_login()
 

@@ -194,7 +194,7 @@ class Link(asyncio.Protocol):
     """One quorum connection."""
 
     def __init__(self, port: QuorumPort, number: int, leader: int = -1) -> None:
-        """Link UPSTREAM (0) is ours to the leader; others are learners'."""
+        """Link number UPSTREAM (0) leads to the leader; others lead to learners."""
         self.port = port
         self.number = number
         self.sid = leader
@@ -306,7 +306,7 @@ class Link(asyncio.Protocol):
         return self.number == UPSTREAM and self.port.links.get(UPSTREAM) is self
 
     def publish_sent(self, packet: Batch) -> None:
-        """Publish a packet of discovery or synchronization."""
+        """Publish an event for a sent discovery or synchronization packet."""
         name = message_id(self.local_address, self.remote_address, self.sent)
         event = PacketSent(self.sid, PacketType(packet.type).name, packet.zxid)
         self.port.owner.publish(note(event), name)

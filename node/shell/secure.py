@@ -176,7 +176,7 @@ class Sockets:
         calls_tls: bool = True,
         admission: Admission | None = None,
     ) -> None:
-        """Without credentials, TLS is off."""
+        """Configure the sockets; without `credentials`, TLS is off."""
         self.credentials = credentials
         self.refused = refused
         self.also_plain = also_plain

@@ -128,7 +128,7 @@ class Node:
         self._init_admin()
 
     def _init_admin(self) -> None:
-        """Create what answers four-letter words, AdminServer commands and scrapes."""
+        """Set up the four-letter words, the AdminServer and the metrics port."""
         view = View(self)
         self.words = FourLetterWords(view)
         self.commands = Commands(view)
@@ -299,7 +299,7 @@ class Node:
 
     @property
     def in_step_mode(self) -> bool:
-        """Whether a lab delivers our messages one by one."""
+        """Whether step mode is on, in which peer messages are delivered manually."""
         return self.stepping.on
 
     @property
@@ -349,7 +349,7 @@ class Node:
         return self.events.write(published, message_id)
 
     def because(self, cause: tuple[str, ...]) -> None:
-        """Name the cause of the events that follow."""
+        """Set the cause to record for subsequently published events."""
         self.events.because = cause
 
     def set_timer(self, name: str, after_ms: int) -> None:
@@ -435,7 +435,7 @@ class Node:
             learner.send_tree(chunks)
 
     def listen(self, *, observers: bool) -> None:
-        """Accept learners, or as a follower observers."""
+        """Start accepting learners or, as a follower, observers."""
         self.quorum_port.listen(observers=observers)
 
     def dial(self, sid: int, *, follower: bool) -> None:

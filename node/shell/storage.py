@@ -1,4 +1,4 @@
-"""The real disk for `node.storage.store`: files, and threads that may block."""
+"""Provides `node.storage.store` with real files and blocking worker threads."""
 
 import asyncio
 import threading
@@ -68,7 +68,7 @@ def open_store(config: Config, owner: StoreOwner, faults: NodeFaults | None) -> 
 
 
 class WorkerThread:
-    """A worker that blocks in a thread of its own, so that the loop never does.
+    """Runs blocking jobs in its own thread, so that the event loop never blocks.
 
     Even a fast disk can take seconds over one sync, and the loop must go on answering
     pings meanwhile.  A bare queue rather than a pool of futures: one message to the
@@ -86,15 +86,15 @@ class WorkerThread:
         self._last_enqueued: _Task | None = None
 
     def start(self, job: Job, done: DoneCallback) -> None:
-        """Begin a job; `done` is called by the loop."""
+        """Start a job; the event loop calls `done` when it finishes."""
         self._running = self._submit(job, done, self._report_unless_finished)
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:
-        """Run a job between the others, in order; the loop always calls `done`."""
+        """Queue an extra job in order; the event loop always calls its `done`."""
         self._last_enqueued = self._submit(job, done, _Task.report)
 
     def finish(self) -> None:
-        """Wait for all jobs; the started one raises its error and skips `done`."""
+        """Wait for all jobs; re-raise the `start` job's error, skipping its `done`."""
         enqueued, self._last_enqueued = self._last_enqueued, None
         if enqueued is not None:
             enqueued.ended.acquire()

@@ -21,7 +21,7 @@ class Timers:
     def __init__(
         self, fire: Callable[[str], None], clock_ms: Callable[[], int] | None = None
     ) -> None:
-        """`fire(name)` is called when a timer's time has come."""
+        """`fire(name)` is called when a timer expires."""
         self.fire = fire
         self.clock_ms = clock_ms or monotonic_ms
         self.paused_ms: int | None = None  # what a paused clock shows

@@ -22,7 +22,7 @@ class AlertingSSLObject(ssl.SSLObject):
     failed = False
 
     def do_handshake(self) -> None:
-        """After a failure ask for more data: the loop then sends what is pending."""
+        """On failure, ask for more data, so that the loop sends the TLS alert."""
         if not self.failed:
             try:
                 super().do_handshake()

@@ -92,7 +92,7 @@ class ZkLog:
             self._write(line, note.src.rpartition(":")[2])
 
     def say(self, line: Line) -> None:
-        """Write a line that belongs to no event."""
+        """Write a log line that is not derived from an event."""
         self._write(line, str(sys._getframe(1).f_lineno))
 
     def write_in_background(self) -> None:
@@ -165,7 +165,7 @@ def write_now(out: TextIO, text: str) -> None:
 
 
 def log_context(config: Config) -> LogContext:
-    """Return the facts about a server that its log lines mention."""
+    """Return the server details that its log lines mention."""
     address = config.client_host or "0.0.0.0"
     shown = "[0:0:0:0:0:0:0:0]" if address == "0.0.0.0" else address
     me = LogContext(
@@ -199,7 +199,7 @@ def log_configuration(config: Config, log: ZkLog) -> None:
 
 
 def _quorum_tls_lines(config: Config) -> list[tuple[str, str]]:
-    """Return the lines that the administrator's guide says to check for quorum TLS."""
+    """Return the quorum TLS log lines that ZooKeeper's admin guide describes."""
     tls = config.flag("sslQuorum")
     unified = config.flag("portUnification")
     if not (tls or unified):
@@ -214,7 +214,7 @@ def _quorum_tls_lines(config: Config) -> list[tuple[str, str]]:
 
 
 def _servers(config: Config) -> dict[int, str]:
-    """The ensemble's lines, as Java prints them."""
+    """Return the ensemble's `server.N` lines, formatted as Java prints them."""
     return {
         sid: server.describe().partition(";")[0]
         for sid, server in config.servers.items()

@@ -11,7 +11,7 @@ from typing import Protocol
 
 
 class Disk(Protocol):
-    """One folder of flat files."""
+    """A directory of files, without subdirectories."""
 
     def names(self) -> list[str]:
         """Return the names of all files, sorted."""

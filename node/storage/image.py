@@ -28,7 +28,7 @@ TRAILER_MAX = 256  # bytes that can follow the last node
 
 
 class Image:
-    """A frozen view of a tree; `close` it, or it keeps copying changed nodes."""
+    """A copy-on-write view of a tree; call `close` to stop the copying."""
 
     def __init__(self, tree: Tree) -> None:
         """Freeze the view now; a tree supports one image at a time."""

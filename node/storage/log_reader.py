@@ -21,7 +21,7 @@ class LogReader:
     def __init__(
         self, snap_disk: Disk, log_disk: Disk, share: float = SNAPSHOT_SIZE_FACTOR
     ) -> None:
-        """With a negative `share` the log is never read."""
+        """`share` caps a DIFF relative to the snapshot; negative disables reads."""
         self.snap_disk = snap_disk
         self.log_disk = log_disk
         self.share = share

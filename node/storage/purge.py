@@ -31,7 +31,7 @@ class PurgePlan(NamedTuple):
 def plan_purge(
     names: list[str], retain_count: int, broken: Collection[str] = ()
 ) -> PurgePlan:
-    """Return the snapshots and logs that nobody needs any more.
+    """Return the snapshots and logs that recovery no longer needs.
 
     A `broken` snapshot does not count among those that are kept.
     """
@@ -56,7 +56,7 @@ class Autopurge:
         log_disk: Disk,
         publish: Callable[[Note], object],
     ) -> None:
-        """The first purge is due at once, the next after each interval; 0: never."""
+        """Schedule the first purge now, then one per interval; 0 disables purging."""
         self.snap_disk = snap_disk
         self.log_disk = log_disk
         self.publish = publish

@@ -1,4 +1,4 @@
-"""The trailer of a snapshot file: seals, with the digest and last zxid in between.
+"""A snapshot file's trailer: checksums (seals), the digest and the last zxid.
 
     nodes | seal | zxid, version, value of the tree's digest | seal | last zxid | seal
 
@@ -26,7 +26,7 @@ _PART_SIZES: dict[int, tuple[int, ...]] = {  # by their length, seals included
 
 
 def pack_trailer(checksum: int, digest: TreeDigest, last_zxid: int) -> bytes:
-    """Return the trailer that follows nodes whose bytes have this checksum.
+    """Return a snapshot's trailer, given the checksum of the bytes before it.
 
     The digest is that of the tree now: once the log has been replayed up to the last
     zxid, the tree that was read must have it.  It is left empty if that zxid starts an
@@ -46,7 +46,7 @@ def pack_trailer(checksum: int, digest: TreeDigest, last_zxid: int) -> bytes:
 
 
 def verify_trailer(trailer: bytes, checksum: int, name: str) -> tuple[int, int]:
-    """Verify the seals that follow the nodes against the checksum so far.
+    """Verify a snapshot trailer's checksums against the running checksum.
 
     Return the zxid and the value of the digest in it, two zeros if there is none.
     """

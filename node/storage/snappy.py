@@ -99,7 +99,7 @@ def _read_little_endian(block: bytes, at: int, count: int) -> int:
 
 
 def _varint(block: bytes) -> tuple[int, int]:
-    """Return the block's length when decoded, and where its first tag is."""
+    """Return the block's decoded length, and the offset of its first tag."""
     length = 0
     for at in range(5):
         length |= (block[at] & 0x7F) << 7 * at

@@ -1,4 +1,4 @@
-"""Snapshots: the whole tree as bytes, for the disk and for a learner.
+"""Serializes the whole tree as a snapshot, for the disk and for SNAP syncs.
 
 A file is a header, the body and its seals (`seals.py`); the stream that follows a SNAP
 packet is the body and a signature.  Both are *fuzzy*: they are written piece by piece
@@ -69,7 +69,7 @@ def file_chunks(tree: Tree, _zxid: int) -> Iterator[bytes]:
 
 
 def stream_chunks(tree: Tree) -> Iterator[bytes]:
-    """Yield what follows a SNAP packet, piece by piece."""
+    """Yield the snapshot stream that follows a SNAP packet, in chunks."""
     yield from _body(tree)
     yield SIGNATURE
 
@@ -89,7 +89,7 @@ def load_file(data: bytes, name: str = "snapshot") -> Tree:
 
 
 def read_file(disk: Disk, name: str) -> Tree:
-    """Like `load_file`, but a plain file is never in memory as a whole."""
+    """Load a snapshot like `load_file`, but stream it if it is uncompressed."""
     if name.endswith(tuple(_COMPRESSED)):
         return load_file(disk.read(name), name)
     return _load(partial(disk.read, name), name)
@@ -238,7 +238,7 @@ def _body(tree: Tree) -> Iterator[bytes]:
 
 
 def sessions_and_acls(tree: Tree) -> bytes:
-    """Return the bytes that precede the nodes."""
+    """Serialize the sessions and ACLs that begin a snapshot."""
     parts = [INT.pack(len(tree.sessions))]
     parts += [_SESSION.pack(*item) for item in tree.sessions.items()]
     parts.append(INT.pack(len(tree.acls.raw)))
@@ -247,12 +247,12 @@ def sessions_and_acls(tree: Tree) -> bytes:
 
 
 def _children_of(node: Znode) -> list[str]:
-    """Return its children's current paths, reversed so they can be popped."""
+    """Return a node's child paths, reversed so that they can be popped in order."""
     return list(reversed(node.children or {}))
 
 
 def node_size(path: str, node: Znode) -> int:
-    """Return the length of `node_bytes`, without making them."""
+    """Return the serialized size of a node, without serializing it."""
     name = len(path) if path.isascii() else len(path.encode("utf-8", "replace"))
     return 2 * INT.size + name + len(node.data or b"") + _ACL_AND_STAT.size
 
@@ -275,7 +275,7 @@ def node_bytes(path: str, node: Znode) -> bytes:
 
 
 def finish_loading(tree: Tree) -> Tree:
-    """Fill in the parts of a loaded tree that are not stored in its bytes."""
+    """Rebuild the parts of a loaded tree that a snapshot does not store."""
     tree.digest.doubt()
     tree.acls.keep({node.acl for node in tree.nodes.values()}, len(tree.nodes))
     tree.add_missing_system_nodes()
@@ -291,7 +291,7 @@ class BodyReader:
     """
 
     def __init__(self, length_max: int | None = None) -> None:
-        """`length_max` is how long a path, a znode's data or an ACL may be."""
+        """`length_max` is the maximum size of a path, a znode's data or an ACL."""
         self._length_max = limits.record_max() if length_max is None else length_max
         self.tree = Tree()
         self.tree.nodes = {}

@@ -1,4 +1,4 @@
-"""When the next snapshot is due: after so many transactions, or so many bytes.
+"""Decides when the next snapshot is due, by transaction count or log size.
 
 The threshold is random, between half the limit and all of it, so that servers do not
 all write at once.  After SyncRequestProcessor.shouldSnapshot.  A snapshot's cost grows
@@ -35,6 +35,6 @@ class SnapshotTrigger:
         self._bytes_due = self._bytes_max * self._txns_due // (2 * half)
 
     def due(self, written: int) -> bool:
-        """Return whether enough was logged; a size of 0 or less is no limit."""
+        """Return whether a snapshot is due; a size limit of 0 or less is ignored."""
         large = 0 < self._bytes_due < written - self._written
         return self.txns >= self._txns_due or large

@@ -59,10 +59,10 @@ class Worker(Protocol):
         """Start a job; `done` gets the outcome, possibly before this returns."""
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:
-        """Run a job between the others, in order; `done` always gets the outcome."""
+        """Queue an extra job in order; its `done` always gets the outcome."""
 
     def finish(self) -> None:
-        """Wait for all jobs; the started one raises its error and skips `done`."""
+        """Wait for all jobs; re-raise the `start` job's error, skipping its `done`."""
 
     def close(self) -> None:
         """Stop running jobs."""
@@ -89,7 +89,7 @@ class Store:
     def __init__(
         self, config: Config, env: StoreEnvironment, *, expects_data: bool = False
     ) -> None:
-        """Call `recover` before anything else.
+        """Create the store; call `recover` before any other method.
 
         With `expects_data`, an empty disk means lost data, not a new server.
         """
@@ -164,7 +164,7 @@ class Store:
             self._epoch = epoch
 
     def _mark_new_epoch(self, zxid: int) -> None:
-        """Record a new epoch whose history is written before `currentEpoch` is."""
+        """Mark a new epoch whose transactions are logged before `currentEpoch`."""
         if (epoch := epoch_of(zxid)) > self._epoch:
             self._run_or_fail(partial(save_epoch, self.snap_disk, PENDING_EPOCH, epoch))
             self._epoch = epoch
@@ -248,7 +248,7 @@ class Store:
     # --- the tree ---------------------------------------------------------------
 
     def truncate(self, zxid: int) -> Recovery | None:
-        """Cut the log and read the tree again; None if that cannot be done.
+        """Truncate the log and reload the tree; None if that is impossible.
 
         That happens if every snapshot is newer, or if something between the snapshot
         and `zxid` arrived as a whole tree and was never in the log.
@@ -262,7 +262,7 @@ class Store:
         return recover(self.snap_disk, self.log_disk)
 
     def _reaches(self, zxid: int) -> bool:
-        """Return whether snapshot and log lead exactly to a transaction."""
+        """Return whether a snapshot plus the log can restore exactly this zxid."""
         names = snapshot_names(self.snap_disk.names())
         usable = [at for at in (zxid_in(name) or 0 for name in names) if at <= zxid]
         if not usable:
@@ -274,7 +274,7 @@ class Store:
         return [usable[0], *logged][-1] == zxid
 
     def _forget_after(self, zxid: int) -> None:
-        """Cut the log, then delete newer snapshots, the newest first.
+        """Truncate the log, then delete newer snapshots, the newest first.
 
         The other way round, a crash in between could leave an older snapshot and a log
         whose beginning was purged: a state that never existed.
@@ -325,7 +325,7 @@ class Store:
         self._when_written = done
 
     def _write_tree(self, tree: Tree, zxid: int) -> None:
-        """Write a snapshot at once, but never hold all of it in memory."""
+        """Write a snapshot synchronously, streaming it in chunks."""
         disk = self.snap_disk
         name = f"{PREFIX}{zxid:x}"
         temporary = f"{name}{TEMPORARY}"
@@ -344,7 +344,7 @@ class Store:
         disk.rename(temporary, name)
 
     def _remove_all_except(self, zxid: int) -> None:
-        """Remove everything but one snapshot: newer ones, the log, older ones."""
+        """Delete all but one snapshot, in order: newer ones, the log, older ones."""
         self._forget_after(zxid)
         self.log.truncate(-1)
         for name in snapshot_names(self.snap_disk.names())[1:]:
@@ -425,7 +425,7 @@ class Store:
             self._temporary = ""
 
     def purge(self) -> None:
-        """Begin to remove old files, if it is time and nothing is being written."""
+        """Start removing old files, if a purge is due and nothing is being written."""
         free = self._snapshot is None and not self._temporary
         if free and self._autopurge.due(now_ms := self.env.now_ms()):
             self._snapshot = self._autopurge.jobs(now_ms)
@@ -437,7 +437,7 @@ class Store:
             self.drop_snapshot()
 
     def close(self) -> None:
-        """Write what is left and release the workers."""
+        """Write any pending data, and stop the workers."""
         self.flush()
         self.drop_snapshot()
         self.env.syncer.close()

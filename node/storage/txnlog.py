@@ -67,7 +67,7 @@ class TxnLog:
         self._waiting.append(None)
 
     def take(self) -> LogBatch | None:
-        """Return everything appended since the last time; None if nothing was."""
+        """Return the entries appended since the last call; None if there are none."""
         items = self._waiting
         entries = list(filter(None, items))
         if not entries:
@@ -76,7 +76,7 @@ class TxnLog:
         return LogBatch(items, entries[0][0], entries[-1][0], len(entries))
 
     def write(self, batch: LogBatch) -> None:
-        """Make a batch durable; OSError means that the process must end."""
+        """Write and sync a batch; after an OSError the process must exit."""
         parts: list[bytes] = []
         for item in batch.items:
             if item is None:
@@ -199,7 +199,7 @@ def files_after(names: list[str], zxid: int) -> list[str]:
 
 
 def check_files(disk: Disk, after_zxid: int = 0) -> str | None:
-    """Return the newest file if its header is torn; elsewhere that is an error.
+    """Return the newest log file if its header is torn; raise if an older one's is.
 
     The file returned may be deleted.  Only files that may hold transactions after
     `after_zxid` are checked.
@@ -244,7 +244,7 @@ def whole_records(data: bytes) -> int:
 
 
 def half_a_record(data: bytes) -> bytes:
-    """Return what a torn write leaves of the first record in `data`."""
+    """Return half of the first record in `data`, to simulate a torn write."""
     _, length = _RECORD.unpack_from(data)
     return data[: _RECORD.size + length // 2]
 

@@ -1,4 +1,4 @@
-"""A lock on a folder, for as long as a process lives.
+"""An exclusive lock on a directory, held until the process exits.
 
 The system lets go of it when the process ends, however it ends: so none can be left
 over, and the file that was locked may stay.
@@ -37,7 +37,7 @@ def lock(file: int) -> None:
 
 
 def take(file: int, *, shared: bool = False) -> None:
-    """Lock an open file without writing to it; raises as `lock` does."""
+    """Lock an open file without writing to it; LockHeldError if it is held."""
     try:
         _lock(file, shared=shared)
     except OSError as error:

@@ -17,7 +17,7 @@ _POLL_S = 0.001
 
 
 def new_loop() -> asyncio.AbstractEventLoop:
-    """Return the best loop that this system has."""
+    """Return a new event loop: uvloop if installed, otherwise a selector loop."""
     if sys.platform == "win32":
         return asyncio.SelectorEventLoop(_BatchSelector())
     if os.environ.get("QUORUMLAB_LOOP") != "asyncio":

@@ -1,4 +1,4 @@
-"""Binding a port, with the same meaning on every system."""
+"""Binds ports with the same address reuse semantics on every operating system."""
 
 import socket
 import sys

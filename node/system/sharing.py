@@ -1,4 +1,4 @@
-"""Windows refuses to rename or delete what another process has open.
+"""Retries file operations on Windows, which cannot rename or delete open files.
 
 That process is usually done in a moment: a reader, an indexer, a virus scanner.
 """

@@ -1,4 +1,4 @@
-"""The signals that ask a process to end.
+"""Handles the signals that ask a process to shut down.
 
 Windows has Ctrl-C but cannot deliver SIGTERM: a named event takes its place.
 """

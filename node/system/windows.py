@@ -1,4 +1,4 @@
-"""Windows' own calls, where the standard library has no good wrapper."""
+"""Windows API calls for which the standard library has no suitable wrapper."""
 
 import ctypes
 import msvcrt
@@ -51,7 +51,7 @@ def is_suspended(thread_id: int) -> bool:
 
 
 def lock_byte(file: int, offset: int) -> None:
-    """Lock one byte of an open file; PermissionError if somebody else has."""
+    """Lock one byte of an open file; PermissionError if it is already locked."""
     handle = wintypes.HANDLE(msvcrt.get_osfhandle(file))
     if not _KERNEL.LockFile(handle, offset, 0, 1, 0):
         raise ctypes.WinError(ctypes.get_last_error())

@@ -1,4 +1,4 @@
-"""Java key stores (JKS) in, PEM out: the format of `keytool` before Java 9.
+"""Converts Java key stores (JKS), `keytool`'s format before Java 9, to PEM.
 
     int magic 0xfeedfeed, int version, int count, then `count` entries, then SHA-1
     1 private key: UTF alias, long date, int length, key, int count, certificates

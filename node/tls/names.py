@@ -1,4 +1,4 @@
-"""Names in certificates: who a client is, and whether a host name matches.
+"""Certificate names: a client's subject, and host name verification.
 
 A client is identified by its subject as Java prints it (RFC 2253): the last part first,
 as in `CN=ada,OU=lab,O=school`.  After X500Principal.getName and ZKTrustManager.
@@ -87,7 +87,7 @@ def _address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
 
 
 def _same_name(pattern: str, host: str) -> bool:
-    """A wildcard matches exactly one label, the first (RFC 6125)."""
+    """Match a host name; a wildcard matches only the first label (RFC 6125)."""
     if not pattern.startswith("*."):
         return pattern == host
     _, dot, rest = host.partition(".")

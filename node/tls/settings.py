@@ -40,7 +40,7 @@ class TlsSettings(NamedTuple):
 
 
 def secure_endpoint(config: Config) -> tuple[str, int]:
-    """Return host and port where clients speak TLS; port 0: nowhere.
+    """Return the host and port for TLS clients; port 0 means disabled.
 
     They come from `secureClientPort`, or from our own `server.N` line.
     """
@@ -113,7 +113,7 @@ def metrics_tls(config: Config) -> TlsSettings | None:
 
 
 def _refuse_unknown(config: Config, prefix: str) -> None:
-    """Refuse an unknown TLS setting: it may ask for a check that we do not make.
+    """Refuse an unknown TLS setting, which may request a check that we lack.
 
     A mistyped store setting leaves nothing open, and a provider names a Java library.
     """

@@ -78,7 +78,7 @@ class AclTable:
         return self.last_id
 
     def read(self, data: bytes, at: int) -> tuple[int, int]:
-        """Return the number of the list that starts at `at`, and where it ends."""
+        """Parse the ACL at offset `at`; return its number and its end offset."""
         if data.startswith(OPEN_ACL, at):  # nearly always
             return self.number(OPEN_ACL), at + len(OPEN_ACL)
         end = skip_acl(data, at)
@@ -113,7 +113,7 @@ class AclTable:
         self.growth_left = GROWTH_MIN + kept_bytes + GROWTH_PER_NODE * nodes
 
     def find(self, raw: bytes) -> int | None:
-        """Return the number of an encoded list; None if it has none yet."""
+        """Return the number of an encoded ACL; None if it has none yet."""
         return self._ids.get(raw)
 
     def entries(self, number: int | bytes) -> tuple[ACL, ...]:
@@ -215,7 +215,7 @@ def normalize_acl(
 
 
 def _to_known_id(requested: RequestedId | Id, schemes: frozenset[str]) -> Id | None:
-    """Return the id if its scheme is one that we know.
+    """Return the requested ACL id if its scheme is a known one.
 
     Java looks for the scheme first; a null id then breaks its reader.
     """
@@ -254,7 +254,7 @@ def _is_valid(identity: Id) -> bool:
 
 
 def _is_subject(name: str) -> bool:
-    """Return whether this can be a certificate's subject: parts `KEY=value`."""
+    """Return whether a name is a valid X.500 subject of `KEY=value` parts."""
     parts = name.replace("\\\\", "").replace("\\,", "").split(",")
     pairs = [part.partition("=") for part in parts]
     return all(key.strip() and equals for key, equals, _ in pairs)

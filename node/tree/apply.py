@@ -228,7 +228,7 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
 
 
 def _owner_and_cversion(applied: Applied, entry: bytes, at: int) -> tuple[int, int]:
-    """Read what follows the ACL, which depends on the kind of creation."""
+    """Parse a create's ephemeral owner and parent cversion, after its ACL."""
     if applied.type == Op.CREATE_CONTAINER:
         return CONTAINER_OWNER, _int(entry, at)[0]
     if applied.type == Op.CREATE_TTL:
@@ -304,7 +304,7 @@ def _create_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None
 
 
 def _close_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
-    """End a session with its ephemerals: those that the leader saw, and any left."""
+    """Close a session and delete all its ephemerals, listed in the txn or not."""
     session = applied.session
     tree.sessions.pop(session, None)
     triggers: list[Trigger] = []
@@ -318,7 +318,7 @@ def _close_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
 
 
 def _paths_to_delete(entry: bytes, at: int) -> tuple[str, ...]:
-    """Read the paths, which releases before 3.6 did not write.
+    """Parse a closeSession's ephemeral paths, which releases before 3.6 omit.
 
     A digest alone begins with its version, 2; two paths take more than its 12
     bytes, so the two cannot be confused.

@@ -1,4 +1,4 @@
-"""The digest of a tree: one number that is the same wherever the tree is the same.
+"""The tree digest: a checksum that is equal on servers whose trees are equal.
 
 It is the sum of a CRC-32 for every znode (`Znode.checksum`).  So a change leaves the
 rest alone: the node's old checksum is taken out and its new one added.  Leaders add the
@@ -33,7 +33,7 @@ class ChecksummedNode(Protocol):
 
 
 class Mismatch(NamedTuple):
-    """After this transaction our digest differed from the leader's."""
+    """A transaction after which our tree digest differed from the leader's."""
 
     zxid: int
     expected: int  # the digest that came with it
@@ -45,7 +45,7 @@ class TreeDigest:
     """The running digest of one tree, with its checks and its recent history."""
 
     def __init__(self, nodes: Mapping[str, ChecksummedNode], start: int = 0) -> None:
-        """`start` is the sum for `nodes` as they are now."""
+        """`start` is the digest of `nodes` in their current state."""
         self.enabled = True
         # A tree may have been loaded from a fuzzy snapshot.  Until its digest has
         # matched once, or this transaction is reached, a mismatch means nothing.  0:
@@ -77,7 +77,7 @@ class TreeDigest:
         self._stale[path] = None
 
     def made(self, path: str, node: ChecksummedNode) -> None:
-        """Add a newly created node; most are read often and never written again."""
+        """Add a newly created node's checksum to the digest right away."""
         if path not in self._stale and self.enabled:
             self._sum += node.checksum(path)
 

@@ -37,7 +37,7 @@ def parse_quota(data: bytes | None) -> dict[str, int]:
 
 
 def format_quota(numbers: Mapping[str, int]) -> bytes:
-    """Format numbers for a quota node, starting with the two that 3.4 knew."""
+    """Format a quota node's data, starting with the two fields that 3.4 has."""
     first = {COUNT: -1, BYTES: -1, **numbers}
     text = f"count={first.pop(COUNT)},bytes={first.pop(BYTES)}"
     more = "".join(f";{name}={value}" for name, value in sorted(first.items()))
@@ -148,7 +148,7 @@ def _limit(limits: Mapping[str, int], what: str) -> tuple[int, bool]:
 
 
 def _nearest_quota(tree: Tree, path: str) -> str:
-    """Return the nearest path at or above this one that has a quota; "": none."""
+    """Return the nearest path at or above this one with a quota; "" if none."""
     while path and path not in tree.quotas:
         path = path.rpartition("/")[0]
     return path

@@ -73,7 +73,7 @@ class Watches(Generic[W]):
         return bool(held_kinds)
 
     def forget(self, watcher: W) -> None:
-        """Drop all of a watcher's watches: they die with the connection."""
+        """Drop all of a watcher's watches when its connection closes."""
         for kind, path in tuple(self.by_watcher.get(watcher, ())):
             self._drop(kind, path, watcher)
         for table in self.tables:

@@ -30,7 +30,7 @@ _CHECKSUM_FIELDS = struct.Struct(">qqqqqiiiq")
 
 
 class Znode:
-    """One node: data, who may access it, and the fields of `Stat`.
+    """One znode: its data, its ACL, and the fields of `Stat`.
 
     A million of them must fit, and reads must be cheap: slots, no children
     until there is one, and the packed Stat kept until something changes it.
@@ -66,7 +66,7 @@ class Znode:
 
     @staticmethod
     def restored(data: bytes | None, fields: tuple[int, ...]) -> "Znode":
-        """Return a node with the fields that a snapshot holds, in their order there."""
+        """Build a znode from the fields of a snapshot record, in snapshot order."""
         node = _new_znode(Znode)
         (
             node.acl,
@@ -261,7 +261,7 @@ class Tree:
 
 
 def is_session(owner: int) -> bool:
-    """Return whether an owner is a session; others mark containers and TTL nodes."""
+    """Return whether an ephemeralOwner is a session, not a container or TTL mark."""
     if owner >= 0:
         return True
     return owner != CONTAINER_OWNER and not TTL_MARK <= owner <= TTL_MARK + TTL_MAX_MS
@@ -273,5 +273,5 @@ def is_path(path: str) -> bool:
 
 
 def parent_of(path: str) -> str:
-    """Return the parent's path as events name it: "/" for "/a"."""
+    """Return a path's parent as watch events name it: "/" for "/a"."""
     return path[: path.rfind("/")] or "/"

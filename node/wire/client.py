@@ -294,7 +294,7 @@ class ReconfigRequest(NamedTuple):
 
 
 class CheckVersionRequest(NamedTuple):
-    """Let a multi pass only if the znode has this version."""
+    """A multi operation that fails unless the znode has this version."""
 
     path: Ustring
     version: Int
@@ -362,7 +362,7 @@ class WhoAmIResponse(NamedTuple):
 
 
 class WatcherEvent(NamedTuple):
-    """A watch fired."""
+    """A watch notification sent to a client."""
 
     type: Int
     state: Int  # always 3, SyncConnected, when sent by a server

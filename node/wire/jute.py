@@ -150,7 +150,7 @@ Text = Annotated[str, Codec(_write_ustring, _read_text)]
 
 @cache
 def _codec_of(hint: Any) -> Codec:
-    """Build the codec that an annotation stands for, once per annotation."""
+    """Build and cache the codec for a type annotation."""
     if get_origin(hint) is Annotated:
         return next(note for note in get_args(hint)[1:] if isinstance(note, Codec))
     if get_origin(hint) is tuple:  # tuple[ACL, ...] is vector<ACL>

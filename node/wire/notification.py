@@ -52,7 +52,7 @@ class Notification(NamedTuple):
 
 
 def pack_greeting(greeting: Greeting) -> bytes:
-    """Return the greeting's bytes; one address is the form every release reads."""
+    """Encode a greeting; with one address, in the form that all releases read."""
     many = len(greeting.addresses) > 1
     text = "|".join(greeting.addresses).encode()
     version = GREETING_MANY_ADDRESSES if many else GREETING_ONE_ADDRESS
@@ -60,7 +60,7 @@ def pack_greeting(greeting: Greeting) -> bytes:
 
 
 def unpack_greeting(data: bytes) -> tuple[Greeting, int] | None:
-    """Return a greeting and its length; None while bytes are missing.
+    """Decode a greeting, and return it with its length; None if incomplete.
 
     A first number that is not negative is the whole greeting of 3.4: the sid.
     """

@@ -241,7 +241,7 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
 
 
 def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
-    """Return one packet and its end; (None, at) while bytes are missing."""
+    """Decode one packet; return it and its end offset, or (None, at) if partial."""
     if len(buffer) - at < _BARE.size:
         return None, at
     kind, zxid, length = _HEAD.unpack_from(buffer, at)

@@ -55,7 +55,7 @@ def zxid_of(entry: bytes) -> int:
 
 
 def time_of(entry: bytes) -> int:
-    """Return when its leader made an entry, in milliseconds since 1970."""
+    """Return the leader's timestamp in an entry, in milliseconds since 1970."""
     time_ms: int = LONG.unpack_from(entry, _TIME_AT)[0]
     return time_ms
 
@@ -74,12 +74,12 @@ def pack_entry(header: TxnHeader, record: bytes) -> bytes:
 
 
 def with_digest(entry: bytes, digest: int) -> bytes:
-    """Add the digest that the tree has once this entry is applied."""
+    """Append the tree digest that results from applying this entry."""
     return entry + DIGEST.pack(DIGEST_VERSION, digest)
 
 
 def digest_in(entry: bytes) -> int | None:
-    """Return the digest that came with an entry; None if there is none we know."""
+    """Return an entry's tree digest; None if it has none in a known version."""
     end = len(entry) - DIGEST.size
     if end < HEADER_BYTES or not entry.startswith(DIGEST_HEAD, end):
         return None
@@ -169,7 +169,7 @@ class CloseSessionTxn(NamedTuple):
 
 
 def pack_close_session(paths: Sequence[str]) -> bytes:
-    """Return a closeSession record; if there are too many paths it lists only some.
+    """Encode a closeSession record, listing only some paths if there are too many.
 
     Every server removes all of the session's nodes, listed or not.  The list is for
     replay over a snapshot that already lacks the nodes, whose parents must still be
@@ -249,7 +249,7 @@ _SUMMARY_DATA_MAX = 8  # bytes; anything longer may be private
 
 
 def summary_of(entry: bytes, is_public: Callable[[str], bool]) -> str:
-    """Return an entry as a client would type it, as in `set /x 2`.
+    """Summarize a transaction as a client command, such as `set /x 2`.
 
     A transaction that opens or closes a session, or records an error, gives "".
     Path and data are left out unless the node, or a deleted node's parent, `is_public`.

@@ -115,7 +115,7 @@ def _vote_text(event: events.NotificationReceived) -> str:
 
 
 def _old_vote_text(context: LogContext, event: events.NotificationReceived) -> str:
-    """3.5 spells it `n.peerEPoch`, and glues the config version to what precedes."""
+    """Format a vote as old releases do, including 3.5's `n.peerEPoch` spelling."""
     version = min(event.version, 1) if context.before(V3_5) else event.version
     text = (
         f"Notification: {version} (message format version),"
@@ -171,7 +171,7 @@ def peer_lost(context: LogContext, event: events.PeerLost) -> Lines:
 
 
 def decided(context: LogContext, event: events.ElectionDecided) -> Lines:
-    """Remember how long the election took; the new role logs that."""
+    """Remember the election's duration, which the new role logs later."""
     context.took_ms = event.took_ms
     context.leader = context.servers.get(event.leader, UNKNOWN)
     yield from ()

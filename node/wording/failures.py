@@ -39,7 +39,7 @@ _SASL = {
 
 
 def exception_for(why: str) -> str:
-    """Return the line for an event's `why`; an unknown reason is shown as it is."""
+    """Return the Java exception line for an event's `why`; unknown ones as is."""
     kind, _, detail = why.partition(": ")
     match kind:
         case "unreachable":

@@ -62,12 +62,12 @@ class LogContext:
         self.fresh = False  # whether the next proposal is this leader's first
 
     def before(self, release: Release) -> bool:
-        """Whether we imitate a release older than this one."""
+        """Whether the imitated ZooKeeper release is older than `release`."""
         return self.release < release
 
     @property
     def role(self) -> str:
-        """Its role as a learner: Follower or Observer."""
+        """The server's role name as a learner: Follower or Observer."""
         return "Observer" if self.state == "OBSERVING" else "Follower"
 
 
@@ -79,7 +79,7 @@ def logger(release: Release, place: str) -> str:
 
 
 def address(host: str, port: int) -> str:
-    """Return an address as Java prints it: a bare number has a slash before it."""
+    """Format an address as Java does, with a slash before a numeric host."""
     if host.startswith("/"):
         return f"{host}:{port}"
     if host == "0.0.0.0":

@@ -15,7 +15,7 @@ _UPGRADE = "This should only happen when you are upgrading your installation"
 
 
 def recovered(context: LogContext, event: events.Recovered) -> Lines:
-    """Log what was found on disk; a new server finds nothing."""
+    """Log the data recovered from disk; nothing for a new server."""
     context.logging = False
     if event.snapshot_zxid >= 0:
         file = f"{context.folder}/snapshot.{event.snapshot_zxid:x}"
@@ -52,7 +52,7 @@ def logged(context: LogContext, event: events.TxnsLogged) -> Lines:
 
 
 def snapshot_taken(context: LogContext, event: events.SnapshotTaken) -> Lines:
-    """Log where the tree was written to."""
+    """Log the path of a newly written snapshot."""
     context.logging = False  # the next transaction begins a file
     file = f"{context.folder}/snapshot.{event.zxid:x}"
     text = f"Snapshotting: {show(event.zxid)} to {file}"
@@ -84,7 +84,7 @@ def tree_differs(context: LogContext, event: events.TreeDiffers) -> Lines:
 
 
 def slow_sync(context: LogContext, event: events.SlowSync) -> Lines:
-    """Log that the disk keeps clients waiting."""
+    """Log a warning about a slow fsync."""
     thread = f"SyncThread:{context.my_id}"
     size = "" if context.before(V3_5) else f"File size is {UNKNOWN} bytes. "
     gap = " " if context.before(V3_8) else ""
@@ -136,7 +136,7 @@ def session_opened(context: LogContext, event: events.SessionOpened) -> Lines:
 
 
 def session_refused(_context: LogContext, event: events.SessionRefused) -> Lines:
-    """Log why a client was turned away."""
+    """Log why a client's session request was rejected."""
     where = f"/{event.client}"
     thread = f"NIOWorkerThread-{UNKNOWN}"
     match event.why:
@@ -162,7 +162,7 @@ def session_refused(_context: LogContext, event: events.SessionRefused) -> Lines
 
 
 def client_logged_in(context: LogContext, event: login_events.ClientLoggedIn) -> Lines:
-    """Log who has logged in by SASL."""
+    """Log a client's successful SASL login."""
     text = f"adding SASL authorization for authorizationID: {event.user}"
     if not context.before(V3_8):
         text = f"Session {_session(event.session)}: {text}"
@@ -172,7 +172,7 @@ def client_logged_in(context: LogContext, event: login_events.ClientLoggedIn) ->
 def client_login_refused(
     _context: LogContext, event: login_events.ClientLoginRefused
 ) -> Lines:
-    """Log that somebody did not log in."""
+    """Log a client's failed or missing login."""
     thread = f"NIOWorkerThread-{UNKNOWN}"
     if event.why == "not-logged-in":
         text = (
@@ -202,7 +202,7 @@ def audited(context: LogContext, event: login_events.Audited) -> Lines:
 
 
 def session_expired(context: LogContext, event: events.SessionExpired) -> Lines:
-    """Log that a client was silent for too long."""
+    """Log that a session has expired."""
     session = _session(event.session)
     text = f"Expiring session {session}, timeout of {event.timeout_ms}ms exceeded"
     yield Line("SessionTracker", "ZooKeeperServer", text)
@@ -235,7 +235,7 @@ def client_lost(context: LogContext, event: events.ClientLost) -> Lines:
 
 
 def tls_refused(context: LogContext, event: events.TlsRefused) -> Lines:
-    """Log that a TLS handshake failed; for clients, in Netty's words."""
+    """Log a failed TLS handshake; for clients, with Netty's wording."""
     if event.port_of.endswith("client"):
         text = "Unsuccessful handshake with session 0x0"
         trace = exception_for(f"TLS: {event.why}")
@@ -253,7 +253,7 @@ def tls_refused(context: LogContext, event: events.TlsRefused) -> Lines:
 
 
 def peer_logged_in(context: LogContext, event: login_events.PeerLoggedIn) -> Lines:
-    """Log that a server has logged in with us."""
+    """Log a peer server's successful SASL login."""
     text = "Successfully completed the authentication using SASL."
     text += f" learner addr: /{event.address}"
     yield Line(context.peer, "SaslQuorumAuthServer", text)
@@ -301,7 +301,7 @@ def descriptors_exhausted(
 
 
 def stopped(context: LogContext, event: events.NodeStopped) -> Lines:
-    """Log that the disk failed; on SIGTERM ZooKeeper says nothing at all."""
+    """Log a stop caused by a disk failure; ZooKeeper logs nothing on SIGTERM."""
     if event.why.startswith("disk"):
         thread = f"SyncThread:{context.my_id}"
         text = f"Severe unrecoverable error, from thread : {thread}"

@@ -36,7 +36,7 @@ def _role_begins(context: LogContext, state: str) -> Lines:
 
 
 def dialed(context: LogContext, event: events.LeaderDialed) -> Lines:
-    """Log that the leader's quorum port answered."""
+    """Log a successful connection to the leader's quorum port."""
     context.leader = address(event.host, event.port)
     if context.state == "OBSERVING":
         target = f"new leader sid={event.leader} addr={context.leader}"
@@ -49,7 +49,7 @@ def dialed(context: LogContext, event: events.LeaderDialed) -> Lines:
 
 
 def leader_unreachable(context: LogContext, event: events.LeaderUnreachable) -> Lines:
-    """Log that it did not answer this time."""
+    """Log a failed attempt to connect to the leader."""
     where = address(event.host, event.port)
     first = event.tries <= 1 and context.limit_ms
     left = f" remaining init limit={context.limit_ms if first else UNKNOWN},"
@@ -130,7 +130,7 @@ def sync_received(context: LogContext, event: events.SyncReceived) -> Lines:
 
 
 def new_leader(context: LogContext, _event: events.NewLeaderReceived) -> Lines:
-    """Log that the history has arrived."""
+    """Log that the learner has received NEWLEADER."""
     if context.before(V3_5):
         return
     yield Line(context.peer, "Learner", "Learner received NEWLEADER message")
@@ -140,20 +140,20 @@ def new_leader(context: LogContext, _event: events.NewLeaderReceived) -> Lines:
 
 
 def epoch_saved(context: LogContext, event: events.EpochSaved) -> Lines:
-    """Log that the epoch is on disk."""
+    """Log that the new epoch has been saved to disk."""
     if context.state != "LEADING" and not context.before(V3_9):
         yield Line(context.peer, "Learner", f"Set the current epoch to {event.epoch}")
 
 
 def up_to_date(context: LogContext, _event: events.UpToDate) -> Lines:
-    """Log that clients may connect."""
+    """Log that the learner has received UPTODATE and may serve clients."""
     context.synced = True
     if not context.before(V3_5):
         yield Line(context.peer, "Learner", "Learner received UPTODATE message")
 
 
 def established(context: LogContext, event: events.LeaderEstablished) -> Lines:
-    """Log who follows, and where the epoch begins."""
+    """Log the leader's quorum of followers, and the epoch's first zxid."""
     members = ", ".join(map(str, event.sids))
     sids = f"[[{members}]]"
     if context.before(V3_8):
@@ -235,12 +235,12 @@ def leadership_lost(context: LogContext, event: events.LeadershipLost) -> Lines:
 
 
 def _handler(sid: int) -> str:
-    """The thread that serves a learner: Java names it by an address, we by the sid."""
+    """Return a learner handler's thread name, using the sid where Java has a port."""
     return f"LearnerHandler-{sid}"
 
 
 def port_unavailable(context: LogContext, event: events.PortUnavailable) -> Lines:
-    """Log that whoever was elected cannot lead, or that clients cannot move."""
+    """Log a failure to bind the quorum port, or a new client port."""
     trace = f"java.net.BindException: {event.why}"
     if event.port_of == "client":
         text = (

@@ -14,7 +14,7 @@ class Lock:
         self.acquisitions = 0
 
     def acquired(self, session: int) -> None:
-        """Record that a client believes it holds the lock; check that it is alone."""
+        """Record that a session holds the lock; check that no other one does."""
         self.acquisitions += 1
         self.holders = {*self.holders, session} & self.model.sessions.keys()
         if len(self.holders) > 1:

@@ -323,7 +323,7 @@ class Checker:
     def _check_deliveries(
         self, host: CheckedServer, served: ServingPeriod, *, dying: bool
     ) -> None:
-        """Check a delivery: it is the next agreed transaction, or a new one."""
+        """Check that deliveries match or extend the agreed history."""
         reference = self.agreed_history
         history = host.server.peer.history
         newest_first = reversed(history.recent)

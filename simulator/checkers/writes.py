@@ -39,7 +39,7 @@ class WriteChecker:
         self.by_xid.setdefault(session, {}).setdefault(write.xid, []).append(write)
 
     def proposed(self, entry: bytes) -> None:
-        """Check that a proposal comes from a write that has caused no other."""
+        """Check that a proposal matches a client write that was not yet proposed."""
         header = header_of(entry)
         session, xid, zxid = header.session, header.cxid, header.zxid
         if xid <= 0 or session not in self.by_xid:
@@ -79,7 +79,7 @@ class WriteChecker:
             )
 
     def replied(self, session: int, connection: int, epoch: int, zxid: int) -> None:
-        """Check that a reply at `zxid` overtook no write of an earlier connection."""
+        """Check that a reply did not overtake a write of an earlier connection."""
         self.replies.setdefault(session, {})[connection] = epoch
         for written, write in reversed(self.applied.get(session, [])):
             if written <= zxid:

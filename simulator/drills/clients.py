@@ -18,7 +18,7 @@ from simulator.world import World
 
 
 def session_moves(world: World, rng: Random) -> Iterator[Wait]:
-    """A client changes servers while its last writes are still in flight."""
+    """Drill: a client changes servers while its last writes are in flight."""
     yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
@@ -39,7 +39,7 @@ def session_moves(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def reconnects_while_commits_stall(world: World, rng: Random) -> Iterator[Wait]:
-    """Clients reconnect, to any server, while their writes wait for slow disks."""
+    """Drill: clients reconnect to any server while their writes await slow disks."""
     yield lambda: all_serving(world)
     for client in world.clients:
         client.move(rng.choice(list(world.hosts.values())))
@@ -56,7 +56,7 @@ def reconnects_while_commits_stall(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def leader_stands_still(world: World, rng: Random) -> Iterator[Wait]:
-    """The leader pauses for longer than a session timeout, but stays leader."""
+    """Drill: the leader pauses for over a session timeout, but stays leader."""
     yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
@@ -71,7 +71,7 @@ def leader_stands_still(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def sync_behind(world: World, rng: Random) -> Iterator[Wait]:
-    """A client asks for a sync from a follower that lags behind."""
+    """Drill: a client asks for a sync from a follower that lags behind."""
     yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None or len(world.clients) < 2:
@@ -91,7 +91,7 @@ def sync_behind(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def session_sleeps(world: World, rng: Random) -> Iterator[Wait]:
-    """A client disconnects for about its session timeout, then reconnects."""
+    """Drill: a client disconnects for about its session timeout, then reconnects."""
     client = min(world.clients, key=lambda c: (c.timeout_ms, rng.random()))
     yield lambda: client.state == OPEN
     timeout_ms = client.timeout_ms
@@ -103,7 +103,7 @@ def session_sleeps(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def reads_under_a_new_leader(world: World, rng: Random) -> Iterator[Wait]:
-    """A client sees a new epoch before its first write, and moves to a follower."""
+    """Drill: a client sees a new epoch with no writes, then moves to a follower."""
     yield lambda: all_serving(world)
     old = world.leader()
     client = rng.choice(world.clients)

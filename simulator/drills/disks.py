@@ -17,7 +17,7 @@ from simulator.world import World
 
 
 def acked_on_slow_disks(world: World, rng: Random) -> Iterator[Wait]:
-    """Followers lose power during a write, then elect without the old leader."""
+    """Drill: followers lose power during a write, then elect a new leader."""
     yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
@@ -44,7 +44,7 @@ def acked_on_slow_disks(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def log_torn_and_continued(world: World, rng: Random) -> Iterator[Wait]:
-    """A log is torn by a power cut, goes on in another file, and is read again."""
+    """Drill: a power cut tears a log, which continues in a new file and is reread."""
     yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:

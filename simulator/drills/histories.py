@@ -24,7 +24,7 @@ from simulator.world import World
 
 
 def joins_in_flight(world: World, rng: Random) -> Iterator[Wait]:
-    """A follower synchronizes while proposals are waiting for their acks."""
+    """Drill: a follower synchronizes while proposals are waiting for acks."""
     yield lambda: all_serving(world)
     leader = world.leader()
     if leader is None:
@@ -46,7 +46,7 @@ def joins_in_flight(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def ahead_of_the_leader(world: World, rng: Random) -> Iterator[Wait]:
-    """A server with an uncommitted tail joins a leader that has no followers yet."""
+    """Drill: a server with an uncommitted tail joins a leader without followers."""
     yield lambda: all_serving(world)
     ahead = world.leader()
     if ahead is None:
@@ -70,10 +70,10 @@ def ahead_of_the_leader(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
-    """A server crashes while it saves a snapshot with uncommitted writes.
+    """Drill: a server crashes while saving a snapshot with uncommitted writes.
 
-    Its older snapshot and log lead to where the next leader ends; the tree that it
-    was writing lies beyond.
+    Its older snapshot and log end at the next leader's last zxid; the snapshot that
+    it was writing is newer than that.
     """
     crashing, first = yield from _create_divergent_logs(world, rng)
     last = other_voters(world, crashing, first)[0]
@@ -91,7 +91,7 @@ def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
-    """A server gets a snapshot with uncommitted writes; others elect without it.
+    """Drill: a server gets a SNAP with uncommitted writes; others elect without it.
 
     The tree comes from a leader of three that ends before the third has its history.
     """
@@ -139,7 +139,7 @@ def _create_divergent_logs(
 def _log_proposals_alone(
     world: World, rng: Random, client: Client, voters: list[Host]
 ) -> Generator[Wait, None, Host]:
-    """Make their leader log proposals that reach nobody else, then stop it."""
+    """Make these voters' leader log proposals that reach nobody, then stop it."""
     yield lambda: any(is_leading(host, phase="broadcast") for host in voters)
     leader = next(host for host in voters if is_leading(host))
     followers = [host for host in voters if host is not leader]
@@ -156,7 +156,7 @@ def _log_proposals_alone(
 
 
 def promised_a_newer_epoch(world: World, rng: Random) -> Iterator[Wait]:
-    """A server accepts epochs that no other knows, then meets an older leader."""
+    """Drill: a server accepts epochs unknown to others, then meets an older leader."""
     yield lambda: all_serving(world)
     voters = other_voters(world)
     if len(voters) < 3:  # the others could not elect without it
@@ -197,7 +197,7 @@ def _accept_epoch_alone(
 
 
 def better_vote_comes_late(world: World, rng: Random) -> Iterator[Wait]:
-    """An election is nearly over when a better candidate starts."""
+    """Drill: a better candidate starts when an election is nearly over."""
     yield lambda: all_serving(world)
     voters = other_voters(world)
     for host in voters:

@@ -1,4 +1,4 @@
-"""Plays drills, one after another, in one schedule.
+"""Runs drills (scripted fault scenarios) one after another in one schedule.
 
 A drill acts on the world and yields what it waits for: milliseconds, or a condition.
 Its targets and durations are drawn from the seed. If a condition is not met in time,
@@ -42,7 +42,7 @@ _MORE_OFTEN = 3
 
 
 class Drills:
-    """Plays one drill after another until the faults end."""
+    """Runs scripted fault scenarios in sequence until the fault period ends."""
 
     def __init__(self, world: World, rng: Random, only: str = "") -> None:
         """Schedule the first drill; if `only` is set, play just that one."""
@@ -57,7 +57,7 @@ class Drills:
         world.later(rng.randint(300, 900), self._advance)
 
     def _advance(self) -> None:
-        """Go on to the next wait of this drill, or to the next drill."""
+        """Run the current drill up to its next wait, or start the next drill."""
         if self.world.faults_over:
             self._abandon_drill()
             return

@@ -70,7 +70,7 @@ def all_serving(world: World) -> bool:
 
 
 def is_connected(client: Client, host: Host) -> Callable[[], bool]:
-    """Return the condition that a client has its session open on a server."""
+    """Return a predicate: does the client have an open session on this server?"""
     return lambda: client.state == OPEN and client.host is host
 
 
@@ -89,7 +89,7 @@ def send_writes(client: Client, rng: Random, writes: int, times: int = 1) -> Non
 
 
 def has_logged_proposal(host: Host) -> Callable[[], bool]:
-    """Return the condition that a leader has logged a new proposal."""
+    """Return a predicate that is true once the leader has logged a new proposal."""
     before = host.server.peer.history.last_zxid
 
     def is_logged() -> bool:

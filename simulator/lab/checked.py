@@ -74,7 +74,7 @@ class CheckedProcess(ServerProcess):
             self._check(self.node, Checker.check_state)
 
     def compare(self) -> None:
-        """Compare its tree with the agreed state, if it is serving."""
+        """Compare this server's tree with the agreed history, if it is serving."""
         if self.node is not None and self.node.peer.serving:
             self._check(self.node, Checker.compare)
 

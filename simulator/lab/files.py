@@ -69,7 +69,7 @@ class Folder:
         """Do nothing: `Disk` tracks which data a power cut would lose."""
 
     def replace(self, name: str, data: bytes) -> None:
-        """Make `data` the whole file."""
+        """Replace the file's contents with `data`."""
         (self.directory / name).write_bytes(data)
 
     def rename(self, old: str, new: str) -> None:
@@ -94,7 +94,7 @@ class Disk(FaultyFiles):
         self.syncing: list[str] | None = None  # while a worker does a job
 
     def sync(self, name: str) -> None:
-        """Sync now, or at the end of the job that asks for it."""
+        """Sync a file now, or at the end of the current worker job."""
         if self.syncing is None:
             self._durable({name})
         else:

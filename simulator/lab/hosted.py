@@ -1,4 +1,4 @@
-"""Runs a lab's server on a schedule's host, with its disk, crashes and checkers."""
+"""Runs a lab's server on a simulated host that can crash and is checked."""
 
 from collections.abc import Callable
 from typing import Any, NoReturn
@@ -57,7 +57,7 @@ class HostedProcess(ServerProcess):
             Host.run(self.host, self.host.incarnation, step)
 
     def open_store(self, config: Config, owner: object, _faults: object) -> Store:
-        """Return a store on the host's disk, which loses single sectors."""
+        """Return a store on the host's simulated disk, which can lose sectors."""
         return self.host.open_store(config, owner)
 
     def exit(self, _code: int) -> NoReturn:
@@ -66,7 +66,7 @@ class HostedProcess(ServerProcess):
 
 
 class ClientSocket(Socket):
-    """The server's end of a connection from a schedule's client."""
+    """The server's end of a connection from a simulated client."""
 
     def __init__(
         self, server: ServerProcess, port: int, client_address: str, replies: Channel

@@ -128,7 +128,7 @@ class Loop:
     def create_task(
         self: Any, work: Coroutine[Any, Any, Any], **_: Any
     ) -> "asyncio.Task[Any]":
-        """Begin a coroutine."""
+        """Schedule a coroutine as a task."""
         task = asyncio.Task(work, loop=self)
         self.tasks[task] = None
         task.add_done_callback(self._finished)
@@ -141,9 +141,9 @@ class Loop:
         """Do nothing: asyncio reports here the tasks that `kill` has cut short."""
 
     def get_debug(self) -> bool:
-        """Return False."""
+        """Return False: asyncio's debug mode is not supported."""
         return False
 
     def is_closed(self) -> bool:
-        """Return whether the process has ended."""
+        """Return whether the simulated process has ended."""
         return self.exit_code is not None

@@ -30,7 +30,7 @@ class VirtualMachine:
     """Runs a lab's processes; the seed and the commands determine every event."""
 
     def __init__(self, seed: int, origin_ms: float = 0) -> None:
-        """Events are dated from `origin_ms`; it changes their ids and nothing else."""
+        """Timestamps start at `origin_ms`, which affects only event ids."""
         self.seed = seed
         self.origin_ms = int(origin_ms) or EPOCH_MS
         self.scheduler = Scheduler()
@@ -56,12 +56,12 @@ class VirtualMachine:
         return self.origin_ms + self.scheduler.now_us / 1000
 
     def stamp_s(self) -> float:
-        """Return the time for a new event."""
+        """Return the timestamp for a new event, in seconds."""
         self.scheduler.now_us += _STAMP_US
         return self.now_ms / 1000
 
     def token(self, size: int) -> str:
-        """Return this many bytes in hex, unique to this moment."""
+        """Return `size` deterministic bytes in hex, unique to the virtual time."""
         self.stamp_s()
         moment = f"{self.seed} {self.origin_ms} {self.scheduler.now_us}"
         return sha256(moment.encode()).hexdigest()[: 2 * size]
@@ -87,7 +87,7 @@ class VirtualMachine:
         return Majority(voters).need
 
     def start_monitor(self) -> None:
-        """Watch the servers that start from here on for broken guarantees."""
+        """Start checking servers launched from now on for broken guarantees."""
         from simulator.lab.monitored import Monitor  # only a planted bug needs it
 
         self.monitor = Monitor(self.servers, self.timers)

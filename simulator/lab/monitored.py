@@ -25,7 +25,7 @@ class Monitor:
     """Records the first broken guarantee of each kind in one lab."""
 
     def __init__(self, servers: dict[int, ServerProcess], loop: Loop) -> None:
-        """`servers` is the machine's live table; `loop` is never paused or killed."""
+        """Monitor `servers`, a live map by id; `loop` is never paused or killed."""
         self.servers = servers
         self.loop = loop
         self.verdicts: dict[str, tuple[float, Verdict]] = {}  # by kind, with its time
@@ -49,7 +49,7 @@ class Monitor:
         self.loop.call_later(_INSPECT_S, self._inspect_regularly)
 
     def inspect(self) -> None:
-        """Check what the running servers would tell a client now."""
+        """Check the running servers' client-visible state for violations."""
         processes = sorted(self.servers.items())
         running = {s: p.node for s, p in processes if p.node and p.backlog is None}
         serving = {s: node.server for s, node in running.items() if node.peer.serving}
@@ -78,7 +78,7 @@ class Monitor:
         self.progress = ProgressMonitor(self._report, self.clients.sessions)
 
     def attach(self, node: Node) -> None:
-        """Listen to a node's events, its transactions and its clients."""
+        """Attach the monitor to a node's events, transactions and clients."""
         self.voters = frozenset(node.config.voters)
         service = node.service
         vars(node)["publish"] = partial(self._publish, node, node.publish)
@@ -134,7 +134,7 @@ class Monitor:
 
 
 class _Tap:
-    """Replaces a transport's `write`, and splits both directions into messages."""
+    """Intercepts a connection's traffic, and splits it into messages."""
 
     def __init__(
         self, monitor: ConnectionMonitor, write: Callable[[bytes], None]

@@ -1,4 +1,4 @@
-"""Runs a simulated lab's servers on other rules than those of `node.rules`."""
+"""Runs a simulated lab's servers with replacements for `node.rules` functions."""
 
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
@@ -22,7 +22,7 @@ def replaced_rules(
 
 
 def _send_at_once(node: Node, links: tuple[int, ...], batches: Sequence[Any]) -> None:
-    """Send without buffering while synchronizing, or an early ACK would be hidden."""
+    """Send packets unbuffered during sync, so that a premature ACK is visible."""
     _buffered_send(node, links, batches)
     if not node.peer.serving:
         node.quorum_port.flush()

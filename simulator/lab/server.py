@@ -42,7 +42,7 @@ class ServerProcess(Process, Computer):
         variables: Mapping[str, str],
         stamp_s: Callable[[], float],
     ) -> None:
-        """Start on the zoo.cfg in this folder; `stamp_s` dates the events."""
+        """Start on the zoo.cfg in `folder`; `stamp_s` supplies event timestamps."""
         Process.__init__(self, network)
         self.folder = folder
         self.variables = variables
@@ -99,7 +99,7 @@ class ServerProcess(Process, Computer):
         self.kill(code)
 
     def perform(self, callback: Callable[..., Any], args: tuple[Any, ...]) -> None:
-        """Run one callback; like asyncio, report what it raises and go on."""
+        """Run one callback; like asyncio, log any exception and continue."""
         try:
             callback(*args)
         except Exited:

@@ -20,7 +20,7 @@ _EOF = b""
 
 
 class Process(Loop):
-    """An event loop with sockets."""
+    """A simulated process: an event loop with sockets."""
 
     pid = 0  # the operating system knows nothing of it
 
@@ -51,7 +51,7 @@ class Process(Loop):
     async def create_connection(
         self, factory: Factory, host: str, port: int
     ) -> tuple["Socket", Any]:
-        """Connect; a paused process is reached too, as its kernel would answer."""
+        """Connect to a port; as with a real kernel, a paused process still accepts."""
         network = self.network
         await asyncio.sleep(network.socket_latency_us() / US_PER_S)
         listener = network.listeners.get(_address(host, port))
@@ -75,7 +75,7 @@ def _address(host: str | None, port: int) -> Address:
 
 
 class Listener:
-    """An open port."""
+    """A simulated listening socket."""
 
     def __init__(self, process: Process, address: Address, factory: Factory) -> None:
         self.process = process
@@ -146,7 +146,7 @@ class Socket:
         return ends.get(name, default)
 
     def get_write_buffer_size(self) -> int:
-        """Return 0: every write leaves at once."""
+        """Return 0: simulated writes are never buffered."""
         return 0
 
     def set_write_buffer_limits(self, **_: int) -> None:

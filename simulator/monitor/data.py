@@ -1,4 +1,4 @@
-"""Guarantees about data: writes stay, servers agree, ephemerals end with a session."""
+"""Checks data guarantees: durable writes, agreeing servers, and ephemeral cleanup."""
 
 from collections.abc import Mapping
 from typing import NamedTuple
@@ -18,7 +18,7 @@ class Write(NamedTuple):
 
 
 class DataMonitor:
-    """Compares the trees of the serving servers with the past and with each other."""
+    """Checks serving servers' trees against past writes and against each other."""
 
     def __init__(self, report: Report) -> None:
         self.report = report
@@ -38,7 +38,7 @@ class DataMonitor:
             self.acknowledged[write.path] = write
 
     def inspect(self, serving: Mapping[int, Server]) -> None:
-        """Check the trees, unless none of them has changed."""
+        """Check the serving servers' trees, unless none of them has changed."""
         state = [
             (sid, required_position(server), len(server.service.tree.nodes))
             for sid, server in serving.items()

@@ -24,7 +24,7 @@ class ProgressMonitor:
     def inspect(
         self, healthy: Mapping[int, Server], impaired: Links, now_ms: float
     ) -> None:
-        """Report each condition that has lasted too long."""
+        """Report each progress condition that has been violated for too long."""
         limits_ms: dict[Verdict, int] = {}
         for sid, leader in healthy.items():
             if leader.peer.state is not PeerState.LEADING or not leader.peer.serving:

@@ -1,4 +1,4 @@
-"""Guarantees about the replies on one client connection: true, in order, up to date."""
+"""Checks that the replies on a client connection are correct, ordered and fresh."""
 
 import struct
 from collections import deque
@@ -50,7 +50,7 @@ class Clients:
 
 
 class ConnectionMonitor:
-    """Reads the messages of one connection at its server's end."""
+    """Checks the messages of one client connection, at the server's end."""
 
     def __init__(self, clients: Clients, server: Server) -> None:
         self.clients = clients
@@ -114,7 +114,7 @@ class ConnectionMonitor:
             self._check_result(request, zxid, error, message)
 
     def committed(self, txn: Applied) -> None:
-        """Check a write of this session, if this is its newest connection."""
+        """Check a session's committed write, if this is its newest connection."""
         is_pending = any(request.xid == txn.cxid for request in self.pending)
         if self.answered and not is_pending and epoch_of(txn.zxid) == self.epoch:
             self._report("late-write", txn.triggers[0][1])

@@ -1,4 +1,4 @@
-"""Guarantees about the service: at most one working leader, and one if possible."""
+"""Checks leadership: at most one working leader, and one whenever a quorum is up."""
 
 from collections.abc import Mapping
 from itertools import permutations
@@ -40,7 +40,7 @@ class ServiceMonitor:
     def check_progress(
         self, healthy: Mapping[int, Server], impaired: Links, now_ms: float
     ) -> None:
-        """Report a connected majority of healthy servers of which none serves."""
+        """Report a connected majority of healthy servers in which none is serving."""
         waiting = _idle_majority(healthy, impaired)
         if waiting != self.waiting:
             self.waiting = waiting
@@ -49,7 +49,7 @@ class ServiceMonitor:
             self.report(Verdict("stalled", waiting))
 
     def check_starts(self, voters: frozenset[int], refusing: set[int]) -> None:
-        """Report voters that reject their own data, if the rest are no majority."""
+        """Report voters that refuse to start on their data, if that loses quorum."""
         if voters and 2 * len(voters - refusing) <= len(voters):
             self.report(Verdict("cannot-start", tuple(sorted(voters & refusing))))
 

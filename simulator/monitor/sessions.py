@@ -1,4 +1,4 @@
-"""Guarantees about sessions: they last as long as promised, and no longer."""
+"""Checks that sessions last for their negotiated timeout, and no longer."""
 
 from dataclasses import dataclass, field
 
@@ -73,7 +73,7 @@ class SessionMonitor:
     def expired(
         self, leader: int, session_id: int, tick_ms: int, now_ms: float
     ) -> None:
-        """Check that a session's whole timeout has passed."""
+        """Check that an expired session was silent for its whole timeout."""
         session = self.sessions.get(session_id)
         if session is None:
             return

@@ -1,4 +1,4 @@
-"""A broken guarantee as a client sees it; its text is in `i18n/guarantees.txt`."""
+"""A client-visible guarantee violation; its text is in `i18n/guarantees.txt`."""
 
 from collections.abc import Callable
 from typing import NamedTuple

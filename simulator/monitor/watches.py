@@ -32,14 +32,14 @@ class Watches:
                 self.add(kind, path or "", request.relative_zxid)
 
     def fire(self, event_type: int, path: str) -> bool:
-        """Use up the watches that an event fires; return whether there were any."""
+        """Consume the watches that an event fires; return whether there were any."""
         keys = self.since.keys() & {(kind, path) for kind in _FIRES[event_type]}
         for key in keys:
             del self.since[key]
         return bool(keys)
 
     def overdue(self, tree: Tree, zxid: int) -> str:
-        """Return a path whose event had to come before a reply with this zxid."""
+        """Return a watched path whose event was due before a reply at this zxid."""
         if self.restoring:
             return ""
         for (kind, path), since in self.since.items():

@@ -1,4 +1,4 @@
-"""`read`, `doctor` and `explain` claim no more than their input shows."""
+"""`read`, `doctor` and `explain` draw no conclusion that their input does not show."""
 
 import json
 

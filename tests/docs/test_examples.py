@@ -44,7 +44,7 @@ def test_documented_command_works(script):
 
 
 def provide(path, source):
-    """Create an example's input file from a fixture folder, a docs page or a copy."""
+    """Create an example's input file: a zip, a docs page's YAML block, or a copy."""
     if path.suffix == ".zip":
         shutil.make_archive(path.stem, "zip", source)
     elif source.endswith(".md"):

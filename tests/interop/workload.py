@@ -59,7 +59,7 @@ class Workload:
         wait_for(lambda: all(map(int.__gt__, counts(), before)), "progress", counts)
 
     def verify(self, addresses):
-        """Nothing is lost, and all servers have the same tree and digest."""
+        """Assert that no write is lost, and that all trees and digests are equal."""
         wait_for(lambda: self.watched[-1] == self.acknowledged[-1], "the last event")
         assert self.watched == sorted(self.watched)
         trees = [self._tree(address) for address in addresses]

@@ -35,7 +35,7 @@ def many_files() -> Iterator[None]:
 
 
 def node(folder: Path, **settings: object) -> Ensemble:
-    """Start and return one standalone server."""
+    """Start a standalone server, and return its one-node ensemble."""
     standalone = Ensemble(folder, [ours], settings={"tickTime": 2000, **settings})
     standalone[1].start()
     standalone.wait_for(lambda: standalone[1].mode() == "standalone", "it serves alone")

@@ -81,8 +81,8 @@ def sample(package: str, seed: int, count: int) -> list[Mutant]:
 def plant(file: str, source: str, number: int) -> None:
     """Apply a mutant to its loaded module: a function's code, or the constants.
 
-    Modules that already imported the function or constant see the change too. Raises
-    Stillborn if the mutated code is invalid.
+    Modules that already imported the function or constant see the change too.
+    Raises InvalidMutant if the mutated code is invalid.
     """
     module = sys.modules[file.removesuffix(".py").replace("/", ".")]
     tree = ast.parse(source)

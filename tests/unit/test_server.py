@@ -172,7 +172,7 @@ def test_proposal_batch_is_limited_in_bytes(
 def test_revalidation_first_proposes_the_queued_requests(
     world: StubEnvironment, standalone: Server
 ) -> None:
-    """Seed 36: a write of the old connection was done after the new one was open."""
+    """Otherwise an old connection's write could commit after the new one opens."""
     request_sessions(standalone, 1)
     request_sessions(standalone, 2)
     request_sessions(standalone, 3)

@@ -23,7 +23,7 @@ class Student:
         self.type(*(form.replace(" N", " 1") for form in _PREDICT.findall(screen)))
 
     def finish_step(self):
-        """Follow the first advice of `ex check`, which must be enough to finish."""
+        """Follow `ex check`'s advice; its first suggestion must finish the step."""
         screen = self.type("labctl ex check")
         if cause := re.search(r"^ blocked +(.*)", screen, re.MULTILINE):
             self.causes.append(cause[1])

@@ -191,7 +191,7 @@ def test_not_serving_response_is_read_as_looking(servers: Any) -> None:
 
 
 def views_of(tmp_path: Path, states: str) -> list[NodeView]:
-    """One letter per node: L leader, F follower, ? looking, x down, = paused."""
+    """Build views from letters: L leader, F follower, ? looking, x down, = paused."""
     lab = plan(LabSpec(nodes=len(states)), "x", "process", tmp_path)
     leader = states.find("L") + 1
     names = {"L": "LEADING", "F": "FOLLOWING", "?": "LOOKING"}
