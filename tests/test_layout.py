@@ -40,6 +40,6 @@ def test_the_layout_in_a_readme_is_the_layout_on_disk(readme: str, folder: str) 
     assert folders_in_readme(readme) == folders_in_git(folder)
 
 
-def test_labctl_has_four_files_at_its_top() -> None:
+def test_labctl_package_has_four_top_level_files() -> None:
     files = {path.name for path in (ROOT / "labctl").glob("*.py")}
     assert files == {"__init__.py", "__main__.py", "errors.py", "shipped.py"}

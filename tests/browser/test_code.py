@@ -64,7 +64,7 @@ def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
     assert reader.page.evaluate(f"{SOURCE}.value").endswith("\n    while True: pass")
 
 
-def test_stop_ends_a_call_that_no_budget_can(reader, url):
+def test_stop_button_ends_an_endless_loop_inside_a_builtin(reader, url):
     reader.visit(f"{url}#code=rules")
     paste(reader, "import itertools\nall(itertools.count(1))\ndef is_quorum(): 1 / 0")
     reader.page.press("Enter", CONTROL)

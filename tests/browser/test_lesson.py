@@ -86,7 +86,7 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
 
 
 @pytest.mark.stories
-def test_thirty_submissions_make_a_class_page(cli, tmp_path):
+def test_thirty_submissions_are_graded_into_an_html_class_report(cli, tmp_path):
     for number in range(30):
         instead = ("newer", "next", "3") if number % 3 else ("", "", "")
         name = f"student-{number}"

@@ -13,7 +13,9 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 
 
-def test_undo_hint_claim_progress_and_challenge_link(browser, url, tmp_path):
+def test_level_screen_supports_undo_hints_claims_and_challenge_links(
+    browser, url, tmp_path
+):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=next-leader&beat=3")
     settle(reader)
@@ -56,7 +58,7 @@ def test_a_level_is_handed_in_and_graded(url, tmp_path):
     assert (marks["student"], marks["score"]) == ("Ada", 4.5)
 
 
-def test_a_teachers_level_is_on_the_map(url, tmp_path):
+def test_level_added_by_a_teacher_appears_on_the_level_map(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(f"{url}#levels")
         assert reader.texts(".map h3")[-1] == "From your teacher"

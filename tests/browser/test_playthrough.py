@@ -55,7 +55,9 @@ UNREADABLE = """(() => {
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("size", ["wide", "phone"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
-def test_all_stories_and_levels_are_played(browser, size, lang, url, tmp_path):
+def test_every_story_and_level_is_playable_readable_and_accessible(
+    browser, size, lang, url, tmp_path
+):
     with reading(browser, tmp_path) as reader:
         page = reader.page
         page.pointer = "touch" if size == "phone" else "mouse"

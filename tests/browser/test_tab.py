@@ -72,7 +72,7 @@ def test_a_double_click_does_not_answer_the_next_question(url, tmp_path):
         assert reader.texts(".choice") == ["It survives", "It is gone"]
 
 
-def test_the_course_is_done_by_clicking_its_commands(reader):
+def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
     reader.click("#to-lab")
     for path in sorted((ROOT / "docs/course").glob("0[1-4]*[!h].md")):
         clicked = []
@@ -323,7 +323,7 @@ def test_a_student_is_told_to_download_unless_storage_is_persistent(url, tmp_pat
 
 
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
-def test_console_errors_reach_the_tests(browser, tmp_path):
+def test_browser_console_errors_fail_the_test(browser, tmp_path):
     script = "console.error('logged'); throw Error('thrown')"
     (tmp_path / "noisy").mkdir()
     (tmp_path / "noisy/index.html").write_text(f"<script>{script}</script>")

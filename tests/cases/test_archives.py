@@ -87,7 +87,7 @@ def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
     assert sorted(path.suffix for path in tmp_path.iterdir()) != [".log"]
 
 
-def test_files_of_one_name_are_told_apart_by_their_folder(tmp_path: Path) -> None:
+def test_files_with_the_same_name_are_distinguished_by_folder(tmp_path: Path) -> None:
     files = {"zk-a/logs/zookeeper.log": LOG, "zk-b/logs/zookeeper.log": LOG}
     (found,) = find(read_files([str(zipped(tmp_path, files))]))
     assert dict(found.params)["hosts"] == (

@@ -55,12 +55,12 @@ def test_a_client_that_never_connected_is_one_finding(case, read):
     assert [item for item in ("carried out", "repeat", "locks") if item in shown] == []
 
 
-def test_each_client_has_its_own_finding(read):
+def test_each_failing_client_gets_a_separate_finding(read):
     findings, _ = read(STORM, SESSION, STORM.replace("2181", "2182"))
     assert [Path(finding.who).name for finding in findings] == ["0.log", "2.log"]
 
 
-def test_a_client_with_a_session_is_not_said_to_have_had_none(read):
+def test_client_that_had_a_session_is_diagnosed_as_unable_to_reconnect(read):
     assert read(f"{STORM}\n{SESSION}")[0] == []
     _, shown = read(f"{SESSION.replace('16:40', '16:00')}\n{STORM}")
     assert "cannot reconnect" in shown
@@ -186,7 +186,7 @@ ROOTS = {
 
 
 @LAYOUTS
-def test_the_cause_comes_before_its_consequence(layout, read):
+def test_root_cause_finding_is_listed_before_its_consequence(layout, read):
     for key, event in ROOTS.items():
         findings, shown = read(log(layout, (1, *event), REFUSES))
         assert [finding.key for finding in findings] == [key, "not-serving"]
@@ -196,7 +196,7 @@ def test_the_cause_comes_before_its_consequence(layout, read):
         assert "look first at" in shown
 
 
-def test_the_root_cause_at_the_end_of_a_long_stack_trace_counts(read):
+def test_root_cause_is_found_at_the_end_of_a_long_stack_trace(read):
     trace = "java.io.IOException: x" + "\n\tat a.B.c(B.java:1)" * 90
     trace += "\nCaused by: java.io.IOException: No space left on device"
     event = (0, "ERROR", "QuorumPeer", "Unable to load database on disk", trace)

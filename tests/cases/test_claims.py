@@ -63,7 +63,9 @@ def candidates(run, log):
         ("java.lang.OutOfMemoryError: Java heap space", ["watches", "requests"]),
     ],
 )
-def test_a_symptom_is_kept_apart_from_its_usual_causes(exception, causes, run):
+def test_possible_causes_appear_in_the_repair_not_in_the_description(
+    exception, causes, run
+):
     log = log_line(
         "QuorumPeerMain", "Unexpected exception, exiting abnormally", exception
     )
@@ -81,7 +83,7 @@ def test_a_symptom_is_kept_apart_from_its_usual_causes(exception, causes, run):
         "java.net.ConnectException: Invalid argument",
     ],
 )
-def test_an_unknown_or_local_failure_gets_no_guesses(exception, run):
+def test_no_cause_is_suggested_for_an_unknown_or_local_failure(exception, run):
     reply = run("read", client_fails(exception))
     assert reply.code == 9
     assert exception in reply.out.partition("not understood")[2]
@@ -104,7 +106,7 @@ def test_unresolved_pod_name_suggests_a_missing_service(run):
         assert candidates(run, log)[0] == first
 
 
-def test_the_servers_own_reason_removes_the_other_candidates(run):
+def test_reason_logged_by_the_server_rules_out_other_candidate_causes(run):
     reset = client_fails("java.io.IOException: Connection reset by peer")
     many = "Too many connections from /203.0.113.7 - max is 10"
     assert candidates(run, reset) == ["no-quorum", "turned-away", "proxy"]
@@ -156,7 +158,7 @@ def test_summary_mentions_warnings_instead_of_an_all_clear(run):
         ("read", "", "is empty"),
     ],
 )
-def test_the_wrong_kind_of_input_gets_one_error(command_name, text, words, run):
+def test_wrong_kind_of_input_file_gets_a_single_error(command_name, text, words, run):
     reply = run(command_name, text)
     assert (reply.out, reply.code) == ("", 4 if command_name == "doctor" else 9)
     assert words in reply.err
@@ -171,5 +173,5 @@ def test_the_wrong_kind_of_input_gets_one_error(command_name, text, words, run):
         ("version-2 目录能删吗？", "整个数据库"),
     ],
 )
-def test_explain_leads_with_the_relevant_answer(question, words, sandbox):
+def test_explain_prints_the_relevant_answer_first(question, words, sandbox):
     assert words in "".join(sandbox.run(["explain", question]).out.splitlines()[:3])

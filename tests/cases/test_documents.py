@@ -44,7 +44,7 @@ def _events() -> object:
 
 @pytest.mark.parametrize("make", [_console, _index, _streams, _events])
 @pytest.mark.parametrize("indent", [None, 2])
-def test_the_records_of_a_document_are_read_in_order(
+def test_log_records_in_a_json_document_are_read_in_order(
     make: object, indent: int | None, tmp_path: Path
 ) -> None:
     assert callable(make)
@@ -70,7 +70,7 @@ def test_json_without_log_records_is_read_as_lines(text: str, tmp_path: Path) ->
     assert read_files([str(path)])[-1].node == 2
 
 
-def test_a_document_that_is_too_long_is_read_as_lines(
+def test_oversized_json_document_is_read_line_by_line(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(documents, "DOCUMENT_MAX", 500)

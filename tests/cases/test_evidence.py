@@ -56,14 +56,14 @@ def run(tmp_path, monkeypatch):
         + log_line("Leader", "Something else"),
     ],
 )
-def test_a_familiar_line_with_unfamiliar_text_is_not_understood(log, run):
+def test_known_log_message_with_unknown_detail_is_reported_as_unrecognized(log, run):
     reply = run("read", log)
     assert reply.code == 9
     assert "not understood" in reply.out
     assert "expected:" not in reply.out
 
 
-def test_a_familiar_line_with_its_usual_exception_is_expected(run):
+def test_known_log_message_with_its_usual_exception_is_classed_as_expected(run):
     reply = run("read", log_line("LearnerHandler", HANDLER, "java.io.EOFException"))
     assert (reply.code, "expected:" in reply.out) == (0, True)
 
@@ -97,7 +97,7 @@ def test_a_familiar_line_with_its_usual_exception_is_expected(run):
         ),
     ],
 )
-def test_a_finding_says_what_the_line_shows(log, expected_text, unsaid, run):
+def test_finding_claims_only_what_the_log_line_shows(log, expected_text, unsaid, run):
     out = run("read", log).out
     assert expected_text in out
     assert unsaid not in out
@@ -143,6 +143,6 @@ def test_excerpts_templates_and_unknown_images_are_inconclusive(text, run):
     assert "has no key" not in reply.out
 
 
-def test_a_single_server_has_no_other_servers(run):
+def test_doctor_does_not_mention_other_servers_for_a_single_server(run):
     reply = run("doctor", COMPLETE_CONFIG + "server.1=0.0.0.0:2888:3888\n")
     assert (reply.code, "other servers" in reply.out) == (0, False)

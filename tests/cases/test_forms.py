@@ -93,7 +93,7 @@ def test_duplicate_server_id_is_an_error(form, listed, tmp_path):
         (forms.helm, "autopurge.purgeInterval: 24"),
     ],
 )
-def test_a_repair_is_in_the_notation_of_the_files(form, repair, tmp_path):
+def test_repair_advice_uses_the_syntax_of_the_deployment_format(form, repair, tmp_path):
     files = form(Ensemble(changed={"autopurge.purgeInterval": "0"}))
     assert repair in examine(files, tmp_path)[0].repair("en")
 

@@ -66,7 +66,7 @@ def control_characters(shown: str) -> set[str]:
         "nothing {e} known",
     ],
 )
-def test_escapes_never_reach_the_terminal(
+def test_escape_sequences_never_reach_the_terminal(
     write: str, escape: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     coded = (
@@ -89,7 +89,7 @@ def test_escapes_never_reach_the_terminal(
     assert "\u202e" not in shown.out
 
 
-def test_escapes_in_a_question_are_not_shown() -> None:
+def test_escape_sequences_in_a_question_are_not_printed() -> None:
     found = answer("java.io.IOException: No space left on device \x1b[2J\u202e")
     assert found is not None
     assert "\x1b" not in text(found.title, "en")
@@ -113,7 +113,7 @@ def test_huge_log_keeps_only_the_newest_lines(
     assert source.dropped == 51_100
 
 
-def test_long_lines_are_bounded_by_their_characters(
+def test_retained_long_lines_are_limited_by_total_characters(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(sources, "CHARACTERS_MAX", 10_000)
@@ -139,7 +139,9 @@ def test_memory_does_not_grow_with_the_file(
     assert peaks[2] < peaks[1] * 1.2
 
 
-def test_few_templates_are_tried_per_line(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_few_log_templates_are_tried_per_log_line(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     """Counts template matches instead of measuring time."""
     tried = 0
 
@@ -214,7 +216,9 @@ def test_a_huge_configuration_is_refused(tmp_path: Path) -> None:
     assert raised.value.message.key == "doctor.unreadable"
 
 
-def test_standard_input_is_read_as_any_file(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_standard_input_is_handled_like_a_log_file(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     class Standard:
         buffer = io.BytesIO(b"[2024-02-11 08:20:00,101] INFO LOOKING (a.QuorumPeer)\n")
 

@@ -80,7 +80,7 @@ def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
     assert keys(lines) == ["election", "open", "asks", "data.load"]
 
 
-def test_a_layout_can_be_given_by_hand() -> None:
+def test_log_layout_can_be_specified_explicitly() -> None:
     lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in LIFE]
     given = named_layout("%c~%p~%d~%m")
     found = explain_log(attribute_lines(read_lines(lines, given)))

@@ -91,7 +91,7 @@ def test_a_repair_names_only_the_variables_of_the_image_in_the_log(
     assert set(re.findall(r"ZOO\w+", capsys.readouterr().out)) == {variable}
 
 
-def test_a_cause_names_a_variable_only_if_the_image_itself_reported_it():
+def test_cause_names_an_env_variable_only_if_the_image_reported_it():
     catalog = Path(labctl.diagnosis.__file__).parent / "i18n" / "causes.txt"
     for record in catalog.read_text(encoding="utf-8").split("\n\n"):
         if re.search(r"(?m)^(?:en|zh) .*ZOO_", record):

@@ -76,7 +76,7 @@ def test_an_answer_has_a_readable_title(sandbox):
     assert set(CATALOG.below("heading.")) == set(TERMS)
 
 
-def test_a_weak_match_is_only_suggested(sandbox):
+def test_weak_match_is_shown_as_a_suggestion_not_an_answer(sandbox):
     reply = sandbox.run("explain who won the world cup")
     assert (reply.code, reply.out) == (NO_MATCH, "")
     assert "Who wins an election · labctl explain rule" in reply.err
@@ -112,7 +112,7 @@ def test_the_answer_is_in_the_language_of_the_question(sandbox, question, words)
     assert words in sandbox.run(["explain", question]).out
 
 
-def test_a_chosen_language_wins(sandbox, monkeypatch):
+def test_explicit_language_overrides_the_language_of_the_question(sandbox, monkeypatch):
     question = ["explain", "临时节点是什么"]
     assert "Ephemeral nodes" in sandbox.run([*question, "--lang", "en"]).out
     monkeypatch.setenv("LABCTL_LANG", "en")
@@ -125,7 +125,7 @@ def test_a_sentence_is_not_taken_for_a_metric(sandbox):
 
 
 @pytest.mark.parametrize("commands", sorted({*EXPERIMENTS.values()} - {("play",)}))
-def test_every_experiment_runs(sandbox, commands):
+def test_commands_of_every_suggested_experiment_succeed(sandbox, commands):
     for command in commands if commands[0].startswith("ex ") else ("up", *commands):
         assert sandbox.run(command).code == 0, command
 

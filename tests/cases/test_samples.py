@@ -97,7 +97,7 @@ def test_unknown_exception_below_a_known_line_is_inconclusive(sandbox, tmp_path)
     assert f"not understood, line 1: {fatal} | java.lang.Error: odd" in reply.out
 
 
-def test_a_follower_that_times_out_is_not_called_expected(sandbox, tmp_path):
+def test_follower_timeout_is_not_classified_as_expected(sandbox, tmp_path):
     log = tmp_path / "zk.log"
     message = "Unexpected exception causing shutdown while sock still open"
     exception = "java.net.SocketTimeoutException: Read timed out"

@@ -87,7 +87,9 @@ def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(
 
 @pytest.mark.stories
 @pytest.mark.timeout(300)
-def test_lint_performs_a_solution_on_processes(cli: Cli, tmp_path: Path) -> None:
+def test_lint_runs_the_exercise_solution_on_the_process_runtime(
+    cli: Cli, tmp_path: Path
+) -> None:
     path = tmp_path / "kill-leader.yaml"
     right = library.path_of("kill-leader").read_text(encoding="utf-8")
     path.write_text(right, encoding="utf-8")

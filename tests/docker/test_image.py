@@ -41,7 +41,7 @@ def test_the_compose_file_describes_servers_that_load(sid: int, tmp_path: Path):
     )
 
 
-def test_the_build_context_holds_all_that_an_offline_build_needs():
+def test_build_context_is_sufficient_for_an_offline_build():
     files = BuildContext.collect().files
     assert files["Dockerfile"] == (ROOT / "Dockerfile").read_bytes()
     assert "node/__main__.py" in files
@@ -58,7 +58,7 @@ def test_image_declares_its_version_and_pins_dependency_hashes():
     assert all(" --hash=sha256:" in line for line in pinned)
 
 
-def test_the_wheel_made_of_an_installed_package_can_be_installed(tmp_path: Path):
+def test_wheel_rebuilt_from_an_installed_package_can_be_installed(tmp_path: Path):
     name, content = wheel_of("h11")
     (tmp_path / name).write_bytes(content)
     pip = [sys.executable, "-m", "pip", "install", "-q", "--no-index", "--no-deps"]

@@ -21,7 +21,9 @@ PRINTED = ["n1 starts", "n2 starts", "n2 leads epoch 1", "quorum: yes (2/3)"]
         (["…", "n2 leads epoch 1", "…", "n2 starts", "…"], False),
     ],
 )
-def test_omissions_must_be_marked_and_order_kept(shown, expected) -> None:
+def test_excerpt_must_mark_omitted_lines_and_keep_the_line_order(
+    shown, expected
+) -> None:
     assert matches(shown, PRINTED) is expected
 
 
@@ -35,7 +37,7 @@ def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
     assert not any(matches_real(lines, printed) for lines in changed)
 
 
-def test_falsified_changes_each_number_in_turn() -> None:
+def test_falsified_yields_one_variant_per_changed_number() -> None:
     assert list(falsified(["n2 · 2/3 · epoch 1", "0x1f"])) == [
         ["n3 · 2/3 · epoch 1", "0x1f"],
         ["n2 · 3/3 · epoch 1", "0x1f"],
@@ -54,5 +56,5 @@ def test_falsified_changes_each_number_in_turn() -> None:
         (["n1 starts", "…", "no such line", "…"], ["n1 starts", "…"]),
     ],
 )
-def test_regenerating_keeps_the_omissions(shown, expected) -> None:
+def test_regenerated_excerpt_keeps_its_omission_markers(shown, expected) -> None:
     assert renewed(shown, PRINTED) == expected

@@ -34,7 +34,7 @@ def test_every_pattern_matches_a_documented_command():
     assert not unused
 
 
-def test_every_group_is_read_by_a_test():
+def test_every_group_of_documented_commands_is_used_by_a_test():
     sources = [path.read_text("utf-8") for path in pages.ROOT.glob("tests/*/test_*.py")]
     used = re.findall(r'\b(?:documented|scripts_of)\("(\w+)"\)', "".join(sources))
     assert set(used) | CHECKED_HERE == {"simulated", *PLAN["groups"]}
@@ -52,7 +52,7 @@ def test_every_python_example_is_on_a_page_that_a_test_reads():
         assert name in pages.read(test), f"{test} does not read {page}"
 
 
-def test_no_command_hides_in_another_kind_of_block():
+def test_no_command_appears_in_an_unchecked_kind_of_code_block():
     for page in examples.PAGES:
         tested = {"sh", "python", "console" if page in pages.PAGES else "diff"}
         assert examples.block_languages(page) <= DATA | tested, page
@@ -60,7 +60,7 @@ def test_no_command_hides_in_another_kind_of_block():
         assert not [line for line in lines if examples.looks_like_a_command(line)], page
 
 
-def test_ci_runs_the_make_targets_that_are_left_to_it():
+def test_ci_runs_the_documented_make_targets_assigned_to_it():
     in_ci = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
     assert set(examples.documented("ci")) - set(in_ci) == {".ci/run"}
 

@@ -69,7 +69,7 @@ def shown(page: str) -> list[str]:
 
 
 @pytest.mark.parametrize("page", RELIED_ON)
-def test_transcripts_show_what_the_prose_relies_on(page: str) -> None:
+def test_transcripts_contain_the_output_that_the_docs_text_refers_to(page: str) -> None:
     text = "\n".join(" ".join(line.split()) for line in shown(page))
     assert [phrase for phrase in RELIED_ON[page] if phrase not in text] == []
 

@@ -204,7 +204,7 @@ def in_background(command, cli, folder):
 
 
 @pytest.mark.parametrize("line", documented("following"))
-def test_following_command_shows_new_events(line, cli, tmp_path):
+def test_documented_follow_mode_command_prints_new_events(line, cli, tmp_path):
     cli.up()
     with in_background(words(line), cli, tmp_path) as output:
         wait_for(output, "the first lines")

@@ -137,7 +137,7 @@ def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_brief_shows_a_line_for_each_server_and_turning_point(cli: Cli) -> None:
+def test_brief_mode_prints_one_line_per_server_and_key_event(cli: Cli) -> None:
     story = [line for line in cli.up("--brief").splitlines() if line.startswith(" t+")]
     assert len(story) == 6  # three start, one leads, two follow
     assert sum("starts" in line for line in story) == 3

@@ -55,7 +55,7 @@ def test_wrong_examples_fail_with_a_timeline_and_right_ones_pass(tmp_path):
 
 
 @pytest.mark.stories
-def test_losing_each_reply_finds_the_blind_retry(tmp_path):
+def test_dropping_each_reply_in_turn_exposes_an_unsafe_retry(tmp_path):
     source = examples()["test_counter.py"]
     without_fault = source.replace('zookeeper_lab.lose_reply(path="/hits/*"), ', "")
     files = {"conftest.py": examples()["conftest.py"], "test_hits.py": without_fault}

@@ -67,7 +67,7 @@ def test_acknowledged_write_survives_a_crash_of_all_nodes(lab):
 
 
 @pytest.mark.parametrize("method", ["start", "restart"])
-def test_without_waiting_a_start_returns_before_the_node_has_joined(lab, method):
+def test_start_with_wait_false_returns_before_the_node_has_joined(lab, method):
     leader = lab.leader
     follower = leader % 3 + 1
     lab.kill(follower)

@@ -85,7 +85,7 @@ def test_no_acknowledged_write_is_lost_when_one_or_all_servers_die(ensemble: Ens
             assert written_numbers(client) >= set(writer.acknowledged), server.sid
 
 
-def test_a_killed_follower_costs_its_client_only_a_reconnect(ensemble: Ensemble):
+def test_client_of_a_killed_follower_only_has_to_reconnect(ensemble: Ensemble):
     leader = ensemble.leader()
     follower, other = ensemble.followers()
     with connected(f"{follower.address},{other.address}") as client:
@@ -182,7 +182,7 @@ def test_watches_fire_once_and_in_order(ensemble: Ensemble, client: KazooClient)
     assert seen.empty(), "the second set had no watch to fire"
 
 
-def test_a_transaction_does_all_or_nothing(client: KazooClient):
+def test_multi_transaction_is_atomic(client: KazooClient):
     client.create("/t", b"")
     good = client.transaction()
     good.check("/t", version=0)

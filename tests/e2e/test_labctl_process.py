@@ -44,7 +44,7 @@ def in_order(story: str, *sentences: str) -> None:
         index = found + len(sentence)
 
 
-def test_three_nodes_start_in_order_and_the_second_leads(shared: Cli) -> None:
+def test_three_nodes_start_in_order_and_the_second_becomes_leader(shared: Cli) -> None:
     story = shared.ensure_healthy("--nodes", "3")
     in_order(
         story,
@@ -270,7 +270,7 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
     )
 
 
-def test_up_together_is_listed_and_down_is_idempotent(cli: Cli) -> None:
+def test_lab_started_with_together_is_listed_and_down_is_idempotent(cli: Cli) -> None:
     story = cli.up("--lab", "second", "--together")
     in_order(story, "start together", "quorum: yes (3/3 voters)")
     listed = json.loads(cli.ok("ls", "-o", "json"))
@@ -297,7 +297,7 @@ def test_a_taken_port_is_found_before_anything_starts(cli: Cli) -> None:
     assert cli.run("status").returncode == 4
 
 
-def test_observers_serve_but_do_not_count(cli: Cli) -> None:
+def test_observers_serve_clients_but_do_not_count_for_quorum(cli: Cli) -> None:
     story = cli.up("--nodes", "3", "--observers", "1")
     in_order(
         story, "an observer: no vote", "n4  ◇ OBSERVING", "quorum: yes (3/3 voters)"

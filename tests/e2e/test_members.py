@@ -11,7 +11,7 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
-def test_a_lab_grows_and_shrinks_under_load_and_loses_nothing(cli: Cli) -> None:
+def test_lab_grows_and_shrinks_under_load_without_losing_writes(cli: Cli) -> None:
     cli.up("-f", "conf/lab.yaml")  # it is dynamic
     first = cli.status()["leader"]
     behind = cli.ok(*"load --background --rate 60 --mix r30w70 --for 5m".split())

@@ -18,5 +18,7 @@ def test_an_ensemble_grows_from_one_server(tmp_path: Path) -> None:
     one_voter.grow_from_one(tmp_path, [ours] * 3)
 
 
-def test_the_last_voter_is_found_again_after_its_restart(tmp_path: Path) -> None:
+def test_last_remaining_voter_is_reachable_after_restart(
+    tmp_path: Path,
+) -> None:
     one_voter.shrink_to_one(tmp_path, [ours] * 3)

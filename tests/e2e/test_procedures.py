@@ -410,7 +410,7 @@ def test_conditional_reconfig_and_config_watch(tmp_path):
         assert client.get("/zookeeper/config")[0] == new != data
 
 
-def test_grow_from_one_server_and_shrink_back(tmp_path):
+def test_ensemble_grows_from_one_server_and_shrinks_back(tmp_path):
     settings = {**SETTINGS, "standaloneEnabled": "false"}
     with Ensemble(tmp_path, [ours] * 2, settings=settings) as servers:
         first, second = servers.servers

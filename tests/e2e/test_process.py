@@ -235,7 +235,7 @@ def test_invalid_config_exits_with_one_line_and_code_2(
     assert str(setting.folder) in output
 
 
-def test_a_missing_myid_is_named(setting: NodeSetup) -> None:
+def test_error_names_the_missing_myid_file(setting: NodeSetup) -> None:
     (setting.folder / "data" / "myid").unlink()
     with setting.running() as process:
         assert process.wait(60) == 2

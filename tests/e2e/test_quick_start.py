@@ -67,7 +67,7 @@ def test_quick_start_output_matches_the_docs_in_a_real_terminal(
 
 
 @pytest.mark.parametrize("page", IN_A_TERMINAL)
-def test_the_page_fits_the_terminal(page: str) -> None:
+def test_quick_start_output_fits_the_terminal(page: str) -> None:
     assert len(commands(page)) >= 10
     for command in commands(page):
         for line in command.shown:

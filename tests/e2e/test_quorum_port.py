@@ -10,7 +10,9 @@ from tests.e2e.ensemble import LOOPBACK, Ensemble, ours
 pytestmark = pytest.mark.e2e
 
 
-def test_a_leader_whose_port_is_taken_retries_until_it_has_it(tmp_path: Path) -> None:
+def test_leader_retries_binding_a_busy_quorum_port_until_it_succeeds(
+    tmp_path: Path,
+) -> None:
     quick = {"initLimit": 10}
     with (
         Ensemble(tmp_path, [ours] * 3, settings=quick) as ensemble,

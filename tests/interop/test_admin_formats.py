@@ -161,7 +161,7 @@ def test_four_letter_word_output_has_the_same_format_as_java(
 
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
-def test_every_metric_of_ours_has_javas_name_and_type(
+def test_our_metrics_match_java_in_name_and_type(
     roles: dict[str, ResponsePair], role: str
 ) -> None:
     our_result, java_result = (seen.commands["monitor"] for seen in roles[role])
@@ -172,7 +172,7 @@ def test_every_metric_of_ours_has_javas_name_and_type(
 
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
-def test_every_metric_of_java_is_ours_or_has_a_reason(
+def test_every_java_metric_is_implemented_or_has_a_documented_reason(
     roles: dict[str, ResponsePair], role: str
 ) -> None:
     assert not unexplained(roles[role].java.commands["monitor"].keys() - ANSWERED)

@@ -21,7 +21,7 @@ RECORDED = sorted(path.name for path in COMPRESSED.iterdir())
 
 
 @pytest.mark.parametrize("name", RECORDED)
-def test_a_recorded_file_of_each_kind_is_read(name: str) -> None:
+def test_recorded_snapshot_of_each_compression_format_is_read(name: str) -> None:
     tree = load_file((COMPRESSED / name).read_bytes(), name)
     count = sum(path.startswith("/compressed-") for path in tree.nodes)
     assert count > 10

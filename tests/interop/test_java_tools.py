@@ -48,7 +48,7 @@ def test_zkcli_works_against_our_server(ensemble: Ensemble):
     assert "Node does not exist: /cli" in zkcli(server, "get", "/cli")
 
 
-def test_javas_log_reader_finds_no_fault_in_our_log(ensemble: Ensemble):
+def test_java_log_reader_accepts_our_transaction_log(ensemble: Ensemble):
     logs = sorted(ensemble[1].data.glob("log.*"))
     assert logs
     for path in logs:
@@ -64,14 +64,14 @@ def test_javas_log_reader_finds_no_fault_in_our_log(ensemble: Ensemble):
     assert "multi" in everything
 
 
-def test_javas_snapshot_reader_reads_ours(ensemble: Ensemble):
+def test_java_snapshot_reader_reads_our_snapshot(ensemble: Ensemble):
     newest = max(ensemble[1].data.glob("snapshot.*"), key=zxid_of)
     output = run(f"{TOOLS}.SnapshotFormatter", "-d", str(newest))
     assert re.search(r"^/n3$", output, re.MULTILINE)
     assert "ZNode Details (count=" in output
 
 
-def test_javas_snapshot_comparer_reads_ours(ensemble: Ensemble):
+def test_java_snapshot_comparer_reads_our_snapshot(ensemble: Ensemble):
     oldest, *_, newest = sorted(ensemble[1].data.glob("snapshot.*"), key=zxid_of)
     files = ("--left", str(oldest), "--right", str(newest))
     output = run(

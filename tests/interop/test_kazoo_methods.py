@@ -316,7 +316,7 @@ def test_every_public_method_of_the_client_has_a_case():
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_our_server_and_javas_give_the_same_outcome(
+def test_our_server_and_the_java_server_give_the_same_outcome(
     servers: tuple[Server, ...], name: str
 ):
     our_result, theirs = (outcome(server, name) for server in servers)

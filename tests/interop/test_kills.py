@@ -39,7 +39,7 @@ def wipe_and_resync(cli, load, sid):
     cli.ok("start", str(sid))
 
 
-def test_two_minutes_of_kills_lose_nothing(cli):
+def test_two_minutes_of_random_kills_lose_no_writes(cli):
     cli.up("--nodes", "5", "--observers", "2", "--impl", "2,4,6=java", "--together")
     assert servers(cli) == ["python", "java"] * 3 + ["python"]
     plan = ("--faults", "kill", "--every", "3s", "--for", f"{times(120)}s")

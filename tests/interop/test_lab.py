@@ -124,7 +124,7 @@ def java_image(tmp_path):
 
 
 @pytest.mark.docker
-def test_in_containers_two_java_servers_can_be_separated(java_image, cli, quick):
+def test_two_java_servers_in_containers_can_be_partitioned(java_image, cli, quick):
     cli.runtime = "docker"
     cli.up("--impl", "1=java", "--impl", f"2=java:{java_image}", *quick)
     assert servers(cli) == ["java", "java", "python"]

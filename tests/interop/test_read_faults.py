@@ -43,7 +43,9 @@ def isolated():
 
 
 @pytest.mark.parametrize("fault", FIRST)
-def test_the_first_finding_names_the_fault(fault, isolated, tmp_path, pytestconfig):
+def test_first_log_finding_names_the_injected_fault(
+    fault, isolated, tmp_path, pytestconfig
+):
     command = [*isolated, sys.executable, "-m", "tests.interop.java_faults"]
     subprocess.run([*command, fault, tmp_path], check=True, cwd=pytestconfig.rootpath)
     first = find(read_files([str(tmp_path / f"{fault}.log")]))[0]

@@ -151,7 +151,7 @@ def test_client_without_the_read_only_flag_is_rejected(
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])
-def test_the_client_writes_once_there_is_a_leader(
+def test_read_only_client_can_write_once_a_leader_is_elected(
     by_server: dict[str, Responses], name: str
 ) -> None:
     assert by_server[name].afterwards == [b"after", None]

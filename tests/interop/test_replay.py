@@ -63,7 +63,7 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
     assert not differences, "\n".join(differences)
 
 
-def test_a_connection_ends_where_java_ends_it(server: Server):
+def test_connection_is_closed_at_the_same_point_as_in_java(server: Server):
     for last in ("closeSession", "unknown operation"):
         (request,) = [request for request, _ in steps() if request.what == last]
         hello = next(

@@ -8,7 +8,7 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)
 
 
 @pytest.mark.parametrize("size", [3, 5])
-def test_a_rolling_swap_loses_nothing(cli, size):
+def test_rolling_swap_between_java_and_python_loses_no_writes(cli, size):
     cli.up("--nodes", str(size), "--impl", "java", "--together")
     with under_load(cli) as load:
         for impl in ("python", "java"):

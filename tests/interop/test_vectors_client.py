@@ -184,7 +184,7 @@ def test_error_codes_match_zookeeper():
         assert client.reply(xid, zxid, err) == reply.data, description
 
 
-def test_a_multi_is_a_chain_of_headers_and_records():
+def test_multi_is_encoded_as_a_sequence_of_headers_and_records():
     request = next(m for m in CONVERSATION if m.what == "multi")
     body, offset = request.data[12:], 0
     rebuilt, kinds = b"", []

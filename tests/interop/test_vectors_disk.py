@@ -104,7 +104,7 @@ def test_our_log_of_the_same_transactions_is_the_same_file(name: str, tmp_path: 
     assert (tmp_path / name).read_bytes() == theirs
 
 
-def test_one_batch_or_many_give_the_same_file(tmp_path: Path):
+def test_log_file_does_not_depend_on_batching(tmp_path: Path):
     log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED)
     for zxid, entry in entries():
         if zxid >> 32 == 1:
@@ -161,7 +161,7 @@ def test_a_snap_may_arrive_byte_by_byte():
 # --- the whole folder -------------------------------------------------------------
 
 
-def test_we_recover_from_javas_folder(disk: Files):
+def test_our_server_recovers_from_a_java_data_directory(disk: Files):
     found = recovery.recover(disk, disk)
     assert found.last_zxid == entries()[-1][0]
     assert found.snapshot_zxid == int(SNAPSHOTS[-1].partition(".")[2], 16)
@@ -182,7 +182,7 @@ def test_java_snapshot_equals_the_replay_of_the_java_log():
     assert _without_acl_numbers(replayed) == _without_acl_numbers(dumped)
 
 
-def test_epochs_are_plain_numbers(disk: Files, tmp_path: Path):
+def test_epoch_files_contain_plain_numbers(disk: Files, tmp_path: Path):
     copy = Files(tmp_path / "mine")
     for name in (epochfiles.ACCEPTED, epochfiles.CURRENT):
         epoch = epochfiles.read_epoch(disk, name)

@@ -114,7 +114,7 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
         asyncio.run(crowd(alone[1]))
 
 
-def test_slow_readers_get_every_answer_in_the_end(tmp_path: Path) -> None:
+def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
     async def slow(caller: LoadClient) -> list[int]:
         caller.say(b"".join(read(n, "/big") for n in range(40)))
         records = []
@@ -181,7 +181,7 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
         asyncio.run(crowd(alone[1]))
 
 
-def test_one_host_may_not_take_all_connections(tmp_path: Path) -> None:
+def test_one_host_cannot_use_up_all_connections(tmp_path: Path) -> None:
     async def crowd(server: Server) -> None:
         callers = await open_sessions(server, 60)
         with pytest.raises((asyncio.IncompleteReadError, ConnectionError)):

@@ -13,7 +13,7 @@ def output(sandbox, command):
     return result.out + result.err
 
 
-def test_split_brain_is_not_called_lag_or_a_fault():
+def test_split_brain_is_attributed_to_the_changed_quorum_rule():
     rule = "changed rule: these servers need 2, a majority of 4 is 3"
     with Sandbox() as sandbox:
         started = output(sandbox, "up --nodes 4 --bug half-is-enough")
@@ -52,7 +52,7 @@ def test_advice_counts_the_votes_that_the_servers_need():
     assert "1 more must run, for example: labctl start 2" in why
 
 
-def test_checker_accepts_the_reasons_of_servers_that_need_all_votes():
+def test_checker_accepts_explanations_under_a_unanimous_quorum_rule():
     assert check(["up --bug all-must-agree", "kill 1,2", "start 1"]).findings == []
 
 

@@ -21,7 +21,7 @@ def captions(sandbox):
 
 
 @pytest.mark.parametrize("commands", [CUT_OFF_LEADER, TWO_LEADERS])
-def test_every_explanation_source_is_checked_and_true(commands):
+def test_checker_covers_every_explanation_source_and_finds_no_errors(commands):
     checker = check(commands)
     assert checker.findings == []
     sources = {"narration", "caption", "frame", "why", "why --event", "votes"}
@@ -91,7 +91,7 @@ def test_two_leaders_are_reported_with_the_changed_rule():
         ) in captions(sandbox)
 
 
-def test_sequences_cover_all_sizes_and_bugs():
+def test_random_command_sequences_cover_all_ensemble_sizes_and_bugs():
     first_commands = " ".join(f"{sequence(seed)[0]} " for seed in range(SEQUENCES))
     expected = [f"--nodes {voters} " for voters in range(2, 8)]
     expected += ["--config ", "--observers 2 ", *(f"--bug {name} " for name in BUGS)]
@@ -101,6 +101,6 @@ def test_sequences_cover_all_sizes_and_bugs():
 @pytest.mark.torture
 @pytest.mark.parametrize("first", range(0, SEQUENCES, 250))
 @pytest.mark.timeout(1800)
-def test_no_false_reason_in_seeded_sequences(first):
+def test_random_command_sequences_produce_no_false_explanation(first):
     for seed in some(range(first, first + 250)):
         assert check(sequence(seed), seed).findings == [], sequence(seed)

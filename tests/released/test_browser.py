@@ -41,7 +41,7 @@ def test_a_saved_attempt_keeps_its_score_and_can_be_finished(tab):
     assert (card["score"], card["most"]) == (12, 12)
 
 
-def test_a_link_leads_to_the_same_leaders_and_data(tab):
+def test_link_from_a_release_reproduces_the_same_leaders_and_data(tab):
     ask(tab, "follow", link=json.loads(RECORD)["link"])
     leaders = [
         (record.node, record.event.epoch)
@@ -60,7 +60,7 @@ def test_link_reproduces_the_events_the_release_recorded(tab):
 
 
 @pytest.mark.parametrize("changed", [False, True])
-def test_the_page_learns_whether_a_saved_lab_replays_differently(tab, changed):
+def test_response_reports_whether_a_saved_lab_replays_differently(tab, changed):
     restore(tab, json.loads(RECORD)["state"])
     if changed:
         script = read_script(tab.box.folder)

@@ -47,7 +47,7 @@ def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
 
 
 @pytest.mark.parametrize("entry", RELEASED)
-def test_a_stored_lab_starts_again(entry: str, cli: Cli) -> None:
+def test_lab_stored_by_a_release_can_be_restarted(entry: str, cli: Cli) -> None:
     unpacked(entry, cli.home, cli.base_port)
     assert "quorum: yes (3/3 voters)" in cli.ok("start", "all")
     (fault,) = cli.status()["faults"]

@@ -120,7 +120,7 @@ def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) ->
 
 
 @pytest.mark.sim
-def test_planted_bug_is_removed_after_its_with_block() -> None:
+def test_planted_bug_is_removed_when_its_context_manager_exits() -> None:
     with planted("half-is-enough"):
         assert run_schedule(0).broken
     assert not run_schedule(0).broken

@@ -100,7 +100,7 @@ def history_of(*entries: bytes) -> AgreedHistory:
 # --- the model ----------------------------------------------------------------------
 
 
-def test_the_model_and_the_node_come_to_the_same_tree() -> None:
+def test_model_and_node_produce_the_same_tree() -> None:
     multi = MultiTxn(
         (
             SubTxn(Op.SET_DATA, pack(SetDataTxn("/a", b"z", 1))),

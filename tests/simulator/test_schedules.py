@@ -90,7 +90,7 @@ def test_guarantees_hold_under_fresh_seeds(lot: int) -> None:
 
 @pytest.mark.sim
 @pytest.mark.parametrize(("seed", "how"), REGRESSION_SEEDS)
-def test_a_seed_that_once_failed_stays_fixed(seed: int, how: str) -> None:
+def test_regression_seeds_still_pass(seed: int, how: str) -> None:
     result = run_schedule(seed, biased=how == "steered")
     flag = "" if how == "steered" else "--no-drills "
     replay_command = f"replay: {REPLAY} {flag}--seed {seed}"
@@ -139,7 +139,7 @@ def test_seed_is_deterministic_with_or_without_a_listener() -> None:
 
 
 @pytest.mark.sim
-def test_without_faults_nobody_dies_and_one_election_is_enough() -> None:
+def test_fault_free_run_has_no_crashes_and_one_election() -> None:
     result = run_schedule(5, nodes=3, kinds=())
     assert not result.broken
     assert result.deaths == 0

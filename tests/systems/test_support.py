@@ -11,6 +11,6 @@ def exists(entry):
     return not prefix or f"def {prefix}" in path.read_text(encoding="utf-8")
 
 
-def test_every_left_out_test_exists():
+def test_every_test_excluded_by_platform_exists():
     entries = " ".join((NEED_LINUX | NEED_POSIX).values()).split()
     assert [entry for entry in entries if not exists(entry)] == []

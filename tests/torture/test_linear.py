@@ -137,7 +137,7 @@ def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
         assert counted.steps <= STEPS_MAX, f"seed {seed}"
 
 
-def test_one_wrong_answer_among_a_thousand_is_found() -> None:
+def test_checker_finds_one_wrong_reply_among_a_thousand() -> None:
     for seed in range(5):
         acts = list(concurrent(seed, 1000))
         reads = [a for a in acts if a.call.kind == "get" and a.call.stat is not None]

@@ -41,42 +41,42 @@ def test_valid_history_breaks_no_rule() -> None:
     assert broken_rules([CREATE_CALL, CHANGED, READ_CALL], LOG) == set()
 
 
-def test_rule_1_detects_two_writes_with_one_zxid() -> None:
+def test_checker_detects_two_writes_with_one_zxid() -> None:
     twin = CHANGED._replace(zxid=11, stat=None)
     assert "rule 1" in broken_rules([CREATE_CALL, twin], LOG)
 
 
-def test_rule_2_detects_a_later_write_with_a_smaller_zxid() -> None:
+def test_checker_detects_a_later_write_with_a_smaller_zxid() -> None:
     late = CHANGED._replace(called=0.1, returned=0.2)
     early = CREATE_CALL._replace(called=0.5, returned=0.9)
     assert "rule 2" in broken_rules([early, late], LOG)
 
 
-def test_rule_3_detects_an_impossible_version() -> None:
+def test_checker_detects_an_impossible_znode_version() -> None:
     assert CREATE_CALL.stat is not None
     wrong = CHANGED._replace(stat=CREATE_CALL.stat._replace(mzxid=12, version=2))
     assert broken_rules([CREATE_CALL, wrong], LOG) == {"rule 3"}
 
 
-def test_rule_3_detects_an_impossible_error() -> None:
+def test_checker_detects_an_impossible_error_code() -> None:
     wrong = CHANGED._replace(err=Err.NO_NODE, stat=None)
     assert broken_rules([CREATE_CALL, wrong], LOG) == {"rule 3"}
 
 
-def test_rule_3_detects_a_duplicate_sequence_number() -> None:
+def test_checker_detects_a_duplicate_sequence_number() -> None:
     one = CREATE_CALL._replace(path="/k", flags=2, value="/k0000000000")
     two = one._replace(cxid=2, zxid=12, order=2, called=2.0, returned=3.0, stat=None)
     log = [LOG[0], Txn(12, ALICE, 2, Op.CREATE2)]
     assert "rule 3" in broken_rules([one, two], log)
 
 
-def test_rule_4_detects_a_value_that_was_never_written() -> None:
+def test_checker_detects_a_value_that_was_never_written() -> None:
     assert broken_rules([CREATE_CALL, CHANGED, READ_CALL._replace(value="z")], LOG) == {
         "rule 4"
     }
 
 
-def test_rule_4_detects_a_read_older_than_the_own_write() -> None:
+def test_checker_detects_a_read_your_writes_violation() -> None:
     """Alice reads a value that is older than her own write."""
     again = CHANGED._replace(client=1, session=ALICE, cxid=3, order=2)
     old = READ_CALL._replace(cxid=4, order=3, value="a", stat=CREATE_CALL.stat)
@@ -84,14 +84,14 @@ def test_rule_4_detects_a_read_older_than_the_own_write() -> None:
     assert broken_rules([CREATE_CALL, again, old], log) == {"rule 4"}
 
 
-def test_rule_4_allows_a_stale_read_by_another_session() -> None:
+def test_checker_allows_a_stale_read_by_another_session() -> None:
     stale = READ_CALL._replace(
         client=3, session=0xC, value="a", zxid=11, stat=CREATE_CALL.stat
     )
     assert broken_rules([CREATE_CALL, CHANGED, stale], LOG) == set()
 
 
-def test_rule_5_detects_a_decreasing_zxid() -> None:
+def test_checker_detects_a_decreasing_zxid() -> None:
     old = READ_CALL._replace(order=3, cxid=3, zxid=11, value="a", stat=CREATE_CALL.stat)
     assert "rule 5" in broken_rules([CREATE_CALL, CHANGED, READ_CALL, old], LOG)
 
@@ -103,7 +103,7 @@ AFTER = READ_CALL._replace(cxid=3, order=4)
 WATCH_EVENT = Event(1, ALICE, EventType.NODE_DATA_CHANGED, "/k", 3.5, 3)
 
 
-def test_rule_6_requires_the_watch_event_before_the_new_data() -> None:
+def test_checker_requires_the_watch_event_before_the_new_data() -> None:
     calls = [CREATE_CALL, WATCHED, CHANGED, AFTER]
     assert broken_rules(calls, LOG, WATCH_EVENT) == set()
     assert broken_rules(calls, LOG) == {"rule 6"}
@@ -111,17 +111,17 @@ def test_rule_6_requires_the_watch_event_before_the_new_data() -> None:
     assert broken_rules(calls, LOG, WATCH_EVENT._replace(path="/other")) == {"rule 6"}
 
 
-def test_rule_7_detects_a_lost_acknowledged_write() -> None:
+def test_checker_detects_a_lost_acknowledged_write() -> None:
     assert broken_rules([CREATE_CALL, CHANGED], LOG[:1]) == {"rule 7"}
 
 
-def test_rule_7_detects_a_duplicated_write() -> None:
+def test_checker_detects_a_duplicated_write() -> None:
     assert "rule 7" in broken_rules(
         [CREATE_CALL, CHANGED], [*LOG, Txn(13, BOB, 1, Op.SET_DATA)]
     )
 
 
-def test_rule_7_detects_an_unrequested_write() -> None:
+def test_checker_detects_an_unrequested_write() -> None:
     assert broken_rules([CREATE_CALL], LOG) == {"rule 7"}
 
 
@@ -144,7 +144,7 @@ def test_ephemeral_may_disappear_only_when_its_session_closes() -> None:
     assert broken_rules([own_call, seen, gone], log[:1]) == {"rule 4"}
 
 
-def test_a_history_is_read_back_as_it_was_saved(tmp_path: Path) -> None:
+def test_history_round_trips_through_save_and_load(tmp_path: Path) -> None:
     history = History(
         [CREATE_CALL, WATCHED, CHANGED._replace(names=("x",))], [WATCH_EVENT]
     )

@@ -42,7 +42,7 @@ class StartingNode:
                     line.sendall(ANSWER)
 
 
-def test_a_fault_waits_until_its_node_listens(tmp_path: Path) -> None:
+def test_fault_request_waits_until_the_node_is_listening(tmp_path: Path) -> None:
     node = StartingNode(tmp_path)
     assert node.client.send(1, "node-faults", []) is True
     assert node.asked == 1
@@ -64,7 +64,7 @@ def test_listing_faults_does_not_wait_for_the_node(tmp_path: Path) -> None:
     node.socket.close()
 
 
-def test_a_node_that_is_gone_is_not_waited_for(tmp_path: Path) -> None:
+def test_admin_client_does_not_wait_for_an_exited_node(tmp_path: Path) -> None:
     node = StartingNode(tmp_path)
     node.client.lives = lambda _sid: False
     with pytest.raises(LabError):

@@ -122,7 +122,9 @@ def test_watches_and_sessions_release_their_memory() -> None:
     assert retained < 64 << 10
 
 
-def test_recovery_keeps_no_more_than_the_window(tmp_path: Path, monkeypatch) -> None:
+def test_recovery_keeps_only_the_commit_window_in_memory(
+    tmp_path: Path, monkeypatch
+) -> None:
     monkeypatch.setattr(limits, "WINDOW_BYTES", 3 * len(create(1)))
     harness = StoreHarness(tmp_path)
     harness.store.recover()

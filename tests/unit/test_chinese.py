@@ -48,7 +48,7 @@ def test_discouraged_term_is_reported_with_file_and_line() -> None:
 
 
 @pytest.mark.parametrize("english", ALIKE)
-def test_a_recording_and_a_quorum_have_one_chinese_word(english: str) -> None:
+def test_recording_and_quorum_each_have_one_chinese_translation(english: str) -> None:
     chinese = ALIKE[english]
     unlike = [
         f"{key}: {messages[0]} | {messages[1]}"

@@ -107,7 +107,7 @@ def test_invalid_config_gives_a_one_line_error_with_its_path(
     assert "\n" not in str(caught.value)
 
 
-def test_a_missing_file_is_named() -> None:
+def test_error_names_the_missing_config_file() -> None:
     with pytest.raises(ConfigError, match="nowhere.cfg file is missing"):
         load_config("nowhere.cfg")
 

@@ -54,7 +54,7 @@ def test_key_without_effect_produces_a_warning(written: Write, key: Key):
         assert load_config(written(f"{name}={key.default}")).warnings == ()
 
 
-def test_an_unknown_key_is_named_with_the_nearest_known_one(written: Write):
+def test_unknown_key_warning_suggests_the_nearest_known_key(written: Write):
     path = written("snapcount=5", "zzz=1")
     assert load_config(path).warnings == (
         f"{path}:6: unknown key snapcount; did you mean snapCount?",
@@ -62,7 +62,7 @@ def test_an_unknown_key_is_named_with_the_nearest_known_one(written: Write):
     )
 
 
-def test_a_secure_client_port_in_a_server_line_is_obeyed(written: Write):
+def test_secure_client_port_in_a_server_line_is_used(written: Write):
     line = "server.2=127.0.0.1:2882:3882;2181;127.0.0.1:2184\n"
     servers = SERVERS.replace("server.2=127.0.0.1:2882:3882\n", line)
     config = load_config(written(servers=servers))
@@ -187,7 +187,7 @@ def test_every_key_has_a_meaning_in_both_languages():
     } <= CATALOG.keys()
 
 
-def test_a_key_is_found_with_and_without_the_prefix_and_in_its_family():
+def test_config_key_lookup_handles_the_prefix_and_wildcard_keys():
     for name in ("snapCount", "zookeeper.snapCount"):
         assert find_key(name) == KEYS["snapCount"]
     assert find_key("server.7") == KEYS["server.*"]

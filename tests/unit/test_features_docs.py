@@ -120,7 +120,7 @@ def test_compatibility_page_matches_the_feature_table(name: str, language: int) 
     approve(DOCS / name, "\n".join(page(language)) + "\n")
 
 
-def test_every_feature_has_its_row_in_order() -> None:
+def test_feature_table_rows_are_numbered_consecutively() -> None:
     assert [row.number for row in features()] == [
         f"F{n:03}" for n in range(1, ROWS + 1)
     ]

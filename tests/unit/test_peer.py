@@ -90,7 +90,7 @@ def test_read_only_mode_is_off_without_the_setting() -> None:
 
 
 @pytest.mark.parametrize("dynamic", [True, False])
-def test_a_vote_spreads_a_newer_member_list(dynamic: bool) -> None:
+def test_vote_notification_propagates_a_newer_member_list(dynamic: bool) -> None:
     lines = [f"server.{n}=127.0.0.1:288{n}:388{n}:participant\n" for n in range(1, 5)]
     old = read_ensemble("".join(lines[:3]) + "version=100000000")
     newer = "".join(lines) + "version=100000005"

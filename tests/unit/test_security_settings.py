@@ -122,7 +122,7 @@ def test_no_warning_or_admin_command_shows_a_secret(line: str) -> None:
         assert SECRET not in answer
 
 
-def test_a_password_given_as_its_path_is_not_shown() -> None:
+def test_password_mistakenly_given_as_a_file_path_is_not_shown() -> None:
     with pytest.raises(ConfigError, match="passwordPath: No such file") as error:
         client_tls(config_of(*TLS, f"ssl.keyStore.passwordPath={SECRET}"))
     assert SECRET not in str(error.value)

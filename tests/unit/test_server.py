@@ -229,7 +229,7 @@ def test_server_stall_is_not_counted_against_sessions(
     assert sorted(expired(world)) == [1, 2, 3]
 
 
-def test_time_stepped_by_a_lab_expires_sessions(
+def test_advancing_the_lab_clock_expires_sessions(
     world: StubEnvironment, standalone: Server
 ):
     standalone.half_tick()

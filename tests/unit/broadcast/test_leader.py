@@ -51,7 +51,7 @@ def test_leader_starts_the_init_limit_and_half_tick_timers() -> None:
     assert timers(harness.leader.handle(TICK)) == {"tick": 1000}
 
 
-def test_each_phase_gets_its_own_initlimit() -> None:
+def test_init_limit_restarts_for_each_leader_phase() -> None:
     harness = LeaderHarness()
     named = harness.add_learner(2)
     assert timers(named) == {"init": 20_000}

@@ -76,7 +76,7 @@ def test_sync_waits_for_all_earlier_proposals_to_commit() -> None:
     assert harness.leader.handle(on.SyncRequested()) == [do.SyncDone()]
 
 
-def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
+def test_earlier_sync_request_completes_without_waiting_for_a_later_one() -> None:
     harness = LeaderHarness().serve(2)
     (first,) = harness.propose()
     harness.leader.handle(on.SyncRequested())
@@ -89,7 +89,7 @@ def test_an_early_sync_does_not_wait_for_a_late_one() -> None:
     assert sent(harness.ack(2, second)) == [("COMMIT", second), ("SYNC", 0)]
 
 
-def test_sync_from_link_1_is_not_treated_as_a_local_sync() -> None:
+def test_learner_sync_is_not_mistaken_for_a_local_sync_when_link_id_is_1() -> None:
     harness = LeaderHarness()
     harness.add_learner(2, link=1)
     harness.ack_epoch(2, link=1)

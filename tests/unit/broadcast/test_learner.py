@@ -264,7 +264,7 @@ def test_closed_connection_loses_the_leader_immediately() -> None:
 # --- what a leader keeps of a learner --------------------------------------
 
 
-def test_only_a_follower_that_is_a_voter_has_a_vote() -> None:
+def test_only_a_voting_follower_has_a_vote() -> None:
     handler = LearnerHandler(7)
     quorum = Majority((1, 2, 3))
     assert not handler.votes(quorum)

@@ -42,7 +42,7 @@ def test_resumed_attempt_keeps_its_sealed_journal() -> None:
     assert attempt.step_of(again).id == "in-order"
 
 
-def test_other_student_conflicts_and_again_restarts() -> None:
+def test_starting_as_another_student_conflicts_unless_again_is_set() -> None:
     attempt.begin(START_OPTIONS)
     with pytest.raises(LabError) as caught:
         attempt.begin(START_OPTIONS._replace(student="bob"))
@@ -54,7 +54,7 @@ def test_other_student_conflicts_and_again_restarts() -> None:
     assert len(attempt_state.journal) == 1
 
 
-def test_a_step_that_is_done_stays_done(
+def test_completed_step_stays_completed(
     home: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     now_s = 4e9
@@ -140,7 +140,7 @@ def test_damaged_attempt_gives_a_one_line_error(written: str) -> None:
     assert fresh
 
 
-def test_a_journal_without_a_step_is_damaged() -> None:
+def test_journal_without_a_step_is_reported_as_damaged() -> None:
     attempt_state, _ = attempt.begin(START_OPTIONS)
     (attempt_state.folder / "lab.jsonl").write_text("")
     with pytest.raises(LabError):

@@ -107,7 +107,7 @@ def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None
     [p for p in library.files() if "sim" in load(p).runtimes and not load(p).files],
     ids=lambda path: path.stem,
 )
-def test_an_honest_recording_is_far_below_the_bounds(
+def test_normal_recording_is_far_below_the_size_limits(
     path: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for name in ("GAPS_MAX", "CARRIED_MAX"):

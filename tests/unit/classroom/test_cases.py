@@ -32,7 +32,7 @@ def own_exercise(name, student):
     return library.attempted(name, "", origin, seed_of(student, name))
 
 
-def test_only_name_or_seed_selects_the_case():
+def test_exercise_variant_depends_only_on_the_student_name_or_seed():
     def started(lab_sandbox, line):
         assert lab_sandbox.run(f"ex start {line}").code == 0
         with lab_sandbox.entered():
@@ -54,7 +54,7 @@ def test_only_name_or_seed_selects_the_case():
         assert sandbox.run("ex start observers --seed 99").code == 5
 
 
-def test_a_name_can_be_given_until_the_work_begins():
+def test_student_name_can_be_set_until_the_work_begins():
     with Sandbox() as sandbox:
         sandbox.run("ex start first-quorum")
         sandbox.run("ex start first-quorum --student ada")
@@ -64,7 +64,7 @@ def test_a_name_can_be_given_until_the_work_begins():
     assert (work["version"], work["conduct"]["restarts"]) == (2, 0)
 
 
-def test_the_released_definitions_are_unchanged():
+def test_released_exercise_definitions_are_unchanged():
     """Old submissions are graded against these files; edit a new version instead."""
     unreleased = ("ambiguous-write", "paused-holder")
     paths = [path for path in sorted(library.files()) if path.stem not in unreleased]
@@ -91,18 +91,18 @@ def test_the_released_definitions_are_unchanged():
 
 
 @pytest.mark.parametrize("name", WITH_CASES)
-def test_every_version_has_the_same_maximum(name):
+def test_every_exercise_version_has_the_same_maximum_score(name):
     first, second = (load(path) for path in versions(library.path_of(name)).values())
     assert mark(first, [], 0).max_score == mark(second, [], 0).max_score
 
 
-def test_at_least_fifteen_exercises_have_personal_cases():
+def test_at_least_fifteen_exercises_have_per_student_variants():
     assert len(DIFFERENT) >= 15
 
 
 @pytest.mark.stories
 @pytest.mark.parametrize("name", WITH_CASES)
-def test_lint_solves_every_case(name):
+def test_lint_solves_every_exercise_variant(name):
     remarks = list(lint(versions(library.path_of(name))[2], 1))
     assert [
         (remark.case, text(remark.what, "en"))

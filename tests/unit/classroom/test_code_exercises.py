@@ -127,7 +127,7 @@ def test_grade_runs_no_submitted_code_and_says_so(honest, tmp_path):
         ({"answers": []}, 0, "malformed"),
     ],
 )
-def test_a_stage_counts_only_if_its_answers_pass(
+def test_stage_scores_only_if_its_recorded_answers_pass(
     honest, tmp_path, changes, score, note
 ):
     actual_score, notes = graded(forged(honest, tmp_path, **changes))
@@ -135,7 +135,7 @@ def test_a_stage_counts_only_if_its_answers_pass(
     assert note in notes
 
 
-def test_only_checks_that_no_later_one_covers_are_replayed(honest):
+def test_superseded_code_checks_are_not_replayed(honest):
     def record(*stages):
         event = CodeChecked("rules", "passed", stages, "", "")
         return honest.records[0]._replace(event=event)
@@ -162,7 +162,7 @@ def test_only_checks_that_no_later_one_covers_are_replayed(honest):
     ],
     ids=["honest", "borrowed-answers", "exits", "environment", "memory"],
 )
-def test_run_code_scores_the_source(  # noqa: PLR0917
+def test_run_code_option_grades_the_submitted_source(  # noqa: PLR0917
     honest, tmp_path, monkeypatch, source, score, note
 ):
     monkeypatch.setenv("CI_TOKEN", "example")
@@ -173,7 +173,7 @@ def test_run_code_scores_the_source(  # noqa: PLR0917
 
 
 @pytest.mark.stories
-def test_run_code_ends_a_call_that_never_returns(honest, tmp_path, monkeypatch):
+def test_run_code_option_times_out_on_an_endless_loop(honest, tmp_path, monkeypatch):
     monkeypatch.setattr(code_process, "TIME_LIMIT_S", 3)
     source = f"import itertools\nall(itertools.count(1))\n{NO_RETRY}"
     score, notes = graded(forged(honest, tmp_path, source=source), run_code=True)
@@ -193,7 +193,7 @@ def test_a_recipe_is_solved_handed_in_and_graded(sandbox):
 
 
 @pytest.mark.stories
-def test_one_file_with_every_rule_finishes_all_steps(sandbox):
+def test_file_implementing_every_rule_completes_all_exercise_steps(sandbox):
     sandbox.run("ex start write-rules --student Ann")
     assert check(sandbox, "rules", RIGHT["reference"]).code == DONE
     assert [sandbox.run("ex next").code for _ in range(5)] == [DONE] * 5

@@ -125,13 +125,13 @@ def run(sandbox: Sandbox, console: str) -> list[str]:
         )
     ),
 )
-def test_new_case_outcome_matches_its_answer(chapter, answer):
+def test_extra_problem_of_each_chapter_gives_its_documented_answer(chapter, answer):
     page = min(COURSE.glob(f"0{chapter}-*.md"))
     with Sandbox(seed=1) as sandbox:
         assert answer in run(sandbox, block(page, "console", "## A new case"))[-2]
 
 
-def test_the_first_block_earns_full_marks(tmp_path, monkeypatch):
+def test_first_example_on_the_exercises_page_earns_full_marks(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     with Sandbox(seed=1) as sandbox:
         assert (

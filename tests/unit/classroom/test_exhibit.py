@@ -29,7 +29,7 @@ def journal_events(kind: type) -> list[Any]:
     return [r.event for r in attempt.current().journal if isinstance(r.event, kind)]
 
 
-def test_a_log_is_shown_as_it_is_and_then_explained(
+def test_exhibit_shows_the_raw_log_and_then_explains_it(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     begin_attempt("read-the-log")
@@ -73,7 +73,7 @@ def test_each_bugs_broken_rule_is_an_answer_option() -> None:
         assert all(exhibit.broken_guarantee(run, 5) for run in step.simulated)
 
 
-def test_a_step_without_an_exhibit_says_so() -> None:
+def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:
     begin_attempt("first-quorum")
     for act in (exhibit.look, exhibit.reveal):
         with pytest.raises(LabError) as caught:
@@ -102,7 +102,7 @@ def test_files_are_handed_out_with_the_student_s_own_values() -> None:
     ("new", "field"),
     [("flaw: {pick: [", "vars.bug"), ("bug: {pick: [other, ", "simulated.other")],
 )
-def test_every_bug_that_can_be_drawn_needs_its_run(tmp_path, new, field):
+def test_exercise_is_rejected_if_a_selectable_bug_has_no_run(tmp_path, new, field):
     written = library.path_of("bug-replicas").read_text(encoding="utf-8")
     path = tmp_path / "own.yaml"
     path.write_text(re.sub(r"bug:\s*\{pick: \[", new, written), encoding="utf-8")

@@ -118,7 +118,7 @@ def find_graded(graded: Sequence[Graded], name: str, student: str) -> Graded:
     return found
 
 
-def test_everybody_gets_the_right_marks(graded: list[Graded]) -> None:
+def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
     assert len(graded) == 30
     for name in NAMES:
         assert find_graded(graded, name, "right").percent == 100
@@ -149,7 +149,7 @@ def test_everybody_gets_the_right_marks(graded: list[Graded]) -> None:
     }
 
 
-def test_a_lost_mark_names_its_event_and_draws_its_moment(
+def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
     graded: list[Graded],
 ) -> None:
     """Checked in every report format that can include the event."""
@@ -186,7 +186,9 @@ def test_a_lost_mark_names_its_event_and_draws_its_moment(
     assert command in shown.getvalue()
 
 
-def test_missing_event_shows_the_last_moment_of_its_step(tmp_path: Path) -> None:
+def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
+    tmp_path: Path,
+) -> None:
     first = [f"labctl {c}" for c in ("up", "do 'create {path} 1'", "kill 1")]
     records = road("kill-leader", "never", first, (), answered=False)
     submission = grade(
@@ -333,7 +335,7 @@ def test_github_classroom_gets_a_command_for_each_mark(
     )
 
 
-def test_nbgrader_gets_a_bare_number_last(graded: list[Graded]) -> None:
+def test_nbgrader_output_ends_with_the_numeric_score(graded: list[Graded]) -> None:
     submission = find_graded(graded, "kill-leader", "wrong0")
     *reasons, last = formats.as_nbgrader([submission], "en").splitlines()
     assert float(last) == submission.score
@@ -382,7 +384,7 @@ def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys
 
 
 @pytest.mark.parametrize("option", ["-o", "-f"])
-def test_only_option_refuses_report_options(folder, option):
+def test_grade_only_flag_cannot_be_combined_with_report_options(folder, option):
     one = folder / "first-quorum-right.sub.gz"
     with Sandbox(seed=1) as sandbox:
         result = sandbox.run(["grade", str(one), "--only", "equal/next", option, "csv"])

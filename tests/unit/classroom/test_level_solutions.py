@@ -39,7 +39,7 @@ def test_solution_is_at_par_and_wrong_attempts_fail(name):
 
 
 @pytest.mark.parametrize("name", DEAD_END_LEVELS)
-def test_the_solution_meets_no_dead_end(name):
+def test_level_solution_never_reaches_a_dead_end(name):
     with Sandbox() as box:
         game = Game(name, box)
         for line in library.find(name).steps[0].solve:

@@ -86,7 +86,7 @@ def test_lint_reports_a_wrong_attempt_that_reaches_the_goal():
 
 
 @pytest.mark.parametrize("name", ["half-a-majority", "rounding-down"])
-def test_shown_lines_are_the_code_that_runs(name):
+def test_bug_source_shown_in_a_level_matches_the_running_code(name):
     bug = library.find(name).puzzle.bug
     assert bug.correct in inspect.getsource(rules.is_quorum)
     with planted(bug.name):

@@ -152,7 +152,9 @@ def test_moodle_download_becomes_a_moodle_gradebook(sandbox, tmp_path):
     check_remarks([row[6] for row in rows])
 
 
-def test_remarks_name_unfinished_and_damaged_work_but_no_rerun_seed(sandbox, tmp_path):
+def test_gradebook_notes_unfinished_and_damaged_work_but_omits_the_seed(
+    sandbox, tmp_path
+):
     sandbox.run(f"ex start {NAME} --student Ada")
     sandbox.run("ex submit -o a.sub.gz")
     content = (tmp_path / "a.sub.gz").read_bytes()
@@ -205,7 +207,7 @@ def test_ambiguous_student_match_is_not_guessed(tmp_path, uploader, signed, numb
     assert [student.get("number") for student in found] == numbers
 
 
-def test_an_ordinary_file_name_names_no_uploader():
+def test_no_uploader_is_inferred_from_an_ordinary_file_name():
     assert uploader_of("class_2026/kill-leader-ada_2026_01_x.sub.gz") is None
 
 
@@ -263,9 +265,7 @@ def test_the_teacher_sees_restarts_hints_and_solutions(sandbox):
     assert list(item["conduct"].values()) == [2, 1, 1, 0, 0]
 
 
-def test_a_copied_attempt_is_pointed_out_but_the_same_honest_work_is_not(
-    sandbox, tmp_path
-):
+def test_copied_attempt_is_flagged_but_identical_honest_work_is_not(sandbox, tmp_path):
     lines = (f"ex start {NAME}", "ex predict 2", "up")
     with Sandbox() as honest:
         for line in lines:

@@ -26,7 +26,7 @@ def test_solution_scores_full_marks_and_doing_nothing_scores_zero() -> None:
     assert {answer.passed for answer in nothing.marks} == {None}
 
 
-def test_unreached_marks_are_not_failures() -> None:
+def test_checks_of_an_unreached_step_are_not_marked_as_failed() -> None:
     records = solved(NAME, "ada")
     second = [
         index for index, r in enumerate(records) if isinstance(r.event, StepBegan)

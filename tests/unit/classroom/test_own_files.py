@@ -53,7 +53,7 @@ def test_number_for_a_list_field_gets_a_warning(tmp_path):
 
 
 @pytest.mark.parametrize(("count", "solved"), [(2, True), (5, False)])
-def test_votes_can_be_counted(tmp_path, count, solved):
+def test_exercise_check_can_match_on_the_vote_count(tmp_path, count, solved):
     path = write_exercise(tmp_path, KILL, f"ElectionDecided, votes.count: {count}")
     assert (not list(lint(path, 1))) == solved
 
@@ -62,12 +62,12 @@ def test_votes_can_be_counted(tmp_path, count, solved):
     ("basis", "doubts"),
     [("", ["lint.doubt.stated"]), ("basis: written", []), ("basis: reasoning", [])],
 )
-def test_fixed_answer_without_a_basis_gets_a_warning(tmp_path, basis, doubts):
+def test_lint_warns_about_a_fixed_answer_without_a_basis_field(tmp_path, basis, doubts):
     path = write_exercise(tmp_path, 'answer: "{leader}"', f"answer: 2\n        {basis}")
     assert [remark.what.key for remark in lint(path, 1)] == doubts
 
 
-def test_basis_must_name_a_check_of_the_step(tmp_path):
+def test_basis_field_must_name_a_check_of_the_same_step(tmp_path):
     with pytest.raises(LabError, match=r"predict.0.basis: .* luck"):
         load(
             write_exercise(

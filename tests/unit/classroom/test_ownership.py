@@ -52,7 +52,7 @@ def total(sandbox, *options):
     return sum(graded(sandbox, *options).values())
 
 
-def test_commands_of_another_exercise_make_no_prediction_late(sandbox):
+def test_commands_of_another_exercise_do_not_forfeit_a_prediction(sandbox):
     run(sandbox, "ex start kill-leader", "ex start first-quorum", "ex predict 2")
     run(sandbox, "up", "down -y", "ex start kill-leader")
     assert "locked" in run(sandbox, KILL_LEADER[0])
@@ -60,7 +60,7 @@ def test_commands_of_another_exercise_make_no_prediction_late(sandbox):
     assert total(sandbox) == 6
 
 
-def test_commands_of_another_exercise_earn_nothing(sandbox):
+def test_commands_of_another_exercise_earn_no_points(sandbox):
     run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
     run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     assert total(sandbox) == 1
@@ -74,7 +74,7 @@ def test_removing_an_old_lab_does_not_count_as_killing_its_leader(sandbox):
 
 
 @pytest.mark.parametrize("recorded", [True, False], ids=["as given", "older format"])
-def test_several_lines_in_one_do_score_the_same_in_a_rerun(
+def test_do_command_with_several_requests_scores_the_same_in_a_rerun(
     sandbox, monkeypatch, recorded
 ):
     if not recorded:
@@ -111,7 +111,9 @@ def run_with_input(sandbox, line, answer):
 @pytest.mark.parametrize(
     ("name", "command"), [("first-quorum", "up"), ("read-the-log", "ex reveal")]
 )
-def test_a_person_is_asked_before_a_prediction_is_forfeited(sandbox, name, command):
+def test_interactive_user_must_confirm_before_forfeiting_a_prediction(
+    sandbox, name, command
+):
     run(sandbox, f"ex start {name}")
     code, shown = run_with_input(sandbox, command, "n")
     assert code == 5

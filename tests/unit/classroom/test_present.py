@@ -110,7 +110,7 @@ def rows(page: str) -> list[str]:
     return [line for line in page.splitlines() if "█" in line]
 
 
-def test_a_closed_terminal_loses_neither_the_page_nor_the_count(
+def test_presentation_keeps_its_page_and_tally_after_the_terminal_closes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     presented(monkeypatch, ["", "2 14"])  # and the terminal is closed
@@ -151,7 +151,7 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     assert isinstance(talk, Talk)
 
 
-def test_a_misconception_is_named_with_the_values_that_were_drawn():
+def test_misconception_heading_shows_the_randomized_exercise_values():
     talk = present.prepare_talk(library.find("stale-read"), None)
     new = talk.variables["new"]
     console, shown = terminal()

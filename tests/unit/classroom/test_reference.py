@@ -17,7 +17,7 @@ PAGES = sorted((Path(__file__).parents[3] / "docs").glob("*/exercise-format*.md"
         (PAGES[1], "v1", "wrong predictions score too", "3 of 3"),
     ],
 )
-def test_an_exercise_in_one_language_works_and_its_rule_is_named(
+def test_single_language_exercise_works_and_grade_names_its_scoring_rule(
     tmp_path, monkeypatch, *, page, version, rule, score
 ):
     example = re.search(r"```yaml\n(.*?)```", page.read_text("utf-8"), re.DOTALL)[1]

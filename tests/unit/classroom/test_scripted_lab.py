@@ -69,7 +69,7 @@ def test_wiped_node_is_resynchronized() -> None:
     assert (sync.sid, sync.mode, sync.learner_last) == (3, "SNAP", 0)
 
 
-def test_a_second_lab_begins_with_empty_disks_and_other_ids() -> None:
+def test_second_lab_starts_with_empty_disks_and_new_ids() -> None:
     lab = run_commands("up", "do 'create /a 1'", "down", "up", "do 'get /a'")
     assert answers(lab)[-1][2] == "NO_NODE"
     ids = [r.id for r in lab.records]

@@ -142,7 +142,7 @@ def test_history_checks_judge_client_replies(
     assert verdict_for("history", "no-stale-reads", records) is stale
 
 
-def test_down_does_not_count_as_an_action() -> None:
+def test_down_command_does_not_count_as_a_student_action() -> None:
     down = record(0, 0, VerbGiven("down", (), ()))
     assert not is_action(down)
     assert is_action(ACT)

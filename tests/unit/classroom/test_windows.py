@@ -25,7 +25,7 @@ def run_commands(*lines: str) -> ScriptedLab:
     return lab
 
 
-def test_captured_leader_ignores_events_after_the_step() -> None:
+def test_captured_leader_variable_ignores_events_after_the_step() -> None:
     marks = marks_for(run_commands("begin", "up", "kill leader"))
     assert marks.variables["leader"] == 2
 
@@ -57,7 +57,7 @@ def test_events_from_before_the_step_never_count() -> None:
     assert marks.score == 0
 
 
-def test_lab_commands_during_an_exhibit_make_no_prediction_late() -> None:
+def test_lab_commands_during_an_exhibit_do_not_forfeit_a_prediction() -> None:
     name = "bug-counting"
     exercise, seed = library.find(name), seed_of("ada", name)
     lab = ScriptedLab(1)

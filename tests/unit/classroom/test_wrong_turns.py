@@ -146,7 +146,7 @@ def test_a_student_reaches_the_end_of_three_exercises(sandbox, student, habit):
     assert bool(student.causes) == (habit not in ("slow", "typos"))
 
 
-def test_a_limit_is_announced_and_named_when_it_runs_out(student):
+def test_time_limit_is_announced_and_reported_when_exceeded(student):
     console = student.type("labctl ex start stale-read")
     assert "wait an hour" in console
     lines = commands(console.replace(" --patient", ""))
@@ -164,12 +164,12 @@ def test_retry_keeps_predictions_and_hint_costs(sandbox, student):
     assert "already done" in student.type("ex retry --yes")
 
 
-def test_rebuilding_the_lab_makes_no_prediction_late(student):
+def test_rebuilding_the_lab_does_not_forfeit_a_prediction(student):
     student.type(*commands(student.type("ex start no-majority")))
     assert "locked" in student.type("ex next", "down --yes", "ex retry", "ex predict 1")
 
 
-def test_a_name_given_later_keeps_the_work(sandbox, student):
+def test_adding_a_student_name_later_keeps_the_progress(sandbox, student):
     lines = commands(student.type("ex start kill-leader"))
     assert "--student NAME" in student.type("ex predict 3", *lines, "ex submit")
     before = points("kill-leader-student.sub.gz", "kill-leader")

@@ -34,7 +34,7 @@ def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
     assert (gone.znode, gone.users, gone.ip) == ("/a", "root", "")
 
 
-def test_a_path_cannot_forge_a_line() -> None:
+def test_znode_path_cannot_forge_an_audit_log_line() -> None:
     (refused,) = lines(path="/a\tresult=success\n")
     (line,) = lines_for(LogContext(V3_9, 1, "x", {}), refused)
     fields = line.message.split("\t")

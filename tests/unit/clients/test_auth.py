@@ -81,7 +81,7 @@ def test_invalid_auth_fails_and_adds_no_id(scheme: str, auth: bytes | None) -> N
     assert conn.ids == (IP,)
 
 
-def test_a_certificate_and_a_login_can_make_a_super_user() -> None:
+def test_certificate_or_sasl_login_can_grant_super_user_rights() -> None:
     settings = AuthSettings(super_subject="CN=root", super_users=frozenset(("root",)))
     conn = client()
     certify(conn, "CN=ada", settings)

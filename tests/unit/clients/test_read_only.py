@@ -110,7 +110,7 @@ def test_read_only_session_closes_locally() -> None:
     assert conn.session not in harness.service.state.local
 
 
-def test_a_silent_session_expires() -> None:
+def test_idle_read_only_session_expires() -> None:
     harness, conn = read_only_session()
     harness.service.tick(9_000)
     assert not conn.closing

@@ -263,7 +263,7 @@ def test_packet_counts_and_latency_are_tracked() -> None:
     assert conn.latency.average_ms() == pytest.approx(7 / 6)  # the session, too
 
 
-def test_each_answer_of_the_leader_completes_one_sync() -> None:
+def test_each_leader_response_completes_one_sync_request() -> None:
     harness = Standalone()
     conn = harness.connect()
     take_frames(conn)

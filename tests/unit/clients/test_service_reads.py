@@ -121,7 +121,7 @@ def test_set_watches_does_not_fire_for_changes_already_seen() -> None:
 
 
 @pytest.mark.parametrize("op", [Op.EXISTS, Op.GET_DATA, Op.GET_CHILDREN])
-def test_a_read_without_its_watch_flag_is_malformed(op: int) -> None:
+def test_read_request_without_a_watch_flag_is_malformed(op: int) -> None:
     harness = Standalone()
     conn = harness.connect()
     take_frames(conn)

@@ -38,7 +38,7 @@ def test_every_wrong_recipe_has_an_expected_failure():
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 @pytest.mark.parametrize("name", SPECS)
-def test_starter_file_fails_with_a_lesson(name, lang):
+def test_starter_file_fails_and_the_report_points_to_its_line(name, lang):
     source = Source(TRACKS[name].starter(lang), f"{name}.py")
     report = check(source)
     assert f"def {SPECS[name].signature}:" in source.text
@@ -47,7 +47,7 @@ def test_starter_file_fails_with_a_lesson(name, lang):
     assert f"{name}.py:{report.failure.call.line}" in shown
 
 
-def test_second_check_replaces_the_open_run(tmp_path, monkeypatch):
+def test_second_code_check_replaces_the_lab_opened_by_the_first(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("orphan.py").write_text(source_of("lock-orphan").text)
     with Sandbox() as box:
@@ -61,7 +61,7 @@ def test_second_check_replaces_the_open_run(tmp_path, monkeypatch):
         assert box.run("undo").code == 0
 
 
-def test_check_keeps_a_lab_that_it_did_not_open(tmp_path, monkeypatch):
+def test_code_check_does_not_replace_a_lab_created_by_the_user(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     with Sandbox() as box:
         for line in ("up", 'do "create /mine 1"', "code new counter"):
@@ -125,7 +125,7 @@ def test_broken_recipe_is_reported_with_its_line(code, line, message):
         ),
     ],
 )
-def test_shortcut_fails(code, kind):
+def test_recipe_that_takes_a_shortcut_fails_the_check(code, kind):
     report = check_text(code)
     assert report.failure.kind == kind
     assert len(report.failure.steps) <= 10
@@ -142,7 +142,7 @@ def test_same_file_gives_the_same_report_with_what_it_printed():
     assert printed in text(first.failure.call.text, "en")
 
 
-def test_pass_says_when_a_round_was_not_finished(monkeypatch):
+def test_passing_report_mentions_an_incomplete_search(monkeypatch):
     monkeypatch.setattr(search, "STATES_MAX", 20)
     report = check(source_of("counter-list"))
     assert "too many orders to finish" in text(report.tried, "en")
@@ -157,12 +157,12 @@ def replayed(answers, track="counter"):
     return TRACKS[track].replay(json.loads(json.dumps(answers)), no_progress)
 
 
-def test_record_repeats_a_pass(passed):
+def test_replaying_recorded_answers_reproduces_a_pass(passed):
     assert passed.status is Status.PASSED
     assert replayed(passed.answers) == passed
 
 
-def test_record_repeats_a_failure_and_its_stages():
+def test_replaying_recorded_answers_reproduces_a_failure_and_its_stages():
     report = replayed(check(source_of("counter-blind-retry")).answers)
     assert (report.failure.kind, report.stages) == ("high-count", ("interleavings",))
 
@@ -190,7 +190,7 @@ def test_program_that_fails_late_keeps_its_earlier_stages():
     ],
     ids=["empty", "short", "long", "index", "request", "result", "null"],
 )
-def test_edited_record_is_refused(passed, edit):
+def test_tampered_recorded_answers_are_refused(passed, edit):
     rows, order = json.loads(
         zlib.decompress(base64.b64decode(passed.answers["actions"]))
     )
@@ -199,7 +199,7 @@ def test_edited_record_is_refused(passed, edit):
         replayed({**passed.answers, "actions": base64.b64encode(packed).decode()})
 
 
-def test_record_of_nothing_or_of_another_recipe_is_refused(passed):
+def test_empty_answers_or_answers_for_another_recipe_are_refused(passed):
     with pytest.raises(ValueError, match="malformed"):
         replayed({})
     with pytest.raises(ValueError, match="not a record of the recipe lock"):

@@ -23,7 +23,7 @@ pytestmark = pytest.mark.stories
 
 
 @pytest.mark.parametrize("name", RIGHT)
-def test_right_recipe_passes_with_every_round_finished(name):
+def test_correct_recipe_passes_after_a_complete_search(name):
     report = check(source_of(name))
     assert report.status is Status.PASSED
     assert report.tried.key == "recipes.tried"

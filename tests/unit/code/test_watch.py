@@ -57,7 +57,7 @@ def test_each_changed_text_is_checked_once(file, monkeypatch):
     assert checked == ["first", "second"]
 
 
-def test_a_save_abandons_the_running_check(file, monkeypatch):
+def test_saving_the_file_cancels_the_running_check(file, monkeypatch):
     finished = []
 
     def check(source, progress):
@@ -72,7 +72,7 @@ def test_a_save_abandons_the_running_check(file, monkeypatch):
 
 @pytest.mark.usefixtures("file")
 @pytest.mark.parametrize("stream", [Terminal, io.StringIO])
-def test_the_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, stream):
+def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, stream):
     def check(_source, progress):
         progress(1, 3)
         return Report(Status.EMPTY)

@@ -326,7 +326,7 @@ def test_an_observer_does_not_count_itself_for_a_quorum() -> None:
 # --- an ensemble that has a leader ---------------------------------------------------
 
 
-def test_a_late_starter_joins_in_the_leaders_round() -> None:
+def test_late_starting_server_adopts_the_election_round_of_the_leader() -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(3, FOLLOWING, round_=7), 1010))
     effects = machine.handle(received_from(3, vote_for(3, LEADING, round_=7), 1025))

@@ -97,7 +97,7 @@ async def test_hold_on_a_packet_type_lets_votes_through() -> None:
 
 
 @in_a_loop
-async def test_a_delay_keeps_the_order_and_the_close_comes_last() -> None:
+async def test_delayed_link_keeps_packet_order_and_closes_last() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "delay", "delay_ms": 20}')
     line.write(PROPOSAL)
@@ -192,7 +192,7 @@ async def test_clearing_a_fault_id_clears_all_its_links() -> None:
 
 
 @in_a_loop
-async def test_jitter_keeps_the_order() -> None:
+async def test_jitter_keeps_the_packet_order() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "delay", "delay_ms": 20, "jitter_ms": 20}')
     line.write(PROPOSAL + COMMIT + PROPOSAL + COMMIT)

@@ -84,7 +84,7 @@ def test_power_cut_removes_a_file_that_was_never_synced(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("extra", [range(4, 6), range(0)])
-def test_a_torn_tail_is_seen_and_dropped(tmp_path: Path, extra: range) -> None:
+def test_torn_log_tail_is_detected_and_dropped(tmp_path: Path, extra: range) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
     if extra:
         write_unsynced(log, disk, extra)

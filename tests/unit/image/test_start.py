@@ -186,7 +186,7 @@ def test_invalid_variables_exit_with_a_one_line_error(
     assert output.count("\n") == 1
 
 
-def test_a_command_is_run_as_the_official_image_would() -> None:
+def test_container_command_is_run_as_in_the_official_image() -> None:
     assert run("echo", "hello").stdout == "hello\n"
     process = run("zkCli.sh")
     assert (process.returncode, process.stderr) == (

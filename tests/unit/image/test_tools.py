@@ -25,7 +25,7 @@ def piped(text, *words):
     )
 
 
-def test_status_names_the_mode_or_fails(server, tmp_path, capsys):
+def test_status_prints_the_server_mode_or_fails(server, tmp_path, capsys):
     assert run("zkServer.sh", "status", str(server.config)) == 0
     assert capsys.readouterr().out == "Mode: standalone\n"
     stopped = Ensemble(tmp_path, [ours])[1]
@@ -33,7 +33,7 @@ def test_status_names_the_mode_or_fails(server, tmp_path, capsys):
     assert "Error contacting service" in capsys.readouterr().out
 
 
-def test_nc_sends_a_word_and_probes_a_port(server):
+def test_nc_sends_a_four_letter_word_and_probes_a_port(server):
     port = str(server.ports.client)
     for option in ("-w2", "-q1"):
         assert piped("ruok\n", "nc", option, "127.0.0.1", port).stdout == "imok"
@@ -92,7 +92,7 @@ def test_an_overlay_network_is_recognized(tmp_path, mtus, swarm):
     assert in_swarm(tmp_path) == swarm
 
 
-def test_standalone_off_makes_a_quorum_of_one():
+def test_disabling_standalone_mode_gives_a_quorum_of_one():
     sheet = read({"ZOO_STANDALONE_ENABLED": "false"})
     assert sheet.my_id == "1"
     assert "server.1=localhost:2888:3888;2181" in sheet.lines

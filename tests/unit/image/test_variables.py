@@ -101,7 +101,7 @@ def test_invalid_variables_raise_a_one_line_error(
     assert "\n" not in str(caught.value)
 
 
-def test_a_volume_of_another_server_is_refused() -> None:
+def test_data_volume_of_another_server_is_refused() -> None:
     """Swapping volumes between servers would mix their histories."""
     with pytest.raises(ImageError, match="myid says 3, the variable 1"):
         read({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "1"}, kept_id="3\n")
@@ -166,7 +166,7 @@ def test_each_variable_of_bitnamis_sets_its_key(setting: Setting) -> None:
     assert sheet.warnings == ()
 
 
-def test_bitnamis_servers_may_carry_their_ids() -> None:
+def test_bitnami_server_list_may_include_server_ids() -> None:
     sheet = read_bitnami(ZOO_SERVERS="a:2888:3888::4 b:2888:3888::2")
     assert sheet.lines[-2:] == ("server.4=a:2888:3888", "server.2=b:2888:3888")
 

@@ -88,7 +88,7 @@ def test_new_command_works_in_the_api_and_with_undo():
 
 
 @pytest.mark.usefixtures("zap")
-def test_new_command_works_in_the_program(tmp_path, monkeypatch):
+def test_newly_added_command_works_from_the_cli(tmp_path, monkeypatch):
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
     with Sandbox(home=tmp_path) as sandbox:
         sandbox.run("up")
@@ -97,7 +97,7 @@ def test_new_command_works_in_the_program(tmp_path, monkeypatch):
 
 
 @pytest.mark.usefixtures("zap")
-def test_new_command_works_in_a_link(tmp_path):
+def test_newly_added_command_works_in_a_shared_link(tmp_path):
     with closing(Tab(tmp_path / "tab")) as tab:
         ask(tab, "follow", link="seed=7&do=up&do=zap+leader")
         assert '"leader": 3' in do(tab, "status -o json")

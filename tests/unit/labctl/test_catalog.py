@@ -43,7 +43,7 @@ def test_catalog_entry_can_have_patterns_and_sub_entries() -> None:
     }
 
 
-def test_an_english_sentence_is_its_own_key() -> None:
+def test_english_sentence_serves_as_its_own_catalog_key() -> None:
     assert parse_catalog("How many voters.\nzh 几个投票节点。\n", "") == {
         "How many voters.": ("How many voters.", "几个投票节点。")
     }

@@ -62,7 +62,7 @@ def test_a_paused_node_counts_as_gone_until_it_is_resumed() -> None:
     assert settled(with_pause(world, 3, paused=False))
 
 
-def test_without_a_majority_it_settles_when_nobody_serves() -> None:
+def test_cluster_without_a_majority_is_settled_once_no_node_serves() -> None:
     world = with_node_down(with_node_down(state_after(first_quorum()), 1), 3)
     assert not settled(world)
     stream = Stream()

@@ -121,7 +121,7 @@ def test_lab_token_is_readable_only_by_its_owner(tmp_path: Path) -> None:
     assert environment(tmp_path, 1) == {"QUORUMLAB_TOKEN": token(tmp_path)}
 
 
-def test_rows_of_one_fault_are_merged() -> None:
+def test_per_node_rows_of_one_fault_are_merged() -> None:
     rows = [
         FaultRow("f10", 1, "link-faults", "cut", "", None, "f10>2", 2, "cut"),
         FaultRow("f2", 1, "link-faults", "partition", "1 / 2", 500, "f2>2", 2, "cut"),
@@ -159,7 +159,7 @@ def test_partition_settles_once_the_minority_is_looking() -> None:
     assert not settled(partitioned_cluster(minority="LOOKING"))
 
 
-def test_a_one_way_cut_makes_no_islands() -> None:
+def test_one_way_cut_does_not_count_as_a_partition() -> None:
     world = partitioned_cluster(minority="LOOKING")
     assert islands(world, ALONE) == ((1, 2), (3,))
     assert islands(world, frozenset({(3, 2)})) is None
@@ -189,7 +189,7 @@ def test_healing_an_expired_fault_reports_that_it_is_gone(
     assert (raised.value.code, raised.value.message.key) == (NO_MATCH, "heal.gone")
 
 
-def test_chaos_needs_an_interval() -> None:
+def test_chaos_plan_rejects_a_zero_interval() -> None:
     with pytest.raises(LabError) as raised:
         chaos.plan(chaos.ChaosSpec(7, chaos.KINDS, 0, 1000, ()), (1, 2, 3))
     assert raised.value.message.key == "span.unknown"

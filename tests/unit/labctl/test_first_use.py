@@ -14,7 +14,7 @@ def box(tmp_path, monkeypatch):
         yield sandbox
 
 
-def test_config_accepts_a_role(box):
+def test_config_command_accepts_a_role_as_node_selector(box):
     box.run("up", mute=True)
     assert box.run("config leader").out == box.run("config 2").out
     assert box.run("config followers").out.count("myid\n") == 2
@@ -28,7 +28,7 @@ def test_ps_suggests_status(box):
     assert "status" in box.run("ps").err
 
 
-def test_second_student_is_told_how_to_start(box):
+def test_submitting_as_another_student_suggests_a_working_start_command(box):
     box.run("ex start first-quorum --student Lin")
     assert "Lin, as in the last exercise" in box.run("ex start even-numbers").out
     refusal = " ".join(box.run("ex submit --student Bo").err.split())
@@ -43,6 +43,6 @@ def test_grading_an_unknown_exercise_names_the_variable(box):
     assert "LABCTL_EXERCISES" in box.run("grade work.sub.gz").out
 
 
-def test_missing_text_says_where_to_add_it():
+def test_missing_catalog_key_error_says_where_to_add_it():
     with pytest.raises(KeyError, match="add it to a file in labctl/i18n"):
         text(Text("help.where"), "en")

@@ -43,7 +43,7 @@ def test_impl_option_selects_the_java_nodes(words, java):
 @pytest.mark.parametrize(
     "word", ["", "go", "9=java", "python:x", "java:", "java:./none", "java:zookeeper:3"]
 )
-def test_a_wrong_impl_is_refused(word):
+def test_invalid_impl_option_is_refused(word):
     with pytest.raises(LabError):
         choose(LAB, [word])
 
@@ -96,7 +96,7 @@ def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, reason):
     assert [item for line in logged(name) for item in slowly.read([line])] == records
 
 
-def test_a_znode_that_one_ensemble_lacks_is_a_difference():
+def test_compare_reports_a_znode_missing_from_one_ensemble():
     same = {("answer", "1: ls /"): "OK"}
     outcomes = {"python": same, "java": {**same, ("tree", "n1 /a"): "OK"}}
     assert list(differences(outcomes)) == [
@@ -108,13 +108,13 @@ def test_a_znode_that_one_ensemble_lacks_is_a_difference():
     ("content", "words"),
     [(b"ls /\n\nfly /", "script:3"), (b"# no", "no command"), (b"\xff", "decode")],
 )
-def test_a_bad_script_is_refused(tmp_path, content, words):
+def test_invalid_compare_script_is_refused(tmp_path, content, words):
     (tmp_path / "script").write_bytes(content)
     with pytest.raises(LabError, match=words):
         read_script(tmp_path / "script")
 
 
-def test_a_lone_check_is_sent_as_a_multi():
+def test_single_check_operation_is_sent_as_a_multi():
     with Sandbox() as sandbox:
         sandbox.run("up")
         assert sandbox.run(["do", "check / 0"]).code == 0

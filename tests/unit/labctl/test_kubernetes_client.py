@@ -21,7 +21,7 @@ def kubeconfig(folder: Path, monkeypatch, names: str, more: dict) -> None:
 
 
 @pytest.mark.parametrize("extra", [{}, {"current-context": ""}])
-def test_no_current_context_is_needed_where_the_choice_is_clear(
+def test_current_kube_context_is_optional_if_the_choice_is_unambiguous(
     tmp_path, monkeypatch, extra
 ):
     kubeconfig(tmp_path, monkeypatch, "a", extra)

@@ -208,7 +208,7 @@ def _approve(name: str, story: list[str]) -> None:
     approve(GOLDEN / name, "\n".join(story) + "\n")
 
 
-def test_a_changed_vote_names_the_rule_that_fired() -> None:
+def test_vote_change_narration_names_the_deciding_rule() -> None:
     stream = Stream()
     for because, old_zxid, old_epoch in (
         ("higher id", 5, 1),  # the numbers decide, not what the server claims
@@ -247,7 +247,7 @@ def test_election_result_is_compared_with_received_votes(vote_round, votes, devi
     assert line.partition("; changed rule: ")[2] == deviation
 
 
-def test_a_lost_follower_explains_why_there_is_no_election() -> None:
+def test_follower_loss_narration_explains_why_there_is_no_election() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 2, 2, 3))
     (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
@@ -293,7 +293,7 @@ def test_each_sync_mode_is_narrated_with_its_reason(
     assert reason in line
 
 
-def test_every_reason_to_synchronize_has_both_languages() -> None:
+def test_every_sync_reason_has_a_text_in_both_languages() -> None:
     for because in ("same", "behind", "ahead", "unknown-tail", "other-epoch"):
         assert len(CATALOG[f"SyncPlanned.{because}"]) == len(LANGUAGES)
 

@@ -46,7 +46,7 @@ def describe_message(kind: str, data: bytes, lang: str = "en") -> str:
     return text(content(Message(1, 2, 17, kind, data, 0.0, first=True)), lang)
 
 
-def test_a_waiting_vote_and_a_waiting_proposal_are_decoded() -> None:
+def test_held_vote_and_proposal_messages_are_decoded() -> None:
     vote = pack_notification(Notification(0, 3, 0x100000002, 2, 1))
     framed = struct.pack(">i", len(vote)) + vote
     assert describe_message("NOTIFICATION", framed) == (

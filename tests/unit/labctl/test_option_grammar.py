@@ -60,7 +60,7 @@ def test_status_watch_shows_nodes_and_latest_events(sandbox):
     assert "leads epoch 2" in events
 
 
-def test_extension_chooses_the_format_and_a_format_as_file_gets_a_hint(
+def test_export_infers_format_from_extension_and_hints_at_the_format_flag(
     sandbox, tmp_path
 ):
     with chdir(tmp_path):

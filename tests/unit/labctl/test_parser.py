@@ -25,7 +25,7 @@ from labctl.execution.parser import parse
         ("ex predict ''", "answer", ""),
     ],
 )
-def test_value_is_parsed(line, name, value):
+def test_command_line_value_is_parsed(line, name, value):
     assert parse(shlex.split(line)).values[name] == value
 
 
@@ -40,13 +40,13 @@ def test_value_is_parsed(line, name, value):
         ("step 1 2", "usage.extra"),
     ],
 )
-def test_mistake_is_refused(line, key):
+def test_invalid_command_line_is_rejected(line, key):
     with pytest.raises(LabError) as caught:
         parse(line.split())
     assert caught.value.message.key.removesuffix(".near") == key
 
 
-def test_rewriting_keeps_the_order_and_puts_the_command_first():
+def test_rewritten_arguments_keep_their_order_with_the_command_first():
     invocation = parse(["--lab=a", "-y", "do", "x", "--node", "1", "--", "-z"])
     args = invocation.rewritten(lambda _param, value: value.upper(), without=["lab"])
     assert args == ["do", "-y", "X", "--node", "1", "--", "-Z"]

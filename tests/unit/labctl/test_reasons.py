@@ -77,7 +77,7 @@ def test_seeking_gives_the_same_state_as_replaying_from_the_start(name: str) -> 
     assert played.at(0).alive() == []
 
 
-def test_recording_ends_for_queries_before_the_lab_shuts_down() -> None:
+def test_timeline_end_is_the_state_just_before_the_lab_shutdown() -> None:
     played = timeline("first-quorum")
     leader = played.at(played.end).leader()
     assert leader is not None

@@ -56,7 +56,7 @@ def runtime(request, tmp_path, monkeypatch):
     return runtime
 
 
-def test_log_and_events_are_kept_apart(runtime):
+def test_log_lines_and_events_are_read_as_separate_streams(runtime):
     lines, tail = runtime.log(1, last=1)
     assert lines == ["second"]
     assert wait_for(tail.read, "the log is followed")[0] == "first"

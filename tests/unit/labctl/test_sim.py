@@ -99,7 +99,7 @@ TRACES = {
 @pytest.mark.sim
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.stories
-def test_every_fault_reaches_the_lab_and_is_healed(kind: str) -> None:
+def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> None:
     with scheduled(2, Scenario(3, 0, 60), Console("en")) as world:
         assert not play(world, Random(2), [kind], biased=False).broken
         events = [record.event for record in world.recording().records]
@@ -108,7 +108,7 @@ def test_every_fault_reaches_the_lab_and_is_healed(kind: str) -> None:
     assert not world.lab.folder.exists()
 
 
-def test_a_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> None:
+def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> None:
     pages = tmp_path / "a.html", tmp_path / "b.html"
     for page in pages:
         sim(tmp_path, "--seed", "4", "--export", "html", "-o", str(page))

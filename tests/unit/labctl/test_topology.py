@@ -124,7 +124,7 @@ def test_a_container_finds_its_peers_by_name(tmp_path: Path) -> None:
     assert "quorumlab.events=stderr\n" in text
 
 
-def test_a_lab_spec_names_every_flag_that_shapes_a_lab() -> None:
+def test_lab_spec_has_a_field_for_every_topology_flag() -> None:
     assert set(LabSpec._fields) == {
         "impl",
         "nodes",

@@ -249,7 +249,7 @@ def test_quorum_requires_a_leader_with_a_majority_following(
         ("?x?", "quorum: no (0/3 voters serving, need 2)"),
     ],
 )
-def test_the_verdict_says_what_would_restore_a_quorum(
+def test_status_summary_says_what_would_restore_a_quorum(
     tmp_path: Path, states: str, line: str
 ) -> None:
     views = views_of(tmp_path, states)

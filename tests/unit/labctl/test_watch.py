@@ -82,7 +82,7 @@ def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     assert noisy == quiet
 
 
-def test_watch_times_out() -> None:
+def test_waiting_for_a_condition_returns_false_on_timeout() -> None:
     watch = monitor_of(RecordedRuntime(Stream()), lambda _line: None)
     assert not watch.until(lambda _world: False, 0.05)
 

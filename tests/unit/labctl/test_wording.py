@@ -24,7 +24,7 @@ def test_every_plural_mark_is_resolved():
         assert "(s)" not in text(Text(key, dict.fromkeys(names, "1")), "en"), key
 
 
-def test_a_watch_and_a_proposal_have_one_chinese_name_each():
+def test_watch_and_proposal_each_have_one_chinese_translation():
     texts = [chinese for _, chinese in CATALOG.values()]
     texts += [path.read_text(encoding="utf-8") for path in by_id().values()]
     assert not re.findall("监视|监听[前同]一个|(?:确认|的|个|条)提议", "\n".join(texts))

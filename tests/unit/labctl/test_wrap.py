@@ -8,31 +8,31 @@ ENGLISH = "its connection closed; without a leader nobody may answer: clients wa
 CHINESE = "连接断开；没有 leader 谁都不能应答：客户端等待，开始投票"
 
 
-def test_english_ends_a_line_at_a_space() -> None:
+def test_english_text_wraps_at_spaces() -> None:
     lines = fold(ENGLISH, 40)
     assert lines[0] == "its connection closed; without a leader"
     assert " ".join(lines) == ENGLISH
 
 
-def test_chinese_fills_the_line_and_loses_nothing() -> None:
+def test_chinese_text_wraps_at_full_width_without_losing_characters() -> None:
     lines = fold(CHINESE, 40)
     assert lines == ["连接断开；没有 leader 谁都不能应答：客户", "端等待，开始投票"]
 
 
-def test_no_line_begins_with_a_mark_that_closes_nor_is_too_wide() -> None:
+def test_wrapped_lines_fit_and_never_start_with_closing_punctuation() -> None:
     for room in range(10, 60):
         for line in fold(CHINESE, room):
             assert cell_len(line) <= room
             assert line[0] not in "，；：）"
 
 
-def test_a_word_wider_than_the_room_stands_whole() -> None:
+def test_word_longer_than_the_line_width_is_not_split() -> None:
     assert fold("see 127.0.0.1:27401,127.0.0.1:27402 now", 10)[1].startswith(
         "127.0.0.1"
     )
     assert fold("", 10) == [""]
 
 
-def test_a_number_stays_with_its_unit() -> None:
+def test_wrapping_keeps_a_number_with_its_unit() -> None:
     text = "需要 2；200 ms 内没有更好的选票"
     assert fold(text, 12) == ["需要 2；", "200 ms 内没", "有更好的选票"]

@@ -92,7 +92,7 @@ def entries(run: Recording) -> list[Entry]:
     return [made.add(record) for record in run.records]
 
 
-def test_many_entries_carry_no_state_change(run: Recording) -> None:
+def test_many_timeline_entries_omit_the_unchanged_scene(run: Recording) -> None:
     made = entries(run)
     assert len(made) == len(run.records)
     assert sum("changes" not in entry for entry in made) > len(made) / 4
@@ -105,7 +105,7 @@ def test_entry_cause_matches_the_chain_shown_by_why(run: Recording) -> None:
         assert entry.get("cause", 0) == (chain[-2] if len(chain) > 1 else 0)
 
 
-def test_three_columns_fit_a_terminal(run: Recording) -> None:
+def test_three_node_text_diagram_fits_a_terminal(run: Recording) -> None:
     lines = plain.columns(run, whole(run), "en").splitlines()
     assert max(map(len, lines)) <= 80
 

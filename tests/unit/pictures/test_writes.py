@@ -17,7 +17,7 @@ def scenes(recording):
         yield scene
 
 
-def test_write_block_turns_solid_on_a_majority_and_reads_add_no_block():
+def test_write_is_drawn_as_safe_once_on_a_majority_and_reads_draw_nothing():
     recording, last = record(["up"], [CREATE, 'do "get /x"'])
     seen = set()
     for scene in scenes(recording):
@@ -44,7 +44,7 @@ def test_killing_all_servers_is_one_step():
     assert [caption["what"][0] for caption in captions] == ["n1, n2, n3 are down."]
 
 
-def test_proposal_published_after_its_reply_leaves_no_pending_receipt():
+def test_write_is_not_shown_as_pending_if_its_reply_precedes_its_proposal():
     def record_of(event):
         return Record("id", "lab", 1, "boot", 1, 0.0, (), "", event)
 

@@ -61,7 +61,7 @@ def test_invalid_digest_response_is_rejected(
     assert after_the_challenge(RESPONSE.replace(old, new)) == reason
 
 
-def test_a_login_cannot_be_used_twice() -> None:
+def test_digest_response_cannot_be_replayed() -> None:
     accepting = acceptor()
     accepting.answer(b"")
     accepting.answer(RESPONSE)

@@ -178,7 +178,9 @@ def member_config(folder: Path, *lines: str) -> Config:
 
 
 @pytest.mark.parametrize("folder", ["data", "log"])
-def test_initialize_allows_one_start_without_data(tmp_path: Path, folder: str) -> None:
+def test_initialize_file_allows_one_start_without_data(
+    tmp_path: Path, folder: str
+) -> None:
     validating = member_config(tmp_path, "db.autocreate=false")
     (tmp_path / folder / "initialize").touch()
     assert not expects_data(validating)

@@ -10,7 +10,7 @@ from node.config import load_config
 from node.shell.storage import WorkerThread, open_store
 
 
-def test_syncs_stay_off_the_loop_however_fast_they_were(tmp_path) -> None:
+def test_fsync_never_runs_on_the_event_loop_thread_even_when_fast(tmp_path) -> None:
     path = tmp_path / "zoo.cfg"
     path.write_text(f"dataDir={tmp_path}\nclientPort=2181\n")
     threads = set()
@@ -27,7 +27,7 @@ def test_syncs_stay_off_the_loop_however_fast_they_were(tmp_path) -> None:
     assert threads.isdisjoint({threading.get_ident()})
 
 
-def test_loop_runs_while_a_job_blocks() -> None:
+def test_event_loop_keeps_running_while_a_worker_job_blocks() -> None:
     async def run() -> None:
         worker = WorkerThread("SyncThread")
         disk = threading.Event()
@@ -42,7 +42,7 @@ def test_loop_runs_while_a_job_blocks() -> None:
     asyncio.run(run())
 
 
-def test_error_is_reported_once() -> None:
+def test_worker_job_error_is_reported_once() -> None:
     error = OSError(5, "Input/output error")
 
     def fail() -> None:

@@ -43,7 +43,7 @@ def test_nothing_is_purged_without_a_valid_snapshot() -> None:
     )
 
 
-def test_only_log_file_is_never_purged() -> None:
+def test_sole_log_file_is_never_purged() -> None:
     assert plan_purge(["snapshot.5", "log.1"], 3) == ([], [], 5)
 
 

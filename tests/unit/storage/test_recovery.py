@@ -93,7 +93,7 @@ def test_a_log_without_a_snapshot_is_refused() -> None:
         recover(disk, disk)
 
 
-def test_a_record_that_does_not_fit_its_checksum_is_refused() -> None:
+def test_record_with_a_wrong_checksum_is_refused() -> None:
     disk = disk_with([0], range(1, 5))
     disk.files["log.1"][80] ^= 1
     with pytest.raises(StorageError, match=r"log\.1: CRC check failed"):

@@ -74,7 +74,7 @@ def test_parents_are_written_before_children() -> None:
     assert read(stream).nodes.keys() == tree.nodes.keys()
 
 
-def test_a_node_that_is_deleted_meanwhile_is_left_out() -> None:
+def test_znode_deleted_during_a_snapshot_is_omitted() -> None:
     tree = Tree()
     for number in range(600):
         tree.insert(f"/n{number}", Znode(b"", -1, 0, 1))

@@ -52,7 +52,7 @@ def test_default_snapcount_grows_with_the_tree_size(
     assert harness.drawn[-1] == maximum // 2
 
 
-def test_a_snapcount_of_less_than_two_is_two(tmp_path: Path) -> None:
+def test_snapcount_below_two_is_raised_to_two(tmp_path: Path) -> None:
     harness = StoreHarness(tmp_path, "snapCount=1")
     assert not harness.store.snapshot_due()
     harness.append(1)

@@ -234,7 +234,7 @@ def test_only_one_snapshot_is_written_at_a_time(harness: StoreHarness) -> None:
     assert "snapshot.4" in harness.disk.names()
 
 
-def test_a_snapshot_that_is_there_is_not_written_again(harness: StoreHarness) -> None:
+def test_existing_snapshot_is_not_rewritten(harness: StoreHarness) -> None:
     harness.store.save_tree(Tree(), 0)
     assert harness.snapper.jobs == []
     harness.append(1, 2)

@@ -201,7 +201,7 @@ def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
     assert zxids_in(disk) == [1, 2, 3, 4]
 
 
-def test_a_first_record_that_was_torn_is_written_over() -> None:
+def test_torn_first_record_is_overwritten() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[:30])
     write_log(1, 2, disk=disk)
@@ -263,7 +263,7 @@ def test_torn_header_is_tolerated_in_the_last_file(kept: int, zeros: int) -> Non
     assert check_files(disk) == "log.2"
 
 
-def test_a_torn_header_with_records_behind_it_is_refused() -> None:
+def test_torn_header_followed_by_records_is_refused() -> None:
     disk = write_log(1)
     disk.write("log.2", 0, HEADER[:2].ljust(len(HEADER), b"\0") + b"records")
 

@@ -48,12 +48,12 @@ def test_log_file_name_encodes_its_first_zxid() -> None:
         first_zxid("snapshot.1")
 
 
-def test_reading_from_before_the_first_file_begins_with_it() -> None:
+def test_reading_from_an_early_zxid_starts_at_the_first_log_file() -> None:
     assert files_after(["log.5", "log.9"], 1) == ["log.5", "log.9"]
     assert files_after([], 1) == []
 
 
-def test_the_end_of_the_log_is_behind_its_last_whole_record() -> None:
+def test_log_end_offset_follows_the_last_complete_record() -> None:
     assert end_of_log(MemoryDisk()) is None
     disk = write_log(1, 2)
     assert end_of_log(disk) == ("log.1", ENDS[2])
@@ -150,7 +150,7 @@ def test_preallocation_grows_before_the_margin_is_used_up() -> None:
     assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN - 1) == [10_000]
 
 
-def test_nothing_is_left_of_a_torn_file_that_is_written_over() -> None:
+def test_overwriting_a_torn_log_file_leaves_no_stale_bytes() -> None:
     """A long first record is torn, then overwritten by a shorter one."""
     disk = write_log(1)
     long = MemoryDisk()

@@ -140,7 +140,7 @@ def test_saved_lab_can_be_restored(tab, other):
     assert "kept" in do(other, 'do "get /a"')
 
 
-def test_a_reload_keeps_an_earlier_lab_out_of_the_score(tab, other):
+def test_score_after_a_reload_ignores_events_of_an_earlier_lab(tab, other):
     for line in ("up", "kill 3", 'do "create /a 1"', "kill leader", "start 3"):
         do(tab, line)
     for line in ("down --yes", "ex start kill-leader", "ex predict 3"):
@@ -263,7 +263,7 @@ def test_read_only_server_prints_a_short_link_and_a_qr_code(capsys):
     assert "█ ▄▄▄▄▄ █" in printed
 
 
-def test_a_link_reports_when_its_events_differ(tab, other):
+def test_opening_a_link_warns_if_the_replay_gives_different_events(tab, other):
     do(tab, "up")
     link = ask(tab, "link")["link"]
     assert ask(other, "follow", link=link)["notice"] == ""
@@ -271,7 +271,7 @@ def test_a_link_reports_when_its_events_differ(tab, other):
     assert "events differ" in ask(other, "follow", link=other_events)["notice"]
 
 
-def test_a_claim_is_handed_in_and_a_wrong_one_misses_par(tab, tmp_path):
+def test_wrong_claim_in_a_level_submission_loses_points(tab, tmp_path):
     ask(tab, "level", id="any-one-crash")
     ask(tab, "level", args=["kill", "2"])
     file = ask(tab, "submit-level", student="-Ada 李", hints=0, claims=[0, 1])
@@ -291,13 +291,13 @@ def test_a_read_that_no_server_answers_is_explained(tab):
     assert status["played"] == ["start 3"]
 
 
-def test_a_dead_end_is_reported_until_it_is_undone(tab):
+def test_level_reports_a_dead_end_until_the_move_is_undone(tab):
     assert not ask(tab, "level", id="in-limbo")["deadEnd"]
     assert ask(tab, "level", args=["send"])["deadEnd"]
     assert not ask(tab, "level", args=["undo"])["deadEnd"]
 
 
-def test_a_write_saved_under_a_changed_quorum_rule_is_drawn_solid(tab):
+def test_write_committed_under_a_changed_quorum_rule_is_drawn_as_safe(tab):
     ask(tab, "level", id="half-a-majority")
     ask(tab, "level", args=["do", "set /x B"])
     scene = tab.feed.entries.frames.scene

@@ -90,7 +90,7 @@ def test_standalone_server_has_an_empty_config_znode() -> None:
     assert (stat.version, stat.aversion) == (0, -1)
 
 
-def test_creation_fills_in_the_stat() -> None:
+def test_create_initializes_the_znode_stat() -> None:
     tree = Tree()
     applied = apply(tree, create(5, "/a", b"xyz"))
 
@@ -290,7 +290,9 @@ def test_truncated_transaction_is_malformed_or_read_as_a_legacy_format(
 
 
 @given(st.binary(max_size=60), st.sampled_from([1, 2, 5, 7, 14, 15, 19, 21, -10, -11]))
-def test_any_record_is_applied_or_malformed(record: bytes, kind: int) -> None:
+def test_arbitrary_record_is_applied_or_rejected_as_malformed(
+    record: bytes, kind: int
+) -> None:
     try:
         applied = apply(Tree(), pack_entry(TxnHeader(1, 1, 1, 1, kind), record))
     except MalformedRecord:

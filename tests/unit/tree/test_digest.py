@@ -91,7 +91,7 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
     assert len(leader.tree.nodes) > len(PATHS)
 
 
-def test_digest_mismatch_is_recorded_each_time_and_flagged_first_once() -> None:
+def test_every_digest_mismatch_is_recorded_and_only_one_is_marked_first() -> None:
     leader = Leader()
     entries = [with_digest(leader.create(f"/n{n}"), 7) for n in range(3)]
     for entry in entries:

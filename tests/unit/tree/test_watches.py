@@ -96,7 +96,7 @@ def test_watcher_type_codes_match_zookeeper() -> None:
     assert len(set(every)) == 4
 
 
-def test_has_matches_any_of_the_given_watch_types() -> None:
+def test_watch_lookup_matches_any_of_the_given_watch_types() -> None:
     watches: Watches[str] = Watches()
     watches.add(DATA, "/a", "ann")
     assert watches.has("/a", "ann", (CHILD, DATA))

@@ -48,7 +48,7 @@ def test_feed_memory_is_bounded_and_old_entries_load_on_demand() -> None:
     feed.close()
 
 
-def test_window_starts_with_a_full_scene() -> None:
+def test_feed_window_starts_with_the_complete_scene_state() -> None:
     run = big_run(3, 3 * CHUNK)
     feed = feed_with_events(3 * CHUNK)
     entries = Entries(initial_state(run.voters, run.observers))

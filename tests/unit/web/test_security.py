@@ -91,7 +91,7 @@ def status(answer: bytes) -> int:
     return int(answer.split(b" ")[1]) if answer else 0
 
 
-def test_only_the_link_or_its_cookie_opens_the_page() -> None:
+def test_page_requires_the_token_from_the_link_or_its_cookie() -> None:
     async def scene(web: Served) -> None:
         assert status(await web.ask("GET /")) == 403
         assert status(await web.ask("GET /?token=wrong")) == 403
@@ -117,7 +117,7 @@ def test_a_foreign_host_is_refused(host: str) -> None:
     play(scene)
 
 
-def test_a_foreign_origin_neither_reads_nor_acts() -> None:
+def test_foreign_origin_can_neither_read_nor_send_commands() -> None:
     async def scene(web: Served) -> None:
         own = f"Origin: http://127.0.0.1:{web.port}"
         for origin in ("http://evil.example", "null", "http://127.0.0.1:1"):

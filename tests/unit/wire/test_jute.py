@@ -64,7 +64,7 @@ def test_record_encodes_as_its_fields_in_order() -> None:
     assert packed == bytes.fromhex("00000001 00000002 6162")
 
 
-def test_null_is_a_length_of_minus_one() -> None:
+def test_null_is_encoded_as_length_minus_one() -> None:
     record = Everything(True, 1, 2, None, None, (), None)
 
     assert pack(record).endswith(b"\xff" * 8 + bytes(4) + b"\xff" * 4)
@@ -110,7 +110,7 @@ def test_invalid_length_is_rejected(length: int) -> None:
         unpack(Inner, INT.pack(1) + INT.pack(length))
 
 
-def test_a_vector_longer_than_the_bytes_is_not_allocated() -> None:
+def test_vector_count_beyond_the_input_size_is_not_allocated() -> None:
     class Many(NamedTuple):
         all: tuple[Inner, ...]
 

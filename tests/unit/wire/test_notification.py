@@ -52,7 +52,7 @@ def test_notification_bytes_match_zookeeper() -> None:
     assert len(data) == 182
 
 
-def test_older_layouts_are_understood() -> None:
+def test_older_notification_formats_are_decoded() -> None:
     old = struct.pack(">iqqq", 0, 2, 0x300000007, 4)
     assert unpack_notification(old) == Notification(0, 2, 0x300000007, 4, 3, 0)
     middle = old + struct.pack(">q", 9)

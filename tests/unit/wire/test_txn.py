@@ -28,14 +28,14 @@ def test_the_zxid_of_an_entry_is_found_without_decoding_it() -> None:
     assert zxid_of(SAMPLE) == 0x700000002
 
 
-def test_a_recorded_entry_is_read() -> None:
+def test_recorded_log_entry_is_decoded() -> None:
     assert header_of(SAMPLE) == HEADER
     txn, end = read(CreateTxn, SAMPLE, HEADER_BYTES)
     assert txn == TXN
     assert len(SAMPLE) - end == 12  # the digest, which is relayed and not read
 
 
-def test_an_entry_is_packed_as_java_does() -> None:
+def test_log_entry_is_encoded_as_in_java() -> None:
     assert pack_entry(HEADER, pack(TXN)) == SAMPLE[:-12]
 
 

@@ -250,7 +250,7 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
-def test_only_3_4_and_3_5_have_short_names_for_classes(release: Release) -> None:
+def test_only_zookeeper_3_4_and_3_5_log_short_class_names(release: Release) -> None:
     name = logger(release, "QuorumCnxManager$Listener")
     assert name.startswith("o.a.z.s.q.") == (release >= V3_8)
     assert logger(release, "FileTxnLog").endswith("FileTxnLog")
