@@ -154,8 +154,8 @@ def _contents(own_folder: Path | None) -> dict[str, object]:
         exercises = [load(path) for path in library.files()]
         levels = level_map()
     course = {lang: chapters(lang) for lang in LANGUAGES}
-    taught = re.findall(r"labctl ex start ([\w-]+)", json.dumps(course[ENGLISH]))
-    exercises.sort(key=lambda exercise: [*taught, exercise.id].index(exercise.id))
+    course_order = re.findall(r"labctl ex start ([\w-]+)", json.dumps(course[ENGLISH]))
+    exercises.sort(key=lambda exercise: [*course_order, exercise.id].index(exercise.id))
     return {"levels": levels} | {
         lang: {
             "chapters": course[lang],

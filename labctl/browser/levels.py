@@ -56,16 +56,22 @@ class Game:
         """Return the moves made and available, and whether the goal is reached."""
         records = self.box.records()
         *_, (_, _, cluster) = replay_states(records)
-        own = [record for record in records if record.id not in self.setup_ids]
-        state = StepState(own, cluster, {}, records)
-        used = " ".join(arg for command in self.box.commands for arg in command.args)
-        unused = (value for value in ascii_uppercase if f"/x {value}" not in used)
+        player_records = [
+            record for record in records if record.id not in self.setup_ids
+        ]
+        state = StepState(player_records, cluster, {}, records)
+        typed_text = " ".join(
+            arg for command in self.box.commands for arg in command.args
+        )
+        unused_values = (
+            value for value in ascii_uppercase if f"/x {value}" not in typed_text
+        )
         dead_end = self.puzzle.dead_end
         return {
             "deadEnd": bool(dead_end and judge(dead_end, state).passed),
             "played": [shlex.join(args) for args in self.played],
             "available": self._available(),
-            "value": next(unused, "Z"),
+            "value": next(unused_values, "Z"),
             "solved": all(judge(check.form, state).passed for check in self.checks),
         }
 
@@ -101,18 +107,20 @@ def level_map() -> list[Json]:
 
     Levels among the user's own exercises form a last chapter.
     """
-    own = tuple(
+    own_levels = tuple(
         name
         for name in folders.ids()
         if library.find(name).puzzle and name not in level_ids()
     )
-    extra = [Chapter(bilingual("tab.level.own"), own)] if own else []
+    extra_chapters = (
+        [Chapter(bilingual("tab.level.own"), own_levels)] if own_levels else []
+    )
     return [
         {
             "title": chapter.title,
             "levels": [_level(level_id) for level_id in chapter.levels],
         }
-        for chapter in (*chapters(), *extra)
+        for chapter in (*chapters(), *extra_chapters)
     ]
 
 

@@ -26,14 +26,14 @@ def record(
         record.event for record in records if isinstance(record.event, LabOpened)
     )
     entries = Entries(initial_state(opened.voters, opened.observers))
-    earlier = [entries.add(record) for record in records[:start]]
-    scene = _drawn(entries.frames.scene)
+    setup_entries = [entries.add(record) for record in records[:start]]
+    scene = _drawn_fields(entries.frames.scene)
     recording = {
         "voters": opened.voters,
         "observers": opened.observers,
         "before": start,
         "scene": scene,
-        "messages": _in_flight(earlier),
+        "messages": _in_flight(setup_entries),
         "entries": [_story_depth(entries.add(record)) for record in records[start:]],
     }
     return recording, entries.frames.scene
@@ -45,7 +45,7 @@ def _run(box: Sandbox, lines: Sequence[str]) -> None:
         assert not result.err, (line, result.err)  # a read that finds nothing exits 1
 
 
-def _drawn(scene: Scene) -> Scene:
+def _drawn_fields(scene: Scene) -> Scene:
     return {name: part for name, part in scene.items() if name not in _UNUSED}
 
 
@@ -65,7 +65,7 @@ def _story_depth(entry: Entry) -> Entry:
     """Filter feed entries down to the picture's lowest level of detail."""
     messages = entry.get("messages", ())
     parts = {
-        "changes": _drawn(entry.get("changes", {})),
+        "changes": _drawn_fields(entry.get("changes", {})),
         "caption": entry.get("caption"),
         "messages": [sent for sent in messages if sent.get("purpose") != "election"],
     }

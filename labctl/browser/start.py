@@ -9,7 +9,7 @@ from collections.abc import Callable
 from importlib import import_module
 from pathlib import Path
 
-Ask = Callable[[str, str], bytes]
+RequestHandler = Callable[[str, str], bytes]
 
 
 def preload() -> None:
@@ -24,7 +24,7 @@ def preload() -> None:
     load()
 
 
-def start() -> Ask:
+def start() -> RequestHandler:
     """Adapt this interpreter to the lab; return the function that answers requests."""
     from labctl.browser.tab import Tab
 
@@ -39,11 +39,11 @@ def start() -> Ask:
 
 def try_command() -> None:
     """Make the requests that the page makes for `labctl up`; raise if one fails."""
-    ask = start()
-    result = json.loads(ask("do", json.dumps({"line": "labctl up"})))
+    request = start()
+    result = json.loads(request("do", json.dumps({"line": "labctl up"})))
     if result["code"]:
         output = "".join(text for text, _ in result["spans"])
         first_failure = output[max(0, output.find("✕")) :]
         raise RuntimeError(" ".join(first_failure.split()))
-    ask("events", "{}")
-    ask("save", "{}")
+    request("events", "{}")
+    request("save", "{}")

@@ -142,13 +142,13 @@ class Tab:
         mtimes = self._file_mtimes()
         display = SpanStream()
         keyboard = Keyboard(lines, display)
-        earlier = self._stored_script()
+        previous_script = self._stored_script()
         code = self.box.run(args, stdin=keyboard, out=display).code
-        written = sorted(path for path, _ in self._file_mtimes() - mtimes)
+        written_paths = sorted(path for path, _ in self._file_mtimes() - mtimes)
         return _output_response(display, code, keyboard.waits_at) | {
-            "differs": _replays_differently(earlier, self._stored_script()),
+            "differs": _replays_differently(previous_script, self._stored_script()),
             "waits": keyboard.waits_at is not None,
-            "files": {path.name: _base64(path.read_bytes()) for path in written},
+            "files": {path.name: _base64(path.read_bytes()) for path in written_paths},
         }
 
     def _stored_script(self) -> Script:
@@ -165,7 +165,9 @@ class Tab:
         try:
             if command == "ls":
                 folders = paths or [self.work_dir]
-                entries = sorted(one.name for at in folders for one in at.iterdir())
+                entries = sorted(
+                    file.name for path in folders for file in path.iterdir()
+                )
                 return _text_response("  ".join(entries))
             if command == "edit" and paths:
                 content = paths[0].read_text("utf-8") if paths[0].exists() else ""
@@ -186,8 +188,8 @@ class Tab:
             Path(request["name"]).write_bytes(base64.b64decode(request["content"]))
         except OSError as error:
             raise _file_error(error) from None
-        written = Text("picture.written", {"path": request["name"]})
-        return _text_response(text(written, self.lang))
+        message = Text("picture.written", {"path": request["name"]})
+        return _text_response(text(message, self.lang))
 
     # --- events -----------------------------------------------------------------
 
@@ -256,8 +258,8 @@ class Tab:
 
     def _shareable_link(self, _request: Json) -> Json:
         """Return a link to this run; LabError if a link cannot reproduce it."""
-        shared = self._link()._replace(events_digest=self._events_digest())
-        fragment = str(link.parse(str(shared)))
+        shared_link = self._link()._replace(events_digest=self._events_digest())
+        fragment = str(link.parse(str(shared_link)))
         if self._needs_own_files():
             raise LabError.of("site.link.files", USAGE)
         return {"link": fragment}
@@ -273,7 +275,9 @@ class Tab:
                 return True
             for word in () if index else command.args:
                 paths = terminal.paths(word.rpartition("=")[2])
-                if any(Path(one).absolute().is_relative_to(self.root) for one in paths):
+                if any(
+                    Path(path).absolute().is_relative_to(self.root) for path in paths
+                ):
                     return True
         return False
 
@@ -298,12 +302,15 @@ class Tab:
         self.box.work_ahead()
         self.saved = _read_files(self.root)
         files = self.saved.items()
-        packed = {name: _base64(zlib.compress(data, 1)) for name, data in files}
-        return {"seed": str(self.seed), "files": packed}
+        encoded_files = {name: _base64(zlib.compress(data, 1)) for name, data in files}
+        return {"seed": str(self.seed), "files": encoded_files}
 
     def _restore(self, request: Json) -> Json:
-        packed = request["files"].items()
-        files = {name: zlib.decompress(base64.b64decode(data)) for name, data in packed}
+        encoded_files = request["files"].items()
+        files = {
+            name: zlib.decompress(base64.b64decode(data))
+            for name, data in encoded_files
+        }
         self._reset(int(request["seed"]), files)
         return _text_response("")
 

@@ -49,8 +49,10 @@ def _survives(label: str) -> Question:
 
 def _who_commits(scene: Scene) -> int:
     """Return the leader of the epoch in which the last write was acknowledged."""
-    last = [one for one in scene["receipts"] if one["status"] == "ok"][-1]
-    return int(scene["leader"]) if last["epoch"] == scene["epoch"] else NOBODY
+    last_receipt = [
+        receipt for receipt in scene["receipts"] if receipt["status"] == "ok"
+    ][-1]
+    return int(scene["leader"]) if last_receipt["epoch"] == scene["epoch"] else NOBODY
 
 
 def _prepare(value: int) -> str:
@@ -152,14 +154,14 @@ def recorded(story: Story) -> dict[str, Any]:
 
 def openings(stories: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return the preview scenes shown while Python loads; the first is a new lab."""
-    known = [
+    pictures = [
         {"link": link_of([line]), "recording": record([line])[0]}
         for line in ("up", "up --nodes 5")
     ]
     for story in stories:
         start = story["recording"] | {"entries": []}
-        known.append({"link": story["links"][0], "recording": start})
-    return known
+        pictures.append({"link": story["links"][0], "recording": start})
+    return pictures
 
 
 def link_of(lines: Sequence[str]) -> str:

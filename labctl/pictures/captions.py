@@ -70,7 +70,7 @@ class Captions:
             self.marks = {}
         if isinstance(event, lab_events.NodeEnded):
             return self._caption_for_exit(before, event)
-        found = (
+        result = (
             _lab_caption(before, state, event)
             or self._election_caption(record.node, event, writes)
             or _server_caption(state, record.node, event)
@@ -78,15 +78,15 @@ class Captions:
             or of_sync(record, before, state, writes)
         )
         if (
-            not found
+            not result
             and isinstance(event, _NARRATED)
             and line
             and line.level == "story"
         ):
             return Caption(line.what, line.why)
-        if found and record.node in before.peers:
-            return _with_deviation(before, record, found)
-        return found
+        if result and record.node in before.peers:
+            return _with_deviation(before, record, result)
+        return result
 
     def _caption_for_exit(
         self, before: ClusterState, event: lab_events.NodeEnded
@@ -140,7 +140,9 @@ class Captions:
             held = writes.held_by(new, state)
             if writes.by_zxid and held == writes.held_by(old, state):
                 rule = "sessions"
-                self.marks = {one: writes.session_records(one, state) for one in side}
+                self.marks = {
+                    voter: writes.session_records(voter, state) for voter in side
+                }
         epochs = {"new_epoch": event.new_epoch, "old_epoch": event.old_epoch}
         return caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
 
@@ -166,7 +168,7 @@ class Captions:
         """Caption an election once two servers vote, or a minority cannot elect."""
         state = self.state
         side = _reachable_voters(state, sid)
-        looking = sum(state.peers[one].state == LOOKING for one in side)
+        looking = sum(state.peers[voter].state == LOOKING for voter in side)
         enough = min(2, len(side)) if state.agree(side) else len(side)
         if (
             looking < enough
@@ -190,22 +192,25 @@ class Captions:
 
 
 def _with_deviation(
-    state: ClusterState, record: events.Record, usual: Caption
+    state: ClusterState, record: events.Record, usual_caption: Caption
 ) -> Caption:
     """Replace the usual reason if a planted bug changed the server's rule."""
-    found = deviation(state, record.node, record.event)
-    if found is None:
-        return usual
+    broken_rule = deviation(state, record.node, record.event)
+    if broken_rule is None:
+        return usual_caption
     if state.bug_hidden:
-        return usual._replace(why=None)
-    return usual._replace(why=Text("caption.deviation", {"deviation": found}))
+        return usual_caption._replace(why=None)
+    return usual_caption._replace(
+        why=Text("caption.deviation", {"deviation": broken_rule})
+    )
 
 
 def _lab_caption(
     before: ClusterState, state: ClusterState, event: object
 ) -> Caption | None:
-    healed = before.faults.get(getattr(event, "fault", ""))
-    resumed = healed is not None and healed.kind == "pause"  # has a caption of its own
+    healed_fault = before.faults.get(getattr(event, "fault", ""))
+    # The end of a pause has a caption of its own.
+    resumed = healed_fault is not None and healed_fault.kind == "pause"
     match event:
         case lab_events.NodePaused(sid=sid):
             return caption("paused", node=sid)
@@ -220,7 +225,7 @@ def _lab_caption(
         case lab_events.FaultSet(kind=kind, links=links) if kind in _LINK_FAULTS:
             return caption(kind, links=_directions(links))
         case lab_events.FaultHealed() if not resumed:
-            return Caption(_repaired(healed), None)
+            return Caption(_repaired(healed_fault), None)
         case lab_events.GuaranteeBroken():
             return Caption(Text("caption.verdict"), guarantee_text(event))
         case _:

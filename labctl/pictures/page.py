@@ -27,7 +27,9 @@ def page(name: str, data: Mapping[str, Any], title: str, head: str = "") -> str:
     entry = f"pages/{name}.js"
     folders = (*_STYLE_FOLDERS, "site") if is_site else _STYLE_FOLDERS
     sheets = [
-        path for one in folders for path in sorted((FRONTEND / one).rglob("*.css"))
+        path
+        for folder in folders
+        for path in sorted((FRONTEND / folder).rglob("*.css"))
     ]
     phrases = _phrases("page.") | (_phrases("tab.") if is_site else {})
     parts = {

@@ -38,11 +38,13 @@ def of_write(
             why = "forwarded" if write.via not in (0, sid) else ""
             if len(state.voters) == 1:
                 why = "alone"
-            named = _named(writes.proposed)
-            proposed = caption("proposed", why, write=named, node=write.via, leader=sid)
+            labels_text = _named(writes.proposed)
+            proposed = caption(
+                "proposed", why, write=labels_text, node=write.via, leader=sid
+            )
             if write.via:
                 return proposed
-            what = Text("caption.proposed.server-unknown", {"write": named})
+            what = Text("caption.proposed.server-unknown", {"write": labels_text})
             return proposed._replace(what=what)
         case events.TxnsLogged(first=first, last=last):
             return _logged(sid, writes.between(first, last), state, writes)
@@ -65,11 +67,13 @@ def of_sync(
                 return _sync_sent(mode, sid, learner, state, writes)
         case events.SyncReceived():
             kept = writes.held_by(sid, state)
-            dropped = [one for one in writes.held_by(sid, before) if one not in kept]
+            dropped = [
+                write for write in writes.held_by(sid, before) if write not in kept
+            ]
             if dropped:
                 why = "safe" if any(write.safe for write in dropped) else ""
-                found = caption("dropped", why, node=sid, write=_named(dropped))
-                return found._replace(why=None) if state.changed_rule else found
+                result = caption("dropped", why, node=sid, write=_named(dropped))
+                return result._replace(why=None) if state.changed_rule else result
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
             adopted = _named(writes.became_safe)
             why = "adopted" if adopted else ""
@@ -114,13 +118,13 @@ def _logged(
 
 def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption | None:
     peer = state.peers[sid]
-    own = [write for write in committed if epoch_of(write.zxid) == peer.epoch]
-    if not own or peer.state != LEADING or len(state.voters) == 1:
+    own_writes = [write for write in committed if epoch_of(write.zxid) == peer.epoch]
+    if not own_writes or peer.state != LEADING or len(state.voters) == 1:
         return None
-    found = caption("committed", node=sid, write=_named(own))
-    if all(write.safe for write in own) and not state.changed_rule:
-        return found
-    return found._replace(why=None)  # a changed rule, or a disk that reports late
+    result = caption("committed", node=sid, write=_named(own_writes))
+    if all(write.safe for write in own_writes) and not state.changed_rule:
+        return result
+    return result._replace(why=None)  # a changed rule, or a disk that reports late
 
 
 def _replied(event: lab_events.ClientDid) -> Caption:

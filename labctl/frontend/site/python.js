@@ -56,7 +56,8 @@ export class Python {
       else if (data.snapshot) this.#snapshot = new Blob([data.snapshot]);
       else this.#pending.shift()?.resolve(JSON.parse(new TextDecoder().decode(data.answer)));
     };
-    worker.postMessage({ bundle, snapshot });
+    const buffers = await Promise.all([bundle, snapshot].filter((blob) => blob !== undefined).map((blob) => blob.arrayBuffer()));
+    worker.postMessage(buffers, buffers); // in WebKit, this worker could not read a Blob
     this.#worker = worker;
   }
 

@@ -8,11 +8,11 @@ from labctl.browser.start import preload, start
 preload()`;
 
 /**
- * @param {Blob} bundle As labctl/browser/build.py packs it.
+ * @param {ArrayBuffer} bundle As labctl/browser/build.py packs it.
  * @returns {Promise<Map<string, Uint8Array<ArrayBuffer>>>}
  */
 async function unpack(bundle) {
-  const stream = bundle.stream().pipeThrough(new DecompressionStream("gzip"));
+  const stream = new Response(bundle).body?.pipeThrough(new DecompressionStream("gzip"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
   let offset = bytes.indexOf(10) + 1;
   /** @type {[string, number][]} */
@@ -60,13 +60,13 @@ async function loadInterpreter(files, snapshot) {
 
 /**
  * Start Python from a snapshot of its memory; without one, import the lab and send the page one.
- * @param {{bundle: Blob, snapshot: Blob | undefined}} message
+ * @param {[ArrayBuffer, ArrayBuffer?]} message
  */
-async function start({ bundle, snapshot }) {
-  const [files, memory] = await Promise.all([unpack(bundle), snapshot?.arrayBuffer()]);
-  const python = await loadInterpreter(files, memory);
+async function start([bundle, snapshot]) {
+  const files = await unpack(bundle);
+  const python = await loadInterpreter(files, snapshot);
   /** @type {any[]} Pyodide would keep these alive. */
-  const buffers = [files.values().next().value?.buffer, memory];
+  const buffers = [files.values().next().value?.buffer, snapshot];
   for (const buffer of buffers) buffer?.transfer?.(0);
   if (!snapshot) {
     python.runPython(IMPORT_LAB);
