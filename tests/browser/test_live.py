@@ -33,8 +33,8 @@ REDRAWN = (
 
 
 @pytest.fixture
-def cli(trio: Cli) -> Cli:
-    return trio
+def cli(lab_cli: Cli) -> Cli:
+    return lab_cli
 
 
 @pytest.fixture

@@ -581,7 +581,7 @@ def asked_at(c, sid):
     return sid in {c.facts.session_servers.get(session) for session in c.event.sessions}
 
 
-@claim("A majority has confirmed saving it")
+@claim("A majority has confirmed that it is on disk")
 def committed(c):
     return any(c.facts.copies(zxid) >= c.facts.majority for zxid in _batch(c))
 
