@@ -153,8 +153,8 @@ def _corrupt_data_message(config: Config, error: str) -> str:
 def _client_port_in_use(config: Config) -> OSError | None:
     """Return the bind error if the client port is already in use.
 
-    It may be a Java server in our folders, and locks tell nothing of those: so this is
-    found out before recovery removes what looks unfinished.
+    The owner may be a Java server in our directories, which takes no lock. So this is
+    checked before recovery deletes files that look unfinished.
     """
     host = config.client_host or None
     port = config.client_port

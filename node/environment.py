@@ -138,7 +138,7 @@ class Environment(Protocol):
         """Connect to a leader or an observer master."""
 
     def hang_up(self, link: int) -> None:
-        """Close one link."""
+        """Close one quorum connection."""
 
     def close_links(self) -> None:
         """Close all links and the quorum port."""

@@ -23,7 +23,7 @@ _TYPE_AT = HEADER_BYTES - len(_RECONFIG)
 
 
 class Membership:
-    """The two configurations that a server knows, shared by its state machines."""
+    """A server's committed and last seen configs, shared by its state machines."""
 
     def __init__(
         self,

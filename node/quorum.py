@@ -33,7 +33,7 @@ class Majority:
     def reached_by(self, marks: Mapping[int, int]) -> int:
         """Return the highest value (zxid) that a majority has reached; -1 if none.
 
-        `marks` holds a number by sid, for example the last zxid each has on disk:
+        `marks` maps sid to a number, for example the last zxid each has on disk:
         what a majority has reached is committed.  Only the voters' marks count.
         """
         voters = self.voters
@@ -151,7 +151,7 @@ class Ensemble(NamedTuple):
         return next((server for server in self.servers if server.sid == sid), None)
 
     def with_version(self, version: int) -> "Ensemble":
-        """Return the same members under another version."""
+        """Return a copy of this configuration with another version."""
         return ensemble_of(self.servers, version, self.quorum.groups)
 
 

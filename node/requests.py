@@ -431,7 +431,7 @@ class Requests:
                 self.moved.setdefault(link, set()).add(session)
 
     def _announce_moves(self) -> None:
-        """Tell learners which sessions have left them, ahead of the next proposal.
+        """Tell learners which sessions moved away, before the next proposal.
 
         A transaction names only a session and an xid.  A learner that kept the old
         connection could take a write of the new one for the result of its own.

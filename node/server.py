@@ -273,7 +273,7 @@ class Server:
         self.env.publish(published)
 
     def _ack_self(self, effect: do.AckSelf) -> None:
-        """Note our own ACK; `settle`, which follows a sync, passes it to the leader."""
+        """Note the leader's own ACK; the `settle` after a sync processes it."""
         self.own_ack = effect.zxid
 
     def _append(self, effect: do.Append) -> None:

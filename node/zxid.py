@@ -2,7 +2,7 @@
 
 The high 32 bits are the epoch, one per established leader, the low 32
 bits count within it.  Compare two zxids as plain integers and you compare
-epochs first: that is the whole trick, and the reason it is an `int` here.
+epochs first: that is the key property, and the reason it is an `int` here.
 """
 
 COUNTER_MAX = 0xFFFFFFFF

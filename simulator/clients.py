@@ -62,7 +62,7 @@ class Client:
     def __init__(
         self, world: HostWorld, number: int, rng: Random, rare_rng: Random | None = None
     ) -> None:
-        """`number` is the client's address in the network; it is negative.
+        """`number` is the client's (negative) address in the simulated network.
 
         With `rare_rng`, a random source, it also sends uncommon requests.
         """
@@ -396,12 +396,12 @@ class Client:
             self.read(Op.GET_DATA, path, watch=rng.random() < 0.5)
 
     def sync_and_get(self, path: str) -> None:
-        """Sync, then read."""
+        """Send a sync, then read the znode."""
         self.request(Op.SYNC, path, pack(PathRequest(path)))
         self.read(Op.GET_DATA, path)
 
     def set(self, path: str, data: bytes, version: int = -1) -> None:
-        """Send a setData."""
+        """Send a setData request."""
         body = pack(SetDataRequest(path, data, version))
         self.request(Op.SET_DATA, path, body, data=data)
 
@@ -411,7 +411,7 @@ class Client:
         self.request(Op.CREATE, path, body, data=data)
 
     def delete(self, path: str) -> None:
-        """Send a delete."""
+        """Send a delete request."""
         self.request(Op.DELETE, path, pack(DeleteRequest(path, -1)))
 
     def read(self, op: int, path: str, *, watch: bool = False) -> None:

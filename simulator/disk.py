@@ -72,7 +72,7 @@ class SimDisk:
     """A simulated data directory."""
 
     def __init__(self, crash_point: Callable[[], None]) -> None:
-        """`crash_point` is called before each step, and may raise."""
+        """Create an empty disk; `crash_point` runs before each step, and may raise."""
         self.crash_point = crash_point
         self.files: dict[str, File] = {}
         self.journaled: dict[str, File] = {}  # the names that a power cut leaves
@@ -194,7 +194,7 @@ class SimWorker:
         self.job: Job | None = None
 
     def start(self, job: Job, done: DoneCallback) -> None:
-        """Begin a job."""
+        """Start a job, which runs after the disk's delay."""
         self.later(self._complete, job, done)
         self.job = job
 

@@ -34,7 +34,7 @@ class Crashed(Exception):
     """Raised to crash a simulated server; `how` decides if unsynced data survives."""
 
     def __init__(self, how: str) -> None:
-        """`how` is KILL, POWER or EIO."""
+        """`how` is the kind of crash: KILL, POWER or EIO."""
         super().__init__(how)
         self.how = how
 
@@ -52,7 +52,7 @@ class HostWorld(Protocol):
         """The simulated time."""
 
     def later(self, after_ms: int, callback: Callable[..., None], *args: Any) -> None:
-        """Schedule an action."""
+        """Schedule a callback after a delay."""
 
     def crash_and_restart(self, host: "Host", how: str) -> None:
         """Crash a server, and restart it after a random delay."""
@@ -108,7 +108,7 @@ class Host(ABC):
         self.later(stall_ms + takes_ms, callback, *args)
 
     def stall_disk(self, for_ms: int) -> None:
-        """Let no new disk job finish for this long."""
+        """Stall the disk, so that no new job finishes for `for_ms`."""
         self.stalled_until_ms = self.world.now_ms + for_ms
 
     def die(self, how: str, steps: int = -1) -> None:

@@ -64,7 +64,7 @@ class Network:
         self.cuts += Counter(pairs)
 
     def close_cut(self, pairs: Links) -> None:
-        """Undo one cut."""
+        """Undo one `open_cut` of these links."""
         self.cuts -= Counter(pairs)
 
     def hold(self, pairs: Links, from_type: str) -> None:

@@ -1,7 +1,7 @@
 """Runs one random schedule: clients under faults, then a recovery period.
 
 The recovery period has no new faults. Within 30 simulated seconds a probe write must be
-acknowledged, by a bare quorum if the faults were drawn. Then, with all servers up,
+acknowledged, by a bare quorum if faults were random. Then, with all servers up,
 there must be one leader, every server in sync with it, and the sessions of dead clients
 expired. A server that promised to ignore that leader's epoch can only join the next
 one, so the leader is killed to let it in, as an operator would do.
@@ -28,7 +28,7 @@ Kinds = Iterable[str] | None
 
 
 class Result(NamedTuple):
-    """The outcome of one schedule; `broken` names the violated guarantee, if any."""
+    """The outcome of one simulated run; `broken` names any violated guarantee."""
 
     seed: int
     broken: str
@@ -47,12 +47,12 @@ class Result(NamedTuple):
 def play(
     world: World, rng: Random, kinds: Kinds, drill: str = "", *, biased: bool
 ) -> Result:
-    """Run a schedule in this world, whose servers have not started yet.
+    """Run a fault schedule in a world whose servers have not started yet.
 
-    `kinds` says which faults happen (None: drawn, empty: none).  If they are drawn, a
-    `biased` schedule favours what is rare: its clients ask more, and half of the
-    schedules are drills with fewer faults beside them.  A `drill` that is named is
-    played again and again, and nothing else goes wrong.
+    `kinds` selects the faults (None: random, empty: none). If they are random, a
+    `biased` schedule favours rare cases: its clients send more kinds of request, and
+    half of the schedules run drills with fewer other faults. A named `drill` is run
+    repeatedly, without any other fault.
     """
     bias = Random(f"steer {world.seed}") if biased and kinds is None else None
     faults = Faults(world, _plan(world, rng, kinds, bias, drill))

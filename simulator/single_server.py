@@ -41,7 +41,7 @@ class SingleServer:
             apply(self._tree, entry)
 
     def write(self, session: int, op: int, body: bytes) -> Written:
-        """Prepare and apply a write, or the end of a session."""
+        """Prepare and apply a write or a session close; return the new state."""
         request = Request(session, 0, op, body, (), None)
         zxid = make_zxid(1, len(self.log) + 1)
         entry = Preparer(self._tree).prepare(request, zxid, NOW_MS)

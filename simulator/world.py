@@ -1,4 +1,4 @@
-"""The world of one random schedule: its servers, clients, network and clock.
+"""One seeded simulation: its servers, clients, network and clock.
 
 A seed always gives the same run, so it is enough for a bug report. The servers are
 complete, from election to client service, and run the node's own log and recovery
@@ -86,7 +86,7 @@ class World:
         self.scheduler.later(after_ms, callback, *args)
 
     def run(self, for_ms: int) -> None:
-        """Let simulated time pass."""
+        """Advance the simulation by `for_ms` of virtual time."""
         self.scheduler.run(self.scheduler.now_us + for_ms * US_PER_MS)
 
     # --- servers ------------------------------------------------------------------

@@ -101,7 +101,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 @pytest.fixture(autouse=True)
 def container_names(request):
-    """Keep other pytest workers from leaving a swarm during this test.
+    """Keep other pytest workers from leaving a Docker swarm during this test.
 
     When Docker 20.10 leaves one, its DNS forgets every container that is running.
     """

@@ -15,7 +15,7 @@ RequestHandler = Callable[[str, str], bytes]
 def preload() -> None:
     """Import labctl's modules ahead of time.
 
-    The page keeps a snapshot of the memory after this, and later visits start from it.
+    The page saves a memory snapshot after this, and later visits start from it.
     """
     gc.set_threshold(50_000)
     import_module("labctl.browser.tab")

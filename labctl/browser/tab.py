@@ -62,7 +62,7 @@ class Tab:
     """One simulated lab, its files, and the feed of its events."""
 
     def __init__(self, root: Path) -> None:
-        """Keep everything in `root`, a folder that nothing else uses."""
+        """Store all of the tab's state in `root`, a folder of its own."""
         load()
         self.root = root
         self.work_dir = root / "files"  # where the reader's commands run

@@ -24,7 +24,7 @@ class Keyboard(io.StringIO):
     """
 
     def __init__(self, lines: Sequence[str | None], display: SpanStream) -> None:
-        """A line that is None ends the input, as Ctrl-D does."""
+        """Feed these input lines; a line that is None means EOF, like Ctrl-D."""
         super().__init__("".join(f"{line}\n" for line in lines if line is not None))
         self.display = display
         self.ended = None in lines
@@ -43,7 +43,7 @@ class Keyboard(io.StringIO):
         return line
 
     def read(self, size: int | None = -1, /) -> str:
-        """Return all lines."""
+        """Return all remaining input lines as one string."""
         return "".join(iter(self.readline, ""))
 
 

@@ -1,6 +1,6 @@
 """`ex lint`: proves that an exercise is solvable and is scored as specified.
 
-The reference solution scores everything, doing nothing scores less, and each listed
+The reference solution earns all points, doing nothing scores less, and each listed
 misconception scores what the exercise says, in the simulator, for several seeds.
 Anything that seeds cannot prove is reported as a warning.
 """
@@ -39,7 +39,7 @@ ROUNDING_TOLERANCE = 0.06  # percent: marks are rounded to one place
 
 
 class Problem(NamedTuple):
-    """Something that is wrong with an exercise."""
+    """An error or warning that `ex lint` found in an exercise."""
 
     exercise: str
     what: Text
@@ -94,7 +94,7 @@ def predicted(
 ) -> list[Record]:
     """Return the records with correct predictions inserted, or with one wrong.
 
-    `instead` is a step, a question of it, and what is predicted there.
+    `instead` is the (step, question, answer) of the wrong prediction.
     """
     out: list[Record] = []
     for record in records:
@@ -194,7 +194,7 @@ def _races(records: Sequence[Record]) -> Iterator[Text]:
 def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator[Text]:
     """Yield the scoring errors found in a recording of the reference solution.
 
-    The records hold no predictions: right and wrong ones are put in here.
+    The records hold no predictions: this inserts right and wrong ones.
     """
     variables = mark(exercise, records, seed).variables
     best = mark(exercise, predicted(exercise, records, variables), seed)

@@ -1,4 +1,4 @@
-"""`labctl play`: start three servers, predict the next leader, kill this one."""
+"""`labctl play`: start three servers, predict the next leader, kill the current one."""
 
 import secrets
 import signal

@@ -42,7 +42,7 @@ class ClientProcess(Protocol):
     pid: int
 
     def poll(self) -> int | None:
-        """Return its exit code; None while it runs."""
+        """Return the process's exit code; None while it is running."""
 
     def kill(self) -> None:
         """Kill the process."""

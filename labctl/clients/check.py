@@ -51,7 +51,7 @@ class StaleRead(NamedTuple):
 
 
 class CheckResult(NamedTuple):
-    """What both checkers found, and the stale reads."""
+    """The findings of the zxid and linearizability checkers, and the stale reads."""
 
     history: History
     by_zxid: list[str] | None  # None: the logs do not say enough
@@ -175,7 +175,7 @@ def check_history(lab: OpenLab, file: Path | None) -> "HistoryReport":
 
 @dataclass
 class HistoryReport(Result):
-    """The verdict on one history file."""
+    """The result of `labctl check history` for one history file."""
 
     path: Path
     result: CheckResult

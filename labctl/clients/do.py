@@ -83,7 +83,7 @@ class SessionReplies(Result):
         return [_reply(result) for result in self.results]
 
     def document(self, console: Console) -> Json:
-        """Return the replies."""
+        """Return the replies as JSON."""
         return {"answers": [*map(vars, self.value)]}
 
 
@@ -183,7 +183,7 @@ def do_async(
 
 
 def send(lab: OpenLab) -> None:
-    """Send what `do --async --later` has prepared; return once it is sent."""
+    """Send the write prepared by `do --async --later`, and wait until it is sent."""
     prepared = [writer for writer in running(lab.folder) if writer.stage == OPEN]
     if not prepared:
         raise LabError.of("data.send.none", NO_MATCH)

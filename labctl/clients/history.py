@@ -28,7 +28,7 @@ class ZnodeStat(NamedTuple):
 
     @classmethod
     def of(cls, stat: Mapping[str, Any]) -> "ZnodeStat":
-        """Build one from the fields of a complete Stat."""
+        """Build a `ZnodeStat` from the fields of a complete Stat."""
         fields = {**stat, "owner": stat["ephemeral_owner"]}
         return cls._make(fields[name] for name in cls._fields)
 
@@ -59,7 +59,7 @@ class Call(NamedTuple):
 
     @property
     def acknowledged(self) -> bool:
-        """Whether it is a write that was answered with success."""
+        """Whether this call is a write that was answered with success."""
         return self.kind in WRITES and self.returned is not None and not self.err
 
 

@@ -39,7 +39,7 @@ _GAP_S = 1.0  # report a gap of this length between acknowledged writes
 
 
 class LoadPlan(NamedTuple):
-    """The load to generate."""
+    """The parameters of the client load to generate."""
 
     clients: int
     rate: float  # requests a second, all clients together
@@ -61,7 +61,7 @@ class LoadSummary(Result):
     by_node: dict[int, int]  # answers
 
     def show(self, console: Console) -> None:
-        """Print the summary."""
+        """Print the load's summary."""
         params = {
             **vars(self),
             "seconds": f"{self.seconds:.1f}",
@@ -74,7 +74,7 @@ class LoadSummary(Result):
             console.print(Text(f"data.load.{name}", params))
 
     def document(self, console: Console) -> Json:
-        """Return the summary."""
+        """Return the load's summary as JSON."""
         return vars(self)
 
 

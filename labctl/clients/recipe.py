@@ -1,6 +1,6 @@
 """`labctl recipe lock`: compares the cost of a naive lock and a queue lock.
 
-Naive: every client watches the one lock, and a release wakes the whole herd. Good: each
+Naive: every client watches the one lock, and a release wakes all of them. Good: each
 takes a number and watches its predecessor, so a release wakes one. Each holder keeps
 the lock until all the others are waiting, to keep the count fair.
 """
@@ -185,5 +185,5 @@ class LockCost(Result):
         )
 
     def document(self, console: Console) -> Json:
-        """Return the cost."""
+        """Return the lock recipe's measured cost as JSON."""
         return {"recipe": "lock", "how": self.name, **self.cost._asdict()}

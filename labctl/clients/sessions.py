@@ -105,7 +105,7 @@ class SessionList(Result):
         console.print(Text("data.sessions.why"))
 
     def document(self, console: Console) -> Json:
-        """Return the sessions."""
+        """Return the sessions as JSON."""
         rows = [{**s._asdict(), "isolated": self.is_isolated(s)} for s in self.sessions]
         return {"sessions": rows}
 

@@ -134,14 +134,14 @@ def diff_trees(lab: OpenLab, pair: tuple[str, str], root: str) -> "TreeDiff":
 
 @dataclass
 class TreeDiff(Result):
-    """The trees of two nodes."""
+    """The trees of two nodes, to be compared."""
 
     one: Tree
     other: Tree
 
     @property
     def code(self) -> int:
-        """1 if they differ."""
+        """The exit code: 1 if the two trees differ."""
         return ASKED_FALSE if differences(self.one, self.other) else DONE
 
     def show(self, console: Console) -> None:

@@ -1,7 +1,7 @@
 """The zxid checker: zxids define a total order, and every reply must agree with it.
 
-Every reply carries a zxid.  Taken together they claim one history; these are the
-seven things that must be true of it, for all sessions, reads and watches.  What
+Every reply carries a zxid.  Together they imply one history; this module checks
+seven rules on that history, for all sessions, reads and watches.  What
 happened to a write that was never answered is looked up in the final history,
 the transaction log of the healed ensemble.
 """

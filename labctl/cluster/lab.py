@@ -230,7 +230,7 @@ class OpenLab:
 
 
 def find_topology(name: str, folder: Path) -> Topology | None:
-    """Return the lab's description, from its folder or else from the engine."""
+    """Load a lab's topology from its folder, or else from its containers."""
     topology = load(folder)
     if topology or not traits(default_runtime()).leaves_resources:
         return topology

@@ -116,7 +116,7 @@ class EventMonitor:
     ) -> bool:
         """Narrate until `done` has held for `stable_s`; False on timeout.
 
-        LabError if somebody takes the lab down meanwhile.
+        LabError if the lab is removed meanwhile.
         """
         deadline = clock.monotonic() + limit_s
         since: float | None = None

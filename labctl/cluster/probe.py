@@ -48,7 +48,7 @@ def query_admin(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
 def query_srvr(node: Node, limit_s: float = LOOK_TIMEOUT_S) -> NodeAnswer | None:
     """Ask a node that has no AdminServer, using the four-letter word `srvr`.
 
-    The answer names no lab and no boot: ask only a process known to be ours.  A
+    The answer has no lab name or boot id, so query only a process known to be ours.  A
     follower does not say whom it follows; leader 0 stands for that.
     """
     try:

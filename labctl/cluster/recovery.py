@@ -1,6 +1,7 @@
 """Rebuilds a lab's lost state folder from its Docker or Kubernetes resources.
 
-A label holds the whole description, the nodes' environment the token.  What only the
+The topology comes from a label, the token from the nodes' environment.
+  What only the
 folder knew is lost: the lab's own events, and faults of nodes that are down.
 """
 

@@ -82,7 +82,7 @@ def of_home(resource: Resource) -> bool:
 def remove_all(resources: Iterable[Resource]) -> Iterator[Resource]:
     """Remove the resources, yielding each when it is gone.
 
-    Each is looked at again under its lab's lock: it may belong to a lab by now.
+    Each is rechecked under its lab's lock, since a lab may have claimed it.
     """
     errors: list[LabError] = []
     for resource in resources:

@@ -31,12 +31,12 @@ class NodeView(NamedTuple):
 
     @property
     def up(self) -> bool:
-        """Whether its process runs (a paused one does)."""
+        """Whether the node's process exists, even if it is paused."""
         return self.run.condition != DOWN
 
     @property
     def serving(self) -> bool:
-        """Whether it answers clients."""
+        """Whether the node is serving clients."""
         return bool(self.answer and self.answer.serving)
 
     @property

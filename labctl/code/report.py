@@ -15,7 +15,7 @@ Answers = Mapping[str, Any]
 
 
 class Status(StrEnum):
-    """The outcome of a check."""
+    """The outcome of checking a student's file."""
 
     PASSED = "passed"
     FAILED = "failed"  # a run was found that harms a client
@@ -39,7 +39,7 @@ class Call(NamedTuple):
 
 
 class Failure(NamedTuple):
-    """Why a file did not pass."""
+    """The reason why a student's file failed its check."""
 
     kind: str  # a stable word for JSON and tests, such as "lost-write"
     summary: Text  # what a client saw, or how the program failed
@@ -61,7 +61,7 @@ class Failure(NamedTuple):
 
 
 class Report(NamedTuple):
-    """The result of one check."""
+    """The result of checking a student's file."""
 
     status: Status
     written: tuple[str, ...] = ()  # the track's functions that the file fills in

@@ -11,7 +11,7 @@ Progress = Callable[[int, int], None]
 
 
 def no_progress(_done: int, _total: int) -> None:
-    """Ignore progress."""
+    """Do nothing; this is the default progress callback."""
 
 
 class Track(NamedTuple):

@@ -119,7 +119,7 @@ def ex_claim(
 
 @command("labctl ex reveal", name="ex reveal")
 def ex_reveal(ctx: Context) -> None:
-    """Explain what `ex look` shows."""
+    """Explain the logs or simulated run that `ex look` shows."""
     from labctl.classroom.attempts import exhibit
 
     exhibit.reveal(ctx.console, sure=ctx.options.yes)
@@ -143,7 +143,7 @@ def ex_hint(ctx: Context) -> None:
 
 @command("labctl ex retry", name="ex retry")
 def ex_retry(ctx: Context) -> None:
-    """Start the step over in a rebuilt lab; predictions stay."""
+    """Restart the step in a rebuilt lab, keeping the recorded predictions."""
     from labctl.classroom.attempts.retry import retry
     from labctl.commands.attempts import run_silently
 

@@ -16,7 +16,7 @@ CODE = Command(name="code", example="labctl code new rules", topic="learn")
 
 @command("labctl code new rules", name="code new", unattended=False)
 def new(ctx: Context, name: Annotated[str, Argument(complete=_ASSIGNMENTS)]) -> None:
-    """Write a starter file."""
+    """Write the starter file of a coding assignment."""
     from labctl.code.assignment import write_starter
 
     write_starter(ctx, name)

@@ -41,7 +41,7 @@ def links(folder: Path) -> Iterable[str]:
 
 
 def conditions(folder: Path) -> Iterable[str]:
-    """Return what `wait` can wait for."""
+    """Return the conditions that `labctl wait` accepts."""
     states = ("LOOKING", "FOLLOWING", "LEADING", "OBSERVING", "DOWN")
     of_nodes = (f"n{sid}={state}" for sid in node_ids(folder) for state in states)
     of_lab = ("quorum", "leader", "synced", "no-leader", "no-quorum", "down")
@@ -56,14 +56,14 @@ def faults(folder: Path) -> Iterable[str]:
 
 
 def chaos_faults(folder: Path) -> Iterable[str]:
-    """Return the kinds of fault that `chaos` draws."""
+    """Return the fault kinds that `labctl chaos` can inject."""
     from labctl.faults.chaos import KINDS
 
     return KINDS
 
 
 def simulated_faults(folder: Path) -> Iterable[str]:
-    """Return the kinds of fault that the simulator draws."""
+    """Return the fault kinds that the simulator can inject."""
     from simulator.faults import KINDS
 
     return (*KINDS, "none")

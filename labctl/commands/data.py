@@ -69,7 +69,7 @@ def sh(ctx: Context, node: OneNode = None) -> int:
 
 @client("labctl send")
 def send(ctx: Context) -> None:
-    """Send what `do --async --later` has prepared."""
+    """Send the write prepared by `do --async --later`."""
     from labctl.clients import do
 
     do.send(ctx.open_lab())
@@ -165,7 +165,7 @@ def check(
     what: Annotated[str, Argument(metavar="history", hidden=True)] = "history",
     file: Annotated[Path | None, Argument()] = None,
 ) -> Result:
-    """Check a history."""
+    """Check a recorded client history for consistency violations."""
     from labctl.clients.check import check_history
 
     if what != "history":

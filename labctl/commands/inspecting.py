@@ -106,7 +106,7 @@ def export(
     at: str = "",
     real_time: bool = False,
 ) -> None:
-    """Draw a recording."""
+    """Export a recording as a diagram, an HTML page or text."""
     from labctl.cluster.runs import find
     from labctl.pictures.saving import save
     from labctl.reports.export import Moments, draw

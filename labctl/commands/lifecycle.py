@@ -255,7 +255,7 @@ def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) ->
 
 @lifecycle("labctl prune --dry-run", access=Access.NONE)
 def prune(ctx: Context, dry_run: bool = False) -> None:
-    """Remove what old labs left behind."""
+    """Remove the resources that old labs left behind."""
     from labctl.lifecycle.prune import prune
 
     only_lab = lab_name(ctx.options.lab, ctx.caller, default="")

@@ -1,4 +1,4 @@
-"""Commands that step through time, go back in it, and play recordings."""
+"""Commands for step mode, undo, and replaying recordings."""
 
 import math
 import shlex
@@ -40,7 +40,7 @@ def deliver(
     message: Annotated[str, Argument(metavar="ID", names_nodes=True)],
     out_of_model: bool = False,
 ) -> Result:
-    """Deliver one waiting message."""
+    """Deliver one message that step mode is holding."""
     from labctl.faults import stepping
 
     with ctx.changing() as lab:

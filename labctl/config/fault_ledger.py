@@ -111,7 +111,7 @@ class Ledger:
         self._update(fault, lambda entry: entry._replace(applied=True))
 
     def drop_command(self, fault: str, sid: int, command_id: str) -> None:
-        """Remove one command of one node; the rest of the fault stays."""
+        """Remove one node's fault command, keeping the rest of the fault."""
         self._update(fault, lambda entry: _without_command(entry, sid, command_id))
 
     def unapplied(self) -> list[Entry]:

@@ -42,8 +42,8 @@ def select(
 ) -> tuple[int, ...]:
     """Return the ids that the selectors match, ascending.
 
-    Words that name single nodes add up (`stop 1 3`, `kill leader follower:1`), as do
-    comma lists; words that name a kind narrow the selection (`start voters down`). An
+    Single-node selectors are united (`stop 1 3`, `kill leader follower:1`), as do
+    comma lists; role and state selectors narrow the selection (`start voters down`). An
     empty selector is a usage error; one without a match has its own exit code.
     """
     if not selectors:

@@ -86,7 +86,7 @@ class Topology(NamedTuple):
 
     @property
     def sids(self) -> tuple[int, ...]:
-        """All ids, ascending."""
+        """All node ids, in ascending order."""
         return tuple(node.sid for node in self.nodes)
 
     @property

@@ -87,7 +87,7 @@ class Pipe(TextIOBase):
             self.broken = True
 
     def isatty(self) -> bool:
-        """Whether it is a terminal."""
+        """Whether the wrapped stream is a terminal."""
         return self.stream.isatty()
 
     def fileno(self) -> int:
@@ -117,7 +117,7 @@ class Console:
         bare: bool = False,
         out: TextIO | None = None,
     ) -> None:
-        """Print in this language.
+        """Create a console that prints in the language `lang`.
 
         `plain` is for a screen reader or a log: no colour, no columns, one event to
         a line.  `bare` keeps to glyphs that every terminal has.
@@ -314,7 +314,7 @@ class Console:
             _render(self.out, renderable)
 
     def fail(self, error: LabError) -> None:
-        """Print what went wrong, and what to do about it."""
+        """Print an error's message and its suggested remedy."""
         self._print_error(self.fit("✕ "), "bold red", self.text(error.message))
         if error.hint is not None:
             self._print_error(self.fit("  → "), "", self.text(error.hint))
@@ -386,16 +386,16 @@ class MuteConsole(Console):
     """A silent console for replayed commands; it confirms every prompt."""
 
     def print(self, message: Text) -> None:
-        """Print nothing."""
+        """Discard the message."""
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
-        """Print nothing."""
+        """Discard the narration line."""
 
     def show(self, renderable: object) -> None:
-        """Print nothing."""
+        """Discard the renderable."""
 
     def confirm(self, question: Text) -> bool:
-        """Return yes."""
+        """Answer yes without prompting."""
         return True
 
 

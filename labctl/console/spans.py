@@ -17,7 +17,7 @@ class Span(NamedTuple):
 
 
 class SpanStream(io.StringIO):
-    """A stream that counts as a terminal, and keeps styles instead of ANSI codes."""
+    """A terminal-like stream that stores styled spans instead of ANSI codes."""
 
     encoding = "utf-8"
 

@@ -19,8 +19,8 @@ _PLAIN_LOCALES = ("C", "POSIX")
 def configure_stream(stream: TextIO) -> None:
     """Choose the stream's encoding, and escape characters that it lacks.
 
-    Python writes UTF-8 even under LC_ALL=C.  A terminal shows it all the same; the
-    reader of a pipe, `less` for example, goes by that variable.
+    Python writes UTF-8 even under LC_ALL=C.  A terminal displays that anyway, but the
+    reader of a pipe, such as `less`, follows that variable.
     """
     if isinstance(stream, TextIOWrapper):
         plain = os.environ.get("LC_ALL") in _PLAIN_LOCALES and not stream.isatty()

@@ -1,6 +1,6 @@
 """Rewrites configuration advice in the syntax of the user's config format.
 
-Repairs are written for zoo.cfg, as `syncLimit=5`.  Someone who has no such file needs
+Fixes are written for zoo.cfg, as `syncLimit=5`.  Someone who has no such file needs
 `ZOO_SYNC_LIMIT=5`, or `syncLimit: 5` in a chart's values.
 """
 

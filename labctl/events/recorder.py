@@ -16,7 +16,7 @@ LAB = 0  # the node number of the lab itself
 
 
 class Origin(NamedTuple):
-    """The fields of a record that say where it comes from."""
+    """The fields that identify a record's source."""
 
     lab: str
     boot: str

@@ -46,7 +46,7 @@ def _values(param: Param, invocation: Invocation) -> Iterable[str]:
 
 
 def matching(words: Iterable[str], prefix: str) -> list[str]:
-    """Return the words with this prefix; a comma or a ! starts a new word."""
+    """Return the completions for a prefix, which restarts after a comma or a `!`."""
     head = prefix[: max(prefix.rfind(","), prefix.rfind("!")) + 1]
     listed = prefix[:-1].split(",")
     return [

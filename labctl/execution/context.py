@@ -52,7 +52,7 @@ class Context:
         caller: Caller,
         run_nested: Callable[[Sequence[str], Caller], Outcome],
     ) -> None:
-        """`run_nested` runs another command line from within this one."""
+        """Create a context; `run_nested` runs another command line inside it."""
         assert invocation.command is not None
         self.invocation = invocation
         self.command = invocation.command
@@ -117,7 +117,7 @@ class Context:
             yield lab
 
     def render(self, result: "Result | int | None") -> int:
-        """Show what a handler has returned, and return the exit code."""
+        """Print a handler's result, and return its exit code."""
         if result is None or isinstance(result, int):
             return result or DONE
         self.result = result

@@ -85,7 +85,7 @@ class Command:
 
     @cached_property
     def takes_links(self) -> bool:
-        """Whether its arguments select links, or groups of nodes."""
+        """Whether the command's arguments select links or groups of nodes."""
         return any(param.label in ("LINK|CLIENT", "GROUPS") for param in self.params)
 
     @property

@@ -108,7 +108,7 @@ def run_command_line(args: Sequence[str], caller: Caller) -> Outcome:
 
 
 def as_lab_error(error: Exception) -> LabError:
-    """Return the error to show for any exception; a bug's traceback goes to a file."""
+    """Convert any exception to a LabError; a bug's traceback is saved to a file."""
     if isinstance(error, LabError):
         return error
     if isinstance(error, OSError):

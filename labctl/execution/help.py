@@ -139,7 +139,7 @@ def synopsis(command: Command) -> str:
 def param_rows(
     params: Iterable[Param], command: str, lang: str
 ) -> list[tuple[str, str]]:
-    """Return how each of a command's parameters is written, and what it means."""
+    """Return the syntax and the description of each of a command's parameters."""
     return [
         (
             _signature(param),

@@ -18,7 +18,7 @@ def requested_language(option: str) -> str:
 
 
 def usable_language(option: str) -> str:
-    """Return the requested language if we have it and standard output can show it."""
+    """Return the requested language if it is supported and stdout can encode it."""
     lang = requested_language(option)
     readable = lang != CHINESE or can_encode("中", sys.stdout.encoding or "ascii")
     return lang if lang in LANGUAGES and readable else ENGLISH

@@ -82,7 +82,7 @@ class Param:
 
     @property
     def all_flags(self) -> list[str]:
-        """Its flags, negated or not."""
+        """All of the option's flags, including the negated ones."""
         return [*self.flags, *self.negated_flags]
 
     @property

@@ -57,7 +57,7 @@ class Sandbox(ResidentLabs):
     def __init__(
         self, seed: int = 1, home: Path | None = None, *, limit_s: float = 3600
     ) -> None:
-        """`limit_s` caps a command's virtual time; the default home is temporary."""
+        """`limit_s` caps each command's virtual time; `home` defaults to a temp dir."""
         super().__init__(Script(seed), limit_s)
         self._cleanup = ExitStack()
         weakref.finalize(self, self._cleanup.close)

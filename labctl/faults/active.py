@@ -26,7 +26,7 @@ class FaultRow(NamedTuple):
 
     @property
     def link(self) -> tuple[int, int]:
-        """The sender and the receiver."""
+        """The affected link, as the ids of its sender and receiver."""
         return (self.to, self.sid) if self.inbound else (self.sid, self.to)
 
 

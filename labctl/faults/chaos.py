@@ -110,7 +110,7 @@ class ChaosPlan(Result):
     steps: Sequence[ChaosStep]
 
     def document(self, console: Console) -> Json:
-        """Return the plan."""
+        """Return the fault plan as JSON."""
         return {
             "seed": self.spec.seed,
             "faults": self.spec.kinds,

@@ -65,7 +65,7 @@ class ClientFaultSpec(NamedTuple):
 
     @property
     def kind(self) -> str:
-        """Its name in the list of faults: isolate, lose-reply, delay-events, …"""
+        """The fault's kind in the fault list: isolate, lose-reply, delay-events, …"""
         if self.action == "isolate":
             return self.action
         if self.action == "lose":

@@ -34,12 +34,12 @@ class LinkFaultSpec(NamedTuple):
 
     @property
     def action(self) -> str:
-        """What happens to the messages on each link."""
+        """The action applied to the messages on each link, such as cut or hold."""
         return "cut" if self.kind in ("partition", "unplug") else self.kind
 
     @property
     def endpoints(self) -> tuple[int, ...]:
-        """The ids of the nodes at either end of its links."""
+        """The ids of the nodes at either end of the fault's links."""
         return tuple(sorted({sid for link in self.links for sid in link}))
 
 
@@ -208,7 +208,7 @@ def _commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> Bodies:
 
 
 def deadline(for_ms: int) -> float:
-    """Return when a fault that begins now ends; 0 if it lasts until healed."""
+    """Return the expiry time of a fault starting now; 0 if it has no duration."""
     return clock.now_ms() + for_ms if for_ms else 0.0
 
 

@@ -1,4 +1,4 @@
-"""Print the matrix of links between nodes, and the list of active faults."""
+"""Print the matriy of links between nodes, and the list of active faults."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -62,7 +62,7 @@ class FaultList(Result):
         print_faults(console, self.faults)
 
     def document(self, console: Console) -> Json:
-        """Return the faults."""
+        """Return the active faults as JSON."""
         return {"lab": self.lab, "faults": [document(fault) for fault in self.faults]}
 
 

@@ -88,7 +88,7 @@ def step(lab: OpenLab, count: int | None) -> "PendingMessages":
 
 
 def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "PendingMessages":
-    """Deliver one message by its id; before older messages only with --out-of-model."""
+    """Deliver a held message by id; skipping older ones needs --out-of-model."""
     match = re.fullmatch(r"n?(\d+)>n?(\d+)#(\d+)", name.replace(" ", ""))
     if match is None:
         raise LabError.of("deliver.unknown", USAGE, id=name)

@@ -235,7 +235,7 @@ def _example_node(source: ExampleSource) -> NodeState:
 
 
 def _occurrences(source: ExampleSource, term: str) -> Text:
-    """Report how often the term's event was recorded, and the last occurrence."""
+    """Describe how often, and when last, a glossary term's event was recorded."""
     occurrences = [
         (number, record.node)
         for number, record in enumerate(source.recording.records, start=1)

@@ -89,7 +89,7 @@ def _index(lang: str) -> list[tuple[Passage, Counter[str]]]:
 
 
 def _word_counts(passage: Passage) -> Counter[str]:
-    """Count a passage's words; a glossary entry also gets its questions' words."""
+    """Count a passage's words, including a glossary entry's sample questions."""
     counts = Counter(words_in(f"{passage.title} {passage.text}"))
     questions = CATALOG.get(f"asked.{passage.term}", ())
     return counts | Counter(set(words_in(" | ".join(questions))))

@@ -1,4 +1,4 @@
-"""Find the glossary entry that answers a question in a person's own words.
+"""Finds the glossary entry that answers a natural-language question.
 
 The index holds each term's names and the questions in `i18n/questions.txt`.  Both
 languages are reduced to the same few words by the synonyms there; rare words weigh
@@ -149,7 +149,7 @@ def _listed(key: str) -> list[str]:
 
 
 def _stems(sentence: str) -> list[str]:
-    """Return English words without their endings, and single Chinese characters."""
+    """Tokenize a sentence into English word stems and single Chinese characters."""
     plain = unicodedata.normalize("NFKC", sentence).casefold()
     plain = re.sub(r"\bn\d+\b", "server", re.sub("['’]", "", plain), flags=re.ASCII)
     return [_ENDING.sub("", word) for word in _WORD.findall(plain)]

@@ -8,7 +8,7 @@ The files beside this one hold a subject each, as a teacher or a translator edit
     zh 达到法定人数（{up}/{all} 台）
 
 What follows `en ` and `zh ` is shown as written, spaces and all; a phrase of two lines
-has two lines of each.  `{up}` is a fact, and both languages name the same ones.  Where
+has two lines of each.  `{up}` is a param; both languages name the same ones.  Where
 the key is itself the English sentence, `zh` is enough.  `{count} line(s)` is shown as
 `1 line` or `2 lines`, except in `page.` and `tab.` phrases, which a browser fills in.
 

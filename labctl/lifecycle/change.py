@@ -70,7 +70,7 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
 
 
 def resume(lab: OpenLab, targets: Sequence[str]) -> None:
-    """Resume nodes."""
+    """Resume paused nodes, and narrate the effects."""
     with lab.monitor() as monitor:
         chosen = _resolve_targets(lab, "resume", targets, monitor.before)
         for sid in chosen:

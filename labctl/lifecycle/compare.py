@@ -108,7 +108,7 @@ class Comparison(Result):
 
     @property
     def code(self) -> int:
-        """1 if anything differs."""
+        """The exit code: 1 if the ensembles' responses differ."""
         return ASKED_FALSE if any(differences(self.outcomes)) else DONE
 
     def show(self, console: Console) -> None:
@@ -122,7 +122,7 @@ class Comparison(Result):
         console.print(Text(verdict, {**self.counts, "count": len(unequal)}))
 
     def document(self, console: Console) -> Json:
-        """Return the differences."""
+        """Return the differences between the ensembles as JSON."""
         rows = [difference._asdict() for difference in differences(self.outcomes)]
         return {"compared": self.counts, "differences": rows}
 

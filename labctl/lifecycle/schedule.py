@@ -1,4 +1,4 @@
-"""A temporary lab on the runtime `sim`, driven by a random schedule.
+"""A temporary simulated lab, driven by a random fault schedule.
 
 The schedule chooses the faults; the lab injects and records them.
 """
@@ -66,7 +66,7 @@ def scheduled(
 
 
 class ScheduledLab(World):
-    """A schedule's simulation that uses a lab's nodes as its servers."""
+    """A random fault schedule's simulation, run on a lab's nodes."""
 
     def __init__(
         self, lab: OpenLab, virtual: VirtualMachine, scenario: Scenario

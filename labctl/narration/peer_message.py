@@ -29,7 +29,7 @@ class Message(NamedTuple):
 
     @property
     def id(self) -> str:
-        """Its name in step mode: n1>n2#17."""
+        """The message's id in step mode, such as `n1>n2#17`."""
         return f"n{self.sender}>n{self.to}#{self.number}"
 
 

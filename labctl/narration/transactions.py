@@ -133,7 +133,7 @@ class LogComparison(Result):
             console.print(Text("java.log", {"nodes": self.java_nodes}))
 
     def document(self, console: Console) -> Json:
-        """Return the transactions."""
+        """Return the transactions and their status as JSON."""
         return {"log": [_document(row, self.sids) for row in self.rows]}
 
 

@@ -40,7 +40,7 @@ class Boxes:
         )
 
     def add(self, box: Box) -> None:
-        """Add a placed box."""
+        """Record a box as occupied."""
         for row in _rows(box):
             self.rows.setdefault(row, []).append(box)
 

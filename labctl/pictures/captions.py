@@ -1,6 +1,6 @@
 """Plain-language captions for the key events of a run.
 
-The narrator has a line for every event of every server.  A caption covers the
+The narrator has one line for every event of every server.  A caption covers the
 whole ensemble, once: if four servers change their votes alike, only the first gets one.
 """
 

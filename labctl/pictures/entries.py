@@ -38,7 +38,7 @@ Entry = dict[str, Any]
 
 
 class Entries:
-    """Builds one entry per record: its time, scene changes, text and messages."""
+    """Builds the page's timeline: per record, its time, diff, text and messages."""
 
     def __init__(self, state: ClusterState, causes_max: int | None = None) -> None:
         """`causes_max` is the number of earlier records searched for a cause."""

@@ -27,7 +27,7 @@ PER_SERVER = ("servers", "votes", "logs", "blocks")  # these change server by se
 
 
 class Frames:
-    """Keeps the current scene and reports what each record changes in it."""
+    """Keeps the picture's current state, and reports each record's changes to it."""
 
     def __init__(self) -> None:
         self.previous = ClusterState({})

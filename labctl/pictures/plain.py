@@ -58,7 +58,7 @@ def _line(x_of: dict[int, int], piece: tuple[int, str]) -> str:
 
 
 def _arrow_text(ends: tuple[int, int], label: str, *, lost: bool) -> tuple[int, str]:
-    """Return where an arrow's text begins, and the text."""
+    """Return the start column and the text of an arrow in a text diagram."""
     left, right = sorted(ends)
     room = right - left - 1
     body = f" {label} "[: room - 2].center(room - 1, "─")

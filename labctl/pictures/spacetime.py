@@ -28,7 +28,7 @@ _MS_PER_ROW = 20.0
 
 
 class Mark(NamedTuple):
-    """A change of a node's state, drawn as a glyph and its name."""
+    """A node's state change in the diagram, drawn as a symbol and a label."""
 
     number: int
     sid: int

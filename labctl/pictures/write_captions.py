@@ -15,7 +15,7 @@ _NAMED_MAX = 3  # writes in one caption
 
 
 class Caption(NamedTuple):
-    """What happened, and why."""
+    """A picture caption: what happened, and why."""
 
     what: Text
     why: Text | None

@@ -22,7 +22,7 @@ _TEXT_WRITERS = {
 
 
 class Moments(NamedTuple):
-    """`--from`, `--to` and `--at`: each is seconds, an event such as e118, or empty."""
+    """The `--from`, `--to` and `--at` values: seconds, an event (e118), or empty."""
 
     first: str
     last: str

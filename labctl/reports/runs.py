@@ -39,7 +39,7 @@ class RunList(Result):
         console.show(table)
 
     def document(self, console: Console) -> Json:
-        """Return the summaries."""
+        """Return the summaries of the recordings as JSON."""
         unread = [
             {"run": n, "why": console.text(why)} for n, why in self.unread.items()
         ]
@@ -57,7 +57,7 @@ class RunDiff(Result):
 
     @property
     def code(self) -> int:
-        """1 if they differ."""
+        """The exit code: 1 if the two recordings differ."""
         return ASKED_FALSE if self.parting else DONE
 
     def show(self, console: Console) -> None:

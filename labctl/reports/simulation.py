@@ -76,7 +76,7 @@ def simulate(request: SimRequest, console: Console) -> int:
 
 
 def _draw(run: Recording, file: Path, console: Console) -> None:
-    """Write the page of one schedule."""
+    """Write one simulated schedule as an HTML page."""
     from labctl.pictures.html import html
     from labctl.pictures.saving import save
     from labctl.pictures.spacetime import whole

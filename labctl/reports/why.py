@@ -95,7 +95,7 @@ class Explanation(Result):
 
 
 def _show_reason(reason: Reason, console: Console) -> None:
-    """Print one reason as text."""
+    """Print one explanation as text."""
     console.print(reason.state)
     if reason.votes:
         all_heard = all(row.heard for row in reason.votes)

@@ -1,6 +1,6 @@
 """The interface that every runtime implements.
 
-A runtime knows processes or containers, never ZooKeeper.  It hands out each
+A runtime manages processes or containers, not ZooKeeper. It provides each
 node's two streams (log text, event lines) and starts, stops and pauses it.
 """
 
@@ -42,11 +42,11 @@ class LineTail(Protocol):
         """Return the complete lines that arrived since the last call."""
 
     def close(self) -> None:
-        """Stop following."""
+        """Stop following the stream."""
 
 
 class Runtime(Protocol):
-    """Processes on this machine, or containers on a Docker engine."""
+    """The interface for running a lab's nodes, as processes or containers."""
 
     name: str
     topology: Topology

@@ -1,6 +1,6 @@
 """Nodes as containers: one network, one volume per node, and ownership labels.
 
-Only the engine is asked: what belongs to a lab is found by its labels, so a lost
+All state is read from Docker: a lab's resources are found by label, so a lost
 state folder loses nothing.  Configuration travels into the container as an
 archive, without a bind mount, so the engine may be on another machine or lack
 our files.  A node that starts again gets a new container on its old volume,
@@ -71,7 +71,7 @@ class DockerRuntime(RemoteFiles):
             yield Text("docker.remote", {"host": host})
 
     def configure(self, sid: int) -> None:
-        """Write its zoo.cfg; remove a container that may list outdated members."""
+        """Write a node's zoo.cfg; remove its container, whose members may be stale."""
         if self.topology.dynamic:
             self._replace(sid)
         super().configure(sid)

@@ -94,7 +94,7 @@ def _parameters(url: str) -> dict[str, Any]:
 
 
 def call(act: Callable[[], T]) -> T:
-    """Call the engine; raise LabError if it refuses or is unreachable.
+    """Make a Docker API call; LabError if it is refused or the engine is down.
 
     The SDK's errors are OSErrors; uncaught, they would be mistaken for disk errors.
     """
@@ -105,7 +105,7 @@ def call(act: Callable[[], T]) -> T:
 
 
 def find(act: Callable[[], T]) -> T | None:
-    """Call the engine; return None if the object does not exist."""
+    """Make a Docker API call; return None if the object does not exist."""
 
     def look() -> T | None:
         try:

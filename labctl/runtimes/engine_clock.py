@@ -74,7 +74,7 @@ class EngineClock:
                 self._store(Offset(since_ms, self._refine(low_ms, high_ms)))
 
     def _measure(self) -> tuple[float, float, float]:
-        """Return the engine's time, and the lower and upper bound of its offset."""
+        """Return the Docker engine's time, and bounds on its offset from ours."""
         sent_ms = clock.now_ms()
         reading = self.read()
         received_ms = clock.now_ms()
@@ -84,7 +84,7 @@ class EngineClock:
     def _refine(self, low_ms: float, high_ms: float) -> float:
         """Narrow the bounds of the clock offset, and return the lower bound.
 
-        With it a node's events appear slightly late, never before their cause.
+        With that bound, events appear slightly late, never before their cause.
         """
         end = time.monotonic() + _REFINE_S
         while high_ms - low_ms > _PRECISION_MS and time.monotonic() < end:

@@ -9,7 +9,7 @@ _CHUNK = 1 << 20
 
 
 class FileTail:
-    """Lines that are appended to a file, which may not exist yet."""
+    """Tails a growing file, which may not exist yet."""
 
     def __init__(self, path: Path, *, at: int | None = None) -> None:
         """Follow from this offset; without one, from the file's present end."""

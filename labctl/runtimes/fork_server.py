@@ -73,7 +73,7 @@ class ForkedNode:
     pid: int
 
     def poll(self) -> int | None:
-        """Return its exit code, None while it runs."""
+        """Return the node's exit code; None while it is running."""
         return self.server.request({"poll": self.pid})
 
 

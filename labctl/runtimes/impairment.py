@@ -3,7 +3,7 @@
     cut, delay    rules in the container's network namespace, by the engine machine's
                   own iptables and tc (an engine needs iptables itself); a helper
                   container that lives for a moment runs them
-    unplug        its cable is pulled: no peer and no client reaches it
+    unplug        the network is detached: no peer and no client reaches it
     limit         less memory, less CPU time
 
 Rules go away with the namespace, that is when the node ends.

@@ -292,7 +292,7 @@ def _container(pod: Object) -> Object:
 
 
 def _state(pod: Object) -> Object:
-    """Return its container's state (running, waiting, terminated); {} if none."""
+    """Return a pod's container state (running, waiting, terminated); {} if none."""
     statuses = pod.get("status", {}).get("containerStatuses") or [{}]
     return statuses[0].get("state") or {}
 

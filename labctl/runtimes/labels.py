@@ -87,7 +87,7 @@ def old_images(client: DockerClient) -> Iterator[Resource]:
 
 
 def remove(client: DockerClient, resource: Resource) -> None:
-    """Remove one resource from the engine."""
+    """Remove one Docker resource."""
     if resource.kind == "container":
         _remove_container(client, resource.name)
     elif resource.kind == "image":

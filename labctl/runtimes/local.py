@@ -21,7 +21,7 @@ class LocalFiles:
         self.folder = folder
 
     def configure(self, sid: int) -> None:
-        """Write its zoo.cfg and myid, and validate them with the node's parser."""
+        """Write a node's zoo.cfg and myid, and validate them with the node's parser."""
         from labctl.config import adopt, config_files
 
         folder = self._folder(sid)

@@ -118,7 +118,7 @@ def pod_of(topology: Topology, sid: int) -> Object:
 def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
     """Return one server's zoo.cfg: its settings, plus the Kubernetes addresses.
 
-    It calls itself by its bare name, which a pod knows before the cluster's DNS does.
+    Its own entry uses the bare pod name, which resolves before cluster DNS is ready.
     """
     name = name_of(topology)
     place = {"dataDir": "/data", "clientPort": CONTAINER_CLIENT}

@@ -1,6 +1,6 @@
 """Finds and removes the Kubernetes objects that belong to labs.
 
-A cluster is asked only if a lab of this home has something there: LABCTL_HOME/clusters
+A cluster is queried only if one of our labs has objects there: LABCTL_HOME/clusters
 names the contexts.
 """
 

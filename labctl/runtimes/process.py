@@ -2,7 +2,7 @@
 
 Each node leads its own session, so a Ctrl-C at the terminal does not reach it
 and it outlives the command that started it.  `run.json` beside its files holds
-its pid and boot nonce; a pid is believed only if its command line names our
+its pid and boot nonce; a pid is trusted only if its command line names our
 configuration file, because pids are reused.
 """
 
@@ -34,7 +34,7 @@ class Child(Protocol):
     pid: int
 
     def poll(self) -> int | None:
-        """Return its exit code, None while it runs."""
+        """Return the process's exit code; None while it is running."""
 
 
 # Runs a node on the zoo.cfg in a folder, with an environment; OSError if it cannot.
@@ -163,7 +163,7 @@ class ProcessRuntime(LocalFiles):
         return 0
 
     def _ours(self, pid: int, sid: int) -> bool:
-        """Return whether this process runs our node on our configuration.
+        """Return whether a pid is a quorumlab node running this node's zoo.cfg.
 
         A child of ours counts even before its command line is visible.
         """

@@ -51,7 +51,7 @@ def make_runtime(topology: Topology, folder: Path) -> Runtime:
 
 
 def place(topology: Topology, folder: Path) -> Topology:
-    """Adapt a planned lab to its runtime: its engine, its hosts, its data folders."""
+    """Fill in a planned lab's runtime details: engine, hosts and data folders."""
     if topology.runtime == SIM:  # it leaves the data of adopted files untouched
         nodes = tuple(
             node._replace(

@@ -1,4 +1,4 @@
-"""The output and files of nodes in containers: on an engine, a swarm or a cluster."""
+"""Accesses the output and files of nodes in Docker, Swarm or Kubernetes containers."""
 
 import io
 import queue
@@ -99,7 +99,7 @@ class RemoteFiles(ABC):
     def _recover_owner(self) -> None:
         """Restore a lab folder's missing owner name from its containers' labels.
 
-        Another machine may use the same path, but its nodes have another token.
+        Another host may use the same path, but its nodes have another token.
         """
         marks, nodes_token = self._existing_marks()
         _, folder = split_mark(marks)
@@ -149,7 +149,7 @@ class RemoteFiles(ABC):
 
     @abstractmethod
     def _read_clock(self) -> Reading:
-        """Ask the engine or the cluster for its time."""
+        """Read the Docker engine's or the Kubernetes cluster's clock."""
 
     @abstractmethod
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:

@@ -18,7 +18,7 @@ class Engine(http.client.HTTPConnection):
     """A minimal HTTP client for the local Docker engine's Unix socket."""
 
     def __init__(self, path: str) -> None:
-        """Connect to this socket."""
+        """Create a client for the Unix socket at `path`."""
         super().__init__("engine")
         self.path = path
 

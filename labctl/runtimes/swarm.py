@@ -126,7 +126,7 @@ class SwarmRuntime(DockerRuntime):
         super().kill(sid)
 
     def pause(self, sid: int) -> None:
-        """Pause its processes; a LabError if they run on another host."""
+        """Pause a node's container; LabError if it runs on another host."""
         if self._named(sid) is None and self.run(sid).condition == UP:
             raise LabError.of("swarm.elsewhere", ENVIRONMENT, sid=sid)
         super().pause(sid)
@@ -245,7 +245,7 @@ class SwarmRuntime(DockerRuntime):
     def _tasks(self, sid: int) -> list[dict[str, Any]]:
         """Return the node's swarm tasks, newest first.
 
-        What runs on a host that is cut off counts as gone, as it does for the swarm.
+        A task on an unreachable host counts as gone, as it does for the swarm.
         """
         service = self._service(sid)
         tasks = (find(service.tasks) if service is not None else None) or []

@@ -1,6 +1,6 @@
 """Checkpoints of a simulated lab, so that a command need not replay the others.
 
-Reading it runs code.  So it is signed with a key that does not survive copying, and
+Unpickling runs code, so each is signed with a key that does not survive copying, and
 is bound to this code, this Python, this folder and the commands that led to it.
 """
 

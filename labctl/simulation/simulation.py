@@ -286,7 +286,7 @@ class Simulation:
             checkpoint.save(self.folder, self.script, self.machine)
 
     def _edits(self) -> dict[str, str]:
-        """Return each zoo.cfg that somebody has changed since the last command."""
+        """Return each zoo.cfg that was edited since the last command."""
         if (self.folder / _BUSY).exists():
             return {}
         known = read_cached_status(self.folder).configs

@@ -110,7 +110,7 @@ class VirtualClock(Clock):
         return self.machine.now_s
 
     def sleep(self, seconds: float) -> None:
-        """Advance the simulation."""
+        """Advance the simulation by this many seconds."""
         self.machine.run(seconds)
 
     def token(self, size: int) -> str:

@@ -1,4 +1,4 @@
-"""Stops endless loops by counting steps, so a verdict never depends on the machine.
+"""Stops endless loops by counting steps, so results never depend on CPU speed.
 
 The student's syntax tree gets a call to `TICK` at the top of every loop body, function
 and comprehension.  Unlike a trace function, this counts the same on every Python
@@ -32,7 +32,7 @@ class Budget:
         self.interruption = None
 
     def tick(self) -> bool:
-        """Count one step.  Once it has raised, it raises at every later step too."""
+        """Count one step; once the budget is exhausted, raise on every call."""
         self.steps_left -= 1
         if self.steps_left < 0 and self.interruption is None:
             self.interruption = OutOfSteps()

@@ -1,7 +1,7 @@
 """A student's versions of the functions in `node.rules`, as a server calls them.
 
-Each distinct call is made once and its answer is remembered.  The remembered answers
-are all that a run depends on, so they can repeat it without the student's code.
+Each distinct call is made once and its result is cached. A run depends only on these
+results, so they can replay it without the student's code.
 """
 
 import inspect

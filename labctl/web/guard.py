@@ -2,7 +2,7 @@
 
 A page of some other site can send requests here, and, by pointing a name of its own at
 this machine (DNS rebinding), even read the answers.  So the Host must be an address
-or a name that cannot be another's, an Origin must be ours, and every request
+or a name that no attacker controls, an Origin must be ours, and every request
 carries the token: from the printed link at first, in a cookie from then on.
 """
 
@@ -98,7 +98,7 @@ def _split_host(host: str) -> tuple[str, int]:
 
 
 def _is_address(name: str, *, loopback: bool) -> bool:
-    """Return whether this is an IP address: DNS rebinding needs a name."""
+    """Return whether a host is an IP address, which DNS rebinding cannot exploit."""
     try:
         address = ip_address(name)
     except ValueError:

@@ -32,7 +32,7 @@ class HttpRequest(NamedTuple):
 
 
 class Response(NamedTuple):
-    """A complete response."""
+    """A complete, non-streaming HTTP response."""
 
     status: int
     content_type: str

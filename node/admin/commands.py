@@ -1,7 +1,7 @@
 """The AdminServer's commands: each maps a name and a query to a JSON document.
 
-Names, fields and their types are ZooKeeper's (class Commands of 3.8.0); what `dump`
-and `quorumlab` say beyond that is ours.  Nothing here knows HTTP.
+Names, fields and their types are ZooKeeper's (class Commands of 3.8.0); the extra
+fields of `dump` and `quorumlab` are ours. This module contains no HTTP handling.
 """
 
 from collections.abc import Callable, Mapping, Sequence

@@ -186,8 +186,8 @@ def exposition(
 ) -> str:
     """Return all metrics in Prometheus's text format, version 0.0.4.
 
-    `numbers` is the state now; what is text there (the version, the state) has
-    no place here.  `keyed` has one number for each of several keys.
+    `numbers` are the current gauges; text values (the version, the state) are
+    skipped. `keyed` holds the labelled metrics.
     """
     lines = []
     for name, value in numbers.items():

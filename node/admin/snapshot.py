@@ -1,7 +1,7 @@
 """`/commands/snapshot`: downloads the whole tree; needs all permissions on `/`.
 
-Saved as `version-2/snapshot.ZXID` in an empty data folder, the file is where a server
-begins; `/commands/restore` takes it, too.
+Saved as `version-2/snapshot.ZXID` in an empty data folder, the file initializes a
+server; `/commands/restore` accepts it, too.
 """
 
 from collections.abc import Mapping

@@ -31,7 +31,7 @@ class Agreement:
         history: History,
         learners: dict[int, LearnerHandler],
     ) -> None:
-        """`learners` are the leader's handlers, by link."""
+        """Track proposals for `learners`, the leader's handlers keyed by link."""
         self.sid = membership.me
         self.membership = membership
         self.history = history

@@ -123,7 +123,7 @@ class SendTree(NamedTuple):
 
 
 class CloseLink(NamedTuple):
-    """Close a link."""
+    """Close one quorum connection."""
 
     link: int
 

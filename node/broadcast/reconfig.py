@@ -53,7 +53,7 @@ def proposed(membership: Membership, proposals: Iterable[Proposal]) -> list[do.E
 def version_config(membership: Membership, epoch: int) -> list[do.Effect]:
     """Give a file-based configuration a version, so that it takes precedence.
 
-    A server that wants to join has a list of its own, which is in force nowhere
+    It must outrank a joining server's own member list, which was never active
     (ZOOKEEPER-1783).
     """
     if not membership.dynamic or membership.last_seen.version:

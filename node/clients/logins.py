@@ -24,7 +24,7 @@ class Logins:
     def __init__(
         self, state: ClientState, settings: AuthSettings, nonce: Callable[[], str]
     ) -> None:
-        """`nonce` returns a fresh, unguessable string on each call."""
+        """`nonce` is a function that returns a fresh, unguessable string."""
         self.state = state
         self.settings = settings
         self.nonce = nonce

@@ -69,7 +69,7 @@ class Service:
     def __init__(
         self, tree: Tree, settings: ClientSettings, nonce: Callable[[], str] = _no_nonce
     ) -> None:
-        """`nonce` returns an unguessable string for SASL logins."""
+        """`nonce` is a function that returns an unguessable string for SASL."""
         self.settings = settings
         self.state = state = ClientState(tree, settings, self)
         self.use_tree(tree)

@@ -104,7 +104,7 @@ class ClientFaults:
     # --- commands ---------------------------------------------------------------
 
     def handle(self, body: bytes) -> Any:
-        """Run one command; see the module's docstring."""
+        """Run one client fault command: set, clear, expire, disconnect or count."""
         match document(body):
             case {"clear": str(name)}:
                 self.clear(name)

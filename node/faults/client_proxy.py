@@ -53,13 +53,13 @@ class ClientProtocol(Protocol):
         """Process bytes from the client."""
 
     def connection_lost(self, exc: Exception | None) -> None:
-        """Forget the connection."""
+        """Unregister the closed connection."""
 
     def pause_writing(self) -> None:
         """Stop reading requests: the client reads too slowly."""
 
     def resume_writing(self) -> None:
-        """Read requests again."""
+        """Resume reading requests, since the client has caught up."""
 
 
 class ProxyTable(FaultTable, Protocol):

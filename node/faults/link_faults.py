@@ -313,7 +313,7 @@ class FaultyTransport:
         self.transport.abort()
 
     def pause_reading(self) -> None:
-        """Stop reading for now."""
+        """Pause reading from the connection."""
         self.transport.pause_reading()
 
     def is_closing(self) -> bool:

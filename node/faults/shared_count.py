@@ -30,7 +30,7 @@ class SharedCount:
         self._numbers = itertools.count(1)
 
     def seen(self, fault: str) -> int:
-        """Return how many matching messages this server knows of."""
+        """Return how many messages are known here to have matched this fault."""
         return len(self._tickets.get(fault, ()))
 
     def merge(self, fault: str, tickets: Iterable[str]) -> list[str]:
@@ -42,7 +42,7 @@ class SharedCount:
         return merged
 
     async def count(self, fault: str, admin_ports: Mapping[int, int]) -> int:
-        """Count one more message; return how many were counted before it."""
+        """Count a matching message ensemble-wide; return the count before it."""
         ticket = f"{self.sid}.{self.boot}.{next(self._numbers)}"
         tickets = [*self._tickets.get(fault, ()), ticket]
         position = 0

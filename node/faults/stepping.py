@@ -234,7 +234,7 @@ class SteppedTransport:
         self.below.abort()
 
     def pause_reading(self) -> None:
-        """Stop reading for now."""
+        """Pause reading from the connection."""
         self.below.pause_reading()
 
     def is_closing(self) -> bool:

@@ -23,7 +23,7 @@ class Transport(Protocol):
         """Return whether this side is closing or closed."""
 
     def pause_reading(self) -> None:
-        """Stop reading for now."""
+        """Pause reading from the connection."""
 
     def get_write_buffer_size(self) -> int:
         """Return how many bytes wait to be written."""

@@ -48,7 +48,7 @@ def zk_cli(args: list[str]) -> int:
 
 
 def netcat(args: list[str]) -> int:
-    """`nc [-z] [-w SECONDS] HOST PORT`: send standard input, print the answer."""
+    """Emulate `nc [-z] [-w SECONDS] HOST PORT`: send stdin, print the response."""
     pairs, rest = gnu_getopt(args, "4nNvzq:w:")
     options = dict(pairs)
     if len(rest) != 2:

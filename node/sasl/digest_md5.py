@@ -5,7 +5,7 @@
                            ◀── response ──         a hash of password, nonces, names
     another hash of them   ── rspauth ────▶        so the other side knows it, too
 
-ZooKeeper's clients and servers find MD5 good enough here; without TLS a listener can
+ZooKeeper's clients and servers use MD5 here; without TLS an eavesdropper can
 still guess weak passwords.  Bytes as Java's com.sun.security.sasl.digest sends them.
 """
 
@@ -17,7 +17,7 @@ _FIRST_NONCE_COUNT = "00000001"  # the nonce count, including this response
 
 
 class LoginRefused(Exception):
-    """A failed login; `why` is a key that the lab has a phrase for.
+    """A failed login; `why` is a key in labctl's text catalog.
 
     unknown-user, wrong-password, malformed, or stranger (the other side could not
     prove that it knows the password).

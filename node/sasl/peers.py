@@ -41,7 +41,7 @@ class PeerLogin:
         self.done = False
 
     def feed(self, data: bytes) -> bytes:
-        """Process what the other side sends; return what to answer.
+        """Process the peer's SASL bytes; return the bytes to send back.
 
         Raises LoginRefused.
         """

@@ -21,7 +21,7 @@ class Glance:
     """Handles `{"path": "/a", "deep": true}` by returning znodes; it has no state."""
 
     def __init__(self, tree: Callable[[], Tree]) -> None:
-        """`tree` returns the node's current tree."""
+        """`tree` is a function that returns the node's current tree."""
         self.tree = tree
 
     def handle(self, body: bytes) -> dict[str, Any]:

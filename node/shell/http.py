@@ -98,7 +98,7 @@ class DiscardedBody:
     """Drains the body of a rejected request, or the response could be lost."""
 
     def __init__(self, response: Response) -> None:
-        """`response` is sent once the whole body was read."""
+        """Store the `response` to send once the whole body has been read."""
         self.response = response
 
     def feed(self, _piece: bytes) -> Response | None:

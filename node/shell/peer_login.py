@@ -250,7 +250,7 @@ class _OutgoingLogin(_LoginProtocol):
         transport.write(self.sockets.greeting + packet(0, b""))
 
     def data_received(self, data: bytes) -> None:
-        """Advance the login."""
+        """Advance the SASL login with the received bytes."""
         if self.finished.done():
             self.login.rest += data
             return

@@ -46,7 +46,7 @@ class QuorumPortOwner(Protocol):
 
     @property
     def server(self) -> Server:
-        """The server, which is told of every link and packet."""
+        """The server, which is notified of every link change and packet."""
 
     def publish(self, published: Note, message_id: str = "") -> str:
         """Publish an event; return its id."""

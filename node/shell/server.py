@@ -443,7 +443,7 @@ class Node:
         self.quorum_port.dial(sid, follower=follower)
 
     def hang_up(self, link: int) -> None:
-        """Close one link."""
+        """Close one quorum connection."""
         peer = self.quorum_port.links.get(link)
         if peer is not None:
             peer.hang_up()

@@ -85,7 +85,7 @@ class ZkLog:
         self._dropped = 0  # lines, since the last one that was queued
 
     def note(self, note: Note) -> None:
-        """Write what ZooKeeper would log for this event, if anything."""
+        """Write the lines that ZooKeeper would log for this event, if any."""
         if isinstance(note.event, _FREQUENT_EVENTS):
             return
         for line in lines_for(self.me, note.event):

@@ -320,7 +320,7 @@ class BodyReader:
         return at
 
     def _count(self, data: bytes | memoryview, at: int) -> int:
-        """Read how many items the next section has."""
+        """Read the item count of the snapshot's next section."""
         if len(data) - at < INT.size:
             return -1
         (self._items_left,) = INT.unpack_from(data, at)

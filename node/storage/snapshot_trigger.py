@@ -15,10 +15,10 @@ KILOBYTES = 4 << 20  # snapSizeLimitInKb
 
 
 class SnapshotTrigger:
-    """Counts what was logged since the last snapshot."""
+    """Tracks how much was logged since the last snapshot."""
 
     def __init__(self, config: Config, draw: Callable[[int], int]) -> None:
-        """`draw` returns a random integer from 0 up to its argument."""
+        """`draw(n)` returns a random integer from 0 up to n."""
         self.txns = 0  # since the last snapshot; for the owner to add to
         self._count = max(2, config.number("snapCount", TXNS))
         self._count_is_set = "snapCount" in config.extra

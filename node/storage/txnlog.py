@@ -134,7 +134,7 @@ class TxnLog:
                     return
 
     def _begin(self, zxid: int) -> None:
-        """Open a new file.
+        """Open a new log file, starting at this zxid.
 
         Its header is durable before any record, so a file without one holds nothing
         acknowledged, and recovery may delete it.

@@ -1,7 +1,7 @@
 """An exclusive lock on a directory, held until the process exits.
 
-The system lets go of it when the process ends, however it ends: so none can be left
-over, and the file that was locked may stay.
+The system releases the lock however the process ends, so a stale lock is impossible
+and the lock file need not be deleted.
 """
 
 import errno

@@ -1,4 +1,4 @@
-"""Open files and memory; None where the system has no such limit or does not tell."""
+"""Queries file descriptor and memory usage; None where the system cannot tell."""
 
 import os
 import sys
@@ -9,7 +9,7 @@ _OPEN_MAX = 10_240  # what macOS grants when it calls its limit "unlimited"
 
 
 def file_limits() -> tuple[int, int] | None:
-    """Return how many files we may open, and how far we could raise that limit."""
+    """Return the soft and hard limits on open files."""
     if sys.platform == "emscripten":  # the browser's Python has no `resource` module
         return None
     if sys.platform != "win32":

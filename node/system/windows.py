@@ -39,7 +39,7 @@ def set_stop_event(pid: int) -> bool:
 
 
 def is_suspended(thread_id: int) -> bool:
-    """Return whether a thread was told to suspend, even if it has not yet done so."""
+    """Return whether a thread is suspended, or has a suspension pending."""
     access = _THREAD_QUERY_INFORMATION
     thread = wintypes.HANDLE(_KERNEL.OpenThread(access, 0, thread_id))
     count = wintypes.ULONG()

@@ -134,7 +134,7 @@ def _check_digest(tree: Tree, zxid: int, entry: bytes) -> None:
 
 
 def reply_body(applied: Applied) -> bytes:
-    """Return what follows the reply's header for a successful write."""
+    """Return the reply body for a successful write."""
     kind = applied.type
     node = applied.node
     if kind in (Op.SET_DATA, Op.SET_ACL):

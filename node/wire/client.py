@@ -330,7 +330,7 @@ class SetWatches(NamedTuple):
 
 
 class SetWatches2(NamedTuple):
-    """`SetWatches` with the persistent kinds."""
+    """A `SetWatches` request that also restores persistent watches."""
 
     relative_zxid: Long
     data: tuple[Text, ...] | None

@@ -15,7 +15,7 @@ _UPGRADE = "This should only happen when you are upgrading your installation"
 
 
 def recovered(context: LogContext, event: events.Recovered) -> Lines:
-    """Log the data recovered from disk; nothing for a new server."""
+    """Log the snapshot read by recovery, or warn about an empty data tree."""
     context.logging = False
     if event.snapshot_zxid >= 0:
         file = f"{context.folder}/snapshot.{event.snapshot_zxid:x}"

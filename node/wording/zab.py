@@ -110,7 +110,7 @@ def _sending(context: LogContext, event: events.SyncPlanned) -> str:
 
 
 def sync_received(context: LogContext, event: events.SyncReceived) -> Lines:
-    """Log how the learner is being synchronized."""
+    """Log the sync mode (DIFF, TRUNC or SNAP) that the learner received."""
     if not context.before(V3_8):
         text = f"{context.state.lower()} - synchronization - {event.mode.lower()}"
         yield Line(context.peer, "QuorumPeer", f"Peer state changed: {text}")
@@ -166,7 +166,7 @@ def established(context: LogContext, event: events.LeaderEstablished) -> Lines:
 
 
 def leader_lost(context: LogContext, event: events.LeaderLost) -> Lines:
-    """Log that the leader is gone."""
+    """Log that the learner lost its connection to the leader."""
     verb = "observing" if context.state == "OBSERVING" else "following"
     text = f"Exception when {verb} the leader"
     trace = exception_for(event.why)
@@ -183,7 +183,7 @@ def leader_lost(context: LogContext, event: events.LeaderLost) -> Lines:
 
 
 def learner_lost(context: LogContext, event: events.LearnerLost) -> Lines:
-    """Log that a learner has gone."""
+    """Log that the leader lost its connection to a learner."""
     thread, place = _handler(event.sid), "LearnerHandler"
     text = "Unexpected exception in LearnerHandler: "
     if context.before(V3_8):
@@ -240,7 +240,7 @@ def _handler(sid: int) -> str:
 
 
 def port_unavailable(context: LogContext, event: events.PortUnavailable) -> Lines:
-    """Log a failure to bind the quorum port, or a new client port."""
+    """Log a failure to bind the quorum, election or client port."""
     trace = f"java.net.BindException: {event.why}"
     if event.port_of == "client":
         text = (

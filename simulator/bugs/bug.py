@@ -31,7 +31,7 @@ class Bugs(list[Bug]):
 
 @contextmanager
 def swapped(swaps: Iterable[Swap]) -> Iterator[None]:
-    """Replace these attributes temporarily."""
+    """Temporarily monkeypatch these attributes."""
     with ExitStack() as undo:
         for owner, attribute, replacement in swaps:
             undo.callback(setattr, owner, attribute, getattr(owner, attribute))

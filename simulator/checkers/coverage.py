@@ -15,7 +15,7 @@ from node.wire.quorum import Batch, PacketType
 
 
 class Coverage(Counter[str]):
-    """Counts each combination of state and message in one schedule."""
+    """Counts each combination of state and message in one simulated run."""
 
     def heard(self, peer: Peer, notification: Notification) -> None:
         """Count a received vote by the receiver's and sender's state, and its round."""

@@ -125,7 +125,7 @@ class Checker:
                 pass
 
     def _note_running(self, host: CheckedServer) -> int:
-        """Note that a server is running, and return its time.
+        """Record that a server is running, and return its clock's time.
 
         A running server takes a step every half tick, unless a lab moves its clock.
         """
@@ -190,7 +190,7 @@ class Checker:
                     )
 
     def _check_truncated(self, host: CheckedServer, batch: Batch) -> None:
-        """Check that a learner's last zxid has gone back by the packet after TRUNC."""
+        """Check that a TRUNC has lowered a learner's last zxid by the next packet."""
         peer = host.server.peer
         role, zxid = self.truncating.pop(host.sid, (None, 0))
         if role is not None and role is peer.role and peer.history.last_zxid > zxid:

@@ -1,6 +1,6 @@
 """Runs drills (scripted fault scenarios) one after another in one schedule.
 
-A drill acts on the world and yields what it waits for: milliseconds, or a condition.
+A drill is a generator and yields what it waits for: milliseconds, or a condition.
 Its targets and durations are drawn from the seed. If a condition is not met in time,
 the drill ends and another one begins.
 """
@@ -45,7 +45,7 @@ class Drills:
     """Runs scripted fault scenarios in sequence until the fault period ends."""
 
     def __init__(self, world: World, rng: Random, only: str = "") -> None:
-        """Schedule the first drill; if `only` is set, play just that one."""
+        """Schedule the first drill; if `only` names one, run just that one."""
         self.world = world
         self.rng = rng
         self.drills: list[Drill] = []
@@ -79,6 +79,6 @@ class Drills:
         self._advance()
 
     def _abandon_drill(self) -> None:
-        """Abandon a drill and release whatever it holds back."""
+        """Abandon the current drill, and release any messages that it holds."""
         if hasattr(self.steps, "close"):
             self.steps.close()

@@ -68,7 +68,7 @@ class CheckedProcess(ServerProcess):
         self.lab_checker.check(rule, _NodeAdapter(node, self), *args)
 
     def perform(self, callback: Callable[..., Any], args: tuple[Any, ...]) -> None:
-        """Run one callback, then the checks."""
+        """Run one callback, then the invariant checks."""
         super().perform(callback, args)
         if self.node is not None:
             self._check(self.node, Checker.check_state)

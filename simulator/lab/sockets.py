@@ -110,7 +110,7 @@ class Socket:
         self.protocol.connection_made(self)
 
     def write(self, data: bytes) -> None:
-        """Send bytes."""
+        """Send bytes to the other end."""
         if data and not self.is_closing():
             self._send(bytes(data))
 

@@ -1,4 +1,4 @@
-"""`python -m tests.browser.animation`: the READMEs' GIF of a write that survives."""
+"""Generates the READMEs' GIF animation: `python -m tests.browser.animation`."""
 
 import json
 import tempfile

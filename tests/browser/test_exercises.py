@@ -1,4 +1,4 @@
-"""Every exercise earns full marks with the mouse, after other play and a reload."""
+"""Every exercise earns full points by mouse, also after other labs and a reload."""
 
 import json
 import subprocess

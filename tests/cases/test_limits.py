@@ -1,4 +1,4 @@
-"""`doctor` and `read` say what they did not check, and their advice fits the input."""
+"""`doctor` and `read` state what they did not check; their advice fits the input."""
 
 import re
 from pathlib import Path

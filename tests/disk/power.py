@@ -103,7 +103,7 @@ def sectors(data: bytes) -> range:
 
 
 def with_sectors_kept(old: bytes, new: bytes, kept: list[bool]) -> bytes:
-    """Return a file of which only the `kept` sectors of `new` reached the disk."""
+    """Return a file's contents if only the `kept` sectors of `new` hit the disk."""
     old = old.ljust(len(new), b"\0")
     return b"".join(
         (new if keep else old)[offset : offset + SECTOR]

@@ -95,12 +95,12 @@ class Server:
 
     @property
     def address(self) -> str:
-        """`host:port` for a client."""
+        """The server's client address, as `host:port`."""
         return f"{LOOPBACK}:{self.ports.client}"
 
     @property
     def running(self) -> bool:
-        """Whether the process we started still runs."""
+        """Whether the server's process is still running."""
         return self.process is not None and self.process.poll() is None
 
     def log(self) -> str:
@@ -220,7 +220,7 @@ class Ensemble:
         return self
 
     def __exit__(self, *_: object) -> None:
-        """Kill whatever still runs."""
+        """Kill any servers that are still running."""
         for server in self.servers:
             if server.running:
                 server.kill()

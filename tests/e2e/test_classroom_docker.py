@@ -1,4 +1,4 @@
-"""Three exercises are solved in containers, with the same grades."""
+"""Three exercises solved in containers get the same grades as on processes."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A server reports a tree that differs from the leader's despite valid files."""
+"""A server reports a digest mismatch when valid files hold a different tree."""
 
 from pathlib import Path
 

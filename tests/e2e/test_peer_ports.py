@@ -1,4 +1,4 @@
-"""Where a server listens for its peers, and which election connection it keeps."""
+"""Tests a server's peer listen addresses, and which election connection it keeps."""
 
 import socket
 import sys

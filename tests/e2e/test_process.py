@@ -132,7 +132,7 @@ def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:
 
 
 def test_busy_client_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
-    """No file is changed: the port may belong to a Java server, which takes no lock."""
+    """No file may change: the port's owner could be a Java server, without a lock."""
     unfinished = setting.folder / "data/version-2/snapshot.5.tmp"
     unfinished.parent.mkdir()
     unfinished.touch()

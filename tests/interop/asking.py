@@ -173,7 +173,7 @@ class Reader:
         return values
 
     def rest(self) -> bytes:
-        """Return what has not been read."""
+        """Return the bytes that have not been read yet."""
         return self.data[self.at :]
 
     def fields(self, record: str, server: Server) -> tuple[object, ...]:

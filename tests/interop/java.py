@@ -20,7 +20,7 @@ _CLASSPATH = (
 
 
 def missing() -> str:
-    """Return what this machine lacks to run Java ZooKeeper; empty if nothing."""
+    """Return why Java ZooKeeper cannot run here, or an empty string."""
     if shutil.which("java") is None:
         return "no `java` in PATH"
     lost = [name for name in _CLASSPATH if not (JARS / f"{name}.jar").exists()]
@@ -30,7 +30,7 @@ def missing() -> str:
 
 
 def c_client_missing() -> str:
-    """Return what this machine lacks to run ZooKeeper's C client."""
+    """Return why ZooKeeper's C client cannot run here, or an empty string."""
     return "" if Path(CLI_MT).exists() else "no cli_mt (Debian: zookeeper-bin)"
 
 

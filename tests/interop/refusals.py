@@ -46,7 +46,7 @@ class Row(NamedTuple):
 def _same_error(
     cause: str, chinese: str, text: str, lines: Mapping[str, str | None]
 ) -> Row:
-    """Return a row for a zoo.cfg error that both servers word the same."""
+    """Return a table row for a zoo.cfg error with one message on both servers."""
     return Row(cause, chinese, (2, text), (2, text), lines)
 
 

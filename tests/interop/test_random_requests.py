@@ -100,7 +100,7 @@ class ClientPair:
             client.connect()
 
     def close_session(self) -> None:
-        """End the sessions."""
+        """Close the sessions on both servers."""
         for client in self.both:
             client.close_session()
 
@@ -165,8 +165,8 @@ def first_difference(
 def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]:
     """The client ports of our server in each role, and of a standalone Java server.
 
-    Java's leader answers the same, only that its CommitProcessor (3.8.0) now and then
-    never answers a session again: in two of ten runs of 20,000 requests.
+    Java runs standalone because its leader's CommitProcessor (3.8.0) sometimes stops
+    answering a session: this happened in two of ten runs of 20,000 requests.
     """
     kinds = [ours] * (1 if request.param == "alone" else 3)
     with (

@@ -50,12 +50,12 @@ class RawRequest(NamedTuple):
     body: bytes
 
     def serialize(self) -> bytes:
-        """Return the body."""
+        """Return the pre-encoded request body."""
         return self.body
 
     @staticmethod
     def deserialize(data: bytes, offset: int) -> bytes:
-        """Return what follows the reply's header."""
+        """Return the raw bytes that follow the reply's header."""
         return data[offset:]
 
 

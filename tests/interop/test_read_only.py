@@ -1,4 +1,4 @@
-"""Read-only mode on our server and on Java's, after the other two have stopped."""
+"""Compares read-only mode on our server and Java's, after the quorum is lost."""
 
 import contextlib
 from pathlib import Path

@@ -1,4 +1,4 @@
-"""Replays a recorded client against us; the replies must match Java's.
+"""Replays a recorded client against our server; the replies must match Java's.
 
 A fresh ensemble gives the same zxids, so replies are equal byte for byte, except for
 times, session ids, passwords and the order of children.

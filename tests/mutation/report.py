@@ -1,4 +1,4 @@
-"""Writes the mutation report from the latest results and the survivors' verdicts.
+"""Writes the mutation report from the latest results and the reviewed survivors.
 
 Results are stored in `results/`, one file per package and seed. The verdicts on
 surviving mutants are maintained in `verdicts.yml`.

@@ -1,6 +1,6 @@
 """Verifies each factual claim in the English text of an explanation.
 
-A claim is a pattern and a function that says whether the recording bears it out.
+A claim is a pattern and a function that verifies it against the recording.
 Whatever no pattern matches may only repeat the numbers of its event, and may not
 compare or count: so a new kind of reason fails here until it has a claim.
 """

@@ -45,7 +45,7 @@ HARMS = read_harms()
 
 
 def play(sandbox, bug, commands):
-    """Return what the commands print."""
+    """Run the commands in a lab with this planted bug; return their output."""
     first, *others = commands
     results = [sandbox.run(command) for command in (f"{first} --bug {bug}", *others)]
     return "".join(result.out for result in results)

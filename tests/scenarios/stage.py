@@ -32,7 +32,7 @@ class Stage:
         self.now_ms = 0
 
     def say(self, answer: str) -> None:
-        """Append a line of output."""
+        """Append a line to the scenario's output."""
         self.answers.append(answer)
 
     # --- messages ---

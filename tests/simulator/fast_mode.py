@@ -187,7 +187,7 @@ class FastHost(Host):
         self.server.txn_ranges.logged.add(first, last, txns)
 
     def disk_failed(self, error: OSError) -> None:
-        """Crash the server."""
+        """Crash the server after a disk failure."""
         self.publish(note(events.NodeStopped(f"disk: {error}", 10)))
         raise Crashed(EIO)
 
@@ -278,7 +278,7 @@ class FastHost(Host):
         self.server.vote_received(sid, notification, "")
 
     def send(self, links: tuple[int, ...], runs: Sequence[Batch]) -> None:
-        """Queue packets."""
+        """Queue packets on these links."""
         self.crash_point()
         for run in runs:
             self.world.checker.sent(self, run)
@@ -317,7 +317,7 @@ class FastHost(Host):
         connect(self, peer)
 
     def hang_up(self, link: int) -> None:
-        """Close one link."""
+        """Close one quorum connection."""
         self.crash_point()
         if link in self.links:
             self.links[link].hang_up()

@@ -8,7 +8,7 @@ RELAYED_TYPES = ("PING", "REQUEST", "REVALIDATE")
 
 
 def test_guarantees_hold_with_observer_masters() -> None:
-    """A single schedule may have no session that moves, so run four."""
+    """Runs four schedules, since a single one may have no session that moves."""
     reached: Counter[str] = Counter()
     for seed in range(4):
         result = run_schedule(seed, relaying=True)

@@ -1,4 +1,4 @@
-"""A server with a newer accepted epoch stays out until a leader exceeds it."""
+"""A server with a newer accepted epoch rejoins only under a still newer leader."""
 
 import pytest
 

@@ -18,17 +18,17 @@ OPEN_ACL = struct.pack(">ii", 1, 31) + buffer(b"world") + buffer(b"anyone")
 
 
 def text(words: str) -> bytes:
-    """Return a jute string."""
+    """Encode a jute string."""
     return buffer(words.encode())
 
 
 def flag(value: bool) -> bytes:
-    """Return a jute bool."""
+    """Encode a jute bool."""
     return struct.pack(">?", value)
 
 
 def number(value: int) -> bytes:
-    """Return a jute int."""
+    """Encode a jute int."""
     return struct.pack(">i", value)
 
 
@@ -38,7 +38,7 @@ def create(path: str, data: bytes, mode: int = 0) -> bytes:
 
 
 def header(kind: int, done: bool = False) -> bytes:
-    """Return a MultiHeader."""
+    """Encode a MultiHeader."""
     return struct.pack(">i?i", kind, done, -1)
 
 

@@ -34,7 +34,7 @@ class RecordingConnection:
     """A connection that records the messages of both sides."""
 
     def __init__(self, link: socket.socket, me: str):
-        """Record `link`, labelling our messages with `me`."""
+        """Record the traffic on `link`, labelling our messages with `me`."""
         self.link = link
         self.me = me
         self.said: list[RecordedMessage] = []

@@ -379,7 +379,7 @@ def step_of(attempt: Attempt) -> Step:
 def records(attempt: Attempt, console: Console) -> list[Record]:
     """Return the lab's and the journal's records since the attempt began.
 
-    The evidence for finished steps is kept here, because recordings are eventually
+    Finished steps' events are copied to the attempt, because recordings are eventually
     deleted and the lab gets reused.
     """
     if attempt.exercise.tracks:  # the student's code is checked without a lab

@@ -22,7 +22,7 @@ class RecordedCommand(NamedTuple):
 
     @property
     def stdin(self) -> str:
-        """The command's input."""
+        """The text that the command read from standard input."""
         return "".join(f"{line}\n" for line in self.lines)
 
     @property
@@ -63,7 +63,7 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
     """Return the commands that rebuild the lab as the attempt left it.
 
     The list is empty if the attempt has no lab. None means that its lab cannot be
-    rebuilt, because the attempt's commands are not all that was done to it.
+    rebuilt, because the attempt's commands do not cover all of its changes.
     """
     commands = given_commands(records)
     script: list[RecordedCommand] | None = []

@@ -64,7 +64,7 @@ def look(console: Console) -> None:
 
 
 def reveal(console: Console, *, sure: bool = False) -> None:
-    """Explain what the step shows, and record that it was explained."""
+    """Explain the step's logs or simulated run, and record that in the journal."""
     active, step, variables = _current_exhibit(console)
     confirm_forfeit(active, console, sure=sure)
     events = revealed(active.exercise, step, variables, active.seed)

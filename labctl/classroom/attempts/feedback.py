@@ -46,7 +46,7 @@ class Evidence(NamedTuple):
 
 
 def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
-    """Print one command per line; `key` is the message for the first."""
+    """Print one command per line; the text `key` introduces the first."""
     for index, command in enumerate(lines):
         console.print(Text("ex.do.more" if index else key, {"command": command}))
 
@@ -70,7 +70,7 @@ def show_step(
 def show_commands(
     attempt: Attempt, step: Step, variables: Variables, console: Console
 ) -> None:
-    """Print what to type in this step."""
+    """Print the commands that the student should type in this step."""
     if step.limit:
         print_text(console, step.limit, variables, "ex.limit")
     lines = commands(attempt.exercise, step, variables, attempt.lab)
@@ -148,7 +148,7 @@ def commands(
 def as_typed(exercise: Exercise, command: Command, lab: str) -> str:
     """Return an exercise's command with the options needed for this lab.
 
-    `up` defaults to containers when Docker is there, so an exercise may opt out.
+    `up` defaults to containers when Docker is available, so an exercise may opt out.
     """
     if command[0] != "labctl":
         return join_command(command)

@@ -35,7 +35,7 @@ def find(name: str, variant: str = "") -> Exercise:
 def newest_version(name: str, *, personal: bool) -> int:
     """Return the exercise version to use for a new attempt.
 
-    Without a name or a seed, that is the newest one that is the same for everybody.
+    Without a name or a seed, that is the newest non-personalized version.
     """
     paths = versions(path_of(name))
     if not personal:

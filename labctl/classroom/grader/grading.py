@@ -125,9 +125,9 @@ def grade_found(
     *,
     run_code: bool = False,
 ) -> Graded:
-    """Grade one submission; a bad file gives a refusal, not an exception.
+    """Grade one submission; an invalid file is reported as refused, not raised.
 
-    With a `fresh` seed the commands are rerun, and a mark counts only if the rerun
+    With a `fresh` seed the commands are rerun, and an item counts only if the rerun
     earns it too. Submitted code runs only with `run_code`.
     """
     submission: Submission | None = None

@@ -55,7 +55,7 @@ class Rerun(NamedTuple):
 def repeatable(exercise: Exercise) -> bool:
     """Return whether a recording of this exercise holds every command that was run.
 
-    A recipe's clients are not lab commands, and exhibits were produced beforehand.
+    A recipe's clients are not lab commands, and shown logs and runs are precomputed.
     """
     commands = [command for step in exercise.steps for command in step.solution]
     typed = all(_rerun_mode(command.split()[1]) != "never" for command in commands)

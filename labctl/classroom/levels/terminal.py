@@ -90,7 +90,7 @@ def next_action(active: Attempt, console: Console) -> str:
 
 
 def claim(entry: str, console: Console) -> int:
-    """Claim that the goal is impossible; without an entry, list the reasons."""
+    """Claim that a level's goal is impossible; without `entry`, list the reasons."""
     active = attempt.current()
     puzzle = active.exercise.puzzle
     if puzzle is None:

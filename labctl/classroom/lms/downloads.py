@@ -72,7 +72,7 @@ def uploader_of(name: str) -> Uploader | None:
 
 
 class Downloads(AbstractContextManager["Downloads"]):
-    """The files below some paths; archives stay open until the block ends."""
+    """The downloaded files under some paths; a context manager that closes archives."""
 
     def __init__(self, paths: Sequence[Path]) -> None:
         self.found: list[SubmissionFile] = []

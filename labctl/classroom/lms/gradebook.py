@@ -138,7 +138,7 @@ class Gradebook:
 
 
 def render(book: Gradebook, layout: str, lang: str) -> str:
-    """Return the CSV file."""
+    """Return the gradebook as CSV in the given LMS layout."""
     canvas = layout == "canvas"
     headings = [text(Text(f"book.{name}"), lang) for name in ("total", "remarks")]
     if canvas:

@@ -49,8 +49,8 @@ class Verdict(NamedTuple):
 def is_action(record: Record) -> bool:
     """Return whether a record is a user's action on the lab, or an answer reveal.
 
-    Ending a lab does not count: it only makes room for the next one, and `ex start`
-    asks for it.
+    Ending a lab does not count: it only prepares for the next lab, and `ex start`
+    requires it.
     """
     event = record.event
     return isinstance(event, _ACTION_EVENTS) or (

@@ -65,5 +65,5 @@ def as_text(data: bytes) -> str:
 
 
 def as_bytes(text: str) -> bytes:
-    """Undo `as_text`."""
+    """Convert text produced by `as_text` back to the original bytes."""
     return text.encode("latin-1")

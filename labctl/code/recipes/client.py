@@ -41,7 +41,7 @@ class ZnodeStat:
         self._fields = fields
 
     def __getattr__(self, name: str) -> int | None:
-        """Return a field."""
+        """Return a Stat field by name."""
         for field, value in self._fields:
             if field == STAT_ALIASES.get(name, name):
                 return (value or None) if name == "owner_session_id" else value
@@ -91,7 +91,7 @@ class KazooClient:
         self._process.listeners.append(listener)
 
     def remove_listener(self, listener: Callback) -> None:
-        """Undo `add_listener`."""
+        """Unregister a connection state listener."""
         with suppress(ValueError):
             self._process.listeners.remove(listener)
 
@@ -172,7 +172,7 @@ class KazooClient:
         return self._request(Command("sync", _path(path))).value
 
     def transaction(self) -> "Transaction":
-        """Begin a multi."""
+        """Begin a multi-operation transaction."""
         return Transaction(self._request)
 
     def _read(self, kind: str, path: str, watch: Callback | None) -> Reply:
@@ -213,15 +213,15 @@ class Transaction:
         ephemeral: bool = False,
         sequence: bool = False,
     ) -> None:
-        """Add a create."""
+        """Add a create operation to the transaction."""
         self._parts.append(_create(path, value, ephemeral=ephemeral, sequence=sequence))
 
     def delete(self, path: str, version: int = -1) -> None:
-        """Add a delete."""
+        """Add a delete operation to the transaction."""
         self._parts.append(Command("delete", _path(path), version=_version(version)))
 
     def set_data(self, path: str, value: bytes, version: int = -1) -> None:
-        """Add a set."""
+        """Add a setData operation to the transaction."""
         self._parts.append(Command("set", _path(path), _data(value), _version(version)))
 
     def check(self, path: str, version: int) -> None:

@@ -68,7 +68,7 @@ class Queue:
         self._items: deque[object] = deque()
 
     def put(self, item: object) -> None:
-        """Add an item."""
+        """Add an item to the queue."""
         self._items.append(item)
 
     def get(self, block: bool = True, timeout: float | None = None) -> object:

@@ -1,8 +1,8 @@
 """Explores interleavings of client actions and faults, with increasing bounds.
 
-A round is a breadth-first search that visits each state once, so the first harmful run
+A round is a breadth-first search that visits each state once, so the first failing run
 that it finds has the fewest moves within its bounds.  The largest rounds also bound how
-often a client that could go on is interrupted: most races need that once or never.
+often a client that could go on is preempted: most races need that once or never.
 """
 
 from collections import deque
@@ -29,7 +29,7 @@ _ALL_FAULTS = CONNECTION_FAULTS | SESSION_FAULTS
 
 
 class Round(NamedTuple):
-    """The bounds of one search."""
+    """The bounds of one round of the state search."""
 
     stage: str
     clients: int

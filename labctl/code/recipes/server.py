@@ -32,7 +32,7 @@ class Outcome(NamedTuple):
 
 
 class TreeState:
-    """One state of the server.
+    """One state of the server's tree, as reached by the search.
 
     Replies hold only the Stat fields that the student's code reads.  States that differ
     in nothing else, usually in their zxids, count as one.

@@ -242,7 +242,7 @@ class Election(Spec):
 
 
 class Watcher(Spec):
-    """A client never goes back to an older configuration, and ends on the newest."""
+    """Watcher spec: a client never applies an older config, and ends on the newest."""
 
     name = "watcher"
     function = "watch_config"

@@ -1,6 +1,6 @@
 """The runs that a student's rules must survive, as lists of `labctl` commands.
 
-Each directed scenario sets up one situation and knows no particular mistake.  It names
+Each directed scenario sets up one situation and targets no particular bug.  It names
 servers by role, because a correct rule may break ties differently from ours:
 
     {A}         the first leader

@@ -30,20 +30,20 @@ class ArchivePath:
 
     @property
     def suffix(self) -> str:
-        """Its extension."""
+        """The file name's extension."""
         return self._path.suffix
 
     @property
     def parent(self) -> "ArchivePath":
-        """The folder that it is in."""
+        """The containing folder."""
         return ArchivePath(self._archive, self._path.parent)
 
     def is_dir(self) -> bool:
-        """Return whether it is a folder."""
+        """Return whether this path is a folder."""
         return self._path in self._archive.folders
 
     def is_file(self) -> bool:
-        """Return whether it is a file."""
+        """Return whether this path is a file."""
         return self._path in self._archive.files
 
     def is_symlink(self) -> bool:
@@ -51,7 +51,7 @@ class ArchivePath:
         return False
 
     def iterdir(self) -> "Iterator[ArchivePath]":
-        """Yield its direct children."""
+        """Yield this folder's direct children."""
         for path in sorted(self._archive.folders.get(self._path, ())):
             yield ArchivePath(self._archive, path)
 

@@ -17,7 +17,7 @@ GLYPHS = {FIX: "✕", CONSIDER: "!", FINE: "✓"}
 
 
 class Finding(NamedTuple):
-    """One result of a check."""
+    """One finding of a `labctl doctor` check."""
 
     severity: str  # fix | consider | fine
     key: str  # its words are doctor.KEY, doctor.KEY.why, doctor.KEY.repair

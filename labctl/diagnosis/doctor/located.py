@@ -1,4 +1,4 @@
-"""Text and YAML values that know their file and line, read with limits on the work.
+"""Reads text and YAML values with their file and line, within size limits.
 
 An alias may stand for a list of aliases, and so on, so a small file can expand to
 more than a machine holds.  Every visit is counted, and too many are refused.
@@ -51,7 +51,7 @@ class Located:
 
     @property
     def where(self) -> str:
-        """Its file and line."""
+        """The value's source location, as `file:line`."""
         return self.at(0) if self.line else self.path
 
     @property
@@ -68,7 +68,7 @@ class Located:
 
     @property
     def items(self) -> "list[Located]":
-        """The value if it is a list."""
+        """The value's items if it is a list; otherwise empty."""
         return self.value if isinstance(self.value, list) else []
 
 

@@ -1,7 +1,7 @@
 """The model of an ensemble, independent of the format that describes it.
 
 `forms/` fills it from zoo.cfg, compose, Kubernetes, Helm, .env and systemd files;
-`checks/` reads nothing else.  What the files leave open is named in `Server.unread`,
+`checks/` reads nothing else.  Unreadable inputs are listed in `Server.unread`,
 and no check draws a conclusion from it.
 """
 
@@ -92,7 +92,7 @@ class Config:
 
     @cached_property
     def hosts(self) -> set[str]:
-        """The hosts of its members."""
+        """The host names of the configured members."""
         return {member.line.host for member in self.members.values()} - {*ANY_ADDRESS}
 
     @property

@@ -44,7 +44,7 @@ class Diagnosis(Result):
 
     @property
     def must_fix(self) -> int:
-        """How many findings keep a server from working."""
+        """The number of findings that keep a server from working."""
         return sum(finding.severity == FIX for finding in self.findings)
 
     @property
@@ -76,7 +76,7 @@ class Diagnosis(Result):
         console.print(Text(f"doctor.sum.{verdict}", total))
 
     def document(self, console: Console) -> Json:
-        """Return the findings."""
+        """Return the findings as JSON."""
         rows = [_row(finding, console.lang) for finding in self.findings]
         return {
             "must_fix": self.must_fix,

@@ -64,7 +64,7 @@ def catalog_rows(kind: str) -> list[tuple[str, str]]:
 
 @cache
 def patterns() -> list[tuple[str, str, re.Pattern[str]]]:
-    """Return the key, the verdict and the pattern of every cause, in order."""
+    """Return each known error cause's key, classification and regex, in order."""
     parts = ((key, *row.split(" ", 1)) for key, row in catalog_rows("cause"))
     return [(key, kind, re.compile(text, re.DOTALL)) for key, kind, text in parts]
 

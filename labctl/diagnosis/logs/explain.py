@@ -39,7 +39,7 @@ class HeardVote(NamedTuple):
 
 
 class LogEntry(NamedTuple):
-    """A log line with its meaning, cause and verdict."""
+    """A log line with its explanation, cause and severity assessment."""
 
     node: int
     line: LogLine
@@ -91,7 +91,7 @@ class _NodeState:
 
 
 def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
-    """Return every line with its meaning, its cause and its verdict."""
+    """Annotate every log line with its meaning, cause and severity assessment."""
     lines = [(logged, recognise(logged.line)) for logged in log]
     judge = LogJudge(lines)
     nodes: dict[tuple[int, str], _NodeState] = defaultdict(_NodeState)

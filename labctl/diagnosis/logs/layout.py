@@ -3,7 +3,7 @@
     2026-11-22 07:44:42,818 [myid:1] - INFO  [main:QuorumPeerMain@152] - Starting …
     zoo1  | [2026-11-22 07:44:42,818] INFO LOOKING (org.apache…QuorumPeer)
 
-A layout is inferred from a file's first lines: each votes for the one it fits.
+A layout is inferred from a file's first lines: the best match wins.
 Whatever the bytes are, nothing here raises: a line that fits no layout keeps its
 text as the message.
 """
@@ -316,7 +316,7 @@ def class_name(logger: str) -> str:
 
 
 def parse_time(stamp: str) -> float | None:
-    """Parse a timestamp into ms since 1970; a bare time or counter stays small."""
+    """Parse a timestamp into ms since 1970; one without a date gives a small value."""
     try:
         if len(stamp) == _STAMP and stamp[19] in ",.":  # most
             return _second_ms(stamp[:19]) + int(stamp[20:])

@@ -1,4 +1,4 @@
-"""`labctl explain` for what people paste: errors, log lines, keys, words, ports.
+"""Backs `labctl explain` for pasted errors, log lines, config keys and ports.
 
 Terms of the glossary come first; this is for everything else.  Each answer says
 how it was found.

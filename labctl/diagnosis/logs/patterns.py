@@ -1,4 +1,4 @@
-"""Layouts of log lines: most are conversion patterns, as log4j and logback write them.
+"""Formats of log lines: most are conversion patterns, as log4j and logback write them.
 
     [%d] %p %m (%c)          Kafka, Confluent
     %d %p %m (%c) [%t]       Strimzi

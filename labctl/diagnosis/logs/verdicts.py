@@ -59,13 +59,13 @@ Who = tuple[int, str]  # id and host, as in NodeLine.who
 
 
 class LogVerdict(NamedTuple):
-    """The kind of verdict, with its reason or advice."""
+    """A log line's classification (such as expected), with a reason or advice."""
 
     kind: str
     how: Text
 
     def phrase(self) -> Text:
-        """Return the verdict as one phrase."""
+        """Return the classification and its reason as one text."""
         return Text(f"read.kind.{self.kind}", {"how": self.how})
 
 
@@ -87,7 +87,7 @@ def stall_ms(line: LogLine) -> int:
 
 
 def _needs_verdict(line: LogLine, key: str) -> bool:
-    """Return whether a line needs a verdict, by its level or else by its text."""
+    """Return whether a line must be classified, by its level or else its text."""
     if line.level or not key:
         return line.level in _SERIOUS or key in _ALWAYS
     if key == "exception" or key in _ALWAYS or f"act.{key}" in CATALOG:
@@ -98,7 +98,7 @@ def _needs_verdict(line: LogLine, key: str) -> bool:
 
 
 def _confirmed(verdict: LogVerdict, line: LogLine) -> LogVerdict:
-    """Withdraw a reassuring verdict unless the line's exceptions support it."""
+    """Drop a "harmless" classification unless the line's exceptions support it."""
     by_template = verdict.how.key.startswith(("expected.", "read.sessionless"))
     by_template &= verdict.how.key != "expected.retry"  # that one did succeed later
     supported = is_harmless(line) if by_template else is_understood(line)
@@ -108,7 +108,7 @@ def _confirmed(verdict: LogVerdict, line: LogLine) -> LogVerdict:
 
 
 class LogJudge:
-    """Gives each line a verdict, taking the lines after it into account."""
+    """Classifies each log line as harmless or not, considering later lines too."""
 
     def __init__(self, lines: Sequence[tuple[NodeLine, Recognized | None]]) -> None:
         """Index the lines that show each peer alive, and count each kind of line."""
@@ -144,7 +144,7 @@ class LogJudge:
                 self.looked.setdefault(logged.who, []).append(moment)
 
     def judge(self, i: int) -> LogVerdict | None:
-        """Return the verdict on the line at index `i`; None if it needs none."""
+        """Classify the log line at index `i`; None if it needs no classification."""
         logged, known = self.lines[i]
         line = logged.line
         key = known.key if known else ""
@@ -210,7 +210,7 @@ class LogJudge:
         return LogVerdict("depends", Text("read.look"))
 
     def _judge_peer(self, i: int, known: Recognized, sid: int) -> LogVerdict:
-        """Judge an unreachable or lost peer by whether it is heard from later."""
+        """Classify a lost or unreachable peer by whether it responds later."""
         logged, _ = self.lines[i]
         times = self.heard.get((logged.who, sid), [])
         position = bisect_right(times, (i, "\U0010ffff"))

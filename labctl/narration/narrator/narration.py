@@ -15,7 +15,7 @@ Wording = str | Text  # a key, or a text that has its params already
 
 
 class Narration(NamedTuple):
-    """What happened and why, before the event's fields are filled in."""
+    """An event's description and reason, as templates for its fields."""
 
     level: str
     what: Wording
@@ -43,7 +43,7 @@ def turning(
 
 
 def story(what: Wording, why: Wording | None = None, /, **params: object) -> Narration:
-    """Narrate an event at the level `story` and above."""
+    """Create a narration that is shown at the verbosity level `story` and above."""
     return Narration(STORY, what, why, params)
 
 

@@ -63,7 +63,7 @@ def locate(name: str) -> str:
 
 
 def is_image(distribution: str) -> bool:
-    """Return whether it is a container image rather than a folder."""
+    """Return whether a distribution is a container image rather than a folder."""
     return bool(distribution) and not Path(distribution).is_absolute()
 
 

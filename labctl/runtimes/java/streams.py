@@ -24,7 +24,7 @@ class EventTail:
         return self.runtime.to_local_time(self.published.read() + self._logged())
 
     def close(self) -> None:
-        """Stop following."""
+        """Stop following the node's events."""
         self.published.close()
         if self.log is not None:
             self.log.close()

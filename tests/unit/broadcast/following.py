@@ -18,7 +18,7 @@ UP = do.UPSTREAM
 
 
 def z(epoch: int, counter: int) -> int:
-    """Return a zxid."""
+    """Build a zxid from an epoch and a counter."""
     return make_zxid(epoch, counter)
 
 

@@ -1,4 +1,4 @@
-"""A student is not told to do again what is already done."""
+"""The suggested next steps omit the commands that a student has already run."""
 
 from labctl.execution.sandbox import Sandbox
 from tests.unit.classroom.students import commands

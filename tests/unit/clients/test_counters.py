@@ -1,4 +1,4 @@
-"""What `srst`, `crst` and `stmk` do to a server's counters and connections."""
+"""Tests the effect of `srst`, `crst` and `stmk` on counters and connections."""
 
 from node.clients.connection import Connection
 from node.clients.session import SessionTracker

@@ -54,7 +54,7 @@ def test_decided_votes_are_equal_if_leader_and_epoch_match() -> None:
 
 
 def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
-    """A version 0 decision only has to name the same leader."""
+    """A vote in protocol version 0 only has to name the same leader."""
     new, old = BASE._replace(state=FOLLOWING, version=1), BASE._replace(
         state=FOLLOWING, version=0, peer_epoch=9
     )  # fmt: skip

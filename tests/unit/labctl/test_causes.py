@@ -1,4 +1,4 @@
-"""Inferring the causes of events that no single node can know."""
+"""Tests the inference of event causes that no single node can know."""
 
 from labctl.events.causes import inferred_cause, unblocking_event
 from labctl.events.lab_events import (

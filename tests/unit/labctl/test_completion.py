@@ -149,7 +149,7 @@ def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> 
 
 
 def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
-    """Completion parses no exercise, contacts no engine and imports no handler."""
+    """Completion must not parse exercises, contact Docker or import handlers."""
     listed = tmp_path / "modules"
     for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
         subprocess.run(

@@ -1,4 +1,4 @@
-"""A node's output reads the same from a container, a service and a pod."""
+"""A node's output is read identically from a container, a service and a pod."""
 
 import time
 from datetime import UTC, datetime

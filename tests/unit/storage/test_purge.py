@@ -1,4 +1,4 @@
-"""Purging keeps what recovery from the oldest kept snapshot needs."""
+"""Purging keeps every file needed to recover from the oldest kept snapshot."""
 
 from pathlib import Path
 

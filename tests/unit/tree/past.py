@@ -49,7 +49,7 @@ class JavaAclIds:
         self._last = 0
 
     def follow(self, tree: Tree) -> dict[str, int]:
-        """Apply one more step; return each znode's ACL id."""
+        """Update the ACL ids after one more step; return each znode's ACL id."""
         found = {
             path: (node.czxid, tree.acls.raw.get(node.acl))
             for path, node in tree.nodes.items()

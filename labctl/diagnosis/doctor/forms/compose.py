@@ -33,7 +33,7 @@ class Project:
         self.document = environment.interpolated(self.raw, self.variables)
 
     def servers(self) -> list[Server]:
-        """Return its ZooKeeper servers."""
+        """Return the compose project's ZooKeeper servers."""
         services = (self.raw.get("services") or self.raw).entries
         extended = {name: self._extended(spec) for name, spec in services.items()}
         document = self.raw.with_value(extended)

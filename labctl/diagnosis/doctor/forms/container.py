@@ -1,7 +1,7 @@
 """Work out the zoo.cfg and the server id that a container gets when it starts.
 
 Compose, Kubernetes and systemd each describe image, variables, command and volumes.
-From there on they are the same.
+This module handles all three alike.
 """
 
 import re

@@ -1,4 +1,4 @@
-"""zoo.cfg with its dynamic file and myid, read leniently: mistakes are kept."""
+"""Parses zoo.cfg, its dynamic file and myid leniently, keeping any mistakes."""
 
 import re
 from collections.abc import Callable
