@@ -1,4 +1,4 @@
-"""PUBLISHED: the faults that a lab injects into a node, as that node publishes them.
+"""Events that a node publishes about the faults that a lab injects into it.
 
 Events like those of `node.events`, in the same envelope; a node outside a lab never
 publishes one of them.

@@ -1,4 +1,4 @@
-"""PUBLISHED: hierarchical quorums: voters in groups, and votes of different weight.
+"""Hierarchical quorums: voters in groups, and votes of different weight.
 
     group.1=1:2:3        a majority of the groups decides, and in each of them
     group.2=4:5:6        more than half of its weight

@@ -1,4 +1,4 @@
-"""PUBLISHED: what Java ZooKeeper's parser refuses in a zoo.cfg, as of 3.8.
+"""The rules by which Java ZooKeeper's parser (as of 3.8) rejects a zoo.cfg.
 
 Our own parser is more lenient in places: it trims every value, and Java does not trim
 `server.N` lines.  The node warns about such files, and `labctl doctor` reports them.

@@ -1,4 +1,4 @@
-"""PUBLISHED: successful and failed logins, of both clients and servers.
+"""Events for successful and failed logins, of both clients and servers.
 
 Events like those of `node.events`, in the same envelope.
 """

@@ -1,4 +1,4 @@
-"""PUBLISHED: how a server treats its clients, beyond opening and ending sessions.
+"""Events about client service: quotas, read-only mode, local sessions, throttling.
 
 Events like those of `node.events`, in the same envelope.
 """

@@ -24,7 +24,7 @@ def final_history(servers: Sequence[Entries]) -> list[Txn]:
     """Return every committed transaction, from all servers' logs.
 
     Any two logs must agree on each zxid. A server that once got a SNAP lacks what came
-    before, and may keep  what was never committed: the tail of an epoch that another
+    before, and may keep what was never committed: the tail of an epoch that another
     log, which has no gap there, does not contain.
     """
     for first, second in combinations(servers, 2):

@@ -1,8 +1,7 @@
 """Rebuilds a lab's lost state folder from its Docker or Kubernetes resources.
 
-The topology comes from a label, the token from the nodes' environment.
-  What only the
-folder knew is lost: the lab's own events, and faults of nodes that are down.
+The topology comes from a label, the token from the nodes' environment.  Data stored
+only in the folder is lost: the lab's own events, and faults of nodes that are down.
 """
 
 from contextlib import closing

@@ -42,9 +42,9 @@ def select(
 ) -> tuple[int, ...]:
     """Return the ids that the selectors match, ascending.
 
-    Single-node selectors are united (`stop 1 3`, `kill leader follower:1`), as do
-    comma lists; role and state selectors narrow the selection (`start voters down`). An
-    empty selector is a usage error; one without a match has its own exit code.
+    Selectors of single nodes form a union (`stop 1 3`, `kill leader follower:1`), as do
+    comma lists; selectors of a kind of node intersect (`start voters down`). An empty
+    selector is a usage error; one without a match has its own exit code.
     """
     if not selectors:
         raise LabError.of("target.none", USAGE, hint="target.hint")

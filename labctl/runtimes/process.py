@@ -121,7 +121,7 @@ class ProcessRuntime(LocalFiles):
             raise LabError.of("real.process", USAGE, hint)
 
     def run(self, sid: int) -> NodeRun:
-        """Return the state of the process that `run.json` names, if it is ours."""
+        """Return the state of the process in `run.json`, if it is still this node."""
         pid, boot = self._recorded(sid)
         child = self.children.get(sid)
         if child is not None and (code := child.poll()) is not None:

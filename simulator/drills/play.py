@@ -1,6 +1,6 @@
 """Runs drills (scripted fault scenarios) one after another in one schedule.
 
-A drill is a generator and yields what it waits for: milliseconds, or a condition.
+A drill acts on the world and yields what it waits for: milliseconds, or a condition.
 Its targets and durations are drawn from the seed. If a condition is not met in time,
 the drill ends and another one begins.
 """

@@ -24,8 +24,8 @@ class Directory:
     def candidates(self, uploader: Uploader | None, signed: str) -> list[Student]:
         """Return the students that a file may belong to.
 
-        The uploader recorded by the LMS takes precedence. The name that the file
-        is signed with decides only between namesakes, or if the LMS names nobody.
+        The uploader recorded by the LMS takes precedence. The student name in the file
+        only breaks ties between equal names, or stands in for a missing uploader.
         """
         signers = self.signers(signed)
         if uploader is None:

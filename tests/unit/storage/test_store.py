@@ -160,7 +160,7 @@ def test_missing_epochs_come_from_the_log_and_are_kept(harness: StoreHarness) ->
 def test_pending_epoch_is_saved_before_transactions_of_a_newer_epoch(
     harness: StoreHarness,
 ) -> None:
-    """Otherwise a crash before `currentEpoch` is saved would look like stale files."""
+    """Otherwise a crash before saving `currentEpoch` would look like stale files."""
     harness.store.epochs(0x500000007)
     harness.append(0x500000008)
     assert "currentEpoch.tmp" not in harness.disk.durable
