@@ -12,6 +12,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from labctl.browser.command import load as load_commands
 from labctl.code.check import TRACKS
 from labctl.execution.sandbox import Sandbox, environment
 from node import rules
@@ -66,6 +67,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--site", type=Path, help="a site that is already built")
     site = parser.parse_args().site
+    load_commands()
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         measure_terminal(folder)

@@ -37,7 +37,9 @@ def answer(request: Json, box: Sandbox) -> Json | None:
     if request["action"] == "check":
         result["lesson"] = _check(track, request["source"], box)
     else:
-        result["starter"] = [TRACKS[track].starter(lang) for lang in LANGUAGES]
+        result["starters"] = {
+            name: [TRACKS[name].starter(lang) for lang in LANGUAGES] for name in TRACKS
+        }
     with box.entered():
         result["step"] = _current_step() if is_begun else None
         result["attempts"] = _packed(attempt.classroom(), box.home.parent)
@@ -66,9 +68,12 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
         commands = report.failure.lab_commands(source.filename)
     if box.folder.exists():
         box.run(["down", "--yes"], mute=True)
+    positions = [0]  # on the timeline, before and after each command
     for args in commands:
         box.run(args, mute=True)
-    return _lesson(report) | {"hasRun": bool(commands) and box.folder.exists()}
+        positions.append(len(box.records()))
+    has_run = bool(commands) and box.folder.exists()
+    return _lesson(report, positions) | {"hasRun": has_run}
 
 
 def _post_progress(done: int, total: int) -> None:
@@ -79,25 +84,30 @@ def _post_progress(done: int, total: int) -> None:
         js.postMessage(done / total)
 
 
-def _lesson(report: Report) -> Json:
+def _lesson(report: Report, positions: list[int]) -> Json:
     lesson = {
         "status": report.status.value,
         "written": report.written,
         "tried": _translated(report.tried),
     }
-    return lesson | (_failure(report.failure) if report.failure else {})
+    return lesson | (_failure(report.failure, positions) if report.failure else {})
 
 
-def _failure(failure: Failure) -> Json:
+def _failure(failure: Failure, positions: list[int]) -> Json:
     call = failure.call
     return {
         "summary": _translated(failure.summary),
         "steps": [
-            (_translated(step.action), _translated(step.remark))
+            {
+                "action": _translated(step.action),
+                "remark": _translated(step.remark),
+                "from": positions[min(step.commands.start, len(positions) - 1)],
+                "to": positions[min(step.commands.stop, len(positions) - 1)],
+            }
             for step in failure.steps
         ],
         "call": _translated(call.text if call else None),
-        "printed": call.printed if call else (),
+        "printed": call.printed if call else failure.printed,
         "line": failure.line or (call.line if call else 0),
         "hint": _translated(failure.hint),
     }

@@ -136,6 +136,7 @@ def _not_graded(file: Skipped) -> Text:
 
 def _scoring_rules(graded: Sequence[Graded]) -> list[Text]:
     exercises = [result.marks.exercise for result in graded if result.marks]
+    exercises = [exercise for exercise in exercises if not exercise.tracks]
     rules = []
     for scoring in sorted({exercise.scoring for exercise in exercises}):
         ids = sorted(

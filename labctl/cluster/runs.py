@@ -115,6 +115,9 @@ def find(
         return current_recording(open_lab(lab, console), parser)
     if newest and saved_paths():
         return load(saved_paths()[-1])
+    if not name and (others := lab_names()):
+        params = {"lab": lab, "names": tuple(others), "first": others[0]}
+        raise LabError.of("run.no-lab", NO_MATCH, "run.other-labs", **params)
     if newest or not name:
         raise LabError.of("run.no-lab", NO_MATCH, _HINT, lab=lab)
     path = Path(name).expanduser()

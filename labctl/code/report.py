@@ -28,6 +28,7 @@ class Step(NamedTuple):
 
     action: Text
     remark: Text | None = None  # what came of it
+    commands: range = range(0)  # its place in `Failure.commands`
 
 
 class Call(NamedTuple):
@@ -47,6 +48,7 @@ class Failure(NamedTuple):
     call: Call | None = None
     hint: Text | None = None
     line: int = 0  # where the program failed
+    printed: tuple[str, ...] = ()  # before the program failed
     commands: tuple[str, ...] = ()  # repeat the run on a simulated lab; `up` first
     seed: int = 1
     uses_rules: bool = False  # the lab's servers must run the student's file
@@ -73,5 +75,7 @@ class Report(NamedTuple):
 
 def error_report(error: CodeError, written: tuple[str, ...] = ()) -> Report:
     """Return the report for student code that failed with an error."""
-    failure = Failure("error", error.message, hint=error.hint, line=error.line)
+    failure = Failure(
+        "error", error.message, hint=error.hint, line=error.line, printed=error.printed
+    )
     return Report(Status.ERROR, written, failure=failure)

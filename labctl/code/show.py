@@ -55,12 +55,16 @@ def _failure_lines(failure: Failure, source: Source) -> Iterator[Text]:
         yield Text("code.line", {"place": place, "text": code})
     for number, step in enumerate(failure.steps, 1):
         key = "code.step.remark" if step.remark else "code.step"
-        yield Text(key, {"number": f"{number:>2}", **step._asdict()})
+        yield Text(
+            key,
+            {"number": f"{number:>2}", "action": step.action, "remark": step.remark},
+        )
     if failure.call:
         place = f"{source.filename}:{failure.call.line}"
         yield Text("code.call", {"place": place, "text": failure.call.text})
-        for line in failure.call.printed:
-            yield Text("code.printed", {"text": line})
+    printed = failure.call.printed if failure.call else failure.printed
+    for line in printed:
+        yield Text("code.printed", {"text": line})
     if failure.hint:
         yield Text("code.hint", {"text": failure.hint})
 

@@ -9,7 +9,7 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
 from labctl.execution.params import Argument
 
-_ASSIGNMENTS = ("rules", "counter", "lock", "election", "watcher", "fencing")
+_ASSIGNMENTS = ("rules", "counter", "watcher", "lock", "election", "fencing")
 
 CODE = Command(name="code", example="labctl code new rules", topic="learn")
 

@@ -83,7 +83,10 @@ class Program:
         return frame.f_lineno if frame is not None else 0
 
     def _raise(self, what: str, error: BaseException) -> NoReturn:
-        if isinstance(error, Suspend | CodeError):
+        if isinstance(error, Suspend):
+            raise error
+        if isinstance(error, CodeError):
+            error.printed = tuple(self.printed)
             raise error
         lines = [
             line
@@ -96,7 +99,9 @@ class Program:
             message = Text("code.recursion", {"call": what})
         else:
             message = Text("code.raised", {"call": what, "error": _describe(error)})
-        raise CodeError(message, lines[-1] if lines else 0) from error
+        failure = CodeError(message, lines[-1] if lines else 0)
+        failure.printed = tuple(self.printed)
+        raise failure from error
 
     def _replaced_builtins(self) -> dict[str, object]:
         return {

@@ -184,10 +184,14 @@ class StudentRules:
                 error.hint = Text("rules.signature", {"signature": f"{name}({names})"})
             raise
         if not rule.accepts(answer):
+            printed = tuple(program.printed)
             shown = printable(program.call(question.text, repr, answer))
             key = "rules.returned-nothing" if answer is None else "rules.returned"
             message = Text(key, {"call": question.text, "answer": shown})
-            raise CodeError(message, self.line_of(name), Text(f"rules.returns.{name}"))
+            hint = Text(f"rules.returns.{name}")
+            failure = CodeError(message, self.line_of(name), hint)
+            failure.printed = printed
+            raise failure
         return _plain(answer)
 
 

@@ -24,6 +24,7 @@ class CodeError(BaseException):
         self.message = message
         self.line = line
         self.hint = hint
+        self.printed: tuple[str, ...] = ()  # by the call that failed
 
 
 class Source(NamedTuple):

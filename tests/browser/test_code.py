@@ -37,6 +37,8 @@ def test_starter_fails_and_its_run_can_be_explained_and_undone(reader, url):
     assert "/a was acknowledged and is now gone" in lesson(reader)
     assert reader.texts("#editor .blamed") == ["def vote_beats(a, b):\n"]
     assert reader.leader == 3
+    reader.page.evaluate("quorumlab.player.end()")
+    assert "start 3" in reader.texts("#lesson [aria-current=true]")[0]
     load_axe(reader.page)
     assert not serious(reader.page)
     reader.click("#code-why")
@@ -70,7 +72,9 @@ def test_stop_button_ends_an_endless_loop_inside_a_builtin(reader, url):
     reader.page.press("Enter", CONTROL)
     reader.page.until("Boolean(quorumlab.app.screen.checking?.started)")
     reader.click("#code-check")
-    assert reader.texts("#code-error") == ["Stopped. Your code is unchanged."]
+    assert reader.texts("#code-error") == [
+        "The check was stopped. Your code is unchanged."
+    ]
     paste(reader, "def is_quorum(servers, voters)")
     reader.click("#code-check")
     assert "syntax error" in lesson(reader)
@@ -94,6 +98,7 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     assert "not a proof" in lesson(reader)
     reader.click("#code-next")
     reader.reload()
+    assert "Counter ✓" in reader.texts(".code nav a")
     assert "def watch_config" in reader.page.evaluate(f"{SOURCE}.value")
     assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 2.5 of 15 points"]
     reader.click("#code-submit")

@@ -6,7 +6,9 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.code_files import CheckedFile, store
 from labctl.classroom.attempts.feedback import show_marks, show_sum
+from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeChecked
+from labctl.classroom.scoring.marking import Marks
 from labctl.code.check import track_of
 from labctl.code.report import Report
 from labctl.console.console import Console
@@ -40,9 +42,35 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     active = record_check(source, report)
     if active is None:
         return
+    step = attempt.step_of(active)
+    track = track_of(source).name
+    if track != step.track:
+        console.print(_other_step(active, track))
+        return
     marks, _ = attempt.marks(active, console)
-    step_marks = marks.of(attempt.step_of(active).id)
+    step_marks = marks.of(step.id)
     show_marks(step_marks, marks, {}, console)
+    if _counts_earlier_file(step, marks, report):
+        console.print(Text("ex.code.earlier"))
     show_sum(marks, console)
     if all(mark.passed for mark in step_marks):
         console.print(Text("ex.next-action", {"command": "labctl ex check"}))
+
+
+def _counts_earlier_file(step: Step, marks: Marks, report: Report) -> bool:
+    """Return whether a step has points for a stage that this check did not pass."""
+    passed = {mark.id for mark in marks.of(step.id) if mark.passed}
+    return any(
+        f"{step.id}/{check.id}" in passed
+        and check.form["code"]["stage"] not in report.stages
+        for check in step.checks
+    )
+
+
+def _other_step(active: Attempt, track: str) -> Text:
+    """Say which step a file belongs to, and whether its check counts."""
+    steps = active.exercise.steps
+    current = steps.index(attempt.step_of(active)) + 1
+    own = max(number for number, step in enumerate(steps, 1) if step.track == track)
+    params = {"own": own, "current": current, "track": steps[current - 1].track}
+    return Text("ex.code.later-step" if own > current else "ex.code.past-step", params)

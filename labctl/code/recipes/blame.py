@@ -55,7 +55,14 @@ def blame(found: Counterexample) -> tuple[Happening | None, str]:
             return culprit, _HINT_OF_FAULT[step.move]
     if harm.kind == "stuck":
         return last_request, _why_stuck(last_request)
+    if harm.kind == "same-count" and not any(map(_has_written, calls)):
+        return last_request or own[-1], "no-write"
     return last_request or (own[-1] if own else None), harm.kind
+
+
+def _has_written(step: Happening) -> bool:
+    action = step.client.point.action
+    return bool(action.command and step.reply and wrote(action, step.reply))
 
 
 def _blame_fault(

@@ -48,13 +48,8 @@ class ZnodeStat:
         raise AttributeError(f"'ZnodeStat' object has no attribute {name!r}")
 
     def __repr__(self) -> str:
-        """Show the known fields."""
-        fields = [
-            f"{name}={value:#x}"
-            if name.endswith(("zxid", "Owner"))
-            else f"{name}={value}"
-            for name, value in self._fields
-        ]
+        """Show the known fields, in decimal as kazoo does."""
+        fields = [f"{name}={value}" for name, value in self._fields]
         return f"ZnodeStat({', '.join(fields)})"
 
 

@@ -41,7 +41,10 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
     if harm.kind == "endless":
         shown = shown[:_ENDLESS_STEPS]
         found = found._replace(steps=tuple(shown))
-    steps = tuple(map(_step, shown))
+    steps = tuple(
+        _step(step)._replace(commands=_command_range(student, found, step))
+        for step in shown
+    )
     commands = lab_commands(student.spec, found.steps)
     if harm.kind == ERROR and last is not None:
         student.next_action(last.name, last.history)  # fail again, for the message
@@ -53,6 +56,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
             steps,
             hint=error.hint,
             line=error.line,
+            printed=error.printed,
             commands=commands if steps else (),
         )
     culprit, hint = blame(found)
@@ -64,6 +68,15 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
         hint=Text(f"recipes.hint.{hint}"),
         commands=commands,
     )
+
+
+def _command_range(
+    student: StudentRecipe, found: Counterexample, step: Happening
+) -> range:
+    """Return which of the lab's commands repeat this step."""
+    index = next(i for i, other in enumerate(found.steps) if other is step)
+    start = len(lab_commands(student.spec, found.steps[:index]))
+    return range(start, len(lab_commands(student.spec, found.steps[: index + 1])))
 
 
 def _is_shown(step: Happening) -> bool:
@@ -146,7 +159,7 @@ def _call(
         history += ((last.client.point.action, last.reply),)
     return Call(
         Text("recipes.call", params),
-        _line(student.source, point.action),
+        _line(student.source, point.action) or student.return_line,
         student.printed(point.name, history),
     )
 

@@ -30,6 +30,13 @@ class StudentRecipe:
         self._program = Program(source, stand_ins(self._process, KazooClient))
         self._process.program = self._program
 
+    @property
+    def return_line(self) -> int:
+        """The line of the function's only `return`; else its first line."""
+        function = self.source.functions()[self.spec.function]
+        returns = [node for node in ast.walk(function) if isinstance(node, ast.Return)]
+        return returns[0].lineno if len(returns) == 1 else function.lineno
+
     def next_action(self, name: str, history: History) -> Action:
         """Replay a client on these replies, and return its first new action."""
         self._process.begin(name, history)

@@ -28,19 +28,33 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
         summary=summary(trial),
         steps=_steps(trial),
         call=_call(student, trial, question) if question else None,
-        hint=Text(f"rules.hint.{question.name}") if question else None,
+        hint=_hint(question) if question else None,
         commands=trial.commands[:-1] if without_lab else trial.commands,
         seed=SEED,
         uses_rules=True,
     )
 
 
+def _hint(question: Question) -> Text:
+    """Return the rule's hint; for a vote, the one for this kind of comparison."""
+    key = f"rules.hint.{question.name}"
+    if question.name == "vote_beats":
+        a, b = question.args
+        if a == b:
+            key += ".same"
+        elif a.peer_epoch != b.peer_epoch:
+            key += ".epoch"
+        elif a.zxid == b.zxid:
+            key += ".tie"
+    return Text(key)
+
+
 def _steps(trial: Trial) -> tuple[Step, ...]:
     steps = []
     previous = None
-    for played in trial.played:
+    for index, played in enumerate(trial.played):
         action = Text("as-is", {"text": f"labctl {played.command}"})
-        steps.append(Step(action, _remark(played, previous)))
+        steps.append(Step(action, _remark(played, previous), range(index, index + 1)))
         previous = played
     return tuple(steps)
 
@@ -50,7 +64,7 @@ def _remark(played: Played, previous: Played | None) -> Text | None:
     if played.command.startswith("do ") and "--async" not in played.command:
         return Text("rules.step.written" if played.succeeded else "rules.step.refused")
     if previous is not None and previous.leaders == played.leaders:
-        return None
+        return _meaning(played.command)
     if len(played.leaders) > 1:
         nodes = tuple(sid for sid, _ in played.leaders)
         return Text("rules.step.leaders", {"nodes": nodes})
@@ -58,6 +72,17 @@ def _remark(played: Played, previous: Played | None) -> Text | None:
         return Text("rules.step.no-leader")
     ((sid, epoch),) = played.leaders
     return Text("rules.step.leader", {"sid": sid, "epoch": epoch})
+
+
+def _meaning(command: str) -> Text | None:
+    """Explain a command that a student is unlikely to know."""
+    if "--later" in command:
+        return Text("rules.step.prepared")
+    if command.startswith("hold "):
+        return Text("rules.step.held")
+    if command == "send":
+        return Text("rules.step.sent")
+    return None
 
 
 def _call(student: StudentRules, trial: Trial, question: Question) -> Call:

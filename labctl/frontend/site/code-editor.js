@@ -68,7 +68,13 @@ export class CodeEditor {
   /** @param {number} number The line to highlight, from 1; 0 for none. */
   markLine(number) {
     this.element.querySelector(".blamed")?.classList.remove("blamed");
-    if (number) this.#lines?.[number]?.classList.add("blamed");
+    const line = number ? this.#lines?.[number] : undefined;
+    const view = this.element.firstElementChild;
+    if (!line || !view) return;
+    line.classList.add("blamed");
+    const { top, height } = view.getBoundingClientRect();
+    const offset = line.getBoundingClientRect().top - top;
+    if (offset < 0 || offset > height * 0.9) view.scrollBy(0, offset - height / 3);
   }
 
   /** @param {number} number Put the cursor at the end of this line. */

@@ -35,9 +35,10 @@ export function startForm(start) {
 /**
  * @param {Step} step
  * @param {string} track The one in the editor.
+ * @param {boolean} hasFailed Its latest check failed.
  * @param {(...args: string[]) => void} run Runs `labctl ex` with these arguments.
  */
-export function stepView(step, track, run) {
+export function stepView(step, track, hasFailed, run) {
   const done = step.marks.every(([passed]) => passed);
   const isLast = step.step === step.steps;
   /** @type {(args: string[], label: string, style?: string) => HTMLElement} */
@@ -48,6 +49,7 @@ export function stepView(step, track, run) {
     step.track !== track && el("p", {}, el("a", { href: `#code=${step.track}` }, t("code.other-track", step))),
     el("ul", {}, ...step.marks.map(([passed, title, points]) =>
       el("li", { class: "score", "data-right": String(passed) }, el("b", {}, passed ? `✓ ${points}/${points}` : `○ 0/${points}`), local(title)))),
+    hasFailed && step.track === track && step.marks.some(([passed]) => passed) && el("p", { class: "note" }, t("code.earlier")),
     ...(done ? [] : step.hints.map((hint) => el("p", { class: "hint" }, local(hint)))),
     el("div", { class: "buttons" },
       done && !isLast && action(["next"], t("do.ex.next"), "primary"),

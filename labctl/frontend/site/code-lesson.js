@@ -10,7 +10,8 @@ import { local, t } from "../core/i18n.js";
  * @property {Translated | null} tried
  * @property {boolean} hasRun The failing run is in the tab's lab.
  * @property {Translated} [summary]
- * @property {[Translated, Translated | null][]} [steps] Each action, and what came of it.
+ * @property {{action: Translated, remark: Translated | null, from: number, to: number}[]} [steps]
+ *   Each with its span of positions on the timeline.
  * @property {Translated | null} [call]
  * @property {string[]} [printed]
  * @property {number} [line]
@@ -33,7 +34,7 @@ export function lessonView(lesson, goToLine) {
   }
   return [
     el("h2", {}, `✕ ${local(lesson.summary)}`),
-    steps.length > 0 && el("ol", {}, ...steps.map(([action, remark]) =>
+    steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
       el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
     (line > 0 || Boolean(call)) && el("p", { class: "call" },
       line > 0 && button({ id: "code-line", class: "link-like" }, () => goToLine(line), t("code.line", { line })),
@@ -41,4 +42,15 @@ export function lessonView(lesson, goToLine) {
     printed.length > 0 && el("pre", {}, printed.join("\n")),
     hint && el("p", { class: "hint" }, local(hint)),
   ];
+}
+
+/**
+ * Mark the step that the picture is showing.
+ * @param {HTMLElement} view
+ * @param {Lesson} lesson
+ * @param {number} position
+ */
+export function markStep(view, { steps = [] }, position) {
+  const current = steps.findIndex(({ from, to }) => from < position && position <= to);
+  view.querySelectorAll("li").forEach((item, index) => item.setAttribute("aria-current", String(index === current)));
 }

@@ -11,7 +11,7 @@ import { local, onLanguageChange, t, translate } from "../core/i18n.js";
 import { standardMoves } from "../stage/moves.js";
 import { CodeEditor } from "./code-editor.js";
 import { startForm, stepView } from "./code-exercise.js";
-import { lessonView } from "./code-lesson.js";
+import { lessonView, markStep } from "./code-lesson.js";
 import { base64Of, download } from "./files.js";
 import { readSetting, requestPersistence, writeSetting } from "./storage.js";
 
@@ -22,8 +22,8 @@ const STACK_OVERFLOW = /call stack|too much recursion/i; // as the browsers word
 
 export class CodeScreen {
   name = "code";
-  /** @type {Translated | null} Null until Python has started. */
-  starter = null;
+  /** @type {Record<string, Translated>} Empty until Python has started. */
+  starters = {};
   /** @type {Lesson | null} */
   lesson = null;
   /** @type {Step | null} Null unless the track's exercise has been started. */
@@ -68,11 +68,17 @@ export class CodeScreen {
     /** @type {string[]} */
     this.tracks = app.data.tracks;
     this.track = this.tracks[0];
+    app.stage.player.addEventListener("change", () => this.#markStep());
     onLanguageChange(() => {
       if (app.screen !== this) return;
       if (this.#saved === null) this.#openEditor();
       this.#draw();
     });
+  }
+
+  /** @returns {Translated | undefined} */
+  get starter() {
+    return this.starters[this.track];
   }
 
   /** @returns {string | null} Null while the starter file is unchanged. */
@@ -92,7 +98,7 @@ export class CodeScreen {
   /** @param {URLSearchParams} route */
   open(route) {
     this.track = this.tracks.find((name) => name === route.get("code")) ?? this.tracks[0];
-    this.starter = this.lesson = this.step = null;
+    this.lesson = this.step = null;
     this.exercise = this.error = "";
     this.#exercise.open = false;
     this.app.setAddress(this.home());
@@ -108,6 +114,7 @@ export class CodeScreen {
 
   close() {
     if (this.checking) this.#stop();
+    this.#runButtons.remove();
   }
 
   check() {
@@ -129,6 +136,7 @@ export class CodeScreen {
       if (lesson?.hasRun) await job.show();
       if (!lesson || !job.isCurrent()) return;
       this.lesson = lesson;
+      if (lesson.status === "passed") writeSetting(`code passed ${this.track}`, source);
       if (this.editor.value === source) this.editor.markLine(lesson.line ?? 0);
     }).then(() => this.checking === check && this.#finishCheck());
   }
@@ -141,10 +149,20 @@ export class CodeScreen {
     if (!this.lesson?.hasRun) return;
     const { stage } = this.app;
     stage.configure({ transport: true, live: true, moves: standardMoves, onMove: ({ args }) => this.#run(args) });
-    stage.overlay.replaceChildren(this.#runButtons);
+    stage.element.querySelector(".stage-bar")?.append(this.#runButtons);
     translate(this.#runButtons);
-    stage.player.end();
-    stage.player.play();
+    stage.player.seek(Math.max(stage.player.timeline.first, this.lesson.steps?.[0]?.from ?? 0));
+    if (!stage.player.atEnd) stage.player.play();
+  }
+
+  #markStep() {
+    if (this.app.screen === this && this.lesson?.hasRun) markStep(this.#lesson, this.lesson, this.app.stage.player.position);
+  }
+
+  /** @param {string} track */
+  #hasPassed(track) {
+    const passed = readSetting(`code passed ${track}`);
+    return passed !== null && passed === readSetting(`code ${track}`);
   }
 
   /** Python cannot be interrupted, so it is ended; the next job starts it again. */
@@ -172,12 +190,12 @@ export class CodeScreen {
    */
   async #request(job, action, body = {}) {
     const answer = await job.request("code", { action, track: this.track, ...body });
+    this.starters = answer.starters ?? this.starters;
     if (answer.attempts) writeSetting("code attempts", answer.attempts);
     if (!job.isCurrent()) return answer;
     if (answer.spans) {
       this.error = plainText(answer.spans);
     } else {
-      this.starter = answer.starter ?? this.starter;
       this.exercise = answer.exercise;
       if (answer.step && !this.step) this.#exercise.open = true;
       this.step = answer.step;
@@ -229,15 +247,16 @@ export class CodeScreen {
   #save(source) {
     writeSetting(`code ${this.track}`, source);
     requestPersistence();
-    if (this.#saved === source) return;
-    this.error = t("code.unsaved");
-    this.#draw();
+    if (this.#saved !== source) this.error = t("code.unsaved");
+    if (!this.lesson?.hasRun || this.error) this.#draw();
   }
 
   #reset() {
     if (!this.starter || !confirm(t("code.reset.sure", { track: this.track }))) return;
     writeSetting(`code ${this.track}`, null);
+    this.lesson = null;
     this.#openEditor();
+    this.#draw();
   }
 
   async #download() {
@@ -250,24 +269,29 @@ export class CodeScreen {
     document.title = `${t(`code.track.${track}`)} · quorumlab`;
     this.app.setLayout(lesson?.hasRun ? "split" : "panel");
     fill(this.#tracks, ...this.tracks.map((name) =>
-      el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`))));
+      el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`), this.#hasPassed(name) && " ✓")));
     this.#checkButton.textContent = t(this.checking ? "stop" : "do.ex.check");
     this.#progress.hidden = !this.checking && Boolean(this.starter);
     this.#lesson.dataset.status = lesson?.status ?? "";
     fill(this.#lesson, ...(lesson ? lessonView(lesson, (line) => this.editor.goToLine(line)) : this.#introduction()));
+    this.#markStep();
     this.#error.textContent = this.error;
     this.#exerciseTitle.textContent = step ? t("ex.step", step) : t("code.exercise");
     this.#exercise.hidden = !this.exercise;
     fillKeepingFocus(this.#exerciseBody, ...(step
-      ? stepView(step, track, (...args) => this.#runExercise(args))
+      ? stepView(step, track, lesson?.status === "failed" || lesson?.status === "error", (...args) => this.#runExercise(args))
       : [startForm((student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
   }
 
   #introduction() {
     if (this.checking) return [el("h2", {}, t("code.checking")), el("p", { class: "note" }, t("code.checking.long"))];
+    const kind = this.track === "rules" ? "rules" : "recipe";
+    let state = t(`code.${kind}.starter`);
+    if (this.#saved !== null) state = t(this.#hasPassed(this.track) ? "code.has-passed" : "code.edited");
     return [
-      el("h2", {}, t(this.track === "rules" ? "code.rules.title" : "code.recipe.title")),
-      el("p", {}, t(this.track === "rules" ? "code.rules.intro" : "code.recipe.intro")),
+      el("h2", {}, t(`code.${kind}.title`)),
+      el("p", {}, t(`code.${kind}.intro`)),
+      el("p", {}, el("b", {}, state)),
       el("p", { class: "note" }, t(this.starter ? "code.local" : "link.loading")),
     ];
   }

@@ -106,6 +106,14 @@ def test_a_step_stays_open_until_every_stage_passes(sandbox):
     assert "labctl code new counter" in sandbox.run("ex check").out
     assert "1 of 15" in check(sandbox, "counter", NO_RETRY).out
     assert "points" not in check(sandbox, "rules", "def is_quorum(): 1 / 0").out
+    assert (
+        "this file is for step 3"
+        in check(sandbox, "lock", "def run_locked(): 1 / 0").out
+    )
+    worse = check(sandbox, "counter", "def increment(zk, name):\n    return 1").out
+    assert "an earlier version of your file passed" in worse
+    assert "counter.py:2: " in worse
+    assert "nothing was written" in worse
     assert sandbox.run("ex next").code == ASKED_FALSE
     sandbox.run("ex hint")
     assert "0.5 of 15" in sandbox.run("ex submit").out

@@ -8,6 +8,7 @@ import pytest
 from labctl.code.check import check
 from labctl.code.report import Status
 from labctl.code.rules.search import replay
+from labctl.code.show import lines
 from labctl.code.track import no_progress
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
@@ -28,6 +29,7 @@ def test_the_starter_file_loses_a_write_and_leaves_the_run_open(tmp_path, monkey
         assert result.code == 1
         assert "/a was acknowledged and is now gone" in result.out
         assert "rules.py:15: in step 5, vote_beats(" in result.out
+        assert "add --lab default" in sandbox.run("why --lab other").err
         Path("rules.py").unlink()  # the lab has its own copy
         assert box.run("undo").code == 0
         assert "/a was acknowledged and is now gone" in box.run("start 3").out
@@ -69,3 +71,31 @@ def test_a_typical_mistake_fails_and_its_recorded_answers_fail_too(name):
 @pytest.mark.parametrize("name", RIGHT)
 def test_a_correct_solution_passes(name):
     assert checked(RIGHT[name]).status is Status.PASSED
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        f"def {VOTE}:\n    print('hi')",
+        f"def {VOTE}:\n    print('hi')\n    1 / 0",
+        "def increment(zk, name):\n    print('hi')\n    zk.set('/counter', '1')",
+    ],
+)
+def test_printed_text_is_shown_with_an_error(body):
+    source = Source(body, "student.py")
+    shown = [text(line, "en") for line in lines(check(source), source)]
+    assert "printed  hi" in shown
+
+
+@pytest.mark.stories
+@pytest.mark.parametrize(
+    ("name", "hint"),
+    [
+        ("vote-id-only", "newer history"),
+        ("vote-no-tie-break", "histories are equal"),
+        ("vote-or-equal", "beats itself"),
+        ("vote-no-epoch", "peer_epoch"),
+    ],
+)
+def test_each_wrong_vote_gets_its_own_hint(name, hint):
+    assert hint in text(checked(WRONG[name]).failure.hint, "en")

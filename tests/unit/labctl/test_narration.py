@@ -227,7 +227,7 @@ def test_vote_change_narration_names_the_deciding_rule() -> None:
         "n2's vote is better: same epoch 2, newer zxid 0x7, not 0x5",
         "n2's vote is better: same epoch 2, same zxid 0x7, higher id",
         "n2 is in the newer round 3: old votes do not count there, this one does",
-        "changed rule: by epoch, zxid and id, n2's vote is not the better one",
+        "changed rule: it lets n2's vote win, which ZooKeeper's rule would not",
     ]
 
 
