@@ -29,7 +29,7 @@ def test_the_starter_file_loses_a_write_and_leaves_the_run_open(tmp_path, monkey
         assert result.code == 1
         assert "/a was acknowledged and is now gone" in result.out
         assert "rules.py:15: in step 5, vote_beats(" in result.out
-        assert "add --lab default" in sandbox.run("why --lab other").err
+        assert "add --lab default" in box.run("why --lab other").err
         Path("rules.py").unlink()  # the lab has its own copy
         assert box.run("undo").code == 0
         assert "/a was acknowledged and is now gone" in box.run("start 3").out
