@@ -52,8 +52,8 @@ steps:
   - labctl start 2
   hints:
   - cost: 0.5
-    en: Voters compare epochs before they compare logs.
-    zh: 投票时先比较 epoch，再比较日志。
+    en: Voters first compare the epochs beside their names, and only then their logs.
+    zh: 投票时先比较名字旁边的 epoch，再比较日志。
   - cost: 0.5
     en: Let n1 join a new epoch with n3. Then swap n3 for n2.
     zh: 先让 n1 和 n3 进入新的 epoch，再用 n2 换下 n3。

@@ -111,7 +111,7 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
 def test_queries_do_not_reprocess_the_whole_history(tab):
     for line in (*HISTORY, "undo 3", "start down", "kill leader"):
         do(tab, line)
-    with counting(run, "causal") as order, counting(timeline, "fold") as fold:
+    with counting(run, "causal_order") as order, counting(timeline, "fold") as fold:
         answers = {
             command_name: tab.box.run(command_name)
             for command_name in ("why", "votes", "log")
