@@ -15,9 +15,9 @@ SOURCE = "document.querySelector('#source')"
 
 
 @pytest.fixture
-def reader(browser, tmp_path):
+def reader(browser):
     browser.renew()
-    return Reader(browser, tmp_path)
+    return Reader(browser, browser.profile / "downloads")
 
 
 def paste(reader, code):
