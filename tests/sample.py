@@ -1,10 +1,9 @@
 """Samples the slow tests in `.ci/run`; their own make targets run all of them.
 
 `QUORUMLAB_SAMPLE` holds any text; CI gives the commit, so that the same commit draws
-the same sample.  One slow or torture test of each file is kept, and torture
-tests run a tenth of their repetitions.
-  The many files in tests/e2e take
-turns, half of them in each sample; those in `WHOLE` are not sampled.
+the same sample.  One slow or torture test of each file is kept, and torture tests run a
+tenth of their repetitions.  The many files in tests/e2e take turns, half of them in
+each sample; those in `WHOLE` are not sampled.
 """
 
 import os

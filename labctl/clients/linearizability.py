@@ -6,7 +6,9 @@ backtrack when no call fits. It does not trust zxids at all.
 
 ZooKeeper's writes are linearizable and its reads are not: a server may lag. But a read
 sent right after a write in the same session sees that write or something newer, so the
-pair is judged as one act that began with the write. Each znode is judged separately
+pair is checked as one operation that began with the write.  Each
+znode is checked separately
+
 (linearizability is compositional; no multi here spans two).
 """
 

@@ -26,7 +26,7 @@ class QuotaReporter:
         return None
 
     def take(self) -> list[QuotaExceeded]:
-        """Return the pending reports, and reset the rate limit."""
+        """Return the pending reports, and start the next reporting interval."""
         gathered = [event for event in self._waiting.values() if event is not None]
         self._waiting = dict.fromkeys((event.path, event.what) for event in gathered)
         return gathered

@@ -178,7 +178,7 @@ class ClientProxy(asyncio.Protocol):
         self.client.resume_writing()
 
     def _parse(self) -> None:
-        """Queue complete messages; pass malformed input on for the server to reject."""
+        """Queue complete messages; pass unframed input on to the server as it is."""
         while not self._unframed and len(self._unparsed) >= INT.size:
             (length,) = INT.unpack_from(self._unparsed)
             is_command = bytes(self._unparsed[:4]) in FOUR_LETTER_WORDS

@@ -1,7 +1,7 @@
 """Finds connection failures in client logs: the address, and the kind of failure.
 
 Every framework wraps this in its own words and layout, and the reason may be in the
-system's language.  So this matches the text alone, not by templates or levels.
+system's language.  So this matches on the text alone, not on templates or levels.
 """
 
 import re
