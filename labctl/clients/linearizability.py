@@ -6,10 +6,8 @@ backtrack when no call fits. It does not trust zxids at all.
 
 ZooKeeper's writes are linearizable and its reads are not: a server may lag. But a read
 sent right after a write in the same session sees that write or something newer, so the
-pair is checked as one operation that began with the write.  Each
-znode is checked separately
-
-(linearizability is compositional; no multi here spans two).
+pair is checked as one operation that began with the write.  Each znode is checked
+separately (linearizability is compositional; no multi here spans two).
 """
 
 import math
