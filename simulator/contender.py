@@ -72,13 +72,13 @@ class Contender(Client):
     def _find_place(self, paths: list[str]) -> None:
         queue = [path for path in paths if path.startswith(PREFIX)]
         queue.sort(key=lambda path: path[-SEQUENCE_DIGITS:])
-        own = [path for path in queue if path.startswith(self._own_prefix)]
+        own_paths = [path for path in queue if path.startswith(self._own_prefix)]
         lock = self.world.checker.lock
-        lock.queued(self.session, own)
-        if not own:
+        lock.queued(self.session, own_paths)
+        if not own_paths:
             self.step = Step.CREATE
             return
-        self.node = own[0]
+        self.node = own_paths[0]
         position = queue.index(self.node)
         if position == 0:
             lock.acquired(self.session)

@@ -152,8 +152,8 @@ class SimDisk:
 
     def lose_power(self, rng: Random) -> None:
         """Simulate a power cut: keep synced data, and a random part of the rest."""
-        kept = rng.randint(0, len(self.journal))
-        self.files = dict(self.journal[kept - 1] if kept else self.journaled)
+        count = rng.randint(0, len(self.journal))
+        self.files = dict(self.journal[count - 1] if count else self.journaled)
         self._sync_names()
         self.synced_only = {
             name: bytes(file.durable) for name, file in self.files.items()

@@ -45,14 +45,14 @@ def draw_plan(
     rng: Random, for_ms: int, kinds: Iterable[str] = ()
 ) -> list[PlannedFault]:
     """Draw a random plan; the default mix always has crashes and partitions."""
-    chosen = list(kinds)
-    if not chosen:
+    fault_kinds = list(kinds)
+    if not fault_kinds:
         crash = rng.choice(("kill", "power", "ambush"))
         share = rng.choice((0.2, 0.5, 0.9))
         others = [kind for kind in KINDS if rng.random() < share]
-        chosen = list(dict.fromkeys((crash, "partition", *others)))
+        fault_kinds = list(dict.fromkeys((crash, "partition", *others)))
     plan = []
-    for kind in chosen:
+    for kind in fault_kinds:
         minimum = {"kill": 3, "power": 3, "ambush": 4, "partition": 2}.get(kind, 1)
         for _ in range(rng.randint(minimum, 2 * minimum + 2)):
             at_ms = rng.randint(300, for_ms)
@@ -118,8 +118,8 @@ class Faults:
         return self._inject_kill(host, rng, POWER)
 
     def _set_crash_trigger(self, host: Host, rng: Random) -> bool:
-        how = rng.choice((KILL, POWER, POWER))
-        host.crash_trigger = rng.choice(TRIGGER_EVENTS), rng.randint(0, 10), how
+        crash_kind = rng.choice((KILL, POWER, POWER))
+        host.crash_trigger = rng.choice(TRIGGER_EVENTS), rng.randint(0, 10), crash_kind
         return True
 
     def _inject_partition(self, host: Host, rng: Random) -> bool:

@@ -62,8 +62,8 @@ def main() -> None:
 
         load()
         cleanup.callback(remove_all)
-        nowhere = cleanup.enter_context(Path(os.devnull).open("w", encoding="utf-8"))
-        cleanup.enter_context(redirected(StringIO(), nowhere, nowhere))
+        devnull = cleanup.enter_context(Path(os.devnull).open("w", encoding="utf-8"))
+        cleanup.enter_context(redirected(StringIO(), devnull, devnull))
         len(CATALOG)  # reads all of it: the lazy catalog is not safe in threads
         threading.Thread(target=_serve, args=(listener,), daemon=True).start()
         owner.read()

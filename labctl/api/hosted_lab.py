@@ -62,9 +62,9 @@ class HostedLab:
         """Get ready for this `up` command; return it with free ports."""
         for key in settings:
             if find_key(key) is None:
-                near = nearest_key(key)
-                message = "testing.setting" if near else "testing.setting.none"
-                raise LabError(Text(message, {"key": key, "near": near}), None, USAGE)
+                match = nearest_key(key)
+                message = "testing.setting" if match else "testing.setting.none"
+                raise LabError(Text(message, {"key": key, "near": match}), None, USAGE)
         self.language = language
         self.encoding = encoding
         self.caller = self.caller._replace(settings=settings)

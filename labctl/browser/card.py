@@ -27,7 +27,7 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
         for record in attempt.journal_of_step(active)
         if isinstance(record.event, PredictionLocked)
     }
-    taken = attempt.hints_taken(active)
+    hint_count = attempt.hints_taken(active)
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
@@ -56,8 +56,8 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
             )
             for path in sorted(filter(Path.is_file, active.files.rglob("*")))
         ],
-        "hints": [hint.text.render(lang, params) for hint in step.hints[:taken]],
-        "cost": step.hints[taken].cost if taken < len(step.hints) else None,
+        "hints": [hint.text.render(lang, params) for hint in step.hints[:hint_count]],
+        "cost": step.hints[hint_count].cost if hint_count < len(step.hints) else None,
         "marks": [
             (mark.passed, mark.title.render(lang, params), mark.score, mark.max_score)
             for mark in marks.of(step.id)

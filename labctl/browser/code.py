@@ -117,7 +117,7 @@ def _current_step() -> Json:
     """Return the current exercise step with its scores."""
     active, step, marks, _ = attempt.current_state(Console(ENGLISH))
     steps = active.exercise.steps
-    taken = attempt.hints_taken(active)
+    hint_count = attempt.hints_taken(active)
     return {
         "track": step.track,
         "step": steps.index(step) + 1,
@@ -129,8 +129,8 @@ def _current_step() -> Json:
             (bool(mark.passed), _rendered(mark.title), mark.max_score)
             for mark in marks.of(step.id)
         ],
-        "hints": [_rendered(hint.text) for hint in step.hints[:taken]],
-        "cost": step.hints[taken].cost if taken < len(step.hints) else None,
+        "hints": [_rendered(hint.text) for hint in step.hints[:hint_count]],
+        "cost": step.hints[hint_count].cost if hint_count < len(step.hints) else None,
         "explanation": _rendered(step.explain),
     }
 

@@ -22,15 +22,15 @@ def record(
         start = len(box.records())
         _run(box, action)
         records = box.records()
-    opened = next(
+    open_event = next(
         record.event for record in records if isinstance(record.event, LabOpened)
     )
-    entries = Entries(initial_state(opened.voters, opened.observers))
+    entries = Entries(initial_state(open_event.voters, open_event.observers))
     setup_entries = [entries.add(record) for record in records[:start]]
     scene = _drawn_fields(entries.frames.scene)
     recording = {
-        "voters": opened.voters,
-        "observers": opened.observers,
+        "voters": open_event.voters,
+        "observers": open_event.observers,
         "before": start,
         "scene": scene,
         "messages": _in_flight(setup_entries),

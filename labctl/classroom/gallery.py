@@ -42,8 +42,8 @@ def perform(scene: Scene) -> Recording:
         for command in scene.commands:
             stage.perform(command)
         records = stage.records
-    opened = events_of(LabOpened, records)[0]
-    return Recording(scene.id, tuple(records), opened.voters, opened.observers)
+    open_event = events_of(LabOpened, records)[0]
+    return Recording(scene.id, tuple(records), open_event.voters, open_event.observers)
 
 
 def page_of(scene: Scene, lang: str) -> str:

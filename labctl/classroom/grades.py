@@ -19,12 +19,12 @@ def points(
     """
     commands.load()  # grading a code exercise runs commands
     console = Console(lang)
-    graded = grade(Path(file), console)
-    if graded.why is not None:
-        raise ValueError(f"{file}: {console.text(graded.why)}")
-    if graded.exercise != exercise:
-        raise ValueError(f"{file} is a submission of {graded.exercise}, not {exercise}")
-    print_result(graded, Path(file), console, full=True)
-    if out_of is None or not graded.max_score:
-        return float(graded.score)
-    return out_of * (graded.score / graded.max_score)
+    result = grade(Path(file), console)
+    if result.why is not None:
+        raise ValueError(f"{file}: {console.text(result.why)}")
+    if result.exercise != exercise:
+        raise ValueError(f"{file} is a submission of {result.exercise}, not {exercise}")
+    print_result(result, Path(file), console, full=True)
+    if out_of is None or not result.max_score:
+        return float(result.score)
+    return out_of * (result.score / result.max_score)

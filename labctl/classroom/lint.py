@@ -54,17 +54,17 @@ class Problem(NamedTuple):
 def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
     """Yield an exercise's problems; with `real`, also solve it on real processes."""
     first = load(path)
-    for what in _unknown_terms(first):
-        yield Problem(first.name, what)
+    for text in _unknown_terms(first):
+        yield Problem(first.name, text)
     for variant in ("", *(entry.id for entry in first.variants)):
         warned = set()
         for case in range(first.cases or 1):
             exercise = load(path, variant, case)
-            for what in _solution_problems(exercise, seeds, real=real):
-                problem = Problem(exercise.name, what, case + 1 if first.cases else 0)
-                if not problem.warning or what.key not in warned or not case:
+            for text in _solution_problems(exercise, seeds, real=real):
+                problem = Problem(exercise.name, text, case + 1 if first.cases else 0)
+                if not problem.warning or text.key not in warned or not case:
                     yield problem
-                warned.add(what.key)
+                warned.add(text.key)
 
 
 def perform(
@@ -131,8 +131,8 @@ def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterato
     if exercise.puzzle:
         yield from level_problems(exercise)
         return
-    if stated := tuple(_stated_answers(exercise)):
-        yield Text("lint.doubt.stated", {"names": stated})
+    if stated_answers := tuple(_stated_answers(exercise)):
+        yield Text("lint.doubt.stated", {"names": stated_answers})
     if exercise.tracks:
         yield Text("lint.doubt.code")
         return
@@ -144,8 +144,8 @@ def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterato
             yield from _run_problems(exercise, seed, ScriptedLab)
     elif not real:
         yield Text("lint.doubt.unperformed")
-    for what in _run_problems(exercise, 0, ScriptedProcessLab) if real else ():
-        yield Text("lint.real", {"what": what})
+    for description in _run_problems(exercise, 0, ScriptedProcessLab) if real else ():
+        yield Text("lint.real", {"what": description})
 
 
 def _run_problems(
@@ -203,21 +203,21 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
             line.id for line in best.marks if line.score < line.max_score
         )
         yield Text("lint.solution", _score_params(best, seed) | {"failed": failed})
-    nothing = [record for record in records if isinstance(record.event, StepBegan)]
-    idle = mark(exercise, nothing, seed)
+    step_starts = [record for record in records if isinstance(record.event, StepBegan)]
+    idle = mark(exercise, step_starts, seed)
     if idle.score > 0:
         yield Text("lint.idle", _score_params(idle, seed))
-    for wrong in exercise.misconceptions:
-        instead = wrong.step, wrong.question, wrong.answer
+    for misconception in exercise.misconceptions:
+        instead = misconception.step, misconception.question, misconception.answer
         marks = mark(exercise, predicted(exercise, records, variables, instead), seed)
-        name = f"{wrong.step}/{wrong.question}={wrong.answer}"
+        name = f"{misconception.step}/{misconception.question}={misconception.answer}"
         if (
-            wrong.scores is not None
-            and abs(marks.percent - wrong.scores) > ROUNDING_TOLERANCE
+            misconception.scores is not None
+            and abs(marks.percent - misconception.scores) > ROUNDING_TOLERANCE
         ):
-            due = {"name": name, "due": f"{wrong.scores:g}"}
+            due = {"name": name, "due": f"{misconception.scores:g}"}
             yield Text("lint.misconception", _score_params(marks, seed) | due)
-        if not any(line.reply == wrong.text for line in marks.marks):
+        if not any(line.reply == misconception.text for line in marks.marks):
             yield Text("lint.no-reply", {"name": name, "seed": seed})
 
 
@@ -248,10 +248,10 @@ def _report(path: Path, seeds: int, console: Console, *, real: bool) -> bool:
     console.print(Text("lint.scoring", {"name": name, "rule": load(path).scoring_rule}))
     passed = True
     for problem in lint(path, seeds, real=real):
-        what = problem.what
+        summary = problem.what
         if problem.case:
-            what = Text("lint.case", {"number": problem.case, "what": what})
-        params = {"name": folder + problem.exercise, "what": what}
+            summary = Text("lint.case", {"number": problem.case, "what": summary})
+        params = {"name": folder + problem.exercise, "what": summary}
         console.print(Text("lint.problem", params))
         passed = passed and problem.warning
     if passed:

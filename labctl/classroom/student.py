@@ -59,10 +59,10 @@ from node.events import Record
 
 def ls(console: Console) -> None:
     """List the exercises, easiest first, with the student's progress."""
-    begun = attempt.begun()
+    attempts = attempt.begun()
     finished = {
         name
-        for name, begun_attempt in begun.items()
+        for name, begun_attempt in attempts.items()
         if _is_finished(begun_attempt, console)
     }
     paths = [*library.files(), *library.code_files()]
@@ -74,12 +74,12 @@ def ls(console: Console) -> None:
             "minutes": exercise.minutes,
         }
         if exercise.id in finished:
-            marks, _ = attempt.marks(begun[exercise.id], console)
+            marks, _ = attempt.marks(attempts[exercise.id], console)
             params |= {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
             console.print(Text("ex.ls.finished", params))
         else:
             console.print(
-                Text("ex.ls.begun" if exercise.id in begun else "ex.ls", params)
+                Text("ex.ls.begun" if exercise.id in attempts else "ex.ls", params)
             )
         for variant in exercise.variants:
             variant_params = {
@@ -143,10 +143,10 @@ def show(name: str, variant: str, console: Console) -> None:
         return
     exercise = library.find(name, variant)
     show_head(exercise, console)
-    drawn = exercise.drawn(seed_of(DEFAULT_STUDENT, exercise.id))
-    drawn["files"] = attempt.files_of(exercise)
+    variables = exercise.drawn(seed_of(DEFAULT_STUDENT, exercise.id))
+    variables["files"] = attempt.files_of(exercise)
     for step in exercise.steps:
-        params = {"id": step.id, "text": step.say.render(console.lang, drawn)}
+        params = {"id": step.id, "text": step.say.render(console.lang, variables)}
         console.print(Text("ex.show.step", params))
     concepts = {"terms": " · ".join(exercise.concepts), "id": exercise.id}
     console.print(
@@ -160,22 +160,22 @@ def start(
     options: StartOptions, console: Console, perform: Callable[[Sequence[str]], None]
 ) -> None:
     """Start an exercise, or resume it at its current step."""
-    active, fresh = attempt.begin(options)
+    active, is_new = attempt.begin(options)
     if active.exercise.puzzle:
         levels.set_up(active, perform)
-    if not fresh:
+    if not is_new:
         console.print(Text("ex.resumed", {"student": active.student}))
     elif not options.student and active.student != DEFAULT_STUDENT:
         console.print(Text("ex.same-name", {"student": active.student}))
     marks, records = attempt.marks(active, console)
     if attempt.can_reseed(active) and library.has_cases(options.name):
         console.print(Text("ex.common", {"id": options.name}))
-    if fresh and active.lab_is_up and active.exercise.steps[0].starts_lab:
+    if is_new and active.lab_is_up and active.exercise.steps[0].starts_lab:
         console.print(Text("ex.lab-is-up", {"name": active.lab}))
     step = attempt.step_of(active)
-    if not fresh and attempt.has_lab(active, console):
-        done = split(active.exercise, records)[step.id].records
-        step = _without_done_commands(step, done, marks.variables)
+    if not is_new and attempt.has_lab(active, console):
+        past_records = split(active.exercise, records)[step.id].records
+        step = _without_done_commands(step, past_records, marks.variables)
     show_step(active, step, marks.variables, console)
 
 
@@ -214,13 +214,13 @@ def predict(entry: str, name: str, console: Console) -> int:
         raise LabError(Text(key, params), hint, USAGE) from None
     attempt.note(active, PredictionLocked(step.id, question.id, answer, ""))
     window = split(active.exercise, records)[step.id].tries
-    late = any(is_action(record) for record in window)
+    is_late = any(is_action(record) for record in window)
     params["said"] = question.shown(answer, console.lang)
-    console.print(Text("ex.locked.late" if late else "ex.locked", params))
+    console.print(Text("ex.locked.late" if is_late else "ex.locked", params))
     open_questions = attempt.unanswered(active, step)
     if open_questions:
         show_question(step, open_questions[0], marks.variables, console)
-    elif not late:
+    elif not is_late:
         show_commands(active, step, marks.variables, console)
     return DONE
 
@@ -299,14 +299,14 @@ def advance(console: Console, *, skip: bool) -> int:
 def hint(console: Console) -> None:
     """Show the step's next hint, and deduct its cost from the score."""
     active, step, marks, _ = attempt.current_state(console)
-    taken = attempt.hints_taken(active)
-    if taken == len(step.hints):
+    count = attempt.hints_taken(active)
+    if count == len(step.hints):
         console.print(Text("ex.hint.none"))
         return
-    offered = step.hints[taken]
+    offered = step.hints[count]
     free = attempt.is_finished(active.journal)  # the step is already scored
-    attempt.note(active, HintTaken(step.id, taken + 1, ""))
-    params = {"number": taken + 1, "all": len(step.hints), "cost": f"{offered.cost:g}"}
+    attempt.note(active, HintTaken(step.id, count + 1, ""))
+    params = {"number": count + 1, "all": len(step.hints), "cost": f"{offered.cost:g}"}
     console.print(Text("ex.hint.free" if free else "ex.hint", params))
     print_text(console, offered.text, marks.variables)
 
@@ -314,14 +314,14 @@ def hint(console: Console) -> None:
 def solve(console: Console, *, sure: bool) -> None:
     """Show the step's solution; a prediction after that scores nothing."""
     active, step, marks, _ = attempt.current_state(console)
-    shown = events_of(SolutionShown, attempt.journal_of_step(active))
-    forfeits_points = not shown and (step.puzzle or attempt.unanswered(active, step))
+    events = events_of(SolutionShown, attempt.journal_of_step(active))
+    forfeits_points = not events and (step.puzzle or attempt.unanswered(active, step))
     question = Text("level.solve.sure" if step.puzzle else "ex.solve.sure")
     if forfeits_points and not sure and not console.confirm(question):
         if step.puzzle:
             raise LabError(question, Text("level.replace.hint"), CONFLICT)
         raise LabError.of("ex.solve.predict", CONFLICT, hint="ex.solve.hint")
-    if not shown:
+    if not events:
         attempt.note(active, SolutionShown(step.id, ""))
     for command in step.solution:
         line = as_typed(
@@ -394,15 +394,15 @@ def _select_question(active: Attempt, step: Step, name: str) -> Question:
     for question in step.questions:
         if question.id == name:
             return question
-    known = [question.id for question in step.questions]
-    near = difflib.get_close_matches(name, known, 1, 0.6) or known
+    question_ids = [question.id for question in step.questions]
+    near = difflib.get_close_matches(name, question_ids, 1, 0.6) or question_ids
     hint = "ex.no-such-question.hint"
     raise LabError.of("ex.no-question", NO_MATCH, hint, name=name, known=tuple(near))
 
 
 def _server_ids(records: list[Record]) -> tuple[int, ...]:
-    opened = events_of(LabOpened, records)
-    return opened[-1].voters + opened[-1].observers if opened else ()
+    open_events = events_of(LabOpened, records)
+    return open_events[-1].voters + open_events[-1].observers if open_events else ()
 
 
 def _event_numbers(active: Attempt, console: Console) -> dict[str, int]:

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.feedback import show_marks
-from labctl.classroom.grader.grading import Graded, grade, grade_found, with_copies
+from labctl.classroom.grader.grading import Graded, flag_duplicates, grade, grade_found
 from labctl.classroom.lms import gradebook
 from labctl.classroom.lms.downloads import Downloads, Skipped
 from labctl.classroom.lms.gradebook import LAYOUTS, Gradebook
@@ -46,44 +46,44 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
     form, output, fresh, _, run_code = options
     roster = _checked_roster(options)
     with Downloads(paths) as downloads:
-        found = downloads.found
+        files = downloads.found
         skipped = downloads.skipped
-        if form != TEXT or output or roster or not found:
+        if form != TEXT or output or roster or not files:
             for other in skipped:
                 console.remark(_not_graded(other))
-        if not found:
+        if not files:
             raise LabError.of("grade.none", NO_MATCH, path=", ".join(map(str, paths)))
-        if form in SINGLE_SUBMISSION_FORMATS and len(found) != 1:
-            raise LabError.of("grade.one-only", USAGE, name=form, count=len(found))
-        graded = with_copies(
+        if form in SINGLE_SUBMISSION_FORMATS and len(files) != 1:
+            raise LabError.of("grade.one-only", USAGE, name=form, count=len(files))
+        results = flag_duplicates(
             [
                 grade_found(file, console, fresh=fresh, run_code=run_code)
-                for file in found
+                for file in files
             ]
         )
-    complete = all(result.marks for result in graded)
+    complete = all(result.marks for result in results)
     if roster:
-        book = Gradebook(roster, graded, skipped)
-        _write_gradebook(book, graded, options, console)
+        book = Gradebook(roster, results, skipped)
+        _write_gradebook(book, results, options, console)
         complete = complete and not book.unassigned
     elif form == TEXT and output:
         with output.open("w", encoding="utf-8") as file, redirect_stdout(file):
-            plain = Console(console.page_lang, plain=True)
-            _print_all(graded, found[0].path, skipped, plain)
+            plain_console = Console(console.page_lang, plain=True)
+            _print_all(results, files[0].path, skipped, plain_console)
     elif form == TEXT:
-        _print_all(graded, found[0].path, skipped, console)
+        _print_all(results, files[0].path, skipped, console)
     elif form == "json":
-        _write(documents.render(graded, console.page_lang, skipped), output, console)
+        _write(documents.render(results, console.page_lang, skipped), output, console)
     else:
-        _write(FORMATS[form](graded, console.page_lang), output, console)
+        _write(FORMATS[form](results, console.page_lang), output, console)
     return DONE if complete else INCONCLUSIVE
 
 
 def _checked_roster(options: GradeOptions) -> Roster | None:
     """Check the options before any grading, and return the roster if there is one."""
     form, output, _, roster, _ = options
-    if form not in (known := (TEXT, *FORMATS, *LAYOUTS)):
-        raise LabError.of("grade.format", USAGE, name=form, known=known)
+    if form not in (known_formats := (TEXT, *FORMATS, *LAYOUTS)):
+        raise LabError.of("grade.format", USAGE, name=form, known=known_formats)
     if roster is None:
         if form in LAYOUTS:
             raise LabError.of("grade.needs-roster", USAGE, name=form)

@@ -138,22 +138,22 @@ def stale_reads(history: History) -> tuple[list[StaleRead], list[StaleRead]]:
     for write in history.acknowledged:
         writes[write.path].append(write)
     syncs = {(c.session, c.cxid): c for c in history.calls if c.kind == "sync"}
-    written = {(c.session, c.cxid) for c in history.calls if c.kind in WRITES}
+    write_ids = {(c.session, c.cxid) for c in history.calls if c.kind in WRITES}
     newest_writes = {
         path: _newest_by_time(versions) for path, versions in writes.items()
     }
-    plain: list[StaleRead] = []
+    reads: list[StaleRead] = []
     synced: list[StaleRead] = []
     for read in history.calls:
-        behind = read.session, read.behind
-        if read.kind != "get" or read.returned is None or behind in written:
+        writes_behind = read.session, read.behind
+        if read.kind != "get" or read.returned is None or writes_behind in write_ids:
             continue
-        started = syncs.get(behind, read).called
+        started = syncs.get(writes_behind, read).called
         ack_times, latest = newest_writes.get(read.path, ([], []))
         index = bisect_left(ack_times, started) - 1
         if index >= 0 and latest[index].zxid > read.zxid:
-            (synced if read.behind else plain).append(StaleRead(read, latest[index]))
-    return plain, synced
+            (synced if read.behind else reads).append(StaleRead(read, latest[index]))
+    return reads, synced
 
 
 def _newest_by_time(writes: list[Call]) -> tuple[list[float], list[Call]]:

@@ -155,9 +155,9 @@ def do_async(
     (line,) = options.lines
     parse_command(line)
     node = select_nodes(lab, options.node or "leader")[0]
-    later = math.isinf(after_s)
-    delay_args: tuple[str, ...] = ("--later",) if later else ()
-    if after_s and not later:
+    is_deferred = math.isinf(after_s)
+    delay_args: tuple[str, ...] = ("--later",) if is_deferred else ()
+    if after_s and not is_deferred:
         delay_args = ("--after", f"{after_s:g}s")
     session_args: tuple[str, ...] = (
         "--session-timeout",
@@ -173,7 +173,7 @@ def do_async(
     session = _session_of(writer, status_path(lab.folder, "async", name), stages, node)
     params = {"line": line, "node": node, "session": session, "pid": writer.pid}
     params |= {"hold": f"{hold_s:g}", "after": f"{after_s:g}"}
-    if later:
+    if is_deferred:
         lab.console.print(Text("data.async.soon", params))
         return
     lab.console.print(
@@ -223,10 +223,10 @@ def _session_of(
 
 def call(lab: OpenLab, args: Sequence[str]) -> "NodeReplies":
     """Send the same read to every node."""
-    line, *more = as_lines(args)
-    if more:
+    line, *extra_lines = as_lines(args)
+    if extra_lines:
         raise LabError.of(
-            "data.too-much", USAGE, hint="data.grammar", word=more[0], line=line
+            "data.too-much", USAGE, hint="data.grammar", word=extra_lines[0], line=line
         )
     command = parse_command(line)
     if command.writes:
@@ -270,14 +270,14 @@ class NodeReplies(Result):
         newest = max((a.call.zxid for a in replies.values() if a), default=0)
         most_common = _most_common(replies)
         for sid, result in replies.items():
-            shown = console.text(
+            result_line = console.text(
                 result_text(result) if result else Text("data.call.none")
             )
             differs = result is not None and _comparison_key(result) != most_common
             mark = console.fit(" ≠" if differs else "")
             zxid = show(result.call.zxid) if result else "-"
             table.add_row(
-                f"n{sid}", console.fit(self.views[sid].state), zxid, shown + mark
+                f"n{sid}", console.fit(self.views[sid].state), zxid, result_line + mark
             )
         console.show(table)
         if self.same:

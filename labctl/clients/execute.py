@@ -39,7 +39,7 @@ async def execute_command(
     client: Client, command: Command, nodes: dict[int, int]
 ) -> CommandResult:
     """Execute a command; `nodes` maps ports to ids. ConnectionLost if no reply."""
-    began = clock.monotonic()
+    start_s = clock.monotonic()
     if command.kind == "check":  # Java answers it only inside a multi
         command = Command("multi", command.path, parts=(command,))
     if command.kind == "multi":
@@ -54,7 +54,7 @@ async def execute_command(
             "watch": command.watch,
         }
         call = await client.call(command.kind, command.path, **fields)
-    took_ms = (clock.monotonic() - began) * 1000
+    took_ms = (clock.monotonic() - start_s) * 1000
     return CommandResult(command, call, nodes.get(client.endpoint, 0), took_ms)
 
 
@@ -168,9 +168,9 @@ def _format_stat(call: Call) -> str:
     stat = call.stat
     if stat is None:
         return "-"
-    shown = (
+    stat_text = (
         f"czxid={show(stat.czxid)} mzxid={show(stat.mzxid)} pzxid={show(stat.pzxid)}"
         f" version={stat.version} cversion={stat.cversion}"
         f" children={stat.num_children}"
     )
-    return f"{shown} ephemeralOwner=0x{stat.owner:x}" if stat.owner else shown
+    return f"{stat_text} ephemeralOwner=0x{stat.owner:x}" if stat.owner else stat_text

@@ -56,8 +56,8 @@ def as_lines(args: Sequence[str]) -> list[str]:
     `'create /a 1' 'get /a'` are two; `create /a 1` is one.
     """
     name, *rest = args
-    bare = name == "multi" or (name in KINDS and rest and rest[0].startswith("/"))
-    return [shlex.join(args)] if bare else [*args]
+    is_command = name == "multi" or (name in KINDS and rest and rest[0].startswith("/"))
+    return [shlex.join(args)] if is_command else [*args]
 
 
 def parse_command(line: str) -> Command:
@@ -84,21 +84,21 @@ def _parse_single(kind: str, args: list[str], line: str) -> Command:
         raise _usage_error("data.unknown-flag", flag=f"-{bad[0]}", line=line)
     if not args:
         args = ["/" if kind == "children" else ""]
-    path, *more = args
+    path, *rest_args = args
     _check_path(path, line)
     max_args = {"create": 1, "set": 2, "delete": 1, "check": 1}.get(kind, 0)
-    if len(more) > max_args:
-        raise _usage_error("data.too-much", word=more[max_args], line=line)
+    if len(rest_args) > max_args:
+        raise _usage_error("data.too-much", word=rest_args[max_args], line=line)
     flags = 0
     if kind == "create":
         flags = sum(_CREATE_FLAGS[letter] for letter in set(letters))
     if kind == "set":
-        if not more:
+        if not rest_args:
             raise _usage_error("data.no-data", line=line)
-        version = _parse_version(more[1], line) if len(more) > 1 else version
-    elif kind in ("delete", "check") and more:
-        version = _parse_version(more[0], line)
-    data = more[0] if more and kind in ("create", "set") else ""
+        version = _parse_version(rest_args[1], line) if len(rest_args) > 1 else version
+    elif kind in ("delete", "check") and rest_args:
+        version = _parse_version(rest_args[0], line)
+    data = rest_args[0] if rest_args and kind in ("create", "set") else ""
     return Command(kind, path, data, version, flags, watch="w" in letters)
 
 
@@ -141,8 +141,8 @@ def _parse_version(arg: str, line: str) -> int:
 def _check_path(path: str, line: str) -> None:
     if not path:
         raise _usage_error("data.no-path", line=line)
-    plain = path == "/" or not (path.endswith("/") or "//" in path)
-    if not path.startswith("/") or not plain:
+    is_normalized = path == "/" or not (path.endswith("/") or "//" in path)
+    if not path.startswith("/") or not is_normalized:
         raise _usage_error("data.bad-path", path=path)
 
 

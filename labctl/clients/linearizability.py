@@ -49,7 +49,7 @@ def check(history: History) -> list[str]:
 
 def by_znode(history: History) -> dict[str, list[Operation]]:
     """Group the writes and write-then-read pairs by znode, where checkable."""
-    written = {(w.session, w.cxid): w for w in history.writes}
+    writes_by_key = {(w.session, w.cxid): w for w in history.writes}
     operations: dict[str, list[Operation]] = defaultdict(list)
     excluded: set[str | None] = set()
     for call in history.calls:
@@ -61,7 +61,7 @@ def by_znode(history: History) -> dict[str, list[Operation]]:
         if call.kind in WRITES:
             operations[call.path].append(Operation(call.called, end, call))
         elif call.behind and call.kind == "get" and end < math.inf:
-            write = written.get((call.session, call.behind))
+            write = writes_by_key.get((call.session, call.behind))
             if write is not None and write.returned is not None:
                 operations[call.path].append(Operation(write.called, end, call))
     return {path: ops for path, ops in operations.items() if path not in excluded}
@@ -102,26 +102,26 @@ def is_linearizable(operations: Sequence[Operation], state: S, step: Step[S]) ->
     """
     events = _EventList(operations)
     pending = sum(operation.returned < math.inf for operation in operations)
-    done = 0  # the operations taken, as a bit set
-    tried: set[tuple[int, S]] = set()
+    done_mask = 0  # the operations taken, as a bit set
+    visited: set[tuple[int, S]] = set()
     stack: list[tuple[list[int], int, S]] = []  # still to try, what we took, before
     choices = events.candidates()
     while pending:
-        choice = _choose(operations, choices, (done, state), step, tried)
+        choice = _choose(operations, choices, (done_mask, state), step, visited)
         if choice is not None:
-            taken, after = choice
-            stack.append((choices, taken, state))
-            events.remove(taken)
+            chosen_index, after = choice
+            stack.append((choices, chosen_index, state))
+            events.remove(chosen_index)
             state = after
-            pending -= operations[taken].returned < math.inf
+            pending -= operations[chosen_index].returned < math.inf
             choices = events.candidates()
         elif stack:
-            choices, taken, state = stack.pop()
-            events.restore(taken)
-            pending += operations[taken].returned < math.inf
+            choices, chosen_index, state = stack.pop()
+            events.restore(chosen_index)
+            pending += operations[chosen_index].returned < math.inf
         else:
             return False
-        done ^= 1 << taken
+        done_mask ^= 1 << chosen_index
     return True
 
 
@@ -133,18 +133,18 @@ def _choose(
     tried: set[tuple[int, S]],
 ) -> tuple[int, S] | None:
     """Pop choices until one is possible and leads to an untried state."""
-    done, state = current
+    done_mask, state = current
     while choices:
-        taken = choices.pop()
+        chosen_index = choices.pop()
         try:
-            after = step(state, operations[taken])
+            after = step(state, operations[chosen_index])
         except ImpossibleReply:
             continue
-        known = operations[taken].returned < math.inf
-        key = done | 1 << taken, after
-        if key not in tried and (known or after != state):
+        has_returned = operations[chosen_index].returned < math.inf
+        key = done_mask | 1 << chosen_index, after
+        if key not in tried and (has_returned or after != state):
             tried.add(key)
-            return taken, after
+            return chosen_index, after
     return None
 
 

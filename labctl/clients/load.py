@@ -114,12 +114,12 @@ async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     params = {"clients": plan.clients, "rate": f"{plan.rate:g}", "root": root}
     params |= {"reads": plan.reads, "writes": 100 - plan.reads, "seed": plan.seed}
     lab.console.print(Text("data.load.plan", params))
-    began = clock.monotonic()
+    start_s = clock.monotonic()
     with registered(lab.folder, "load", root) as file:
         runner = _LoadRunner(lab, plan, history, root, file.exists)
         with contextlib.closing(journal):
             await runner.run(journal.save)
-    return summary(history, clock.monotonic() - began, nodes_by_port(lab))
+    return summary(history, clock.monotonic() - start_s, nodes_by_port(lab))
 
 
 def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSummary:

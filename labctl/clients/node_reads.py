@@ -32,12 +32,12 @@ def inspect_znodes(
 
 def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
     """Run a read on one node; None if the node does not reply."""
-    began = clock.monotonic()
+    start_s = clock.monotonic()
     state = inspect_znodes(lab, sid, command.path) if command.kind in READS else None
     if state is None:
         return clock.run(_read_as_client(lab, sid, command))
-    call = _as_call(command, state, began)
-    return CommandResult(command, call, sid, (clock.monotonic() - began) * 1000)
+    call = _as_call(command, state, start_s)
+    return CommandResult(command, call, sid, (clock.monotonic() - start_s) * 1000)
 
 
 async def _read_as_client(

@@ -62,7 +62,7 @@ async def _reconfigure(
 ) -> Members | None:
     roles = {node.sid: node.role for node in target.nodes}
     err = 0
-    tried = False
+    was_tried = False
     async with client_session(lab, sids) as client:
         try:
             async with asyncio.timeout(LIMIT_S):
@@ -73,9 +73,9 @@ async def _reconfigure(
                         )
                         current = await _read_config(client)
                         if current.roles == roles:
-                            return current if tried else None
+                            return current if was_tried else None
                         request = _request(target, roles, current)
-                        tried = True
+                        was_tried = True
                         err = (await client.request_raw(Op.RECONFIG, pack(request))).err
                     except ConnectionLost:
                         continue

@@ -162,9 +162,9 @@ class TreeDiff(Result):
         console.print(Text("data.diff.head", params))
         for path, (left, right) in differing.items():
             key = "both" if left and right else "left" if left else "right"
-            shown: dict[str, object] = {"path": path, "left": _brief(left)}
-            shown |= {"right": _brief(right), **params}
-            console.print(Text(f"data.diff.{key}", shown))
+            fields: dict[str, object] = {"path": path, "left": _brief(left)}
+            fields |= {"right": _brief(right), **params}
+            console.print(Text(f"data.diff.{key}", fields))
         level = one.zxid == other.zxid
         console.print(Text("data.diff.level" if level else "data.diff.why", params))
 
@@ -174,8 +174,8 @@ class TreeDiff(Result):
             "nodes": [self.one.node, self.other.node],
             "zxids": [show(self.one.zxid), show(self.other.zxid)],
             "differ": {
-                path: [znode and znode._asdict() for znode in both]
-                for path, both in differences(self.one, self.other).items()
+                path: [znode and znode._asdict() for znode in pair]
+                for path, pair in differences(self.one, self.other).items()
             },
         }
 

@@ -99,13 +99,13 @@ def _replay(
         while index < len(closings) and closings[index][0] < zxid:
             model.close(*closings[index])
             index += 1
-        known = call.returned is not None
-        if (known and call.err in SESSION_ERRORS) or (
-            not known and logged_as == Op.ERROR
+        has_returned = call.returned is not None
+        if (has_returned and call.err in SESSION_ERRORS) or (
+            not has_returned and logged_as == Op.ERROR
         ):
             continue
         err, value, stat = model.write(zxid, call)
-        if not known:
+        if not has_returned:
             continue
         if call.err != err:
             yield f"rule 3: {_name(call)} said {call.err}, history says {err}"
@@ -154,17 +154,17 @@ def _check_watches(
             first = max(bisect_left(zxids, change), index + 1)
             if first >= len(calls) or zxids[first] < change:
                 continue  # the session has not looked since
-            later = calls[first]
-            if call.err and later.link != call.link:
+            later_call = calls[first]
+            if call.err and later_call.link != call.link:
                 continue  # it came and went while nobody could watch for it
             kinds = _CHILD_EVENTS if call.kind == "children" else _DATA_EVENTS
             if not any(
-                call.order < event.order < later.order and event.kind in kinds
+                call.order < event.order < later_call.order and event.kind in kinds
                 for event in watched[session, call.path]
             ):
                 yield (
                     f"rule 6: {_name(call)} left a watch, 0x{change:x} changed that,"
-                    f" and {_name(later)} came before any event"
+                    f" and {_name(later_call)} came before any event"
                 )
 
 

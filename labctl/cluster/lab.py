@@ -205,22 +205,22 @@ class OpenLab:
     screen = property(lambda self: self.console)
 
     def _next_step(self, views: list[NodeView]) -> Text:
-        down = [view.node.sid for view in views if not view.up]
+        down_sids = [view.node.sid for view in views if not view.up]
         paused = [v.node.sid for v in views if v.run.condition == "paused"]
         params = {
             "lab": self.suffix,
-            "down": ",".join(map(str, down)),
+            "down": ",".join(map(str, down_sids)),
             "paused": ",".join(map(str, paused)),
             "leader": verdict(views).leader,
         }
         if paused:
             return Text("next.resume", params)
         active = unspent(Ledger(self.folder), self.admin)
-        if full := [fault for sid in down if (fault := full_disk(active, sid))]:
+        if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
             return Text("next.heal", {**params, "fault": full[0]})
-        if len(down) == len(views):
+        if len(down_sids) == len(views):
             return Text("next.start-all", params)
-        if down:
+        if down_sids:
             return Text("next.start", params)
         if active:
             return Text("next.heal", {**params, "fault": active[-1].id})

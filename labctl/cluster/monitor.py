@@ -119,7 +119,7 @@ class EventMonitor:
         LabError if the lab is removed meanwhile.
         """
         deadline = clock.monotonic() + limit_s
-        since: float | None = None
+        since_s: float | None = None
         while True:
             self._read()
             self._release(clock.now_ms())
@@ -128,10 +128,10 @@ class EventMonitor:
             self._check_liveness()
             now = clock.monotonic()
             if not done(self.cluster):
-                since = None
-            elif since is None:
-                since = now
-            if since is not None and now - since >= stable_s:
+                since_s = None
+            elif since_s is None:
+                since_s = now
+            if since_s is not None and now - since_s >= stable_s:
                 self._release(float("inf"))
                 if done(self.cluster):
                     return True
@@ -195,8 +195,8 @@ class EventMonitor:
         self.cluster = self.cluster._replace(
             peers={**self.cluster.peers, **self.hooks.poll_eventless()}
         )
-        down = [s for s in self.expected if self.runtime.run(s).condition == DOWN]
-        for sid in sorted(down):
+        down_sids = [s for s in self.expected if self.runtime.run(s).condition == DOWN]
+        for sid in sorted(down_sids):
             params = {"why": self.runtime.last_words(sid)}
             self.note(
                 sid, Text("NodeEnded.unasked"), Text("NodeEnded.unasked.why", params)

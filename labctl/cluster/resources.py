@@ -75,8 +75,8 @@ def ownership(resource: Resource) -> str:
 
 def of_home(resource: Resource) -> bool:
     """Return whether a resource belongs to a lab that `labctl ls` already lists."""
-    below = resource.folder == str(home() / "labs" / resource.lab)
-    return below and ownership(resource) == OF_A_LAB
+    is_in_home = resource.folder == str(home() / "labs" / resource.lab)
+    return is_in_home and ownership(resource) == OF_A_LAB
 
 
 def remove_all(resources: Iterable[Resource]) -> Iterator[Resource]:

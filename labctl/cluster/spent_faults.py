@@ -40,9 +40,9 @@ def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[s
 
     One node's report suffices: a restarted node may not know the count yet.
     """
-    listed = [row for kinds in listings for row in (kinds or {}).get(CLIENT_FAULTS, [])]
-    used_up = {row["id"] for row in listed if row.get("used_up")}
-    return used_up - {row["id"] for row in listed if row.get("holding")}
+    rows = [row for kinds in listings for row in (kinds or {}).get(CLIENT_FAULTS, [])]
+    used_up = {row["id"] for row in rows if row.get("used_up")}
+    return used_up - {row["id"] for row in rows if row.get("holding")}
 
 
 def _spent(entry: Entry, admin: AdminClient) -> bool:

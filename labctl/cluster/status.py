@@ -82,8 +82,8 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
         foreign = node.host == LOOPBACK and not topology.forwarded
-        held = answer is not None or (foreign and is_port_in_use(node.client))
-        return NodeView(node, run, None, stranger=held)
+        is_held = answer is not None or (foreign and is_port_in_use(node.client))
+        return NodeView(node, run, None, stranger=is_held)
     if answer is None:
         return NodeView(node, run, probe.query_srvr(node))  # no AdminServer
     ours = (answer.lab, answer.node, answer.boot) == (topology.lab, node.sid, run.boot)
@@ -98,8 +98,8 @@ def _with_leader(view: NodeView, epoch: int, leader: int) -> NodeView:
     if answer.state == LEADING:  # it may not know yet that it was replaced
         epoch = answer.epoch
         leader = view.node.sid
-    named = answer._replace(node=view.node.sid, leader=leader, epoch=epoch)
-    return view._replace(answer=named)
+    full_answer = answer._replace(node=view.node.sid, leader=leader, epoch=epoch)
+    return view._replace(answer=full_answer)
 
 
 def groups_of(views: Iterable[NodeView]) -> Groups | None:
@@ -114,14 +114,14 @@ def verdict(views: Sequence[NodeView]) -> LabVerdict:
     majority = Quorum(voters, groups_of(views))
     answers = {v.node.sid: v.answer for v in views if v.answer and v.serving}
     leaders = [answer for answer in answers.values() if answer.state == LEADING]
-    most: tuple[int, ...] = ()
+    largest_group: tuple[int, ...] = ()
     for leader in sorted(leaders, key=lambda answer: -answer.epoch):
-        led = [sid for sid in answers if answers[sid].leader == leader.node]
-        serving = tuple(sid for sid in led if sid in voters)
+        follower_sids = [sid for sid in answers if answers[sid].leader == leader.node]
+        serving = tuple(sid for sid in follower_sids if sid in voters)
         if majority.agree(serving):
             return LabVerdict(serving, voters, majority.need, leader.node, leader.epoch)
-        most = max(most, serving, key=len)
-    return LabVerdict(most, voters, majority.need)
+        largest_group = max(largest_group, serving, key=len)
+    return LabVerdict(largest_group, voters, majority.need)
 
 
 def verdict_phrase(
@@ -129,15 +129,15 @@ def verdict_phrase(
 ) -> Text:
     """Describe the quorum in one line, with how to restore it if it is lost."""
     status = verdict(views)
-    down = tuple(view.node.sid for view in views if view.node.voter and not view.up)
+    stopped = tuple(view.node.sid for view in views if view.node.voter and not view.up)
     params = {
         "have": len(status.serving),
         "voters": len(status.voters),
         "need": status.need,
         "leader": status.leader,
         "epoch": status.epoch,
-        "down": down,
-        "short": (short := status.need - len(status.voters) + len(down)),
+        "down": stopped,
+        "short": (short := status.need - len(status.voters) + len(stopped)),
     }
     key = "verdict.start" if short > 0 else "verdict.no"
     quorum = Text("verdict.yes" if status.quorum else key, params)
@@ -155,14 +155,14 @@ def _under_changed_rule(
 ) -> Text:
     """Describe a missing majority when a planted bug changed the quorum rule."""
     voters = [view for view in views if view.node.voter]
-    down = tuple(view.node.sid for view in voters if not view.up)
+    down_sids = tuple(view.node.sid for view in voters if not view.up)
     serving = sum(view.serving for view in voters)
-    short = rule.need - len(voters) + len(down)
+    short = rule.need - len(voters) + len(down_sids)
     params = {
         "have": serving,
         "most": most,
         "voters": len(voters),
-        "down": down,
+        "down": down_sids,
         "short": short,
         "rule": rule_text(rule),
     }

@@ -105,8 +105,8 @@ def _show_report(
 
 def _shows_code(script: Script) -> bool:
     """Return whether a lab runs a student's rules, or repeats a recipe's run."""
-    after_up = script.commands[1].args if len(script.commands) > 1 else ()
-    return bool(script.rules) or after_up[: len(SETUP_COMMAND)] == SETUP_COMMAND
+    second_args = script.commands[1].args if len(script.commands) > 1 else ()
+    return bool(script.rules) or second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
 
 
 def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:

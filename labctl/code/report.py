@@ -55,11 +55,11 @@ class Failure(NamedTuple):
 
     def lab_commands(self, path: str) -> list[list[str]]:
         """Return the commands that repeat this run of the file at `path`."""
-        up, *commands = map(shlex.split, self.commands)
-        up += ["--runtime", "sim", "--seed", str(self.seed)]
+        up_command, *commands = map(shlex.split, self.commands)
+        up_command += ["--runtime", "sim", "--seed", str(self.seed)]
         if self.uses_rules:
-            up += ["--rules", path]
-        return [up, *commands]
+            up_command += ["--rules", path]
+        return [up_command, *commands]
 
 
 class Report(NamedTuple):

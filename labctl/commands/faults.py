@@ -228,8 +228,8 @@ def delay(
     if _names_client(ctx, link, *_CLIENT_OPTIONS):
         ctx.refuse_options("client.link-option", "real")
         selection = RequestFilter(op, path, count, skip)
-        late = grammar.parse_delay(latency)
-        spec = ClientFaultSpec("delay", link, messages, selection, late, for_ms)
+        delay_spec = grammar.parse_delay(latency)
+        spec = ClientFaultSpec("delay", link, messages, selection, delay_spec, for_ms)
         _set_client_fault(ctx, spec)
         return
     with ctx.changing() as lab:

@@ -155,12 +155,12 @@ def watch(
         serve(ctx.open_lab(), Address(host, port, read_only))
         return
     ctx.refuse_options("web.only", "port", "host", "read_only")
-    known = (*TOPICS, PHASE)
-    chosen = [topic.strip() for topic in topics.split(",") if topic.strip()]
-    for topic in chosen:
-        if topic not in known:
-            raise LabError.of("watch.topic", USAGE, topic=topic, topics=known)
-    Watch(ctx.open_lab(), chosen, columns=columns).run()
+    known_topics = (*TOPICS, PHASE)
+    topic_names = [topic.strip() for topic in topics.split(",") if topic.strip()]
+    for topic in topic_names:
+        if topic not in known_topics:
+            raise LabError.of("watch.topic", USAGE, topic=topic, topics=known_topics)
+    Watch(ctx.open_lab(), topic_names, columns=columns).run()
 
 
 @inspecting("labctl votes")

@@ -75,8 +75,8 @@ def up(
         spec = spec._replace(runtime=_default_runtime())
 
     def bring_up() -> int:
-        sure = ctx.options.yes
-        lab, views = up(ctx.lab, spec, console, together=bool(together), sure=sure)
+        confirmed = ctx.options.yes
+        lab, views = up(ctx.lab, spec, console, together=bool(together), sure=confirmed)
         return ctx.render(status_of(lab.topology, views))
 
     if rules is not None and (bug or not is_new or spec.runtime != SIM):

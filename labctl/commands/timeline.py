@@ -69,14 +69,14 @@ def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
     simulation = simulation_of(ctx)
     with simulation.locked("undo"):
         script = read_script(folder)
-        kept = script.commands[:-count]
-        if not kept:
+        kept_commands = script.commands[:-count]
+        if not kept_commands:
             raise LabError.of("undo.too-far", NO_MATCH, most=len(script.commands) - 1)
         if has_attempts():
             from labctl.classroom.attempts.sim_time import rewind_journal
 
-            rewind_journal(ctx.lab, kept[-1].at_ms, count)
-        simulation.rewind(script._replace(commands=kept), ctx.console)
+            rewind_journal(ctx.lab, kept_commands[-1].at_ms, count)
+        simulation.rewind(script._replace(commands=kept_commands), ctx.console)
     for undone in reversed(script.commands[-count:]):
         ctx.console.print(Text("undo.done", {"verb": shlex.join(undone.args)}))
     with clock.using(CachedClock(folder)):

@@ -90,8 +90,8 @@ class Ledger:
 
     def next_id(self, ids_in_use: Iterable[str] = ()) -> str:
         """Return an id that no fault of this lab ever had."""
-        used = [int(name[1:]) for name in ids_in_use if name[1:].isdecimal()]
-        return f"f{max([self.number, *used]) + 1}"
+        used_numbers = [int(name[1:]) for name in ids_in_use if name[1:].isdecimal()]
+        return f"f{max([self.number, *used_numbers]) + 1}"
 
     def add(self, entry: Entry) -> None:
         """Add a fault."""

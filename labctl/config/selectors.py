@@ -54,12 +54,12 @@ def select(
             raise _no_match_error([term], nodes)
     groups = [",".join(specific)] if specific else []
     groups += [selector for selector in selectors if selector not in specific]
-    chosen = {node.sid for node in nodes}
+    target_sids = {node.sid for node in nodes}
     for group in groups:
-        chosen &= _union(group.split(","), nodes)
-    if not chosen:
+        target_sids &= _union(group.split(","), nodes)
+    if not target_sids:
         raise _no_match_error(selectors, nodes)
-    return tuple(sorted(chosen))
+    return tuple(sorted(target_sids))
 
 
 def _union(terms: Iterable[str], nodes: Sequence[SelectableNode]) -> set[int]:

@@ -198,25 +198,25 @@ class Console:
             self.java(line)
 
     def _event(self, line: Line, tag: str, src: str) -> None:
-        since = max(0.0, line.at_ms - self.origin_ms) / 1000
-        who = f"n{line.node}" if line.node else ""
-        what = self.text(line.what)
+        elapsed_s = max(0.0, line.at_ms - self.origin_ms) / 1000
+        node_label = f"n{line.node}" if line.node else ""
+        summary = self.text(line.what)
         why = self.text(line.why) if line.why else ""
         if self.plain:
             seen = f"[{src}]" if src else ""
             reason = f"({why})" if why else ""
-            parts = (f"t+{since:.2f}", tag, who, what, reason, seen)
+            parts = (f"t+{elapsed_s:.2f}", tag, node_label, summary, reason, seen)
             self._print(RichText(" ".join(part for part in parts if part)))
             return
         number = f"{tag:<6}" if tag else ""
-        head = f"{_MARGIN}t+{since:<6.2f} {number}{who:<4}"
-        gap = " " * max(2, _WHAT_CELLS - cell_len(what)) if why else ""
+        head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{node_label:<4}"
+        gap = " " * max(2, _WHAT_CELLS - cell_len(summary)) if why else ""
         seen = f"  [{src}]" if src else ""
         width = self.out.width if self.out.is_terminal else math.inf
-        if why or cell_len(head + what + seen) <= width:
-            self._columns(head + what + gap, why + seen)
+        if why or cell_len(head + summary + seen) <= width:
+            self._columns(head + summary + gap, why + seen)
         else:  # a long path is never broken
-            self._columns(head + what, "")
+            self._columns(head + summary, "")
             self._print(RichText(" " * cell_len(head) + seen.strip()))
 
     def java(self, line: Line) -> None:
@@ -263,7 +263,7 @@ class Console:
 
     def withheld_lines(self) -> list[str]:
         """Return the text lines that were suppressed in JSON mode."""
-        plain = RichConsole(file=StringIO(), width=_WIDE, color_system=None)
+        renderer = RichConsole(file=StringIO(), width=_WIDE, color_system=None)
         lines = []
         for item in self._withheld:
             if isinstance(item, Text):
@@ -271,7 +271,7 @@ class Console:
             elif isinstance(item, str):
                 lines += item.splitlines()
             else:
-                rendered = "".join(segment.text for segment in plain.render(item))
+                rendered = "".join(segment.text for segment in renderer.render(item))
                 lines += map(str.rstrip, rendered.splitlines())
         return lines
 
@@ -291,11 +291,11 @@ class Console:
 
     def file(self, content: str) -> None:
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
-        shown = ascii_only(content) if self.bare else content
+        shown_text = ascii_only(content) if self.bare else content
         if self.quiet:
-            self._withheld.append(shown)
+            self._withheld.append(shown_text)
         else:
-            self.pipe.write_utf8(shown.rstrip("\n") + "\n")
+            self.pipe.write_utf8(shown_text.rstrip("\n") + "\n")
 
     def table(self, *columns: str, **style: Any) -> "Table":
         """Return an empty table; `column.NAME` is the text of each heading."""

@@ -23,9 +23,9 @@ def configure_stream(stream: TextIO) -> None:
     reader of a pipe, such as `less`, follows that variable.
     """
     if isinstance(stream, TextIOWrapper):
-        plain = os.environ.get("LC_ALL") in _PLAIN_LOCALES and not stream.isatty()
+        is_plain = os.environ.get("LC_ALL") in _PLAIN_LOCALES and not stream.isatty()
         codecs.register_error(_ERRORS, _escaped)
-        encoding = "ascii" if plain else stream.encoding
+        encoding = "ascii" if is_plain else stream.encoding
         stream.reconfigure(encoding=encoding, errors=_ERRORS)
 
 

@@ -33,9 +33,9 @@ def fold(content: str, width: int) -> list[str]:
 
 def _pieces(content: str) -> Iterator[str]:
     """Yield the unbreakable pieces; a run of spaces is a piece of its own."""
-    at = 0
+    offset = 0
     for match in re.finditer(_PIECE, content):
-        yield content[at : match.end()]
-        at = match.end()
-    if at < len(content):
-        yield content[at:]
+        yield content[offset : match.end()]
+        offset = match.end()
+    if offset < len(content):
+        yield content[offset:]

@@ -89,12 +89,12 @@ def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
             )
         case events.RoundJoined(new_round=number) if ballots.vote is not None:
             vote = ballots.vote._replace(round=number)
-            kept = {  # a settled peer's vote counts in any round
+            current = {  # a settled peer's vote counts in any round
                 sid: ballot
                 for sid, ballot in ballots.received.items()
                 if ballot.round == number or ballot.state != LOOKING
             }
-            return ballots._replace(vote=vote, received=kept, at_ms=record.at_ms)
+            return ballots._replace(vote=vote, received=current, at_ms=record.at_ms)
         case events.NotificationReceived() if ballots.decided is None:
             received = {**ballots.received, event.sender: _ballot(event, event.state)}
             seen = ballots.seen

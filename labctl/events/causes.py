@@ -27,11 +27,11 @@ def latest_cause(
     """
     if (fault := client_fault_cause(records, index)) is not None:
         return fault
-    earlier = [cause for cause in listed_causes if cause < index]
-    if not earlier:
+    causes = [cause for cause in listed_causes if cause < index]
+    if not causes:
         return inferred_cause(records, index)
-    unblocked_at = unblocking_event(records, max(earlier), index)
-    return max(earlier) if unblocked_at is None else max(*earlier, unblocked_at)
+    unblocked_at = unblocking_event(records, max(causes), index)
+    return max(causes) if unblocked_at is None else max(*causes, unblocked_at)
 
 
 class Causes:
@@ -73,16 +73,16 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
         return None
     healed: set[str] = set()
     fallback = None  # a fault that was healed by then, if nothing else explains it
-    for earlier in range(index - 1, -1, -1):
-        event = records[earlier].event
+    for prior_index in range(index - 1, -1, -1):
+        event = records[prior_index].event
         if isinstance(event, _HEALINGS):
             healed.add(event.fault.partition(">")[0])
-        if not is_cause(records[earlier]):
+        if not is_cause(records[prior_index]):
             continue
         if not (isinstance(event, lab_events.FaultSet) and event.fault in healed):
-            return earlier
+            return prior_index
         if fallback is None:
-            fallback = earlier
+            fallback = prior_index
     return fallback
 
 

@@ -35,22 +35,22 @@ def client_fault_cause(records: Sequence[Record], index: int) -> int | None:
         return _latest(records, index, lambda e: isinstance(e, VerbGiven))
     if type(event) not in _EXPLAINED_BY:
         return None
-    for earlier in range(index - 1, max(-1, index - _LOOKBACK), -1):
-        other = records[earlier].event
+    for prior_index in range(index - 1, max(-1, index - _LOOKBACK), -1):
+        other = records[prior_index].event
         if getattr(other, "session", None) != event.session:
             continue
         if isinstance(other, events.SessionOpened):
             return None  # it had a working connection since
         if isinstance(other, _EXPLAINED_BY[type(event)]):
             timed_out = isinstance(other, events.SessionExpired)
-            if timed_out and client_fault_cause(records, earlier) is None:
+            if timed_out and client_fault_cause(records, prior_index) is None:
                 return None
-            return earlier
+            return prior_index
     return None
 
 
 def _latest(
     records: Sequence[Record], index: int, matches: Callable[[object], bool]
 ) -> int | None:
-    earlier = range(index - 1, -1, -1)
-    return next((at for at in earlier if matches(records[at].event)), None)
+    indexes = range(index - 1, -1, -1)
+    return next((index for index in indexes if matches(records[index].event)), None)

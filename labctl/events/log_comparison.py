@@ -95,15 +95,15 @@ def advance_log(log: NodeLog, event: object) -> NodeLog:
             logged = union_spans(log.logged, new)
             return log._replace(logged=logged, cut=subtract_spans(log.cut, new))
         case events.TxnsCommitted(first=first, last=last, txns=txns):
-            agreed = union_spans(log.committed, batch_spans(first, last, txns))
-            return log._replace(committed=agreed)
+            committed = union_spans(log.committed, batch_spans(first, last, txns))
+            return log._replace(committed=committed)
         case events.LeaderEstablished() | events.UpToDate():
             return log._replace(committed=union_spans(log.committed, log.logged))
         case events.SyncReceived(mode="TRUNC", zxid=zxid):
             return truncated(log, zxid)
         case events.SyncReceived(mode="SNAP", zxid=zxid):
-            lost = subtract_spans(log.logged, log.committed)
-            return NodeLog(cut=union_spans(log.cut, lost), base=zxid)
+            lost_spans = subtract_spans(log.logged, log.committed)
+            return NodeLog(cut=union_spans(log.cut, lost_spans), base=zxid)
         case events.Recovered(last_zxid=last, replayed=txns) if txns and not log.last:
             first = max(last - txns + 1, make_zxid(epoch_of(last), 1))  # Java wrote it
             return log._replace(logged=((first, last),), base=first - 1)
@@ -115,12 +115,12 @@ def advance_log(log: NodeLog, event: object) -> NodeLog:
 
 def truncated(log: NodeLog, zxid: int) -> NodeLog:
     """Return the log truncated after this zxid."""
-    kept = up_to(log.logged, zxid)
-    lost = subtract_spans(log.logged, kept)
+    kept_spans = up_to(log.logged, zxid)
+    lost_spans = subtract_spans(log.logged, kept_spans)
     return NodeLog(
-        logged=kept,
+        logged=kept_spans,
         committed=up_to(log.committed, zxid),
-        cut=union_spans(log.cut, lost),
+        cut=union_spans(log.cut, lost_spans),
         base=min(log.base, zxid),
     )
 

@@ -42,9 +42,9 @@ def _round(peer: NodeState) -> int:
 
 def _began_ms(cluster: ClusterState, sid: int) -> float:
     """Return when a node's election began; a late joiner gets its leader's time."""
-    own = cluster.peers[sid].ballots
-    began_ms = own.changes[0].at_ms if own.changes else 0
-    leader = cluster.peers.get(own.decided.leader) if own.decided else None
+    ballots = cluster.peers[sid].ballots
+    began_ms = ballots.changes[0].at_ms if ballots.changes else 0
+    leader = cluster.peers.get(ballots.decided.leader) if ballots.decided else None
     if leader is not None and leader.up and leader.ballots.changes:
         return min(began_ms, leader.ballots.changes[0].at_ms)
     return began_ms

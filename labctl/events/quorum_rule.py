@@ -18,11 +18,11 @@ def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
     simulated = clock.virtual()
     if simulated is None:
         return
-    need = simulated.machine.votes_needed(voters)
-    if need == Quorum(voters).need:
+    quorum_size = simulated.machine.votes_needed(voters)
+    if quorum_size == Quorum(voters).need:
         return
     at_ms = simulated.machine.now_ms + _DELAY_MS
-    event = QuorumRuleChanged(need, len(voters))
+    event = QuorumRuleChanged(quorum_size, len(voters))
     origin = Origin(folder.name, "rule", "node/quorum.py:1")
     append_event(folder, origin, 1, at_ms, event)
 

@@ -46,10 +46,10 @@ class Parser:
 
 def _build_recording(name: str, decoded: Iterable[Record | None]) -> Recording:
     records = causal_order(record for record in decoded if record is not None)
-    opened = [r.event for r in records if isinstance(r.event, LabOpened)]
-    voters = opened[0].voters if opened else tuple({r.node for r in records if r.node})
+    starts = [r.event for r in records if isinstance(r.event, LabOpened)]
+    voters = starts[0].voters if starts else tuple({r.node for r in records if r.node})
     added = {r.event.sid for r in records if isinstance(r.event, NodeAdded)}
-    observers = {*(opened[0].observers if opened else ()), *added} - {*voters}
+    observers = {*(starts[0].observers if starts else ()), *added} - {*voters}
     return Recording(
         name, tuple(records), tuple(sorted(voters)), tuple(sorted(observers))
     )

@@ -87,10 +87,10 @@ def _has_single_leader(alive: list[NodeState]) -> bool:
     leader = leaders[0]
     others = frozenset(peer.sid for peer in alive) - {leader.sid}
     # Followers may serve observers, so that the leader need not.
-    served = leader.learners.union(
+    served_sids = leader.learners.union(
         *(peer.learners for peer in alive if peer.sid in leader.learners)
     )
-    return served == others and all(
+    return served_sids == others and all(
         peer.serving
         and peer.leader == leader.sid
         and peer.epoch in (leader.epoch, 0)  # Java's learners do not log it

@@ -21,17 +21,17 @@ def complete(args: Sequence[str], prefix: str) -> dict[str, str]:
         tokenize(invocation)
     flags = invocation.flags
     option = flags.get(args[-1]) if args else None
-    offered: Iterable[str] = ()
+    candidates: Iterable[str] = ()
     if option and option.count:
-        offered = _values(option, invocation)
+        candidates = _values(option, invocation)
     elif prefix.startswith("-"):
-        offered = [flag for flag, param in flags.items() if not param.spec.hidden]
+        candidates = [flag for flag, param in flags.items() if not param.spec.hidden]
     elif argument := invocation.next_argument():
-        offered = _values(argument, invocation)
+        candidates = _values(argument, invocation)
     elif invocation.wants_help:
-        offered = list(subcommands(invocation.name))
-    descriptions = offered if isinstance(offered, Mapping) else {}
-    return {word: descriptions.get(word, "") for word in matching(offered, prefix)}
+        candidates = list(subcommands(invocation.name))
+    descriptions = candidates if isinstance(candidates, Mapping) else {}
+    return {word: descriptions.get(word, "") for word in matching(candidates, prefix)}
 
 
 def _values(param: Param, invocation: Invocation) -> Iterable[str]:
@@ -48,9 +48,9 @@ def _values(param: Param, invocation: Invocation) -> Iterable[str]:
 def matching(words: Iterable[str], prefix: str) -> list[str]:
     """Return the completions for a prefix, which restarts after a comma or a `!`."""
     head = prefix[: max(prefix.rfind(","), prefix.rfind("!")) + 1]
-    listed = prefix[:-1].split(",")
+    listed_items = prefix[:-1].split(",")
     return [
         head + word
         for word in words
-        if (head + word).startswith(prefix) and not (head and word in listed)
+        if (head + word).startswith(prefix) and not (head and word in listed_items)
     ]

@@ -101,8 +101,8 @@ def command(example: str, **traits: Any) -> Callable[[Handler], Command]:
     """
 
     def declare(handler: Handler) -> Command:
-        named = {"name": handler.__name__, **traits}
-        return Command(example=example, handler=handler, **named)
+        all_traits = {"name": handler.__name__, **traits}
+        return Command(example=example, handler=handler, **all_traits)
 
     return declare
 

@@ -104,7 +104,7 @@ def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     arguments = [param for param in command.params if param.positional]
     options = [param for param in command.params if not param.positional]
     tables = {
-        "verbs": [(name, text(Text(one.help_key), lang)) for name, one in members],
+        "verbs": [(name, text(Text(item.help_key), lang)) for name, item in members],
         "arguments": param_rows(arguments, command.name, lang),
         "options": param_rows(options, command.name, lang),
         "shared": param_rows(SHARED_PARAMS, "", lang),

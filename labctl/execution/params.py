@@ -135,7 +135,7 @@ class Param:
 def params_of(function: Callable[..., Any]) -> list[Param]:
     """Return the parameters that the annotations of a function or class declare."""
     parameters = inspect.signature(function).parameters.values()
-    return [_param(one) for one in parameters if one.name not in ("ctx", "_ctx")]
+    return [_param(param) for param in parameters if param.name not in ("ctx", "_ctx")]
 
 
 def _param(parameter: inspect.Parameter) -> Param:

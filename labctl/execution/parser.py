@@ -146,7 +146,7 @@ def _assign(args: Sequence[str], invocation: Invocation) -> None:
     if unknown := [arg for arg in extra if not arg.startswith(_MARK)]:
         is_long = unknown[0].startswith("--")
         flag = unknown[0].partition("=")[0] if is_long else unknown[0][:2]
-        long_flags = [known for known in invocation.flags if known.startswith("--")]
+        long_flags = [flag for flag in invocation.flags if flag.startswith("--")]
         similar = _similar(flag, long_flags) if is_long else ()
         key = "usage.no-option.near" if similar else "usage.no-option"
         raise LabError.of(key, USAGE, option=flag, names=similar)

@@ -144,13 +144,13 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible))
     with lab.monitor() as monitor:
         lab.record_command("chaos", (), lab.topology.sids)
-        began = clock.monotonic()
+        start_s = clock.monotonic()
         leaderless = LeaderlessTimer()
         try:
             for due, action, step in sorted(_timed_actions(steps), key=itemgetter(0)):
-                _wait_until(monitor, began + due / 1000, leaderless)
+                _wait_until(monitor, start_s + due / 1000, leaderless)
                 action(lab, monitor, step)
-            _wait_until(monitor, began + for_ms / 1000, leaderless)
+            _wait_until(monitor, start_s + for_ms / 1000, leaderless)
         finally:
             _heal_all(lab, monitor)
         monitor.until(lambda cluster: _all_voting(monitor, cluster), SETTLE_LIMIT_S)
@@ -209,24 +209,24 @@ def _timed_actions(
 
 
 def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
-    up = lab.nodes(UP, among=step.nodes)
+    running_sids = lab.nodes(UP, among=step.nodes)
     if step.kind == "kill":
-        for sid in up:
+        for sid in running_sids:
             monitor.expect_exit(sid)
             monitor.note(sid, Text("NodeEnded.killed"))
             lab.record_event(NodeEnded(sid, "killed"))
             lab.runtime.kill(sid)
             _await_exit(lab, monitor, sid)
     elif step.kind == "crash":
-        for sid in cut_power(lab, monitor, up, torn=False):
+        for sid in cut_power(lab, monitor, running_sids, torn=False):
             _await_exit(lab, monitor, sid)
     elif step.kind == "pause":
-        pause_nodes(lab, up, step.for_ms)
-        for sid in up:
+        pause_nodes(lab, running_sids, step.for_ms)
+        for sid in running_sids:
             monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"))
             monitor.set_paused(sid, paused=True)
-    elif up or step.kind not in ("disk", "clock"):
-        fault = _inject(lab, step, up)
+    elif running_sids or step.kind not in ("disk", "clock"):
+        fault = _inject(lab, step, running_sids)
         params = {"fault": fault, "kind": step.kind, "where": _describe_targets(step)}
         monitor.note(0, Text("chaos.does", params))
 

@@ -86,10 +86,10 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
     command = _command(lab, spec, session) | {"id": fault, "detail": detail}
     with lab.monitor() as monitor:
         lab.record_command(*_command_line(spec), ())
-        what = Text("as-is", {"text": f"{spec.kind} {detail}"})
+        description = Text("as-is", {"text": f"{spec.kind} {detail}"})
         expectation = spec.kind.replace("hold", "delay")
         why = Text(f"client.expect.{expectation}")
-        monitor.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
+        monitor.note(0, Text("fault.set", {"fault": fault, "what": description}), why)
         lab.record_event(event)  # first: the fault may fire before the last node has it
         commands = {sid: [command] for sid in lab.topology.sids}
         try:
@@ -117,20 +117,20 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
         raise LabError.of("client.none", NO_MATCH)
     with lab.monitor() as monitor:
         lab.record_command("expire", [client if session else ALL_CLIENTS], ())
-        ended: list[int] = []
+        expired_ids: list[int] = []
         for sid in lab.nodes(UP):
-            ended += _send_sessions(lab, sid, "expire", sessions)
-        if not ended:
+            expired_ids += _send_sessions(lab, sid, "expire", sessions)
+        if not expired_ids:
             raise LabError.of("client.no-leader", NO_MATCH)
         if skips_settling(lab, monitor):
-            return [*map(session_name, ended)]
-        _await_expiry(lab, monitor, ended)
-    for session in ended:
+            return [*map(session_name, expired_ids)]
+        _await_expiry(lab, monitor, expired_ids)
+    for session in expired_ids:
         paths = tuple(ephemerals.get(session, ()))
         params = {"session": session_name(session), "paths": paths}
         key = "client.expired.ephemerals" if paths else "client.expired"
         lab.console.print(Text(key, params))
-    return [*map(session_name, ended)]
+    return [*map(session_name, expired_ids)]
 
 
 def disconnect_clients(lab: OpenLab, client: str) -> list[str]:

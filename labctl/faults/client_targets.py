@@ -35,8 +35,8 @@ def resolve_client(lab: OpenLab, target: str) -> int:
         return EVERY_CLIENT
     if target.startswith(f"{_OWNER}/"):
         return _owner_of(lab, target.removeprefix(_OWNER))
-    if named := re.fullmatch(f"client:({CLIENT_NAME})", target):
-        target = _session_of_named(lab, named[1])
+    if match := re.fullmatch(f"client:({CLIENT_NAME})", target):
+        target = _session_of_named(lab, match[1])
     if not _SESSION_ID.fullmatch(target):
         raise LabError.of("client.unknown", USAGE, target=target)
     session = int(target, 16)

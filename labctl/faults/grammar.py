@@ -66,8 +66,8 @@ def parse_groups(
     groups = [None if part == ["rest"] else select(part, nodes) for part in parts]
     if len(groups) == 1:
         groups.append(None)
-    listed = {sid for group in groups for sid in group or ()}
-    others = tuple(sorted({node.sid for node in nodes} - listed))
+    listed_sids = {sid for group in groups for sid in group or ()}
+    others = tuple(sorted({node.sid for node in nodes} - listed_sids))
     rest_index = groups.index(None) if None in groups else len(groups) - 1
     groups[rest_index] = tuple(sorted({*(groups[rest_index] or ()), *others}))
     sides = tuple(group for group in groups if group)

@@ -61,17 +61,17 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
     )
     if command == CONTAINER_FAULTS and fault.for_ms:  # first, in case we are killed
         schedule_expiry(lab, fault_id)
-    reached: list[int] = []
+    reached_sids: list[int] = []
     try:
         for sid in lab.nodes(UP, among=bodies):
-            reached.append(sid)
+            reached_sids.append(sid)
             if command == CONTAINER_FAULTS:
                 enforce(lab, [sid])
             else:
                 lab.admin.send(sid, command, bodies[sid])
     except LabError:
         ledger.drop(fault_id)
-        for sid in reached if command == CONTAINER_FAULTS else reached[:-1]:
+        for sid in reached_sids if command == CONTAINER_FAULTS else reached_sids[:-1]:
             _lift(lab, sid, command, fault_id)
         raise
     ledger.mark_applied(fault_id)

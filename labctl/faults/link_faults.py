@@ -69,11 +69,11 @@ def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
 def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
     """Disconnect nodes from the network, so no peer or client reaches them."""
     nodes = _candidates(lab)
-    chosen = select(targets, nodes)
-    rest = [node.sid for node in nodes if node.sid not in chosen]
-    links = grammar.links_between([rest, *([sid] for sid in chosen)])
-    spec = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=chosen, real=True)
-    _disrupt(lab, spec, Text("unplug.set", {"nodes": chosen}), Text("unplug.why"))
+    target_sids = select(targets, nodes)
+    rest = [node.sid for node in nodes if node.sid not in target_sids]
+    links = grammar.links_between([rest, *([sid] for sid in target_sids)])
+    spec = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=target_sids, real=True)
+    _disrupt(lab, spec, Text("unplug.set", {"nodes": target_sids}), Text("unplug.why"))
 
 
 def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
@@ -137,12 +137,12 @@ def heal_faults(lab: OpenLab, target: str) -> None:
         links = grammar.parse_links(target, candidates(lab.look()))
         _heal(lab, Text("heal.links", {"links": _format_arrows(links)}), links=links)
         return
-    chosen = names if target in ("", "all") else [target]
+    fault_ids = names if target in ("", "all") else [target]
     if not target:
         print_faults(lab.console, active)
         if not lab.console.confirm(Text("heal.sure")):
             raise LabError.of("heal.which", USAGE, hint="heal.hint")
-    _heal(lab, Text("heal.done", {"faults": tuple(chosen)}), names=chosen)
+    _heal(lab, Text("heal.done", {"faults": tuple(fault_ids)}), names=fault_ids)
 
 
 def _heal_clients(lab: OpenLab, target: str, active: Sequence[Fault]) -> None:
@@ -271,8 +271,8 @@ def _heal(
             settle(lab, monitor, still_blocked, stable_s=RIPPLE_S)
         print_outcome(lab, monitor, always=False)
         print_sides(lab, monitor.cluster, still_blocked)
-        if left := tuple(fault.id for fault in faults(lab)):
-            lab.console.print(Text("heal.left", {"faults": left}))
+        if remaining_ids := tuple(fault.id for fault in faults(lab)):
+            lab.console.print(Text("heal.left", {"faults": remaining_ids}))
         elif settled(monitor.cluster):
             lab.console.print(Text("heal.whole"))
     lab.conclude()
@@ -294,5 +294,5 @@ def _format_links(
     links: Sequence[grammar.Link], two_way: str, one_way: str
 ) -> list[str]:
     """Format links, joining each pair of opposite directions into one."""
-    both = [two_way.format(a, b) for a, b in links if a < b and (b, a) in links]
-    return both + [one_way.format(a, b) for a, b in links if (b, a) not in links]
+    pairs = [two_way.format(a, b) for a, b in links if a < b and (b, a) in links]
+    return pairs + [one_way.format(a, b) for a, b in links if (b, a) not in links]

@@ -42,9 +42,9 @@ class LinkMatrix(Result):
         nodes = [{"id": view.node.sid, "state": view.state} for view in self.views]
         links = []
         for a, b in permutations((view.node.sid for view in self.views), 2):
-            between = [row for row in self.rows if row.in_force and row.link == (a, b)]
-            state = _strongest_action(between) or "open"
-            names = [row.fault for row in between]
+            rows = [row for row in self.rows if row.in_force and row.link == (a, b)]
+            state = _strongest_action(rows) or "open"
+            names = [row.fault for row in rows]
             links.append({"from": a, "to": b, "state": state, "faults": names})
         faults = [document(fault) for fault in merge_rows(self.rows)]
         return {"lab": self.lab, "nodes": nodes, "links": links, "faults": faults}
@@ -76,9 +76,9 @@ def print_faults(console: Console, active: Sequence[Fault]) -> None:
 
 def fault_line(fault: Fault) -> Text:
     """Describe a fault in one line."""
-    where = " ".join(link.replace(">", "→") for link in fault.links)
-    if fault.kind == "partition" or not where:  # its groups already imply the links
-        where = " ".join(f"n{sid}" for sid in fault.nodes)
+    targets = " ".join(link.replace(">", "→") for link in fault.links)
+    if fault.kind == "partition" or not targets:  # its groups already imply the links
+        targets = " ".join(f"n{sid}" for sid in fault.nodes)
     is_used_up_by_messages = fault.kind.startswith("lose")
     left = Text("fault.until-spent" if is_used_up_by_messages else "fault.until-healed")
     if fault.left_ms is not None:
@@ -86,8 +86,8 @@ def fault_line(fault: Fault) -> Text:
     params: dict[str, object] = {
         "fault": f"{fault.id:<4}",
         "kind": f"{fault.kind:<9}",
-        "detail": f"{fault.detail}  " if fault.detail and where else fault.detail,
-        "where": where,
+        "detail": f"{fault.detail}  " if fault.detail and targets else fault.detail,
+        "where": targets,
         "left": left,
         "unapplied": fault.unapplied,
         "id": fault.id,

@@ -109,8 +109,8 @@ def check_wipe_is_safe(
     voters = {view.node.sid for view in views if view.node.voter}
     absent = voters - {view.node.sid for view in views if view.serving}
     wiped_voters = voters & set(wiped)
-    need = len(voters) // 2 + 1
-    if not wiped_voters or len(wiped_voters | absent) < need:
+    quorum_size = len(voters) // 2 + 1
+    if not wiped_voters or len(wiped_voters | absent) < quorum_size:
         return None
     params = {
         "wiped": tuple(sorted(wiped_voters)),

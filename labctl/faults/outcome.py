@@ -122,18 +122,18 @@ def settle(
     """
     check = SettledCheck(lab, monitor.cluster, blocked_links)
     required_s = max(stable_s, check.stable_s)
-    ended = False
-    since = math.inf  # when it came to rest
+    has_ended = False
+    since_s = math.inf  # when it came to rest
 
     def done(cluster: ClusterState) -> bool:
-        nonlocal ended, since
-        ended = ended or fault_ended()
+        nonlocal has_ended, since_s
+        has_ended = has_ended or fault_ended()
         now = clock.monotonic()
-        since = min(since, now) if check(cluster) else math.inf
-        return ended or now - since >= required_s
+        since_s = min(since_s, now) if check(cluster) else math.inf
+        return has_ended or now - since_s >= required_s
 
     if monitor.until(done, check.limit_s):
-        return not ended
+        return not has_ended
     if check.partial:
         lab.console.print(Text("settle.never", {"limit": int(check.limit_s)}))
         return False
@@ -209,8 +209,8 @@ def print_outcome(lab: OpenLab, monitor: EventMonitor, *, always: bool = True) -
         "voters": len(monitor.cluster.voters),
     }
     if leader is None and (rule := monitor.cluster.changed_rule):
-        named = {**params, "rule": rule_text(rule)}
-        lab.console.print(Text("outcome.none.changed-rule", named))
+        rule_params = {**params, "rule": rule_text(rule)}
+        lab.console.print(Text("outcome.none.changed-rule", rule_params))
         return
     lab.console.print(Text(f"outcome.{_outcome(monitor, before, leader)}", params))
 

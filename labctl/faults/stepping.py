@@ -53,19 +53,19 @@ def is_step_mode(lab: OpenLab) -> bool:
 
 def held_messages(lab: OpenLab) -> HeldMessages:
     """Return the messages and timers that the running nodes are holding."""
-    on: list[int] = []
+    stepping_sids: list[int] = []
     waiting: list[Message] = []
     timers: list[Timer] = []
     for sid in _running(lab):
-        listed = lab.admin.listed(sid, "step")
-        if not listed["on"]:
+        listing = lab.admin.listed(sid, "step")
+        if not listing["on"]:
             continue
-        on.append(sid)
-        waiting += [_parse_message(sid, fields) for fields in listed["waiting"]]
-        timers += [Timer(sid, *timer) for timer in listed["timers"].items()]
+        stepping_sids.append(sid)
+        waiting += [_parse_message(sid, fields) for fields in listing["waiting"]]
+        timers += [Timer(sid, *timer) for timer in listing["timers"].items()]
     waiting.sort(key=lambda message: (message.at_ms, message.sender, message.number))
     timers.sort(key=lambda timer: timer.left_ms)
-    return HeldMessages(tuple(on), tuple(waiting), tuple(timers))
+    return HeldMessages(tuple(stepping_sids), tuple(waiting), tuple(timers))
 
 
 def step(lab: OpenLab, count: int | None) -> "PendingMessages":
@@ -78,11 +78,11 @@ def step(lab: OpenLab, count: int | None) -> "PendingMessages":
     number = count if count is not None else (0 if entered else 1)
     with _narrating(lab) as monitor:
         for _ in range(number):
-            held = held_messages(lab)
-            ready = [message for message in held.waiting if message.first]
+            messages = held_messages(lab)
+            ready = [message for message in messages.waiting if message.first]
             if ready:
                 _deliver(lab, monitor, ready[0])
-            elif not _advance_to_next_timer(lab, monitor, held):
+            elif not _advance_to_next_timer(lab, monitor, messages):
                 break
     return PendingMessages(lab.topology.lab, held_messages(lab))
 
@@ -113,9 +113,9 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "PendingMessages"
 
 def go(lab: OpenLab) -> None:
     """Leave step mode; the timers continue from where they were frozen."""
-    held = held_messages(lab)
-    was_stepping = is_step_mode(lab) or bool(held.on)
-    lab.record_command("go", [], held.on)
+    messages = held_messages(lab)
+    was_stepping = is_step_mode(lab) or bool(messages.on)
+    lab.record_command("go", [], messages.on)
     with lab.monitor() as monitor:
         (lab.folder / STEPPING).unlink(missing_ok=True)
         for sid in _running(lab):
@@ -123,7 +123,7 @@ def go(lab: OpenLab) -> None:
         if not was_stepping:
             lab.console.print(Text("step.not"))
             return
-        lab.console.print(Text("step.gone", {"waiting": len(held.waiting)}))
+        lab.console.print(Text("step.gone", {"waiting": len(messages.waiting)}))
         monitor.until(settled, GO_LIMIT_S, stable_s=QUIET_S)
     lab.conclude()
 
@@ -137,20 +137,20 @@ class PendingMessages(Result):
 
     def show(self, console: Console) -> None:
         """List the messages, oldest first, or else the next timer."""
-        held = self.held
-        if not held.waiting:
-            params = _timer_params(held) if held.timers else {}
+        messages = self.held
+        if not messages.waiting:
+            params = _timer_params(messages) if messages.timers else {}
             console.print(Text("step.idle" if params else "step.dead", params))
         else:
-            count = len(held.waiting)
+            count = len(messages.waiting)
             key = "step.waiting" if count > 1 else "step.waiting.one"
             console.print(Text(key, {"count": count}))
-        for message in held.waiting[:SHOWN]:
+        for message in messages.waiting[:SHOWN]:
             key = "step.line" if message.first else "step.line.behind"
             console.print(Text(key, _message_params(message)))
-        if len(held.waiting) > SHOWN:
-            console.print(Text("step.more", {"count": len(held.waiting) - SHOWN}))
-        ready = [message.id for message in held.waiting[:SHOWN] if message.first]
+        if len(messages.waiting) > SHOWN:
+            console.print(Text("step.more", {"count": len(messages.waiting) - SHOWN}))
+        ready = [message.id for message in messages.waiting[:SHOWN] if message.first]
         key = "step.next.deliver" if ready else "step.next"
         console.print(Text(key, {"id": tuple(ready[-1:]), "lab": console.lab}))
 
@@ -199,8 +199,8 @@ def _narrating(lab: OpenLab) -> Iterator[EventMonitor]:
 
 
 def _deliver(lab: OpenLab, monitor: EventMonitor, message: Message) -> None:
-    what = Text("step.delivers", _message_params(message))
-    lab.console.narrate(Line(clock.now_ms(), 0, STORY, what, content(message)))
+    description = Text("step.delivers", _message_params(message))
+    lab.console.narrate(Line(clock.now_ms(), 0, STORY, description, content(message)))
     body = {"deliver": message.number, "to": message.to}
     if not message.first:
         body["out_of_order"] = True
@@ -258,8 +258,8 @@ def _first_on_link(waiting: tuple[Message, ...], message: Message) -> str:
     link = (message.sender, message.to)
     older = [m for m in waiting if m.first and (m.sender, m.to) == link]
     vote = message.kind == "NOTIFICATION"
-    same = [m for m in older if (m.kind == "NOTIFICATION") == vote]
-    return (same or older)[0].id
+    same_link = [m for m in older if (m.kind == "NOTIFICATION") == vote]
+    return (same_link or older)[0].id
 
 
 def _message_params(message: Message) -> dict[str, object]:
@@ -269,9 +269,9 @@ def _message_params(message: Message) -> dict[str, object]:
 def _timer_params(held: HeldMessages) -> dict[str, object]:
     """Return the text parameters that describe the next timeout and its node."""
     timer = held.timers[0]
-    same = (timer.name, timer.left_ms)
+    timer_key = (timer.name, timer.left_ms)
     return {
-        "nodes": tuple(t.sid for t in held.timers if (t.name, t.left_ms) == same),
+        "nodes": tuple(t.sid for t in held.timers if (t.name, t.left_ms) == timer_key),
         "ms": timer.left_ms,
         "name": text_or_literal(f"timer-name.{timer.name}", timer.name),
     }

@@ -199,12 +199,12 @@ def _log(source: ExampleSource) -> Text:
 
 def _doomed(source: ExampleSource) -> Text:
     cluster = source.cluster
-    lost = {
+    lost_counts = {
         peer.sid: count(doomed(peer.log, cluster.agreed, cluster.epoch))
         for peer in cluster.peers.values()
     }
-    worst = max(lost, key=lambda sid: lost[sid])
-    return Text("live.doomed", {"sid": worst, "count": lost[worst]})
+    worst = max(lost_counts, key=lambda sid: lost_counts[sid])
+    return Text("live.doomed", {"sid": worst, "count": lost_counts[worst]})
 
 
 def _sessions(source: ExampleSource) -> Text:

@@ -110,10 +110,10 @@ def _paragraphs(page: Path) -> Iterator[Passage]:
     title = ""
     prose = _FENCE.sub("", page.read_text(encoding="utf-8"))
     for block in re.split(r"\n\s*\n|\n(?=- |\d+\. )", prose):
-        plain = " ".join(_LINK.sub(r"\1", block).replace("*", "").split())
-        if plain.startswith("#"):
-            title = plain.lstrip("# ")
+        plain_text = " ".join(_LINK.sub(r"\1", block).replace("*", "").split())
+        if plain_text.startswith("#"):
+            title = plain_text.lstrip("# ")
         elif title in _QUESTION_SECTIONS or block.lstrip().startswith(_NOT_PROSE):
             continue
-        elif len(plain) >= _MIN_CHARS:
-            yield Passage(title, plain.removeprefix("- "), source)
+        elif len(plain_text) >= _MIN_CHARS:
+            yield Passage(title, plain_text.removeprefix("- "), source)

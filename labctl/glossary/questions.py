@@ -93,9 +93,9 @@ def _score(words: Words, term: str) -> float:
         _weight(words & form) / math.sqrt(_weight(words) * _weight(form))
         for form in forms
     )
-    listed = words & frozenset().union(*forms)
-    mentioned = (words - listed) & _explanation(term)
-    covered = (_weight(listed) + _weight(mentioned) / 2) / _weight(words)
+    matched_words = words & frozenset().union(*forms)
+    mentioned = (words - matched_words) & _explanation(term)
+    covered = (_weight(matched_words) + _weight(mentioned) / 2) / _weight(words)
     return 0.6 * closest + 0.4 * covered
 
 
@@ -150,9 +150,9 @@ def _listed(key: str) -> list[str]:
 
 def _stems(sentence: str) -> list[str]:
     """Tokenize a sentence into English word stems and single Chinese characters."""
-    plain = unicodedata.normalize("NFKC", sentence).casefold()
-    plain = re.sub(r"\bn\d+\b", "server", re.sub("['’]", "", plain), flags=re.ASCII)
-    return [_ENDING.sub("", word) for word in _WORD.findall(plain)]
+    text = unicodedata.normalize("NFKC", sentence).casefold()
+    text = re.sub(r"\bn\d+\b", "server", re.sub("['’]", "", text), flags=re.ASCII)
+    return [_ENDING.sub("", word) for word in _WORD.findall(text)]
 
 
 def _correct_spelling(stem: str) -> str:
@@ -178,6 +178,6 @@ def _normalize(stems: list[str]) -> list[str]:
         stems = stems[len(wording) :]
     words = []
     for part in "".join(parts).split():
-        pairs = [part[at : at + 2] for at in range(len(part) - 1)]
+        pairs = [part[index : index + 2] for index in range(len(part) - 1)]
         words += [part] if part.isascii() else pairs
     return [word for word in words if word != _FILLER]

@@ -40,8 +40,8 @@ def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
     """Cut the power to nodes: anything not yet synced is lost."""
     with lab.monitor() as monitor:
         args = ("--torn-tail",) if torn else ()
-        chosen = _resolve_targets(lab, "crash", targets, monitor.before, args)
-        living = cut_power(lab, monitor, chosen, torn=torn)
+        target_sids = _resolve_targets(lab, "crash", targets, monitor.before, args)
+        living = cut_power(lab, monitor, target_sids, torn=torn)
         _await_exit(lab, monitor, living)
         for sid in living:
             monitor.mark_down(sid)
@@ -56,9 +56,9 @@ def stop(lab: OpenLab, targets: Sequence[str]) -> None:
 def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
     """Pause nodes, optionally for a duration; report who detects it, and when."""
     with lab.monitor() as monitor:
-        chosen = _resolve_targets(lab, "pause", targets, monitor.before)
-        awake = lab.nodes(UP, among=chosen)
-        for sid in chosen:
+        target_sids = _resolve_targets(lab, "pause", targets, monitor.before)
+        awake = lab.nodes(UP, among=target_sids)
+        for sid in target_sids:
             if sid in awake:
                 monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"))
             else:
@@ -72,15 +72,15 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
 def resume(lab: OpenLab, targets: Sequence[str]) -> None:
     """Resume paused nodes, and narrate the effects."""
     with lab.monitor() as monitor:
-        chosen = _resolve_targets(lab, "resume", targets, monitor.before)
-        for sid in chosen:
+        target_sids = _resolve_targets(lab, "resume", targets, monitor.before)
+        for sid in target_sids:
             if lab.condition(sid) != PAUSED:
                 monitor.note(sid, Text("already", {"sid": sid}))
                 continue
             monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.why"))
             resume_node(lab, sid)
             monitor.set_paused(sid, paused=False)
-        refresh_resumed_nodes(lab, monitor, chosen)
+        refresh_resumed_nodes(lab, monitor, target_sids)
         _settle(lab, monitor, stable_s=RIPPLE_S)
 
 
@@ -88,8 +88,8 @@ def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
     """Start nodes that are down, in order."""
     with lab.monitor() as monitor:
         args = ("--together",) if together else ()
-        chosen = _resolve_targets(lab, "start", targets, monitor.before, args)
-        _start_down(lab, monitor, chosen, together=together)
+        target_sids = _resolve_targets(lab, "start", targets, monitor.before, args)
+        _start_down(lab, monitor, target_sids, together=together)
         lab.changed()
         if lab.settles:
             print_outcome(lab, monitor)
@@ -105,11 +105,11 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
             sids = select(targets, candidates(monitor.before))
             batches = [[str(s)] for s in sorted(sids, key=lambda sid: sid == leader)]
         for args in batches:
-            chosen = _resolve_targets(lab, "restart", args, monitor.before)
-            stop_nodes(lab, monitor, chosen, graceful=True)
+            target_sids = _resolve_targets(lab, "restart", args, monitor.before)
+            stop_nodes(lab, monitor, target_sids, graceful=True)
             if not skips_settling(lab, monitor):
                 settle(lab, monitor, blocked_links(lab))
-            _start_down(lab, monitor, chosen, together=False)
+            _start_down(lab, monitor, target_sids, together=False)
         if lab.settles:
             print_outcome(lab, monitor)
     lab.conclude()
@@ -117,10 +117,10 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
 
 def _stop_or_kill(lab: OpenLab, targets: Sequence[str], *, graceful: bool) -> None:
     with lab.monitor() as monitor:
-        chosen = _resolve_targets(
+        target_sids = _resolve_targets(
             lab, "stop" if graceful else "kill", targets, monitor.before
         )
-        stop_nodes(lab, monitor, chosen, graceful=graceful)
+        stop_nodes(lab, monitor, target_sids, graceful=graceful)
         _settle(lab, monitor)
 
 
@@ -132,23 +132,23 @@ def _resolve_targets(
     args: Sequence[str] = (),
 ) -> tuple[int, ...]:
     """Resolve the targets, print the selected nodes, and record the command."""
-    chosen = select(targets, candidates(views))
+    target_sids = select(targets, candidates(views))
     states = {view.node.sid: view.state for view in views}
-    for sid in chosen:
+    for sid in target_sids:
         lab.console.print(Text(f"is.{states[sid]}", {"sid": sid}))
-    lab.record_command(command, [*targets, *args], chosen)
-    return chosen
+    lab.record_command(command, [*targets, *args], target_sids)
+    return target_sids
 
 
 def _start_down(
     lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, together: bool
 ) -> None:
-    down = lab.nodes(DOWN, among=chosen)
+    down_sids = lab.nodes(DOWN, among=chosen)
     for sid in chosen:
-        if sid not in down:
+        if sid not in down_sids:
             monitor.note(sid, Text("already", {"sid": sid}))
-    start_nodes(lab, monitor, down, together=together)
-    if not down or not lab.settles or is_step_mode(lab):
+    start_nodes(lab, monitor, down_sids, together=together)
+    if not down_sids or not lab.settles or is_step_mode(lab):
         return
     links = blocked_links(lab)
     if islands(monitor.cluster, links) is None:

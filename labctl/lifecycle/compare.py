@@ -197,7 +197,7 @@ def _describe_reply(call: Call, *, strict: bool) -> str:
 def _events(fired: Sequence[Event], *, strict: bool) -> str:
     def describe(event: Event) -> str:
         zxid = counter_of(event.zxid) if event.zxid > 0 else event.zxid
-        what = f"{EVENT_NAMES.get(event.kind, event.kind)} {event.path}"
-        return f"{what} zxid={zxid}" if strict else what
+        description = f"{EVENT_NAMES.get(event.kind, event.kind)} {event.path}"
+        return f"{description} zxid={zxid}" if strict else description
 
     return ", ".join(map(describe, fired))

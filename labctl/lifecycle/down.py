@@ -33,12 +33,12 @@ def down(name: str, console: Console, *, sure: bool) -> None:
     folder = lab_folder(name)
     with locked(folder, "down") as lock:
         topology = load(folder)
-        gone = topology is None or _take_down(topology, folder, console, sure=sure)
-        if gone:
+        was_gone = topology is None or _take_down(topology, folder, console, sure=sure)
+        if was_gone:
             lock.remove()
     if topology is None:
         _remove_orphans(name, console, sure=sure)
-    elif gone and traits(topology.runtime).leaves_resources:
+    elif was_gone and traits(topology.runtime).leaves_resources:
         _remove_superseded(folder, console)
     remove_empty_folders()
 

@@ -47,18 +47,18 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     )
     lab.record_command("add", [*args, *(["--observer"] if observer else [])], joining)
     _check_quorum(lab.look())
-    fresh = [sid for sid in joining if sid not in current]
-    check_ports_free(target, fresh)
-    without_vote = {**current, **dict.fromkeys(fresh, OBSERVER)}
+    new_sids = [sid for sid in joining if sid not in current]
+    check_ports_free(target, new_sids)
+    without_vote = {**current, **dict.fromkeys(new_sids, OBSERVER)}
     lab.set_topology(target)
-    for sid in fresh:
+    for sid in new_sids:
         lab.runtime.configure(sid)
         lab.record_event(NodeAdded(sid))
     lab.set_topology(with_roles(target, without_vote, lab.folder))
     with lab.monitor() as monitor:
-        for sid in fresh:
+        for sid in new_sids:
             monitor.note(sid, Text("NodeAdded"), Text("NodeAdded.why"))
-        start_nodes(lab, monitor, fresh, together=False)
+        start_nodes(lab, monitor, new_sids, together=False)
         _reconfigure(lab, monitor, target)
         lab.set_topology(target)
     lab.conclude()

@@ -57,12 +57,12 @@ def description(resource: Resource) -> Text:
 
 def remove_resources(resources: Sequence[Resource], console: Console) -> None:
     """Remove the resources, print their count, and delete empty state folders."""
-    gone = 0
+    removed_count = 0
     try:
         for _ in remove_all(resources):
-            gone += 1
+            removed_count += 1
     finally:
-        console.print(Text("prune.done", {"n": gone}))
+        console.print(Text("prune.done", {"n": removed_count}))
         remove_empty_folders()
 
 

@@ -50,8 +50,8 @@ def _await(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
 
     def done(cluster: ClusterState) -> bool:
         died = not monitor.expected.issuperset(sids)
-        begun = all(has_started_voting(cluster, sid) for sid in sids)
-        return died or (begun and (not must_settle or settled(cluster, links)))
+        all_voting = all(has_started_voting(cluster, sid) for sid in sids)
+        return died or (all_voting and (not must_settle or settled(cluster, links)))
 
     if not monitor.until(done, STEP_LIMIT_S) and not _stalled_by_bug():
         params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S)}

@@ -25,17 +25,17 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
         raise LabError.of("swap.faults", CONFLICT)
     with lab.monitor() as monitor:
         before = verdict(monitor.before)
-        chosen = select(targets, candidates(monitor.before))
-        target = assign(lab.topology, chosen, choice)  # refused before anything stops
-        lab.record_command("swap", [*targets, "--impl", impl], chosen)
-        down = {view.node.sid for view in monitor.before if not view.up}
-        for sid in sorted(chosen, key=lambda s: (s not in down, s == before.leader)):
+        sids = select(targets, candidates(monitor.before))
+        target = assign(lab.topology, sids, choice)  # refused before anything stops
+        lab.record_command("swap", [*targets, "--impl", impl], sids)
+        down_sids = {view.node.sid for view in monitor.before if not view.up}
+        for sid in sorted(sids, key=lambda s: (s not in down_sids, s == before.leader)):
             params = {"sid": sid, "server": Text(f"impl.{choice.impl}")}
             if target.node(sid) == lab.topology.node(sid):
                 lab.console.print(Text("swap.already", params))
                 continue
             prepare(lab.folder / f"n{sid}")  # watchers begin to read its log
-            if sid not in down:
+            if sid not in down_sids:
                 stop_nodes(lab, monitor, [sid], graceful=True)
                 settle(lab, monitor)
             lab.set_topology(assign(lab.topology, [sid], choice)._replace(blind=False))

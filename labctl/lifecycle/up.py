@@ -66,8 +66,8 @@ def _planned_lab(
     lab = _new_lab(name, spec, lab_folder(name), console)
     _print_plan(lab, together=together)
     warn_of_ephemeral_ports(lab.topology, console)
-    where = "port.taken.files" if lab.topology.files else "port.taken.hint"
-    check_ports_free(lab.topology, lab.topology.sids, where)
+    hint_key = "port.taken.files" if lab.topology.files else "port.taken.hint"
+    check_ports_free(lab.topology, lab.topology.sids, hint_key)
     return lab
 
 
@@ -77,9 +77,9 @@ def _may_use_processes(spec: LabSpec, failed: OpenLab) -> bool:
     They cannot if the user asked for containers, or if the rollback left the lab's
     folder, which `down` needs to find what remains.
     """
-    chosen = spec.runtime or runtime_for(spec.impl or ())
+    runtime = spec.runtime or runtime_for(spec.impl or ())
     rolled_back = not (failed.folder / "lab.json").exists()
-    return failed.topology.runtime == "docker" and not chosen and rolled_back
+    return failed.topology.runtime == "docker" and not runtime and rolled_back
 
 
 def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
@@ -104,15 +104,15 @@ def _converge(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[NodeView]:
     if choose(existing, spec.impl or ()).nodes != existing.nodes:
         message = Text("up.conflict", {"lab": existing.lab})
         raise LabError(message, Text("impl.conflict.hint"), CONFLICT)
-    down = lab.nodes(DOWN)
-    if not down:
+    down_sids = lab.nodes(DOWN)
+    if not down_sids:
         console.print(Text("up.already", {"lab": existing.lab}))
         if together:
             console.print(Text("up.already.together", {"lab": lab.suffix}))
         return lab.conclude()
-    console.print(Text("up.missing", {"lab": existing.lab, "nodes": tuple(down)}))
+    console.print(Text("up.missing", {"lab": existing.lab, "nodes": tuple(down_sids)}))
     if not existing.forwarded:
-        check_ports_free(existing, down)
+        check_ports_free(existing, down_sids)
     return _bring_up(lab, fresh=False, together=together)
 
 
@@ -202,9 +202,9 @@ def _print_plan(lab: OpenLab, *, together: bool) -> None:
         "sync": topology.settings.get("syncLimit", plans.SYNC_LIMIT),
         "folder": lab.folder,
     }
-    how = "plan.together" if together else "plan.order"
+    text_key = "plan.together" if together else "plan.order"
     key = "plan.observers" if topology.observers else "plan"
-    console.print(Text(key, {**params, "how": Text(how, params)}))
+    console.print(Text(key, {**params, "how": Text(text_key, params)}))
     is_detailed = console.level != BRIEF
     if is_detailed and topology.files:
         _print_files(topology, console)
@@ -265,7 +265,7 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
         )
     flags = {"--together": together, "--dynamic": topology.dynamic}
     flags["--patient"] = plans.PATIENT.items() <= topology.settings.items()
-    lab.record_command("up", [flag for flag, on in flags.items() if on], sids)
+    lab.record_command("up", [flag for flag, is_set in flags.items() if is_set], sids)
     for step in lab.runtime.create():
         lab.console.print(step)
 

@@ -31,9 +31,9 @@ def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
     if re.fullmatch(r"[\d.]+[a-z]+", condition):
         _pass_time(lab, parse_duration_ms(condition) / 1000)
         return
-    holds = _parse_condition(condition, lab)
+    predicate = _parse_condition(condition, lab)
     deadline = clock.monotonic() + timeout_s
-    while not holds(views := lab.look()):
+    while not predicate(views := lab.look()):
         if clock.monotonic() > deadline:
             now = verdict_phrase(views, lab.changed_rule())
             raise LabError.of(

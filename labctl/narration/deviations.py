@@ -53,8 +53,8 @@ def with_deviation(cluster: ClusterState, count: Text, problem: Text) -> Text:
 
 def _miscount(cluster: ClusterState, have: int, need: int, voters: int) -> Text | None:
     """Describe why a vote count accepted as a quorum is wrong; None if it is right."""
-    if wrong := _wrong_quorum_size(cluster, need, voters):
-        return wrong
+    if mismatch := _wrong_quorum_size(cluster, need, voters):
+        return mismatch
     if _is_simple_majority(cluster) and have < need:
         return Text("deviation.goes-ahead")
     return None

@@ -59,13 +59,13 @@ class Divergence(NamedTuple):
 
 def milestones(recording: Recording) -> Mapping[int, list[Milestone]]:
     """Return each node's milestones in order; node 0 is the lab itself."""
-    began = recording.records[0].at_ms if recording.records else 0.0
+    start_ms = recording.records[0].at_ms if recording.records else 0.0
     lines = {number: line for number, _, line in narrated(recording)}
     by_node: dict[int, list[Milestone]] = {0: []}
     for number, (record, cluster) in enumerate(fold(recording), start=1):
         if type(record.event) in _COMPARED and (line := lines.get(number)):
             milestone = Milestone(
-                number, record.at_ms - began, _comparison_key(record, cluster), line
+                number, record.at_ms - start_ms, _comparison_key(record, cluster), line
             )
             by_node.setdefault(record.node, []).append(milestone)
     return by_node

@@ -120,6 +120,6 @@ class Timeline:
 
     def _cause(self, number: int) -> int | None:
         cause_ids = self.recording.records[number - 1].cause
-        named = [self.number_of[c] - 1 for c in cause_ids if c in self.number_of]
-        index = latest_cause(self.recording.records, number - 1, named)
+        indexes = [self.number_of[c] - 1 for c in cause_ids if c in self.number_of]
+        index = latest_cause(self.recording.records, number - 1, indexes)
         return None if index is None else index + 1

@@ -52,11 +52,11 @@ def log_rows(
 
     `entries` are the transactions on each node's disk now, by zxid.
     """
-    known: Spans = ()
+    spans: Spans = ()
     for peer in cluster.peers.values():
-        known = union_spans(known, union_spans(peer.log.logged, peer.log.cut))
+        spans = union_spans(spans, union_spans(peer.log.logged, peer.log.cut))
     on_disk = {zxid: entry for log in entries.values() for zxid, entry in log.items()}
-    zxids = sorted({*_newest(known, last), *on_disk})[-last:]
+    zxids = sorted({*_newest(spans, last), *on_disk})[-last:]
     return [
         LogRow(
             zxid,
@@ -116,15 +116,15 @@ class LogComparison(Result):
         if not rows:
             console.print(Text("log.none"))
             return
-        known = any(row.what for row in rows)  # a kept run has no disks
-        columns = ("zxid", "txn", "path") if known else ("zxid",)
+        has_details = any(row.what for row in rows)  # a kept run has no disks
+        columns = ("zxid", "txn", "path") if has_details else ("zxid",)
         table = console.table(*columns, no_wrap=True)
         for sid in sids:
             table.add_column(f"n{sid}", no_wrap=True)
         for row in rows:
             cells = [console.text(Text(f"fate.{row.fates[s] or 'none'}")) for s in sids]
-            what = (row.what or "?", row.path) if known else ()
-            table.add_row(show(row.zxid), *what, *cells)
+            detail_cells = (row.what or "?", row.path) if has_details else ()
+            table.add_row(show(row.zxid), *detail_cells, *cells)
         console.show(table)
         seen = {row.fates[sid] for row in rows for sid in sids} - {"committed", ""}
         for name in sorted(seen):

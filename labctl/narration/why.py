@@ -98,13 +98,13 @@ def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
     subject_sid = sid or record.node
     event = record.event
     line = timeline.line(number)
-    what = line.what if line else Text("as-is", {"text": type(event).__name__})
+    description = line.what if line else Text("as-is", {"text": type(event).__name__})
     steps = [step for n in timeline.chain(number) if (step := _step(timeline, n))]
     election = isinstance(event, _ELECTION_EVENTS) and subject_sid in cluster.peers
     return Reason(
         sid=subject_sid,
         number=number,
-        state=what,
+        state=description,
         votes=ballots(cluster, subject_sid) if election else (),
         tally=_tally(cluster, record),
         rules=vote_comparisons(cluster, subject_sid) if election else (),
@@ -168,7 +168,7 @@ def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     best = election.vote
     if best is None or best.leader not in cluster.peers:
         return ()
-    heard = {sid} | {
+    heard_sids = {sid} | {
         s for s, vote in election.received.items() if vote.round == best.round
     }
     reasons = []
@@ -177,7 +177,7 @@ def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
         initial_vote = peer.ballots.changes[0].vote  # each began with a vote for itself
         if initial_vote.leader != peer.sid or peer.sid == best.leader:
             continue
-        if peer.sid not in heard:
+        if peer.sid not in heard_sids:
             unheard.append(peer.sid)
         elif best.advantage_over(initial_vote):
             reasons.append(_why_vote_wins(best, initial_vote))
@@ -212,8 +212,8 @@ def _tally(cluster: ClusterState, record: Record) -> Text | None:
     params = {**event._asdict(), "votes": votes, "have": len(votes)}
     if problem := deviation(cluster, record.node, event):
         return with_deviation(cluster, Text("why.counted", params), problem)
-    enough = len(votes) >= event.need
-    simple_count = Text("why.enough" if enough else "why.few", params)
+    has_quorum = len(votes) >= event.need
+    simple_count = Text("why.enough" if has_quorum else "why.few", params)
     return count_text(cluster, simple_count, votes)
 
 
@@ -222,16 +222,16 @@ def repair_advice(cluster: ClusterState) -> Text | None:
     if cluster.backed_leader():
         return None
     voters = [peer for peer in cluster.peers.values() if peer.voter]
-    down = tuple(peer.sid for peer in voters if not peer.up)
+    stopped = tuple(peer.sid for peer in voters if not peer.up)
     paused = tuple(peer.sid for peer in voters if peer.up and peer.paused)
-    missing = cluster.effective_quorum_size - (len(voters) - len(down) - len(paused))
+    missing = cluster.effective_quorum_size - (len(voters) - len(stopped) - len(paused))
     params = {
         "short": missing,
-        "pick": ",".join(map(str, (down or paused)[:missing])),
+        "pick": ",".join(map(str, (stopped or paused)[:missing])),
         "faults": ", ".join(cluster.faults),
     }
     if missing > 0:
-        return Text("why.repair.start" if down else "why.repair.resume", params)
+        return Text("why.repair.start" if stopped else "why.repair.resume", params)
     if cluster.changed_rule and cluster.leaders():
         return None  # they have all the votes they ask for: no election is coming
     return Text("why.repair.heal" if cluster.faults else "why.repair.wait", params)
@@ -274,12 +274,12 @@ def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep,
     if not number:
         return ()
     following = []
-    for later in range(number + 1, timeline.end + 1):
-        record = timeline.recording.records[later - 1]
+    for later_number in range(number + 1, timeline.end + 1):
+        record = timeline.recording.records[later_number - 1]
         event = record.event
         subject = event.sid if isinstance(event, events.SyncPlanned) else record.node
         if isinstance(event, _RESULTS) and subject == sid:
-            step = _step(timeline, later)
+            step = _step(timeline, later_number)
             if step is not None and step.line.level == STORY:
                 following.append(step)
     return tuple(following[:6])

@@ -116,8 +116,8 @@ class Captions:
             case events.ElectionDecided(state=state) if state == LEADING:
                 self.reported.clear()
                 key = "elected.groups" if self.state.groups else "elected"
-                have = len(event.votes)
-                return caption(key, node=sid, have=have, voters=event.voters)
+                vote_count = len(event.votes)
+                return caption(key, node=sid, have=vote_count, voters=event.voters)
             case events.StateChanged(new=state) if state == LEADING:
                 return self._overlap(sid, writes)
             case events.ElectionDecided(how="join", leader=leader):
@@ -137,8 +137,8 @@ class Captions:
         if not (matters and rule and new != old and self._is_first_report(new)):
             return None
         if rule == "zxid" and old in state.peers:
-            held = writes.held_by(new, state)
-            if writes.by_zxid and held == writes.held_by(old, state):
+            held_writes = writes.held_by(new, state)
+            if writes.by_zxid and held_writes == writes.held_by(old, state):
                 rule = "sessions"
                 self.marks = {
                     voter: writes.session_records(voter, state) for voter in side
@@ -169,9 +169,9 @@ class Captions:
         state = self.state
         side = _reachable_voters(state, sid)
         looking = sum(state.peers[voter].state == LOOKING for voter in side)
-        enough = min(2, len(side)) if state.agree(side) else len(side)
+        needed_count = min(2, len(side)) if state.agree(side) else len(side)
         if (
-            looking < enough
+            looking < needed_count
             or leader_of(state, side)
             or not self._is_first_report(side)
         ):
@@ -252,8 +252,8 @@ def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Capti
     leader = state.backed_leader()
     if leader and leader_of(state, _reachable_voters(state, leader.sid)) == leader:
         return caption("follower-down", node=sid, leader=leader.sid)
-    have = sum(peer.voter for peer in state.alive())
-    return caption("down", node=sid, have=have, voters=len(state.voters))
+    voter_count = sum(peer.voter for peer in state.alive())
+    return caption("down", node=sid, have=voter_count, voters=len(state.voters))
 
 
 def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | None:

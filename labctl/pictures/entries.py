@@ -149,7 +149,7 @@ def _caption(record: Record, caption: Caption) -> Entry:
 
 
 def _line(record: Record, line: Line) -> Entry:
-    shown: Entry = {
+    entry: Entry = {
         "node": line.node,
         "purpose": purpose(record.event),
         "what": translations(line.what),
@@ -157,7 +157,7 @@ def _line(record: Record, line: Line) -> Entry:
         "event": type(record.event).__name__,
     }
     if line.level == "story":
-        shown["depth"] = PROTOCOL
+        entry["depth"] = PROTOCOL
     if line.why:
-        shown["why"] = translations(line.why)
-    return shown
+        entry["why"] = translations(line.why)
+    return entry

@@ -43,8 +43,8 @@ class Frames:
             if name not in self.scene or self.scene[name] != value
         }
         for name, by_server in self._per_server(state, writes).items():
-            shown = self.scene[name]
-            changed = {k: v for k, v in by_server.items() if shown.get(k) != v}
+            shown_value = self.scene[name]
+            changed = {k: v for k, v in by_server.items() if shown_value.get(k) != v}
             if changed:
                 changes[name] = changed
         self.previous = state
@@ -155,11 +155,11 @@ def _log(peer: NodeState, state: ClusterState) -> dict[str, Any]:
     """Return a log's zxid ranges by status, and the last zxid of its snapshot."""
     log = peer.log
     pending = subtract_spans(log.logged, log.committed)
-    lost = doomed(log, state.agreed, state.epoch)
+    lost_spans = doomed(log, state.agreed, state.epoch)
     ranges = {
         "committed": subtract_spans(log.logged, pending),
-        "doomed": lost,
-        "logged": subtract_spans(pending, lost),
+        "doomed": lost_spans,
+        "logged": subtract_spans(pending, lost_spans),
         "cut": subtract_spans(log.cut, log.logged),
         "snapshot": log.base,
     }

@@ -175,13 +175,13 @@ class Messages:
     ) -> Iterator[NumberedArrow]:
         """Drop the messages in flight to or from a node that left its leader."""
         event = record.event
-        ended = isinstance(event, _NODE_EXITS)
-        if not ended and not isinstance(event, _DISCONNECTS):
+        has_exited = isinstance(event, _NODE_EXITS)
+        if not has_exited and not isinstance(event, _DISCONNECTS):
             return
         sid = event.sid if isinstance(event, lab_events.NodeEnded) else record.node
         for record_id, (number, arrow) in list(self.in_flight.items()):
             affected = sid in (arrow.source, arrow.target)
-            if affected and (ended or arrow.purpose != ELECTION):
+            if affected and (has_exited or arrow.purpose != ELECTION):
                 self._pop(record_id)
                 yield number, arrow._replace(lost=record_number)
         for batch in list(self.batches):
@@ -287,14 +287,14 @@ def folded(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
     A vote that is sent again to the same peer, with the same contents, adds
     nothing to a picture: the first that arrived stands for all, with a count.
     """
-    kept: dict[object, Arrow] = {}
+    kept_arrows: dict[object, Arrow] = {}
     for number, arrow in enumerate(messages):
         vote = (arrow.source, arrow.target, arrow.label, not arrow.received)
         key = vote if arrow.kind == NOTIFICATION else number
-        if first := kept.get(key):
-            kept[key] = first._replace(
+        if first := kept_arrows.get(key):
+            kept_arrows[key] = first._replace(
                 repeats=first.repeats + 1, ids=first.ids + arrow.ids
             )
         else:
-            kept[key] = arrow
-    return tuple(kept.values())
+            kept_arrows[key] = arrow
+    return tuple(kept_arrows.values())

@@ -26,12 +26,12 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     sids = list(diagram.lanes)
     x_of = {sid: _MARGIN + number * _COLUMN for number, sid in enumerate(sids)}
     rows: list[tuple[int, int, int, str]] = []
-    for placed in diagram.arrows:
-        arrow = placed.arrow
+    for item in diagram.arrows:
+        arrow = item.arrow
         ends = x_of[arrow.source], x_of.get(arrow.target, x_of[arrow.source] + _COLUMN)
         label = arrow.kind + (f" x{arrow.repeats}" if arrow.repeats > 1 else "")
         line = _line(x_of, _arrow_text(ends, label, lost=not arrow.received))
-        rows.append((placed.y2, placed.y1, arrow.received or arrow.sent, line))
+        rows.append((item.y2, item.y1, arrow.received or arrow.sent, line))
     for mark in diagram.marks:
         label = f"{GLYPHS[mark.state]} {mark.state}"
         rows.append((mark.y, mark.y, mark.number, _line(x_of, (x_of[mark.sid], label))))
@@ -74,12 +74,12 @@ def mermaid(run: Recording, scope: Scope, lang: str) -> str:
     out = ["sequenceDiagram"]
     out += [f"    participant n{sid}" for sid in diagram.lanes]
     rows = []
-    for placed in arrivals[:ARROWS_MAX]:
-        arrow = placed.arrow
+    for item in arrivals[:ARROWS_MAX]:
+        arrow = item.arrow
         pair = f"n{arrow.source}{'->>' if arrow.received else '-x'}n{arrow.target}"
         times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
         if arrow.target:
-            rows.append((placed.y2, placed.y1, f"    {pair}: {arrow.label}{times}"))
+            rows.append((item.y2, item.y1, f"    {pair}: {arrow.label}{times}"))
     end = arrivals[ARROWS_MAX].y1 if len(arrivals) > ARROWS_MAX else diagram.height
     for mark in diagram.marks:
         if mark.y <= end:
@@ -108,11 +108,11 @@ def table(run: Recording, scope: Scope, lang: str) -> str:
     for number, record, line in narrated(run):
         if scope.first <= number <= scope.last:
             why = text(line.why, lang) if line.why else ""
-            when = f"{(record.at_ms - start_ms) / 1000:.3f}"
+            stamp = f"{(record.at_ms - start_ms) / 1000:.3f}"
             kind = type(record.event).__name__
-            what = text(line.what, lang)
+            summary = text(line.what, lang)
             name = f"e{number}"
-            row = [name, when, line.node, kind, line.level, what, why, record.src]
+            row = [name, stamp, line.node, kind, line.level, summary, why, record.src]
             writer.writerow(row)
     return out.getvalue()
 
@@ -129,11 +129,11 @@ def cast(run: Recording, scope: Scope, lang: str) -> str:
         elapsed = (record.at_ms - start_ms) / 1000
         clock += min(_IDLE_MAX_S, elapsed - before)
         before = elapsed
-        what = text(line.what, lang)
+        summary = text(line.what, lang)
         why = text(line.why, lang) if line.why else ""
-        gap = " " * max(2, 34 - cell_len(what))
+        gap = " " * max(2, 34 - cell_len(summary))
         node = f"n{line.node}" if line.node else "  "
-        label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {node:4}{what}"
+        label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {node:4}{summary}"
         label += f"{gap}\x1b[2m{why}\x1b[0m" if why else ""
         out.append(
             json.dumps([round(clock, 3), "o", label + "\r\n"], ensure_ascii=False)

@@ -103,7 +103,7 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
     span = Scope(scope.first, last)
     y_of = _rows(run, span, messages, states, real=real)
     sids = sorted((*run.voters, *run.observers))
-    lanes = {sid: LEFT + LANE // 2 + at * LANE for at, sid in enumerate(sids)}
+    lanes = {sid: LEFT + LANE // 2 + column * LANE for column, sid in enumerate(sids)}
     bottom = y_of[last] + 2 * ROW
     return Layout(
         width=LEFT + LANE * len(sids) + 20,
@@ -153,7 +153,7 @@ def _rows(
     real: bool,
 ) -> list[int]:
     """Return each record's y coordinate; an undrawn one gets the previous one's."""
-    shown = {end for arrow in messages for end in (arrow.sent, arrow.received) if end}
+    ends = {end for arrow in messages for end in (arrow.sent, arrow.received) if end}
     sender: dict[int, list[int]] = {}
     for arrow in messages:
         if arrow.received:
@@ -165,7 +165,7 @@ def _rows(
     for number in range(scope.first, scope.last + 1):
         record = run.records[number - 1]
         changed = _changed_node(states[number - 1], states[number])
-        if number in shown or changed:
+        if number in ends or changed:
             sid = changed or record.node
             lower_bounds = [y, last_y.get(sid, TOP) + ROW]
             lower_bounds += [y_of[sent] + ROW for sent in sender.get(number, ())]
@@ -213,19 +213,19 @@ def _bands(
     states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
     """Return the shaded spans for downtime, pauses, phases, faults and epochs."""
-    began: dict[tuple[str, int, str], int] = {}
+    starts: dict[tuple[str, int, str], int] = {}
     out: list[Band] = []
     for number in range(scope.first - 1, scope.last + 1):
         y = y_of[number] if number >= scope.first else TOP
         now = _active_bands(states[number])
-        for key in [key for key in began if key not in now]:
+        for key in [key for key in starts if key not in now]:
             kind, sid, label = key
-            out.append(Band(kind, sid, began.pop(key), y, label))
+            out.append(Band(kind, sid, starts.pop(key), y, label))
         for key in now:
-            began.setdefault(key, y)
-    out += [Band(k, sid, top, bottom, label) for (k, sid, label), top in began.items()]
-    kept = [band for band in out if band.bottom > band.top]
-    return sorted(kept, key=lambda band: (band.top, band.kind, band.sid))
+            starts.setdefault(key, y)
+    out += [Band(k, sid, top, bottom, label) for (k, sid, label), top in starts.items()]
+    visible_bands = [band for band in out if band.bottom > band.top]
+    return sorted(visible_bands, key=lambda band: (band.top, band.kind, band.sid))
 
 
 def _active_bands(state: ClusterState) -> list[tuple[str, int, str]]:
@@ -237,10 +237,10 @@ def _active_bands(state: ClusterState) -> list[tuple[str, int, str]]:
             bands.append((peer.phase, sid, ""))
     for name, fault in state.faults.items():
         ends = [*fault.links] or [f"n{sid}" for sid in fault.nodes]
-        where = ", ".join(ends[:_FAULT_TARGETS_MAX])
+        targets = ", ".join(ends[:_FAULT_TARGETS_MAX])
         if len(ends) > _FAULT_TARGETS_MAX:
-            where += f" +{len(ends) - _FAULT_TARGETS_MAX}"
-        bands.append(("fault", 0, f"{name} {fault.kind} {where}"))
+            targets += f" +{len(ends) - _FAULT_TARGETS_MAX}"
+        bands.append(("fault", 0, f"{name} {fault.kind} {targets}"))
     leader = state.leader()
     if leader is not None:
         bands.append(("epoch", 0, f"{leader.epoch} n{leader.sid}"))

@@ -95,13 +95,13 @@ def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Pi
     for y, elapsed in layout.times:
         markup = f'<text class="time" x="14" y="{y + 4}">t+{elapsed:.2f}</text>'
         yield Piece(0, y - ROW, y + ROW, markup)
-    for placed, label in zip(layout.arrows, labels.arrows, strict=True):
-        top, bottom = sorted((placed.y1, placed.y2))
-        numbers = " ".join(map(str, placed.arrow.ids))
-        description = _description(placed, lang) if described else ""
-        yield Piece(1, top - ROW, bottom + ROW, _arrow(placed, numbers, description))
+    for item, label in zip(layout.arrows, labels.arrows, strict=True):
+        top, bottom = sorted((item.y1, item.y2))
+        numbers = " ".join(map(str, item.arrow.ids))
+        description = _description(item, lang) if described else ""
+        yield Piece(1, top - ROW, bottom + ROW, _arrow(item, numbers, description))
         if label.text:
-            kind = f"label {placed.arrow.purpose}"
+            kind = f"label {item.arrow.purpose}"
             plate = _label_markup(label, kind, f' data-n="{numbers}"')
             yield Piece(3, int(label.box.top), int(label.box.bottom), plate)
     for mark, label in zip(layout.marks, labels.marks, strict=True):
@@ -117,18 +117,18 @@ def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Pi
 
 def place_labels(layout: Layout, lang: str) -> Labels:
     """Place every label: states first, then faults, then messages."""
-    taken = Boxes()
+    boxes = Boxes()
     if layout.lane < LANE:  # on a phone, words could run over the edges
-        taken.add(Box(-LANE, 0, 0, layout.height))
-        taken.add(Box(layout.width, 0, layout.width + LANE, layout.height))
+        boxes.add(Box(-LANE, 0, 0, layout.height))
+        boxes.add(Box(layout.width, 0, layout.width + LANE, layout.height))
     for x in layout.lanes.values():
-        taken.add(Box(x - 40, 12, x + 40, 36))  # the names of the nodes
+        boxes.add(Box(x - 40, 12, x + 40, 36))  # the names of the nodes
     for mark in layout.marks:
         x = layout.lanes[mark.sid]
-        taken.add(Box(x - 10, mark.y - 10, x + 10, mark.y + 10))
-    marks = [_mark_label(mark, layout.lanes[mark.sid], taken) for mark in layout.marks]
-    bands = [_band_label(band, layout.left, taken, lang) for band in layout.bands]
-    arrows = [_arrow_label(placed, layout.lane, taken) for placed in layout.arrows]
+        boxes.add(Box(x - 10, mark.y - 10, x + 10, mark.y + 10))
+    marks = [_mark_label(mark, layout.lanes[mark.sid], boxes) for mark in layout.marks]
+    bands = [_band_label(band, layout.left, boxes, lang) for band in layout.bands]
+    arrows = [_arrow_label(item, layout.lane, boxes) for item in layout.arrows]
     return Labels(tuple(arrows), tuple(marks), tuple(bands))
 
 
@@ -179,8 +179,8 @@ def band_name(band: Band, lang: str) -> str:
         epoch, _, leader = band.label.partition(" ")
         return text(Text("picture.epoch", {"epoch": epoch, "leader": leader}), lang)
     if band.kind == "fault":
-        name, kind, where = (*band.label.split(" ", 2), "")[:3]
-        params = {"fault": name, "where": where}
+        name, kind, targets = (*band.label.split(" ", 2), "")[:3]
+        params = {"fault": name, "where": targets}
         kind_ = text_or_literal(f"page.fault.{kind}", kind)
         return text(Text("picture.fault", {**params, "kind": kind_}), lang)
     return text(Text(f"picture.{band.kind}", {"node": band.sid}), lang)
@@ -189,13 +189,13 @@ def band_name(band: Band, lang: str) -> str:
 def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
     height = band.bottom - band.top
     name = band_name(band, lang)
-    inside = _label_markup(label, "why") if label.text else ""
+    markup = _label_markup(label, "why") if label.text else ""
     if band.kind == "epoch":
         x = layout.left - 24
         width = 18
         rotation = f'transform="translate({x + 13},{band.top + height / 2})rotate(-90)"'
         if height > width_of(name):
-            inside = f'<text class="ribbon" {rotation}>{escape(name)}</text>'
+            markup = f'<text class="ribbon" {rotation}>{escape(name)}</text>'
     elif band.sid:
         width = _PHASE_WIDTH * layout.lane // LANE
         x = layout.lanes[band.sid] - width // 2
@@ -205,7 +205,7 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
     rect = f'x="{x}" y="{band.top}" width="{width}" height="{height}" rx="3"'
     return (
         f'<g class="band {band.kind}"><title>{escape(name)}</title>'
-        f"<rect {rect}/>{inside}</g>"
+        f"<rect {rect}/>{markup}</g>"
     )
 
 
@@ -244,13 +244,13 @@ def _description(placed: PlacedArrow, lang: str) -> str:
 
 def _arrow(placed: PlacedArrow, numbers: str, description: str) -> str:
     arrow = placed.arrow
-    lost = "" if arrow.received else " lost"
+    lost_class = "" if arrow.received else " lost"
     tip = placed.x2 - (2 if placed.x2 > placed.x1 else -2)  # short of the lane's line
     cross = ""
-    if lost:
+    if lost_class:
         cross = f'<text class="cross" x="{placed.x2}" y="{placed.y2 + 4}">✕</text>'
     return (
-        f'<g class="arrow {arrow.purpose}{lost}" data-n="{numbers}">'
+        f'<g class="arrow {arrow.purpose}{lost_class}" data-n="{numbers}">'
         f"<title>{escape(arrow.label)}</title>{description}"
         f'<path d="M{placed.x1} {placed.y1}L{tip} {placed.y2}"'
         f' marker-end="url(#to-{arrow.purpose})"/>{cross}</g>'

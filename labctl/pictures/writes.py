@@ -81,8 +81,8 @@ class Writes:
 
     def held_by(self, sid: int, state: ClusterState) -> list[Write]:
         """Return the writes on a server's disk, oldest first."""
-        held = [write for write in self.by_zxid.values() if _holds(sid, write, state)]
-        return sorted(held)
+        writes = [write for write in self.by_zxid.values() if _holds(sid, write, state)]
+        return sorted(writes)
 
     def missing_on(self, sid: int, source: int, state: ClusterState) -> list[Write]:
         """Return the writes that `source` has and server `sid` lacks."""
@@ -92,10 +92,10 @@ class Writes:
     def session_records(self, sid: int, state: ClusterState) -> int:
         """Count the transactions in a server's log after its last write."""
         log = state.peers[sid].log
-        held = self.held_by(sid, state)
+        writes = self.held_by(sid, state)
         stored = union_spans(log.logged, up_to(state.agreed, log.base))
         return count(
-            subtract_spans(stored, up_to(stored, held[-1].zxid if held else 0))
+            subtract_spans(stored, up_to(stored, writes[-1].zxid if writes else 0))
         )
 
     def _add(self, writes: Iterable[Write]) -> None:
@@ -187,8 +187,8 @@ def _proposed(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write
         if request and request != "reconfig":  # a change of members is not a write
             peers = state.peers.values()
             servers = [peer.sid for peer in peers if session in peer.sessions]
-            via = servers[0] if len(servers) == 1 else 0
-            yield _write(event.first + index, request, via)
+            via_sid = servers[0] if len(servers) == 1 else 0
+            yield _write(event.first + index, request, via_sid)
 
 
 def _write(zxid: int, request: str, via: int) -> Write:

@@ -37,10 +37,10 @@ class Blueprint(NamedTuple):
         for node in self.topology.nodes:
             name = f"n{node.sid}"
             local_node = node._replace(data_dir=str(self.folder / name / "data"))
-            lab = self.topology._replace(
+            topology = self.topology._replace(
                 runtime="process", dynamic=False, settings=self.settings[node.sid]
             )
-            lines = zoo_cfg(lab, local_node, self.folder).splitlines()
+            lines = zoo_cfg(topology, local_node, self.folder).splitlines()
             plain_lines = [line for line in lines if not line.startswith("quorumlab.")]
             yield f"{name}/zoo.cfg", "\n".join(plain_lines) + "\n"
             yield f"{name}/data/myid", f"{node.sid}\n"

@@ -20,9 +20,9 @@ def explain_key(name: str) -> Iterator[Text]:
     """Yield a zoo.cfg key's meaning, its default, and how our server treats it."""
     key = find_key(name)
     if key is None:
-        near = nearest_key(name)
-        hint = "key.near" if near else "key.unknown.hint"
-        raise LabError.of("key.unknown", NO_MATCH, hint, key=name, near=near)
+        suggestion = nearest_key(name)
+        hint = "key.near" if suggestion else "key.unknown.hint"
+        raise LabError.of("key.unknown", NO_MATCH, hint, key=name, near=suggestion)
     yield Text(f"set.{key.name}")
     yield Text("key.default" if key.default else "key.none", {"value": key.default})
     yield Text(f"key.{key.fate}")
@@ -49,10 +49,8 @@ def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
 
 def _commented(lab: OpenLab, line: str) -> str:
     key = line.partition("=")[0].strip()
-    known = find_key(key) if key and not key.startswith("#") else None
-    return (
-        line if known is None else _with_comment(lab, line, Text(f"set.{known.name}"))
-    )
+    info = find_key(key) if key and not key.startswith("#") else None
+    return line if info is None else _with_comment(lab, line, Text(f"set.{info.name}"))
 
 
 def _with_comment(lab: OpenLab, line: str, note: Text) -> str:
@@ -63,6 +61,6 @@ def _with_comment(lab: OpenLab, line: str, note: Text) -> str:
     if not out.is_terminal or cell_len(line + gap + comment) + 2 <= out.width:
         return f"{line}{gap}# {comment}"
     pieces = fold(comment, max(_COMMENT_CELLS_MIN, out.width - _COLUMN - 2))
-    beside = pieces.pop(0) if cell_len(line) < _COLUMN else ""
-    below = "".join(f"\n{'':{_COLUMN}}# {piece}" for piece in pieces)
-    return (f"{line}{gap}# {beside}" if beside else line) + below
+    inline_text = pieces.pop(0) if cell_len(line) < _COLUMN else ""
+    later_lines = "".join(f"\n{'':{_COLUMN}}# {piece}" for piece in pieces)
+    return (f"{line}{gap}# {inline_text}" if inline_text else line) + later_lines

@@ -61,6 +61,6 @@ def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:
     elif re.fullmatch(r"\d+(\.\d+)?(ms|s|m|h)?", moment):
         offset_s = float(moment) if moment[-1].isdigit() else seconds(moment)
         moment_ms = run.records[0].at_ms + offset_s * 1000
-        earlier = sum(record.at_ms < moment_ms for record in run.records)
-        return max(1, min(total, earlier if is_end else earlier + 1))
+        prior_count = sum(record.at_ms < moment_ms for record in run.records)
+        return max(1, min(total, prior_count if is_end else prior_count + 1))
     raise LabError.of("picture.moment", USAGE, moment=moment, last=f"e{total}")

@@ -82,16 +82,16 @@ def _table(labs: Sequence[Status], console: Console) -> Table:
     table = console.table("lab", "runtime", "up", "quorum", "clients", no_wrap=True)
     table.columns[-1].no_wrap = False  # on a narrow screen, this one is cut
     for lab in labs:
-        up = f"{sum(node.up for node in lab.nodes.values())}/{len(lab.nodes)}"
+        count = f"{sum(node.up for node in lab.nodes.values())}/{len(lab.nodes)}"
         quorum = Text(
             "quorum.yes" if lab.quorum else "quorum.no", {"leader": lab.leader}
         )
-        table.add_row(lab.lab, lab.runtime, up, console.text(quorum), lab.connection)
+        table.add_row(lab.lab, lab.runtime, count, console.text(quorum), lab.connection)
     return table
 
 
 def _row(thing: Resource) -> dict[str, Any]:
     """Return a resource that belongs to no lab as JSON data."""
     folder = thing.folder or None
-    named = {"kind": thing.kind, "name": thing.name, "lab": thing.lab or None}
-    return {**named, "folder": folder, "whose": ownership(thing)}
+    fields = {"kind": thing.kind, "name": thing.name, "lab": thing.lab or None}
+    return {**fields, "folder": folder, "whose": ownership(thing)}

@@ -26,13 +26,13 @@ def narrated_lines(
     run: Recording, console: Console, time_range: TimeRange
 ) -> list[tuple[int, Line]]:
     """Return the numbered lines of a time range that the console's level shows."""
-    began = run.records[0].at_ms
+    start_ms = run.records[0].at_ms
     java = java_log(console.release, brief=console.level == STORY)
     return [
         (number, line)
         for number, _, line in narrated(run, java)
         if (line.shows(console.level) or line.bare)
-        and time_range.from_s <= (line.at_ms - began) / 1000 <= time_range.to_s
+        and time_range.from_s <= (line.at_ms - start_ms) / 1000 <= time_range.to_s
     ]
 
 
@@ -93,6 +93,6 @@ def _print_header(run: Recording, console: Console) -> None:
     first = run.records[0].at_ms
     last = run.records[-1].at_ms
     console.origin_ms = first
-    took = f"{(last - first) / 1000:.1f}"
-    params = {"id": run.name, "events": len(run.records), "took": took}
+    duration = f"{(last - first) / 1000:.1f}"
+    params = {"id": run.name, "events": len(run.records), "took": duration}
     console.print(Text("replay.head", params))

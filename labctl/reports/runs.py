@@ -34,8 +34,8 @@ class RunList(Result):
             began = time.strftime("%Y-%m-%d %H:%M", time.localtime(row.began_ms / 1000))
             state = Text("runs.present" if row.present else "runs.kept")
             took = f"{row.took_ms / 1000:.1f} s"
-            shown = (began, took, str(row.nodes), str(row.events), console.text(state))
-            table.add_row(row.id, *shown)
+            cells = (began, took, str(row.nodes), str(row.events), console.text(state))
+            table.add_row(row.id, *cells)
         console.show(table)
 
     def document(self, console: Console) -> Json:

@@ -53,8 +53,8 @@ class StatusReport(Result):
         for after_s, event in self.broken:
             dated = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
             console.print(Text("guarantee.earlier", dated))
-        shown = [view for view in self.views if view.node.sid in self.sids]
-        console.show(_table(self.lab, shown, self.active))
+        shown_views = [view for view in self.views if view.node.sid in self.sids]
+        console.show(_table(self.lab, shown_views, self.active))
         if full := self.lab.full_disk(self.views):
             console.print(full)
         on = tuple(v.node.sid for v in self.views if v.answer and v.answer.stepping)
@@ -96,9 +96,9 @@ def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]
 
 def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> None:
     """Print the last lines of the logs; with `follow`, tail them across restarts."""
-    chosen = select(targets, candidates(lab.look()))
+    target_sids = select(targets, candidates(lab.look()))
     tails = {}
-    for sid in chosen:
+    for sid in target_sids:
         lines, tails[sid] = lab.runtime.log(sid, last=last)
         for line in lines:
             lab.console.raw(f"n{sid} | {line}")

@@ -89,10 +89,10 @@ class Watch:
 
     def _in_column(self, line: Line) -> None:
         console = self.lab.console
-        since = max(0.0, line.at_ms - console.origin_ms) / 1000
+        elapsed_s = max(0.0, line.at_ms - console.origin_ms) / 1000
         sids = sorted(self.monitor.cluster.peers)
         width = _width(console, len(sids))
-        lead = f"t+{since:.2f}".ljust(_TIME_CELLS)
+        lead = f"t+{elapsed_s:.2f}".ljust(_TIME_CELLS)
         if line.node not in self.monitor.cluster.peers:
             console.raw(lead + console.text(line.what))
             return

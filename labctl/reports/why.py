@@ -123,8 +123,8 @@ def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainSt
     """Return a causal chain's first and last steps, and others the level shows."""
     if console.level != STORY or len(chain) < 2:
         return list(chain)
-    first, *between, last = chain
-    return [first, *(step for step in between if step.line.level == STORY), last]
+    first, *middle_steps, last = chain
+    return [first, *(step for step in middle_steps if step.line.level == STORY), last]
 
 
 def _table(votes: Sequence[CastVote], console: Console) -> Table:
@@ -132,14 +132,14 @@ def _table(votes: Sequence[CastVote], console: Console) -> Table:
         "voter", "votes-for", "epoch", "zxid", "round", "heard", no_wrap=True
     )
     for row in votes:
-        heard = Text("why.heard" if row.heard else "why.unheard")
+        heard_label = Text("why.heard" if row.heard else "why.unheard")
         table.add_row(
             f"   n{row.voter}",
             f"n{row.vote.leader}" if row.vote.leader else "-",
             str(row.vote.epoch),
             show(row.vote.zxid),
             str(row.vote.round),
-            console.text(heard),
+            console.text(heard_label),
         )
     return table
 

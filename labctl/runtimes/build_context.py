@@ -40,11 +40,11 @@ class BuildContext(NamedTuple):
     @property
     def digest(self) -> str:
         """Return a hash of everything that goes into the image."""
-        whole = hashlib.sha256()
+        hasher = hashlib.sha256()
         for name, content in self.files.items():
-            whole.update(f"{name} {len(content)}\n".encode())
-            whole.update(content)
-        return whole.hexdigest()[:16]
+            hasher.update(f"{name} {len(content)}\n".encode())
+            hasher.update(content)
+        return hasher.hexdigest()[:16]
 
     def as_tar(self) -> io.BytesIO:
         """Return the build context as a tar archive for the Docker engine."""
@@ -65,8 +65,8 @@ def wheel_of(name: str) -> tuple[str, bytes]:
     target = io.BytesIO()
     with zipfile.ZipFile(target, "w") as wheel:
         for path in sorted(package.files or (), key=str):
-            inside = ".." not in path.parts and path.suffix != ".pyc"
-            if inside and path.name not in ("INSTALLER", "REQUESTED"):
+            is_included = ".." not in path.parts and path.suffix != ".pyc"
+            if is_included and path.name not in ("INSTALLER", "REQUESTED"):
                 # A fixed date keeps the output reproducible.
                 entry = zipfile.ZipInfo(str(path), date_time=(1980, 1, 1, 0, 0, 0))
                 wheel.writestr(entry, path.read_binary())

@@ -172,10 +172,10 @@ class Cluster:
             link.run_forever(timeout=_RUN_S)
             output: bytes = link.read_channel(ws_client.STDOUT_CHANNEL)
             errors = link.read_channel(ws_client.STDERR_CHANNEL)
-            ended = json.loads(link.read_channel(_STATUS_CHANNEL) or "{}")
+            exit_status = json.loads(link.read_channel(_STATUS_CHANNEL) or "{}")
             link.close()
-        if ended.get("status") != "Success":
-            why = ended.get("message") if ended else errors.decode()
+        if exit_status.get("status") != "Success":
+            why = exit_status.get("message") if exit_status else errors.decode()
             raise LabError.of("cluster.refused", ENVIRONMENT, why=why or "?")
         return output
 
@@ -236,7 +236,7 @@ def connect(place: str = "") -> Cluster:
         merged = config.kube_config.KubeConfigMerger(paths).config
         if merged is None or not merged.safe_get("contexts"):
             raise _no_cluster(f"no context in {paths}")
-        contexts = {one["name"]: one["context"].value for one in merged["contexts"]}
+        contexts = {item["name"]: item["context"].value for item in merged["contexts"]}
         only = next(iter(contexts)) if len(contexts) == 1 else ""
         place = place or merged.safe_get("current-context") or only
         if not place:

@@ -115,7 +115,7 @@ class DockerRuntime(RemoteFiles):
         node = self._container(sid)
         if node is None or node.status != "running":
             return
-        unplug = any(one["action"] == impairment.UNPLUG for one in impairments)
+        unplug = any(item["action"] == impairment.UNPLUG for item in impairments)
         if unplug == bool(self._address(sid)):
             network = call(lambda: self.client.networks.get(self.prefix))
             if unplug:
@@ -165,19 +165,19 @@ class DockerRuntime(RemoteFiles):
         if container is None:
             return ""
         lines = lines_of(call(lambda: container.logs(tail=50)))
-        plain = [line.strip() for line in lines if line and not line.startswith("{")]
-        return plain[-1] if plain else ""
+        texts = [line.strip() for line in lines if line and not line.startswith("{")]
+        return texts[-1] if texts else ""
 
     def remove(self) -> list[str]:
         """Remove this lab's containers, network and volumes."""
-        found = resources(self.client, with_labels(self.labels))
-        for resource in found:
+        lab_resources = resources(self.client, with_labels(self.labels))
+        for resource in lab_resources:
             remove(self.client, resource)
         return [
             resource.name
             if resource.kind == "container"
             else f"{resource.kind} {resource.name}"
-            for resource in found
+            for resource in lab_resources
         ]
 
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
@@ -219,15 +219,15 @@ class DockerRuntime(RemoteFiles):
     def _connect(self) -> None:
         """Create the lab's network if it is missing, labelled with the topology."""
         similar: Any = call(lambda: self.client.networks.list(names=[self.prefix]))
-        named = [network for network in similar if network.name == self.prefix]
-        for network in named:
+        networks = [network for network in similar if network.name == self.prefix]
+        for network in networks:
             labels = network.attrs.get("Labels") or {}
             if not self.labels.items() <= labels.items():
                 raise _name_taken_error(
                     "network", network.name, network.short_id, labels
                 )
         store_owner(self.folder, self.labels)
-        if not named:
+        if not networks:
             call(
                 lambda: self.client.networks.create(
                     self.prefix,

@@ -75,8 +75,8 @@ def endpoint() -> str:
 
     A lab stores the URL, since another terminal may use a different engine.
     """
-    named = os.environ.get("DOCKER_HOST")
-    if url := named or ContextAPI.kwargs_from_context().get("base_url", ""):
+    docker_host = os.environ.get("DOCKER_HOST")
+    if url := docker_host or ContextAPI.kwargs_from_context().get("base_url", ""):
         return str(url)
     name = os.environ.get("DOCKER_CONTEXT") or get_current_context_name()
     raise LabError.of("docker.no-context", ENVIRONMENT, name=name)
@@ -159,8 +159,8 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     checkout, so it is left for `labctl prune`.
     """
     context = BuildContext.collect()
-    ours: Any = {"label": f"{SOURCE}={context.digest}"}
-    for image in call(lambda: client.images.list(filters=ours)):
+    filters: Any = {"label": f"{SOURCE}={context.digest}"}
+    for image in call(lambda: client.images.list(filters=filters)):
         if IMAGE not in image.tags:
             call(partial(image.tag, *IMAGE.split(":")))
         return str(image.id)
@@ -168,7 +168,7 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     for step in _build(client, context):
         yield Text("docker.step", {"step": step})
     yield Text("docker.built", {"image": IMAGE})
-    built = call(lambda: client.images.list(filters=ours))
+    built = call(lambda: client.images.list(filters=filters))
     return str(built[0].id) if built else IMAGE
 
 
@@ -210,8 +210,8 @@ def _image(client: DockerClient, name: str) -> Image | None:
 
 def _base_image(client: DockerClient) -> str:
     """Return the base image: the requested one, else an offline one, else ""."""
-    if asked := os.environ.get("BASE_IMAGE", ""):
-        return asked
+    if override := os.environ.get("BASE_IMAGE", ""):
+        return override
     return _LOCAL_BASE if _image(client, _LOCAL_BASE) is not None else ""
 
 

@@ -54,10 +54,10 @@ def last_lines(path: Path, count: int) -> tuple[list[str], int]:
                 data = file.read(end - start)
     except FileNotFoundError:
         return [], 0
-    whole = data[: data.rfind(b"\n") + 1]
-    behind = end - (len(data) - len(whole))
-    lines = [line.decode("utf-8", "replace") for line in whole.splitlines()]
-    return lines[-count:] if count else [], behind
+    full_lines = data[: data.rfind(b"\n") + 1]
+    offset = end - (len(data) - len(full_lines))
+    lines = [line.decode("utf-8", "replace") for line in full_lines.splitlines()]
+    return lines[-count:] if count else [], offset
 
 
 def log_files(folder: Path) -> list[bytes]:

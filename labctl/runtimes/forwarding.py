@@ -57,8 +57,8 @@ def end(folder: Path) -> None:
 def _pid(folder: Path) -> int:
     """Return the pid of the lab's running port forwarder; 0 if there is none."""
     command = table.find(pid) if (pid := _written(folder)) else None
-    ours = command and command.endswith(f"{__name__} {folder}")
-    return pid if ours else 0
+    is_ours = command and command.endswith(f"{__name__} {folder}")
+    return pid if is_ours else 0
 
 
 def _written(folder: Path) -> int:
@@ -74,12 +74,12 @@ def main(folder: Path) -> None:
     if topology is None:
         return
     cluster = connect(topology.engine)
-    with ExitStack() as held:
+    with ExitStack() as stack:
         listeners: dict[socket.socket, tuple[str, int]] = {}
         for node in topology.nodes:
             pod = f"{name_of(topology)}-{node.sid}"
-            for here, there in ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN)):
-                listener = held.enter_context(_listen(here))
+            for port, there in ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN)):
+                listener = stack.enter_context(_listen(port))
                 listeners[listener] = (pod, there)
         (folder / _FILE).write_text(str(os.getpid()), encoding="ascii")
         sys.stdout.write("ready\n")
@@ -94,12 +94,12 @@ def main(folder: Path) -> None:
 
 def _listen(port: int) -> socket.socket:
     """Bind a port, retrying while a removed lab's forwarder still holds it."""
-    until = time.monotonic() + 2 * _LOOK_S
+    deadline = time.monotonic() + 2 * _LOOK_S
     while True:
         try:
             return socket.create_server((LOOPBACK, port))
         except OSError:
-            if time.monotonic() > until:
+            if time.monotonic() > deadline:
                 raise
         time.sleep(_POLL_S)
 

@@ -42,7 +42,7 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
         for entry in impairments
         if entry["to"]
     }
-    late = [
+    delayed = [
         entry
         for entry in impairments
         if entry["action"] == DELAY and peers[entry["to"]]
@@ -59,10 +59,10 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
         if entry["action"] == CUT and peers[entry["to"]]
     ]
     lines.append("tc qdisc del dev eth0 root 2>/dev/null || true")
-    if late:
-        bands = _BANDS + len(late)
+    if delayed:
+        bands = _BANDS + len(delayed)
         lines.append(f"tc qdisc add dev eth0 root handle 1: prio bands {bands}")
-    for band, entry in enumerate(late, _BANDS + 1):
+    for band, entry in enumerate(delayed, _BANDS + 1):
         wait = f"{entry['delay_ms']}ms {entry['jitter_ms']}ms"
         lines += [
             f"tc qdisc add dev eth0 parent 1:{band} netem delay {wait}",
@@ -94,9 +94,9 @@ def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) ->
 def set_limits(client: DockerClient, node: Container, impairments: Impairments) -> None:
     """Set or lift the container's memory and CPU limits."""
     limits = [entry for entry in impairments if entry["action"] == LIMIT]
-    whole = int(client.info()["MemTotal"])
+    total_memory = int(client.info()["MemTotal"])
     memory = min(
-        (entry["memory"] for entry in limits if entry["memory"]), default=whole
+        (entry["memory"] for entry in limits if entry["memory"]), default=total_memory
     )
     cpus = min((entry["cpus"] for entry in limits if entry["cpus"]), default=0.0)
     quota = int(cpus * _PERIOD_US) or -1

@@ -71,8 +71,8 @@ class KubernetesRuntime(RemoteFiles):
             self.configure(sid)
         texts = {sid: self._zoo_cfg(sid) for sid in self.topology.sids}
         objects.remember(self.cluster)
-        described = {TOPOLOGY: to_json(self.topology)}
-        self._apply(manifests.config_map(self.topology, texts), described)
+        annotation = {TOPOLOGY: to_json(self.topology)}
+        self._apply(manifests.config_map(self.topology, texts), annotation)
         for make in (manifests.peers, manifests.clients, manifests.network_policy):
             self._apply(make(self.topology))
         for sid in self.topology.sids:
@@ -135,9 +135,9 @@ class KubernetesRuntime(RemoteFiles):
         if pod is None:
             return NodeRun(DOWN)
         boot = marks_on(pod).get(BOOT, "")
-        ended = _ended(pod)
-        if ended is not None or "running" not in _state(pod):
-            return NodeRun(DOWN, boot, exit_code=(ended or {}).get("exitCode"))
+        termination = _ended(pod)
+        if termination is not None or "running" not in _state(pod):
+            return NodeRun(DOWN, boot, exit_code=(termination or {}).get("exitCode"))
         return NodeRun(PAUSED if _PAUSED in marks_on(pod) else UP, boot)
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
@@ -154,20 +154,20 @@ class KubernetesRuntime(RemoteFiles):
     def last_words(self, sid: int) -> str:
         """Return the pod's last log line, or else why Kubernetes stopped it."""
         lines = [line.strip() for line in self._lines(sid, events=False) if line]
-        ended = _ended(self._pod(sid) or {}) or {}
-        why = ended.get("message") or ended.get("reason") or ""
+        termination = _ended(self._pod(sid) or {}) or {}
+        why = termination.get("message") or termination.get("reason") or ""
         return lines[-1] if lines else str(why)
 
     def remove(self) -> list[str]:
         """Delete all of this lab's Kubernetes objects, including its volumes."""
         belongings = objects.resources(self.cluster, self.topology.lab)
-        ours = [
+        own_resources = [
             one for one in belongings if one.ours and one.folder == str(self.folder)
         ]
-        for resource in ours:
+        for resource in own_resources:
             objects.remove(self.cluster, resource)
         forwarding.end(self.folder)
-        return [resource.name for resource in ours]
+        return [resource.name for resource in own_resources]
 
     def _apply(self, desired: Object, marks: Mapping[str, str] = {}) -> None:
         desired["metadata"]["annotations"] = {**self.labels, **marks}
@@ -175,8 +175,8 @@ class KubernetesRuntime(RemoteFiles):
 
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)
-        ours = config_files.lab_lines(self.topology.lab, "stderr")
-        own = [line for line in ours if line.partition("=")[0] not in settings]
+        lab_lines = config_files.lab_lines(self.topology.lab, "stderr")
+        own = [line for line in lab_lines if line.partition("=")[0] not in settings]
         return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(own) + "\n"
 
     def _pod(self, sid: int) -> Object | None:
@@ -196,7 +196,7 @@ class KubernetesRuntime(RemoteFiles):
 
     def _await(self, name: str) -> None:
         """Wait until the pod's container runs; LabError gives the reason if not."""
-        until = time.monotonic() + _START_S
+        deadline = time.monotonic() + _START_S
         while (pod := self.cluster.get(cluster.PODS, name)) is not None:
             state = _state(pod)
             why = _waiting_reason(pod)
@@ -205,7 +205,7 @@ class KubernetesRuntime(RemoteFiles):
             if state.get("waiting", {}).get("reason") in _STUCK:
                 image = _container(pod)["image"]
                 raise LabError.of("cluster.no-image", ENVIRONMENT, image=image, why=why)
-            if time.monotonic() > until:
+            if time.monotonic() > deadline:
                 params = {"pod": name, "why": why, "limit": int(_START_S)}
                 hint = Text("cluster.refused.hint")
                 raise LabError(Text("cluster.waits", params), hint, TIMED_OUT)
@@ -300,8 +300,8 @@ def _state(pod: Object) -> Object:
 def _ended(pod: Object) -> Object | None:
     """Return a pod's termination state; None if it has not terminated."""
     status = pod.get("status", {})
-    over = status.get("phase") in ("Succeeded", "Failed")
-    return _state(pod).get("terminated") or (status if over else None)
+    is_over = status.get("phase") in ("Succeeded", "Failed")
+    return _state(pod).get("terminated") or (status if is_over else None)
 
 
 def _waiting_reason(pod: Object) -> str:

@@ -29,20 +29,20 @@ def labelled(client: DockerClient, lab: str = "") -> list[Resource]:
 
 def resources(client: DockerClient, ours: Any) -> list[Resource]:
     """Return the resources that match the filter, in order of removal."""
-    found = list(_of_the_swarm(client, ours))
+    lab_resources = list(_of_the_swarm(client, ours))
     containers = call(
         lambda: client.containers.list(all=True, filters=ours, ignore_removed=True)
     )
-    found += sorted(
+    lab_resources += sorted(
         resource_from_marks("container", str(c.name), c.labels) for c in containers
     )
     for kind in ("network", "volume"):
-        listed = call(partial(getattr(client, f"{kind}s").list, filters=ours))
-        found += sorted(
-            resource_from_marks(kind, one.name, one.attrs.get("Labels") or {})
-            for one in listed
+        objects = call(partial(getattr(client, f"{kind}s").list, filters=ours))
+        lab_resources += sorted(
+            resource_from_marks(kind, item.name, item.attrs.get("Labels") or {})
+            for item in objects
         )
-    return found
+    return lab_resources
 
 
 def _of_the_swarm(client: DockerClient, ours: Any) -> Iterator[Resource]:
@@ -64,24 +64,24 @@ def description(client: DockerClient, labels: dict[str, str]) -> tuple[str, str]
 
     The membership may have changed, so the newest resource wins.
     """
-    ours = with_labels(labels)
-    networks = call(lambda: client.networks.list(filters=ours))
-    nodes = call(lambda: client.containers.list(all=True, filters=ours))
+    filters = with_labels(labels)
+    networks = call(lambda: client.networks.list(filters=filters))
+    nodes = call(lambda: client.containers.list(all=True, filters=filters))
     nodes.sort(key=lambda node: str(node.attrs["Created"]), reverse=True)
     marked = [node.labels for node in nodes]
     marked += [network.attrs.get("Labels") or {} for network in networks]
-    described = [str(labelled[TOPOLOGY]) for labelled in marked if TOPOLOGY in labelled]
+    values = [str(labelled[TOPOLOGY]) for labelled in marked if TOPOLOGY in labelled]
     variables = [word for node in nodes for word in node.attrs["Config"]["Env"]]
     tokens = [word.partition("=")[2] for word in variables if word.startswith(_TOKEN)]
-    return next(iter(described), ""), next(iter(tokens), "")
+    return next(iter(values), ""), next(iter(tokens), "")
 
 
 def old_images(client: DockerClient) -> Iterator[Resource]:
     """Yield our outdated images that no container uses."""
     containers = call(lambda: client.containers.list(all=True, sparse=True))
-    used = {str(container.attrs["ImageID"]) for container in containers}
+    used_images = {str(container.attrs["ImageID"]) for container in containers}
     for image in call(lambda: client.images.list(filters={"label": SOURCE})):
-        if IMAGE not in image.tags and image.id not in used:
+        if IMAGE not in image.tags and image.id not in used_images:
             name = next(iter(image.tags), str(image.id))
             yield Resource("image", name, "", "")
 

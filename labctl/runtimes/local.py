@@ -62,8 +62,8 @@ class LocalFiles:
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the end of node.log, and follow it."""
         path = self._folder(sid) / "node.log"
-        lines, behind = last_lines(path, last)
-        return lines, FileTail(path, at=behind)
+        lines, offset = last_lines(path, last)
+        return lines, FileTail(path, at=offset)
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Read the log files below the folder that zoo.cfg names."""
@@ -97,19 +97,19 @@ class LocalFiles:
         if not self.folder.exists():
             return []
         for lock in self.folder.glob(f"n*/data/version-2/{LOCK}"):
-            if who := lock_holder(lock):
-                raise LabError.of("data.held", CONFLICT, folder=lock.parent, who=who)
-        gone = self.folder.with_name(f".{self.folder.name}.gone")
-        shutil.rmtree(gone, ignore_errors=True)  # of a `down` that was killed
+            if holder := lock_holder(lock):
+                raise LabError.of("data.held", CONFLICT, folder=lock.parent, who=holder)
+        trash_path = self.folder.with_name(f".{self.folder.name}.gone")
+        shutil.rmtree(trash_path, ignore_errors=True)  # of a `down` that was killed
         try:
             retry_while_in_use(
-                lambda: self.folder.rename(gone)
+                lambda: self.folder.rename(trash_path)
             )  # at once, for any late writer
         except PermissionError as error:
             if not EXCLUSIVE:
                 raise
             raise LabError.of("folder.in-use", CONFLICT, folder=self.folder) from error
-        retry_while_in_use(lambda: shutil.rmtree(gone))
+        retry_while_in_use(lambda: shutil.rmtree(trash_path))
         return [str(self.folder)]
 
     def _folder(self, sid: int) -> Path:

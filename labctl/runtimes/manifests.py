@@ -60,16 +60,16 @@ def disruption_budget(topology: Topology) -> Object:
 
 def network_policy(topology: Topology) -> Object:
     """Return the policy that admits only peers and the namespace's clients."""
-    ours = {"matchLabels": labels(topology.lab)}
+    selector = {"matchLabels": labels(topology.lab)}
 
     def ports(*numbers: int) -> list[Object]:
         return [{"protocol": "TCP", "port": number} for number in numbers]
 
     ingress = [
         {"from": [{"podSelector": {}}], "ports": ports(CONTAINER_CLIENT)},
-        {"from": [{"podSelector": ours}], "ports": ports(_QUORUM, _ELECTION)},
+        {"from": [{"podSelector": selector}], "ports": ports(_QUORUM, _ELECTION)},
     ]
-    spec = {"podSelector": ours, "policyTypes": ["Ingress"], "ingress": ingress}
+    spec = {"podSelector": selector, "policyTypes": ["Ingress"], "ingress": ingress}
     return {**_head(topology, "networking.k8s.io/v1", "NetworkPolicy"), "spec": spec}
 
 
@@ -196,8 +196,8 @@ def _probe(*arguments: str, every_s: int, failures: int) -> Object:
 def _service(topology: Topology, suffix: str, ports: Mapping[str, int]) -> Object:
     service = _head(topology, "v1", "Service")
     service["metadata"]["name"] += suffix
-    listed = [{"name": name, "port": port} for name, port in ports.items()]
-    return {**service, "spec": {"selector": labels(topology.lab), "ports": listed}}
+    port_specs = [{"name": name, "port": port} for name, port in ports.items()]
+    return {**service, "spec": {"selector": labels(topology.lab), "ports": port_specs}}
 
 
 def _head(topology: Topology, version: str, kind: str) -> Object:

@@ -42,10 +42,10 @@ def description(
         [entry for entry in item if marks.items() <= marks_on(entry).items()]
         for item in (cluster.with_labels(kind, labels(lab)) for kind in (CONFIGS, PODS))
     )
-    described = [marks_on(item)[TOPOLOGY] for item in configs]
+    descriptions = [marks_on(item)[TOPOLOGY] for item in configs]
     variables = [entry for pod in pods for entry in pod["spec"]["containers"][0]["env"]]
     tokens = [str(entry["value"]) for entry in variables if entry["name"] == _TOKEN]
-    return next(iter(described), ""), next(iter(tokens), "")
+    return next(iter(descriptions), ""), next(iter(tokens), "")
 
 
 def marks_on(item: Object) -> dict[str, str]:

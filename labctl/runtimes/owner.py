@@ -29,8 +29,8 @@ def marks_of(lab: str, folder: Path) -> dict[str, str]:
 def resource_from_marks(kind: str, name: str, marks: Mapping[str, str]) -> Resource:
     """Build a `Resource` from its labels; another host's is not removable."""
     owner, folder = split_mark(marks)
-    ours = bool(owner) and owner in (_machine(), stored_owner(Path(folder)))
-    return Resource(kind, name, marks.get(LAB, ""), folder, ours=ours)
+    is_ours = bool(owner) and owner in (_machine(), stored_owner(Path(folder)))
+    return Resource(kind, name, marks.get(LAB, ""), folder, ours=is_ours)
 
 
 def split_mark(marks: Mapping[str, str]) -> tuple[str, str]:

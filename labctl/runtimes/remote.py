@@ -50,8 +50,8 @@ class OutputTail:
         self._follow()
         while not self.arrived.empty():
             self.half += self.arrived.get_nowait()
-        *whole, self.half = self.half.split(b"\n")
-        return [line.decode("utf-8", "replace") for line in whole]
+        *full_lines, self.half = self.half.split(b"\n")
+        return [line.decode("utf-8", "replace") for line in full_lines]
 
     def close(self) -> None:
         """Stop following; the reader threads exit when their streams end."""
@@ -122,8 +122,8 @@ class RemoteFiles(ABC):
     def history(self, sid: int) -> list[str]:
         """Return the events of the node's earlier containers and its current one."""
         path = self.folder / f"n{sid}" / "events.jsonl"
-        earlier = path.read_bytes() if path.exists() else b""
-        return lines_of(earlier) + self._lines(sid, events=True)
+        archived_data = path.read_bytes() if path.exists() else b""
+        return lines_of(archived_data) + self._lines(sid, events=True)
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the end of the node's log, and follow it."""

@@ -35,8 +35,8 @@ class Engine(http.client.HTTPConnection):
 
 def remove(engine: Engine, labels: dict[str, str]) -> list[str]:
     """Remove containers and volumes with these labels; return the volume names."""
-    ours = json.dumps({"label": [f"{k}={v}" for k, v in labels.items()]})
-    filters = "filters=" + urllib.parse.quote(ours)
+    label_filter = json.dumps({"label": [f"{k}={v}" for k, v in labels.items()]})
+    filters = "filters=" + urllib.parse.quote(label_filter)
     for container in engine.ask("GET", f"/containers/json?all=1&{filters}"):
         engine.ask("DELETE", f"/containers/{container['Id']}?force=1&v=1")
     volumes = engine.ask("GET", f"/volumes?{filters}")["Volumes"] or []

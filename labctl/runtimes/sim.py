@@ -47,8 +47,8 @@ class SimRuntime(LocalFiles):
             path = self._folder(sid) / "zoo.cfg"
             if not path.exists():
                 self.configure(sid)
-                if needs := unsupported_settings(load_config(str(path))):
-                    raise LabError.of("sim.lacks", USAGE, what=needs)
+                if unsupported := unsupported_settings(load_config(str(path))):
+                    raise LabError.of("sim.lacks", USAGE, what=unsupported)
                 patterns = ("lab.json", f"n{sid}/zoo.cfg", f"n{sid}/data/myid")
                 self._clock.files |= texts(self.folder, *patterns)
         yield from ()

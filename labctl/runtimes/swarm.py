@@ -63,8 +63,8 @@ def hosts_of(client: DockerClient) -> dict[str, str]:
     for host in _by_id(client):
         state = host["Status"]["State"], host["Spec"]["Availability"]
         if state == ("ready", "active"):
-            here = host["ID"] == swarm["NodeID"]
-            hosts[address() if here else str(host["Status"]["Addr"])] = str(host["ID"])
+            local = host["ID"] == swarm["NodeID"]
+            hosts[address() if local else str(host["Status"]["Addr"])] = str(host["ID"])
     return hosts
 
 
@@ -137,8 +137,8 @@ class SwarmRuntime(DockerRuntime):
         for task in tasks:
             state = task["Status"]["State"]
             is_desired = task["DesiredState"] == "running"
-            placed = not task["Status"].get("Err")  # else it waits for its host
-            if state == "running" or (is_desired and state in _BEGUN and placed):
+            is_placed = not task["Status"].get("Err")  # else it waits for its host
+            if state == "running" or (is_desired and state in _BEGUN and is_placed):
                 container = self._container_of(task)
                 paused = container is not None and container.status == "paused"
                 pid = _container_status(task).get("PID") or 0
@@ -164,8 +164,8 @@ class SwarmRuntime(DockerRuntime):
 
         A manager cannot reach them, so each host runs `removal.py` on its own engine.
         """
-        own = call(self.client.info)["Swarm"]["NodeID"]
-        others = [host for host in _by_id(self.client) if host["ID"] != own]
+        own_node_id = call(self.client.info)["Swarm"]["NodeID"]
+        others = [host for host in _by_id(self.client) if host["ID"] != own_node_id]
         if not any(host["Status"]["State"] == "ready" for host in others):
             return []
         script = Path(__file__).with_name("removal.py").read_text(encoding="utf-8")
@@ -178,7 +178,7 @@ class SwarmRuntime(DockerRuntime):
                 labels=self.labels,
                 user="0",
                 mounts=[Mount(_SOCKET, _SOCKET, type="bind"), *_NO_VOLUMES],
-                constraints=[f"node.id != {own}"],
+                constraints=[f"node.id != {own_node_id}"],
                 restart_policy=RestartPolicy("none"),
                 mode=ServiceMode("global"),  # a job would leave its container behind
             )
@@ -231,11 +231,11 @@ class SwarmRuntime(DockerRuntime):
         """Return the immutable swarm config object that holds the node's zoo.cfg."""
         text = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         name = f"{self.prefix}-{sid}-{hashlib.sha256(text).hexdigest()[:8]}"
-        named = call(lambda: self.client.configs.list(filters={"name": name}))
+        configs = call(lambda: self.client.configs.list(filters={"name": name}))
         create = partial(
             self.client.configs.create, name=name, data=text, labels=self.labels
         )
-        config_id = str((named[0] if named else call(create)).id)
+        config_id = str((configs[0] if configs else call(create)).id)
         return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
 
     def _service(self, sid: int) -> Service | None:
@@ -249,8 +249,8 @@ class SwarmRuntime(DockerRuntime):
         """
         service = self._service(sid)
         tasks = (find(service.tasks) if service is not None else None) or []
-        lost = self._lost_hosts()
-        tasks = [task for task in tasks if task.get("NodeID") not in lost]
+        lost_hosts = self._lost_hosts()
+        tasks = [task for task in tasks if task.get("NodeID") not in lost_hosts]
         return sorted(tasks, key=lambda task: str(task["CreatedAt"]), reverse=True)
 
     def _lost_hosts(self) -> set[str]:
@@ -271,8 +271,8 @@ class SwarmRuntime(DockerRuntime):
         service = self._service(sid)
         if service is None:
             return []
-        lost = self._lost_hosts()
-        if any(task.get("NodeID") in lost for task in call(service.tasks)):
+        lost_hosts = self._lost_hosts()
+        if any(task.get("NodeID") in lost_hosts for task in call(service.tasks)):
             return []  # the swarm would wait for the host that is cut off
         chunks = call(lambda: list(service.logs(stdout=not events, stderr=events)))
         return lines_of(b"".join(chunks))

@@ -50,26 +50,26 @@ class CheckpointCache:
         """Save the state after the whole script, if it can be pickled now."""
         from simulator.lab.pickling import dump_machine
 
-        earlier = self._leading_to(script)
-        if (earlier and earlier[-1].script == script) or not (
+        checkpoints = self._leading_to(script)
+        if (checkpoints and checkpoints[-1].script == script) or not (
             pickled := dump_machine(machine)
         ):
             return
-        files = earlier[-1].blocks.values() if earlier else ()
-        known = {block: block for file in files for block in file}
+        files = checkpoints[-1].blocks.values() if checkpoints else ()
+        known_blocks = {block: block for file in files for block in file}
         blocks = {
-            name: [known.get(block, block) for block in _blocks(data)]
+            name: [known_blocks.get(block, block) for block in _blocks(data)]
             for name, data in read_files(folder).items()
         }
-        self._entries = [*earlier, _CachedCheckpoint(script, pickled, blocks)][
+        self._entries = [*checkpoints, _CachedCheckpoint(script, pickled, blocks)][
             -KEPT_IN_MEMORY:
         ]
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest cached checkpoint taken at a prefix of this script."""
-        if not (earlier := self._leading_to(script)):
+        if not (checkpoints := self._leading_to(script)):
             return None
-        prefix, pickled, blocks = earlier[-1]
+        prefix, pickled, blocks = checkpoints[-1]
         files = {name: b"".join(file) for name, file in blocks.items()}
         return Checkpoint(len(prefix.commands), pickle.loads(pickled), files)  # noqa: S301
 
@@ -78,7 +78,7 @@ class CheckpointCache:
 
 
 def _blocks(data: bytes) -> list[bytes]:
-    return [data[at : at + _BLOCK_BYTES] for at in range(0, len(data), _BLOCK_BYTES)]
+    return [data[pos : pos + _BLOCK_BYTES] for pos in range(0, len(data), _BLOCK_BYTES)]
 
 
 def save(folder: Path, script: Script, machine: VirtualMachine) -> None:

@@ -80,10 +80,10 @@ class Simulation:
             try:
                 yield
             finally:
-                gone = not (self.folder / "lab.json").exists()
-                if gone or not self.resident:
+                is_removed = not (self.folder / "lab.json").exists()
+                if is_removed or not self.resident:
                     self.close()
-                if gone:
+                if is_removed:
                     shutil.rmtree(self.folder / "sim", ignore_errors=True)
                     lock.remove()
                     for empty in (self.folder, place, place.parent):

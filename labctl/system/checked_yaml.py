@@ -111,22 +111,22 @@ def _describe_violation(
             if name not in value:
                 yield (*field, name), Text("ex.schema.required")
     elif error.rule == "additionalProperties" and isinstance(value, Mapping):
-        known = sorted(error.definition["properties"])
+        known_fields = sorted(error.definition["properties"])
         for name in value:
-            if name not in known:
-                similar = difflib.get_close_matches(str(name), known, 1, 0.6)
-                params = {"known": tuple(similar or known)}
+            if name not in known_fields:
+                similar = difflib.get_close_matches(str(name), known_fields, 1, 0.6)
+                params = {"known": tuple(similar or known_fields)}
                 yield (*field, str(name)), Text("ex.schema.unknown", params)
     else:
         yield field, _broken_rule(str(error.rule), error.rule_definition, value)
 
 
 def _broken_rule(rule: str, expected: Any, value: Any) -> Text:
-    shown = ", ".join(map(str, expected)) if isinstance(expected, list) else expected
+    listing = ", ".join(map(str, expected)) if isinstance(expected, list) else expected
     params: dict[str, object] = {
         "value": _truncated(value),
         "rule": rule,
-        "wanted": shown,
+        "wanted": listing,
     }
     if rule == "type":
         return _wrong_type([expected] if isinstance(expected, str) else expected, value)

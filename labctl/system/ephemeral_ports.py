@@ -34,12 +34,12 @@ class EphemeralRange(NamedTuple):
     def params(self, ports: list[int]) -> dict[str, object]:
         """Return the text parameters for a warning about these ports."""
         low = self.first > _SUGGESTED_PORTS_END
-        instead = Text(
+        advice = Text(
             "ephemeral.below" if low else "ephemeral.reserve", {"first": self.first}
         )
         port_range = f"{ports[0]}-{ports[-1]}" if len(ports) > 1 else str(ports[0])
         params = {"ports": port_range, "first": self.first, "last": self.last}
-        return {**params, "instead": instead}
+        return {**params, "instead": advice}
 
 
 def ephemeral_range(kernel: Path = _KERNEL) -> EphemeralRange | None:

@@ -95,8 +95,8 @@ def _acquire(path: Path, lab: str) -> TextIO:
 def _locked_error(path: Path, lab: str) -> LabError:
     try:
         owner = json.loads(path.read_text(encoding="utf-8"))
-        since = f"{time.time() - owner['since']:.0f}"
-        params = {"lab": lab, "pid": owner["pid"], "verb": owner["verb"], "for": since}
+        age = f"{time.time() - owner['since']:.0f}"
+        params = {"lab": lab, "pid": owner["pid"], "verb": owner["verb"], "for": age}
     except (OSError, ValueError, KeyError):
         params = {"lab": lab, "pid": "?", "verb": "?", "for": "?"}
     return LabError.of("lab.locked", CONFLICT, **params)

@@ -115,10 +115,10 @@ class StudentRules:
         """Run a student's file; CodeError if that fails."""
         program = Program(source, _REFUSED_MODULES)
         stubs = {name for name, node in source.functions().items() if is_stub(node)}
-        written = tuple(n for n in RULES if n in program.names and n not in stubs)
+        rule_names = tuple(n for n in RULES if n in program.names and n not in stubs)
         # The student's functions may call the ones that are still ours.
-        program.names.update({n: OURS[n] for n in RULES if n not in written})
-        return cls(written, program)
+        program.names.update({n: OURS[n] for n in RULES if n not in rule_names})
+        return cls(rule_names, program)
 
     @classmethod
     def recorded(cls, answers: Mapping[str, Any]) -> "StudentRules":
@@ -185,9 +185,9 @@ class StudentRules:
             raise
         if not rule.accepts(answer):
             printed = tuple(program.printed)
-            shown = printable(program.call(question.text, repr, answer))
+            shown_text = printable(program.call(question.text, repr, answer))
             key = "rules.returned-nothing" if answer is None else "rules.returned"
-            message = Text(key, {"call": question.text, "answer": shown})
+            message = Text(key, {"call": question.text, "answer": shown_text})
             hint = Text(f"rules.returns.{name}")
             failure = CodeError(message, self.line_of(name), hint)
             failure.printed = printed

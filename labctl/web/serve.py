@@ -99,12 +99,12 @@ async def listen(server: HttpServer, address: Address) -> int:
             await server.listen(address.host, port)
             break
         except OSError as error:
-            taken = error.errno == EADDRINUSE
-            if taken and port != ports[-1]:
+            is_taken = error.errno == EADDRINUSE
+            if is_taken and port != ports[-1]:
                 continue
             number = error.errno or 0  # below 0: the name was not found
             why = os.strerror(number) if number > 0 else error.strerror
-            hint = "web.port.hint" if taken else "web.host.hint"
+            hint = "web.port.hint" if is_taken else "web.host.hint"
             raise LabError.of(
                 "web.port", ENVIRONMENT, hint, host=address.host, port=port, why=why
             ) from error
@@ -194,8 +194,8 @@ class LabStream:
         if time.monotonic() >= self.next_check:
             self.next_check = time.monotonic() + _PROCESS_POLL_S
             self._detect_exited_nodes(state)
-        gone = not (self.lab.folder / "lab.json").exists()
-        return gone or self.stopped.is_set()
+        is_removed = not (self.lab.folder / "lab.json").exists()
+        return is_removed or self.stopped.is_set()
 
     def _detect_exited_nodes(self, state: ClusterState) -> None:
         """Record nodes that exited by themselves, which no command reports."""

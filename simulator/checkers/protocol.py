@@ -265,18 +265,18 @@ class Checker:
         if not peer.serving:
             self.served.pop(host.sid, None)
             return
-        served = self.served.get(host.sid)
+        served_state = self.served.get(host.sid)
         epoch = peer.history.current_epoch
         if (
-            served is None
-            or served.incarnation != host.incarnation
-            or served.epoch != epoch
+            served_state is None
+            or served_state.incarnation != host.incarnation
+            or served_state.epoch != epoch
         ):
-            served = ServingPeriod(host.incarnation, epoch)
-            self.served[host.sid] = served
-            self._check_history(host, served, dying=dying)
-        elif served.zxid != peer.history.committed_zxid:
-            self._check_deliveries(host, served, dying=dying)
+            served_state = ServingPeriod(host.incarnation, epoch)
+            self.served[host.sid] = served_state
+            self._check_history(host, served_state, dying=dying)
+        elif served_state.zxid != peer.history.committed_zxid:
+            self._check_deliveries(host, served_state, dying=dying)
 
     def _check_epoch_files(self, host: CheckedServer) -> None:
         """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""
@@ -301,11 +301,11 @@ class Checker:
         self._agree_up_to(host.sid, end)
         served.index = index = reference.index.get(end, -1)
         for age, proposal in enumerate(reversed(history.recent)):
-            agreed = reference.agreed[index - age] if age <= index else (0, b"")
-            if agreed != proposal:
+            agreed_entry = reference.agreed[index - age] if age <= index else (0, b"")
+            if agreed_entry != proposal:
                 raise Violation(
                     f"TotalOrder: n{host.sid} remembers {proposal[0]:#x} where"
-                    f" {agreed[0]:#x} was agreed on"
+                    f" {agreed_entry[0]:#x} was agreed on"
                 )
         is_leader = host.server.peer.state is PeerState.LEADING
         missing_zxid = 0
@@ -344,8 +344,8 @@ class Checker:
 
     def _check_tree_position(self, host: CheckedServer, served: ServingPeriod) -> None:
         tree = host.server.service.tree
-        ahead = tree.processed_zxid > served.zxid and counter_of(tree.processed_zxid)
-        if tree.processed_zxid < served.zxid or ahead:
+        is_ahead = tree.processed_zxid > served.zxid and counter_of(tree.processed_zxid)
+        if tree.processed_zxid < served.zxid or is_ahead:
             raise Violation(
                 f"n{host.sid}'s tree is at {tree.processed_zxid:#x}, its history at"
                 f" {served.zxid:#x}"

@@ -159,9 +159,9 @@ class ReplyChecker:
         refused = set()
         offset = _REPLY_HEADER_BYTES
         while True:
-            kind, done, _ = MULTI_HEADER.unpack_from(body, offset)
+            kind, is_last, _ = MULTI_HEADER.unpack_from(body, offset)
             offset += MULTI_HEADER.size
-            if done:
+            if is_last:
                 break
             refused.add(kind == Op.ERROR)
             if kind == Op.ERROR:

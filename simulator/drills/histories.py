@@ -48,25 +48,25 @@ def joins_in_flight(world: World, rng: Random) -> Iterator[Wait]:
 def ahead_of_the_leader(world: World, rng: Random) -> Iterator[Wait]:
     """Drill: a server with an uncommitted tail joins a leader without followers."""
     yield lambda: all_serving(world)
-    ahead = world.leader()
-    if ahead is None:
+    old_leader = world.leader()
+    if old_leader is None:
         return
     client = rng.choice(world.clients)
-    rest = other_voters(world, ahead)
-    client.move(ahead)
-    yield is_connected(client, ahead)
-    with held_links(world, *[(ahead.sid, host.sid) for host in rest]):
+    rest = other_voters(world, old_leader)
+    client.move(old_leader)
+    yield is_connected(client, old_leader)
+    with held_links(world, *[(old_leader.sid, host.sid) for host in rest]):
         send_writes(client, rng, 2)
-        yield has_logged_proposal(ahead)
-        for host in (*rest, ahead):  # the proposals in flight are lost
+        yield has_logged_proposal(old_leader)
+        for host in (*rest, old_leader):  # the proposals in flight are lost
             world.end(host, KILL)
     for host in rest:
         world.boot(host)
     with held_from_packet(world, "FOLLOWERINFO", *permutations(rest, 2)):
         yield lambda: any(is_leading(host, phase="discovery") for host in rest)
-        world.boot(ahead)
+        world.boot(old_leader)
         yield rng.randint(60, 350)
-    world.boot(ahead)
+    world.boot(old_leader)
 
 
 def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
@@ -77,10 +77,10 @@ def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
     """
     crashing, first = yield from _create_divergent_logs(world, rng)
     last = other_voters(world, crashing, first)[0]
-    how = rng.choice((KILL, POWER))
+    crash_kind = rng.choice((KILL, POWER))
     world.boot(first)
     world.boot(crashing)
-    crashing.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), how
+    crashing.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), crash_kind
     yield lambda: not crashing.up
     world.end(first, KILL)
     world.boot(last)

@@ -200,13 +200,13 @@ def unsupported_settings(config: Config) -> str:
         "oraclePath": "oraclePath" in config.extra,
         "jute.maxbuffer": "jute.maxbuffer" in config.extra,
     }
-    return ", ".join(name for name, needed in features.items() if needed)
+    return ", ".join(name for name, is_needed in features.items() if is_needed)
 
 
 def _simulated_config(config: Config, folder: Path) -> Config:
     """Return the configuration with small log files, all in the node's folder."""
-    if needs := unsupported_settings(config):
-        raise ConfigError(f"{config.path}: a simulated server cannot do {needs}")
+    if unsupported := unsupported_settings(config):
+        raise ConfigError(f"{config.path}: a simulated server cannot do {unsupported}")
     data = str(folder / "data")
     extra = {"preAllocSize": _PREALLOCATED_KB, **config.extra}
     return config._replace(data_dir=data, data_log_dir=data, extra=extra)

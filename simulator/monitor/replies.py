@@ -161,8 +161,8 @@ class ConnectionMonitor:
         elif request.op in _WRITES:
             self._check_refusal(request, zxid, error)
         elif request.watch and error == Err.OK:
-            listed = request.op in (Op.GET_CHILDREN, Op.GET_CHILDREN2)
-            kind = watches.CHILDREN if listed else watches.DATA
+            is_listing = request.op in (Op.GET_CHILDREN, Op.GET_CHILDREN2)
+            kind = watches.CHILDREN if is_listing else watches.DATA
             self.watches.add(kind, request.path, zxid)
         elif request.watch and (request.op, error) == (Op.EXISTS, Err.NO_NODE):
             self.watches.add(watches.EXISTS, request.path, zxid)

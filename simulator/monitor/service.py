@@ -31,8 +31,8 @@ class ServiceMonitor:
                 for other, server in serving.items()
                 if (server.peer.leader, epoch(server)) == (sid, epoch(leader))
             ]
-            leads = leader.peer.state is PeerState.LEADING
-            if leads and leader.membership.quorum.agrees([sid, *followers]):
+            is_leading = leader.peer.state is PeerState.LEADING
+            if is_leading and leader.membership.quorum.agrees([sid, *followers]):
                 can_commit.append(sid)
         if len(can_commit) > 1:
             self.report(Verdict("two-leaders", tuple(can_commit[:2])))
@@ -63,7 +63,7 @@ def _idle_majority(healthy: Mapping[int, Server], impaired: Links) -> tuple[int,
         idle = not any(healthy[voter].peer.serving for voter in group)
         # A server outside the group that has a fault may keep winning their votes.
         misled = any(healthy[v].peer.leader not in (None, *group) for v in group)
-        enough = 2 * len(group) > len(quorum.voters)  # the server's rule may be wrong
-        if quorum.groups is None and enough and connected and idle and not misled:
+        quorate = 2 * len(group) > len(quorum.voters)  # the server's rule may be wrong
+        if quorum.groups is None and quorate and connected and idle and not misled:
             return tuple(group)
     return ()

@@ -41,7 +41,7 @@ class SessionMonitor:
     ) -> None:
         """Check the reply to a connect request that arrived at `requested_ms`."""
         sid = server.membership.me
-        known = self.sessions.get(request.session)
+        tracked = self.sessions.get(request.session)
         if response.session:
             new_session = Session(response.password, response.timeout_ms)
             session = self.sessions.setdefault(response.session, new_session)
@@ -50,9 +50,9 @@ class SessionMonitor:
             closed = session.closed_zxid and session.closed_ms < requested_ms
             if closed and epoch_of(session.closed_zxid) <= epoch(server):
                 self.report(Verdict("session-revived", (sid,), "", response.session))
-        elif known and known.password == request.password:
+        elif tracked and tracked.password == request.password:
             alive = request.session in server.service.tree.sessions
-            if alive and not known.ending:
+            if alive and not tracked.ending:
                 self.report(Verdict("session-refused", (sid,), "", request.session))
 
     def heard(self, session_id: int, sid: int, now_ms: float) -> None:

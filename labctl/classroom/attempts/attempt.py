@@ -183,13 +183,13 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     folder.mkdir(parents=True)
     path = str(Path(name).absolute()) if is_file_name(name) else ""
     began_ms = time.time() * 1000
-    earlier = [run_id(run) for run in saved_paths()]
-    attempt = Attempt(exercise, student, lab, began_ms, path, [], earlier, origin)
+    old_run_ids = [run_id(run) for run in saved_paths()]
+    attempt = Attempt(exercise, student, lab, began_ms, path, [], old_run_ids, origin)
     head = {"exercise": exercise.id, "variant": variant, "student": attempt.student}
     head |= {"lab": lab, "path": path}
     history = {
         "began_ms": began_ms,
-        "earlier_runs": earlier,
+        "earlier_runs": old_run_ids,
         "origin": origin._asdict(),
     }
     document = json.dumps({**head, **history})
@@ -304,9 +304,9 @@ def uses_lab(attempt: Attempt, lab: str) -> bool:
 
 
 def _read(folder: Path) -> Attempt:
-    written = folder.joinpath("attempt.json").read_text(encoding="utf-8")
+    content = folder.joinpath("attempt.json").read_text(encoding="utf-8")
     try:
-        head = dict(json.loads(written))
+        head = dict(json.loads(content))
         origin = origin_from(head.get("origin", {}))
         seed = origin.seed_for(head["student"], head["exercise"])
         name = head["path"] or head["exercise"]
@@ -395,14 +395,14 @@ def _kept_records(attempt: Attempt) -> Sequence[Record]:
 
 
 def _all_records(attempt: Attempt, console: Console) -> list[Record]:
-    done = _kept_records(attempt)
+    past_records = _kept_records(attempt)
     if is_paused(attempt.journal):
-        return merged(done, attempt.journal)
-    known = {record.id for record in done}
-    fresh = [
+        return merged(past_records, attempt.journal)
+    known = {record.id for record in past_records}
+    new_records = [
         record for record in _lab_records(attempt, console) if record.id not in known
     ]
-    return merged([*done, *fresh], attempt.journal)
+    return merged([*past_records, *new_records], attempt.journal)
 
 
 def pause(attempt: Attempt, console: Console) -> None:

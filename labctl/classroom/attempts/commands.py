@@ -67,13 +67,13 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
     """
     commands = given_commands(records)
     script: list[RecordedCommand] | None = []
-    own_events = {record.id for given in commands.values() for record in given.effects}
+    own_events = {record.id for entry in commands.values() for record in entry.effects}
     before_pause = script
     for record in records:
         event = record.event
         if command := commands.get(record.id):
-            if opened := [r for r in command.effects if isinstance(r.event, LabOpened)]:
-                script = [_on_runtime(command, opened[0].event.runtime)]
+            if starts := [r for r in command.effects if isinstance(r.event, LabOpened)]:
+                script = [_on_runtime(command, starts[0].event.runtime)]
             elif script and (command.effects or command.words[0] == "wait"):
                 script.append(command)
         elif isinstance(event, AttemptPaused):

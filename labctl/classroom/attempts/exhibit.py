@@ -70,9 +70,9 @@ def reveal(console: Console, *, sure: bool = False) -> None:
     events = revealed(active.exercise, step, variables, active.seed)
     files = log_files(active.exercise, step, variables)
     if files:
-        shown = tuple(map(str, files))
-        console.print(Text("ex.reveal.read", {"files": shown}))
-        reads = read_files(shown)
+        file_names = tuple(map(str, files))
+        console.print(Text("ex.reveal.read", {"files": file_names}))
+        reads = read_files(file_names)
         console.render(LogReport(reads, LineFilter(transitions=len(files) > 1)))
     for event in events:
         attempt.note(active, event)
@@ -125,8 +125,8 @@ def simulated(run: Simulated, seed: int) -> list[Part]:
     with ScriptedLab(seed, run.bug) as stage:
         for line in run.do:
             stage.act(split_command(line, {})[1:])
-            shown = sum(len(part.records) for part in parts)
-            parts.append(Part(line, tuple(_hide_bug(stage.records))[shown:]))
+            record_count = sum(len(part.records) for part in parts)
+            parts.append(Part(line, tuple(_hide_bug(stage.records))[record_count:]))
     return parts
 
 

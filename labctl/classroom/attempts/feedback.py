@@ -96,10 +96,10 @@ def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:
 
 def hint_offer(attempt: Attempt, step: Step) -> Text:
     """Return the text that offers `ex check`, and `ex hint` if a hint remains."""
-    taken = hints_taken(attempt)
-    if taken >= len(step.hints) or is_finished(attempt.journal):
+    hint_count = hints_taken(attempt)
+    if hint_count >= len(step.hints) or is_finished(attempt.journal):
         return Text("as-is", {"text": "labctl ex check"})
-    return Text("ex.offer", {"cost": f"{step.hints[taken].cost:g}"})
+    return Text("ex.offer", {"cost": f"{step.hints[hint_count].cost:g}"})
 
 
 def show_head(exercise: Exercise, console: Console, step: Step | None = None) -> None:
@@ -127,8 +127,8 @@ def print_question(question: Question, variables: Variables, console: Console) -
     ask = question.ask.render(console.lang, variables)
     console.print(Text("ex.ask", {"ask": ask}))
     for number, option in enumerate(question.names, start=1):
-        named = option.render(console.lang, variables)
-        console.print(Text("ex.option", {"number": number, "option": named}))
+        option_text = option.render(console.lang, variables)
+        console.print(Text("ex.option", {"number": number, "option": option_text}))
 
 
 def answer_form(step: Step, question: Question) -> str:
@@ -152,8 +152,8 @@ def as_typed(exercise: Exercise, command: Command, lab: str) -> str:
     """
     if command[0] != "labctl":
         return join_command(command)
-    usual = os.environ.get("LABCTL_RUNTIME") or "docker"
-    if command[1] == "up" and not {usual, "docker"} & set(exercise.runtimes):
+    default_runtime = os.environ.get("LABCTL_RUNTIME") or "docker"
+    if command[1] == "up" and not {default_runtime, "docker"} & set(exercise.runtimes):
         command = [*command, "--runtime", "process"]
     return join_command(command) + lab_option(lab)
 
@@ -173,8 +173,8 @@ def show_marks(
         if mark.reply is not None:
             print_text(console, mark.reply, marks.variables, "ex.reply")
         for name in mark.evidence[:_EVIDENCE_SHOWN_MAX]:
-            if name in evidence and (shown := evidence[name]).words:
-                console.print(Text("ex.evidence", shown._asdict()))
+            if name in evidence and (item := evidence[name]).words:
+                console.print(Text("ex.evidence", item._asdict()))
         if moments and (moment := moments.get(mark.id)):
             if moment.never:
                 console.print(Text("moment.never", {"event": moment.name}))
@@ -207,8 +207,8 @@ def outcome(mark: Mark, lang: str) -> Iterator[Text]:
 
 def compared(mark: Mark) -> Text:
     """Return an item's result in the submitted recording and in the rerun."""
-    shown = {"recorded": mark.recorded, "rerun": mark.rerun}
-    params = {name: Text(f"rerun.{word}") for name, word in shown.items()}
+    scores = {"recorded": mark.recorded, "rerun": mark.rerun}
+    params = {name: Text(f"rerun.{word}") for name, word in scores.items()}
     return Text("rerun.words", params)
 
 

@@ -75,5 +75,5 @@ def next_action(active: Attempt, console: Console) -> str:
 
 
 def _just_given(active: Attempt, step: Step, verb: str) -> bool:
-    given = events_of(CommandGiven, attempt.journal_of_step(active))
-    return bool(given) and not step.exhibits and given[-1].words[0] == verb
+    events = events_of(CommandGiven, attempt.journal_of_step(active))
+    return bool(events) and not step.exhibits and events[-1].words[0] == verb

@@ -66,22 +66,22 @@ def obstacle(
         sizes = {"has": len(window.cluster.peers), "needs": len(step.brings_up)}
         return Obstacle(Text("blocked.size", sizes))
     step_progress = progress(commands, window.records)
-    earlier = [
+    setup_commands = [
         split_command(line, variables) for line in active.exercise.preparation(step)
     ]
-    if down := _unplanned_down_nodes(window, [*earlier, *commands]):
-        start = ("labctl", "start", *map(str, down))
+    if down_sids := _unplanned_down_nodes(window, [*setup_commands, *commands]):
+        start = ("labctl", "start", *map(str, down_sids))
         untouched = all(act.verb in _stop_commands() for act in step_progress.stray)
         repair = (
             [start, *step_progress.left] if step_progress.left and untouched else []
         )
-        return Obstacle(Text("blocked.down", {"nodes": down}), repair)
+        return Obstacle(Text("blocked.down", {"nodes": down_sids}), repair)
     if not step.starts_lab and _jumped_ahead(window.lab_records):
         return Obstacle(Text("blocked.early"))
     if not step_progress.left and (fault := _unfired_fault(window.records)):
         return Obstacle(Text("blocked.unfired", fault._asdict()))
     if not step_progress.left:  # this step is complete: check the earlier ones
-        overall = progress([*earlier, *commands], window.lab_records)
+        overall = progress([*setup_commands, *commands], window.lab_records)
         step_progress = step_progress if overall.left else overall
     return _deviation(step_progress)
 
@@ -93,8 +93,8 @@ def _not_started(
     if not lab_is_up:
         files = any("--config" in command for command in commands)
         return Obstacle(Text("blocked.files" if files else "blocked.remaining"), rest)
-    used = any(map(is_action, window.records))
-    return Obstacle(Text("blocked.old-lab"), () if used else [_DOWN_COMMAND, *rest])
+    was_used = any(map(is_action, window.records))
+    return Obstacle(Text("blocked.old-lab"), () if was_used else [_DOWN_COMMAND, *rest])
 
 
 def _timed_out(records: Sequence[Record]) -> bool:
@@ -145,7 +145,7 @@ def _unplanned_down_nodes(
 ) -> tuple[int, ...]:
     """Return the servers that are down although no command asks for it."""
     planned = [command for command in commands if command[1] in _stop_commands()]
-    named = {sid for command in planned for sid in actions_of(command)[0].nodes}
+    sids = {sid for command in planned for sid in actions_of(command)[0].nodes}
     roles = {word for command in planned for word in command}
     stopped: set[int] = set()
     leader = 0
@@ -160,7 +160,7 @@ def _unplanned_down_nodes(
                     "leader" in roles and nodes == (leader,)
                 )
                 stopped = (
-                    stopped - set(nodes) if by_role else stopped | (set(nodes) - named)
+                    stopped - set(nodes) if by_role else stopped | (set(nodes) - sids)
                 )
             case NodeEnded(sid=sid, how="died"):
                 stopped.add(sid)

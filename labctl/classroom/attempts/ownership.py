@@ -87,7 +87,7 @@ def record_command(owner: Attempt, words: Sequence[str], line: str = "") -> None
     """Record a command, or one line of its interactive input."""
     if is_paused(owner.journal):
         return
-    kept = [word[:_ARG_LENGTH_MAX] for word in words[:_ARGS_MAX]]
-    while sum(map(len, kept)) > _COMMAND_LENGTH_MAX:
-        kept.pop()
-    attempt.note(owner, CommandGiven(tuple(kept), line[:_ARG_LENGTH_MAX]))
+    clipped_args = [word[:_ARG_LENGTH_MAX] for word in words[:_ARGS_MAX]]
+    while sum(map(len, clipped_args)) > _COMMAND_LENGTH_MAX:
+        clipped_args.pop()
+    attempt.note(owner, CommandGiven(tuple(clipped_args), line[:_ARG_LENGTH_MAX]))

@@ -47,32 +47,32 @@ def progress(commands: Sequence[Command], records: Sequence[Record]) -> Progress
     ]
     stray: list[Action] = []
     last = None
-    done = 0
+    count = 0
     for act in _recorded_actions(records):
         if expected and act.fulfils(expected[0][1]):
-            done = expected.pop(0)[0] + 1
+            count = expected.pop(0)[0] + 1
         elif act != last or act.verb != "get":  # `call` asks every server
             stray.append(act)
         last = act
-    return Progress(commands[min(done, expected[0][0]) :] if expected else (), stray)
+    return Progress(commands[min(count, expected[0][0]) :] if expected else (), stray)
 
 
 def actions_of(command: Command) -> list[Action]:
     """Return the actions that a command records; none if it is read-only."""
-    _, verb, *words = command
-    if verb in ("do", "call"):
+    _, name, *words = command
+    if name in ("do", "call"):
         return [act for line in words for act in _client_actions(line)]
-    if verb == "recipe":
-        how = "bad" if "--bad" in words else "good"
+    if name == "recipe":
+        quality = "bad" if "--bad" in words else "good"
         return [
-            Action(verb, f"lock --{how} --clients {number}")
+            Action(name, f"lock --{quality} --clients {number}")
             for number in _numbers(words)[:1]
         ]
-    if verb in _node_commands():
+    if name in _node_commands():
         targets = takewhile(lambda word: not word.startswith("--"), words)
-        return [Action(verb, nodes=tuple(sorted(_numbers(targets))))]
+        return [Action(name, nodes=tuple(sorted(_numbers(targets))))]
     recorded = names_of(lambda c: c.access is Access.CHANGE and c.reveals_outcome)
-    return [Action(verb)] if verb in recorded else []
+    return [Action(name)] if name in recorded else []
 
 
 def _numbers(words: Iterable[str]) -> list[int]:
@@ -103,6 +103,6 @@ def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
 
 
 def _client_actions(line: str) -> Iterator[Action]:
-    verb, *words = [word for word in line.split() if not word.startswith("-")] or [""]
-    if verb in _CLIENT_OPERATIONS:
-        yield Action(verb, " ".join(words[: 2 if verb in ("create", "set") else 1]))
+    name, *words = [word for word in line.split() if not word.startswith("-")] or [""]
+    if name in _CLIENT_OPERATIONS:
+        yield Action(name, " ".join(words[: 2 if name in ("create", "set") else 1]))

@@ -155,7 +155,7 @@ class ScriptedProcessLab(ScriptedLab):
             if "--config" not in args:
                 args += ["--base-port", str(free_base_port(MAX_NODES_UNCONFIRMED))]
         variables = {"LABCTL_HOME": str(self.box.home), "LABCTL_LAB": ""}
-        done = subprocess.run(  # noqa: S603  (our own interpreter and commands)
+        process = subprocess.run(  # noqa: S603  (our own interpreter and commands)
             python("-m", "labctl", *args),
             env=our_environment() | variables,
             input=stdin,
@@ -164,7 +164,7 @@ class ScriptedProcessLab(ScriptedLab):
             errors="replace",
             check=False,
         )
-        return Captured(done.returncode, done.stdout, done.stderr)
+        return Captured(process.returncode, process.stdout, process.stderr)
 
     def _present(self) -> Sequence[Record]:
         """Read the current recording, parsing Java servers' events from logs."""

@@ -30,9 +30,9 @@ class Bilingual(NamedTuple):
 
         Consecutive lines are joined into a paragraph, which the console wraps again.
         """
-        written = self[LANGUAGES.index(lang)]
-        separator = "" if _CHINESE.search(written) else " "
-        parts = written.strip().split("\n\n")
+        template = self[LANGUAGES.index(lang)]
+        separator = "" if _CHINESE.search(template) else " "
+        parts = template.strip().split("\n\n")
         return fill(
             "\n".join(separator.join(part.split("\n")) for part in parts), variables
         )
@@ -241,11 +241,11 @@ class Exercise(NamedTuple):
 
     def misconceptions_of(self, step: Step, question: Question) -> list[Misconception]:
         """Return the common wrong answers to one question."""
-        asked = step.id, question.id
+        question_key = step.id, question.id
         return [
             entry
             for entry in self.misconceptions
-            if (entry.step, entry.question) == asked
+            if (entry.step, entry.question) == question_key
         ]
 
     def step(self, name: str) -> Step:
@@ -258,10 +258,10 @@ class Exercise(NamedTuple):
             return list(step.puzzle.setup)
         if step.starts_lab or not step.needs_lab:
             return []
-        earlier = self.steps[: self.steps.index(step)]
+        earlier_steps = self.steps[: self.steps.index(step)]
         lines = [
             line
-            for previous in earlier
+            for previous in earlier_steps
             if not previous.exhibits
             for line in previous.do
         ]

@@ -85,8 +85,8 @@ def path_of(name: str) -> Path:
         return path
     if Path(name).is_file():
         raise LabError.of("ex.suffix", NO_MATCH, name=name)
-    near = difflib.get_close_matches(name, [*ids(), *with_code], 1, 0.6)
+    suggestions = difflib.get_close_matches(name, [*ids(), *with_code], 1, 0.6)
     hint = Text("ex.none.hint")
-    if near:
-        hint = Text("ex.none.near", {"name": near[0]})
+    if suggestions:
+        hint = Text("ex.none.near", {"name": suggestions[0]})
     raise LabError(Text("ex.none", {"name": name}), hint, NO_MATCH)

@@ -53,11 +53,11 @@ def _apply_case(data: Any, values: Mapping[str, Any]) -> Any:
         return data
     if data == f"{{{data[1:-1]}}}" and data[1:-1] in values:
         return values[data[1:-1]]
-    written = {
+    value_texts = {
         name: ",".join(map(str, value)) if isinstance(value, list) else value
         for name, value in values.items()
     }
-    return fill(data, written)
+    return fill(data, value_texts)
 
 
 def _apply_variant(data: Mapping[str, Any], variant: str, path: Path) -> dict[str, Any]:
@@ -83,8 +83,8 @@ def _apply_variant(data: Mapping[str, Any], variant: str, path: Path) -> dict[st
                 "variant": variant,
             }
             return {**data, **overrides, "title": entry["title"]}
-    known = tuple(ids_of(data.get("variants", ())))
-    params = {"name": variant, "file": path, "known": known or "-"}
+    variant_ids = tuple(ids_of(data.get("variants", ())))
+    params = {"name": variant, "file": path, "known": variant_ids or "-"}
     raise LabError(Text("ex.no-variant", params), Text("ex.none.hint"), NO_MATCH)
 
 
@@ -181,13 +181,13 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
 
 
 def _parse_puzzle(data: Mapping[str, Any]) -> Puzzle:
-    up, *rest = data["setup"]
-    up += f" --runtime sim --seed {LEVEL_SEED}"
+    up_command, *rest = data["setup"]
+    up_command += f" --runtime sim --seed {LEVEL_SEED}"
     bug = PlantedLine(**data["bug"]) if "bug" in data else None
     if bug:
-        up += f" --bug {bug.name}"
+        up_command += f" --bug {bug.name}"
     return Puzzle(
-        setup=(up, *rest),
+        setup=(up_command, *rest),
         moves=tuple(data["moves"]),
         limits=data.get("limits", {}),
         par=data["par"],

@@ -225,9 +225,9 @@ class ExerciseFile(CheckedYaml):
             self._check_condition(where, form_of(check))
         else:
             self._add_error(where, "ex.one-form", known=tuple(KINDS))
-        for need in check.get("needs", ()):
-            if need not in ids_of(step["expect"]):
-                self._add_error((*where, "needs"), "ex.no-check", name=need)
+        for needed_id in check.get("needs", ()):
+            if needed_id not in ids_of(step["expect"]):
+                self._add_error((*where, "needs"), "ex.no-check", name=needed_id)
 
     def _check_condition(self, where: Field, form: Form) -> None:
         ((kind, spec),) = form.items()
@@ -254,8 +254,8 @@ class ExerciseFile(CheckedYaml):
 
     def _check_pattern(self, where: Field, pattern: Any) -> None:
         if (event := pattern["event"]) not in EVENT_KINDS:
-            near = tuple(difflib.get_close_matches(event, EVENT_KINDS, 3))
-            self._add_error((*where, "event"), "ex.no-event", name=event, known=near)
+            matches = tuple(difflib.get_close_matches(event, EVENT_KINDS, 3))
+            self._add_error((*where, "event"), "ex.no-event", name=event, known=matches)
             return
         fields = EVENT_KINDS[event]._fields
         lists = _server_list_fields(EVENT_KINDS[event])
@@ -275,8 +275,8 @@ class ExerciseFile(CheckedYaml):
     def _check_placeholders(self, where: Field, value: Any) -> None:
         for name in placeholders_in(str(value)):
             if name not in self.variables:
-                known = tuple(sorted(self.variables))
-                self._add_error(where, "ex.no-name", name=name, known=known)
+                known_names = tuple(sorted(self.variables))
+                self._add_error(where, "ex.no-name", name=name, known=known_names)
 
 
 def _entries(where: Field, data: Any, key: str) -> Iterator[tuple[Field, Any]]:

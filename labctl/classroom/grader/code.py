@@ -57,12 +57,12 @@ def confirm(
             remarks.append(Text("grade.code.unconfirmed", params))
     if files:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
-    kept = [
+    checked_records = [
         _with_confirmed_stages(record, files)
         for record in records
         if not isinstance(record.event, CodeAttached)
     ]
-    return Confirmed(kept, tuple(remarks), tuple(files))
+    return Confirmed(checked_records, tuple(remarks), tuple(files))
 
 
 def _repeat(

@@ -54,14 +54,14 @@ def fingerprints(submission: Submission) -> frozenset[str]:
     A simulated lab's events are not used, because the same commands reproduce them.
     """
     lines = "".join(map(encode, submission.records))
-    found = {submission.origin.token or sha256(lines.encode()).hexdigest()}
-    begun = False
+    digests = {submission.origin.token or sha256(lines.encode()).hexdigest()}
+    has_begun = False
     for record in submission.records:
-        begun = begun or isinstance(record.event, StepBegan)
+        has_begun = has_begun or isinstance(record.event, StepBegan)
         if (
-            begun
+            has_begun
             and isinstance(record.event, LabOpened)
             and record.event.runtime != SIM
         ):
-            found.add(f"{record.id} {record.at_ms}")
-    return frozenset(f"{submission.exercise} {value}" for value in found)
+            digests.add(f"{record.id} {record.at_ms}")
+    return frozenset(f"{submission.exercise} {value}" for value in digests)

@@ -157,11 +157,11 @@ def _flags(words: Sequence[str]) -> tuple[str, ...]:
 
 def _client_command(operation: ClientDid) -> str:
     """Reconstruct a client command from its recorded operation."""
-    verb = "ls" if operation.op == "children" else operation.op
+    name = "ls" if operation.op == "children" else operation.op
     if operation.op not in ("create", "set"):
-        return f"{verb} {_quoted(operation.path)}"
+        return f"{name} {_quoted(operation.path)}"
     version = f" {_WRONG_VERSION}" if operation.result == "BAD_VERSION" else ""
-    return f"{verb} {_quoted(operation.path)} {_quoted(operation.value)}{version}"
+    return f"{name} {_quoted(operation.path)} {_quoted(operation.value)}{version}"
 
 
 def _quoted(word: str) -> str:

@@ -113,8 +113,8 @@ def grade(
     run_code: bool = False,
 ) -> Graded:
     """Grade the submission in this file."""
-    found = SubmissionFile(path.name, str(path), partial(packed, path))
-    return grade_found(found, console, cpu_limit_s, fresh, run_code=run_code)
+    file = SubmissionFile(path.name, str(path), partial(packed, path))
+    return grade_found(file, console, cpu_limit_s, fresh, run_code=run_code)
 
 
 def grade_found(
@@ -142,8 +142,8 @@ def grade_found(
             code = confirm(exercise, submission.records, run_code=run_code)
         with cpu_limit(cpu_limit_s):
             submission = submission._replace(records=tuple(code.records))
-            graded = _grade_submission(found, submission, console, fresh=None)
-        return graded._replace(code=code.files, code_remarks=code.remarks)
+            result = _grade_submission(found, submission, console, fresh=None)
+        return result._replace(code=code.files, code_remarks=code.remarks)
     except Refused as refused:
         why = refused.why
     except LabError as error:
@@ -190,7 +190,7 @@ def _grade_submission(
         params = {"seed": fresh, "why": repeated.stopped or Text("nothing")}
         remark = Text("rerun.stopped" if repeated.stopped else "rerun.seed", params)
     evidence = evidence_of(marks.marks, records, numbers(records), console)
-    lost = moments(marks.marks, records, found.path)
+    lost_moments = moments(marks.marks, records, found.path)
     return Graded(
         found.name,
         submission.student,
@@ -198,7 +198,7 @@ def _grade_submission(
         marks,
         why,
         evidence,
-        lost,
+        lost_moments,
         remark,
         conduct_of(submission),
         fingerprints(submission),
@@ -206,7 +206,7 @@ def _grade_submission(
     )
 
 
-def with_copies(graded: Sequence[Graded]) -> list[Graded]:
+def flag_duplicates(graded: Sequence[Graded]) -> list[Graded]:
     """Annotate each submission with other students' files that duplicate it."""
     holders: dict[str, list[Graded]] = {}
     for result in graded:

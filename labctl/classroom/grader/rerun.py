@@ -117,10 +117,10 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
     Commands are decoded from events only where none were recorded: in an older
     submission, and in a lab that the attempt found running.
     """
-    given = given_commands(records)
+    commands = given_commands(records)
     as_given = {
         name: command
-        for name, command in given.items()
+        for name, command in commands.items()
         if command.effects and _rerun_mode(command.words[0]) != "events"
     }
     explained = {
@@ -212,7 +212,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     Another seed may elect another node, and a command aimed at the old leader must go
     to the new one.
     """
-    verb, *words = entry.words
+    name, *words = entry.words
     recorded_leader = entry.cluster.leader()
     current_leader = lab.leader
     swap = (
@@ -223,22 +223,22 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     if entry.stdin is not None:
         return _retargeted(entry.words, swap)
     nodes = [str(swap.get(sid, sid)) for sid in entry.nodes]
-    if on_nodes(verb):
-        return [verb, *nodes, *words]
-    if verb == "add":  # a newcomer had no role
-        return [verb, *map(str, entry.nodes), *words]
-    if on_links(verb, words) or verb == "reconfig":
+    if on_nodes(name):
+        return [name, *nodes, *words]
+    if name == "add":  # a newcomer had no role
+        return [name, *map(str, entry.nodes), *words]
+    if on_links(name, words) or name == "reconfig":
         return [
             word if option == "--count" else _swapped(word, swap)
             for option, word in pairwise(["", *entry.words])
         ]
-    if verb == "do":
+    if name == "do":
         *options, line = words
         while "--node" in options:
-            at = options.index("--node")
-            del options[at : at + 2]
-        return [verb, *(("--node", nodes[0]) if nodes else ()), *options, line]
-    return [verb, *words]
+            node_index = options.index("--node")
+            del options[node_index : node_index + 2]
+        return [name, *(("--node", nodes[0]) if nodes else ()), *options, line]
+    return [name, *words]
 
 
 def _retargeted(command: Sequence[str], swap: dict[int, int]) -> list[str]:

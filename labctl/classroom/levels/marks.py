@@ -20,7 +20,7 @@ def bilingual(key: str, **params: object) -> Bilingual:
 
 def played_moves(records: Sequence[Record]) -> list[tuple[str, ...]]:
     """Return the recorded commands that had an effect on the lab."""
-    return [given.words for given in given_commands(records).values() if given.effects]
+    return [entry.words for entry in given_commands(records).values() if entry.effects]
 
 
 def level_marks(

@@ -39,8 +39,8 @@ def move_name(args: Sequence[str]) -> str:
 
 def available_moves(puzzle: Puzzle, played: Sequence[Sequence[str]]) -> list[str]:
     """Return the level's moves that are still allowed after these commands."""
-    used = Counter(map(move_name, played))
-    return [name for name in puzzle.moves if used[name] != puzzle.limits.get(name)]
+    counts = Counter(map(move_name, played))
+    return [name for name in puzzle.moves if counts[name] != puzzle.limits.get(name)]
 
 
 def are_legal(puzzle: Puzzle, played: Sequence[Sequence[str]]) -> bool:

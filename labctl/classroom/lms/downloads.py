@@ -149,17 +149,17 @@ class Downloads(AbstractContextManager["Downloads"]):
             if not entry.is_dir()
         ]
         for inner, member in sorted(members, key=lambda pair: pair[0]):
-            shown = prefix + inner
+            display_name = prefix + inner
             parts = PurePosixPath(inner).parts or ("",)
             read = partial(_read_member, archive, member)
             if any(map(_is_hidden, parts)):
-                self._skip(shown, Text("skip.hidden"))
+                self._skip(display_name, Text("skip.hidden"))
             elif _is_submission(parts[-1]):
-                self.found.append(SubmissionFile(shown, shown, read))
+                self.found.append(SubmissionFile(display_name, display_name, read))
             elif inner.lower().endswith(".zip"):
-                self._add_inner_archive(read, shown, depth)
+                self._add_inner_archive(read, display_name, depth)
             else:
-                self._skip(shown, Text("skip.name"))
+                self._skip(display_name, Text("skip.name"))
 
     def _add_inner_archive(
         self, read: Callable[[], bytes], name: str, depth: int

@@ -60,8 +60,8 @@ class Gradebook:
 
     def _assign(self, result: Graded) -> None:
         if result.marks:
-            known = self.maxima.get(result.exercise, 0)
-            self.maxima[result.exercise] = max(known, result.max_score)
+            known_maximum = self.maxima.get(result.exercise, 0)
+            self.maxima[result.exercise] = max(known_maximum, result.max_score)
         uploader = uploader_of(result.file)
         owners = self._directory.candidates(uploader, result.student)
         params: dict[str, object] = {"file": result.file, "exercise": result.exercise}

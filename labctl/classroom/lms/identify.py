@@ -16,8 +16,8 @@ class Directory:
         self.by_id: dict[str, list[Student]] = defaultdict(list)
         self.by_name: dict[str, list[Student]] = defaultdict(list)
         for student in roster.students:
-            for known in {_normalize(student.get(kind)) for kind in IDS} - {""}:
-                self.by_id[known].append(student)
+            for identifier in {_normalize(student.get(kind)) for kind in IDS} - {""}:
+                self.by_id[identifier].append(student)
             for spelling in _spellings(student) - {""}:
                 self.by_name[spelling].append(student)
 

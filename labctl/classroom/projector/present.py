@@ -189,12 +189,12 @@ def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> 
     for answer, number in counts.most_common(BARS_MAX):
         right = answers.right(question, answer, talk.variables) if reveal else None
         sign = "✓" if right else " "
-        shown = question.shown(answer, console.lang)
+        answer_text = question.shown(answer, console.lang)
         bar = "█" * max(1, round(_BAR_CELLS * number / highest))
-        words = f" {sign} {_fit_column(shown)} {bar} {number}"
+        words = f" {sign} {_fit_column(answer_text)} {bar} {number}"
         console.print(Text("as-is", {"text": words}))
-    if (more := counts.total() - sum(n for _, n in counts.most_common(BARS_MAX))) > 0:
-        console.print(Text("present.others", {"number": more}))
+    if (others := counts.total() - sum(n for _, n in counts.most_common(BARS_MAX))) > 0:
+        console.print(Text("present.others", {"number": others}))
     if reveal:
         _reveal(talk, step, question, counts, console)
 
@@ -211,10 +211,10 @@ def _reveal(
     for misconception in talk.exercise.misconceptions_of(step, question):
         as_answer = question._replace(answer=misconception.answer)
         if any(answers.right(as_answer, answer, talk.variables) for answer in counts):
-            shown = question.shown(
+            answer_text = question.shown(
                 fill(misconception.answer, talk.variables), console.lang
             )
-            console.print(Text("present.who-said", {"said": shown}))
+            console.print(Text("present.who-said", {"said": answer_text}))
             print_text(console, misconception.text, talk.variables, "ex.reply")
 
 
@@ -235,13 +235,13 @@ def predicted(talk: Talk, step: Step, question: Question) -> Counter[str]:
     """
     latest: dict[str, str] = {}
     shown = talk.exercise
-    asked = (shown.id, shown.variant, str(shown.version), step.id, question.id)
+    poll_key = (shown.id, shown.variant, str(shown.version), step.id, question.id)
     if talk.folder is None:
         return Counter()
     paths = sorted(talk.folder.glob(SUBMISSION_NAME))
     for path in [talk.folder] if talk.folder.is_file() else paths[:FILES_MAX]:
         with suppress(OSError):
-            latest |= _predictions(path, path.lstat().st_mtime_ns).get(asked, {})
+            latest |= _predictions(path, path.lstat().st_mtime_ns).get(poll_key, {})
     return Counter(latest.values())
 
 
@@ -272,16 +272,16 @@ def _apply_entry(
     step = talk.exercise.steps[page.step]
     question = step.questions[page.part]
     invalid = Text("present.wrong", {"entry": entry})
-    if not (counted := _TALLY_ENTRY.fullmatch(entry)):
+    if not (match := _TALLY_ENTRY.fullmatch(entry)):
         return invalid
     try:
-        answer = answers.normalize(question, counted[1], talk.servers(step.id))
+        answer = answers.normalize(question, match[1], talk.servers(step.id))
     except answers.InvalidAnswer:
         return invalid
     name = f"{step.id}/{question.id}"
-    counts = {**position.counted.get(name, {}), answer: int(counted[2])}
-    kept = {choice: number for choice, number in counts.items() if number}
-    return position._replace(counted={**position.counted, name: kept})
+    counts = {**position.counted.get(name, {}), answer: int(match[2])}
+    nonzero_counts = {choice: number for choice, number in counts.items() if number}
+    return position._replace(counted={**position.counted, name: nonzero_counts})
 
 
 # --- the saved position -----------------------------------------------------------
@@ -301,12 +301,12 @@ def _load_position(exercise: Exercise, variant: str) -> Position:
     """Load the saved presentation position; the first page if it is unreadable."""
     try:
         saved = json.loads(_position_file(exercise).read_text(encoding="utf-8"))
-        counted = {
+        tallies = {
             str(name): {str(answer): int(n) for answer, n in counts.items()}
             for name, counts in saved["counted"].items()
         }
         if saved["variant"] == variant:
-            return Position(variant, max(0, int(saved["page"])), counted)
+            return Position(variant, max(0, int(saved["page"])), tallies)
     except (OSError, ValueError, LookupError, TypeError, AttributeError):
         pass
     return Position(variant, 0, {})

@@ -122,16 +122,16 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
         if question.kind == "text":
             yield Slide("text", f"<h1>{ask}</h1>", catalog_html("slides.note.open"))
             continue
-        wrong = {
+        misconceptions = {
             fill(entry.answer, talk.variables): _exercise_html(talk, entry.text)
             for entry in talk.exercise.misconceptions_of(step, question)
         }
-        choices = _choices(talk, step, question, list(wrong))
+        choices = _choices(talk, step, question, list(misconceptions))
         labels = {choice: _label(talk, question, choice) for choice in choices}
         poll = Poll(f"{talk.exercise.id}/{step.id}/{question.id}", ask, labels)
         notes = "".join(
             f"<p>✗ <b>{_label(talk, question, entry)}</b> — {reply}</p>"
-            for entry, reply in wrong.items()
+            for entry, reply in misconceptions.items()
         )
         yield from _question_slides(poll, notes, _exercise_html(talk, step.say))
         right = [
@@ -158,17 +158,17 @@ def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> li
     if question.kind == "node" and talk.servers(step.id):
         return [str(sid) for sid in talk.servers(step.id)]
     try:
-        likely = [answers.truth(question, talk.variables), *wrong]
-        offered = {answers.normalize(question, answer) for answer in likely}
+        likely_answers = [answers.truth(question, talk.variables), *wrong]
+        choices = {answers.normalize(question, answer) for answer in likely_answers}
     except (Unresolved, answers.InvalidAnswer):
-        offered = set()
+        choices = set()
     if question.kind == "order":
-        offered |= {
+        choices |= {
             ",".join(answer) for answer in islice(permutations(question.options), 4)
         }
-    elif all(len(answer) == 1 for answer in offered):
-        offered |= set("0123" if question.kind == "number" else "123")
-    return [*sorted(offered, key=lambda answer: (len(answer), answer)), OTHER]
+    elif all(len(answer) == 1 for answer in choices):
+        choices |= set("0123" if question.kind == "number" else "123")
+    return [*sorted(choices, key=lambda answer: (len(answer), answer)), OTHER]
 
 
 def _label(talk: Talk, question: Question, answer: str) -> str:

@@ -68,8 +68,8 @@ def _narration_by_step(
     for before, record, cluster in replay_states(records):
         line = narrate(before, record)
         if line and isinstance(operation := record.event, ClientDid):
-            what = Text("slides.client", operation._asdict())
-            line = line._replace(what=what, why=_reply(operation), turning=True)
+            description = Text("slides.client", operation._asdict())
+            line = line._replace(what=description, why=_reply(operation), turning=True)
         if isinstance(record.event, VerbGiven):
             command = record.event
             last = ""

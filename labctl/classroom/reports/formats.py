@@ -74,16 +74,16 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
     writer.writerow(_COLUMNS)
     for result in graded:
         why = "; ".join(result.notes(lang))
-        lost = [line.id for line in result.lines if line.id in result.moments]
-        events = [result.moments[name].name for name in lost]
+        failed_ids = [line.id for line in result.lines if line.id in result.moments]
+        events = [result.moments[name].name for name in failed_ids]
         names = [
             safe_cell(word) for word in (result.file, result.student, result.exercise)
         ]
         numbers = [
             f"{value:g}" for value in (result.score, result.max_score, result.percent)
         ]
-        listed = [" ".join(lost), " ".join(events)]
-        writer.writerow([*names, *numbers, safe_cell(why), *listed])
+        list_cells = [" ".join(failed_ids), " ".join(events)]
+        writer.writerow([*names, *numbers, safe_cell(why), *list_cells])
     return out.getvalue()
 
 

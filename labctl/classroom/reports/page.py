@@ -69,13 +69,13 @@ def _row(result: Graded, lang: str) -> str:
         else "-"
     )
     student = escape(result.student or result.file)
-    more = escape(" · ".join([*_summary(result, lang), *result.notes(lang)]))
+    notes = escape(" · ".join([*_summary(result, lang), *result.notes(lang)]))
     if details := "".join(_mark_details(result, line, lang) for line in result.lines):
-        more = f"<details><summary>{more}</summary>{details}</details>"
+        notes = f"<details><summary>{notes}</summary>{details}</details>"
     return (
         f"<tr><th scope=row>{student}<div class=f>{escape(result.file)}</div></th>"
         f"<td>{escape(result.exercise)}</td>"
-        f"<td class=n>{points}</td></tr><tr class=more><td colspan=3>{more}</td></tr>"
+        f"<td class=n>{points}</td></tr><tr class=more><td colspan=3>{notes}</td></tr>"
     )
 
 
@@ -83,8 +83,8 @@ def _summary(result: Graded, lang: str) -> list[str]:
     """List the failed items and count the unreached ones, or say all passed."""
     if result.marks is None:
         return []
-    lost = [line for line in result.lines if line.passed is False]
-    parts = [f"✗ {line.title.render(lang, result.variables)}" for line in lost]
+    failed_lines = [line for line in result.lines if line.passed is False]
+    parts = [f"✗ {line.title.render(lang, result.variables)}" for line in failed_lines]
     if unreached := sum(line.passed is None for line in result.lines):
         parts.append(text(Text("grade.page.unreached", {"count": unreached}), lang))
     return parts or [text(Text("grade.page.passed"), lang)]
@@ -102,15 +102,15 @@ def _mark_details(result: Graded, line: Mark, lang: str) -> str:
 
 def _picture(moment: Moment | None, lang: str) -> str:
     """Draw the key event as an image, in which untrusted text cannot execute."""
-    if moment is None or not (drawn := moment.svg(lang)):
+    if moment is None or not (svg_text := moment.svg(lang)):
         return ""
-    data = b64encode(drawn.encode()).decode()
+    data = b64encode(svg_text.encode()).decode()
     title = escape(moment.title(lang))
     return f'<img alt="{title}" title="{title}" src="data:image/svg+xml;base64,{data}">'
 
 
 def _histograms(graded: Sequence[Graded], lang: str) -> str:
-    counted: dict[tuple[str, str], Counter[tuple[str, bool]]] = {}
+    tallies: dict[tuple[str, str], Counter[tuple[str, bool]]] = {}
     titles: dict[tuple[str, str], str] = {}
     for result in graded:
         for line in result.lines:
@@ -122,12 +122,12 @@ def _histograms(graded: Sequence[Graded], lang: str) -> str:
                 continue
             key = (_scenario(result.marks.exercise), line.id)
             titles[key] = line.title.render(lang, result.variables)
-            counts = counted.setdefault(key, Counter())
+            counts = tallies.setdefault(key, Counter())
             counts[line.shown(line.predicted, lang), line.passed is True] += 1
     return "".join(
         f"<h3>{escape(name)} · {escape(titles[name, mark_id])}</h3>"
         + _bars(counts, lang)
-        for (name, mark_id), counts in sorted(counted.items())
+        for (name, mark_id), counts in sorted(tallies.items())
     )
 
 

@@ -136,7 +136,7 @@ def mark(
 
 def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     """Split the records into one slice for each step that was begun."""
-    known = {step.id for step in exercise.steps}
+    step_ids = {step.id for step in exercise.steps}
     windows: dict[str, Window] = {}
     cluster = initial_state((), ())
     name = ""
@@ -147,7 +147,7 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     foreign = _foreign_event_ids(records)
     for before, record, cluster in replay_states(records):
         event = record.event
-        if isinstance(event, StepBegan) and event.step in known - {name, *windows}:
+        if isinstance(event, StepBegan) and event.step in step_ids - {name, *windows}:
             if name:
                 windows[name] = _window(step_records, before, lab_records)
             name = event.step
@@ -176,22 +176,22 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
     attempt only removed.
     """
     foreign = set()
-    begun = paused = used = clearing = False
+    has_begun = paused = was_used = clearing = False
     for record in records:
         event = record.event
         if isinstance(event, StepBegan):
-            begun = True
+            has_begun = True
         elif isinstance(event, AttemptPaused):
             paused = True
         elif isinstance(event, AttemptResumed):
             paused = False
-            used = event.restored
+            was_used = event.restored
         elif isinstance(event, LabOpened):
-            used = clearing = False
+            was_used = clearing = False
         elif isinstance(event, VerbGiven) and event.verb == "down" and not paused:
-            clearing = not used
+            clearing = not was_used
             continue
-        used = used or (begun and is_action(record))
+        was_used = was_used or (has_begun and is_action(record))
         if paused or clearing:
             foreign.add(record.id)
     return foreign
@@ -239,9 +239,9 @@ def _unreached_mark(step: Step, item: Question | Check) -> Mark:
 
 def _hint_cost(step: Step, records: Sequence[Record]) -> float:
     """Return the cost of hints; prices come from the exercise, not the events."""
-    taken = {hint.number for hint in events_of(HintTaken, records)}
+    hint_numbers = {hint.number for hint in events_of(HintTaken, records)}
     return sum(
-        hint.cost for number, hint in enumerate(step.hints, 1) if number in taken
+        hint.cost for number, hint in enumerate(step.hints, 1) if number in hint_numbers
     )
 
 
@@ -258,10 +258,10 @@ def _capture(
         except Unresolved:
             continue
         if candidates:
-            chosen = candidates[-1 if capture.last else 0]
-            value = field(chosen, capture.take)
+            record = candidates[-1 if capture.last else 0]
+            value = field(record, capture.take)
             is_list = isinstance(value, tuple)
-            sources[capture.name] = chosen.id
+            sources[capture.name] = record.id
             variables[capture.name] = ",".join(map(str, value)) if is_list else value
 
 
@@ -343,16 +343,16 @@ def _first_prediction(
     question: Question, records: Sequence[Record]
 ) -> tuple[str, str, tuple[str, ...]]:
     """Return the first prediction, whether it was in time, and its event."""
-    acted = shown = False
+    acted = was_shown = False
     for record in records:
         event = record.event
         acted = acted or is_action(record)
-        shown = shown or isinstance(event, SolutionShown)
+        was_shown = was_shown or isinstance(event, SolutionShown)
         if isinstance(event, PredictionLocked) and event.question == question.id:
             timing = ON_TIME
             if acted:
                 timing = LATE
-            elif shown:
+            elif was_shown:
                 timing = SHOWN
             return event.answer, timing, (record.id,)
     return "", UNSAID, ()
@@ -360,14 +360,14 @@ def _first_prediction(
 
 def _prerequisites(step: Step, check_id: str) -> set[str]:
     """Return the checks that this one needs, directly or through others."""
-    needs = {check.id: check.needs for check in step.checks}
-    found: set[str] = set()
-    pending = list(needs[check_id])
+    needs_by_id = {check.id: check.needs for check in step.checks}
+    check_ids: set[str] = set()
+    pending = list(needs_by_id[check_id])
     while pending:
-        if (need := pending.pop()) not in found:
-            found.add(need)
-            pending += needs[need]
-    return found
+        if (needed_id := pending.pop()) not in check_ids:
+            check_ids.add(needed_id)
+            pending += needs_by_id[needed_id]
+    return check_ids
 
 
 def _mark_checks(step: Step, step_state: StepState) -> Iterator[Mark]:

@@ -69,20 +69,20 @@ def moments(
     marks: Sequence[Mark], records: Sequence[Record], file: str
 ) -> dict[str, Moment]:
     """Return the key event for each item that lost points, keyed by item id."""
-    lost: dict[str, Moment] = {}
-    known = numbers(records)
+    lost_moments: dict[str, Moment] = {}
+    number_of = numbers(records)
     runs = list(_split_by_lab(_lab_events(records)))
     ends = _last_event_numbers(records)
     for mark in marks:
         if mark.passed is False:
-            shown = [known[name] for name in mark.evidence if name in known]
+            shown = [number_of[name] for name in mark.evidence if name in number_of]
             number = shown[-1] if shown else ends.get(mark.id.partition("/")[0], 0)
             for before, run in runs:
                 if 0 < (number_in_run := number - before) <= len(run.records):
-                    lost[mark.id] = Moment(
+                    lost_moments[mark.id] = Moment(
                         f"e{number}", file, not shown, run, number_in_run
                     )
-    return lost
+    return lost_moments
 
 
 def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:

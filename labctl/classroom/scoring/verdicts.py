@@ -136,14 +136,14 @@ def _count(spec: Any, step_state: StepState) -> Verdict:
 
 
 def _before(spec: Any, step_state: StepState) -> Verdict:
-    then = _first_match(spec["then"], step_state)
-    if then is None:
+    second = _first_match(spec["then"], step_state)
+    if second is None:
         return Verdict(None)
     first = _first_match(spec["first"], step_state)
     if first is None:
-        return Verdict(passed=False, evidence=(then.id,))
-    earlier, later = sorted((first, then), key=step_state.records.index)
-    return Verdict(earlier is first, (earlier.id, later.id))
+        return Verdict(passed=False, evidence=(second.id,))
+    first_record, second_record = sorted((first, second), key=step_state.records.index)
+    return Verdict(first_record is first, (first_record.id, second_record.id))
 
 
 def _state(spec: Any, step_state: StepState) -> Verdict:

@@ -32,32 +32,32 @@ def blame(found: Counterexample) -> tuple[Happening | None, str]:
     """Return the step to cite, if any, and the name of a hint."""
     harm, steps = found
     calls = [step for step in steps if step.reply is not None]
-    own = [step for step in calls if step.client.point.name == harm.client]
-    last_request = _last_request(own)
+    own_steps = [step for step in calls if step.client.point.name == harm.client]
+    last_request = _last_request(own_steps)
     if harm.kind == RAISE:
         interrupted = last_request is not None and last_request.move in _HINT_OF_FAULT
         return last_request, "retry" if interrupted else "uncaught"
     for step in calls:
         if _deletes_foreign_znode(step):
             return step, "foreign-delete"
-    for step in own[-1:]:
+    for step in own_steps[-1:]:
         if step.client.point.action.kind == CLEAR and step.reply and step.reply.events:
             return step, "cleared"
     if harm.kind in _OF_WORK:
-        works = [step for step in own if step.client.point.action.kind == WORK]
+        works = [step for step in own_steps if step.client.point.action.kind == WORK]
         return works[-1], harm.kind
     for step in reversed(steps):
         if step.move in _HINT_OF_FAULT:
             victim = step.client.point.name
             if step.move != CRASH:
-                own = [call for call in calls if call.client.point.name == victim]
-            culprit = _blame_fault(step, calls, _last_request(own))
+                own_steps = [call for call in calls if call.client.point.name == victim]
+            culprit = _blame_fault(step, calls, _last_request(own_steps))
             return culprit, _HINT_OF_FAULT[step.move]
     if harm.kind == "stuck":
         return last_request, _why_stuck(last_request)
     if harm.kind == "same-count" and not any(map(_has_written, calls)):
-        return last_request or own[-1], "no-write"
-    return last_request or (own[-1] if own else None), harm.kind
+        return last_request or own_steps[-1], "no-write"
+    return last_request or (own_steps[-1] if own_steps else None), harm.kind
 
 
 def _has_written(step: Happening) -> bool:

@@ -27,8 +27,8 @@ def check(name: str, source: Source, progress: Progress) -> Report:
         return actions[-1]
 
     result = search(World(spec, decide, student.stat_fields), progress)
-    found = result.counterexample
-    failure = lesson(student, found) if found else None
+    counterexample = result.counterexample
+    failure = lesson(student, counterexample) if counterexample else None
     answers = encode(spec, student.stat_fields, actions)
     return _report(spec.function, result, failure, answers)
 
@@ -39,8 +39,8 @@ def replay(name: str, answers: Answers, progress: Progress) -> Report:
     recorded = RecordedRecipe(spec, answers)
     result = search(World(spec, recorded.next_action, recorded.stat_fields), progress)
     recorded.require_finished()
-    found = result.counterexample
-    failure = Failure(found.harm.kind, summary(found.harm)) if found else None
+    example = result.counterexample
+    failure = Failure(example.harm.kind, summary(example.harm)) if example else None
     return _report(spec.function, result, failure, answers)
 
 

@@ -32,8 +32,8 @@ def _commands(steps: Sequence[Happening]) -> Iterator[str]:
         command = step.client.point.action.command
         if step.reply is None or step.move == EXPIRE_REQUEST:
             if name in connected:
-                verb = "disconnect" if step.move == DISCONNECT else "expire"
-                yield f"{verb} client:{name}"
+                command_name = "disconnect" if step.move == DISCONNECT else "expire"
+                yield f"{command_name} client:{name}"
             if step.move != DISCONNECT:
                 connected.discard(name)
         elif command is not None:

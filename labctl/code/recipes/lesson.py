@@ -37,13 +37,13 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
     """Return the explanation of a run that violates the recipe's guarantee."""
     harm = found.harm
     last = found.steps[-1].client.point if found.steps else None
-    shown = [step for step in found.steps if _is_shown(step)]
+    shown_steps = [step for step in found.steps if _is_shown(step)]
     if harm.kind == "endless":
-        shown = shown[:_ENDLESS_STEPS]
-        found = found._replace(steps=tuple(shown))
+        shown_steps = shown_steps[:_ENDLESS_STEPS]
+        found = found._replace(steps=tuple(shown_steps))
     steps = tuple(
         _step(step)._replace(commands=_command_range(student, found, step))
-        for step in shown
+        for step in shown_steps
     )
     commands = lab_commands(student.spec, found.steps)
     if harm.kind == ERROR and last is not None:
@@ -64,7 +64,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
         "uncaught" if harm.kind == RAISE else harm.kind,
         summary(harm),
         steps,
-        call=_call(student, found, culprit, shown) if culprit else None,
+        call=_call(student, found, culprit, shown_steps) if culprit else None,
         hint=Text(f"recipes.hint.{hint}"),
         commands=commands,
     )

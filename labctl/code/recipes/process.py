@@ -82,11 +82,11 @@ class Process:
         """Return an action's recorded reply; raise NextAction if it has none."""
         if self.program is None:
             self.fail(Text("recipes.top-level"))
-        earlier, reply = next(self._history, (None, None))
-        if earlier is None or reply is None:
+        previous, reply = next(self._history, (None, None))
+        if previous is None or reply is None:
             action = Action(kind, command, value, _student_lines())
             self.program.interrupt(NextAction(action))
-        if (earlier.kind, earlier.command, earlier.value) != (kind, command, value):
+        if (previous.kind, previous.command, previous.value) != (kind, command, value):
             self.fail(Text("recipes.unrepeatable"))
         for event in reply.events:
             self._receive(event)

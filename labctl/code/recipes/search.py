@@ -82,16 +82,16 @@ def search(world: World, progress: Progress) -> Result:
     rounds = [bounds for bounds in ROUNDS if bounds.clients > bool(world.spec.admin)]
     total = 100
     states = cut_short = 0
-    for done, bounds in enumerate(rounds):
+    for done_count, bounds in enumerate(rounds):
 
-        def report(visited: int, done: int = done) -> None:
+        def report(visited: int, done: int = done_count) -> None:
             progress(int(total * (done + visited / STATES_MAX) / len(rounds)), total)
 
-        found, visited = _explore(world, bounds, report)
+        counterexample, visited = _explore(world, bounds, report)
         states += visited
-        if found is not None:
+        if counterexample is not None:
             passed = STAGES[: STAGES.index(bounds.stage)]
-            return Result(found, passed, states, cut_short)
+            return Result(counterexample, passed, states, cut_short)
         cut_short += visited == STATES_MAX
     progress(total, total)
     return Result(None, STAGES, states, cut_short)
@@ -137,8 +137,8 @@ def _successor(world: World, visit: _Visit, move: Move) -> _Visit | None:
             return None
         switches_left -= 1
     state = world.after(state, move)
-    goes_on = kind == ACT and is_busy(state, index)  # any client may follow a fault
-    return _Visit(state, switches_left, index if goes_on else None)
+    continues = kind == ACT and is_busy(state, index)  # any client may follow a fault
+    return _Visit(state, switches_left, index if continues else None)
 
 
 def _steps(world: World, state: State, moves: list[Move]) -> tuple[Happening, ...]:

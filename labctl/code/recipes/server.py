@@ -67,22 +67,22 @@ class TreeState:
     def _close(self, session: int) -> Outcome:
         if session not in self.owners:
             return Outcome(Reply(), self)
-        written = self._server.write(session, Op.CLOSE_SESSION, b"")
-        return Outcome(Reply(), self._after(written), written.triggers)
+        result = self._server.write(session, Op.CLOSE_SESSION, b"")
+        return Outcome(Reply(), self._after(result), result.triggers)
 
     def _write(self, session: int, command: Command) -> Outcome:
         if command.kind == "multi":
             op, body = Op.MULTI, multi_body(command)
         else:
             op, body = _WRITES[command.kind], request_body(command)
-        written = self._server.write(session, op, body)
-        tree = self._after(written) if written.triggers else self
+        result = self._server.write(session, op, body)
+        tree = self._after(result) if result.triggers else self
         replies = tuple(
             Reply(err, path, tree.stat_of(path))
-            for err, path in zip(written.errors, written.paths, strict=True)
+            for err, path in zip(result.errors, result.paths, strict=True)
         )
         reply = Reply(value=replies) if command.kind == "multi" else replies[0]
-        return Outcome(reply, tree, written.triggers)
+        return Outcome(reply, tree, result.triggers)
 
     def _read(self, command: Command) -> Outcome:
         if command.kind == "sync":  # a single server is never behind

@@ -121,12 +121,12 @@ class Lock(Spec):
         """Count a client as working from `work()` until its next action."""
         name = client.point.name
         holder = self.session_ended(state.observed, name).holder
-        worked = _once_each(state.observed.worked, name, action)
+        work_steps = _once_each(state.observed.worked, name, action)
         if action.kind == WORK and not client.unaware:
             if holder:
                 raise Harm("two-holders", name, other=holder)
             holder = name
-        return _Locked(holder, worked)
+        return _Locked(holder, work_steps)
 
     def session_ended(self, observed: _Locked, name: str) -> _Locked:
         """Stop counting a holder whose session ended: no lock can exclude it."""

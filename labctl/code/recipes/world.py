@@ -67,8 +67,8 @@ class World:
     def start(self, clients: int, faults: int) -> State:
         """Return the initial state for this many clients and allowed faults."""
         students = self._clients[: clients - len(self._admins)]
-        everyone = (*students, *self._admins)
-        return State(self._tree, everyone, self.spec.nothing_observed, faults)
+        all_clients = (*students, *self._admins)
+        return State(self._tree, all_clients, self.spec.nothing_observed, faults)
 
     def moves(self, state: State, faults: frozenset[str]) -> Iterator[Move]:
         """Yield the possible next moves; raise Harm if the clients are stuck."""
@@ -198,9 +198,9 @@ def _scheduled(state: State, ready: list[int]) -> list[int]:
             if not lengths[index] and state.clients[index].point.name != ADMIN
         ]
         ready = [index for index in ready if index not in not_begun[1:]]
-    fresh = [index for index in ready if lengths[index] < _LONG_RUNNING]
-    if fresh or not ready:
-        return fresh
+    short_running = [index for index in ready if lengths[index] < _LONG_RUNNING]
+    if short_running or not ready:
+        return short_running
     return [min(ready, key=lambda index: lengths[index] // _LONG_RUNNING)]
 
 

@@ -12,10 +12,10 @@ from labctl.usercode.rules import OURS, Question, StudentRules
 
 def differs(student: StudentRules, question: Question) -> bool:
     """Return whether the student's result differs from the reference rule's."""
-    ours = OURS[question.name](*question.args)
-    if isinstance(ours, tuple):
-        ours = list(ours)
-    return bool(student.answers[question.text] != ours)
+    our_answer = OURS[question.name](*question.args)
+    if isinstance(our_answer, tuple):
+        our_answer = list(our_answer)
+    return bool(student.answers[question.text] != our_answer)
 
 
 def is_suspect(student: StudentRules, question: Question) -> bool:
@@ -44,11 +44,11 @@ def blame(student: StudentRules, trial: Trial) -> Question | None:
     The student's suspect answers are enabled one by one, in the order in which
     they were asked; the reference rules answer the rest.
     """
-    asked = {q.text: q for step in trial.played for q in step.asked}.values()
-    suspects = [question for question in asked if is_suspect(student, question)]
+    questions = {q.text: q for step in trial.played for q in step.asked}.values()
+    suspects = [question for question in questions if is_suspect(student, question)]
     test = is_suspect
     if not suspects:
-        suspects = [question for question in asked if differs(student, question)]
+        suspects = [question for question in questions if differs(student, question)]
         test = differs
     if not suspects:
         return None

@@ -54,8 +54,8 @@ def _search(student: StudentRules, progress: Progress) -> tuple[Trial | None, in
     """Return the first failing trial, if any, and how many commands were run."""
     scenarios = [*_most_promising_first(student), *RANDOM]
     commands = 0
-    for done, scenario in enumerate(scenarios):
-        progress(done, len(scenarios))
+    for done_count, scenario in enumerate(scenarios):
+        progress(done_count, len(scenarios))
         trial = play(student, scenario.commands)
         commands += len(trial.played)
         if trial.harm is not None:
@@ -71,10 +71,10 @@ def _passed(student: StudentRules, commands: int) -> Report:
         "commands": commands,
         "calls": len(student.answers),
     }
-    tried = Text("rules.tried", params)
+    search_summary = Text("rules.tried", params)
     written = student.written
     return Report(
-        Status.PASSED, written, tried, answers=student.answers, stages=written
+        Status.PASSED, written, search_summary, answers=student.answers, stages=written
     )
 
 

@@ -11,15 +11,15 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
     """Return a failing trial with as few commands as could be found."""
     assert trial.harm is not None
     kind = trial.harm.kind
-    tried = {trial.commands}
+    tried_commands = {trial.commands}
     size = 3 if len(trial.played) > _SHORT else 1
     while True:
         length = len(trial.played)
         start = length - size
-        while start >= 1 and len(tried) <= _TRIALS_MAX:  # `up` stays
+        while start >= 1 and len(tried_commands) <= _TRIALS_MAX:  # `up` stays
             fewer = trial.commands[:start] + trial.commands[start + size :]
-            if fewer not in tried:
-                tried.add(fewer)
+            if fewer not in tried_commands:
+                tried_commands.add(fewer)
                 shorter = play(student, fewer)
                 same_harm = shorter.harm is not None and shorter.harm.kind == kind
                 if same_harm and len(shorter.played) < len(trial.played):

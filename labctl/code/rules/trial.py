@@ -122,8 +122,8 @@ class _Player:
         )
 
     def _running(self) -> dict[int, Any]:
-        world = self.sandbox.machine(self.sandbox.folder)
-        servers = sorted(world.servers.items()) if world else []
+        machine = self.sandbox.machine(self.sandbox.folder)
+        servers = sorted(machine.servers.items()) if machine else []
         return {sid: server.node for sid, server in servers if server.node}
 
     def _leaders(self) -> tuple[tuple[int, int], ...]:
@@ -134,7 +134,7 @@ class _Player:
         )
 
     def _harm(self) -> Verdict | None:
-        world = self.sandbox.machine(self.sandbox.folder)
-        verdicts = world.monitor.verdicts if world and world.monitor else {}
+        machine = self.sandbox.machine(self.sandbox.folder)
+        verdicts = machine.monitor.verdicts if machine and machine.monitor else {}
         harms = (v for _, v in verdicts.values() if v.kind not in _NOT_YET_HARM)
         return next(harms, None)

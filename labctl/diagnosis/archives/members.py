@@ -101,10 +101,10 @@ def refused(archive: Path, why: Text) -> LabError:
 
 def _safe_path(name: str) -> PurePosixPath:
     """Return a member's path, refusing one that escapes the archive."""
-    plain = "".join(c if c.isprintable() else "\ufffd" for c in name[:4096])
-    path = PurePosixPath(plain.replace("\\", "/"))
+    printable = "".join(c if c.isprintable() else "\ufffd" for c in name[:4096])
+    path = PurePosixPath(printable.replace("\\", "/"))
     if path.is_absolute() or ".." in path.parts or ":" in (path.parts or ("",))[0]:
-        raise ArchiveError("outside", name=plain[:200])
+        raise ArchiveError("outside", name=printable[:200])
     return path
 
 
@@ -191,7 +191,7 @@ def _check_zip_directory(archive: Path) -> None:
         size = file.seek(0, io.SEEK_END)
         file.seek(max(0, size - 66_000))
         end = file.read()
-    if (at := end.rfind(b"PK\x05\x06")) >= 0 and len(end) >= at + 20:
-        _, length = struct.unpack_from("<HI", end, at + 10)
+    if (offset := end.rfind(b"PK\x05\x06")) >= 0 and len(end) >= offset + 20:
+        _, length = struct.unpack_from("<HI", end, offset + 10)
         if length > _HEADER_MAX:
             raise ArchiveError("members", n=MEMBERS_MAX)

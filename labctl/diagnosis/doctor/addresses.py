@@ -21,8 +21,8 @@ def unresolved(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding
     """Report hosts that do not resolve, or resolve only to a loopback address."""
     hosts: dict[str, str] = {}
     for config in configs:
-        for line, where in config.members.values():
-            hosts.setdefault(line.host, where)
+        for line, location in config.members.values():
+            hosts.setdefault(line.host, location)
     if unknown := [host for host in hosts if not resolve(host)]:
         yield consider("unresolved", hosts[unknown[0]], hosts=", ".join(unknown))
     loopback = [host for host in hosts if any(map(is_loopback, resolve(host)))]

@@ -66,8 +66,8 @@ class Inputs:
         self.servers += kubernetes.servers(self.objects)
         names = ", ".join(map(str, paths))
         if len(self.servers) > _SERVERS_MAX:
-            most = _SERVERS_MAX
-            raise LabError.of("doctor.too-many", NO_MATCH, path=names, most=most)
+            servers_max = _SERVERS_MAX
+            raise LabError.of("doctor.too-many", NO_MATCH, path=names, most=servers_max)
         if not self.servers and not self.understood:
             script = any(_RUN_LINE.search(file.text) for file in files.values())
             key = "doctor.is-script" if script else "doctor.nothing"
@@ -189,8 +189,8 @@ def _sort_key(path: AnyPath, file: Located) -> tuple[bool, ...]:
 
 def _bytes_needed(path: PurePosixPath) -> int:
     """Return how many bytes of a file in an archive to keep."""
-    whole = _CONFIGURATION.search(path.name) or path.suffix == ".sh"
-    return SIZE_MAX + 1 if whole else data_folder.HEAD_BYTES
+    needs_all = _CONFIGURATION.search(path.name) or path.suffix == ".sh"
+    return SIZE_MAX + 1 if needs_all else data_folder.HEAD_BYTES
 
 
 def _walk(folder: AnyPath, depth: int) -> Iterator[AnyPath]:

@@ -70,8 +70,8 @@ def _check_ports() -> Iterator[Finding]:
     if not busy:
         yield Finding(FINE, "ports-free")
     for lab in _labs():
-        if own := [port for port in _in_use(lab) if busy.pop(port, None)]:
-            params = {"ports": ", ".join(map(str, sorted(own))), "lab": lab.lab}
+        if own_ports := [port for port in _in_use(lab) if busy.pop(port, None)]:
+            params = {"ports": ", ".join(map(str, sorted(own_ports))), "lab": lab.lab}
             yield Finding(FINE, "ports-own", "", params)
     for port, kind in busy.items():
         taken_by = {"port": port, "kind": kind, "who": describe_listener(port) or "?"}
@@ -89,8 +89,8 @@ def _in_use(lab: Topology) -> list[int]:
     """Return the ports of a lab's running nodes."""
     with contextlib.suppress(LabError):
         runtime = make_runtime(lab, lab_folder(lab.lab))
-        up = [node for node in lab.nodes if runtime.run(node.sid).condition != DOWN]
-        return [port for node in up for port in node.listens(lab.runtime)]
+        nodes = [node for node in lab.nodes if runtime.run(node.sid).condition != DOWN]
+        return [port for node in nodes for port in node.listens(lab.runtime)]
     return []
 
 
@@ -143,9 +143,9 @@ def _sync_ms(folder: Path) -> float:
     with tempfile.TemporaryFile(dir=folder, buffering=0) as file:
         for _ in range(7):
             file.write(bytes(512))
-            began = time.perf_counter()
+            start_s = time.perf_counter()
             sync_data(file.fileno())
-            times.append((time.perf_counter() - began) * 1000)
+            times.append((time.perf_counter() - start_s) * 1000)
     return statistics.median(times)
 
 
@@ -163,21 +163,21 @@ def _file_system(folder: Path) -> str:
 def _check_file_limit() -> Iterator[Finding]:
     if (limits := file_limits()) is None:
         return
-    _, hard = limits  # a server raises its limit to this one, ours as well as Java's
+    _, ceiling = limits  # a server raises its limit to this one, ours as well as Java's
     severity, key = (
-        (CONSIDER, "few-files") if 0 <= hard < _FILES_MIN else (FINE, "files")
+        (CONSIDER, "few-files") if 0 <= ceiling < _FILES_MIN else (FINE, "files")
     )
-    yield Finding(severity, key, "", {"limit": hard, "least": _FILES_MIN})
+    yield Finding(severity, key, "", {"limit": ceiling, "least": _FILES_MIN})
 
 
 def _check_leftovers() -> Iterator[Finding]:
     """Report resources that labs left behind, or that belong to other users."""
-    counted = Counter(
+    totals = Counter(
         (ownership(resource), resource.kind, resource.lab)
         for resource in find().resources
         if resource.lab and not of_home(resource)
     )
-    for (owner, kind, lab), count in sorted(counted.items()):
+    for (owner, kind, lab), count in sorted(totals.items()):
         params = {"n": count, "kind": Text(f"kind.{kind}"), "lab": lab}
         key = "left-over" if owner == LEFT_OVER else "elsewhere"
         yield Finding(CONSIDER if owner == LEFT_OVER else FINE, key, "", params)

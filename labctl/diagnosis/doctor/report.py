@@ -139,9 +139,9 @@ def check_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Fin
     local: list[Config] = []
 
     def is_here(config: Config) -> bool:
-        if here := addresses.is_here(config, resolve):
+        if is_local := addresses.is_here(config, resolve):
             local.append(config)
-        return here
+        return is_local
 
     inputs = Inputs(files, is_here)
     findings = inputs.findings
@@ -155,9 +155,9 @@ def _show(finding: Finding, console: Console) -> None:
     """Print a finding without its cause and its repair."""
     word = console.text(Text(f"doctor.word.{finding.severity}"))
     glyph = GLYPHS[finding.severity]
-    where = f"{escape_controls(finding.where)}  " if finding.where else ""
-    what = console.text(finding.what)
-    console.print(Text("as-is", {"text": f"{glyph} {word}  {where}{what}"}))
+    location = f"{escape_controls(finding.where)}  " if finding.where else ""
+    summary = console.text(finding.what)
+    console.print(Text("as-is", {"text": f"{glyph} {word}  {location}{summary}"}))
 
 
 def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:

@@ -52,14 +52,14 @@ _SNAPSHOT = re.compile(
 @cache
 def catalog_rows(kind: str) -> list[tuple[str, str]]:
     """Return the log patterns (`~` lines) of a catalog file, each with its key."""
-    listed = []
+    rows = []
     key = ""
     for line in (_CATALOG_FOLDER / f"{kind}s.txt").read_text("utf-8").splitlines():
         if line.startswith(f"{kind}."):
             key = line.removeprefix(f"{kind}.")
         elif line.startswith("~ "):
-            listed.append((key, line.removeprefix("~ ")))
-    return listed
+            rows.append((key, line.removeprefix("~ ")))
+    return rows
 
 
 @cache
@@ -111,8 +111,8 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> Cause:
 def length_cause(number: int, trace: str = "") -> Cause:
     """Explain an invalid packet length: from disk, a client, or another protocol."""
     size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
-    who = caller_in(trace) or NOT_LOGGED
-    params = {"number": number, "text": _as_text(number), "size": size, "who": who}
+    caller = caller_in(trace) or NOT_LOGGED
+    params = {"number": number, "text": _as_text(number), "size": size, "who": caller}
     if protocol := _protocol(number):
         return Cause(f"length.{protocol}", ACT, params)
     if _SNAPSHOT.search(trace):

@@ -88,8 +88,8 @@ Line = tuple[NodeLine, Recognized | None]
 def failures(lines: Sequence[Line]) -> dict[int, Failure | None]:
     """Map each client failure to its first line's index, and later lines to None."""
     clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
-    for index, (logged, known) in enumerate(lines):
-        key = known.key if known else "cl."
+    for index, (logged, recognized) in enumerate(lines):
+        key = recognized.key if recognized else "cl."
         release = key == "setting" and "Client environment" in logged.line.message
         if release or key.startswith(("cl.", "exception")) or not logged.line.cls:
             clients[logged.file, logged.line.source].read(index, logged, key)
@@ -133,12 +133,12 @@ class _Client:
             self.continuations = 0
             return
         self.had_session = self.had_session or bool(_HAD_SESSION.search(text))
-        fails = key in _FAILURES or bool(_FAILS.search(text))
+        is_failure = key in _FAILURES or bool(_FAILS.search(text))
         new_entry = line.has_layout or _NEW_ENTRY.search(text)
         continues = self.continuations and (not new_entry or _ATTEMPT.search(text))
         self.continuations = self.continuations - 1 if continues else 0
-        if fails or (_LOSS.search(text) and not continues):
-            self.confirmed |= fails or self.tries
+        if is_failure or (_LOSS.search(text) and not continues):
+            self.confirmed |= is_failure or self.tries
             addresses = _addresses(text) or _addresses(line.thread) or self.latest
             self.failed[index] = (failure_kind(text), addresses)
             if not _GAVE_UP.search(text):
@@ -150,8 +150,8 @@ class _Client:
             self.tries = True
             self.latest = _addresses(text) or self.latest
             self.named |= dict.fromkeys(self.latest)
-        elif continues and (how := failure_kind(text)):
-            self.failed[index] = (how, _addresses(text) or self.failed[self.last][1])
+        elif continues and (kind := failure_kind(text)):
+            self.failed[index] = (kind, _addresses(text) or self.failed[self.last][1])
 
     def _collect_evidence(self, text: str, at_ms: float) -> None:
         self.evidence |= evidence_in(text)
@@ -162,28 +162,28 @@ class _Client:
 
     def verdicts(self) -> Iterator[tuple[int, Failure | None]]:
         """Yield diagnoses for failures that persist to the end of the client's log."""
-        counts = Counter(how for how, _ in self.failed.values() if how)
+        counts = Counter(kind for kind, _ in self.failed.values() if kind)
         del counts["sasl"]  # a login fails after the connection is made
         if not self.failed or not self.confirmed:
             return
-        if not counts and (late := self._late_connection()):
-            yield next(iter(self.failed)), late
+        if not counts and (late_verdict := self._late_connection()):
+            yield next(iter(self.failed)), late_verdict
         if self.had_session:  # then a silent or closing server is an ordinary move
             del counts["silent"], counts["turned-away"], counts["protocol"]
             if not counts:
                 return
         kinds = [k for k in FAILURE_KINDS if k in counts] or [UNKNOWN]
         kinds.sort(key=lambda k: (k != "protocol", k == "silent", -counts[k]))
-        main, *reasons = [reason(how, _listed(self._targets(how))) for how in kinds]
+        main, *reasons = [reason(kind, _listed(self._targets(kind))) for kind in kinds]
         why = join_texts([main, *(r for r in reasons if r.params != main.params)])
         state = "again" if self.had_session else "never"
-        what = Text(f"failure.{state}", {"server": _listed([*self.named]), "why": why})
+        text = Text(f"failure.{state}", {"server": _listed([*self.named]), "why": why})
         first, *others = [
             index
-            for index, (how, _) in self.failed.items()
-            if how in counts or state == "never"
+            for index, (kind, _) in self.failed.items()
+            if kind in counts or state == "never"
         ]
-        yield first, self._failure(kinds[0], what)
+        yield first, self._failure(kinds[0], text)
         if state == "never":
             yield from dict.fromkeys(others).items()
 
@@ -191,9 +191,9 @@ class _Client:
         """Return a failure if the program gave up although its client got a session."""
         if "began" not in self.times or "connected" not in self.times:
             return None
-        began = self.times["began"]
-        took = (self.times["connected"] - began) / 1000
-        idle = (self.times.get("dialed", began) - began) / 1000
+        start_time = self.times["began"]
+        took = (self.times["connected"] - start_time) / 1000
+        idle = (self.times.get("dialed", start_time) - start_time) / 1000
         if took < 1:
             return None  # it was not late, so the program waited for something else
         params = {"server": _listed(self.latest), "took": int(took), "idle": int(idle)}
@@ -224,5 +224,5 @@ def _listed(addresses: Sequence[str]) -> tuple[str, ...] | Text:
     implied = {re.sub(r"[/(].*:", ":", a) for a in unique if re.search("[/(]", a)}
     implied |= {re.split("[/:(]", a)[0] for a in unique if ":" in a}
     kept = [address for address in unique if address not in implied]
-    more = ["…"] if len(kept) > _SHOWN_MAX else []
-    return (*kept[:_SHOWN_MAX], *more) if kept else Text("failure.unnamed")
+    ellipsis = ["…"] if len(kept) > _SHOWN_MAX else []
+    return (*kept[:_SHOWN_MAX], *ellipsis) if kept else Text("failure.unnamed")

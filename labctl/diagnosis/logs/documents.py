@@ -59,8 +59,8 @@ def _find_records(value: object, context: Fields, depth: int) -> Iterator[Fields
                 case _:
                     yield from _find_records(item, context, depth - 1)
     elif isinstance(value, dict):
-        plain = {k: v for k, v in value.items() if isinstance(v, str | int | float)}
-        fields = {**context, **plain}
+        scalars = {k: v for k, v in value.items() if isinstance(v, str | int | float)}
+        fields = {**context, **scalars}
         name = _source_name(value, 4) or str(context.get("pod", ""))
         fields |= {"time": time_of(value) or context.get("time", ""), "pod": name}
         if any(isinstance(value.get(key), str) for key in TEXT_KEYS):

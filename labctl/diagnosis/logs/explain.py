@@ -113,8 +113,8 @@ def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
             known = Recognized("cl.unconnected", {"text": quoted})
             entry = entry._replace(known=known, key=known.key)
         if not (entry.verdict and entry.verdict.how.key.startswith(_DEEPER)):
-            how = failure.what if failure else Text("read.unconnected")
-            entry = entry._replace(verdict=LogVerdict("act", how), failure=failure)
+            detail = failure.what if failure else Text("read.unconnected")
+            entry = entry._replace(verdict=LogVerdict("act", detail), failure=failure)
         explained[index] = entry
     return explained
 

@@ -79,8 +79,8 @@ class Failure(NamedTuple):
         fitting = []
         for key, row in catalog_rows("candidate"):
             hows, phases, signs, command = row.split("|", 3)
-            fits = self.how in hows.split() and self.phase in phases.split()
-            if fits and all(
+            matches = self.how in hows.split() and self.phase in phases.split()
+            if matches and all(
                 (s[1:] in evidence) == (s[0] == "+") for s in signs.split()
             ):
                 check = command.strip().format(host=host or "HOST", port=port or "PORT")
@@ -95,11 +95,11 @@ class Failure(NamedTuple):
         return join_texts(parts) if parts else Text("failure.unsure", params)
 
     def _with_conclusions(self, host: str) -> set[str]:
-        known = self.evidence
+        evidence = self.evidence
         if self.how in ("refused", "no-route"):
-            known = known - {"accepted"}  # that was before this failure
+            evidence = evidence - {"accepted"}  # that was before this failure
         loopback = host in ("localhost", "::1") or host.startswith("127.")
-        old_on_new = known >= {"old-client", "new-java"}
+        old_on_new = evidence >= {"old-client", "new-java"}
         two_ports = bool(re.fullmatch(r"[^:]+:\d+:\d+", self.address))
         conclusions = {
             "loopback": loopback,
@@ -107,19 +107,19 @@ class Failure(NamedTuple):
             "numeric": loopback or bool(re.fullmatch(r"[\d.]+|[\da-f]*:.*:.*", host)),
             "two-ports": two_ports,
             "pod": bool(re.match(r"[a-z][\w-]*-\d+\.(?:[\w-]+$|.*\bsvc\b)", host)),
-            "cannot-parse": two_ports or (old_on_new and "looked-up" not in known),
-            "dropped": self.how == "silent" and "accepted" not in known,
+            "cannot-parse": two_ports or (old_on_new and "looked-up" not in evidence),
+            "dropped": self.how == "silent" and "accepted" not in evidence,
         }
-        return {*known, *(name for name, holds in conclusions.items() if holds)}
+        return {*evidence, *(name for name, holds in conclusions.items() if holds)}
 
 
 @lru_cache(maxsize=128)  # a log says the same again and again
 def failure_kind(text: str) -> str:
     """Classify a connection failure from its line and exception; "" if unknown."""
     words = re.sub(r"\bat [\w.$/<>]+\(.*", "", text)  # not the names in a stack trace
-    found = (k for k, text in FAILURE_KINDS.items() if re.search(f"(?i){text}", words))
-    how = next(found, "")
-    return "" if how == "refused" and _LOCAL.search(words) else how
+    kinds = (k for k, text in FAILURE_KINDS.items() if re.search(f"(?i){text}", words))
+    kind = next(kinds, "")
+    return "" if kind == "refused" and _LOCAL.search(words) else kind
 
 
 def evidence_in(text: str) -> set[str]:

@@ -117,8 +117,8 @@ def find(entries: Log) -> list[LogFinding]:
             continue  # it calls itself, which `_addresses` reports
         named = ("name-unknown", host_and_port(failure.address)[0])
         findings = [f for f in findings if (f.key, f.params.get("host")) != named]
-        found = finding_of(failure.key, entry, entry.params, act=blocks)
-        findings.append(found._replace(failure=failure))
+        new_finding = finding_of(failure.key, entry, entry.params, act=blocks)
+        findings.append(new_finding._replace(failure=failure))
     first: dict[object, LogFinding] = {}
     for item in findings:
         identity = (item.key, repr(item.params), item.who)
@@ -154,8 +154,8 @@ def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding 
         return None
     for root in roots:
         later_ms = finding.at_ms - root.at_ms if finding.at_ms and root.at_ms else 0
-        over = root.key in STALLS.values() and later_ms > _IMPACT_MS
-        if later_ms > -_IMPACT_MS and not over:
+        is_over = root.key in STALLS.values() and later_ms > _IMPACT_MS
+        if later_ms > -_IMPACT_MS and not is_over:
             return root
     return None
 
@@ -169,8 +169,8 @@ def _causes(entries: Log) -> Iterator[LogFinding]:
         if who == "cl" and len(clients) > 1:
             who = entry.line.source or entry.file
         if entry.failure:
-            found = finding_of(entry.failure.key, entry, {})
-            yield found._replace(who=who, failure=entry.failure)
+            finding = finding_of(entry.failure.key, entry, {})
+            yield finding._replace(who=who, failure=entry.failure)
         if entry.verdict is None or not entry.verdict.how.key.startswith("cause."):
             continue
         kind, (key, params) = entry.verdict
@@ -178,13 +178,13 @@ def _causes(entries: Log) -> Iterator[LogFinding]:
             continue  # peers.py says more
         key = key.removeprefix("cause.")
         caller = str(params.get("who")).rpartition(":")[0]
-        named = "{who}" in CATALOG[f"cause.{key}"][0]
-        about = caller if named else str(params.get("host", "?"))
+        is_named = "{who}" in CATALOG[f"cause.{key}"][0]
+        subject = caller if is_named else str(params.get("host", "?"))
         others = seen.setdefault((key, who), set())
-        if about not in others and len(others) < _EACH_MAX:
-            others.add(about)
-            found = finding_of(key, entry, params, act=kind == "act")
-            yield found._replace(who=who, failure=_failure(found, entry, entries))
+        if subject not in others and len(others) < _EACH_MAX:
+            others.add(subject)
+            finding = finding_of(key, entry, params, act=kind == "act")
+            yield finding._replace(who=who, failure=_failure(finding, entry, entries))
 
 
 def _failure(found: LogFinding, entry: LogEntry, entries: Log) -> Failure | None:
@@ -192,16 +192,16 @@ def _failure(found: LogFinding, entry: LogEntry, entries: Log) -> Failure | None
     if found.key == "name-unknown":
         host = str(found.params["host"])
         return Failure(found.key, "election", "no-name", host, set(), found.what)
-    how = {"sasl-login": "sasl", "tls-common": "tls"}.get(found.key)
-    if how is None:
+    kind = {"sasl-login": "sasl", "tls-common": "tls"}.get(found.key)
+    if kind is None:
         return None
     traces = [e.text for e in entries if e.verdict and "Exception" in e.text]
     evidence = evidence_in(" ".join(traces))
     phase = "election" if "Quorum" in entry.line.cls else "session"
     thrown = entry.line.more[0] if entry.line.more else entry.line.message
     params = {"what": found.what, "text": thrown[:300]}
-    what = Text(f"failure.{phase}.handshake", params)
-    return Failure(found.key, phase, how, "", evidence, what)
+    description = Text(f"failure.{phase}.handshake", params)
+    return Failure(found.key, phase, kind, "", evidence, description)
 
 
 def _shared_ids(entries: Log) -> Iterator[LogFinding]:
@@ -234,13 +234,13 @@ def _addresses(entries: Log) -> Iterator[LogFinding]:
 
 def _isolated(entries: Log) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
-    asked: dict[int, LogEntry] = {}
+    attempts: dict[int, LogEntry] = {}
     larger: dict[int, set[int]] = {}
     progressed = set()
     for entry in entries:
         key = entry.key
         if key in _ASKS:
-            asked.setdefault(entry.node, entry)
+            attempts.setdefault(entry.node, entry)
         if peer := larger_id(entry):
             larger.setdefault(entry.node, set()).add(peer)
         elif key in SERVES or (
@@ -248,7 +248,7 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
         ):
             progressed.add(entry.node)
     elected = {entry.node for entry in entries if entry.key == "asks"}
-    for node, entry in asked.items():
+    for node, entry in attempts.items():
         if node in progressed or node not in elected or entry.host or not node:
             continue
         if ids := larger.get(node):
@@ -273,9 +273,9 @@ def _stalls(entries: Log) -> Iterator[LogFinding]:
             if kind not in worst or weight > worst[kind][:2]:
                 worst[kind] = (*weight, stall)
     for harmful, ms, entry in sorted(worst.values(), key=lambda item: -item[1]):
-        often = entry.verdict is not None and entry.verdict.kind == "act"
+        is_frequent = entry.verdict is not None and entry.verdict.kind == "act"
         params = {"seconds": f"{ms / 1000:.1f}"}
-        yield finding_of(STALLS[entry.key], entry, params, act=harmful or often)
+        yield finding_of(STALLS[entry.key], entry, params, act=harmful or is_frequent)
 
 
 def _full_epochs(entries: Log) -> Iterator[LogFinding]:
@@ -286,11 +286,11 @@ def _full_epochs(entries: Log) -> Iterator[LogFinding]:
 
 
 def _elections(entries: Log) -> Iterator[LogFinding]:
-    looked: dict[int, list[LogEntry]] = {}
+    looking_entries: dict[int, list[LogEntry]] = {}
     for entry in entries:
         if entry.key == "looking" and not entry.host:
-            looked.setdefault(entry.node, []).append(entry)
-    for node, times in looked.items():
+            looking_entries.setdefault(entry.node, []).append(entry)
+    for node, times in looking_entries.items():
         caused = [e for e in times if e.why and not e.why.key.endswith("start")]
         if len(caused) >= _ELECTIONS_MIN:
             params = {"who": node, "count": len(caused)}
@@ -300,22 +300,22 @@ def _elections(entries: Log) -> Iterator[LogFinding]:
 def _clocks(entries: Log) -> Iterator[LogFinding]:
     """Detect clock skew: a vote logged as received before it was sent."""
     sent: dict[tuple[str, ...], float] = {}
-    heard: dict[tuple[int, tuple[str, ...]], LogEntry] = {}
+    first_entries: dict[tuple[int, tuple[str, ...]], LogEntry] = {}
     for entry in entries:
         if entry.key != "vote" or entry.line.at_ms is None:
             continue
         params = entry.params
         if params["state"] != "LOOKING":  # later votes are sent without being logged
             continue
-        what = tuple(params[k] for k in ("sid", "leader", "zxid", "round", "epoch"))
+        vote_key = tuple(params[k] for k in ("sid", "leader", "zxid", "round", "epoch"))
         if entry.node == int(params["sid"]):
-            sent.setdefault(what, entry.line.at_ms)
+            sent.setdefault(vote_key, entry.line.at_ms)
         else:
-            heard.setdefault((entry.node, what), entry)
+            first_entries.setdefault((entry.node, vote_key), entry)
     worst: dict[tuple[int, int], tuple[float, LogEntry]] = {}
-    for (node, what), entry in heard.items():
-        early_ms = sent.get(what, 0.0) - (entry.line.at_ms or 0.0)
-        pair = (node, int(what[0]))
+    for (node, vote_key), entry in first_entries.items():
+        early_ms = sent.get(vote_key, 0.0) - (entry.line.at_ms or 0.0)
+        pair = (node, int(vote_key[0]))
         if early_ms > max(_SKEW_MIN_MS, worst.get(pair, (0.0, entry))[0]):
             worst[pair] = early_ms, entry
     for (node, other), (early_ms, entry) in worst.items():
@@ -334,34 +334,34 @@ def _bad_chroots(entries: Log) -> Iterator[LogFinding]:
 
 def _clamped_timeouts(entries: Log) -> Iterator[LogFinding]:
     """Report session timeouts that differ from what the client requested."""
-    asked = ""
+    requested_ms = ""
     for entry in entries:
         if entry.key == "cl.begins":
-            asked = entry.params["ms"]
-        elif entry.key == "cl.session" and asked:
-            if asked != (got := entry.params["ms"]):
-                params = {"asked": asked, "got": got}
+            requested_ms = entry.params["ms"]
+        elif entry.key == "cl.session" and requested_ms:
+            if requested_ms != (granted_ms := entry.params["ms"]):
+                params = {"asked": requested_ms, "got": granted_ms}
                 yield finding_of("session-bounded", entry, params, act=False)
-            asked = ""
+            requested_ms = ""
 
 
 def _sessions(entries: Log) -> Iterator[LogFinding]:
     """Report the sessions that a client lost, with their negotiated timeouts."""
-    agreed: dict[str, str] = {}
+    timeouts: dict[str, str] = {}
     seen = False
     for entry in entries:
         params = entry.params
         if entry.key == "cl.session":
-            agreed[params["id"]] = f"{int(params['ms']) / 1000:g}"
+            timeouts[params["id"]] = f"{int(params['ms']) / 1000:g}"
         elif entry.key in _LOST:
             sid = params.get("id", "?")
             if sid == "?" and seen:
                 continue  # the application says what its client said before
             seen = True
-            timeout = agreed.get(sid) or next(iter(agreed.values()), "")
+            timeout = timeouts.get(sid) or next(iter(timeouts.values()), "")
             kind = "unnamed" if sid == "?" else "named" if timeout else "untimed"
-            which = Text(f"cause.session.{kind}", {"id": sid, "timeout": timeout})
-            yield finding_of("session-lost", entry, {"which": which})
+            description = Text(f"cause.session.{kind}", {"id": sid, "timeout": timeout})
+            yield finding_of("session-lost", entry, {"which": description})
 
 
 def _kept_sessions(entries: Log) -> Iterator[LogFinding]:
@@ -392,20 +392,20 @@ def _probes(entries: Log) -> Iterator[LogFinding]:
     for entry in entries:
         if entry.key.startswith("cl.") or not (entry.key in _VISITS or entry.verdict):
             continue
-        who = entry.who
+        caller = entry.who
         text = "\n".join((entry.line.message, *entry.line.more[:1]))
-        latest[who] = caller_in(text) or latest.get(who, "")
+        latest[caller] = caller_in(text) or latest.get(caller, "")
         cause = entry.verdict.how if entry.verdict else None
         if cause and cause.key.startswith(("cause.not-", "cause.length")):
-            clients |= {latest[who], str(cause.params.get("who"))}  # was turned away
+            clients |= {latest[caller], str(cause.params.get("who"))}  # was turned away
         elif _HANDSHAKE.search(text):
-            clients.add(latest[who])
-        elif latest[who] and (entry.key == "word" or _SILENT.search(text)):
-            visits.setdefault((who, latest[who]), entry)
+            clients.add(latest[caller])
+        elif latest[caller] and (entry.key == "word" or _SILENT.search(text)):
+            visits.setdefault((caller, latest[caller]), entry)
     hosts: dict[tuple[str, str], list[LogEntry]] = {}
-    for (who, address), entry in visits.items():
+    for (caller, address), entry in visits.items():
         if address not in clients:
-            hosts.setdefault((who, address.rpartition(":")[0]), []).append(entry)
+            hosts.setdefault((caller, address.rpartition(":")[0]), []).append(entry)
     for (_, host), seen in hosts.items():
         params = {"host": host.lstrip("/"), "count": len(seen)}
         if period_ms := _period([entry.line.at_ms or 0.0 for entry in seen]):

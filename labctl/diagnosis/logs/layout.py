@@ -90,8 +90,8 @@ def layout_of(names_text: str) -> Layout:
         compile_pattern(names_text)
         return Layout((), names_text)
     names = [name.strip() for name in re.split("[,›>]", names_text) if name.strip()]
-    known = {*line_patterns(), *PREFIXES}
-    if unknown := [name for name in names if name not in known]:
+    known_names = {*line_patterns(), *PREFIXES}
+    if unknown := [name for name in names if name not in known_names]:
         raise ValueError(unknown[0])
     inner = names[-1] if names and names[-1] in line_patterns() else "zookeeper"
     return Layout(tuple(name for name in names if name in PREFIXES), inner)
@@ -105,21 +105,21 @@ def read_lines(
     `first` is the number of the first line, if older ones were left out.
     """
     previous: LogLine | None = None
-    more: list[str] = []
+    rest: list[str] = []
     for line in _parse_lines(enumerate(lines, first), chosen):
         if (
             previous is not None
             and not line.has_layout
             and (trace := _trace_line(previous, line))
         ):
-            more += [trace] if _should_keep(len(more), trace) else []
+            rest += [trace] if _should_keep(len(rest), trace) else []
             continue
         if previous is not None:
-            yield previous._replace(more=(*previous.more, *more)) if more else previous
+            yield previous._replace(more=(*previous.more, *rest)) if rest else previous
         previous = line
-        more = []
+        rest = []
     if previous is not None:
-        yield previous._replace(more=(*previous.more, *more)) if more else previous
+        yield previous._replace(more=(*previous.more, *rest)) if rest else previous
 
 
 def _should_keep(index: int, trace: str) -> bool:
@@ -140,12 +140,12 @@ def _trace_line(above: LogLine, line: LogLine) -> str:
         return line.message
     if not any(map(line.raw.__contains__, ("at ", "Exception", "Error"))):
         return ""
-    inside = _TRACE_INSIDE.search(line.raw, 0, _PREFIX_MAX)
-    if inside is None:
+    match = _TRACE_INSIDE.search(line.raw, 0, _PREFIX_MAX)
+    if match is None:
         return ""
-    prefix = line.raw[: inside.start()].rstrip().translate(_ANY_DIGIT)
+    prefix = line.raw[: match.start()].rstrip().translate(_ANY_DIGIT)
     shared = prefix == "!" or above.raw.translate(_ANY_DIGIT).startswith(prefix)
-    return line.raw[inside.start() :] if shared else ""
+    return line.raw[match.start() :] if shared else ""
 
 
 def _parse_lines(
@@ -161,9 +161,9 @@ def _parse_lines(
         if chosen is None and not _TRACE.match(text) and (fitting := find_layout(text))
     )
     # A layout that names a class beats one that only has a level.
-    known = sorted(votes, key=lambda it: (it.inner.startswith(_UNNAMED), -votes[it]))
-    known = [chosen] if chosen else known[:8]
-    parsers = [_parser_for(layout) for layout in known]
+    layouts = sorted(votes, key=lambda it: (it.inner.startswith(_UNNAMED), -votes[it]))
+    layouts = [chosen] if chosen else layouts[:8]
+    parsers = [_parser_for(layout) for layout in layouts]
     searches = 0 if chosen else _SEARCHES_MAX
     for position, (number, text) in enumerate(chain(sample, cleaned)):
         line = None
@@ -173,10 +173,10 @@ def _parse_lines(
         if line is None and searches and position >= _SAMPLE and not _TRACE.match(text):
             searches -= 1
             if fitting := find_layout(text):
-                known.append(fitting)
+                layouts.append(fitting)
                 parsers.append(_parser_for(fitting))
                 line = parsers[-1](text, number)
-        yield line or _unparsed(text, number, known[0].outers if known else ())
+        yield line or _unparsed(text, number, layouts[0].outers if layouts else ())
 
 
 def parse(text: str, number: int = 1) -> LogLine:
@@ -221,10 +221,10 @@ def _strip_prefixes(text: str, outers: tuple[str, ...]) -> Unwrapped | None:
         return PREFIXES[outers[0]](text)
     whole = Unwrapped(text)
     for name in outers:
-        if (inside := PREFIXES[name](whole.rest)) is None:
+        if (unwrapped := PREFIXES[name](whole.rest)) is None:
             return None
-        source = inside.source or whole.source
-        whole = Unwrapped(inside.rest, source, inside.at or whole.at)
+        source = unwrapped.source or whole.source
+        whole = Unwrapped(unwrapped.rest, source, unwrapped.at or whole.at)
     return whole
 
 
@@ -244,9 +244,9 @@ def _parser_for(layout: Layout) -> LineParser:
         rest = text
         source = prefix_stamp = trace = ""
         if outers:
-            if (inside := _strip_prefixes(text, outers)) is None:
+            if (unwrapped := _strip_prefixes(text, outers)) is None:
                 return None
-            rest, source, prefix_stamp = inside
+            rest, source, prefix_stamp = unwrapped
             if "\n" in rest:  # a record holds the stack trace, too
                 rest, _, trace = rest.partition("\n")
         if (match := pattern.fullmatch(rest)) is None:
@@ -270,15 +270,15 @@ def _parser_for(layout: Layout) -> LineParser:
 
 
 def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | None:
-    inside = _strip_prefixes(text, outers)
-    fields = json_fields(inside.rest) if inside else None
-    if inside is None or fields is None or (record := event(fields)) is None:
+    unwrapped = _strip_prefixes(text, outers)
+    fields = json_fields(unwrapped.rest) if unwrapped else None
+    if unwrapped is None or fields is None or (record := event(fields)) is None:
         return None
     message, _, trace = record.message.partition("\n")
     myid = record.myid
     return LogLine(
         number=number,
-        at_ms=parse_time(record.at or inside.at),
+        at_ms=parse_time(record.at or unwrapped.at),
         myid=int(myid) if myid.isdecimal() and len(myid) <= 3 else None,
         level=_level(record.level),
         thread=record.thread,
@@ -286,20 +286,20 @@ def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | No
         message=message.strip(),
         raw=text,
         more=_trim_trace(trace),
-        source=inside.source or record.source,
+        source=unwrapped.source or record.source,
         layout="json",
     )
 
 
 def _unparsed(text: str, number: int, outers: tuple[str, ...]) -> LogLine:
     rest, source, _ = _strip_prefixes(text, outers) or Unwrapped(text)
-    rest, _, below = rest.partition("\n")
+    rest, _, trace_text = rest.partition("\n")
     if dated := _DATED_TRACE.match(rest):  # a collector dated every line
         rest = rest[dated.end() :]
-    more = _trim_trace(below)
+    trace_lines = _trim_trace(trace_text)
     stamp = _STAMP_INSIDE.search(text, 0, _PREFIX_MAX)
     at_ms = parse_time(stamp[0]) if stamp else None
-    return LogLine(number, at_ms, None, "", "", "", rest, text, more, source)
+    return LogLine(number, at_ms, None, "", "", "", rest, text, trace_lines, source)
 
 
 @lru_cache(maxsize=64)
@@ -325,8 +325,8 @@ def parse_time(stamp: str) -> float | None:
         if stamp.isdecimal():
             return float(stamp)
         # Logs use local time, often without a zone, so assume this machine's.
-        whole, part = _whole_and_part(stamp)
-        return _second_ms(whole) + (float(f"0.{part}") * 1000 if part else 0)
+        whole_part, part = _whole_and_part(stamp)
+        return _second_ms(whole_part) + (float(f"0.{part}") * 1000 if part else 0)
     except (ValueError, OverflowError, OSError):
         return None
 
@@ -357,8 +357,8 @@ def format_time(at_ms: float | None) -> str:
     if at_ms is None:
         return ""
     try:
-        whole = int(at_ms) if at_ms.is_integer() else round(at_ms * 1000) // 1000
-        second, ms = divmod(whole, 1000)
+        whole_part = int(at_ms) if at_ms.is_integer() else round(at_ms * 1000) // 1000
+        second, ms = divmod(whole_part, 1000)
         return f"{_time_of_day(second)}.{ms:03d}"
     except (ValueError, OverflowError, OSError):
         return ""

@@ -87,9 +87,9 @@ def names() -> Iterator[str]:
 
 def _normalize_error(name: str) -> str:
     """Reduce an error name such as NodeExistsError to its bare lowercase form."""
-    bare = re.sub(r"^(?:.*[.$])?", "", name.strip())
-    bare = re.sub(r"(?:Exception|Error)$", "", bare)
-    return re.sub(r"[^a-z]", "", bare.lower())
+    short_name = re.sub(r"^(?:.*[.$])?", "", name.strip())
+    short_name = re.sub(r"(?:Exception|Error)$", "", short_name)
+    return re.sub(r"[^a-z]", "", short_name.lower())
 
 
 _ERROR_NAMES = {_normalize_error(n) or "ok": n for n in CATALOG.below("ask.error.")}
@@ -110,8 +110,8 @@ _KEEPER = re.compile(r"KeeperErrorCode = (.+?)(?: for (\S+))?\s*$", re.MULTILINE
 def _explain_error(query: str) -> Answer | None:
     if name := CODES.get(query):
         return _error_answer(name, Text("ask.code", {"code": query}))
-    plain = _normalize_error(query)
-    for form in (plain, plain.removeprefix("z")):
+    normalized = _normalize_error(query)
+    for form in (normalized, normalized.removeprefix("z")):
         if form != "ok" and (name := _ERROR_NAMES.get(form)):
             return _error_answer(name, Text("ask.exact"))
     return None
@@ -133,14 +133,14 @@ def _error_answer(name: str, because: Text) -> Answer:
 
 def _explain_key(query: str) -> Answer | None:
     match = _KEY_LINE.fullmatch(query)
-    known = find_key(match[1]) if match else None
-    if known is None and match:
+    key_info = find_key(match[1]) if match else None
+    if key_info is None and match:
         folded = {name.lower(): name for name in KEYS}
-        known = KEYS.get(folded.get(match[1].lower(), ""))
-    if known is None or f"set.{known.name}" not in CATALOG:
+        key_info = KEYS.get(folded.get(match[1].lower(), ""))
+    if key_info is None or f"set.{key_info.name}" not in CATALOG:
         return None
-    title = Text("ask.key", {"name": known.name})
-    params = {"what": Text(f"set.{known.name}"), "default": known.default or "-"}
+    title = Text("ask.key", {"name": key_info.name})
+    params = {"what": Text(f"set.{key_info.name}"), "default": key_info.default or "-"}
     return Answer(title, Text("ask.key.what", params), Text("ask.exact"))
 
 
@@ -148,14 +148,14 @@ def _explain_variable(query: str) -> Answer | None:
     """Explain an image's variable, such as ZOO_TICK_TIME."""
     name = query.partition("=")[0].strip()
     for image in (OFFICIAL, BITNAMI, CONFLUENT):
-        because = Text("ask.variable.of", {"image": image.name})
+        reason = Text("ask.variable.of", {"image": image.name})
         title = Text("ask.variable", {"name": name})
         if name in (image.my_id, image.servers):
             part = "my-id" if name == image.my_id else "servers"
-            return Answer(title, Text(f"ask.variable.{part}"), because)
+            return Answer(title, Text(f"ask.variable.{part}"), reason)
         key = "clientPort" if name == image.client_port else image.keys.get(name)
         if key is not None and (setting := _explain_key(key)) is not None:
-            return setting._replace(title=title, because=because)
+            return setting._replace(title=title, because=reason)
     return None
 
 
@@ -171,9 +171,9 @@ def _explain_refusal(query: str) -> Answer | None:
     if match is None:
         return None
     title = Text("ask.cause", {"what": query.splitlines()[0][:200]})
-    because = Text("ask.inside", {"word": match[0]})
+    reason = Text("ask.inside", {"word": match[0]})
     repair = Text("ask.refused.repair")
-    return Answer(title, Text("ask.refused"), because, None, repair)
+    return Answer(title, Text("ask.refused"), reason, None, repair)
 
 
 def _explain_command(query: str) -> Answer | None:
@@ -195,17 +195,17 @@ def _explain_port(query: str) -> Answer | None:
 
 def _explain_ports(query: str) -> Answer | None:
     """Explain each port that a question mentions."""
-    named = re.findall(r"(?<!\d)\d{4}(?!\d)", query)
-    named = [port for port in named if f"ask.port.{port}" in CATALOG]
-    if not named or len(query) > _QUESTION_MAX:
+    port_numbers = re.findall(r"(?<!\d)\d{4}(?!\d)", query)
+    port_numbers = [port for port in port_numbers if f"ask.port.{port}" in CATALOG]
+    if not port_numbers or len(query) > _QUESTION_MAX:
         return None
-    meanings = [Text(f"ask.port.{port}") for port in dict.fromkeys(named)]
-    what = meanings.pop()
+    meanings = [Text(f"ask.port.{port}") for port in dict.fromkeys(port_numbers)]
+    description = meanings.pop()
     while meanings:
-        what = Text("ask.ports", {"one": meanings.pop(), "others": what})
-    names = " · ".join(dict.fromkeys(named))
-    because = Text("ask.inside", {"word": names})
-    return Answer(Text("ask.port", {"name": names}), what, because)
+        description = Text("ask.ports", {"one": meanings.pop(), "others": description})
+    names = " · ".join(dict.fromkeys(port_numbers))
+    reason = Text("ask.inside", {"word": names})
+    return Answer(Text("ask.port", {"name": names}), description, reason)
 
 
 def _look_up(kind: str, name: str) -> Answer | None:
@@ -217,24 +217,24 @@ def _look_up(kind: str, name: str) -> Answer | None:
 
 def _explain_log_line(query: str) -> Answer | None:
     """Explain a log line, or an exception and its message."""
-    first, *more = query.splitlines() or [""]
-    line = parse(first)._replace(more=tuple(more))
+    first, *extra_lines = query.splitlines() or [""]
+    line = parse(first)._replace(more=tuple(extra_lines))
     if not line.level and _ABOUT_A_STATE.fullmatch(query):
         return None
-    known = recognise(line)
+    recognized = recognise(line)
     cause = cause_of(line)
     title = Text("ask.cause", {"what": first[:200]})
-    if known is not None and known.key != "exception":
+    if recognized is not None and recognized.key != "exception":
         title = Text("ask.line")
     if cause is not None and not (line.level == "INFO" and title.key == "ask.line"):
         return _cause_answer(cause, title, Text("ask.template"))
-    if known is None or known.key == "exception":
+    if recognized is None or recognized.key == "exception":
         return None
-    advice = [f"{kind}.{known.key}" for kind in ("act", "depends", "expected")]
+    advice = [f"{kind}.{recognized.key}" for kind in ("act", "depends", "expected")]
     verdict = next((key for key in advice if key in CATALOG), "")
-    repair = Text(verdict, known.params) if verdict else None
-    what = Text(f"log.{known.key}", known.params)
-    return Answer(title, what, Text("ask.template"), None, repair)
+    repair = Text(verdict, recognized.params) if verdict else None
+    description = Text(f"log.{recognized.key}", recognized.params)
+    return Answer(title, description, Text("ask.template"), None, repair)
 
 
 def _explain_mention(query: str) -> Answer | None:

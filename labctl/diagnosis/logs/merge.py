@@ -52,27 +52,27 @@ def attribute_lines(lines: Iterable[LogLine], file: str = "") -> list[NodeLine]:
     guesses = {name: n for name, n in _guess_ids(sources).items() if n not in claimed}
     entries = []
     for source in ("", *sources):
-        own = [line for line in parsed if line.source == source]
-        entries += _attribute_source(own, guesses.get(source, 0), file)
+        own_lines = [line for line in parsed if line.source == source]
+        entries += _attribute_source(own_lines, guesses.get(source, 0), file)
     return sorted(entries, key=lambda entry: entry.line.number)
 
 
 def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[NodeLine]:
     """Attribute the lines of one container, pod, host or file to nodes."""
-    named = [_own_id(line) for line in parsed]
-    known = {sid for sid in named if sid}
-    if len(known) < 2:
-        node = next(iter(known), guess)
+    own_ids = [_own_id(line) for line in parsed]
+    known_sids = {sid for sid in own_ids if sid}
+    if len(known_sids) < 2:
+        node = next(iter(known_sids), guess)
         return [NodeLine(node, line, file) for line in parsed]
     # For each line, the next id that the log names.
-    ahead = named.copy()
+    next_ids = own_ids.copy()
     for index in reversed(range(len(parsed) - 1)):
-        ahead[index] = named[index] or ahead[index + 1]
+        next_ids[index] = own_ids[index] or next_ids[index + 1]
     current = 0
     attributed = []
     for index, line in enumerate(parsed):
-        near = ahead[index] if line.thread in _FORWARD or not current else current
-        current = named[index] or near
+        near = next_ids[index] if line.thread in _FORWARD or not current else current
+        current = own_ids[index] or near
         attributed.append(NodeLine(current, line, file))
     return attributed
 
@@ -82,8 +82,8 @@ def _guess_ids(sources: list[str]) -> dict[str, int]:
     if any(name.endswith("-0") for name in sources):
         ids = {n: int(m[1]) + 1 for n in sources if (m := _ORDINAL.search(n))}
     else:
-        plain = {n: (m[1] if (m := _REPLICA.match(n)) else n) for n in sources}
-        ids = {n: int(m[1]) for n in sources if (m := _DIGITS.search(plain[n]))}
+        base_names = {n: (m[1] if (m := _REPLICA.match(n)) else n) for n in sources}
+        ids = {n: int(m[1]) for n in sources if (m := _DIGITS.search(base_names[n]))}
     ids = {name: sid for name, sid in ids.items() if 0 < sid <= 255}
     return ids if len(set(ids.values())) == len(ids) else {}
 
@@ -150,8 +150,8 @@ def _own_id(line: LogLine) -> int:
         return sid
     if line.has_layout:
         return _number(_OWN_ID.match(line.message)) or line.myid or 0
-    likely = any(words in line.message for words in _OWN_ID_WORDS)
-    return _number(_OWN_ID.search(line.message)) if likely else 0
+    is_likely = any(words in line.message for words in _OWN_ID_WORDS)
+    return _number(_OWN_ID.search(line.message)) if is_likely else 0
 
 
 @lru_cache(maxsize=1024)

@@ -130,8 +130,8 @@ def compile_pattern(pattern: str) -> re.Pattern[str]:
         else:
             named = _PARTS[word]
             name = re.match(r"\(\?P<(\w+)>", named)
-            again = name is not None and name[1] in used_groups
-            out.append("(?:" + named[name.end() :] if name and again else named)
+            is_repeated = name is not None and name[1] in used_groups
+            out.append("(?:" + named[name.end() :] if name and is_repeated else named)
             used_groups |= {name[1]} if name else set()
     if "message" not in used_groups:
         raise ValueError("%m")
@@ -147,13 +147,13 @@ def guess_pattern(text: str) -> str:
         part, gap, rest = field
         del remaining[part]
         pattern += gap + part
-        if part == "%c" and (at := _SOURCE_LINE.match(rest)):
-            pattern = f"{pattern}{at[1]}%L"
-            rest = rest[at.end() :]
+        if part == "%c" and (match := _SOURCE_LINE.match(rest)):
+            pattern = f"{pattern}{match[1]}%L"
+            rest = rest[match.end() :]
     if not pattern:
         return "%d %p [%t] %c - %m"
-    between = _BEFORE_MESSAGE.match(rest)
-    return re.sub(r"\s+", " ", pattern + (between[0] if between else "")) + "%m"
+    separator = _BEFORE_MESSAGE.match(rest)
+    return re.sub(r"\s+", " ", pattern + (separator[0] if separator else "")) + "%m"
 
 
 def _next_field(
@@ -169,8 +169,8 @@ def _next_field(
 def infer_pattern(text: str) -> str:
     """Infer a layout, if the line has a class and either a time or a level."""
     pattern = guess_pattern(text[:_HEAD])
-    enough = "%c" in pattern and ("%d" in pattern or "%p" in pattern)
-    return pattern if enough and compile_pattern(pattern).fullmatch(text) else ""
+    is_usable = "%c" in pattern and ("%d" in pattern or "%p" in pattern)
+    return pattern if is_usable and compile_pattern(pattern).fullmatch(text) else ""
 
 
 @cache

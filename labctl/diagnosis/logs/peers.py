@@ -51,7 +51,7 @@ def _elections(
     failed: dict[int, list[LogEntry]] = defaultdict(list)
     heard = set()
     unresolved = set()
-    served = False
+    has_served = False
     for entry in entries:
         if entry.key in ("open", "broken") and _unexplained(entry):
             failed[int(entry.params["sid"])].append(entry)
@@ -60,27 +60,27 @@ def _elections(
         elif entry.key == "yields":
             failed.pop(larger_id(entry), None)
         elif entry.key in (*SERVES, "looking"):
-            served = entry.key in SERVES
+            has_served = entry.key in SERVES
         elif entry.verdict and entry.verdict.how.key == "cause.name-unknown":
             unresolved.add(entry.verdict.how.params["host"])
     for sid, tries in failed.items():
         last = tries[-1]
         address = last.params.get("addr", "")
-        how = failure_kind("\n".join(last.line.more) or last.line.message) or UNKNOWN
-        if last.key == "broken" and (len(tries) < 2 or sid in heard or how == UNKNOWN):
+        kind = failure_kind("\n".join(last.line.more) or last.line.message) or UNKNOWN
+        if last.key == "broken" and (len(tries) < 2 or sid in heard or kind == UNKNOWN):
             continue  # a peer that restarts looks the same
-        if how == UNKNOWN and host_and_port(address)[0] in unresolved:
-            how = "no-name"
+        if kind == UNKNOWN and host_and_port(address)[0] in unresolved:
+            kind = "no-name"
         evidence = evidence_in(last.text)
         if sid in heard:
             evidence.add("worked-before")
         if ends.get(sid, 0) > (last.line.at_ms or 0) > 0:  # its own log goes on
             evidence.add("peer-up")
-        why = reason(how, address or f"n{sid}")
-        what = Text("failure.election", {"sid": sid, "why": why})
-        key = _KEYS.get(how, f"peer-{how}")
-        failure = Failure(key, "election", how, address, evidence, what)
-        yield tries[0], failure, not served
+        why = reason(kind, address or f"n{sid}")
+        description = Text("failure.election", {"sid": sid, "why": why})
+        key = _KEYS.get(kind, f"peer-{kind}")
+        failure = Failure(key, "election", kind, address, evidence, description)
+        yield tries[0], failure, not has_served
 
 
 def _joining(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
@@ -91,22 +91,22 @@ def _joining(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
         if entry.key in _IN_SYNC:
             failed.clear()
         elif entry.key in ("lost", "no-leader", "retry") and _unexplained(entry):
-            named = _LEADER.search(entry.text)
-            address = named[1] if named else address
+            match = _LEADER.search(entry.text)
+            address = match[1] if match else address
             if entry.key != "lost" or _JOINING.search(entry.text):
                 failed.append(entry)
     classified = [entry for entry in failed if failure_kind(entry.text)]
     if not classified or (len(failed) < 3 and failed[-1].key == "retry"):
         return  # a new leader's port opens a moment after the election
     last = classified[-1]
-    how = failure_kind(last.text)
+    kind = failure_kind(last.text)
     phase = "sync" if "syncWithLeader" in last.text else "join"
-    why = reason(how, address or "leader")
+    why = reason(kind, address or "leader")
     if leader_loss(last.line, "lost") == "sync":
         why = Text("logwhy.sync")
-    what = Text("failure.join", {"why": why})
+    description = Text("failure.join", {"why": why})
     evidence = evidence_in(last.text) | {"peer-up"}  # it was elected a moment ago
-    failure = Failure(f"{phase}-{how}", phase, how, address, evidence, what)
+    failure = Failure(f"{phase}-{kind}", phase, kind, address, evidence, description)
     yield failed[0], failure, True
 
 

@@ -64,16 +64,16 @@ def _prefix(pattern: str) -> Unwrapper:
 
 
 def _markup(text: str) -> Unwrapped | None:
-    bare = html.unescape(_TAG.sub("", text)).replace("\xa0", " ")
-    return Unwrapped(clean(bare.strip())) if bare != text else None
+    plain_text = html.unescape(_TAG.sub("", text)).replace("\xa0", " ")
+    return Unwrapped(clean(plain_text.strip())) if plain_text != text else None
 
 
 def _quoted(text: str) -> Unwrapped | None:
     body = text.strip().removeprefix("- ").removesuffix(",")
     for mark in ('"', "'"):
         if len(body) > 2 and body[0] == body[-1] == mark:
-            inside = body[1:-1].replace(mark * 2, mark).replace("\\" + mark, mark)
-            return Unwrapped(inside.replace("\\t", "\t").removesuffix("\\n"))
+            inner_text = body[1:-1].replace(mark * 2, mark).replace("\\" + mark, mark)
+            return Unwrapped(inner_text.replace("\\t", "\t").removesuffix("\\n"))
     return None
 
 
@@ -106,9 +106,9 @@ def _json(text: str) -> Unwrapped | None:
     if fields is None:
         return None
     for key in TEXT_KEYS:
-        if isinstance(inside := fields.get(key), str):
+        if isinstance(inner := fields.get(key), str):
             source = next((str(fields[k]) for k in NAME_KEYS if fields.get(k)), "")
-            return Unwrapped(clean(inside), clean(source.lstrip("/")), time_of(fields))
+            return Unwrapped(clean(inner), clean(source.lstrip("/")), time_of(fields))
     return None
 
 
@@ -116,8 +116,8 @@ def _logfmt(text: str) -> Unwrapped | None:
     """Unwrap a logfmt line, such as `time="…" level=info msg="…"`."""
     if (message := _MESSAGE.search(text)) is None:
         return None
-    at = _TIME.search(text)
-    return Unwrapped(message[1].replace('\\"', '"'), "", at[1] if at else "")
+    match = _TIME.search(text)
+    return Unwrapped(message[1].replace('\\"', '"'), "", match[1] if match else "")
 
 
 PREFIXES: Mapping[str, Unwrapper] = {

@@ -24,11 +24,11 @@ class Template(NamedTuple):
 @cache
 def templates() -> tuple[Template, ...]:
     """Return all templates from the catalog."""
-    listed = []
+    all_templates = []
     for theme, row in catalog_rows("log"):
         classes, _, text = row.partition(": ")
-        listed += [Template(cls, text, theme) for cls in classes.split()]
-    return tuple(listed)
+        all_templates += [Template(cls, text, theme) for cls in classes.split()]
+    return tuple(all_templates)
 
 
 def theme_of(cls: str, message: str) -> str | None:

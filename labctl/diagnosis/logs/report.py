@@ -80,7 +80,7 @@ def _short_names(names: Sequence[str]) -> list[str]:
     """Return the suffix of each path that distinguishes it from the others."""
     parts = [re.split("[/!]", name) for name in names]
     for length in range(1, max(map(len, parts), default=1)):
-        short = ["/".join(each[-length:]) for each in parts]
+        short = ["/".join(part[-length:]) for part in parts]
         if len(set(short)) == len(short):
             return short
     return list(names)
@@ -124,16 +124,16 @@ class LogReport(Result):
         """Raise LabError if too little was understood to call the logs healthy."""
         if self.mistake:
             raise LabError.of(self.mistake, INCONCLUSIVE)
-        known = self.totals["known"]
-        params = {"known": known, "lines": len(self.entries)}
-        if not known and not self.findings:
+        known_count = self.totals["known"]
+        params = {"known": known_count, "lines": len(self.entries)}
+        if not known_count and not self.findings:
             if any(entry.line.layout and entry.line.level for entry in self.entries):
                 raise LabError.of("read.other-messages", INCONCLUSIVE, **params)
             sample = self.entries[0].line.raw
             params |= {"text": sample[:120], "layout": guess_pattern(sample)}
             raise LabError.of("read.stranger", INCONCLUSIVE, **params)
         urgent = [finding for finding in self.findings if finding.act]
-        if known < _KNOWN_MIN * len(self.entries) and not urgent:
+        if known_count < _KNOWN_MIN * len(self.entries) and not urgent:
             raise LabError.of("read.few", INCONCLUSIVE, **params)
         if self.unclear and all(finding.unsure for finding in urgent):
             raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unclear))
@@ -224,19 +224,19 @@ def _not_understood(
 ) -> list[LogEntry]:
     """Return the distinct error-like lines that have no known cause."""
     distinct: dict[str, LogEntry] = {}
-    unsure = {item.line for item in findings if item.act and item.unsure}
+    unsure_lines = {item.line for item in findings if item.act and item.unsure}
     for entry in entries:
         line = entry.line
-        how = entry.verdict.how.key if entry.verdict else "read.look"
-        if entry.known is None and how == "read.look":
-            bare = not line.level and (line.more or _ERROR_LIKE.search(line.message))
-            unclear = bool(entry.verdict or bare) or has_second_entry(line)
-        elif entry.verdict and how == "read.look":
+        text_key = entry.verdict.how.key if entry.verdict else "read.look"
+        if entry.known is None and text_key == "read.look":
+            is_raw = not line.level and (line.more or _ERROR_LIKE.search(line.message))
+            unclear = bool(entry.verdict or is_raw) or has_second_entry(line)
+        elif entry.verdict and text_key == "read.look":
             unclear = True
         else:  # a known line can come with an exception that is not
-            explained = how.startswith(("cause.", "failure.", "read.unconnected"))
+            explained = text_key.startswith(("cause.", "failure.", "read.unconnected"))
             unclear = bool(line.more) and not (explained or is_understood(line))
-        if unclear or (entry.verdict and line.number in unsure):
+        if unclear or (entry.verdict and line.number in unsure_lines):
             distinct.setdefault(re.sub(r"\d+", "", line.message), entry)
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
 
@@ -247,8 +247,8 @@ def _narrated(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
     for (_, _, key), group in groupby(chosen, attrgetter("node", "host", "key")):
         lines = list(group)
         if fold and key in FOLDED and len(lines) > 1:
-            what = Text(f"log.{key}", lines[0].params)
-            folded = Text("read.folded", {"count": len(lines), "what": what})
+            description = Text(f"log.{key}", lines[0].params)
+            folded = Text("read.folded", {"count": len(lines), "what": description})
             yield _line_prefix(lines[0]) + text(folded, console.lang)
         else:
             yield from (_format_entry(console, entry) for entry in lines)
@@ -276,19 +276,19 @@ def _variables(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
 
 
 def _finding_params(finding: LogFinding) -> dict[str, object]:
-    who = f"{finding.who} " if finding.who else ""
-    return {"who": who, "line": finding.line, "what": finding.what}
+    prefix = f"{finding.who} " if finding.who else ""
+    return {"who": prefix, "line": finding.line, "what": finding.what}
 
 
 def summary(entries: list[LogEntry]) -> dict[str, Any]:
     """Return the counts of total and recognized log lines."""
-    known = sum(entry.known is not None for entry in entries)
+    known_count = sum(entry.known is not None for entry in entries)
     verdicts = Counter(entry.verdict.kind for entry in entries if entry.verdict)
     return {
         "lines": len(entries),
-        "known": known,
-        "unknown": len(entries) - known,
-        "percent": f"{100 * known / max(1, len(entries)):.1f}",
+        "known": known_count,
+        "unknown": len(entries) - known_count,
+        "percent": f"{100 * known_count / max(1, len(entries)):.1f}",
         "transitions": sum(entry.transition for entry in entries),
         "verdicts": {kind: verdicts[kind] for kind in KINDS},
     }

@@ -56,12 +56,12 @@ def read_sources(names: Sequence[str]) -> Iterator[Source]:
 
 def _folder_logs(folder: Path) -> Iterator[Source]:
     for where, folders, files in os.walk(folder):
-        here = Path(where)
-        deep = len(here.relative_to(folder).parts) >= _DEPTH_MAX
+        directory = Path(where)
+        deep = len(directory.relative_to(folder).parts) >= _DEPTH_MAX
         folders[:] = [] if deep else sorted({*folders} - {"version-2", ".git"})
         for name in sorted(files):
-            if _LOG.search(name) and (here / name).is_file():
-                yield read_source(str(here / name))
+            if _LOG.search(name) and (directory / name).is_file():
+                yield read_source(str(directory / name))
 
 
 def _archive_logs(archive: Path) -> Iterator[Source]:

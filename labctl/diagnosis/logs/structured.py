@@ -67,10 +67,10 @@ def _time(fields: Fields) -> str:
     if seconds := _first(fields, "instantepochsecond timestampseconds"):
         nanos = _first(fields, "instantnanoofsecond timestampnanos")
         return seconds + nanos.zfill(9)[:3]
-    at = _first(fields, "time timestamp timemillis ts realtimetimestamp")
-    if re.fullmatch(r"\d{10}(?:\.\d+|\d{6}|\d{9})?", at):
-        return at.replace(".", "").ljust(13, "0")[:13]
-    return at
+    timestamp = _first(fields, "time timestamp timemillis ts realtimetimestamp")
+    if re.fullmatch(r"\d{10}(?:\.\d+|\d{6}|\d{9})?", timestamp):
+        return timestamp.replace(".", "").ljust(13, "0")[:13]
+    return timestamp
 
 
 def _trace(fields: Fields, message: str) -> Iterator[str]:

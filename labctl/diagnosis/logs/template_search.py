@@ -61,8 +61,8 @@ def rules(table: Iterable[tuple[str, str]]) -> Rules:
 
 def search(index: Rules, text: str) -> tuple[str, re.Match[str]] | None:
     """Return the key and match of the first rule that matches the text."""
-    needed = {rule for word in _words(text) for rule in index.get(word, ())}
-    for _, key, pattern in sorted(needed):
+    candidates = {rule for word in _words(text) for rule in index.get(word, ())}
+    for _, key, pattern in sorted(candidates):
         if match := pattern.search(text):
             return key, match
     return None

@@ -198,8 +198,8 @@ def recognise(line: LogLine) -> Recognized | None:
     cls = line.cls.partition("$")[0]
     if not cls:
         return _recognise_by_text(line) or _recognise_error(line, is_ours=False)
-    if known := _recognise_by_class(cls, line.level, line.message):
-        return known
+    if recognized := _recognise_by_class(cls, line.level, line.message):
+        return recognized
     is_ours = is_zookeeper(cls) or cls in CLASSES
     if is_ours and (glued := _GLUED.search(line.message)):
         message = line.message[: glued.start()]
@@ -207,8 +207,8 @@ def recognise(line: LogLine) -> Recognized | None:
         return recognise(line._replace(message=message, more=trace))
     # An inferred layout may have left a part of the prefix in the message.
     has_prefix = is_ours and not line.message[:1].isupper()
-    if has_prefix and (known := _recognise_by_text(line)):
-        return known
+    if has_prefix and (recognized := _recognise_by_text(line)):
+        return recognized
     return _recognise_error(line, is_ours=is_zookeeper(cls))
 
 
@@ -255,11 +255,11 @@ def _recognise_by_text(line: LogLine) -> Recognized | None:
         return Recognized(client[0], client[1].groupdict("?"))
     if theme := theme_in(text):
         return Recognized(theme, {})
-    fails = "xception" in text or "rror" in text or _FAILS.search(text)
+    is_failure = "xception" in text or "rror" in text or _FAILS.search(text)
     is_ours = not line.has_layout or "==>" in text  # Bitnami's start script
-    if (fails or line.more) and is_ours and cause_of(line) is not None:
-        return Recognized("exception", {"text": text if fails else line.more[0]})
-    if line.level != "ERROR" and not fails and _SCRIPT.search(text):
+    if (is_failure or line.more) and is_ours and cause_of(line) is not None:
+        return Recognized("exception", {"text": text if is_failure else line.more[0]})
+    if line.level != "ERROR" and not is_failure and _SCRIPT.search(text):
         return Recognized("script", {"text": text})
     return None
 

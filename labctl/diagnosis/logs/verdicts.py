@@ -76,8 +76,8 @@ def leader_loss(line: LogLine, key: str) -> str:
         return "sync"  # until it is in sync, initLimit applies
     if re.search("connectToLeader|Failed connect|[Cc]onnect timed out", trace):
         return "refused"
-    otherwise = "reset" if key == "lost" else "refused"
-    return next((cause for word, cause in _LOSSES if word in trace), otherwise)
+    default_kind = "reset" if key == "lost" else "refused"
+    return next((cause for word, cause in _LOSSES if word in trace), default_kind)
 
 
 def stall_ms(line: LogLine) -> int:
@@ -145,9 +145,9 @@ class LogJudge:
 
     def judge(self, i: int) -> LogVerdict | None:
         """Classify the log line at index `i`; None if it needs no classification."""
-        logged, known = self.lines[i]
+        logged, recognized = self.lines[i]
         line = logged.line
-        key = known.key if known else ""
+        key = recognized.key if recognized else ""
         serious = _needs_verdict(line, key)
         bare_trace = key and line.more and not line.level
         if not (serious or key in _PEER or bare_trace):
@@ -156,15 +156,15 @@ class LogJudge:
         if cause and not key and not cause.key.startswith(_CLIENTS):
             cause = None  # another program's line: the words mean something else there
         verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
-        if known is None:
+        if recognized is None:
             return verdict or LogVerdict("depends", Text("read.look"))
         if key == "cl.app-auth" and (logged.file, line.source) in self.without_sasl:
             return LogVerdict("depends", Text("cause.sasl-skipped"))
-        sid = int(known.params["sid"]) if key in _PEER else None
+        sid = int(recognized.params["sid"]) if key in _PEER else None
         if sid is None and cause and cause.key == "name-unknown":
             sid = self.peers.get(str(cause.params["host"]))  # a pod that is not up yet?
         if sid is not None:
-            peer = self._judge_peer(i, known, sid)
+            peer = self._judge_peer(i, recognized, sid)
             if peer.kind == "act":
                 return verdict or peer
             return _confirmed(peer, line)
@@ -172,14 +172,14 @@ class LogJudge:
             return verdict
         if not serious:
             return None
-        return _confirmed(self._by_template(i, logged, known), line)
+        return _confirmed(self._by_template(i, logged, recognized), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
         if how.params.get("who") is not NOT_LOGGED:
             return how
-        for near, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):
-            for logged, _ in self.lines[near : near + 1]:
+        for index, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):
+            for logged, _ in self.lines[index : index + 1]:
                 message = logged.line.message
                 if re.search(word, message) and (caller := caller_in(message)):
                     return Text(how.key, {**how.params, "who": caller})
@@ -222,11 +222,11 @@ class LogJudge:
         if position == len(times):
             if known.key == "broken":
                 return LogVerdict("depends", Text("depends.broken", params))
-            how = failure_kind("\n".join(logged.line.more)) or UNKNOWN
-            params["why"] = reason(how, known.params.get("addr", f"n{sid}"))
+            kind = failure_kind("\n".join(logged.line.more)) or UNKNOWN
+            params["why"] = reason(kind, known.params.get("addr", f"n{sid}"))
             return LogVerdict("act", Text("read.open.never", params))
-        later, when = times[position]
-        params["when"] = when or f"+{later - i}"
+        later_index, when = times[position]
+        params["when"] = when or f"+{later_index - i}"
         back = known.key == "broken" or position
         key = "read.open.again" if back else "read.open.later"
         return LogVerdict("expected", Text(key, params))

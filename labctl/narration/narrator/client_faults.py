@@ -12,8 +12,8 @@ from node.wire.operations import WRITE_NAMES
 
 
 def _isolated(event: fault_events.ClientIsolated) -> Narration:
-    what = "ClientIsolated" if event.session else "ClientIsolated.new"
-    return story(what, "ClientIsolated.why")
+    text_key = "ClientIsolated" if event.session else "ClientIsolated.new"
+    return story(text_key, "ClientIsolated.why")
 
 
 def _delayed(event: fault_events.MessageDelayed) -> Narration:
@@ -34,8 +34,8 @@ def _wrote(event: fault_events.ClientWrote) -> Narration:
     request = f"{event.op} {event.path}"
     if event.value:
         request += f" {event.value!r}"
-    what = "ClientWrote.unknown" if event.result == "unknown" else "ClientWrote"
-    return detail(what, request=request)
+    text_key = "ClientWrote.unknown" if event.result == "unknown" else "ClientWrote"
+    return detail(text_key, request=request)
 
 
 NARRATORS: Narrators = {

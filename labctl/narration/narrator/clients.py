@@ -19,14 +19,14 @@ def _opened(event: events.SessionOpened) -> Narration:
 
 def _login_refused(event: login_events.ClientLoginRefused) -> Narration:
     """Narrate a client's failed or missing login."""
-    what = "ClientLoginRefused" if event.user else "ClientLoginRefused.nobody"
-    return story(what, "ClientLoginRefused.{why}")
+    text_key = "ClientLoginRefused" if event.user else "ClientLoginRefused.nobody"
+    return story(text_key, "ClientLoginRefused.{why}")
 
 
 def _quota_exceeded(event: service_events.QuotaExceeded) -> Narration:
     """Narrate a write that exceeds a quota."""
-    what = "QuotaExceeded.bytes" if event.what == "bytes" else "QuotaExceeded.count"
-    return story(what, "QuotaExceeded.refused" if event.hard else "QuotaExceeded.told")
+    key = "QuotaExceeded.bytes" if event.what == "bytes" else "QuotaExceeded.count"
+    return story(key, "QuotaExceeded.refused" if event.hard else "QuotaExceeded.told")
 
 
 NARRATORS: Narrators = {

@@ -87,11 +87,11 @@ def _decided(
 ) -> Narration:
     """Narrate the end of the election for this server."""
     observes = event.state == OBSERVING
-    what = "ElectionDecided.observes" if observes else "ElectionDecided.follows"
+    text_key = "ElectionDecided.observes" if observes else "ElectionDecided.follows"
     if event.state == LEADING:
-        what = "ElectionDecided.leads"
+        text_key = "ElectionDecided.leads"
     if problem := deviation(cluster, sid, event):
-        return turning(what, with_deviation(cluster, vote_count(event), problem))
+        return turning(text_key, with_deviation(cluster, vote_count(event), problem))
     if event.state == LEADING and event.how != "join":
         why = count_text(cluster, "ElectionDecided.majority", event.votes)
     elif event.state == LEADING or event.how != "join":
@@ -100,7 +100,7 @@ def _decided(
         why = "ElectionDecided.no-coup"
     else:
         why = "ElectionDecided.join"
-    return turning(what, why, have=len(event.votes))
+    return turning(text_key, why, have=len(event.votes))
 
 
 def _peer_lost(event: events.PeerLost) -> Narration:
@@ -123,10 +123,10 @@ def _unreachable(
 
 def _peer_refused(event: events.PeerRefused) -> Narration:
     """Narrate a connection that was refused before it identified a valid server."""
-    what = "PeerRefused.sid" if event.sid >= 0 else "PeerRefused"
+    text_key = "PeerRefused.sid" if event.sid >= 0 else "PeerRefused"
     if event.why == "silent":
-        return detail(what, "PeerRefused.silent")
-    return story(what, failure_reason(event.why))
+        return detail(text_key, "PeerRefused.silent")
+    return story(text_key, failure_reason(event.why))
 
 
 NARRATORS: Narrators = {

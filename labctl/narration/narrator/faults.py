@@ -7,8 +7,8 @@ from node import fault_events
 
 def _link_set(event: fault_events.LinkFaultSet) -> Narration:
     """Narrate a link that is now blocked or slowed."""
-    what = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
-    return detail(what, fault=event.fault.partition(">")[0])
+    key = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
+    return detail(key, fault=event.fault.partition(">")[0])
 
 
 def _link_cleared(event: fault_events.LinkFaultCleared) -> Narration:
@@ -40,8 +40,8 @@ def _power_lost(event: fault_events.PowerLost) -> Narration:
 
 def _stepping(event: fault_events.SteppingChanged) -> Narration:
     """Narrate a node entering or leaving step mode."""
-    what = "SteppingChanged.on" if event.on else "SteppingChanged.off"
-    return detail(what, f"{what}.why")
+    text_key = "SteppingChanged.on" if event.on else "SteppingChanged.off"
+    return detail(text_key, f"{text_key}.why")
 
 
 NARRATORS: Narrators = {

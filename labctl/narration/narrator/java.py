@@ -63,8 +63,8 @@ class JavaLog:
         if not self.brief or line.level == STORY:
             return line._replace(java=log_lines)
         # The story leaves this one out; a change of state is logged anyway.
-        alone = log_lines if isinstance(record.event, _ALWAYS_LOGGED) else ()
-        return line._replace(java=alone, bare=bool(alone))
+        logged_lines = log_lines if isinstance(record.event, _ALWAYS_LOGGED) else ()
+        return line._replace(java=logged_lines, bare=bool(logged_lines))
 
     def _new_context(self, cluster: ClusterState, record: events.Record) -> LogContext:
         event = record.event

@@ -36,11 +36,11 @@ def _command(event: lab_events.VerbGiven) -> Narration:
 
 def _fault_set(event: lab_events.FaultSet) -> Narration:
     """Narrate an injected fault."""
-    where = ", ".join(event.links) or " ".join(f"n{sid}" for sid in event.nodes)
-    until = "FaultSet.for" if event.for_ms else "FaultSet.until"
-    if not where:
-        until = "FaultSet.clients"
-    return story("FaultSet", until, where=where, for_s=f"{event.for_ms / 1000:g}")
+    targets = ", ".join(event.links) or " ".join(f"n{sid}" for sid in event.nodes)
+    text_key = "FaultSet.for" if event.for_ms else "FaultSet.until"
+    if not targets:
+        text_key = "FaultSet.clients"
+    return story("FaultSet", text_key, where=targets, for_s=f"{event.for_ms / 1000:g}")
 
 
 def _healed(

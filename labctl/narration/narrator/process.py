@@ -27,15 +27,15 @@ def _state_changed(event: events.StateChanged) -> Narration:
     """Narrate a state change, such as from LOOKING to FOLLOWING."""
     old = text_or_literal(f"shape.{event.old}", event.old)
     new = text_or_literal(f"shape.{event.new}", event.new)
-    what = "StateChanged" if event.old else new
-    return detail(what, "StateChanged.{why}", old=old, new=new)
+    text_key = "StateChanged" if event.old else new
+    return detail(text_key, "StateChanged.{why}", old=old, new=new)
 
 
 def _port_taken(event: events.PortUnavailable) -> Narration:
     """Narrate that a port for learners, observers or clients is in use."""
     callers = {"observer master": "observers", "client": "clients", "election": "votes"}
-    what = f"PortUnavailable.{callers.get(event.port_of, 'learners')}"
-    return story(what, f"{what}.why")
+    text_key = f"PortUnavailable.{callers.get(event.port_of, 'learners')}"
+    return story(text_key, f"{text_key}.why")
 
 
 def _recovered(event: events.Recovered) -> Narration:

@@ -27,11 +27,11 @@ def _config(
     """
     is_news = counter_of(event.version) > 0 and cluster.peers[sid].state == LEADING
     level = turning if is_news else detail
-    what = type(event).__name__
-    why = f"{what}.same" if event.voters == event.old_voters else f"{what}.why"
+    text_key = type(event).__name__
+    why = f"{text_key}.same" if event.voters == event.old_voters else f"{text_key}.why"
     key = "Config.observers" if event.observers else "Config.voters"
     members = Text(key, event._asdict())
-    return level(what, why, members=members, count=len(event.voters))
+    return level(text_key, why, members=members, count=len(event.voters))
 
 
 def _unwritten(event: events.ConfigUnwritten) -> Narration:

@@ -43,12 +43,12 @@ def message_tapped(
     """Narrate a captured peer message, with its bytes decoded field by field."""
     data = _bytes(event.data)
     message = Message(sid, event.to, 0, event.type, data, 0.0, first=True)
-    what = "MessageTapped.more" if event.left_out else "MessageTapped"
-    below = tuple(
+    text_key = "MessageTapped.more" if event.left_out else "MessageTapped"
+    dump_lines = tuple(
         f"{part.hex(' '):<24}{name}"
         for part, name in fields(event.type, data, event.size)
     )
-    return Narration(WIRE, what, content(message), below=below)
+    return Narration(WIRE, text_key, content(message), below=dump_lines)
 
 
 def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:
@@ -69,8 +69,8 @@ def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:
     rest = "config" if vote else "data, authinfo"
     if remaining == _NO_AUTHINFO_BYTES and not vote:  # no data, and no authinfo
         rest = "authinfo none"
-    more = f", {remaining} bytes" if remaining > _RAW_BYTES_SHOWN else ""
-    yield data[offset : offset + _RAW_BYTES_SHOWN], rest + more
+    suffix = f", {remaining} bytes" if remaining > _RAW_BYTES_SHOWN else ""
+    yield data[offset : offset + _RAW_BYTES_SHOWN], rest + suffix
 
 
 def _bytes(hexadecimal: str) -> bytes:

@@ -31,16 +31,16 @@ def _phase_changed(event: events.PhaseChanged) -> Narration:
 
 def _oracle_heard(event: events.OracleHeard) -> Narration:
     """Narrate the quorum oracle's answer in a two-server ensemble."""
-    what = "OracleHeard.alone" if event.alone else "OracleHeard.both"
-    return story(what, f"{what}.why")
+    text_key = "OracleHeard.alone" if event.alone else "OracleHeard.both"
+    return story(text_key, f"{text_key}.why")
 
 
 def _packet(event: Packet) -> Narration:
     """Narrate a discovery or synchronization packet that was sent or received."""
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
-    who = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
+    peer_name = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
-    return detail(type(event).__name__, who=who, zxid=zxid)
+    return detail(type(event).__name__, who=peer_name, zxid=zxid)
 
 
 def _joined(event: events.LearnerJoined) -> Narration:
@@ -70,8 +70,8 @@ def _epoch_accepted(event: events.EpochAccepted) -> Narration:
 
 def _sync_planned(event: events.SyncPlanned) -> Narration:
     """Narrate the leader's choice of DIFF, TRUNC or SNAP, with its reason."""
-    what = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
-    return story(what, "SyncPlanned.{because}")
+    text_key = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
+    return story(text_key, "SyncPlanned.{because}")
 
 
 def _established(
@@ -94,15 +94,15 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
     """Narrate that a learner is up to date and may serve."""
     peer = cluster.peers[sid]
     follows = peer.voter or peer.state == FOLLOWING
-    what = "UpToDate.follower" if follows else "UpToDate.observer"
-    return story(what, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
+    text_key = "UpToDate.follower" if follows else "UpToDate.observer"
+    return story(text_key, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
 def _txns(event: Txns) -> Narration:
     """Narrate transactions that were proposed, logged or committed."""
     ends = {"first": show(event.first), "last": show(event.last)}
-    which = ends["first"] if event.first == event.last else Text("txns.span", ends)
-    return detail(type(event).__name__, which=which)
+    zxid_text = ends["first"] if event.first == event.last else Text("txns.span", ends)
+    return detail(type(event).__name__, which=zxid_text)
 
 
 def _leader_lost(
@@ -110,15 +110,15 @@ def _leader_lost(
 ) -> Narration:
     """Narrate a learner's loss of its leader."""
     leader = cluster.peers[sid].leader
-    how = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
+    reason = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
     if leader not in (0, event.leader):  # an observer, served by a follower
-        params = {"master": event.leader, "leader": leader, "how": how}
+        params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
-        down = event.leader in cluster.peers and not cluster.peers[event.leader].up
-        why = "LeaderLost.refused.down" if down else "LeaderLost.refused.why"
+        is_down = event.leader in cluster.peers and not cluster.peers[event.leader].up
+        why = "LeaderLost.refused.down" if is_down else "LeaderLost.refused.why"
         return turning("LeaderLost.refused", why)
-    return turning("LeaderLost", "LeaderLost.why", how=how)
+    return turning("LeaderLost", "LeaderLost.why", how=reason)
 
 
 def _learner_lost(
@@ -128,10 +128,10 @@ def _learner_lost(
     joining = cluster.peers[sid].phase in _JOINING
     if event.sid in cluster.peers:
         joining = joining or cluster.peers[event.sid].phase in _JOINING
-    how = _disconnect_reason(event.why, joining=joining)
+    reason = _disconnect_reason(event.why, joining=joining)
     if event.why == "silent" and not joining:  # it may answer PINGs but not PROPOSALs
-        how = Text("lost.silent.learner")
-    params = {"kind": _role(event), "how": how}
+        reason = Text("lost.silent.learner")
+    params = {"kind": _role(event), "how": reason}
     if event.observer:
         return turning("LearnerLost", "LearnerLost.observer", **params)
     if event.have == event.voters and event.sid in cluster.voters:
@@ -149,8 +149,8 @@ def _stepped_down(
 ) -> Narration:
     """Narrate a leader stepping down."""
     if problem := deviation(cluster, sid, event):
-        left = _count(event.synced, len(cluster.voters), event.need)
-        return turning("LeadershipLost", with_deviation(cluster, left, problem))
+        count_params = _count(event.synced, len(cluster.voters), event.need)
+        return turning("LeadershipLost", with_deviation(cluster, count_params, problem))
     count = {"have": len(event.synced), "voters": len(cluster.voters)}
     return turning("LeadershipLost", "LeadershipLost.{why}", **count)
 

@@ -35,7 +35,7 @@ def parse(word: str) -> Choice:
 
 def runtime_for(words: Sequence[str]) -> str | None:
     """Return the default runtime for these `--impl` values; None without Java."""
-    names = [one.distribution for one in map(parse, words) if one.impl == JAVA]
+    names = [choice.distribution for choice in map(parse, words) if choice.impl == JAVA]
     if not names:
         return None
     return "docker" if any(map(is_image, names)) else "process"
@@ -48,23 +48,23 @@ def choose(topology: Topology, words: Sequence[str]) -> Topology:
         if choice.nodes != RANDOM:
             topology = assign(topology, select([choice.nodes or "all"], nodes), choice)
             continue
-        drawn = [n.sid for n in topology.nodes if n.impl == choice.impl]
-        if not (topology.blind and drawn):  # a second `up` does not draw again
-            drawn = [random.choice(topology.sids)]
-        topology = assign(topology, drawn, choice)._replace(blind=True)
+        chosen_sids = [n.sid for n in topology.nodes if n.impl == choice.impl]
+        if not (topology.blind and chosen_sids):  # a second `up` does not draw again
+            chosen_sids = [random.choice(topology.sids)]
+        topology = assign(topology, chosen_sids, choice)._replace(blind=True)
     return topology
 
 
 def assign(topology: Topology, sids: Sequence[int], choice: Choice) -> Topology:
     """Assign an implementation to these nodes in a topology; LabError if invalid."""
-    usual = next((n.distribution for n in topology.nodes if n.distribution), "")
+    default = next((n.distribution for n in topology.nodes if n.distribution), "")
 
     def changed(node: Node) -> Node:
         if choice.impl == PYTHON:
             return node._replace(impl=PYTHON)
         if topology.runtime not in ("process", "docker"):
             raise LabError.of("impl.runtime", USAGE, runtime=topology.runtime)
-        name = locate(choice.distribution or node.distribution or usual)
+        name = locate(choice.distribution or node.distribution or default)
         _check(topology, name)
         return node._replace(impl=JAVA, distribution=name)
 

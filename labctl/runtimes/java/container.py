@@ -48,7 +48,7 @@ def mounts(name: str) -> list[str]:
     folders = [distribution.jvm().parents[1], Path(name)]
     links = [*folders[0].rglob("*"), *map(Path, distribution.jars(name))]
     targets = {link.resolve() for link in links if link.is_symlink() and link.is_file()}
-    outside = [one for one in targets if not any(map(one.is_relative_to, folders))]
+    outside = [item for item in targets if not any(map(item.is_relative_to, folders))]
     binds = [f"{path}:{path}:ro" for path in (*folders, *sorted(outside))]
     if library := cpp_library():  # /usr/lib is searched last: the image's own wins
         binds.append(f"{library}:/usr/lib/{library.name}:ro")

@@ -50,8 +50,8 @@ def locate(name: str) -> str:
     """Find the named ZooKeeper distribution; "" means the locally installed one."""
     if not name:
         places = [DEBIAN, Path("/opt/zookeeper"), *_in_homebrew("zookeeper/libexec")]
-        usual = (str(place) for place in places if _jars_in(place))
-        name = os.environ.get("ZOOKEEPER_HOME") or next(usual, "")
+        default_paths = (str(place) for place in places if _jars_in(place))
+        name = os.environ.get("ZOOKEEPER_HOME") or next(default_paths, "")
     if not name:
         raise LabError.of("java.missing", ENVIRONMENT)
     folder = Path(os.path.expanduser(name))  # noqa: PTH111  (Path's raises on ~nobody)
@@ -125,11 +125,11 @@ def arguments(config: Path) -> list[str]:
 
 def prepare(folder: Path) -> Path:
     """Write the logging configuration into a node's folder; return its location."""
-    own = folder / "java"
-    own.mkdir(parents=True, exist_ok=True)
+    java_dir = folder / "java"
+    java_dir.mkdir(parents=True, exist_ok=True)
     for name, content in LOGGING.items():
-        (own / name).write_text(content, encoding="ascii")
-    return own
+        (java_dir / name).write_text(content, encoding="ascii")
+    return java_dir
 
 
 def command(distribution: str, folder: Path) -> list[str]:

@@ -51,9 +51,9 @@ def _logged_history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
     """Return the events that a Java node's log shows so far."""
     lines, tail = runtime.log(sid, last=_ALL)
     tail.close()
-    earlier = folder / f"n{sid}" / "node.log"  # of containers that were replaced
-    if runtime.name == "docker" and earlier.exists():
-        lines[:0] = earlier.read_text("utf-8", "replace").splitlines()
+    old_log_path = folder / f"n{sid}" / "node.log"  # of containers that were replaced
+    if runtime.name == "docker" and old_log_path.exists():
+        lines[:0] = old_log_path.read_text("utf-8", "replace").splitlines()
     return _translator(runtime, sid)(lines)
 
 

@@ -255,8 +255,8 @@ class _Boot:
 
     def dialed(self, host: str, address: str, port: str) -> None:
         for node in self.topology.nodes:
-            here = self.topology.runtime == "process"
-            if node.quorum == int(port) if here else host == f"n{node.sid}":
+            is_local = self.topology.runtime == "process"
+            if node.quorum == int(port) if is_local else host == f"n{node.sid}":
                 self.leader = node.sid
         self.step(events.LeaderDialed(self.leader, host or address, int(port)))
 
@@ -289,18 +289,18 @@ class _Boot:
         if plan is None:
             return
         if how == "DIFF":
-            because = "same" if plan.learner_last == _signed(zxid) else "behind"
-            if because == "behind" and plan.learner_last < plan.min_committed:
-                because = "in-log"
+            reason = "same" if plan.learner_last == _signed(zxid) else "behind"
+            if reason == "behind" and plan.learner_last < plan.min_committed:
+                reason = "in-log"
         elif how == "TRUNC":
-            ahead = plan.learner_last > plan.max_committed
-            because = "ahead" if ahead else "unknown-tail"
+            is_ahead = plan.learner_last > plan.max_committed
+            reason = "ahead" if is_ahead else "unknown-tail"
             plan = plan._replace(truncate_to=_signed(zxid))
         else:
             how = "SNAP"
-            behind = plan.learner_last < plan.min_committed
-            because = "too-far-behind" if behind else "no-diff"
-        planned = self.note(plan._replace(mode=how, because=because), *self.cause)
+            is_behind = plan.learner_last < plan.min_committed
+            reason = "too-far-behind" if is_behind else "no-diff"
+        planned = self.note(plan._replace(mode=how, because=reason), *self.cause)
         observer = plan.sid in self.topology.observers
         self.note(events.LearnerSynced(plan.sid, observer), planned)
 

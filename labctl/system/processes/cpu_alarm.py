@@ -23,11 +23,11 @@ def cpu_alarm(cpu_s: float, on_alarm: Callable[[], None]) -> Iterator[None]:
             pass
         elif sys.platform == "win32":
             handle(signal.SIGTERM)  # nobody else can send it there
-            done = threading.Event()
+            finished = threading.Event()
             deadline = time.process_time() + cpu_s
-            watcher = threading.Thread(target=_interrupt_at, args=(deadline, done))
+            watcher = threading.Thread(target=_interrupt_at, args=(deadline, finished))
             cleanup.callback(watcher.join)
-            cleanup.callback(done.set)
+            cleanup.callback(finished.set)
             watcher.start()
         elif sys.platform != "emscripten":
             handle(signal.SIGVTALRM)

@@ -31,8 +31,8 @@ _READS_ANSWER = re.compile(r"grep|==|\[\[?\s|\btest\b")
 
 
 def _variable_keys(dialect: Dialect) -> dict[str, str]:
-    own = {dialect.my_id: "myid", dialect.servers: "server.N"}
-    return dialect.keys | own | {dialect.client_port: "clientPort"}
+    special_keys = {dialect.my_id: "myid", dialect.servers: "server.N"}
+    return dialect.keys | special_keys | {dialect.client_port: "clientPort"}
 
 
 def _check_variables(server: Server) -> Iterator[Finding]:
@@ -54,12 +54,12 @@ def _check_variables(server: Server) -> Iterator[Finding]:
         if dialect.reads(name) or name in scripts or not name.startswith(prefixes):
             continue
         close = difflib.get_close_matches(name, dialect.variables, 1, 0.85)
-        near = names.get(meanings.get(name, "")) or next(iter(close), "")
-        key = meanings.get(near, "")
+        suggestion = names.get(meanings.get(name, "")) or next(iter(close), "")
+        key = meanings.get(suggestion, "")
         default = {"clientPort": "2181", "myid": "1"}.get(key)
         harmless = value.text == (server.config.value(key) or default)
-        params = {"name": name, "image": dialect.name, "near": near}
-        if near and near not in server.variables:
+        params = {"name": name, "image": dialect.name, "near": suggestion}
+        if suggestion and suggestion not in server.variables:
             report = consider if harmless or not server.complete else fix
             yield report("c-variable-near", value.where, **params)
         elif server.complete:
@@ -76,9 +76,9 @@ def _check_image(server: Server) -> Iterator[Finding]:
     if dialect and members.text and server.config.members and server.image and foreign:
         yield fix("c-list-form", members.where, image=dialect.name)
     if re.search(r"(?:^|/)zookeeper:3\.[0-4]\b", server.image):
-        for sid, (line, where) in server.config.members.items():
+        for sid, (line, location) in server.config.members.items():
             if line.client_port:
-                yield fix("c-too-old", where, sid=sid, image=server.image)
+                yield fix("c-too-old", location, sid=sid, image=server.image)
                 break
     if server.dialect is not BITNAMI or not server.complete:
         return
@@ -117,8 +117,8 @@ def _check_mounted_config(server: Server) -> Iterator[Finding]:
     if config.members and by_variable and folder not in ("", expected.rstrip("/")):
         data = server.volume(folder)
         report = consider if data and data.read else fix  # it may bring its own
-        where = config.at("dataDir")
-        yield report("c-my-id-astray", where, folder=folder, expected=expected)
+        location = config.at("dataDir")
+        yield report("c-my-id-astray", location, folder=folder, expected=expected)
 
 
 def _check_storage(server: Server) -> Iterator[Finding]:
@@ -153,7 +153,7 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
     """Report a server whose own address is not one of its container's."""
     if server.own is None or server.ports is None:
         return
-    line, where = server.own
+    line, place = server.own
     host = line.host
     if host in ANY_ADDRESS or is_loopback(host) or server.answers_to(host):
         return
@@ -166,15 +166,15 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
         return
     if server.config.value("quorumListenOnAllIPs").lower() not in YES:
         if server.complete:
-            yield fix("c-own-outside", where, **params, **ports)
+            yield fix("c-own-outside", place, **params, **ports)
     elif wrong:
-        yield fix("c-own-port", where, **params, port=wrong[0], inner=inner[wrong[0]])
+        yield fix("c-own-port", place, **params, port=wrong[0], inner=inner[wrong[0]])
 
 
 def _check_callers(server: Server) -> Iterator[Finding]:
     """Report containers that connect to this one by its host-published port."""
-    own = server.own.line.client_port if server.own else 0
-    correct = server.config.number("clientPort", own)
+    own_port = server.own.line.client_port if server.own else 0
+    correct = server.config.number("clientPort", own_port)
     others = ("secureClientPort", "admin.serverPort", "metricsProvider.httpPort")
     listens = {correct, 8080, 7000, *(server.config.number(key, 0) for key in others)}
     for name, variable, value in server.callers if correct and server.complete else ():
@@ -199,9 +199,9 @@ def _check_pods(server: Server) -> Iterator[Finding]:
             yield fix("c-not-ready-hidden", pods.hides_unready, name=name)
     service = pods.service.text
     pattern = rf"(?<!\S){re.escape(name)}-\d+\.([a-z0-9-]+)"
-    wrong = {*re.findall(pattern, " ".join(server.config.hosts))} - {service}
-    if service and (wrong or (pods.headless and service not in pods.headless)):
-        called = min(wrong, default=service)
+    wrong_names = {*re.findall(pattern, " ".join(server.config.hosts))} - {service}
+    if service and (wrong_names or (pods.headless and service not in pods.headless)):
+        called = min(wrong_names, default=service)
         usable = [c for c in (called, service) if c in pods.headless]
         correct = [*usable, *pods.headless, called][0]
         params = {"name": name, "service": service, "called": called, "right": correct}

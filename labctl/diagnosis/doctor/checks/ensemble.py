@@ -30,16 +30,16 @@ def examine(ensemble: Sequence[Server]) -> list[Finding]:
     def collect(server: Server, found: Iterable[Finding]) -> None:
         for finding in found:
             # Variables repeat one list for each server: report its mistakes once.
-            where = finding.where if server.config.file else ""
+            place = finding.where if server.config.file else ""
             annotated = finding._replace(notation=server.notation)
-            findings.setdefault((finding.key, where, repr(finding.params)), annotated)
+            findings.setdefault((finding.key, place, repr(finding.params)), annotated)
 
     for server in ensemble:
         collect(server, _check_server(server))
         collect(server, _check_hosts(server, ensemble))
-    known = [peer for peer in ensemble if peer.config.members or _standalone(peer)]
-    for server in known[1:]:  # against the first alone: each difference once
-        collect(server, _compare_configs(known[0].config, server.config))
+    peers = [peer for peer in ensemble if peer.config.members or _standalone(peer)]
+    for server in peers[1:]:  # against the first alone: each difference once
+        collect(server, _compare_configs(peers[0].config, server.config))
     for first, other in combinations(ensemble, 2):
         collect(other, _check_conflicts(first, other))
     for check in (_check_absent, _check_unconnected, _check_shared_volumes):
@@ -81,8 +81,8 @@ def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
     if server.neighbours is None or (published and len(ensemble) == 1):
         return False  # the others may be on other machines
     # Compose and Swarm also make names such as project-zoo1-1 and stack_zoo1.
-    bare = re.sub(r"[_-]\d+$", "", host)
-    generated = any(bare.endswith((f"_{p.name}", f"-{p.name}")) for p in ensemble)
+    base_name = re.sub(r"[_-]\d+$", "", host)
+    generated = any(base_name.endswith((f"_{p.name}", f"-{p.name}")) for p in ensemble)
     plain = re.fullmatch(r"[\w-]+", host) and not is_loopback(host)
     return bool(plain) and not generated and host.lower() not in server.neighbours
 
@@ -90,14 +90,14 @@ def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
 def _check_hosts(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report server.N entries whose host is no container, or the wrong one."""
     running = sum(peer.copies for peer in ensemble) >= len(server.config.members)
-    for sid, (line, where) in server.config.members.items():
+    for sid, (line, location) in server.config.members.items():
         host = line.host
         exists = running or any(sid in peer.ids for peer in ensemble)
         if exists and _is_unknown(host, server, ensemble):
-            yield fix("c-stranger", where, sid=sid, host=host)
-        taken = sid in server.ids and any(peer.answers_to(host) for peer in ensemble)
-        if taken and not server.answers_to(host):
-            yield fix("c-own-other", where, name=server.name, sid=sid, host=host)
+            yield fix("c-stranger", location, sid=sid, host=host)
+        is_taken = sid in server.ids and any(peer.answers_to(host) for peer in ensemble)
+        if is_taken and not server.answers_to(host):
+            yield fix("c-own-other", location, name=server.name, sid=sid, host=host)
 
 
 def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
@@ -172,54 +172,54 @@ def _compare_configs(first: Config, second: Config) -> Iterator[Finding]:
     for with_entry, without in ((first, second), (second, first)):
         for sid in sorted(with_entry.members.keys() - without.members.keys()):
             yield fix("list-lacks", without.where, sid=sid, other=with_entry.where)
-    both = sorted(first.members.keys() & second.members.keys())
-    pairs = [(first.members[sid].line, *second.members[sid]) for sid in both]
+    shared_sids = sorted(first.members.keys() & second.members.keys())
+    pairs = [(first.members[sid].line, *second.members[sid]) for sid in shared_sids]
     hosts = second.hosts
     crossed = [a.sid for a, b, _ in pairs if a.host != b.host and a.host in hosts]
     if len(crossed) > 1:
         ids = ", ".join(f"server.{sid}" for sid in crossed)
-        where = second.members[crossed[0]].where
-        yield fix("list-crossed", where, ids=ids, other=first.where)
-    for left, right, where in pairs:
+        place = second.members[crossed[0]].where
+        yield fix("list-crossed", place, ids=ids, other=first.where)
+    for left, right, place in pairs:
         params = {"sid": left.sid, "other": first.where}
         ports = f"{left.quorum_port}:{left.election_port}"
         theirs = f"{right.quorum_port}:{right.election_port}"
         # An entry with 0.0.0.0 is seen from inside, perhaps behind mapped ports.
-        inside = left.host in ANY_ADDRESS or right.host in ANY_ADDRESS
+        is_wildcard = left.host in ANY_ADDRESS or right.host in ANY_ADDRESS
         if ports != theirs and ports == f"{right.election_port}:{right.quorum_port}":
-            yield fix("swapped", where, **params, ports=ports, theirs=theirs)
+            yield fix("swapped", place, **params, ports=ports, theirs=theirs)
         elif ports != theirs:
-            report = consider if inside else fix
-            yield report("list-ports", where, **params, ports=ports, theirs=theirs)
+            report = consider if is_wildcard else fix
+            yield report("list-ports", place, **params, ports=ports, theirs=theirs)
         if left.role != right.role:
-            yield fix("list-roles", where, **params, role=left.role, their=right.role)
-        if left.host != right.host and not inside and len(crossed) < 2:
+            yield fix("list-roles", place, **params, role=left.role, their=right.role)
+        if left.host != right.host and not is_wildcard and len(crossed) < 2:
             yield consider(
-                "list-hosts", where, **params, host=left.host, their=right.host
+                "list-hosts", place, **params, host=left.host, their=right.host
             )
-    for key in ("tickTime", "initLimit", "syncLimit") if both else ():
+    for key in ("tickTime", "initLimit", "syncLimit") if shared_sids else ():
         values = {"mine": first.value(key), "theirs": second.value(key)}
         if len({*values.values()} - {""}) > 1:
-            where = second.at(key)
-            yield consider("limits-differ", where, key=key, other=first.where, **values)
+            place = second.at(key)
+            yield consider("limits-differ", place, key=key, other=first.where, **values)
 
 
 def _check_conflicts(first: Server, second: Server) -> Iterator[Finding]:
     """Report an id, an entry, a port or a folder that two servers both claim."""
     config = second.config
-    if (same := {*first.ids} & {*second.ids}) and config.members:
-        yield fix("my-id-twice", second.where, my_id=min(same), other=first.where)
-    for sid, (line, where) in config.members.items() if not second.ids else ():
+    if (shared_ids := {*first.ids} & {*second.ids}) and config.members:
+        yield fix("my-id-twice", second.where, my_id=min(shared_ids), other=first.where)
+    for sid, (line, location) in config.members.items() if not second.ids else ():
         theirs = first.config.members.get(sid)
         # They cannot both own it.
         if theirs and line.host in ANY_ADDRESS and theirs.line.host in ANY_ADDRESS:
-            yield fix("any-address-other", where, sid=sid, host=line.host)
+            yield fix("any-address-other", location, sid=sid, host=line.host)
     published = {port.outer: port.address for port in first.ports or ()}
-    for address, port, _, where in second.ports or ():
-        taken = port in published and len({address, published[port]} - {""}) < 2
-        if taken and port.isdecimal() and port != "0":
+    for address, port, _, location in second.ports or ():
+        is_taken = port in published and len({address, published[port]} - {""}) < 2
+        if is_taken and port.isdecimal() and port != "0":
             yield fix(
-                "c-port-twice", where, port=port, other=first.name, name=second.name
+                "c-port-twice", location, port=port, other=first.name, name=second.name
             )
     same_host = _host(first) and _host(first) == _host(second)
     if not same_host or first.isolated or second.isolated:
@@ -251,5 +251,5 @@ def _data_dir(server: Server) -> PurePosixPath:
 
 def _admin_port(server: Server) -> int:
     off = server.config.value("admin.enableServer").lower() == "false"
-    known = server.modern and server.complete
-    return server.config.number("admin.serverPort", 8080) if known and not off else 0
+    is_known = server.modern and server.complete
+    return server.config.number("admin.serverPort", 8080) if is_known and not off else 0

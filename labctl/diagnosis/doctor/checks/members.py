@@ -18,9 +18,9 @@ from node.members import OBSERVER, PARTICIPANT
 
 def _check_id(server: Server) -> Iterator[Finding]:
     config = server.config
-    written = server.id_text
+    id_text = server.id_text
     # A variable has a line; a myid file is read whole.
-    holder = server.dialect.my_id if server.dialect and written.line else "myid"
+    holder = server.dialect.my_id if server.dialect and id_text.line else "myid"
     if server.copies > 1 and server.id_source in (IdSource.WRITTEN, IdSource.NOWHERE):
         yield fix("c-copies", server.where, name=server.name, n=server.copies)
     if not config.members:
@@ -32,18 +32,18 @@ def _check_id(server: Server) -> Iterator[Finding]:
         elif server.copies == 1 and not _first_by_default(server):
             variable = server.dialect.my_id
             yield fix("c-no-my-id", server.where, name=server.name, variable=variable)
-    elif not written:
+    elif not id_text:
         return
-    elif not server.ids or written.text.splitlines()[0] != str(server.ids[0]):
-        text = repr(written.text.strip("\n"))
+    elif not server.ids or id_text.text.splitlines()[0] != str(server.ids[0]):
+        text = repr(id_text.text.strip("\n"))
         if server.copies:
-            yield fix("my-id-text", written.where, text=text, holder=holder)
+            yield fix("my-id-text", id_text.where, text=text, holder=holder)
     elif unlisted := [sid for sid in server.ids if not config.value(f"server.{sid}")]:
         ids = ", ".join(map(str, sorted(config.members)))
         params = {"my_id": ", ".join(map(str, unlisted)), "ids": ids, "holder": holder}
-        yield fix("my-id-not-listed", written.where, **params)
+        yield fix("my-id-not-listed", id_text.where, **params)
     elif not 1 <= server.ids[-1] <= 255:
-        yield consider("my-id-range", written.where, my_id=server.ids[-1])
+        yield consider("my-id-range", id_text.where, my_id=server.ids[-1])
 
 
 def _first_by_default(server: Server) -> bool:
@@ -51,8 +51,8 @@ def _first_by_default(server: Server) -> bool:
     first = server.config.members.get(1)
     if len(server.config.members) == 1:
         return True
-    named = first is not None and server.answers_to(first.line.host)
-    return named and server.dialect is not CONFLUENT
+    is_first_host = first is not None and server.answers_to(first.line.host)
+    return is_first_host and server.dialect is not CONFLUENT
 
 
 def _check_entries(server: Server) -> Iterator[Finding]:
@@ -60,35 +60,35 @@ def _check_entries(server: Server) -> Iterator[Finding]:
         if item.key.startswith("server.") and Member.of(item) is None:
             yield fix("server-line", item.where, key=item.key, value=item.value)
     port_owners: dict[tuple[str, int], str] = {}
-    for sid, (line, where) in server.config.members.items():
+    for sid, (line, location) in server.config.members.items():
         key = f"server.{sid}"
         if line.role not in (PARTICIPANT, OBSERVER):
-            yield fix("role", where, role=line.role)
+            yield fix("role", location, role=line.role)
         if line.quorum_port == line.election_port:
-            yield fix("ports-same", where, sid=sid, port=line.quorum_port)
+            yield fix("ports-same", location, sid=sid, port=line.quorum_port)
         for port in (line.quorum_port, line.election_port):
             other = port_owners.setdefault((line.host, port), key)
             if not 0 < port <= 65535:
-                yield fix("port-range", where, key=key, port=port)
+                yield fix("port-range", location, key=key, port=port)
             elif other != key and not PLACEHOLDER.search(f"{line.host}:"):
                 host = line.host
                 yield fix(
-                    "port-twice", where, port=port, host=host, other=other, key=key
+                    "port-twice", location, port=port, host=host, other=other, key=key
                 )
 
 
 def _check_addresses(server: Server) -> Iterator[Finding]:
     config = server.config
     distributed = server.isolated or not all(map(is_loopback, config.hosts))
-    for sid, (line, where) in config.members.items():
+    for sid, (line, location) in config.members.items():
         if line.host in ANY_ADDRESS and {*server.ids} - {sid}:
-            yield fix("any-address-other", where, sid=sid, host=line.host)
+            yield fix("any-address-other", location, sid=sid, host=line.host)
         elif line.host in ANY_ADDRESS and len(config.members) > 1:
             # The images' own examples do this; it works until the list is passed on.
             report = fix if config.value("reconfigEnabled") == "true" else consider
-            yield report("any-address", where, sid=sid, host=line.host)
+            yield report("any-address", location, sid=sid, host=line.host)
         elif is_loopback(line.host) and distributed and len(config.members) > 1:
-            yield fix("loopback", where, sid=sid, host=line.host)
+            yield fix("loopback", location, sid=sid, host=line.host)
 
 
 def _check_own_entry(server: Server) -> Iterator[Finding]:
@@ -114,10 +114,10 @@ def _client_address(config: Config, member: Member) -> Iterator[Finding]:
     host = config.value("clientPortAddress")
     line = member.line._replace(client_host=member.line.client_host or "0.0.0.0")
     if line.client_address_differs(host or "0.0.0.0", port):
-        where = config.at("clientPortAddress" if host else "clientPort")
+        location = config.at("clientPortAddress" if host else "clientPort")
         own = f"{host or '0.0.0.0'}:{port}"
-        listed = f"{line.client_host}:{line.client_port}"
-        yield fix("client-address", where, own=own, line=listed, sid=line.sid)
+        line_address = f"{line.client_host}:{line.client_port}"
+        yield fix("client-address", location, own=own, line=line_address, sid=line.sid)
 
 
 def _check_voters(server: Server) -> Iterator[Finding]:

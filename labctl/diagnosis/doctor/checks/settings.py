@@ -43,31 +43,31 @@ def _check_keys(server: Server) -> Iterator[Finding]:
     seen: dict[str, str] = {}
     values = {s.key: s.value for s in reversed(server.config.settings)}  # first
     lacks_secret = False  # the previous line: its password may have slipped to this one
-    for key, value, where in server.config.settings:
-        shown = HIDDEN if lacks_secret else key
+    for key, value, location in server.config.settings:
+        shown_key = HIDDEN if lacks_secret else key
         lacks_secret = not value and find_key(key) is not None and is_secret(key)
         if key in seen and key.startswith("server.") and values[key] != value:
-            yield fix("id-twice", where, key=key, first=seen[key])
+            yield fix("id-twice", location, key=key, first=seen[key])
         elif key in seen and server.config.file:
-            yield consider("key-twice", where, key=key, first=seen[key])
-        seen[key] = where.rpartition(":")[2]
-        known = None if key.startswith(JVM_PREFIX) else find_key(key)
-        if known is None and (near := config_keys.nearest_key(key)):
-            yield fix("typo", where, key=key, near=near)
-        elif known is None:
-            yield consider("unknown", where, key=shown)
-        elif known.fate == JVM_ONLY or known.name in config_keys.JVM_PROPERTIES:
-            yield consider("jvm-only", where, key=key)
+            yield consider("key-twice", location, key=key, first=seen[key])
+        seen[key] = location.rpartition(":")[2]
+        known_key = None if key.startswith(JVM_PREFIX) else find_key(key)
+        if known_key is None and (suggestion := config_keys.nearest_key(key)):
+            yield fix("typo", location, key=key, near=suggestion)
+        elif known_key is None:
+            yield consider("unknown", location, key=shown_key)
+        elif known_key.fate == JVM_ONLY or known_key.name in config_keys.JVM_PROPERTIES:
+            yield consider("jvm-only", location, key=key)
         if value != server.config.value(key):
             continue  # a later line wins
         if key in FLAGS and value.lower() not in ("true", "false"):
-            yield fix("not-a-flag", where, key=key, value=value)
+            yield fix("not-a-flag", location, key=key, value=value)
         elif key in _PROPERTIES and not is_integer(value):
-            yield consider("ignored", where, key=key, value=value)
+            yield consider("ignored", location, key=key, value=value)
         elif key in INTEGERS and not is_integer(value):
             has_unit = key == _PURGE and re.fullmatch(r"(?i)\d+(?:ms|[smhd])", value)
             note = Text("doctor.purge-unit") if has_unit else ""
-            yield fix("not-a-number", where, key=key, value=value, note=note)
+            yield fix("not-a-number", location, key=key, value=value, note=note)
 
 
 def _check_values(server: Server) -> Iterator[Finding]:
@@ -110,11 +110,11 @@ def _check_timeouts(server: Server) -> Iterator[Finding]:
         yield consider("init-short", config.at("initLimit"), sync=sync, init=init)
     low = config.number("minSessionTimeout", -1)
     high = config.number("maxSessionTimeout", -1)
-    where = config.at("maxSessionTimeout" if low == -1 else "minSessionTimeout")
+    location = config.at("maxSessionTimeout" if low == -1 else "minSessionTimeout")
     low = 2 * tick if low == -1 else low
     high = 20 * tick if high == -1 else high
     if low > high:
-        yield fix("session-range", where, low=low, high=high)
+        yield fix("session-range", location, low=low, high=high)
 
 
 def _check_missing(server: Server) -> Iterator[Finding]:
@@ -151,19 +151,19 @@ def _check_missing(server: Server) -> Iterator[Finding]:
 
 def _check_client_port(server: Server) -> Iterator[Finding]:
     config = server.config
-    own = [server.own] if server.own else [*config.members.values()]
+    members = [server.own] if server.own else [*config.members.values()]
     if config.value("clientPort") or config.value("secureClientPort"):
         return
-    if any(member.line.client_port or member.line.secure_port for member in own):
+    if any(member.line.client_port or member.line.secure_port for member in members):
         return
     if server.notation.dialect is CONFLUENT:
         yield fix("c-client-port", server.where, name=server.name)
     elif server.notation.dialect is not OFFICIAL:
         yield fix("no-client-port", config.where)
-    elif own and "quorumlab" not in server.image:
+    elif members and "quorumlab" not in server.image:
         bare = [sid for sid, m in config.members.items() if not m.line.client_port]
         ids = ", ".join(f"server.{sid}" for sid in bare)
-        yield fix("c-no-client-part", own[0].where, ids=ids)
+        yield fix("c-no-client-part", members[0].where, ids=ids)
 
 
 def _check_tls(server: Server) -> Iterator[Finding]:

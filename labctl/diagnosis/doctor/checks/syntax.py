@@ -19,19 +19,19 @@ def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
     faulty = {other.where for other in others if other.severity == FIX}
     refused = {config.at(key): why for key, why in _refusals(server)}
     for number, line in enumerate(re.split("\r\n|[\r\n]", config.file.text), 1):
-        where = config.file.at(number)
+        location = config.file.at(number)
         if line.lstrip().startswith(("#", "!")):
             continue
         if character := lookalike(line):
-            key = JAVA_ONLY if refused.pop(where, None) else "lookalike"
-            yield (fix if key == JAVA_ONLY else consider)(key, where, why=character)
-        elif "=" in line and line.endswith((" ", "\t")) and where not in refused:
+            key = JAVA_ONLY if refused.pop(location, None) else "lookalike"
+            yield (fix if key == JAVA_ONLY else consider)(key, location, why=character)
+        elif "=" in line and line.endswith((" ", "\t")) and location not in refused:
             key = line.partition("=")[0].strip()
-            shown = f"{key}={HIDDEN}" if is_secret(key) else line.strip()
-            yield consider("trailing", where, line=shown)
-    for where, why in refused.items():
-        if where not in faulty:
-            yield fix(JAVA_ONLY, where, why=why)
+            shown_line = f"{key}={HIDDEN}" if is_secret(key) else line.strip()
+            yield consider("trailing", location, line=shown_line)
+    for location, why in refused.items():
+        if location not in faulty:
+            yield fix(JAVA_ONLY, location, why=why)
     if not faulty:
         yield from _refused_by_our_node(server, java_too=bool(refused))
 
@@ -47,12 +47,12 @@ def _refusals(server: Server) -> Iterator[java_rules.Refusal]:
     if not server.modern:
         return
     config = server.config
-    written = {setting.key: setting.value for setting in config.settings}
+    raw_values = {setting.key: setting.value for setting in config.settings}
     static = java_rules.as_java_reads(config.file.text)
     if config.file and server.complete and not PLACEHOLDER.search(config.file.text):
         yield from java_rules.conflicts(static)
     untrimmed = static | java_rules.as_java_reads(config.dynamic.text)
-    settings = {key: untrimmed.get(key, value) for key, value in written.items()}
+    settings = {key: untrimmed.get(key, value) for key, value in raw_values.items()}
     for refusal in java_rules.bad_lines(settings):
         if not PLACEHOLDER.search(settings[refusal.key]):
             yield refusal
@@ -65,11 +65,11 @@ def _refused_by_our_node(server: Server, *, java_too: bool) -> Iterator[Finding]
     try:
         read_config(config.file.path, config.file.text)
     except ConfigError as error:
-        where, _, why = str(error).partition(": ")
+        location, _, why = str(error).partition(": ")
         checked = ("myid", config.value("dynamicConfigFile"))
         if any(name and name in str(error) for name in checked):
             return
         if java_too and not isinstance(error, UnsupportedConfigError):
-            yield fix("refused", where, why=why)
+            yield fix("refused", location, why=why)
         else:
-            yield consider("not-here", where, why=why)
+            yield consider("not-here", location, why=why)

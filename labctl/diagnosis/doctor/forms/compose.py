@@ -85,13 +85,13 @@ class Project:
         """Resolve a service's `extends`; it is kept if the base is unavailable."""
         document = self.raw
         for _ in range(_EXTENDS_MAX):
-            own = dict(service.entries)
-            link = own.pop("extends", ABSENT)
+            own_entries = dict(service.entries)
+            link = own_entries.pop("extends", ABSENT)
             if file := link.get("file").text:
                 document = self._yaml(file)
             base = document.get("services", (link.get("service") or link).text)
             if base:
-                service = _merged(base, service.with_value(own))
+                service = _merged(base, service.with_value(own_entries))
         return _merged(service, service.with_value({"environment": ABSENT}))
 
     def _container(self, name: str, service: Located) -> Server:
@@ -118,9 +118,9 @@ class Project:
         server.memory = service.get("mem_limit") or limits.get("memory")
         server.probes = [service.get("healthcheck", "test")]
         # Swarm puts these on machines of their own, where volumes and ports are local.
-        placed = bool(service.get("deploy", "placement"))
+        is_placed = bool(service.get("deploy", "placement"))
         if not service.get("volumes_from"):
-            volumes = {v.target: v for v in self._volumes(service, placed=placed)}
+            volumes = {v.target: v for v in self._volumes(service, placed=is_placed)}
             server.volumes = [*volumes.values()]
         server.network = self.raw.path
         server.names = _names(name, service, server.copies)
@@ -128,7 +128,7 @@ class Project:
             "host" not in service.get("networks").text.split()
         )
         if server.isolated:
-            server.ports = [*_ports(service, name if placed else "")]
+            server.ports = [*_ports(service, name if is_placed else "")]
         return server
 
     def _volumes(self, service: Located, *, placed: bool) -> Iterator[Volume]:
@@ -186,8 +186,8 @@ def _merged(base: Located, top: Located, key: str = "") -> Located:
     if not base.entries or not top.entries:
         return top or base
     names = base.entries | top.entries
-    both = {name: _merged(base.get(name), top.get(name), name) for name in names}
-    return top.with_value(both)
+    merged = {name: _merged(base.get(name), top.get(name), name) for name in names}
+    return top.with_value(merged)
 
 
 def _as_list(value: Located) -> list[Located]:

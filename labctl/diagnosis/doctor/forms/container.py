@@ -65,8 +65,8 @@ def configure(server: Server, preparation: str = "") -> Server:
     """Derive a server's config and id; `preparation` is the init containers' code."""
     server.dialect = _dialect(server)
     if release := re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image):
-        since = (5, 4) if server.dialect is CONFLUENT else (3, 5)
-        server.modern = (int(release[1]), int(release[2])) >= since
+        min_version = (5, 4) if server.dialect is CONFLUENT else (3, 5)
+        server.modern = (int(release[1]), int(release[2])) >= min_version
     # Elsewhere a custom image is taken for a rebuild; for pods it often derives ids.
     stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
     if server.dialect is None or (server.pods and not stock):
@@ -76,8 +76,8 @@ def configure(server: Server, preparation: str = "") -> Server:
     # A script that is handed the official member list is taken to pass it on.
     if bypassed and server.dialect is OFFICIAL and not server.variable("ZOO_SERVERS"):
         server.dialect = None  # only its entrypoint reads the variables
-    known = (stock or "quorumlab" in server.image) and not bypassed
-    server.guessed = server.dialect is not None and not known
+    is_known_image = (stock or "quorumlab" in server.image) and not bypassed
+    server.guessed = server.dialect is not None and not is_known_image
     id_unread = not server.complete
     if _EDITS.search(server.script) or _LISTS.search(server.script):
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
@@ -208,8 +208,8 @@ def _generated(server: Server) -> Iterator[Setting]:
     environment = {name: value.text for name, value in server.variables.items()}
     for name, key, value in dialect.lines(environment):
         # A default counts only if nothing unread can override it.
-        likely = key == "dataDir" and (server.volume(value) or not server.volumes)
-        if name in environment or server.complete or likely:
+        is_likely = key == "dataDir" and (server.volume(value) or not server.volumes)
+        if name in environment or server.complete or is_likely:
             yield Setting(key, value, server.variable(name).where or server.where)
     members = server.variable(dialect.servers)
     port = server.variable(dialect.client_port)
@@ -234,12 +234,12 @@ def _identify(server: Server, *, id_unread: bool) -> None:
     """Determine the server id from a script, a mounted myid, or a variable."""
     dialect = server.dialect or OFFICIAL
     path = f"{server.config.value('dataDir') or dialect.data_dir}/myid"
-    written = _read(server, path) or server.variable(dialect.my_id)
-    counter = written.text.replace(" ", "")
+    id_text = _read(server, path) or server.variable(dialect.my_id)
+    counter = id_text.text.replace(" ", "")
     scripted = _SETS_ID.search(server.script)
     verbatim = server.pods and "HOSTNAME" in counter  # no shell expands a pod's env
     volume = server.volume(path)
-    if server.pods and (scripted or (id_unread and (server.script or not written))):
+    if server.pods and (scripted or (id_unread and (server.script or not id_text))):
         members = server.config.members
         own = [sid for sid, m in members.items() if server.answers_to(m.line.host)]
         first = min(own or members, default=1)  # assume that the script counts right
@@ -252,15 +252,15 @@ def _identify(server: Server, *, id_unread: bool) -> None:
     elif counter == SLOT or re.fullmatch(rf"{re.escape(ORDINAL)}(\+\d+)?", counter):
         offset = counter.partition("+")[2]
         server.id_source = IdSource.COUNTED
-        server.id_text = written.with_value("1" if counter == SLOT else offset or "0")
-    elif not verbatim and (placeholders := PLACEHOLDER.findall(written.text)):
+        server.id_text = id_text.with_value("1" if counter == SLOT else offset or "0")
+    elif not verbatim and (placeholders := PLACEHOLDER.findall(id_text.text)):
         server.unread += placeholders
-    elif written.text:
+    elif id_text.text:
         server.id_source = IdSource.WRITTEN
-        server.id_text = written
+        server.id_text = id_text
     elif volume and volume.target == path:
         server.unread.append(volume.source)
-    elif elsewhere := server.variable(f"{dialect.my_id}_FILE").text:
-        server.unread.append(elsewhere)
+    elif id_file := server.variable(f"{dialect.my_id}_FILE").text:
+        server.unread.append(id_file)
     elif not id_unread:
         server.id_source = IdSource.NOWHERE

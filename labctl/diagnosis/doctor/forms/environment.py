@@ -30,7 +30,7 @@ _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "$": "$$", '"': '"', "\\": "\\"}
 def dotenv(file: Located, outer: Variables | None = None) -> Variables:
     """Return the variables of an .env file; values may use earlier and outer ones."""
     variables: Variables = {}
-    known = ChainMap(outer or {}, variables)
+    scope = ChainMap(outer or {}, variables)
     budget = iter(range(_FILLED_MAX))
     text = file.text.removeprefix("\ufeff")
     line = 1
@@ -45,7 +45,7 @@ def dotenv(file: Located, outer: Variables | None = None) -> Variables:
             value = re.sub(r"\\(.)", lambda m: _ESCAPES.get(m[1], m[0]), value)
         else:
             value = re.split(r"\s#", match["plain"])[0].strip()
-        value = _expand(value, known, budget)
+        value = _expand(value, scope, budget)
         variables[match["name"]] = Located(value, file.path, line)
     return variables
 
@@ -84,12 +84,12 @@ def _expand(text: str, variables: Mapping[str, Located], budget: Iterator[int]) 
             return match[0]
         if match["dollar"]:
             return "$"
-        how = match["how"] or ""
+        operator = match["how"] or ""
         value = variables.get(match["bare"] or match["name"])
-        missing = value is None or (how.startswith(":") and not value.text)
-        if how.endswith("+"):
+        missing = value is None or (operator.startswith(":") and not value.text)
+        if operator.endswith("+"):
             return "" if missing else _expand(match["other"], variables, budget)
-        if missing and how.endswith("-"):
+        if missing and operator.endswith("-"):
             return _expand(match["other"], variables, budget)
         return match[0] if value is None or len(value.text) > _VALUE_MAX else value.text
 

@@ -39,8 +39,8 @@ def servers(objects: Sequence[Located]) -> list[Server]:
 def _unmounted(config_map: Located, name: str) -> Server:
     files = config_map.get("data")
     source = f"ConfigMap {_name(config_map)}"
-    where = files.get(name).where
-    server = Server(source, where, network=where, unread=["StatefulSet"])
+    location = files.get(name).where
+    server = Server(source, location, network=location, unread=["StatefulSet"])
     params = {"file": name, "source": source}
     server.notation = Notation(place=Text("doctor.place.inline", params))
     config = parse(files.get(name), lambda path: files.get(path.rpartition("/")[2]))

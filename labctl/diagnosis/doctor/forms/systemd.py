@@ -43,13 +43,13 @@ def read(file: Located) -> tuple[list[Server], list[Finding]]:
     if kind in ("simple", "exec") and _FORKS.search(command.text):
         findings.append(fix("c-unit-forks", command.where, kind=kind))
     if names := [name for name in variables if name in _FOR_IMAGES]:
-        where = variables[names[0]].where
+        location = variables[names[0]].where
         program = next(iter(_words(command.text)), "ExecStart").lstrip("-@:+!")
         params = {"names": ", ".join(names), "program": program}
         if _SCRIPT.search(command.text):
-            findings.append(fix("c-unit-script", where, **params))
+            findings.append(fix("c-unit-script", location, **params))
         else:
-            findings.append(consider("c-unit-program", where, **params))
+            findings.append(consider("c-unit-program", location, **params))
     return [], findings
 
 

@@ -29,10 +29,10 @@ def is_zoo_cfg(text: str) -> bool:
     """Return whether a text is a zoo.cfg: no script, and with enough known keys."""
     lines = [line for line in map(str.strip, text.splitlines()) if line[:1] not in "#!"]
     keys = [key[1] for key in map(_KEY.match, lines) if key]
-    known = [*islice(filter(is_key, keys[:_KEYS_MAX]), _ENOUGH)]
-    if text.startswith("#!") or not known:
+    known_keys = [*islice(filter(is_key, keys[:_KEYS_MAX]), _ENOUGH)]
+    if text.startswith("#!") or not known_keys:
         return False
-    return len(known) >= min(len(lines) / 3, _ENOUGH)
+    return len(known_keys) >= min(len(lines) / 3, _ENOUGH)
 
 
 def is_excerpt(config: Config) -> bool:
@@ -69,8 +69,8 @@ def on_host(path: AnyPath, file: Located, is_here: Callable[[Config], bool]) -> 
         return name if isinstance(path, Path) else path.locate(name)
 
     def dynamic(name: str) -> Located:
-        beside = path.parent / name.replace("\\", "/").rpartition("/")[2]
-        return first_file(beside, named(Path(name)), path.parent / name)
+        sibling_path = path.parent / name.replace("\\", "/").rpartition("/")[2]
+        return first_file(sibling_path, named(Path(name)), path.parent / name)
 
     config = parse(file, dynamic)
     server = Server(file.path, file.path, config)
