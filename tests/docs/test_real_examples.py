@@ -132,13 +132,13 @@ def test_submission_is_graded_in_a_container(cli, tmp_path):
     """Offline, so this checkout is mounted instead of installed into the image."""
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
     (dockerfile,) = examples.blocks("docs/course/grading.md", "dockerfile")
-    settings = re.findall(r"(?m)^(?:ENV|USER) .*", dockerfile)
+    dockerfile = dockerfile.replace('["labctl",', '["python3", "-m", "labctl",')
+    settings = re.findall(r"(?m)^(?:ENV|USER|ENTRYPOINT) .*", dockerfile)
     path = f"ENV PYTHONPATH={ROOT}:{sysconfig.get_path('purelib')}"
     lines = [f"FROM {engine.base_image()}", path, *settings]
     (tmp_path / "Dockerfile").write_text("\n".join(lines))
     script = "\n".join(documented("grader")).replace(" grader", f" {name}")
     script = script.replace("docker run", f"docker run -v {ROOT}:{ROOT}:ro")
-    script = script.replace("labctl grade", "python3 -m labctl grade")
 
     environment = {**cli.environment, "LABCTL_RUNTIME": "sim"}
     for line in ("start first-quorum", "predict 2", "submit -o handed-in/a.sub.gz"):
