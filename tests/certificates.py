@@ -88,12 +88,12 @@ def _signed(
         ]
     )
     now = dt.datetime.now(dt.UTC)
-    here = [
+    alt_names = [
         x509.DNSName("localhost" if hosts else "elsewhere.example"),
         x509.IPAddress(ipaddress.ip_address("127.0.0.1" if hosts else "192.0.2.1")),
     ]
     if not address:
-        here.pop()
+        alt_names.pop()
     signer = by.key if by else key
     # Python 3.13 and newer believe no certificate without these three.
     unused = (
@@ -117,7 +117,7 @@ def _signed(
         .not_valid_before(now - 10 * DAY)
         .not_valid_after(now + days * DAY)
         .add_extension(x509.BasicConstraints(ca=is_ca, path_length=None), True)
-        .add_extension(x509.SubjectAlternativeName(here), False)
+        .add_extension(x509.SubjectAlternativeName(alt_names), False)
         .add_extension(usage, True)
         .add_extension(whose, False)
         .add_extension(signed_by, False)

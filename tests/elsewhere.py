@@ -29,18 +29,18 @@ def missing(module: str, system: str) -> frozenset[str]:
     if not path.exists():
         path = STUBS / module / "__init__.pyi"
     body = ast.parse(path.read_text(encoding="utf-8")).body
-    here, there = (set(_names(body, on)) for on in ("linux", system))
-    return frozenset(here - there)
+    linux_names, there = (set(_names(body, platform)) for platform in ("linux", system))
+    return frozenset(linux_names - there)
 
 
 def _names(body: list[ast.stmt], system: str) -> Iterator[str]:
     """Yield the names that a type stub's body defines on the given system."""
-    known = SimpleNamespace(platform=system, version_info=sys.version_info)
+    fake_sys = SimpleNamespace(platform=system, version_info=sys.version_info)
     for line in body:
         match line:
             case ast.If(test=test, body=then, orelse=otherwise):
-                holds = eval(ast.unparse(test), {"sys": known})
-                yield from _names(then if holds else otherwise, system)
+                is_true = eval(ast.unparse(test), {"sys": fake_sys})
+                yield from _names(then if is_true else otherwise, system)
             case ast.FunctionDef(name=name) | ast.ClassDef(name=name):
                 yield name
             case ast.AnnAssign(target=ast.Name(id=name)):

@@ -21,13 +21,13 @@ SHIPPED = ("node", "labctl", "simulator")
 
 def modules(root: Path) -> dict[str, Path]:
     """Return the files of the packages below `root`, by module name."""
-    found = {}
+    graph = {}
     for package in SHIPPED:
         for path in (root / package).rglob("*.py"):
             parts = path.relative_to(root).with_suffix("").parts
             name = ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
-            found[name] = path
-    return found
+            graph[name] = path
+    return graph
 
 
 def imported(path: Path, known: dict[str, Path]) -> Iterator[str]:
@@ -50,7 +50,7 @@ def import_cycles(root: Path) -> list[list[str]]:
     number: dict[str, int] = {}
     low: dict[str, int] = {}
     stack: list[str] = []
-    found: list[list[str]] = []
+    cycles: list[list[str]] = []
 
     def visit(name: str) -> None:
         number[name] = low[name] = len(number)
@@ -64,12 +64,12 @@ def import_cycles(root: Path) -> list[list[str]]:
             group = stack[stack.index(name) :]
             del stack[stack.index(name) :]
             if len(group) > 1 or name in graph[name]:
-                found.append(sorted(group))
+                cycles.append(sorted(group))
 
     for name in graph:
         if name not in number:
             visit(name)
-    return found
+    return cycles
 
 
 def write_packages(root: Path, files: dict[str, str]) -> None:

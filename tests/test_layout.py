@@ -11,11 +11,11 @@ ROOT = Path(__file__).resolve().parents[1]
 
 def folders_in_git(folder: str) -> set[str]:
     """Return the direct subfolders that contain files tracked by git."""
-    listed = subprocess.run(
+    tracked_files = subprocess.run(
         ["git", "ls-files", folder or "."],
         cwd=ROOT, check=True, capture_output=True, text=True,
     ).stdout.split()  # fmt: skip
-    inside = [Path(name).relative_to(folder).parts for name in listed]
+    inside = [Path(name).relative_to(folder).parts for name in tracked_files]
     return {parts[0] for parts in inside if len(parts) > 1 and parts[0][0] != "."}
 
 

@@ -35,9 +35,9 @@ def all_nodes(path: Path) -> list[ast.AST]:
 
 def functions(path: Path) -> Iterator[Function]:
     """Yield every function and method of a file."""
-    for found in all_nodes(path):
-        if isinstance(found, ast.FunctionDef | ast.AsyncFunctionDef):
-            yield found
+    for node in all_nodes(path):
+        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
+            yield node
 
 
 def public(path: Path) -> Iterator[ast.Module | ast.ClassDef | Function]:
@@ -97,12 +97,12 @@ def test_no_todo_markers_remain():
 
 def test_no_relative_or_star_imports():
     def rule(path: Path) -> Iterator[str]:
-        for found in all_nodes(path):
-            if isinstance(found, ast.ImportFrom):
-                if found.level:
-                    yield f"line {found.lineno}: relative import"
-                if any(name.name == "*" for name in found.names):
-                    yield f"line {found.lineno}: import of everything"
+        for node in all_nodes(path):
+            if isinstance(node, ast.ImportFrom):
+                if node.level:
+                    yield f"line {node.lineno}: relative import"
+                if any(name.name == "*" for name in node.names):
+                    yield f"line {node.lineno}: import of everything"
 
     assert violations(rule, FILES) == []
 
@@ -111,19 +111,19 @@ def test_shipped_code_does_not_call_print():
     """labctl prints through its console, and the node through its log."""
 
     def rule(path: Path) -> Iterator[str]:
-        for found in all_nodes(path):
-            called = found.func if isinstance(found, ast.Call) else None
-            if isinstance(called, ast.Name) and called.id == "print":
-                yield f"line {called.lineno}"
+        for node in all_nodes(path):
+            callee = node.func if isinstance(node, ast.Call) else None
+            if isinstance(callee, ast.Name) and callee.id == "print":
+                yield f"line {callee.lineno}"
 
     assert violations(rule, SHIPPED_FILES) == []
 
 
 def test_public_definitions_have_docstrings():
     def rule(path: Path) -> Iterator[str]:
-        for found in public(path) if path.read_text() else ():
-            text = ast.get_docstring(found)
-            name = getattr(found, "name", "the module")
+        for node in public(path) if path.read_text() else ():
+            text = ast.get_docstring(node)
+            name = getattr(node, "name", "the module")
             if not text:
                 yield f"{name} has no docstring"
                 continue
@@ -136,8 +136,8 @@ def test_public_definitions_have_docstrings():
 
 def test_node_does_not_import_labctl():
     def rule(path: Path) -> Iterator[str]:
-        for found in all_nodes(path):
-            module = found.module if isinstance(found, ast.ImportFrom) else None
+        for child in all_nodes(path):
+            module = child.module if isinstance(child, ast.ImportFrom) else None
             if module and module.startswith("labctl"):
                 yield module
 

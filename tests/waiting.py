@@ -21,11 +21,11 @@ def wait_for(
     polled value.
     """
     end = time.monotonic() + within_s
-    while not (found := probe()):
+    while not (result := probe()):
         if time.monotonic() > end:
-            last = seen() if seen else repr(found)
+            last = seen() if seen else repr(result)
             raise AssertionError(
                 f"not within {within_s:g} s: {description}; seen: {last}"
             )
         time.sleep(_PAUSE_S)
-    return found
+    return result

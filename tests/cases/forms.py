@@ -210,8 +210,8 @@ def helm(e):
     if e.observers or e.listed != e.running or e.ports != Ensemble().ports:
         return {"values.yaml": values | {"configuration": e.cfg(), "minServerId": 1}}
     for key, value in e.settings().items():
-        *above, name = key.replace("4lw.commands.w", "fourlwCommandsW").split(".")
-        (values.setdefault(above[0], {}) if above else values)[name] = value
+        *sections, name = key.replace("4lw.commands.w", "fourlwCommandsW").split(".")
+        (values.setdefault(sections[0], {}) if sections else values)[name] = value
     return {"values.yaml": {"zookeeper": values}}
 
 

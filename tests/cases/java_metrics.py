@@ -27,8 +27,8 @@ def metric_of(name: str, names: Iterable[str]) -> str:
 
 def unexplained(names: Iterable[str]) -> set[str]:
     """Return the metric names that metrics.yaml does not list."""
-    known = {name.removeprefix("zk_") for name in names}
-    metrics = {metric_of(name, known) for name in known}
+    known_names = {name.removeprefix("zk_") for name in names}
+    metrics = {metric_of(name, known_names) for name in known_names}
     patterns = [pattern for _, row in MISSING for pattern in row]
     return {
         name

@@ -118,8 +118,8 @@ _ESCAPED: dict[str, Callable[[str], str]] = {
 
 def wrapped(outer: str, line: str, n: int) -> str:
     """Return the line with this prefix around it."""
-    inside = _ESCAPED[outer](line) if outer in _ESCAPED else line
-    return OUTER[outer].format(line=inside, n=n)
+    inner_line = _ESCAPED[outer](line) if outer in _ESCAPED else line
+    return OUTER[outer].format(line=inner_line, n=n)
 
 
 ENCODED: dict[str, Callable[[list[str]], bytes]] = {

@@ -38,10 +38,10 @@ HARMLESS = (  # a warning, or about something other than data
 
 
 def destructive_words(advice):
-    own = re.sub(rf"{HARMLESS}|\{{@[^}}]*\}}", "", advice)
+    own_text = re.sub(rf"{HARMLESS}|\{{@[^}}]*\}}", "", advice)
     guarded = re.search(r"@step\.(?:relocate|evacuate|rejoin)", advice)
-    rehoused = [] if guarded else re.findall(CHANGES_DATA_DIR, own)
-    return re.findall(f"{DESTROYS}|{MOVES_DATA}", own) + rehoused
+    rehoused = [] if guarded else re.findall(CHANGES_DATA_DIR, own_text)
+    return re.findall(f"{DESTROYS}|{MOVES_DATA}", own_text) + rehoused
 
 
 def test_no_repair_advice_contains_its_own_destructive_steps():

@@ -70,11 +70,11 @@ PACKS: Mapping[str, Pack] = {
 @pytest.mark.parametrize("pack", PACKS)
 def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> None:
     path = PACKS[pack](tmp_path, ALL)
-    found = report.check_files([path], lambda _: ["192.0.2.1"])
-    where = {finding.key: finding.where for finding in found}
-    assert where["typo"] == f"{path}!a/conf/zoo.cfg:3"
-    assert where["data-log-empty"] == f"{path}!a/var/lib/zk/version-2/log.200000002"
-    assert "my-id-missing" not in where  # it is in there
+    findings = report.check_files([path], lambda _: ["192.0.2.1"])
+    locations = {finding.key: finding.where for finding in findings}
+    assert locations["typo"] == f"{path}!a/conf/zoo.cfg:3"
+    assert locations["data-log-empty"] == f"{path}!a/var/lib/zk/version-2/log.200000002"
+    assert "my-id-missing" not in locations  # it is in there
     assert sorted(tmp_path.iterdir()) == [path]
 
 
@@ -82,15 +82,15 @@ def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> N
 def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
     reads = read_files([str(PACKS[pack](tmp_path, ALL))])
     assert [entry.known.key for entry in reads if entry.known] == ["looking"] * 4
-    (found,) = [finding for finding in find(reads) if finding.key == "one-myid"]
-    assert dict(found.params)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
+    (result,) = [finding for finding in find(reads) if finding.key == "one-myid"]
+    assert dict(result.params)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
     assert sorted(path.suffix for path in tmp_path.iterdir()) != [".log"]
 
 
 def test_files_with_the_same_name_are_distinguished_by_folder(tmp_path: Path) -> None:
     files = {"zk-a/logs/zookeeper.log": LOG, "zk-b/logs/zookeeper.log": LOG}
-    (found,) = find(read_files([str(zipped(tmp_path, files))]))
-    assert dict(found.params)["hosts"] == (
+    (finding,) = find(read_files([str(zipped(tmp_path, files))]))
+    assert dict(finding.params)["hosts"] == (
         "zk-a/logs/zookeeper.log, zk-b/logs/zookeeper.log"
     )
 
@@ -229,9 +229,9 @@ def test_memory_held_for_archive_members_is_limited(
 
 def test_escape_sequences_in_member_names_are_neutralized(tmp_path: Path) -> None:
     path = PACKS["tar"](tmp_path, {"\x1b[2J/zoo.cfg": CFG})
-    found = report.check_files([path], lambda _: ["192.0.2.1"])
-    assert found
-    assert all(finding.where.isprintable() for finding in found)
+    findings = report.check_files([path], lambda _: ["192.0.2.1"])
+    assert findings
+    assert all(finding.where.isprintable() for finding in findings)
 
 
 def test_link_inside_an_archive_is_skipped(tmp_path: Path) -> None:

@@ -55,12 +55,12 @@ def examine(case: Case, lang: str, folder: Path) -> set[str]:
     path = folder / case["file"] if "file" in case else folder
     if "beside" in case:
         (folder / case["beside"]).write_text(case["beside_text"].lstrip("\n"))
-    found = doctor.check_files([path], lambda _: ["192.0.2.1"])
+    findings = doctor.check_files([path], lambda _: ["192.0.2.1"])
     monkey = pytest.MonkeyPatch()
     with monkey.context() as patch:
-        patch.setattr(doctor, "check_files", lambda *_: found)
+        patch.setattr(doctor, "check_files", lambda *_: findings)
         Console(lang).render(doctor.doctor([path]))
-    return {finding.key for finding in found} - {"unread"}
+    return {finding.key for finding in findings} - {"unread"}
 
 
 def ask(case: Case, lang: str) -> set[str]:
@@ -69,14 +69,14 @@ def ask(case: Case, lang: str) -> set[str]:
     if is_term(question):
         Console(lang).render(TermEntry(find_term(question)))
         return {find_term(question)}
-    found = answer(question)
-    if found is None:
-        named = term_in(question)
-        assert named is not None
-        Console(lang).render(TermEntry(named))
-        return {named}
-    Console(lang).render(LogAnswer(found))
-    return {found.what.key}
+    reply = answer(question)
+    if reply is None:
+        term = term_in(question)
+        assert term is not None
+        Console(lang).render(TermEntry(term))
+        return {term}
+    Console(lang).render(LogAnswer(reply))
+    return {reply.what.key}
 
 
 def diagnose(case: Case, lang: str, folder: Path) -> set[str]:
@@ -105,14 +105,14 @@ def test_each_case_is_diagnosed_with_its_cause_and_repair(
         assert raised.value.message.key == case["refused"]
         assert raised.value.code == case.get("code", raised.value.code)
         hint = raised.value.hint
-        shown = text(raised.value.message, lang) + (text(hint, lang) if hint else "")
+        output = text(raised.value.message, lang) + (text(hint, lang) if hint else "")
     else:
         keys = diagnose(case, lang, tmp_path)
-        shown = capsys.readouterr().out
+        output = capsys.readouterr().out
         assert {key for key in case["keys"] if not _has_key(key, keys)} == set(), keys
         assert keys & set(case.get("never", ())) == set()
         assert not case.get("only") or keys == set(case["keys"])
-    assert [words for words in case[lang] if words not in shown] == [], shown
+    assert [words for words in case[lang] if words not in output] == [], output
 
 
 def _has_key(key: str, keys: set[str]) -> bool:

@@ -45,14 +45,14 @@ def read(tmp_path, capsys):
 @pytest.mark.parametrize("case", CLIENTS)
 def test_a_client_that_never_connected_is_one_finding(case, read):
     _, reason, address = case.split(", ")
-    findings, shown = read(CLIENTS[case], unsure=reason == "timeout")
+    findings, output = read(CLIENTS[case], unsure=reason == "timeout")
     assert [finding.key for finding in findings if finding.key != "sasl-skipped"] == [
         f"client-{reason}"
     ]
     assert (
         address in text(findings[0].what, "en").partition("never got a connection")[2]
     )
-    assert [item for item in ("carried out", "repeat", "locks") if item in shown] == []
+    assert [item for item in ("carried out", "repeat", "locks") if item in output] == []
 
 
 def test_each_failing_client_gets_a_separate_finding(read):
@@ -62,9 +62,9 @@ def test_each_failing_client_gets_a_separate_finding(read):
 
 def test_client_that_had_a_session_is_diagnosed_as_unable_to_reconnect(read):
     assert read(f"{STORM}\n{SESSION}")[0] == []
-    _, shown = read(f"{SESSION.replace('16:40', '16:00')}\n{STORM}")
-    assert "cannot reconnect" in shown
-    assert "never got" not in shown
+    _, output = read(f"{SESSION.replace('16:40', '16:00')}\n{STORM}")
+    assert "cannot reconnect" in output
+    assert "never got" not in output
 
 
 def test_connection_error_of_another_program_is_not_attributed_to_zookeeper(read):
@@ -188,12 +188,12 @@ ROOTS = {
 @LAYOUTS
 def test_root_cause_finding_is_listed_before_its_consequence(layout, read):
     for key, event in ROOTS.items():
-        findings, shown = read(log(layout, (1, *event), REFUSES))
+        findings, output = read(log(layout, (1, *event), REFUSES))
         assert [finding.key for finding in findings] == [key, "not-serving"]
         assert findings[1].after.key == key
         assert findings[1].at_ms - findings[0].at_ms == 8000
         assert findings[0].at_ms % 1000 == 250
-        assert "look first at" in shown
+        assert "look first at" in output
 
 
 def test_root_cause_is_found_at_the_end_of_a_long_stack_trace(read):
@@ -211,19 +211,19 @@ def test_old_disk_stall_is_not_linked_to_a_later_failure(read):
 
 @LAYOUTS
 def test_single_log_line_yields_a_finding_with_the_client_address(layout, read):
-    ahead = (
+    refusal = (
         "Refusing session request for client /192.0.2.7:42470 as it has seen zxid 0x134"
         " our last zxid is 0x3b client must try another server"
     )
-    many = "Too many connections from /192.0.2.7 - max is 60"
+    rejection = "Too many connections from /192.0.2.7 - max is 60"
     for key, *event in (
-        ("client-ahead", "INFO", "ZooKeeperServer", ahead),
-        ("too-many", "WARN", "NIOServerCnxnFactory", many),
+        ("client-ahead", "INFO", "ZooKeeperServer", refusal),
+        ("too-many", "WARN", "NIOServerCnxnFactory", rejection),
     ):
-        (finding,), shown = read(log(layout, (0, *event)))
+        (finding,), output = read(log(layout, (0, *event)))
         assert (finding.key, finding.act) == (key, True)
         assert "192.0.2.7" in text(finding.what, "en")
-    assert "in the bitnami image: ZOO_MAX_CLIENT_CNXNS=" in shown
+    assert "in the bitnami image: ZOO_MAX_CLIENT_CNXNS=" in output
 
 
 def old_close(second):
@@ -267,7 +267,7 @@ STANDALONE = log_line(
 
 
 def test_a_healthy_start_needs_no_action(read):
-    findings, shown = read(
+    findings, output = read(
         "zookeeper 09:00:00.01 WARN  ==> You have set the environment variable"
         " ALLOW_ANONYMOUS_LOGIN=yes.\n"
         + STANDALONE
@@ -277,8 +277,8 @@ def test_a_healthy_start_needs_no_action(read):
         + "java.nio.channels.ClosedChannelException\n"
     )
     assert [finding.key for finding in findings] == ["image-anonymous"]
-    assert "0 unknown" in shown
-    assert "2 expected, 0 to act on" in shown
+    assert "0 unknown" in output
+    assert "2 expected, 0 to act on" in output
 
 
 def test_duplicate_myid_is_reported_only_for_ensemble_members(read):
@@ -312,9 +312,9 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
     skipped = "SASL configuration failed. Will continue connection to Zookeeper"
     skipped += " server without SASL"
     assert "1 to act on" in read(failure)[1]
-    findings, shown = read(log_line("ClientCnxn", skipped) + failure)
+    findings, output = read(log_line("ClientCnxn", skipped) + failure)
     assert [finding.key for finding in findings] == ["sasl-skipped"]
-    assert "0 to act on" in shown
+    assert "0 to act on" in output
 
 
 @pytest.mark.parametrize(

@@ -108,9 +108,9 @@ def test_unresolved_pod_name_suggests_a_missing_service(run):
 
 def test_reason_logged_by_the_server_rules_out_other_candidate_causes(run):
     reset = client_fails("java.io.IOException: Connection reset by peer")
-    many = "Too many connections from /203.0.113.7 - max is 10"
+    refusal = "Too many connections from /203.0.113.7 - max is 10"
     assert candidates(run, reset) == ["no-quorum", "turned-away", "proxy"]
-    assert candidates(run, log_line("NIOServerCnxnFactory", many) + reset) == [
+    assert candidates(run, log_line("NIOServerCnxnFactory", refusal) + reset) == [
         "turned-away"
     ]
 
@@ -142,8 +142,8 @@ def test_missing_myid_is_reported_only_for_a_local_server(
 
 
 def test_summary_mentions_warnings_instead_of_an_all_clear(run):
-    for own, last in (("0.0.0.0", "the warnings (!)"), ("203.0.113.1", "no fault")):
-        reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE.format(own=own))
+    for address, last in (("0.0.0.0", "the warnings (!)"), ("203.0.113.1", "no fault")):
+        reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE.format(own=address))
         assert reply.code == 0
         assert last in reply.out.splitlines()[-1]
 

@@ -20,8 +20,8 @@ EARLY, LATE = "2024-02-11T08:20:12.100Z", "2024-02-11T08:20:12.101Z"
 def _console() -> object:
     pod = {"labels": {"container_name": "zookeeper", "pod_name": "zoo-1"}}
     return [
-        {"resource": pod, "textPayload": text, "timestamp": at}
-        for text, at in ((CAUSE, LATE), (FULL, EARLY))  # the newest comes first
+        {"resource": pod, "textPayload": text, "timestamp": timestamp}
+        for text, timestamp in ((CAUSE, LATE), (FULL, EARLY))  # the newest comes first
     ]
 
 

@@ -58,9 +58,9 @@ def test_data_dir_is_examined_without_modification(
 ) -> None:
     folder = write_files(tmp_path, {**GOOD, **change})
     before = file_metadata(folder)
-    found = {finding.key for finding in data_folder.examine(folder)}
-    assert key in found
-    assert ("data-good" in found) == (key in ("data-good", *_MILD))
+    finding_keys = {finding.key for finding in data_folder.examine(folder)}
+    assert key in finding_keys
+    assert ("data-good" in finding_keys) == (key in ("data-good", *_MILD))
     assert file_metadata(folder) == before
 
 
@@ -84,19 +84,19 @@ def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> Non
     write_files(tmp_path / "srv/zk1", {**GOOD, "version-2/log.200000002": b""})
     cfg = b"tickTime=2000\ndataDir=/srv\nclientPort=2181\nsynclimit=5\n"
     compose = b"services: {a: {image: zookeeper:3.9}, b: {image: zookeeper:3.9}}\n"
-    odd = b"name: some pipeline\n"
+    other_yaml = b"name: some pipeline\n"
     files = {
         "zoo.cfg": cfg,
         "docker-compose.yml": compose,
-        "ci.yml": odd,
+        "ci.yml": other_yaml,
         "x.bin": b"z",
     }
     write_files(tmp_path, files)
-    found = {
+    finding_keys = {
         finding.key
         for finding in report.check_files([tmp_path], lambda _: ["192.0.2.1"])
     }
-    assert {"data-log-empty", "typo", "c-no-servers"} <= found
+    assert {"data-log-empty", "typo", "c-no-servers"} <= finding_keys
 
 
 def test_config_is_read_from_standard_input(
@@ -106,9 +106,9 @@ def test_config_is_read_from_standard_input(
         buffer = io.BytesIO(b"tickTime=2000\ndataDir=/srv/zk\nclientport=2181\n")
 
     monkeypatch.setattr(sys, "stdin", Standard)
-    found = report.check_files([Path("-")], lambda _: ["192.0.2.1"])
-    assert "typo" in {finding.key for finding in found}
-    assert all(finding.severity != FINE for finding in found)
+    findings = report.check_files([Path("-")], lambda _: ["192.0.2.1"])
+    assert "typo" in {finding.key for finding in findings}
+    assert all(finding.severity != FINE for finding in findings)
 
 
 def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) -> None:
@@ -117,9 +117,9 @@ def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) ->
     lines = b"".join(b"server.%d=z%d:2888:3888;2181\n" % (n, n) for n in (1, 2, 3))
     files = {"z.cfg": cfg, "z.cfg.dynamic": lines, "myid": b"2\n"}
     paths = [write_files(tmp_path, files) / name for name in files]
-    every = report.check_files(paths, lambda _: ["192.0.2.1"])
-    assert every == report.check_files(paths[:1], lambda _: ["192.0.2.1"])
-    assert all(finding.severity != FIX for finding in every)
+    all_findings = report.check_files(paths, lambda _: ["192.0.2.1"])
+    assert all_findings == report.check_files(paths[:1], lambda _: ["192.0.2.1"])
+    assert all(finding.severity != FIX for finding in all_findings)
     (tmp_path / "myid").write_bytes(b"two\n")
     findings = report.check_files(paths[1:], lambda _: ["192.0.2.1"])
     assert [finding.key for finding in findings if finding.key != "unread"] == [
@@ -146,8 +146,8 @@ def test_consecutive_rotated_logs_count_as_one_server(tmp_path: Path) -> None:
 
 def test_overlapping_logs_with_one_myid_count_as_two_servers(tmp_path: Path) -> None:
     reads = read(tmp_path, {"a.log": (0, 10), "b.log": (3, 12)})
-    (found,) = [finding for finding in find(reads) if finding.key == "one-myid"]
-    assert dict(found.params)["hosts"] == "a.log, b.log"
+    (result,) = [finding for finding in find(reads) if finding.key == "one-myid"]
+    assert dict(result.params)["hosts"] == "a.log, b.log"
     assert {entry.host for entry in reads} == {"a.log", "b.log"}
 
 

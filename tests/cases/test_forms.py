@@ -259,8 +259,8 @@ def test_format_specific_mistakes_are_found(form, old, new, key, tmp_path):
 def test_only_the_official_entrypoint_reads_its_variables(script, tmp_path):
     env = {"ZK_INIT_LIMIT": "20", "ZOO_AUTOPURGE_PURGEINTERVAL": "0"}
     image = {"image": "zookeeper:3.9"}
-    listed = [{"name": name, "value": value} for name, value in env.items()]
-    container = image | {"command": script, "env": listed}
+    env_entries = [{"name": name, "value": value} for name, value in env.items()]
+    container = image | {"command": script, "env": env_entries}
     documents = [
         container | {"replicaCount": 1},
         {"kind": "Pod", "spec": {"containers": [container]}},

@@ -84,16 +84,16 @@ def test_escape_sequences_never_reach_the_terminal(
         except LabError as refused:
             for phrase in (refused.message, refused.hint):
                 assert phrase is None or not control_characters(text(phrase, lang))
-    shown = capsys.readouterr()
-    assert not control_characters(shown.out + shown.err)
-    assert "\u202e" not in shown.out
+    captured = capsys.readouterr()
+    assert not control_characters(captured.out + captured.err)
+    assert "\u202e" not in captured.out
 
 
 def test_escape_sequences_in_a_question_are_not_printed() -> None:
-    found = answer("java.io.IOException: No space left on device \x1b[2J\u202e")
-    assert found is not None
-    assert "\x1b" not in text(found.title, "en")
-    assert "\u202e" not in text(found.title, "en")
+    reply = answer("java.io.IOException: No space left on device \x1b[2J\u202e")
+    assert reply is not None
+    assert "\x1b" not in text(reply.title, "en")
+    assert "\u202e" not in text(reply.title, "en")
 
 
 def test_endless_line_is_truncated() -> None:
@@ -143,24 +143,24 @@ def test_few_log_templates_are_tried_per_log_line(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Counts template matches instead of measuring time."""
-    tried = 0
+    attempts = 0
 
     def counting(probe: Callable[..., Sized]) -> Callable[..., Sized]:
         def counted(*args: str) -> Sized:
-            nonlocal tried
-            found = probe(*args)
-            tried += len(found)
-            return found
+            nonlocal attempts
+            result = probe(*args)
+            attempts += len(result)
+            return result
 
         return counted
 
-    counted = counting(rare_templates._candidates)
-    monkeypatch.setattr(rare_templates, "_candidates", counted)
+    counter = counting(rare_templates._candidates)
+    monkeypatch.setattr(rare_templates, "_candidates", counter)
     templates._recognise_by_class.cache_clear()  # other tests have filled it
     reads = read_files([str(LOG)])
     assert len(reads) > 400
     assert all(read.known for read in reads)
-    assert 0 < tried < 5 * len(reads)
+    assert 0 < attempts < 5 * len(reads)
 
 
 def test_a_gzip_bomb_is_refused(
@@ -188,8 +188,8 @@ def test_a_yaml_bomb_is_refused(tmp_path: Path, levels: int) -> None:
         documents(gzip_bomb(levels))
     path = tmp_path / "docker-compose.yml"
     path.write_text(gzip_bomb(levels))
-    (found,) = report.check_files([path], lambda _: ["192.0.2.1"])
-    assert found.key == "c-yaml"
+    (finding,) = report.check_files([path], lambda _: ["192.0.2.1"])
+    assert finding.key == "c-yaml"
 
 
 @pytest.mark.parametrize(
@@ -201,11 +201,11 @@ def test_malformed_yaml_is_reported_without_crashing(
     path = tmp_path / "docker-compose.yml"
     path.write_text(content)
     try:
-        found = report.check_files([path], lambda _: ["192.0.2.1"])
+        findings = report.check_files([path], lambda _: ["192.0.2.1"])
     except LabError as refused:
         assert refused.message.key == "doctor.nothing"
     else:
-        assert {finding.key for finding in found} == {"c-yaml"}
+        assert {finding.key for finding in findings} == {"c-yaml"}
 
 
 def test_a_huge_configuration_is_refused(tmp_path: Path) -> None:

@@ -37,8 +37,8 @@ def test_layout_matrix_has_at_least_250_combinations() -> None:
 
 @pytest.mark.parametrize("outer", OUTER)
 def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
-    found = {inner: keys(COMBINED[f"{outer}/{inner}"]) for inner in INNER}
-    assert found == {key: list(KEYS) for key in INNER}
+    keys_by_layout = {inner: keys(COMBINED[f"{outer}/{inner}"]) for inner in INNER}
+    assert keys_by_layout == {key: list(KEYS) for key in INNER}
 
 
 @pytest.mark.parametrize("outer", OUTER)
@@ -82,12 +82,12 @@ def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
 
 def test_log_layout_can_be_specified_explicitly() -> None:
     lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in LIFE]
-    given = named_layout("%c~%p~%d~%m")
-    found = explain_log(attribute_lines(read_lines(lines, given)))
-    assert [finding.known.key for finding in found if finding.known] == list(KEYS)
-    assert found[0].line.at_ms is not None
-    named = layout_of("compose,kafka")
-    (line,) = read_lines([f"zoo1 | [{STAMP}] INFO LOOKING (a.QuorumPeer)"], named)
+    layout = named_layout("%c~%p~%d~%m")
+    findings = explain_log(attribute_lines(read_lines(lines, layout)))
+    assert [finding.known.key for finding in findings if finding.known] == list(KEYS)
+    assert findings[0].line.at_ms is not None
+    by_name = layout_of("compose,kafka")
+    (line,) = read_lines([f"zoo1 | [{STAMP}] INFO LOOKING (a.QuorumPeer)"], by_name)
     assert (line.cls, line.source) == ("QuorumPeer", "zoo1")
 
 
@@ -137,12 +137,12 @@ def test_layout_detection_attempts_are_limited_on_noise() -> None:
     """Counts detection attempts instead of measuring time."""
     from labctl.diagnosis.logs import layout
 
-    tried = 0
+    attempts = 0
     real = layout.find_layout
 
     def counting(text: str) -> layout.Layout | None:
-        nonlocal tried
-        tried += 1
+        nonlocal attempts
+        attempts += 1
         return real(text)
 
     patch = pytest.MonkeyPatch()
@@ -151,4 +151,4 @@ def test_layout_detection_attempts_are_limited_on_noise() -> None:
         assert len(list(read_lines(f"noise {n}" for n in range(6000)))) == 6000
     finally:
         patch.undo()
-    assert tried <= layout._SAMPLE + layout._SEARCHES_MAX
+    assert attempts <= layout._SAMPLE + layout._SEARCHES_MAX

@@ -38,9 +38,9 @@ def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, ca
         Console("en").render(doctor([write_input(tmp_path / "zk.yaml", content)]))
         == INCONCLUSIVE
     )
-    shown = capsys.readouterr().out
-    assert "inconclusive" in shown
-    assert "none of the checks found a problem" not in shown
+    output = capsys.readouterr().out
+    assert "inconclusive" in output
+    assert "none of the checks found a problem" not in output
 
 
 @pytest.mark.parametrize("content", [RUN, f"NAME=zk\n{RUN}"])

@@ -41,14 +41,14 @@ def sandbox(monkeypatch):
 
 @pytest.mark.parametrize("name", EXPECTED)
 def test_sample_file_gets_the_expected_diagnosis(name, sandbox):
-    code, says, never = EXPECTED[name]
+    code, expected, never = EXPECTED[name]
     reply = sandbox.run(
         ["read" if name.endswith(".log") else "doctor", str(SAMPLES / name)]
     )
     assert reply.code == code
     assert never not in reply.out.replace(str(SAMPLES), "")
     rest = reply.out
-    for words in says:
+    for words in expected:
         assert words in rest
         rest = rest.partition(words)[2]
 

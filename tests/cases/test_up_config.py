@@ -42,8 +42,8 @@ def test_up_reports_config_errors_like_doctor_and_starts_nothing(
 ) -> None:
     faulty = file.read_text().replace(*FAULTS[key])
     file.write_text(faulty.replace("FOLDER", file.parent.as_posix()))
-    found = report.check_files([file], lambda _: ["192.0.2.1"])
-    faults = [finding for finding in found if finding.severity == FIX]
+    findings = report.check_files([file], lambda _: ["192.0.2.1"])
+    faults = [finding for finding in findings if finding.severity == FIX]
     assert key in {finding.key for finding in faults}
     with pytest.raises(LabError) as raised:
         up("x", LabSpec(config=str(file)), Console(lang), together=False, sure=True)
@@ -70,13 +70,13 @@ def test_each_config_warning_is_printed_once_across_files(
         (folder / f"n{number}").mkdir()
         (folder / f"zoo{number}.cfg").rename(folder / f"n{number}/zoo.cfg")
         (folder / f"n{number}/myid").write_text(f"{number}\n")
-    every = sorted(folder.glob("n*/zoo.cfg"))
-    found = report.check_files(every, lambda _: ["192.0.2.1"])
-    assert {finding.severity for finding in found} == {CONSIDER}
-    report.refuse_faults(Console(lang), every)
+    config_paths = sorted(folder.glob("n*/zoo.cfg"))
+    findings = report.check_files(config_paths, lambda _: ["192.0.2.1"])
+    assert {finding.severity for finding in findings} == {CONSIDER}
+    report.refuse_faults(Console(lang), config_paths)
     output = capsys.readouterr().out
-    assert len(output.splitlines()) == len({finding.key for finding in found})
-    first = {finding.key: finding for finding in reversed(found)}
+    assert len(output.splitlines()) == len({finding.key for finding in findings})
+    first = {finding.key: finding for finding in reversed(findings)}
     assert [
         finding
         for finding in first.values()

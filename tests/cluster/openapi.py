@@ -39,7 +39,7 @@ def operations() -> tuple[Operation, ...]:
 
     folder = Path(str(kubernetes.__file__)).parent / "client" / "api"
     texts = [(folder / name).read_text(encoding="utf-8") for name in _FILES]
-    found = [operation for text in texts for operation in _OPERATION.finditer(text)]
+    matches = [operation for text in texts for operation in _OPERATION.finditer(text)]
     return tuple(
         Operation(
             operation["method"],
@@ -47,19 +47,19 @@ def operations() -> tuple[Operation, ...]:
             frozenset(_QUERY.findall(operation[0])),
             "".join(_BODIES.findall(operation[0])),
         )
-        for operation in found
+        for operation in matches
     )
 
 
 def request_error(method: str, path: str, queries: Iterable[str], kind: str) -> str:
     """Return why a request is invalid, or "" if it is valid."""
-    known = [operation for operation in operations() if operation.path.fullmatch(path)]
-    named = [operation for operation in known if operation.method == method]
-    if not named:
-        return f"{path} has {[operation.method for operation in known]}, no {method}"
-    if unknown := set(queries) - named[0].queries:
+    routes = [operation for operation in operations() if operation.path.fullmatch(path)]
+    method_matches = [operation for operation in routes if operation.method == method]
+    if not method_matches:
+        return f"{path} has {[operation.method for operation in routes]}, no {method}"
+    if unknown := set(queries) - method_matches[0].queries:
         return f"{method} {path} has no parameter {unknown}"
-    if named[0].bodies and f"'{kind}'" not in named[0].bodies:
+    if method_matches[0].bodies and f"'{kind}'" not in method_matches[0].bodies:
         return f"{method} {path} takes no {kind}"
     return ""
 

@@ -30,8 +30,8 @@ def missing() -> str:
         return "a cluster of a test's own needs root"
     if not (PROGRAMS / "ready").exists():
         return "its programs are not here; with micromamba: make .venv/kubernetes/ready"
-    lost = [name for name in ("containerd", "ip", "openssl") if not which(name)]
-    return f"no {', '.join(lost)} in PATH" if lost else ""
+    absent = [name for name in ("containerd", "ip", "openssl") if not which(name)]
+    return f"no {', '.join(absent)} in PATH" if absent else ""
 
 
 @contextmanager

@@ -99,22 +99,22 @@ class Pod:
 
     def _command(self) -> list[str]:
         """Return the pod's command, or the image's default command."""
-        if asked := self.container.get("command"):
-            return [self._container_path(word) for word in asked]
+        if command := self.container.get("command"):
+            return [self._container_path(word) for word in command]
         (self.mounts["/data"] / "myid").write_text(self.environment["ZOO_MY_ID"])
         return [sys.executable, "-m", "node", str(self.mounts["/conf/zoo.cfg"])]
 
     def _environment(self) -> dict[str, str]:
-        given = {"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT)}
+        base_env = {"PATH": os.environ["PATH"], "PYTHONPATH": str(ROOT)}
         for variable in self.container["env"]:
             field = (
                 variable.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath", "")
             )
             label = field.removeprefix("metadata.labels['").removesuffix("']")
-            given[variable["name"]] = (
+            base_env[variable["name"]] = (
                 self.object["metadata"]["labels"][label] if field else variable["value"]
             )
-        return given
+        return base_env
 
     def _mount(self) -> None:
         volumes = {volume["name"]: volume for volume in self.spec["volumes"]}
@@ -124,12 +124,12 @@ class Pod:
         disk = self.mounts[data["mountPath"]] = self.folder / claim
         disk.mkdir(exist_ok=True)
         name = volumes[config["name"]]["configMap"]["name"]
-        found = self.find("configmaps", name)
-        assert found is not None, f"no ConfigMap {name}"
+        config_map = self.find("configmaps", name)
+        assert config_map is not None, f"no ConfigMap {name}"
         sid = self.environment["ZOO_MY_ID"]
         key = config["subPathExpr"].replace("$(ZOO_MY_ID)", sid)
         path = self.folder / f"{self.object['metadata']['uid']}.cfg"
-        text = found["data"][key]
+        text = config_map["data"][key]
         path.write_text(self._configured(text) if "hostname" in self.spec else text)
         self.mounts[config["mountPath"]] = path
 

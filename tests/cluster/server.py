@@ -55,25 +55,25 @@ class ApiServer:
 
     async def answer(self, request: web.Request) -> web.StreamResponse:
         """Handle one request, or reject it with the reason."""
-        found = _PATH.fullmatch(request.path)
+        match = _PATH.fullmatch(request.path)
         kind = request.content_type
         error = openapi.request_error(request.method, request.path, request.query, kind)
-        if error or found is None:
+        if error or match is None:
             self.violations.append(error or f"no such path: {request.path}")
             return _status(HTTPStatus.BAD_REQUEST, self.violations[-1])
         if request.headers.get("authorization") != f"Bearer {_TOKEN}":
             return _status(HTTPStatus.UNAUTHORIZED, "Unauthorized")
-        if lacking := self._missing_permission(request.method, found):
+        if lacking := self._missing_permission(request.method, match):
             return _status(HTTPStatus.FORBIDDEN, lacking)
-        kind, name = found["kind"], found["name"] or ""
+        kind, name = match["kind"], match["name"] or ""
         if request.method == "POST":
             return self._created(kind, await request.json())
         if not name:
             return self._listed(kind, request.query["labelSelector"])
         if (kind, name) not in self.objects:
             return _status(HTTPStatus.NOT_FOUND, f'{kind} "{name}" not found')
-        if found["below"]:
-            return await _SUBRESOURCES[found["below"]](request, self.pods[name])
+        if match["below"]:
+            return await _SUBRESOURCES[match["below"]](request, self.pods[name])
         if request.method == "PATCH":
             change = await request.json()
             self.objects[kind, name] = _merged(self.objects[kind, name], change)
@@ -117,11 +117,11 @@ class ApiServer:
         return web.json_response(wanted, status=HTTPStatus.CREATED)
 
     def _listed(self, kind: str, selector: str) -> web.Response:
-        wanted = dict(item.split("=") for item in selector.split(","))
+        labels = dict(item.split("=") for item in selector.split(","))
         items = [
             item
             for (of, _), item in self.objects.items()
-            if of == kind and wanted.items() <= item["metadata"]["labels"].items()
+            if of == kind and labels.items() <= item["metadata"]["labels"].items()
         ]
         return web.json_response({"kind": "List", "items": items})
 
@@ -169,21 +169,21 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
     answer = web.StreamResponse()
     answer.enable_chunked_encoding()
     await answer.prepare(request)
-    since = time.time() - int(request.query.get("sinceSeconds", 1 << 30))
+    since_s = time.time() - int(request.query.get("sinceSeconds", 1 << 30))
     stamp = "%Y-%m-%dT%H:%M:%S.%f000Z " if "timestamps" in request.query else ""
     sent = 0
     with suppress(ConnectionError):  # the client disconnected
         while True:
-            over = pod.object["status"]["phase"] in ("Succeeded", "Failed")
-            fresh = pod.lines[sent:]
-            sent += len(fresh)
+            is_over = pod.object["status"]["phase"] in ("Succeeded", "Failed")
+            new_lines = pod.lines[sent:]
+            sent += len(new_lines)
             if text := b"".join(
                 datetime.fromtimestamp(offset, UTC).strftime(stamp).encode() + line
-                for offset, line in fresh
-                if offset >= since
+                for offset, line in new_lines
+                if offset >= since_s
             ):
                 await answer.write(text)
-            if over or "follow" not in request.query:
+            if is_over or "follow" not in request.query:
                 break
             await asyncio.sleep(_POLL_S)
     return answer

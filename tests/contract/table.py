@@ -66,7 +66,7 @@ def _row(text: str) -> Row:
 
 def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
     """Run the commands and yield their actual outcomes."""
-    known: set[str] = set()
+    known_names: set[str] = set()
     for row in rows:
         line, _, stdin = row.command.partition(" <<< ")
         code, output = labctl(shlex.split(line), stdin.replace("; ", "\n"))
@@ -75,8 +75,8 @@ def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
         recording.write_text("")
         labctl(["export", "--format", "jsonl", "-o", str(recording)], "")
         records = [json.loads(line) for line in recording.read_text().splitlines()]
-        events = sorted(_event(r) for r in records if r["id"] not in known)
-        known |= {record["id"] for record in records}
+        events = sorted(_event(r) for r in records if r["id"] not in known_names)
+        known_names |= {record["id"] for record in records}
         lines = [_bare(line) for line in output.splitlines() if line.strip()]
         yield Row(row.command, code, states, " · ".join(filter(None, events)), lines)
 

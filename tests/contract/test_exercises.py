@@ -56,10 +56,10 @@ def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
 def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
     with Sandbox(seed=3) as sandbox:
         file = hand_in(sandbox, name, variant)
-        graded = json.loads(
+        report = json.loads(
             ok(sandbox, ["grade", str(file), "-f", "json", "--seed", "9"])
         )
-    assert graded["submissions"][0]["percent"] == 100
+    assert report["submissions"][0]["percent"] == 100
 
 
 @pytest.mark.stories

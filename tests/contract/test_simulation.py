@@ -79,10 +79,10 @@ def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) 
         assert recording(sandbox.folder) == story
     for path in folder.glob("sim/*.snapshot"):
         path.unlink()
-    elsewhere = {**os.environ, "PYTHONHASHSEED": "99", "TZ": "Asia/Shanghai"}
+    other_env = {**os.environ, "PYTHONHASHSEED": "99", "TZ": "Asia/Shanghai"}
     command = [sys.executable, "-m", "labctl", "tree"]
     process = subprocess.run(
-        command, env=elsewhere, cwd=ROOT, capture_output=True, check=True
+        command, env=other_env, cwd=ROOT, capture_output=True, check=True
     )
     assert not process.stderr
     assert recording(folder) == story
@@ -127,9 +127,9 @@ def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, c
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark
     run_commands(f"export {remark.split()[-1]} --format jsonl", "tree")
-    old_story, again = capsys.readouterr()
+    old_story, new_story = capsys.readouterr()
     assert "ClientDid" in old_story
-    assert not again
+    assert not new_story
 
 
 def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:

@@ -28,8 +28,8 @@ _clients = _Clients()
 
 def check_client(data: bytes) -> None:
     """Any client input leads to complete reply frames or a disconnect."""
-    world = _clients.fresh()
-    conn, received = _send_in_turns(world, [data])
+    harness = _clients.fresh()
+    conn, received = _send_in_turns(harness, [data])
     if conn.command:
         assert conn.command.encode() in FOUR_LETTER_WORDS
     offset = 0
@@ -44,10 +44,10 @@ def check_client(data: bytes) -> None:
 def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
     hello, rest = data[:49], data[49:400]  # the prefix of most seeds
-    whole, received = _send_in_turns(Standalone(), [hello, rest])
+    at_once, received = _send_in_turns(Standalone(), [hello, rest])
     drop, output_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
     assert received == output_bytewise
-    assert (whole.closing, whole.command) == (drop.closing, drop.command)
+    assert (at_once.closing, at_once.command) == (drop.closing, drop.command)
 
 
 def _bytes(data: bytes) -> list[bytes]:
@@ -112,5 +112,5 @@ def check_four_letters(data: bytes) -> None:
     for turn in (data, _bytes(data)):
         conn, _ = _send_in_turns(_clients.fresh(), [turn])
         records.append(conn.command)
-    known = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""
-    assert records == [known, known]
+    word = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""
+    assert records == [word, word]

@@ -33,21 +33,21 @@ def check_log(data: bytes) -> None:
     except StorageError as error:
         assert "log" in str(error), "the file is not named"
         return
-    kept = recovery.recent
-    assert [zxid for zxid, _ in kept] == [
-        jute.LONG.unpack_from(e, 12)[0] for _, e in kept
+    recent = recovery.recent
+    assert [zxid for zxid, _ in recent] == [
+        jute.LONG.unpack_from(e, 12)[0] for _, e in recent
     ]
-    if not kept or adler32(data) % 4:
+    if not recent or adler32(data) % 4:
         return
     copy = MemoryDisk()
     log = TxnLog(copy, preallocate_bytes=0)
-    for zxid, entry in kept:
+    for zxid, entry in recent:
         log.append([(zxid, entry)])
     batch = log.take()
     assert batch is not None
     log.write(batch)
-    written = [item for name in copy.names() for item in _entries(copy.read(name))]
-    assert written == [entry for _, entry in kept]
+    entries = [item for name in copy.names() for item in _entries(copy.read(name))]
+    assert entries == [entry for _, entry in recent]
 
 
 def _with_valid_checksums(data: bytes) -> bytes:
@@ -67,12 +67,12 @@ def _with_valid_checksums(data: bytes) -> bytes:
 
 
 def _entries(log: bytes) -> list[bytes]:
-    found, offset = [], len(HEADER)
+    entries, offset = [], len(HEADER)
     while offset + 12 <= len(log):
         _, length = _LOG_RECORD.unpack_from(log, offset)
-        found.append(log[offset + 12 : offset + 12 + length])
+        entries.append(log[offset + 12 : offset + 12 + length])
         offset += 13 + length
-    return found
+    return entries
 
 
 def check_snapshot(data: bytes) -> None:
@@ -84,8 +84,8 @@ def check_snapshot(data: bytes) -> None:
     except StorageError as error:
         assert "snapshot.7" in str(error)
         return
-    once = b"".join(file_chunks(tree, 0))
-    assert b"".join(file_chunks(load_file(once), 0)) == once
+    encoded = b"".join(file_chunks(tree, 0))
+    assert b"".join(file_chunks(load_file(encoded), 0)) == encoded
 
 
 def check_stream(data: bytes) -> None:
@@ -102,13 +102,13 @@ def check_stream(data: bytes) -> None:
                     break
         except MalformedRecord as error:
             reason = type(error).__name__
-        written = b"".join(stream_chunks(reader.tree)) if rest is not None else b""
-        outcomes.append((rest, reason, written))
+        encoded = b"".join(stream_chunks(reader.tree)) if rest is not None else b""
+        outcomes.append((rest, reason, encoded))
     assert outcomes[0] == outcomes[1]
     if outcomes[0][2]:
-        again = StreamReader()
-        assert again.feed(outcomes[0][2]) == b""
-        assert b"".join(stream_chunks(again.tree)) == outcomes[0][2]
+        second_reader = StreamReader()
+        assert second_reader.feed(outcomes[0][2]) == b""
+        assert b"".join(stream_chunks(second_reader.tree)) == outcomes[0][2]
 
 
 def check_epoch(data: bytes) -> None:

@@ -24,23 +24,23 @@ def check_quorum(data: bytes) -> None:
 def check_quorum_bytewise(data: bytes) -> None:
     """Packets decode the same when they arrive one byte at a time."""
     data = data[:500]
-    taken: list[list[quorum.Batch]] = []
+    results: list[list[quorum.Batch]] = []
     for step in (len(data) or 1, 1):
-        buffer, found = b"", list[quorum.Batch]()
+        buffer, batches = b"", list[quorum.Batch]()
         try:
             for offset in range(0, len(data), step):
                 buffer += data[offset : offset + step]
                 runs, end = quorum.unpack_packets(buffer)
                 while runs:
-                    found += one_by_one(runs)
+                    batches += one_by_one(runs)
                     buffer = buffer[end:]
                     runs, end = quorum.unpack_packets(buffer)
         except ProtocolViolation:
-            found.append(quorum.Batch.of(-1, -1))
-        taken.append(found)
+            batches.append(quorum.Batch.of(-1, -1))
+        results.append(batches)
     # A violation in the same chunk hides the packets before it; their link ends.
-    whole, bytewise = taken
-    assert whole == bytewise or whole[-1:] == bytewise[-1:]
+    at_once, bytewise = results
+    assert at_once == bytewise or at_once[-1:] == bytewise[-1:]
 
 
 def check_payloads(data: bytes) -> None:
@@ -78,13 +78,13 @@ def check_vote(data: bytes) -> None:
 def check_greeting(data: bytes) -> None:
     """An election greeting is decoded, incomplete or rejected."""
     try:
-        found = notification.unpack_greeting(data)
+        parsed = notification.unpack_greeting(data)
     except ProtocolViolation:
         return
-    if found is None:
+    if parsed is None:
         assert len(data) < 20 + notification.GREETING_MAX
         return
-    greeting, end = found
+    greeting, end = parsed
     assert end <= len(data)
     if greeting.addresses:
         decoded = notification.unpack_greeting(notification.pack_greeting(greeting))

@@ -25,16 +25,16 @@ def config_seeds() -> tuple[bytes, ...]:
 def check_config(data: bytes) -> None:
     """A zoo.cfg gives a Config or a one-line error."""
     try:
-        found = config.read_config("zoo.cfg", str(data, "utf-8", "surrogateescape"))
+        parsed = config.read_config("zoo.cfg", str(data, "utf-8", "surrogateescape"))
     except config.ConfigError as error:
         assert "zoo.cfg" in str(error) or "myid" in str(error)
         assert "\n" not in str(error)
         return
-    for sid, server in found.servers.items():
+    for sid, server in parsed.servers.items():
         decoded = members.parse_server(server.describe())
         assert decoded is not None
         assert decoded._replace(sid=sid).describe() == server.describe()
-    assert found.membership().endswith("version=0")
+    assert parsed.membership().endswith("version=0")
 
 
 def check_properties(data: bytes) -> None:
@@ -42,16 +42,16 @@ def check_properties(data: bytes) -> None:
     text = str(data, "utf-8", "replace")
     count = len(text.splitlines())
     try:
-        found = properties.parse_properties(text)
+        parsed = properties.parse_properties(text)
     except properties.PropertiesError as error:
         assert 1 <= error.line <= count
         return
-    assert all(1 <= item.line <= count for item in found)
+    assert all(1 <= item.line <= count for item in parsed)
     if adler32(data) % 4:
         return  # to write it is dearer than to read it
-    written = "\n".join(f"{_escaped(p.key)}={_escaped(p.value)}" for p in found)
-    decoded = properties.parse_properties(written)
-    assert [p[:2] for p in decoded] == [p[:2] for p in found]
+    source = "\n".join(f"{_escaped(p.key)}={_escaped(p.value)}" for p in parsed)
+    decoded = properties.parse_properties(source)
+    assert [p[:2] for p in decoded] == [p[:2] for p in parsed]
 
 
 def _escaped(text: str) -> str:
@@ -134,7 +134,7 @@ def check_event(data: bytes) -> None:
     record = events.decode(str(data, "utf-8", "replace"))
     if record is None:
         return
-    once = events.encode(record)
-    decoded = events.decode(once)
+    encoded = events.encode(record)
+    decoded = events.decode(encoded)
     assert decoded is not None
-    assert events.encode(decoded) == once
+    assert events.encode(decoded) == encoded

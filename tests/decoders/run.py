@@ -60,25 +60,25 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
             decoder.check(data)
         except Exception as error:
             raise PropertyViolation(_replay(decoder, seed, index, data)) from error
-        took = clock() - before
-        if took > SUSPECT_S:
-            reached = steps(decoder.check, data)
-            if reached > STEPS_MAX or took > FAR_S:
-                reason = f"takes {reached} steps and {1000 * took:.1f} ms"
+        elapsed_s = clock() - before
+        if elapsed_s > SUSPECT_S:
+            step_count = steps(decoder.check, data)
+            if step_count > STEPS_MAX or elapsed_s > FAR_S:
+                reason = f"takes {step_count} steps and {1000 * elapsed_s:.1f} ms"
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"
                 )
-        slowest = max(slowest, took)
+        slowest = max(slowest, elapsed_s)
         if index % MEMORY_EVERY == 0:
-            used = _memory(decoder, data)
-            if used > MEMORY_PER_BYTE * len(data) + MEMORY_MORE:
-                reason = f"takes {used} bytes for {len(data)}"
+            used_bytes = _memory(decoder, data)
+            if used_bytes > MEMORY_PER_BYTE * len(data) + MEMORY_MORE:
+                reason = f"takes {used_bytes} bytes for {len(data)}"
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"
                 )
-            peak = max(peak, used)
-    took = time.perf_counter() - started
-    return Result(inputs, took, 1000 * slowest, peak)
+            peak = max(peak, used_bytes)
+    elapsed_s = time.perf_counter() - started
+    return Result(inputs, elapsed_s, 1000 * slowest, peak)
 
 
 def steps(check: Callable[[bytes], None], data: bytes) -> int:

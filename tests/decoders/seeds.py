@@ -89,7 +89,7 @@ def quorum_packets() -> tuple[bytes, ...]:
     bare = [pack_packets(Batch.of(kind, 0x100000001 + kind)) for kind in PacketType]
     forwarded = pack_request(7, 1, Op.SET_DATA, b"body")
     ids = (Id("ip", "127.0.0.1"), Id("digest", "bob:hash"))
-    ours = [
+    packets = [
         pack_packets(Batch(PacketType.REQUEST, [(-1, forwarded)], [ids])),
         pack_packets(Batch.of(PacketType.PROPOSAL, 0x100000001, bytes(40))),
         pack_packets(Batch.of(PacketType.PING, 1, pack_touches({1: 4000, 2: 9000}))),
@@ -100,43 +100,43 @@ def quorum_packets() -> tuple[bytes, ...]:
     ]
     names = ("leader", "follower-diff", "follower-trunc", "observer")
     recorded = [messages.data for name in names for messages in conversation(name)]
-    return (b"".join(bare), b"".join(ours), *ours, *(r for r in recorded if r))
+    return (b"".join(bare), b"".join(packets), *packets, *(r for r in recorded if r))
 
 
 @cache
 def greetings() -> tuple[bytes, ...]:
     """Return every form of election greeting, some followed by a vote."""
-    one = pack_greeting(Greeting(3, ("127.0.0.1:3888",)))
-    many = pack_greeting(Greeting(2, ("h1:3888", "[::1]:3889")))
+    greeting = pack_greeting(Greeting(3, ("127.0.0.1:3888",)))
+    multi_greeting = pack_greeting(Greeting(2, ("h1:3888", "[::1]:3889")))
     messages = [
         m.data for m in conversation("election") if m.what.startswith("initial")
     ]
-    return (one, many, bytes(7) + b"\5", *messages)
+    return (greeting, multi_greeting, bytes(7) + b"\5", *messages)
 
 
 @cache
 def votes() -> tuple[bytes, ...]:
     """Return notifications in every protocol version."""
     full = pack_vote(Notification(0, 3, 0x500000001, 2, 5, config=CONFIG))
-    bare = pack_vote(Notification(2, 1, 1 << 32, 1, 1))
+    bare_vote = pack_vote(Notification(2, 1, 1 << 32, 1, 1))
     messages = [m.data[4:] for m in conversation("election") if "initial" not in m.what]
-    return (full, bare, bare[:28], bare[:36], bare[:40], *messages)
+    return (full, bare_vote, bare_vote[:28], bare_vote[:36], bare_vote[:40], *messages)
 
 
 @cache
 def entries() -> tuple[tuple[int, bytes], ...]:
     """Transactions that build a small tree, with their zxids."""
-    world = Standalone()
-    found: list[bytes] = []
-    conn = world.service.connect("127.0.0.1:5000", 0)
+    harness = Standalone()
+    samples: list[bytes] = []
+    conn = harness.service.connect("127.0.0.1:5000", 0)
     if conn is None:
         raise AssertionError("the service refuses its first client")
-    world.service.feed(conn, connect_request(), 0)
-    found += world.commit()
+    harness.service.feed(conn, connect_request(), 0)
+    samples += harness.commit()
     for xid, path in enumerate(("/a", "/a/b", "/e"), 1):
         body = pack(CreateRequest(path, b"data", ACLS, xid // 3))
-        world.service.feed(conn, request(xid, Op.CREATE, body), 0)
-        found += world.commit()
+        harness.service.feed(conn, request(xid, Op.CREATE, body), 0)
+        samples += harness.commit()
     requests = (
         (Op.SET_DATA, pack(SetDataRequest("/a", b"other", -1))),
         (Op.SET_ACL, pack(SetACLRequest("/a", ACLS[:1], -1))),
@@ -144,9 +144,9 @@ def entries() -> tuple[tuple[int, bytes], ...]:
         (Op.CLOSE_SESSION, b""),
     )
     for xid, (op, body) in enumerate(requests, 4):
-        world.service.feed(conn, request(xid, op, body), 0)
-        found += world.commit()
-    return tuple(enumerate(found, 1))
+        harness.service.feed(conn, request(xid, op, body), 0)
+        samples += harness.commit()
+    return tuple(enumerate(samples, 1))
 
 
 @cache
@@ -168,12 +168,12 @@ def logs() -> tuple[bytes, ...]:
 @cache
 def tree() -> Tree:
     """Return a small tree with sessions, ephemerals and two ACLs."""
-    world = Standalone()
-    conn = world.connect()
+    harness = Standalone()
+    conn = harness.connect()
     for xid, path in enumerate(("/a", "/a/b", "/e"), 1):
         body = pack(CreateRequest(path, b"data", ACLS, xid // 3))
-        world.ask(conn, Op.CREATE, body, xid)
-    return world.tree
+        harness.ask(conn, Op.CREATE, body, xid)
+    return harness.tree
 
 
 @cache

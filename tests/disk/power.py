@@ -91,9 +91,9 @@ class PowerDisk:
         self._whole(when)
         old, new = self.durable.get(name, b""), self.files[name]
         for _ in range(8):
-            kept = [self._chance.random() < 0.5 for _ in sectors(new)]
+            kept_sectors = [self._chance.random() < 0.5 for _ in sectors(new)]
             torn = dict(self.durable)
-            torn[name] = with_sectors_kept(old, new, kept)
+            torn[name] = with_sectors_kept(old, new, kept_sectors)
             self.images.append((f"{when}, torn", torn))
 
 

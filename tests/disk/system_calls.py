@@ -110,17 +110,17 @@ class Recorder:
         REAL.close(fd)
 
     def pwrite(self, fd: int, data: Any, offset: int) -> int:
-        written = REAL.pwrite(fd, data, offset)
-        self._wrote(fd, bytes(data)[:written], offset)
-        return int(written)
+        byte_count = REAL.pwrite(fd, data, offset)
+        self._wrote(fd, bytes(data)[:byte_count], offset)
+        return int(byte_count)
 
     def write(self, fd: int, data: Any) -> int:
         if fd not in self._open:
             return int(REAL.write(fd, data))
         offset = os.lseek(fd, 0, os.SEEK_CUR)
-        written = REAL.write(fd, data)
-        self._wrote(fd, bytes(data)[:written], offset)
-        return int(written)
+        byte_count = REAL.write(fd, data)
+        self._wrote(fd, bytes(data)[:byte_count], offset)
+        return int(byte_count)
 
     def ftruncate(self, fd: int, size: int) -> None:
         REAL.ftruncate(fd, size)
@@ -296,13 +296,13 @@ class CallReplayer:
         ordered = self.system == "win32"
         for changes in _prefixes(self.changes) if ordered else _subsets(self.changes):
             names = _after(self.names, changes)
-            held = {number for number in names.values() if number}
-            unsure = [n for n in held if len(self.files[n].left()) > 1]
-            sure = not unsure or (ordered and changes != self.changes)
-            for which in range(1 if sure else 4):
-                content = {n: self.files[n].left()[0] for n in held}
-                for number in unsure:
-                    content[number] = self.files[number].left()[which]
+            linked_files = {number for number in names.values() if number}
+            unsure_files = [n for n in linked_files if len(self.files[n].left()) > 1]
+            is_certain = not unsure_files or (ordered and changes != self.changes)
+            for variant in range(1 if is_certain else 4):
+                content = {n: self.files[n].left()[0] for n in linked_files}
+                for number in unsure_files:
+                    content[number] = self.files[number].left()[variant]
                 yield self._image(names, content)
 
     def _change(self, gone: str, come: str, file: int) -> None:
@@ -316,19 +316,19 @@ class CallReplayer:
     def _image(self, names: dict[str, int], content: dict[int, bytes]) -> Image:
         image = {}
         for name, number in names.items():
-            above = [str(folder) for folder in Path(name).parents][:-1]
-            if all(folder in names for folder in above):
+            parents = [str(folder) for folder in Path(name).parents][:-1]
+            if all(folder in names for folder in parents):
                 image[name if number else f"{name}/"] = content.get(number, b"")
         return image
 
 
 def _after(names: dict[str, int], changes: Sequence[_Change]) -> dict[str, int]:
-    left = dict(names)
+    remaining = dict(names)
     for change in changes:
-        left.pop(change.gone, None)
+        remaining.pop(change.gone, None)
         if change.come:
-            left[change.come] = change.file
-    return left
+            remaining[change.come] = change.file
+    return remaining
 
 
 def _prefixes(changes: list[_Change]) -> Iterator[list[_Change]]:
@@ -339,10 +339,10 @@ def _prefixes(changes: list[_Change]) -> Iterator[list[_Change]]:
 
 def _subsets(changes: list[_Change]) -> Iterator[list[_Change]]:
     """Yield every subset of the changes that may survive, in order."""
-    sure, unsure = changes[:-SUBSETS_MAX], changes[-SUBSETS_MAX:]
-    for count in range(len(unsure) + 1):
-        for kept in combinations(unsure, count):
-            yield sure + list(kept)
+    settled_changes, unsure_changes = changes[:-SUBSETS_MAX], changes[-SUBSETS_MAX:]
+    for count in range(len(unsure_changes) + 1):
+        for subset in combinations(unsure_changes, count):
+            yield settled_changes + list(subset)
 
 
 def on_disk(root: Path) -> Image:

@@ -41,7 +41,7 @@ def power_cut_outcomes(
     storage.close()
     images = [*disk.images, ("at the end", dict(disk.files))]
     assert len(images) >= least, "nothing was written: this test shows nothing"
-    return [(when, image, recover_image(image)) for when, image in images]
+    return [(cut_point, image, recover_image(image)) for cut_point, image in images]
 
 
 def prefixes(zxids: list[int], least: int) -> list[tuple[int, ...]]:
@@ -62,8 +62,8 @@ def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
         storage.append([(E1[6], entry(E1[6]))])
         storage.flush()
 
-    for when, _, result in power_cut_outcomes(disk, tmp_path, log_three_more):
-        assert result.zxids in prefixes(E1[:7], 3), when
+    for cut_point, _, result in power_cut_outcomes(disk, tmp_path, log_three_more):
+        assert result.zxids in prefixes(E1[:7], 3), cut_point
 
 
 def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
@@ -81,8 +81,8 @@ def test_power_cut_during_truncate_keeps_the_retained_prefix(
     tmp_path: Path, keep: int
 ) -> None:
     disk = PowerDisk({"snapshot.0": BASE})
-    for at in (0, 3, 6):
-        write_log(disk, E1[at : at + 3])
+    for index in (0, 3, 6):
+        write_log(disk, E1[index : index + 3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))
     if keep >= 4:
         disk.replace(f"snapshot.{E1[3]:x}", snapshot_of(E1[:4]))
@@ -92,8 +92,8 @@ def test_power_cut_during_truncate_keeps_the_retained_prefix(
         disk, tmp_path, lambda storage: storage.truncate(E1[keep - 1]) and None
     )
 
-    for when, _, result in results:
-        assert result.zxids in prefixes(E1, keep), when
+    for cut_point, _, result in results:
+        assert result.zxids in prefixes(E1, keep), cut_point
     assert results[-1][2].zxids == tuple(E1[:keep])
 
 
@@ -109,8 +109,8 @@ def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> Non
         disk, tmp_path, lambda storage: storage.truncate(E1[1]) and None
     )
 
-    for when, _, result in results:
-        assert result.zxids in [*prefixes(E1, 8), *prefixes(E1[:3], 2)], when
+    for cut_point, _, result in results:
+        assert result.zxids in [*prefixes(E1, 8), *prefixes(E1[:3], 2)], cut_point
     assert results[-1][2].zxids == tuple(E1[:2])
 
     disk = PowerDisk(image)
@@ -154,9 +154,9 @@ def test_power_cut_during_adopt_leaves_the_old_or_new_history(
         disk, tmp_path, lambda storage: storage.adopt(tree_of(theirs), theirs[-1])
     )
 
-    for when, image, result in results:
+    for cut_point, image, result in results:
         allowed = [*prefixes(old, 3), tuple(theirs)]
-        assert result.zxids in allowed, (when, sorted(image), result)
+        assert result.zxids in allowed, (cut_point, sorted(image), result)
     assert results[-1][2].zxids == tuple(theirs)
 
 
@@ -164,18 +164,18 @@ def test_power_cut_during_adopt_leaves_the_old_or_new_history(
 def test_logging_after_an_adopted_tree_is_crash_safe(
     tmp_path: Path, purged: bool
 ) -> None:
-    theirs = E1[:6] + E2[:1]
+    leader_log = E1[:6] + E2[:1]
     disk = disk_with_uncommitted_tail(purged=purged)
 
     def adopt_and_log(storage: Store) -> None:
-        storage.adopt(tree_of(theirs), theirs[-1])
+        storage.adopt(tree_of(leader_log), leader_log[-1])
         disk.images.clear()
         for zxid in E3[:3]:
             storage.append([(zxid, entry(zxid))])
         storage.flush()
 
-    for when, _, result in power_cut_outcomes(disk, tmp_path, adopt_and_log):
-        assert result.zxids in prefixes(theirs + E3[:3], len(theirs)), when
+    for cut_point, _, result in power_cut_outcomes(disk, tmp_path, adopt_and_log):
+        assert result.zxids in prefixes(leader_log + E3[:3], len(leader_log)), cut_point
 
 
 def test_power_cut_during_a_snapshot_loses_nothing(tmp_path: Path) -> None:
@@ -221,9 +221,9 @@ def corruptions(data: bytes) -> list[bytes]:
     """Return the file truncated at every length, and with each bit flipped."""
     images = [data[:length] for length in range(len(data))]
     for bit in range(8 * len(data)):
-        turned = bytearray(data)
-        turned[bit // 8] ^= 1 << bit % 8
-        images.append(bytes(turned))
+        flipped = bytearray(data)
+        flipped[bit // 8] ^= 1 << bit % 8
+        images.append(bytes(flipped))
     return images
 
 
@@ -233,13 +233,13 @@ def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
     write_log(disk, E1[2:6])
     write_log(disk, E1[6:])
     name = f"snapshot.{E1[5]:x}"
-    alone = {name: newest, f"log.{E1[6]:x}": disk.files[f"log.{E1[6]:x}"]}
+    files = {name: newest, f"log.{E1[6]:x}": disk.files[f"log.{E1[6]:x}"]}
     older_layouts = newest[:-21], newest[:-54]  # without last zxid, without digest
     for data in corruptions(newest)[::3]:
         assert recover_image({**disk.files, name: data}).zxids == tuple(E1)
         if data in older_layouts:
             continue
-        result = recover_image({**alone, name: data})
+        result = recover_image({**files, name: data})
         assert name in result.refused, "half a snapshot must not pass for a whole one"
 
 
@@ -276,8 +276,8 @@ def test_power_cut_during_recovery_loses_nothing() -> None:
 
     assert f"log.{E1[3]:x}" not in disk.files
     assert disk.images
-    for when, image in disk.images:
-        assert recover_image(image).zxids == tuple(E1[:3]), when
+    for cut_point, image in disk.images:
+        assert recover_image(image).zxids == tuple(E1[:3]), cut_point
 
 
 def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
@@ -292,12 +292,12 @@ def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
     disk.images.clear()
 
     results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
-    for when, image, result in results:
-        assert result.zxids == tuple(E1[:8]), when
-        left = dict(image)
+    for cut_point, image, result in results:
+        assert result.zxids == tuple(E1[:8]), cut_point
+        remaining = dict(image)
         for name in snapshot_names(list(image))[:-1]:
-            del left[name]
-            assert recover_image(left).zxids == tuple(E1[:8]), (when, name)
+            del remaining[name]
+            assert recover_image(remaining).zxids == tuple(E1[:8]), (cut_point, name)
     names = sorted(results[-1][1])
     assert names == sorted(
         [f"snapshot.{zxid:x}" for zxid in E1[3:6]]
@@ -313,10 +313,10 @@ def test_interrupted_purge_completes_on_the_next_run(tmp_path: Path) -> None:
     disk.images.clear()
     results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
     ends = set()
-    for when, image, _ in results:
+    for cut_point, image, _ in results:
         restarted = PowerDisk(image)
         storage = storage_on(restarted, tmp_path)
-        assert storage.recover().last_zxid == E1[5], when
+        assert storage.recover().last_zxid == E1[5], cut_point
         storage.purge()
         ends.add(tuple(restarted.names()))
     assert ends == {tuple(sorted(results[-1][1]))}

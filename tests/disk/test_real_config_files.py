@@ -27,8 +27,8 @@ def versions(folder: Path, image: Image) -> tuple[int, int]:
         path.unlink()
     for name, data in image.items():
         (folder / name).write_bytes(data)
-    known = membership(load_config(str(folder / "zoo.cfg")))
-    return known.committed.version, known.last_seen.version
+    members = membership(load_config(str(folder / "zoo.cfg")))
+    return members.committed.version, members.last_seen.version
 
 
 @pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
@@ -49,11 +49,11 @@ def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
             recorder.promise({state, next_state})
             files.save(now, coming)
             recorder.promise({state := next_state})
-    machine, allowed, judged = CallReplayer(recorder), {(0, 0)}, 0
+    machine, allowed, checked_count = CallReplayer(recorder), {(0, 0)}, 0
     for call in recorder.calls:
         machine.do(call)
         allowed = call.promise or allowed
         for image in machine.left():
             assert versions(tmp_path, image) in allowed, sorted(image)
-            judged += 1
-    assert judged > 40
+            checked_count += 1
+    assert checked_count > 40

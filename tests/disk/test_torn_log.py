@@ -100,9 +100,9 @@ def test_recovery_handles_any_subset_of_the_last_eight_sectors(
 ) -> None:
     synced, full_log = log_of(first, extra, size)
     old = synced.ljust(len(full_log), b"\0")
-    kept = [True] * (len(sectors(full_log)) - 8)
-    assert len(kept) * 512 <= len(synced) + 512, "the last write has eight sectors"
-    images = (with_sectors_kept(old, full_log, kept + subset) for subset in subsets(8))
+    flags = [True] * (len(sectors(full_log)) - 8)
+    assert len(flags) * 512 <= len(synced) + 512, "the last write has eight sectors"
+    images = (with_sectors_kept(old, full_log, flags + subset) for subset in subsets(8))
     check_images("sectors", images, [*SYNCED, *extra])
 
 
@@ -126,20 +126,20 @@ def test_recovery_handles_trailing_zeros_or_garbage() -> None:
 
 def test_corruption_before_the_last_record_is_rejected() -> None:
     _synced, full_log = log_of(20, [4], 40)
-    later = PowerDisk({"snapshot.0": BASE, "log.1": full_log})
-    write_log(later, [5, 6])
-    lost = 0
+    later_disk = PowerDisk({"snapshot.0": BASE, "log.1": full_log})
+    write_log(later_disk, [5, 6])
+    lost_count = 0
     for bit in range(8 * len(HEADER), 8 * len(full_log)):
         data = bytearray(full_log)
         data[bit // 8] ^= 1 << bit % 8
-        result = recover_image({**later.files, "log.1": bytes(data)})
-        lost += not result.refused
-    assert lost == 0, "a hole in the middle of history must be refused"
+        result = recover_image({**later_disk.files, "log.1": bytes(data)})
+        lost_count += not result.refused
+    assert lost_count == 0, "a hole in the middle of history must be refused"
 
 
 def test_enough_disk_images_were_checked() -> None:
     if len(counted) < len(IMAGES):
         return  # asked for by hand: only a part of this file ran
-    assert all(counted[kind] >= least for kind, least in IMAGES.items()), counted
+    assert all(counted[kind] >= minimum for kind, minimum in IMAGES.items()), counted
     assert sum(counted.values()) >= 20_000, counted
     assert entry(1) != entry(2)

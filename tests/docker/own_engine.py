@@ -28,8 +28,8 @@ def missing() -> str:
     """Return why a test engine cannot run here, or an empty string."""
     if os.getuid():
         return "an engine of a test's own needs root"
-    lost = [name for name in ("dockerd", "ip", "nsenter") if not shutil.which(name)]
-    return f"no {', '.join(lost)} in PATH" if lost else ""
+    absent = [name for name in ("dockerd", "ip", "nsenter") if not shutil.which(name)]
+    return f"no {', '.join(absent)} in PATH" if absent else ""
 
 
 def _run(*words: str) -> None:

@@ -106,13 +106,13 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     project: Project,
 ) -> None:
     """The project name changes when its directory is renamed, for example."""
-    usual = project.variables["COMPOSE_PROJECT_NAME"]
+    default_name = project.variables["COMPOSE_PROJECT_NAME"]
     assert EMPTY in project.startup_log()
     project.run("down")
-    project.variables["COMPOSE_PROJECT_NAME"] = f"{usual}-renamed"
+    project.variables["COMPOSE_PROJECT_NAME"] = f"{default_name}-renamed"
     assert EMPTY in project.startup_log()
     project.run("down", "-v")
-    project.variables["COMPOSE_PROJECT_NAME"] = usual
+    project.variables["COMPOSE_PROJECT_NAME"] = default_name
     assert EMPTY not in project.startup_log()
 
 

@@ -75,8 +75,8 @@ class DockerEnsemble:
         def probe() -> int:
             modes = {sid: self.mode(sid) for sid in (1, 2, 3)}
             leaders = [sid for sid, mode in modes.items() if mode == "leader"]
-            alone = len(leaders) != 1 or "follower" not in modes.values()
-            return 0 if alone else leaders[0]
+            is_unsettled = len(leaders) != 1 or "follower" not in modes.values()
+            return 0 if is_unsettled else leaders[0]
 
         return wait_for(probe, "one server leads another", self._modes)
 

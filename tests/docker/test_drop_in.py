@@ -48,11 +48,11 @@ class Containers:
 
 @pytest.fixture
 def containers(image: str) -> Iterator[Containers]:
-    found = Containers(image)
+    group = Containers(image)
     try:
-        yield found
+        yield group
     finally:
-        docker("rm", "-f", "-v", *found.names)
+        docker("rm", "-f", "-v", *group.names)
 
 
 @pytest.mark.compose
@@ -89,8 +89,8 @@ def test_the_official_compose_example_runs_with_our_image(
 
     try:
         compose("up", "-d")
-        whole = {"serves as leader": 1, "serves as follower": 2}
-        wait_for(lambda: modes() == whole, "a quorum", modes)
+        expected = {"serves as leader": 1, "serves as follower": 2}
+        wait_for(lambda: modes() == expected, "a quorum", modes)
         with connected(",".join(f"127.0.0.1:{port}" for port in ports)) as client:
             client.create("/kept", b"through a fail-over")
         (leader,) = wait_for(leaders, "who leads", modes)
@@ -98,7 +98,7 @@ def test_the_official_compose_example_runs_with_our_image(
         assert docker("inspect", "-f", "{{.State.ExitCode}}", leader) == "0"
         wait_for(lambda: modes().get("serves as leader") == 1, "another", modes)
         docker("start", leader)
-        wait_for(lambda: modes() == whole, "three again", modes)
+        wait_for(lambda: modes() == expected, "three again", modes)
         with connected(f"127.0.0.1:{ports[0]}") as client:
             assert client.get("/kept")[0] == b"through a fail-over"
     finally:

@@ -20,11 +20,11 @@ FILES = sorted(Path(__file__).with_name("healthy").glob("*.yml"))
 @pytest.mark.compose
 @pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
 def test_a_service_starts_once_zookeeper_is_healthy(file, image, tmp_path):
-    ours = tmp_path / "docker-compose.yml"
-    ours.write_text(file.read_text().replace("zookeeper:3.9", image))
+    compose_path = tmp_path / "docker-compose.yml"
+    compose_path.write_text(file.read_text().replace("zookeeper:3.9", image))
 
     def compose(*words):
-        project = ["-p", f"quorumlab-healthy-{os.getpid()}", "-f", str(ours)]
+        project = ["-p", f"quorumlab-healthy-{os.getpid()}", "-f", str(compose_path)]
         return subprocess.check_output([*engine.compose(), *project, *words], text=True)
 
     try:
@@ -56,10 +56,10 @@ def test_official_stack_forms_a_quorum_in_a_swarm(image, tmp_path):
     file = tmp_path / "stack.yml"
     file.write_text(yaml.safe_dump({"version": "3.8", **stack}))
     name = f"quorumlab-stack-{os.getpid()}"
-    ours = ("-q", "--filter", f"label=com.docker.stack.namespace={name}")
+    filter_args = ("-q", "--filter", f"label=com.docker.stack.namespace={name}")
 
     def modes():
-        return sorted(map(mode, docker("ps", *ours).split()))
+        return sorted(map(mode, docker("ps", *filter_args).split()))
 
     try:
         docker("stack", "deploy", "--resolve-image", "never", "-c", str(file), name)
@@ -70,7 +70,7 @@ def test_official_stack_forms_a_quorum_in_a_swarm(image, tmp_path):
         )
     finally:
         docker("stack", "rm", name)
-        wait_for(lambda: not docker("ps", "-a", *ours), "its tasks are gone")
+        wait_for(lambda: not docker("ps", "-a", *filter_args), "its tasks are gone")
 
 
 def mode(container):

@@ -65,21 +65,21 @@ def test_wheel_rebuilt_from_an_installed_package_can_be_installed(tmp_path: Path
     target = tmp_path / "lib"
     subprocess.run([*pip, "--target", target, tmp_path / name], check=True)
     code = "import h11; print(h11.__file__)"
-    shown = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-c", code],
         env={"PYTHONPATH": str(target)},
         check=True,
         capture_output=True,
         text=True,
     ).stdout
-    assert shown.startswith(str(target))
+    assert result.startswith(str(target))
 
 
 @pytest.mark.docker
 def test_an_image_without_h11_is_refused_with_the_cause():
-    whole = BuildContext.collect().files
-    bare = {name: text for name, text in whole.items() if "wheels/" not in name}
-    built = engine.build_from(BuildContext(bare), "quorumlab-test:bare")
+    files = BuildContext.collect().files
+    source_files = {name: text for name, text in files.items() if "wheels/" not in name}
+    built = engine.build_from(BuildContext(source_files), "quorumlab-test:bare")
     assert built.returncode != 0
     assert b"quorumlab: h11 is missing: put it into wheels/" in built.stdout
 
@@ -87,5 +87,5 @@ def test_an_image_without_h11_is_refused_with_the_cause():
 def test_compose_file_uses_only_keys_that_compose_1_29_supports():
     """docker-compose 1.29 refuses the top-level `name:`."""
     compose: Any = yaml.safe_load((ROOT / "docker-compose.yml").read_text())
-    known = {"services", "volumes", "networks"}
-    assert {key for key in compose if not key.startswith("x-")} <= known
+    known_keys = {"services", "volumes", "networks"}
+    assert {key for key in compose if not key.startswith("x-")} <= known_keys

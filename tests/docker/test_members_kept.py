@@ -101,11 +101,11 @@ class Members:
 
 @pytest.fixture
 def members(image: str) -> Iterator[Members]:
-    found = Members(image)
+    containers = Members(image)
     try:
-        yield found
+        yield containers
     finally:
-        found.end()
+        containers.end()
 
 
 def test_recreated_container_keeps_the_reconfigured_quorum(

@@ -25,8 +25,8 @@ _COMMAND = re.compile(rf"(\w+=\S+ )*({_PROGRAMS}) \S|\.ci/run$")
 
 def blocks(page: str, language: str) -> list[str]:
     """Return the text of a page's fenced blocks in one language, such as `python`."""
-    found = _BLOCK.findall(pages.read(page))
-    return [text for name, text in found if name == language]
+    code_blocks = _BLOCK.findall(pages.read(page))
+    return [text for name, text in code_blocks if name == language]
 
 
 def block_languages(page: str) -> set[str]:
@@ -89,10 +89,10 @@ def documented(group: str) -> list[str]:
 
 def words(line: str, **values: object) -> list[str]:
     """Split a command line, and fill in its upper-case placeholders."""
-    known = PLAN["placeholders"] | values
-    names = "|".join(map(re.escape, sorted(known, key=len, reverse=True)))
+    placeholders = PLAN["placeholders"] | values
+    names = "|".join(map(re.escape, sorted(placeholders, key=len, reverse=True)))
     placeholder = re.compile(rf"(?<![\w-])({names})(?![\w-])")
     return [
-        placeholder.sub(lambda name: str(known[name[0]]), word)
+        placeholder.sub(lambda name: str(placeholders[name[0]]), word)
         for word in shlex.split(line)
     ]

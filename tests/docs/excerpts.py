@@ -32,15 +32,15 @@ def matches(shown: list[str], printed: list[str]) -> bool:
     """Return whether the page shows exactly these lines, in this order."""
     if not shown:
         return True
-    reached = {0}  # how many printed lines the shown ones so far can stand for
+    positions = {0}  # how many printed lines the shown ones so far can stand for
     for line in shown:
         if line == GAP:
-            reached = set(range(min(reached) + 1, len(printed) + 1))
+            positions = set(range(min(positions) + 1, len(printed) + 1))
         else:
-            reached = {at + 1 for at in reached if printed[at : at + 1] == [line]}
-        if not reached:
+            positions = {at + 1 for at in positions if printed[at : at + 1] == [line]}
+        if not positions:
             return False
-    return len(printed) in reached
+    return len(printed) in positions
 
 
 def matches_real(shown: list[str], printed: list[str]) -> bool:
@@ -64,15 +64,15 @@ def falsified(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
     that vary on real servers are left alone.
     """
     for index, line in enumerate(shown):
-        varying = [found.span() for found in _VARIES.finditer(line)] if real else []
-        for found in _NUMBER.finditer(line):
-            if any(start <= found.start() < end for start, end in varying):
+        varying = [match.span() for match in _VARIES.finditer(line)] if real else []
+        for number in _NUMBER.finditer(line):
+            if any(start <= number.start() < end for start, end in varying):
                 continue
-            if found[0].startswith("0x"):
-                raised = hex(int(found[0], 16) + 1)
+            if number[0].startswith("0x"):
+                raised = hex(int(number[0], 16) + 1)
             else:
-                raised = str(int(found[0]) + 1).zfill(len(found[0]))
-            changed = line[: found.start()] + raised + line[found.end() :]
+                raised = str(int(number[0]) + 1).zfill(len(number[0]))
+            changed = line[: number.start()] + raised + line[number.end() :]
             yield [*shown[:index], changed, *shown[index + 1 :]]
 
 

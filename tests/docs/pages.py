@@ -45,8 +45,8 @@ class Command(NamedTuple):
     @property
     def answer(self) -> str:
         """The input that the user types when the command prompts."""
-        asked = [line for line in self.shown if PROMPT in line]
-        return asked[0].partition(PROMPT)[2] if asked else ""
+        prompt_lines = [line for line in self.shown if PROMPT in line]
+        return prompt_lines[0].partition(PROMPT)[2] if prompt_lines else ""
 
 
 def read(page: str) -> str:
@@ -73,12 +73,12 @@ def parse(block: str) -> list[Command]:
     assert not before, f"output without a command: {before}"
     found = []
     for part in parts:
-        line, *shown = part.splitlines()
+        line, *shown_lines = part.splitlines()
         code = 0
-        if shown and (stated := _EXIT.fullmatch(shown[-1])):
-            code = int(stated[1])
-            shown.pop()
-        found.append(Command(line, shown, code))
+        if shown_lines and (match := _EXIT.fullmatch(shown_lines[-1])):
+            code = int(match[1])
+            shown_lines.pop()
+        found.append(Command(line, shown_lines, code))
     return found
 
 

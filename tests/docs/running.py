@@ -91,9 +91,9 @@ def with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
             words.append("--yes")
         if runtime != "sim" and words[0] == "up":
             words = _on_free_ports(words, cli.base_port, folder)
-        done = labctl(words, environment, cwd=folder)
-        output = done.stdout + done.stderr
-        yield command, _checked(command, done.returncode, output, cli.home)
+        result = labctl(words, environment, cwd=folder)
+        output = result.stdout + result.stderr
+        yield command, _checked(command, result.returncode, output, cli.home)
     _assert_no_lab(cli.home)
 
 

@@ -35,11 +35,11 @@ def test_documented_command_works(script):
         for name, source in setup.get("files", {}).items():
             provide(Path(name), source)
         for line in script:
-            needs = examples.lookup("simulated", line) or {}
-            words = examples.words(line, **needs.get("with", {}))
-            result = box.run([*words, *needs.get("add", [])])
+            requirements = examples.lookup("simulated", line) or {}
+            words = examples.words(line, **requirements.get("with", {}))
+            result = box.run([*words, *requirements.get("add", [])])
             output = f"{examples.SCRIPTS[script]}: {line}\n{result.out}{result.err}"
-            assert result.code == needs.get("exit", 0), output
+            assert result.code == requirements.get("exit", 0), output
             assert result.error is None, output
 
 

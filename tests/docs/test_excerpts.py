@@ -28,11 +28,11 @@ def test_excerpt_must_mark_omitted_lines_and_keep_the_line_order(
 
 
 def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
-    shown = ["t+0.10 n1 :2181 0x1000000041b0000", "t+0.20 n2 at zxid 0x100000002"]
+    shown_lines = ["t+0.10 n1 :2181 0x1000000041b0000", "t+0.20 n2 at zxid 0x100000002"]
     printed = ["t+10.31 n2  at zxid 0x100000002", "t+10.40 n1 :24000 0x100008df12e0000"]
-    assert matches_real(shown, printed)
-    assert not matches_real(shown[:1], printed)
-    changed = list(falsified(shown, real=True))
+    assert matches_real(shown_lines, printed)
+    assert not matches_real(shown_lines[:1], printed)
+    changed = list(falsified(shown_lines, real=True))
     assert len(changed) == 3  # n1, n2 and the zxid
     assert not any(matches_real(lines, printed) for lines in changed)
 

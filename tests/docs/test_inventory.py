@@ -41,12 +41,12 @@ def test_every_group_of_documented_commands_is_used_by_a_test():
 
 
 def test_every_python_example_is_on_a_page_that_a_test_reads():
-    shown = {
+    shown_pages = {
         page.replace(".zh.md", ".md")
         for page in examples.PAGES
         if examples.blocks(page, "python")
     }
-    assert shown == set(PLAN["python"])
+    assert shown_pages == set(PLAN["python"])
     for page, test in PLAN["python"].items():
         name = page.rpartition("/")[2].removesuffix(".md")
         assert name in pages.read(test), f"{test} does not read {page}"

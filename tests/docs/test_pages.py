@@ -76,8 +76,8 @@ def test_transcripts_contain_the_output_that_the_docs_text_refers_to(page: str) 
 
 @pytest.mark.parametrize("page", pages.SIMULATED)
 def test_simulated_output_is_labelled(page: str) -> None:
-    typed = [command.words for command in pages.commands(page)]
-    plain_up = any(words[:1] == ["up"] and "sim" not in words for words in typed)
+    commands = [command.words for command in pages.commands(page)]
+    plain_up = any(words[:1] == ["up"] and "sim" not in words for words in commands)
     if plain_up and any(_FROM_A_LAB.search(line) for line in shown(page)):
         assert "`LABCTL_RUNTIME=sim`" in pages.read(page)
 
@@ -85,7 +85,7 @@ def test_simulated_output_is_labelled(page: str) -> None:
 @pytest.mark.parametrize("page", pages.ENGLISH)
 def test_both_languages_run_the_same_commands(page: str) -> None:
     english, chinese = (
-        [(one.line, one.code, bool(one.shown)) for one in pages.commands(name)]
+        [(line.line, line.code, bool(line.shown)) for line in pages.commands(name)]
         for name in (page, pages.in_chinese(page))
     )
     assert english == chinese
@@ -126,8 +126,8 @@ def test_linked_files_exist(page: str) -> None:
 
 @pytest.mark.parametrize("index", ["docs/README.md", "docs/README.zh.md"])
 def test_index_lists_every_page(index: str) -> None:
-    listed = re.findall(r"(?m)^- \[.*\]\((.*)\)$", pages.read(index))
-    english = {f"docs/{name.replace('.zh.md', '.md')}" for name in listed}
+    linked_pages = re.findall(r"(?m)^- \[.*\]\((.*)\)$", pages.read(index))
+    english = {f"docs/{name.replace('.zh.md', '.md')}" for name in linked_pages}
     assert english == {
         page for page in pages.PAGES if ".zh" not in page and "README" not in page
     }

@@ -35,8 +35,8 @@ def test_page_shows_the_exact_output(page: str, tmp_path: Path) -> None:
             )
 
     for name in _DIAGRAM.findall(pages.read(page)):
-        drawn = tmp_path / Path(name).name.replace(".zh.", ".")
-        approve((pages.ROOT / page).parent / name, drawn.read_text(encoding="utf-8"))
+        picture = tmp_path / Path(name).name.replace(".zh.", ".")
+        approve((pages.ROOT / page).parent / name, picture.read_text(encoding="utf-8"))
 
 
 def difference(command: pages.Command, printed: list[str]) -> str:

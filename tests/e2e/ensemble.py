@@ -236,16 +236,16 @@ class Ensemble:
 
     def start(self, *sids: int) -> Server:
         """Start these servers (all, if none is named) and wait until they serve."""
-        chosen = [self[sid] for sid in sids] or self.servers
-        for server in chosen:
+        servers = [self[sid] for sid in sids] or self.servers
+        for server in servers:
             server.start()
-        return self.wait_serving(*(s.sid for s in chosen))
+        return self.wait_serving(*(s.sid for s in servers))
 
     def wait_serving(self, *sids: int) -> Server:
         """Wait until these servers serve clients, and return the leader."""
-        chosen = [self[sid] for sid in sids] or self.servers
-        names = ", ".join(str(server.sid) for server in chosen)
-        self.wait_for(lambda: all(s.mode() for s in chosen), f"{names} serve clients")
+        servers = [self[sid] for sid in sids] or self.servers
+        names = ", ".join(str(server.sid) for server in servers)
+        self.wait_for(lambda: all(s.mode() for s in servers), f"{names} serve clients")
         return self.leader()
 
     def leader(self) -> Server:

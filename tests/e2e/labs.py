@@ -79,8 +79,8 @@ class Cli:
     def up(self, *words: str) -> str:
         if self.files:
             return self.ok("up", "--config", self.files, *words)
-        where = ("--runtime", self.runtime, "--base-port", str(self.base_port))
-        return self.ok("up", *where, *words)
+        options = ("--runtime", self.runtime, "--base-port", str(self.base_port))
+        return self.ok("up", *options, *words)
 
     def status(self) -> dict[str, Any]:
         document: dict[str, Any] = json.loads(self.ok("status", "-o", "json"))

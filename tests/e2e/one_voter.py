@@ -46,12 +46,12 @@ def shrink_to_one(folder: Path, kinds: Sequence[Launcher]) -> None:
         voter = servers.leader()
         others = [server for server in servers.servers if server is not voter]
         with superuser(voter.address) as client:
-            coming = [server_line(server, "observer") for server in others]
-            client.reconfig(",".join(coming), None, None)
+            joining_lines = [server_line(server, "observer") for server in others]
+            client.reconfig(",".join(joining_lines), None, None)
         _assert_write_replicates(servers, "/shrunk")
         voter.kill()
-        lost = "nobody is served without the only voter"
-        servers.wait_for(lambda: not any(server.mode() for server in others), lost)
+        reason = "nobody is served without the only voter"
+        servers.wait_for(lambda: not any(server.mode() for server in others), reason)
         voter.start()
         servers.wait_serving()
         assert {server.mode() for server in others} == {"observer"}
@@ -60,10 +60,10 @@ def shrink_to_one(folder: Path, kinds: Sequence[Launcher]) -> None:
 
 def _remove_other_members(server: Server, others: Sequence[Server]) -> None:
     """Remove the other servers from a server's zoo.cfg."""
-    gone = tuple(f"server.{other.sid}=" for other in others)
+    prefixes = tuple(f"server.{other.sid}=" for other in others)
     lines = server.config.read_text().splitlines()
-    known = [text for text in lines if not text.startswith(gone)]
-    server.config.write_text("\n".join(known) + "\n")
+    kept_lines = [text for text in lines if not text.startswith(prefixes)]
+    server.config.write_text("\n".join(kept_lines) + "\n")
 
 
 def _assert_write_replicates(servers: Ensemble, path: str) -> None:

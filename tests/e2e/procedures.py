@@ -79,5 +79,5 @@ def configure(server: Server, settings: Mapping[str, object]) -> None:
 def list_members(server: Server, *lines: str) -> None:
     """Replace the `server.N` lines of a server's zoo.cfg."""
     old = server.config.read_text().splitlines()
-    kept = [line for line in old if not line.startswith("server.")]
-    server.config.write_text("\n".join([*kept, *lines]) + "\n")
+    kept_lines = [line for line in old if not line.startswith("server.")]
+    server.config.write_text("\n".join([*kept_lines, *lines]) + "\n")

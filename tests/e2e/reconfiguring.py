@@ -32,10 +32,10 @@ def three_of_five(folder: Path, kinds: Sequence[Launcher]) -> Iterator[Ensemble]
     with Ensemble(folder, kinds, settings=SETTINGS) as servers:
         for server in servers.servers[:3]:
             lines = server.config.read_text().splitlines()
-            known = [
+            kept_lines = [
                 text for text in lines if text[:9] not in ("server.4=", "server.5=")
             ]
-            server.config.write_text("\n".join(known) + "\n")
+            server.config.write_text("\n".join(kept_lines) + "\n")
         yield servers
 
 
@@ -57,11 +57,11 @@ def grow_and_shrink(servers: Ensemble) -> None:
         writer.wait_for_more(servers, 10)
         servers.start(4, 5)
         first, second, third = _change_members(servers, writer)
-        for gone in (first, third, second):
-            gone.kill()
+        for removed in (first, third, second):
+            removed.kill()
         rest = [server for server in servers.servers if server.running]
-        left = f"one of {[server.sid for server in rest]} leads"
-        servers.wait_for(lambda: any(s.mode() == "leader" for s in rest), left)
+        description = f"one of {[server.sid for server in rest]} leads"
+        servers.wait_for(lambda: any(s.mode() == "leader" for s in rest), description)
         writer.wait_for_more(servers, 10)
     with connected(",".join(server.address for server in rest)) as client:
         assert set(writer.acknowledged) <= written_numbers(client)

@@ -26,8 +26,8 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
     """Run the reference solution, and check the scores of right and wrong answers."""
     exercise = library.find(name, variant)
     seed = seed_of(DEFAULT_STUDENT, name)
-    which = ("--variant", variant) if variant else ()
-    cli.ok("ex", "start", name, *which)
+    variant_args = ("--variant", variant) if variant else ()
+    cli.ok("ex", "start", name, *variant_args)
     truth = dict(simulated(name, variant))
     truth["files"] = cli.home / "classroom" / name / "files"
     for step in exercise.steps:

@@ -63,10 +63,10 @@ def test_replay_supports_every_log_style(cli: Cli) -> None:
 
 
 def test_plain_mode_prints_full_log_lines(cli: Cli) -> None:
-    plain = cli.ok("replay", RUN, "--speed", "0", "--plain", "--as", "zookeeper")
+    plain_output = cli.ok("replay", RUN, "--speed", "0", "--plain", "--as", "zookeeper")
     thread = r"QuorumPeer\[myid=1\]\(plain=127\.0\.0\.1:\d+\)\(secure=disabled\)"
     line = rf"^n1 logs: INFO \[{thread}:o\.a\.z\.s\.q\.QuorumPeer\] - LOOKING$"
-    assert re.search(line, plain, re.MULTILINE)
+    assert re.search(line, plain_output, re.MULTILINE)
     ascii_only = cli.ok("replay", RUN, "--speed", "0", "--ascii", "--as", "zookeeper")
     assert ascii_only.isascii()
 

@@ -21,11 +21,11 @@ pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
 @pytest.mark.stories
 def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
-    began = cli.ok("ex", "start", "kill-leader")
-    path = re.findall(r"create (/\w+) 1", began)[0]
-    early = cli.run("ex", "check")
-    assert early.returncode == 1
-    assert early.stdout.count("not reached yet") == 4
+    output = cli.ok("ex", "start", "kill-leader")
+    path = re.findall(r"create (/\w+) 1", output)[0]
+    early_check = cli.run("ex", "check")
+    assert early_check.returncode == 1
+    assert early_check.stdout.count("not reached yet") == 4
 
     assert cli.run("ex", "predict", "the tall one").returncode == 2
     assert "n2 is killed? 1" in cli.ok("ex", "predict", "n1")
@@ -41,11 +41,11 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
 
     cli.ok("start", "1")  # a variation: the killed node restarts first
     cli.ok("kill", "leader")
-    done = cli.ok("ex", "check")
-    assert "you predicted 1" in done
-    assert "it was 3" in done
-    assert "with equal data the higher id wins" in done  # the misconception's answer
-    number = re.findall(r"  e(\d+) +n3 ▲ leads epoch 2", done)[0]
+    checked = cli.ok("ex", "check")
+    assert "you predicted 1" in checked
+    assert "it was 3" in checked
+    assert "with equal data the higher id wins" in checked  # the misconception's answer
+    number = re.findall(r"  e(\d+) +n3 ▲ leads epoch 2", checked)[0]
     assert "leads epoch 2" in cli.ok("why", "--event", number)
 
     second_step(cli)
@@ -70,13 +70,13 @@ def submit_and_grade(cli: Cli) -> None:
     cli.ok("down", "--yes")
     cli.ok("ex", "submit", "-o", str(folder))  # its recording outlives the lab
 
-    graded = json.loads(cli.ok("grade", str(folder), "--format", "json"))
-    (mine,) = graded["submissions"]
+    report = json.loads(cli.ok("grade", str(folder), "--format", "json"))
+    (mine,) = report["submissions"]
     assert (mine["student"], mine["refused"]) == ("ada", None)
     assert mine["max_score"] - mine["score"] == 2.5  # a wrong prediction and a hint
     assert [r["id"] for r in mine["results"] if not r["passed"]] == ["equal/next"]
-    (wrong,) = [r for r in mine["results"] if not r["passed"]]
-    assert "leads epoch 2" in wrong["rationale"]
+    (failed_check,) = [r for r in mine["results"] if not r["passed"]]
+    assert "leads epoch 2" in failed_check["rationale"]
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("zh", marks=pytest.mark.stories)])
@@ -128,9 +128,9 @@ def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
         cwd=ROOT,
     )
     os.close(terminal)
-    shown = b""
-    while b"then Enter" not in shown:
-        shown += os.read(console, 4096)
+    output = b""
+    while b"then Enter" not in output:
+        output += os.read(console, 4096)
     os.close(console)
     game.wait()
     assert not list(cli.home.glob("labs/*"))

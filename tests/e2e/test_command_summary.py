@@ -20,21 +20,21 @@ def writing(cli: Cli) -> Iterator[None]:
     client = KazooClient(hosts=hosts, timeout=30)
     client.start(timeout=60)
     client.ensure_path("/busy")
-    over = threading.Event()
+    stop_event = threading.Event()
 
     def write() -> None:
-        while not over.is_set():
+        while not stop_event.is_set():
             try:
                 client.set("/busy", b"")
             except KazooException:
-                over.wait(0.05)  # between two leaders
+                stop_event.wait(0.05)  # between two leaders
 
     writer = threading.Thread(target=write)
     writer.start()
     try:
         yield
     finally:
-        over.set()
+        stop_event.set()
         writer.join()
         client.stop()
         client.close()

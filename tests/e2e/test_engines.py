@@ -24,12 +24,12 @@ pytestmark = [
 @pytest.fixture(scope="module")
 def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[DisposableEngine]:
     with switch():
-        found = DisposableEngine(tmp_path_factory.mktemp("engine"))
+        test_engine = DisposableEngine(tmp_path_factory.mktemp("engine"))
         try:
-            found.start()
-            yield found
+            test_engine.start()
+            yield test_engine
         finally:
-            found.end()
+            test_engine.end()
 
 
 @pytest.fixture
@@ -58,9 +58,9 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
     assert "no subnet left" in result.stderr
 
     engine.stop()
-    gone = remote_cli.run("status")
-    assert (gone.returncode, len(gone.stderr.splitlines())) == (3, 2)
-    assert "no Docker engine answers" in gone.stderr
+    status = remote_cli.run("status")
+    assert (status.returncode, len(status.stderr.splitlines())) == (3, 2)
+    assert "no Docker engine answers" in status.stderr
     engine.start()
     del remote_cli.environment[
         "DOCKER_HOST"
@@ -90,10 +90,10 @@ def test_engine_crash_during_up_is_reported_and_down_recovers(
     command = remote_cli.popen(
         "up", "--runtime", "docker", "--brief", "--base-port", str(remote_cli.base_port)
     )
-    described = (
+    lab_json = (
         remote_cli.home / "labs" / remote_cli.environment["LABCTL_LAB"] / "lab.json"
     )
-    wait_for(described.exists, "the lab is begun")
+    wait_for(lab_json.exists, "the lab is begun")
     engine.stop(signal.SIGKILL)
     output, stderr = command.communicate(timeout=120)
     assert (command.returncode, len(stderr.splitlines())) == (3, 2), stderr

@@ -32,14 +32,14 @@ def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, c
     if turn == "leftover":
         student.type("labctl up")
     console = student.type("labctl ex start broken-ensemble")
-    up, kill = commands(console)
+    up_command, kill = commands(console)
     if turn == "as-is":
-        assert "myid" in student.type(up)
+        assert "myid" in student.type(up_command)
         assert "edit the line it names" in student.type(kill, "labctl ex check")
     folder = Path(re.search(r"^ (/.*same-id)$", console, re.MULTILINE)[1])
     (folder / "data3" / "myid").write_text("3\n")
     if turn != "as-is":
-        student.type(up)
+        student.type(up_command)
     student.finish_step()
     assert cause in student.causes[0]
 

@@ -40,10 +40,10 @@ def fault_ids(cli: Cli) -> list[str]:
 
 
 def list_faults(cli: Cli) -> list[dict[str, Any]]:
-    found: list[dict[str, Any]] = json.loads(cli.ok("fault", "ls", "-o", "json"))[
+    faults: list[dict[str, Any]] = json.loads(cli.ok("fault", "ls", "-o", "json"))[
         "faults"
     ]
-    return found
+    return faults
 
 
 def until_healed(cli: Cli) -> None:
@@ -83,18 +83,18 @@ class Writer(threading.Thread):
 
 @pytest.mark.stories
 def test_held_commits_cause_a_stale_read_until_healed(lab_cli: Cli) -> None:
-    ahead, behind = client_of(lab_cli, 1), client_of(lab_cli, 3)
-    ahead.create("/x", b"old")
+    fast_client, behind = client_of(lab_cli, 1), client_of(lab_cli, 3)
+    fast_client.create("/x", b"old")
     behind.sync("/x")
     output = lab_cli.ok("hold", "leader->3", "--from", "COMMIT")
     assert "n2 is the leader" in output
     assert "a read on n3 still shows the old value" in output
-    ahead.set("/x", b"new")
-    assert ahead.get("/x")[0] == b"new"
+    fast_client.set("/x", b"new")
+    assert fast_client.get("/x")[0] == b"new"
     assert behind.get("/x")[0] == b"old"
     lab_cli.ok("heal", "2->3")
     wait_for(lambda: behind.retry(behind.get, "/x")[0] == b"new", "the new value")
-    for client in (ahead, behind):
+    for client in (fast_client, behind):
         client.stop()
         client.close()
 

@@ -94,7 +94,7 @@ def wait_for_writes(cli: Cli) -> None:
 
 
 def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> None:
-    behind = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
+    load_output = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
     for case in CASES:
         wait_for_writes(cli)
         process = cli.popen(*case.verb.split())
@@ -110,10 +110,10 @@ def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> No
         assert "chaos ends: all faults healed" in chaos
         assert is_healthy(cli)
         wait_for_writes(cli)
-    pid = behind.split("process ")[1].split(";")[0]
+    pid = load_output.split("process ")[1].split(";")[0]
     subprocess.run(["kill", pid], check=True)
-    left = cli.home / "labs" / "default" / "clients"
-    wait_for(lambda: not list(left.glob("*.json")), "the load ends")
+    clients_dir = cli.home / "labs" / "default" / "clients"
+    wait_for(lambda: not list(clients_dir.glob("*.json")), "the load ends")
     assert "verdict: every guarantee held" in cli.ok("check", "history")
 
 

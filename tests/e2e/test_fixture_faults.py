@@ -19,8 +19,8 @@ def base_port():
 
 @pytest.fixture(scope="module")
 def lab(base_port):
-    with ZooKeeperLab(runtime="process", base_port=base_port) as opened:
-        yield opened
+    with ZooKeeperLab(runtime="process", base_port=base_port) as started_lab:
+        yield started_lab
 
 
 @contextmanager
@@ -41,9 +41,9 @@ def test_client_ports_begin_at_the_base_port(lab, base_port):
 
 def test_delayed_links_delay_a_write(lab):
     with client_of(lab, "leader") as client, lab.delay("leader->*", "200ms"):
-        began = time.monotonic()
+        start_s = time.monotonic()
         client.create("/late")
-        assert time.monotonic() - began >= 0.2
+        assert time.monotonic() - start_s >= 0.2
 
 
 def test_follower_does_not_see_a_write_until_its_commit_is_released(lab):

@@ -37,8 +37,8 @@ def hosts(tmp_path: Path) -> Iterator[list[DisposableEngine]]:
         token = manager.docker("swarm", "join-token", "-q", "worker")
         for worker in workers:
             worker.docker("swarm", "join", "--token", token, f"{manager.host}:2377")
-        own = manager.docker("info", "-f", "{{.Swarm.NodeID}}")
-        manager.docker("node", "update", "--availability", "drain", own)
+        own_node_id = manager.docker("info", "-f", "{{.Swarm.NodeID}}")
+        manager.docker("node", "update", "--availability", "drain", own_node_id)
         yield engines
 
 
@@ -71,5 +71,5 @@ def test_swarm_lab_survives_a_partitioned_host(
         assert client.get("/kept")[0] == b"on two hosts"
 
     assert "volume" in cli.ok("down", "--yes")
-    left = [host.docker("volume", "ls", "-q") for host in hosts]
-    assert left == [""] * len(hosts), "its disks are gone on every host"
+    volumes = [host.docker("volume", "ls", "-q") for host in hosts]
+    assert volumes == [""] * len(hosts), "its disks are gone on every host"

@@ -71,15 +71,15 @@ class InstalledProject:
 
 @pytest.fixture(params=["node.py", "node/", "a distribution"])
 def elsewhere(request, tmp_path: Path, wheel: Path) -> InstalledProject:
-    where = InstalledProject(tmp_path, wheel)
+    project = InstalledProject(tmp_path, wheel)
     if request.param == "node.py":
-        (where.project / "node.py").write_text(USER_MODULE)
-        return where
-    folder = (where.project if request.param == "node/" else where.site) / "node"
+        (project.project / "node.py").write_text(USER_MODULE)
+        return project
+    folder = (project.project if request.param == "node/" else project.site) / "node"
     folder.mkdir()
     (folder / "__init__.py").write_text(USER_MODULE)
     (folder / "events.py").write_text(USER_MODULE)
-    return where
+    return project
 
 
 def test_wheel_installs_only_the_labctl_top_level_package(wheel: Path):
@@ -158,8 +158,8 @@ def do(link: str, *words: str) -> tuple[int, str]:
 def test_installed_package_includes_the_server_and_sample_configs(
     tmp_path: Path, wheel: Path
 ):
-    where = InstalledProject(tmp_path, wheel)
-    assert "Usage: python -m node configfile" in where.run("-m", "node", "--help")
+    project = InstalledProject(tmp_path, wheel)
+    assert "Usage: python -m node configfile" in project.run("-m", "node", "--help")
     ask = "from labctl.config.adopt import matches\n"
     ask += "print(*matches('conf/zoo_sample*.cfg'))"
-    assert len(where.run("-c", ask).split()) == 3
+    assert len(project.run("-c", ask).split()) == 3

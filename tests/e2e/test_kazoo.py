@@ -61,8 +61,8 @@ def test_a_session_and_its_ephemeral_survive_the_leaders_death(ensemble: Ensembl
         client.create("/mine", b"here", ephemeral=True)
         ensemble.leader().kill()
         ensemble.leader()
-        found, stat = client.retry(client.get, "/mine")
-        assert found == b"here"
+        data, stat = client.retry(client.get, "/mine")
+        assert data == b"here"
         assert stat.ephemeralOwner == session == client.client_id[0]
 
 
@@ -111,9 +111,9 @@ def test_a_client_that_falls_silent_loses_its_ephemerals(ensemble: Ensemble):
     silent.ask("create", CREATE, create("/silent", b"", 1))
     silent.link.close()
     with connected(ensemble[2].address) as client:
-        gone: Queue[Any] = Queue()
-        assert client.exists("/silent", watch=gone.put) is not None
-        assert gone.get(timeout=60).type == EventType.DELETED
+        deletions: Queue[Any] = Queue()
+        assert client.exists("/silent", watch=deletions.put) is not None
+        assert deletions.get(timeout=60).type == EventType.DELETED
         assert client.exists("/silent") is None
 
 
@@ -202,16 +202,16 @@ def test_multi_transaction_is_atomic(client: KazooClient):
 
 
 def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
-    inside, maximum = [0], [0]
+    holders, maximum = [0], [0]
 
     def work(host: str) -> None:
         with connected(host) as worker:
             for _ in range(5):
                 with worker.Lock("/lock", host):
-                    inside[0] += 1
-                    maximum[0] = max(maximum[0], inside[0])
+                    holders[0] += 1
+                    maximum[0] = max(maximum[0], holders[0])
                     worker.exists("/lock")
-                    inside[0] -= 1
+                    holders[0] -= 1
 
     with ThreadPoolExecutor(3) as pool:
         list(pool.map(work, [server.address for server in ensemble.servers]))

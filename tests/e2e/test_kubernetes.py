@@ -50,8 +50,8 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
         assert client.get("/kept")[0] == b"through other pods"
     cli.ok("render", "kubernetes", "-o", str(cluster))
     cli.ok("down", "--yes")
-    ours = ("pods,services,pvc,networkpolicies", "-o", "name")
-    assert kubectl(cluster, "get", *ours) == ""
+    resource_args = ("pods,services,pvc,networkpolicies", "-o", "name")
+    assert kubectl(cluster, "get", *resource_args) == ""
 
     path = cluster / "kubernetes.yaml"
     path.write_text(path.read_text().replace(IMAGE, engine.IMAGE))

@@ -121,8 +121,8 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     lab_cli: Cli,
 ) -> None:
     assert lab_cli.run("check", "history").returncode == 4
-    behind = lab_cli.ok("load", "--background", "--for", "5m", "--rate", "80")
-    pid = int(behind.split("process ")[1].split(";")[0])
+    load_output = lab_cli.ok("load", "--background", "--for", "5m", "--rate", "80")
+    pid = int(load_output.split("process ")[1].split(";")[0])
     assert "load" in lab_cli.ok("status")
     assert lab_cli.run("check", "history").returncode == 5
     sessions = json.loads(lab_cli.ok("sessions", "-o", "json"))["sessions"]
@@ -169,8 +169,8 @@ def test_async_write_keeps_a_background_session_until_down(shared: Cli) -> None:
     assert "NO_NODE" in shared.ok("call", "get /later")
     assert "the outcome is unknown" in shared.ok("send")
     assert shared.run("send").returncode == NO_MATCH
-    written = "/later = 1"
-    wait_for(lambda: written in shared.ok("call", "get /later"), "it is written")
+    expected = "/later = 1"
+    wait_for(lambda: expected in shared.ok("call", "get /later"), "it is written")
     shared.ok("do", "--async", "create /never 1", "--later")
     helpers = [client.pid for client in clients_of(shared)]
     assert len(helpers) == 2

@@ -20,21 +20,21 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 
 @pytest.fixture
 def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
-    with api_server(tmp_path, documented_role()["rules"]) as found:
+    with api_server(tmp_path, documented_role()["rules"]) as api:
         cli.runtime = "kubernetes"
         cli.environment["KUBECONFIG"] = str(tmp_path / "config")
-        yield found
+        yield api
         cli.end()  # while there is a cluster to remove it from
-    assert found.violations == []
+    assert api.violations == []
 
 
 def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     cli: Cli, server: ApiServer
 ) -> None:
-    export, up = (words(line)[1:] for line in documented("kubernetes"))
+    export, up_args = (words(line)[1:] for line in documented("kubernetes"))
     variable, image = export[0].split("=")
     cli.environment[variable] = image
-    story = " ".join(cli.ok(*up, "--base-port", str(cli.base_port)).split())
+    story = " ".join(cli.ok(*up_args, "--base-port", str(cli.base_port)).split())
     assert "school · namespace class" in story
     assert "n2 ▲ leads epoch 1" in story
     with connected(str(cli.status()["connection"])) as client:
@@ -70,8 +70,8 @@ def test_cluster_errors_are_one_line_and_rolled_back(
     cli: Cli, server: ApiServer, tmp_path: Path
 ) -> None:
     def refused(code: int, text: str, *words: str, **kwargs: str) -> None:
-        where = ("--runtime", "kubernetes", "--base-port", str(cli.base_port))
-        process = cli.run("up", *where, *words, **kwargs)
+        options = ("--runtime", "kubernetes", "--base-port", str(cli.base_port))
+        process = cli.run("up", *options, *words, **kwargs)
         assert (process.returncode, process.stderr.count("✕")) == (code, 1), (
             process.stderr
         )
@@ -92,6 +92,6 @@ def test_missing_kubernetes_library_suggests_pip_install(
 ) -> None:
     (tmp_path / "kubernetes.py").write_text("raise ImportError")
     cli.environment["PYTHONPATH"] = f"{tmp_path}:{ROOT}"
-    up = cli.popen("up", "--runtime", "kubernetes")
-    assert "pip install 'quorumlab[kubernetes]'" in up.communicate()[1]
-    assert up.returncode == 3
+    up_process = cli.popen("up", "--runtime", "kubernetes")
+    assert "pip install 'quorumlab[kubernetes]'" in up_process.communicate()[1]
+    assert up_process.returncode == 3

@@ -26,8 +26,8 @@ def client_of(cli: Cli, sid: int) -> KazooClient:
 
 def silent_client(cli: Cli, sid: int) -> Client:
     """Return a client that neither pings nor times out, for use in step mode."""
-    where: Any = SimpleNamespace(ports=SimpleNamespace(client=cli.base_port + sid - 1))
-    client = Client(where, timeout_ms=40_000)
+    server: Any = SimpleNamespace(ports=SimpleNamespace(client=cli.base_port + sid - 1))
+    client = Client(server, timeout_ms=40_000)
     client.link.settimeout(60)
     return client
 
@@ -35,22 +35,22 @@ def silent_client(cli: Cli, sid: int) -> Client:
 def held_messages(cli: Cli, count: int = 0) -> list[dict[str, Any]]:
     """Deliver some messages; return the messages that are still held."""
     document = json.loads(cli.ok("step", str(count), "-o", "json"))
-    found: list[dict[str, Any]] = document["waiting"]
-    return found
+    messages: list[dict[str, Any]] = document["waiting"]
+    return messages
 
 
 def in_background(act: Any) -> Future[Any]:
     """Run a call in a thread, because it blocks until messages are delivered."""
-    done: Future[Any] = Future()
+    future: Future[Any] = Future()
 
     def run() -> None:
         try:
-            done.set_result(act())
+            future.set_result(act())
         except BaseException as error:  # noqa: BLE001  (the test will see it)
-            done.set_exception(error)
+            future.set_exception(error)
 
     threading.Thread(target=run, daemon=True).start()
-    return done
+    return future
 
 
 def wait_for_held_message(cli: Cli, kind: str) -> dict[str, Any]:
@@ -71,30 +71,30 @@ def test_power_cut_loses_only_unacknowledged_writes(
         slow = lab_cli.ok("disk", "follower:1", "--fsync-delay", "800ms")
         assert re.search(r"fault f\d+ is active", slow)
         acknowledged: set[str] = set()
-        enough = threading.Event()
+        stop_event = threading.Event()
 
         def write_on() -> None:
             number = 0
-            while not enough.wait(0.02):
+            while not stop_event.wait(0.02):
                 acknowledged.add(client.create(f"/w{number}")[1:])
                 number += 1
 
         writer = in_background(write_on)
         story = lab_cli.ok("crash", "1", "--lose-unsynced")
-        enough.set()
+        stop_event.set()
         writer.result(60)
         lost = re.search(r"(\d+) txns? \(\d+ bytes\) written but not yet synced", story)
         assert lost is not None, story
         assert int(lost[1]) > 0
         assert "no election: n2 stays leader" in story
         assert "syncs n1 by DIFF" in lab_cli.ok("start", "1")
-        one = client_of(lab_cli, 1)
+        first_client = client_of(lab_cli, 1)
         try:
-            one.sync("/")
+            first_client.sync("/")
             assert acknowledged
-            assert acknowledged <= set(one.get_children("/"))
+            assert acknowledged <= set(first_client.get_children("/"))
         finally:
-            one.stop()
+            first_client.stop()
     finally:
         client.stop()
 
@@ -113,11 +113,11 @@ def test_node_recovers_from_a_torn_log_and_from_a_wipe(lab_cli: Cli) -> None:
         assert "killed first" in story
         assert re.search(r"n1: \d+ files deleted", story)
         assert re.search(r"syncs n1 by (SNAP|DIFF)", lab_cli.ok("start", "1"))
-        one = client_of(lab_cli, 1)
+        first_client = client_of(lab_cli, 1)
         try:
-            assert one.get("/kept")[0] == b"x"
+            assert first_client.get("/kept")[0] == b"x"
         finally:
-            one.stop()
+            first_client.stop()
     finally:
         client.stop()
 
@@ -201,8 +201,8 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
             "four wait",
             lambda: held_messages(lab_cli),
         )
-        behind = next(m for m in held_messages(lab_cli) if not m["first"])
-        result = lab_cli.run("deliver", behind["id"])
+        second_message = next(m for m in held_messages(lab_cli) if not m["first"])
+        result = lab_cli.run("deliver", second_message["id"])
         assert (result.returncode, "not first in line" in result.stderr) == (5, True)
         assert "step mode is off" in lab_cli.ok("go")
         assert b"/behind" in client.hear_reply("create")
@@ -219,7 +219,7 @@ def test_election_can_be_stepped_vote_by_vote(lab_cli: Cli) -> None:
         *("votes for n3", "the wait for a better vote ends", "n3  ? → ▲ LEADING"),
         *("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE"),
     ]
-    at = [story.find(words) for words in expected_phrases]
-    assert -1 not in at, story
-    assert at == sorted(at)
+    positions = [story.find(words) for words in expected_phrases]
+    assert -1 not in positions, story
+    assert positions == sorted(positions)
     assert "leader n3 · epoch 2" in lab_cli.ok("heal", "--all")

@@ -29,12 +29,12 @@ def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
         paused_then_struck(cli)
 
         cli.ok("step")
-        late = client.create_async("/by-hand")
+        pending_create = client.create_async("/by-hand")
         kinds: list[str] = []
         while "COMMIT" not in kinds:
             document = json.loads(cli.ok("step", "1", "-o", "json"))
             kinds += [message["type"] for message in document["waiting"]]
-        assert late.get(timeout=60) == "/by-hand"
+        assert pending_create.get(timeout=60) == "/by-hand"
         assert "step mode is off" in cli.ok("go")
     finally:
         client.stop()

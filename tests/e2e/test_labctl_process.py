@@ -37,11 +37,11 @@ def in_order(story: str, *sentences: str) -> None:
     """Assert that the narration contains these sentences, in this order."""
     index = 0
     for sentence in sentences:
-        found = story.find(sentence, index)
-        assert found >= 0, (
+        position = story.find(sentence, index)
+        assert position >= 0, (
             f"not told after {story[:index][-80:]!r}: {sentence}\n{story}"
         )
-        index = found + len(sentence)
+        index = position + len(sentence)
 
 
 def test_three_nodes_start_in_order_and_the_second_becomes_leader(shared: Cli) -> None:
@@ -93,8 +93,8 @@ def test_server_of_another_lab_on_our_ports_is_marked_foreign(
     other = Cli(tmp_path / "other", lab_cli.base_port)
     folder = other.home / "labs" / "default"
     folder.mkdir(parents=True)
-    described = (lab_cli.home / "labs" / "default" / "lab.json").read_text()
-    (folder / "lab.json").write_text(described)
+    lab_json = (lab_cli.home / "labs" / "default" / "lab.json").read_text()
+    (folder / "lab.json").write_text(lab_json)
     status = other.status()
     assert status["quorum"] is False
     assert not any(node["up"] for node in status["nodes"])
@@ -109,9 +109,9 @@ def test_wait_reports_its_result_in_the_exit_code(lab_cli: Cli) -> None:
     assert lab_cli.run("wait", "quorum", "--lab", "none").returncode == 4
     assert lab_cli.run("wait", "synced", "--timeout", "60").returncode == 0
     assert lab_cli.run("wait", "n2=LEADING").returncode == 0
-    late = lab_cli.run("wait", "no-leader", "--timeout", "0.2")
-    assert late.returncode == 6
-    assert "quorum: yes" in late.stderr
+    result = lab_cli.run("wait", "no-leader", "--timeout", "0.2")
+    assert result.returncode == 6
+    assert "quorum: yes" in result.stderr
 
 
 def test_json_output_contains_no_prose(lab_cli: Cli) -> None:
@@ -197,8 +197,8 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> N
 def test_commands_during_a_partition_report_the_outcome_and_a_hint(
     lab_cli: Cli,
 ) -> None:
-    apart = lab_cli.ok("partition", "1")
-    assert "next     labctl heal f1" in apart
+    output = lab_cli.ok("partition", "1")
+    assert "next     labctl heal f1" in output
     killed = lab_cli.ok("kill", "leader")
     assert "2 of 3 voters up, need 2, but no majority agrees on one" in killed
     assert "must start" not in killed
@@ -232,7 +232,7 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) ->
     client = KazooClient(hosts=hosts)
     client.start(timeout=60)
     try:
-        kept = {
+        contents = {
             path: client.get(f"/{path}")[0]
             for path in client.get_children("/")
             if path.startswith("n")
@@ -240,7 +240,7 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) ->
     finally:
         client.stop()
         client.close()
-    assert kept == {f"n{number}": str(number).encode() for number in range(50)}
+    assert contents == {f"n{number}": str(number).encode() for number in range(50)}
 
 
 def test_lab_from_sample_configs_starts_and_detects_a_pause(
@@ -273,9 +273,9 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
 def test_lab_started_with_together_is_listed_and_down_is_idempotent(cli: Cli) -> None:
     story = cli.up("--lab", "second", "--together")
     in_order(story, "start together", "quorum: yes (3/3 voters)")
-    listed = json.loads(cli.ok("ls", "-o", "json"))
-    assert [lab["lab"] for lab in listed["labs"]] == ["second"]
-    nodes = listed["labs"][0]["nodes"]
+    listing = json.loads(cli.ok("ls", "-o", "json"))
+    assert [lab["lab"] for lab in listing["labs"]] == ["second"]
+    nodes = listing["labs"][0]["nodes"]
     assert [n["id"] for n in nodes if n["state"] == "LEADING"] in ([2], [3])
     assert "is gone: stopped n1, n2, n3" in cli.ok("down", "--yes", "--lab", "second")
     assert not any(is_alive(node["pid"]) for node in nodes)
@@ -307,16 +307,16 @@ def test_observers_serve_clients_but_do_not_count_for_quorum(cli: Cli) -> None:
 
 
 def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
-    bringing = cli.popen(
+    up_process = cli.popen(
         "up", "--runtime", "process", "--base-port", str(cli.base_port)
     )
-    assert bringing.stdout is not None
-    for line in bringing.stdout:
+    assert up_process.stdout is not None
+    for line in up_process.stdout:
         if "n1  starts" in line:  # two more to come
             break
-    bringing.send_signal(signal.SIGINT)
-    out, err = bringing.communicate(timeout=60)
-    assert bringing.returncode == 130
+    up_process.send_signal(signal.SIGINT)
+    out, err = up_process.communicate(timeout=60)
+    assert up_process.returncode == 130
     assert "rolled back" in out
     assert "Traceback" not in err
     assert cli.run("status").returncode == 4
@@ -324,15 +324,15 @@ def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
 
 
 def test_up_completes_what_a_killed_up_left_behind(cli: Cli) -> None:
-    bringing = cli.popen(
+    up_process = cli.popen(
         "up", "--runtime", "process", "--base-port", str(cli.base_port)
     )
-    assert bringing.stdout is not None
-    for line in bringing.stdout:
+    assert up_process.stdout is not None
+    for line in up_process.stdout:
         if "n2  starts" in line:
             break
-    bringing.kill()
-    bringing.communicate()
+    up_process.kill()
+    up_process.communicate()
     story = cli.ok("up")
     assert "starting the nodes that are down" in story
     # n2 leads, or n3 if it came before that was decided.
@@ -340,16 +340,16 @@ def test_up_completes_what_a_killed_up_left_behind(cli: Cli) -> None:
 
 
 def test_closed_stdout_does_not_interrupt_up(cli: Cli) -> None:
-    bringing = cli.popen(
+    up_process = cli.popen(
         "up", "--runtime", "process", "--base-port", str(cli.base_port)
     )
-    assert bringing.stdout is not None
-    bringing.stdout.readline()
-    bringing.stdout.close()
-    assert bringing.wait(timeout=60) == 0
-    assert bringing.stderr is not None
-    assert bringing.stderr.read() == ""
-    bringing.stderr.close()
+    assert up_process.stdout is not None
+    up_process.stdout.readline()
+    up_process.stdout.close()
+    assert up_process.wait(timeout=60) == 0
+    assert up_process.stderr is not None
+    assert up_process.stderr.read() == ""
+    up_process.stderr.close()
     assert cli.status()["quorum"] is True
 
 
@@ -390,11 +390,11 @@ def test_leftovers_of_a_killed_down_do_not_block_the_lab(cli: Cli) -> None:
     cli.up()
     folder = cli.home / "labs" / "default"
     (folder / "ending").touch()
-    gone = folder.with_name(".default.gone")
-    gone.mkdir()
-    (gone / "lab.json").write_text((folder / "lab.json").read_text())
+    trash_dir = folder.with_name(".default.gone")
+    trash_dir.mkdir()
+    (trash_dir / "lab.json").write_text((folder / "lab.json").read_text())
     assert "✕ SIGKILL" in cli.ok("kill", "1")
-    listed = json.loads(cli.ok("ls", "-o", "json"))["labs"]
-    assert [lab["lab"] for lab in listed] == ["default"]
+    labs = json.loads(cli.ok("ls", "-o", "json"))["labs"]
+    assert [lab["lab"] for lab in labs] == ["default"]
     assert "is gone: stopped n2, n3" in cli.ok("down", "--yes")
-    assert not gone.exists()
+    assert not trash_dir.exists()

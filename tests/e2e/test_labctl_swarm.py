@@ -28,9 +28,9 @@ def docker(*words: str) -> str:
 
 def swarm_resources(lab: str) -> list[str]:
     """Return this lab's resources in the engine and its swarm."""
-    ours = ("ls", "-q", "--filter", f"label=quorumlab.lab={lab}")
+    filter_args = ("ls", "-q", "--filter", f"label=quorumlab.lab={lab}")
     kinds = ("service", "config", "network", "volume", "container")
-    return [name for kind in kinds for name in docker(kind, *ours).split()]
+    return [name for kind in kinds for name in docker(kind, *filter_args).split()]
 
 
 @pytest.fixture
@@ -52,8 +52,8 @@ def swarm() -> Iterator[None]:
 def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> None:
     lab = cli.environment["LABCTL_LAB"]
     cli.runtime = "swarm"
-    up, restart = (words(line)[1:] for line in documented("swarm"))
-    story = cli.ok(*up, "--base-port", str(cli.base_port))
+    up_args, restart = (words(line)[1:] for line in documented("swarm"))
+    story = cli.ok(*up_args, "--base-port", str(cli.base_port))
     assert "n2 ▲ leads epoch 1" in " ".join(story.split())
     connection = str(cli.status()["connection"])
     with connected(connection) as client:
@@ -76,7 +76,7 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
             client.create("/here", b"without labctl")
     finally:
         docker("stack", "rm", lab)
-        gone = f"label=com.docker.stack.namespace={lab}"
-        left = lambda: docker("ps", "-aq", "--filter", gone)  # noqa: E731
+        label_filter = f"label=com.docker.stack.namespace={lab}"
+        left = lambda: docker("ps", "-aq", "--filter", label_filter)  # noqa: E731
         wait_for(lambda: not left(), "the stack is gone", left)
         docker("volume", "rm", *(f"{lab}_n{sid}" for sid in (1, 2, 3)))

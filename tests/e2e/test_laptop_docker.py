@@ -76,8 +76,8 @@ def test_lab_survives_a_change_of_host_name(cli):
 
 
 def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
-    where = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
-    OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *where)
+    options = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
+    OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *options)
     assert "quorum: yes (3/3" in output_of(cli, RENAMED, "status")
     output_of(cli, RENAMED, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
@@ -119,8 +119,8 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
         "from labctl.runtimes.build_context import BuildContext\n"
         f"BuildContext.digest = {lab_name(cli)!r}"
     )
-    where = ("--runtime", "docker", "--base-port", str(cli.base_port))
-    process = run_patched(cli, unbuilt, "up", *where)
+    options = ("--runtime", "docker", "--base-port", str(cli.base_port))
+    process = run_patched(cli, unbuilt, "up", *options)
     assert (process.returncode, process.stderr) == (0, "")
     assert "Step 1/" in process.stdout
 

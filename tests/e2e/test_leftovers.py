@@ -27,8 +27,8 @@ def leftovers(cli: Cli, **kwargs: str) -> list[dict[str, Any]]:
     """Return this lab's leftover resources from `ls -a`."""
     process = cli.run("ls", "-a", "-o", "json", **kwargs)
     assert process.returncode == 0, process.stderr
-    found: list[dict[str, Any]] = json.loads(process.stdout)["others"]
-    return [resource for resource in found if resource["lab"] == lab_name(cli)]
+    resources: list[dict[str, Any]] = json.loads(process.stdout)["others"]
+    return [resource for resource in resources if resource["lab"] == lab_name(cli)]
 
 
 def pids(cli: Cli) -> list[int]:
@@ -48,9 +48,9 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     running = pids(cli)
     assert leftovers(cli) == []
     lose_the_folder(cli)
-    left = leftovers(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
-    assert [int(resource["name"]) for resource in left] == sorted(running)
-    assert {(resource["kind"], resource["whose"]) for resource in left} == {
+    remaining = leftovers(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
+    assert [int(resource["name"]) for resource in remaining] == sorted(running)
+    assert {(resource["kind"], resource["whose"]) for resource in remaining} == {
         ("process", "left-over")
     }
     assert "left over  process" in cli.ok("ls", "-a")
@@ -69,13 +69,13 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
     assert "nothing is left over" in cli.ok("prune", "--yes")
-    elsewhere = {"LABCTL_HOME": str(cli.home / "elsewhere")}
-    assert {resource["whose"] for resource in leftovers(cli, **elsewhere)} == {"lab"}
-    assert cli.run("prune", "--yes", **elsewhere).returncode == 0
+    other_env = {"LABCTL_HOME": str(cli.home / "elsewhere")}
+    assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
+    assert cli.run("prune", "--yes", **other_env).returncode == 0
     assert alive(running) == running
     lose_the_folder(cli)
-    listed = cli.ok("prune", "--dry-run")
-    assert all(f"process {pid} of lab {lab_name(cli)}" in listed for pid in running)
+    listing = cli.ok("prune", "--dry-run")
+    assert all(f"process {pid} of lab {lab_name(cli)}" in listing for pid in running)
     result = cli.run("prune")
     assert (result.returncode, "--yes" in result.stderr) == (2, True)
     assert alive(running) == running
@@ -95,13 +95,13 @@ def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
 
 
 def test_half_removed_folders_are_cleared(cli: Cli) -> None:
-    gone = cli.home / "labs" / f".{lab_name(cli)}.gone"
+    trash_dir = cli.home / "labs" / f".{lab_name(cli)}.gone"
     half = cli.home / "labs" / lab_name(cli)
-    for folder in (gone, half):
+    for folder in (trash_dir, half):
         (folder / "n1").mkdir(parents=True)
-    (gone / "lab.json").write_text("{}")
-    listed = cli.ok("prune", "--dry-run")
-    assert str(gone) in listed
-    assert str(half) in listed
+    (trash_dir / "lab.json").write_text("{}")
+    listing = cli.ok("prune", "--dry-run")
+    assert str(trash_dir) in listing
+    assert str(half) in listing
     assert "removed 2" in cli.ok("prune", "--yes")
     assert not cli.home.exists()

@@ -24,19 +24,19 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
     import docker  # only where an engine is
 
     cli.ok("up", "--runtime", "docker", "--base-port", str(cli.base_port))
-    elsewhere = {"LABCTL_HOME": str(cli.home / "elsewhere")}
-    assert {resource["whose"] for resource in leftovers(cli, **elsewhere)} == {"lab"}
-    assert cli.run("prune", "--yes", **elsewhere).returncode == 0
+    other_env = {"LABCTL_HOME": str(cli.home / "elsewhere")}
+    assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
+    assert cli.run("prune", "--yes", **other_env).returncode == 0
     assert cli.status()["quorum"], "a lab that stands is not touched"
     lose_the_folder(cli)
     with closing(docker.from_env()) as client:  # as a restart of the engine leaves it
         client.containers.get(f"quorumlab-{lab_name(cli)}-1").kill()
-    left = {
-        (resource["kind"], resource["name"]) for resource in leftovers(cli, **elsewhere)
+    remaining = {
+        (resource["kind"], resource["name"]) for resource in leftovers(cli, **other_env)
     }
     prefix = f"quorumlab-{lab_name(cli)}"
     nodes = [f"{prefix}-{sid}" for sid in (1, 2, 3)]
-    assert left == {
+    assert remaining == {
         ("network", prefix),
         *(("container", node) for node in nodes),
         *(("volume", f"{node}-data") for node in nodes),

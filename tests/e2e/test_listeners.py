@@ -25,8 +25,8 @@ def scrape(port: int, context: ssl.SSLContext) -> bytes:
 
 def opened_ports(server: Server, name: str) -> list[int]:
     """Return the ports that the server has opened for clients, or for metrics."""
-    opened = server.events_named("ListenerOpened")
-    return [event["port"] for event in opened if event["port_of"] == name]
+    listeners = server.events_named("ListenerOpened")
+    return [event["port"] for event in listeners if event["port_of"] == name]
 
 
 def test_client_port_zero_opens_a_free_port(tmp_path: Path) -> None:

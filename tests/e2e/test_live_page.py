@@ -23,9 +23,9 @@ def port_of(web: Served) -> int:
 def connections(web: Served) -> list[str]:
     """Return the connections that the page's server holds, open or half closed."""
     table = Path("/proc/net/tcp").read_text(encoding="ascii").splitlines()[1:]
-    held = [line.split() for line in table]
-    ours = f"0100007F:{port_of(web):04X}"
-    return [row[2] for row in held if row[1] == ours and row[3] in {"01", "08"}]
+    rows = [line.split() for line in table]
+    address = f"0100007F:{port_of(web):04X}"
+    return [row[2] for row in rows if row[1] == address and row[3] in {"01", "08"}]
 
 
 async def ask(web: Served, path: str) -> Streams:

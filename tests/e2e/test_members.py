@@ -14,8 +14,8 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 def test_lab_grows_and_shrinks_under_load_without_losing_writes(cli: Cli) -> None:
     cli.up("-f", "conf/lab.yaml")  # it is dynamic
     first = cli.status()["leader"]
-    behind = cli.ok(*"load --background --rate 60 --mix r30w70 --for 5m".split())
-    pid = int(behind.split("process ")[1].split(";")[0])
+    load_output = cli.ok(*"load --background --rate 60 --mix r30w70 --for 5m".split())
+    pid = int(load_output.split("process ")[1].split(";")[0])
     grown = cli.ok("add", "4,5")
     assert "2 of the old n1, n2, n3, and 3 of the new" in grown
     assert "quorum: yes (5/5 voters)" in grown
@@ -26,13 +26,13 @@ def test_lab_grows_and_shrinks_under_load_without_losing_writes(cli: Cli) -> Non
     leader = cli.status()["leader"]
     last = next(sid for sid in others if sid != leader)
     shrunk = cli.ok("remove", str(last))
-    left = [sid for sid in others if sid != last]
+    other_sids = [sid for sid in others if sid != last]
     assert "quorum: yes (3/3 voters)" in shrunk
-    assert [node["id"] for node in cli.status()["nodes"]] == left
+    assert [node["id"] for node in cli.status()["nodes"]] == other_sids
     cli.ok("kill", "leader")
     cli.ok("start", "down")
-    again = cli.ok("add", str(first))  # with the disk that it had
-    assert "quorum: yes (4/4 voters)" in again
+    add_output = cli.ok("add", str(first))  # with the disk that it had
+    assert "quorum: yes (4/4 voters)" in add_output
     os.kill(pid, signal.SIGTERM)
     output = (cli.home / "labs/default/load.log").read_text
     wait_for(lambda: "acknowledged" in output(), "the load's last words", output)

@@ -18,12 +18,12 @@ def test_one_of_two_servers_keeps_serving_while_the_oracle_allows_it(
             with server.config.open("a") as config:
                 config.write(f"oraclePath={server.folder}/oracle\n")
         gone = servers.start()
-        (left,) = servers.followers()
+        (survivor,) = servers.followers()
         gone.kill()
-        oracle = left.folder / "oracle"
+        oracle = survivor.folder / "oracle"
         oracle.write_text("1\n")
-        assert servers.leader() is left
-        with connected(left.address) as client:
+        assert servers.leader() is survivor
+        with connected(survivor.address) as client:
             client.create("/alone", b"x")
             gone.start()
             servers.wait_for(lambda: gone.mode() == "follower", "the other follows")
@@ -32,5 +32,5 @@ def test_one_of_two_servers_keeps_serving_while_the_oracle_allows_it(
         with connected(gone.address) as client:
             client.sync("/")
             assert set(client.get_children("/")) >= {"alone", "together"}
-            left.kill()
+            survivor.kill()
         servers.wait_for(lambda: not gone.mode(), "one alone serves nobody")

@@ -304,11 +304,11 @@ def test_servers_can_be_added_by_reconfig_under_load(tmp_path, listing):
             list_members(server, *map(server_line, old))
         with under_load(servers, 1, 2, 3) as operator:
             for server in new:
-                known = [servers.leader()] if listing == "leader only" else old
+                known_servers = [servers.leader()] if listing == "leader only" else old
                 joiners = [server_line(server)]
                 if listing == "observers":
                     joiners = [server_line(joiner, "observer") for joiner in new]
-                list_members(server, *map(server_line, known), *joiners)
+                list_members(server, *map(server_line, known_servers), *joiners)
                 operator.start(server)
                 operator.wait_for_mode(server, "follower")
             # The guide also writes `5=…` for `server.5=…`.
@@ -369,8 +369,8 @@ def test_ports_of_all_voters_can_be_changed_by_reconfig(tmp_path, ports):
     ):
         for server in servers.servers:
             free = free_ports()._asdict()
-            moved = {name: free[name] for name in ports.split()}
-            server.ports = server.ports._replace(**moved)
+            new_ports = {name: free[name] for name in ports.split()}
+            server.ports = server.ports._replace(**new_ports)
         lines = [server_line(server) for server in servers.servers]
         assert reconfig(operator, ",".join(lines)) == lines
         operator.kill_leader()

@@ -96,11 +96,11 @@ def test_lone_node_is_looking_and_exits_cleanly_on_sigterm(
 def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) -> None:
     with setting.running():
         setting.wait_looking()
-        called = "Cannot open channel to 3"
-        wait_for(lambda: called in setting.log(), "it has called 3", setting.log)
-    found = re.findall(r"\[.*?:([\w$]+)@(\d+)\] - (.*)", setting.log())
-    assert len(found) > 8
-    for location, number, message in found:
+        log_text = "Cannot open channel to 3"
+        wait_for(lambda: log_text in setting.log(), "it has called 3", setting.log)
+    matches = re.findall(r"\[.*?:([\w$]+)@(\d+)\] - (.*)", setting.log())
+    assert len(matches) > 8
+    for location, number, message in matches:
         lines = [
             Path(file).read_text().splitlines()[int(number) - 1 : int(number)]
             for file in SOURCE_FILES[location]
@@ -164,8 +164,8 @@ def test_second_instance_exits_without_disturbing_the_first(
         assert setting.ask(b"ruok") == "imok"
         assert unfinished.exists()
     assert (second.returncode, second.stdout) == (3, "")
-    where = f"{setting.folder}/zoo.cfg:4: {unfinished.parent}"
-    text = f"{where}: a server runs there already: process {first.pid} on "
+    location = f"{setting.folder}/zoo.cfg:4: {unfinished.parent}"
+    text = f"{location}: a server runs there already: process {first.pid} on "
     assert second.stderr.startswith(text)
     assert second.stderr.count("\n") == 1
 
@@ -190,8 +190,8 @@ PROMETHEUS = "metricsProvider.className=PrometheusMetricsProvider\n"
 
 
 def test_busy_metrics_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as taken:
-        port = taken.getsockname()[1]
+    with socket.create_server(("127.0.0.1", 0)) as occupant:
+        port = occupant.getsockname()[1]
         setting.text += f"{PROMETHEUS}metricsProvider.httpHost=127.0.0.1\n"
         setting.text += f"metricsProvider.httpPort={port}\n"
         with setting.running() as process:
@@ -257,9 +257,9 @@ def test_corrupt_log_exits_with_a_one_line_error(setting: NodeSetup) -> None:
 
 def test_election_port_bind_retry_zero_retries_forever(setting: NodeSetup) -> None:
     setting.text += "electionPortBindRetry=0\n"
-    taken = socket.create_server(("127.0.0.1", setting.ports.election))
+    occupant = socket.create_server(("127.0.0.1", setting.ports.election))
     with setting.running() as process:
-        with taken, pytest.raises(subprocess.TimeoutExpired):
+        with occupant, pytest.raises(subprocess.TimeoutExpired):
             process.wait(4)  # one with three tries has ended by then
         setting.wait_looking()
 
@@ -268,16 +268,16 @@ def test_election_port_bind_retry_zero_retries_forever(setting: NodeSetup) -> No
 def test_tcp_keepalive_is_enabled_when_configured(setting: NodeSetup) -> None:
     """The kernel shows each connection's active timer; type 2 is keepalive."""
     setting.text += "clientTcpKeepAlive=true\ntcpKeepAlive=true\n"
-    ours = [setting.ports.client, setting.ports.election]
+    our_ports = [setting.ports.client, setting.ports.election]
     with setting.running():
         setting.wait_looking()
-        links = [socket.create_connection(("127.0.0.1", port), 5) for port in ours]
+        links = [socket.create_connection(("127.0.0.1", port), 5) for port in our_ports]
 
         def kept() -> bool:
             lines = Path("/proc/net/tcp").read_text().splitlines()[1:]
             rows = [line.split() for line in lines]
             ports = {int(row[1][9:], 16) for row in rows if row[5].startswith("02:")}
-            return ports >= set(ours)
+            return ports >= set(our_ports)
 
         wait_for(kept, "both connections run on keepalive", setting.log)
         for link in links:

@@ -19,9 +19,9 @@ pytestmark = [pytest.mark.e2e, pytest.mark.terminal, pytest.mark.timeout(600)]
 def type_command(terminal: Terminal, command: Command) -> str:
     """Type a command, answer its prompts as the page does, and return the screen."""
     if not command.answer:
-        code, shown = terminal.run(command.line)
-        assert code == 0, shown
-        return shown
+        code, output = terminal.run(command.line)
+        assert code == 0, output
+        return output
     terminal.run("clear")
     finished_count = len(terminal.codes())
     terminal.type(command.line)

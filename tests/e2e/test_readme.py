@@ -36,16 +36,16 @@ class Block:
         parts = [part.replace("make up", "labctl up --nodes 3") for part in parts]
         pairs = (part.partition("\n")[::2] for part in parts)
         return [
-            (shlex.split(command)[1:], shown)
-            for command, shown in pairs
+            (shlex.split(command)[1:], output)
+            for command, output in pairs
             if command.startswith("labctl ")
         ]
 
 
 def blocks(readme: str) -> list[Block]:
     text = (ROOT / readme).read_text(encoding="utf-8")
-    found = re.findall(r"^```(\w+)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
-    return [Block(language, body) for language, body in found]
+    matches = re.findall(r"^```(\w+)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
+    return [Block(language, body) for language, body in matches]
 
 
 @pytest.mark.stories  # as the other pages
@@ -55,14 +55,14 @@ def test_every_command_of_the_readme_works(
 ) -> None:
     lang = READMES[readme]
     cli.environment["LABCTL_LANG"] = lang
-    ran = 0
+    run_count = 0
     for block in blocks(readme):
         for words, shown in block.commands() if block.language == "console" else ():
             output = cli.ok(*on_our_ports(words, cli, tmp_path))
-            ran += 1
+            run_count += 1
             for line in _VERDICT.finditer(shown):
                 assert line[0] in output, f"{words} does not say {line[0]!r}: {output}"
-    assert ran >= 7
+    assert run_count >= 7
     assert not list(cli.home.glob("labs/*"))
 
 

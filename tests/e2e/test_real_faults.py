@@ -39,11 +39,11 @@ def drop_rule_count(cli: Cli, sid: int) -> int:
     """Return the number of firewall DROP rules in a node's container."""
     name = f"quorumlab-{cli.environment['LABCTL_LAB']}-{sid}"
     pid = docker("inspect", "-f", "{{.State.Pid}}", name)
-    listed = subprocess.run(
+    listing = subprocess.run(
         ["nsenter", f"--net=/proc/{pid}/ns/net", "iptables", "-S", "OUTPUT"],
         capture_output=True, text=True, check=True,
     ).stdout  # fmt: skip
-    if "QUORUMLAB" not in listed:
+    if "QUORUMLAB" not in listing:
         return 0
     return subprocess.run(
         ["nsenter", f"--net=/proc/{pid}/ns/net", "iptables", "-S", "QUORUMLAB"],

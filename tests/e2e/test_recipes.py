@@ -33,16 +33,16 @@ def clients(
 ) -> Iterator[list[KazooClient]]:
     """One client per server, with a chroot unique to the test."""
     with ExitStack() as stack:
-        found = [
+        all_clients = [
             stack.enter_context(connected(server.address))
             for server in ensemble.servers
         ]
         folder = f"/{request.node.name}"
-        found[0].create(folder)
-        for client in found:
+        all_clients[0].create(folder)
+        for client in all_clients:
             client.sync("/")
             client.chroot = folder
-        yield found
+        yield all_clients
 
 
 @pytest.fixture
@@ -54,16 +54,16 @@ def thread_pool() -> Iterator[ThreadPoolExecutor]:
 def test_lock_recipe_is_mutually_exclusive(
     clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
-    inside: list[str] = []
+    holders: list[str] = []
 
     def work(client: KazooClient) -> None:
         for _ in range(5):
             with client.Lock("/lock"):
-                inside.append("in")
-                inside.append("out")
+                holders.append("in")
+                holders.append("out")
 
     list(thread_pool.map(work, clients))
-    assert inside == ["in", "out"] * 15
+    assert holders == ["in", "out"] * 15
 
 
 def test_read_lock_is_shared_and_write_lock_is_exclusive(
@@ -92,11 +92,11 @@ def test_election_recipe_has_one_leader_at_a_time(
     clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
     leaders: SimpleQueue[int] = SimpleQueue()
-    enough = [Event() for _ in clients]
+    stop_events = [Event() for _ in clients]
 
     def lead(number: int) -> None:
         leaders.put(number)
-        assert enough[number].wait(TIMEOUT_S)
+        assert stop_events[number].wait(TIMEOUT_S)
 
     runs = [
         thread_pool.submit(client.Election("/e").run, lead, number)
@@ -106,7 +106,7 @@ def test_election_recipe_has_one_leader_at_a_time(
     for _ in clients:
         order.append(leaders.get(timeout=TIMEOUT_S))
         assert leaders.empty(), "one leads at a time"
-        enough[order[-1]].set()
+        stop_events[order[-1]].set()
     for run in runs:
         run.result(TIMEOUT_S)
     assert sorted(order) == [0, 1, 2]
@@ -120,13 +120,13 @@ def test_each_item_of_a_queue_is_taken_once(
         clients[0].LockingQueue("/q").put(item)
 
     def take(client: KazooClient) -> list[bytes]:
-        queue, taken = client.LockingQueue("/q"), []
+        queue, taken_items = client.LockingQueue("/q"), []
         for _ in range(4):
-            taken.append(queue.get(TIMEOUT_S))
+            taken_items.append(queue.get(TIMEOUT_S))
             assert queue.consume()
-        return taken
+        return taken_items
 
-    taken = [item for some in thread_pool.map(take, clients) for item in some]
+    taken = [item for batch in thread_pool.map(take, clients) for item in batch]
     assert len(taken) == 12
     assert set(taken) == items
 
@@ -134,15 +134,15 @@ def test_each_item_of_a_queue_is_taken_once(
 def test_double_barrier_waits_for_all_clients(
     clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
-    inside = []
+    holders = []
 
     def meet(client: KazooClient) -> int:
         barrier = client.DoubleBarrier("/b", len(clients))
         barrier.enter()
         client.sync("/b")
-        inside.append(len(client.get_children("/b")) >= len(clients))
+        holders.append(len(client.get_children("/b")) >= len(clients))
         barrier.leave()
-        return len(inside)
+        return len(holders)
 
     assert list(thread_pool.map(meet, clients)) == [3, 3, 3], "nobody leaves alone"
 
@@ -204,8 +204,8 @@ def test_set_partitioner_assigns_each_item_once(
     whole = tuple(range(6))
 
     def share(client: KazooClient) -> list[int]:
-        me = str(clients.index(client))
-        part = client.SetPartitioner("/set", whole, identifier=me, time_boundary=0.2)
+        name = str(clients.index(client))
+        part = client.SetPartitioner("/set", whole, identifier=name, time_boundary=0.2)
 
         def settled() -> bool:
             if part.release:

@@ -22,9 +22,9 @@ def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
         time.sleep(WINDOW_MS / 1000)  # quiet: else a node sums up what it did
         lab_cli.ok("do", f"create /q{number} 1")
     run = load_run(lab_cli)
-    drawn = layout(run, whole(run)).arrows
+    arrows = layout(run, whole(run)).arrows
     kinds: dict[str, list[str]] = {}
-    for item in sorted(drawn, key=lambda item: (item.y2, item.y1)):
+    for item in sorted(arrows, key=lambda item: (item.y2, item.y1)):
         if item.arrow.purpose == BROADCAST:
             kind, _, zxid = item.arrow.label.partition(" ")
             kinds.setdefault(zxid, []).append(kind)
@@ -124,8 +124,8 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     assert "rule    over n1: n2's vote is better" in cli.ok("why", "leader")
     assert "a latecomer joins" in cli.ok("why", "3")
     cli.ok("kill", "leader")
-    why = json.loads(cli.ok("why", "leader", "-o", "json"))
-    (answer,) = why["answers"]
+    explanation = json.loads(cli.ok("why", "leader", "-o", "json"))
+    (answer,) = explanation["answers"]
     kinds = [link["kind"] for link in answer["chain"]]
     assert answer["node"] == 3
     assert kinds[:2] == ["VerbGiven", "NodeEnded"]

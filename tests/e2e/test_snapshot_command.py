@@ -68,12 +68,12 @@ def test_downloaded_snapshot_seeds_a_new_ensemble(
 ) -> None:
     with connected(standalone.address) as client:
         client.create("/kept", b"data")
-        found = fetch(standalone, "digest anybody:x")
-    assert (found.status, found.headers["snapshot_size"]) == (200, str(len(found.body)))
-    zxid = int(found.headers["last_zxid"], 16)
+        reply = fetch(standalone, "digest anybody:x")
+    assert (reply.status, reply.headers["snapshot_size"]) == (200, str(len(reply.body)))
+    zxid = int(reply.headers["last_zxid"], 16)
     with Ensemble(tmp_path / "new", [ours] * 3) as ensemble:
         for server in ensemble.servers:
-            (server.data / f"snapshot.{zxid:x}").write_bytes(found.body)
+            (server.data / f"snapshot.{zxid:x}").write_bytes(reply.body)
         ensemble.start()
         with connected(ensemble.hosts) as client:
             assert client.get("/kept")[0] == b"data"
@@ -87,8 +87,8 @@ def test_snapshot_command_enforces_auth_and_rate_limits(standalone: Server) -> N
         client.set_acls("/", [make_digest_acl("bob", "secret", all=True)])
     assert fetch(standalone, "digest bob:wrong").status == 403
     assert fetch(standalone, "digest bob:secret").status == 200
-    again = fetch(standalone, "digest bob:secret")
-    assert (again.status, b"wait" in again.body) == (429, True)
+    second_reply = fetch(standalone, "digest bob:secret")
+    assert (second_reply.status, b"wait" in second_reply.body) == (429, True)
 
 
 def test_restore_replaces_the_tree_on_every_server(tmp_path: Path) -> None:

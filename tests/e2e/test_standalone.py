@@ -22,8 +22,8 @@ def test_member_started_as_standalone_causes_no_data_loss(
             client.create("/acknowledged")
         full_text = astray.config.read_text()
         lines = full_text.splitlines()
-        alone = [text for text in lines if not text.startswith("server.")]
-        astray.config.write_text("\n".join(alone) + "\n")
+        own_lines = [text for text in lines if not text.startswith("server.")]
+        astray.config.write_text("\n".join(own_lines) + "\n")
         for _ in range(3):
             astray.start()
             servers.wait_for(lambda: astray.mode() == "standalone", "it serves alone")

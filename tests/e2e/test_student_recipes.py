@@ -49,8 +49,8 @@ def is_watching(client):
 
 @pytest.fixture(scope="module")
 def lab():
-    with ZooKeeperLab(runtime="process") as opened:
-        yield opened
+    with ZooKeeperLab(runtime="process") as started_lab:
+        yield started_lab
 
 
 @pytest.fixture
@@ -82,36 +82,36 @@ def test_counter_counts_each_call_once(lab, clients, solution):
 @solutions("lock")
 def test_lock_admits_one_client_at_a_time(lab, clients, solution):
     run_locked = load(solution, "run_locked")
-    worked = []
+    finished = []
     finish = {name: Event() for name in clients}
 
     def start(name):
         def work():
-            worked.append(name)
+            finished.append(name)
             assert finish[name].wait(LONG_S)
 
         return in_thread(run_locked, clients[name], name, work)
 
     with lab.lose_reply():  # of A's create
         calls = [start("A")]
-        wait_for(lambda: worked, "A holds the lock")
+        wait_for(lambda: finished, "A holds the lock")
     calls += [start("B"), start("C")]
     wait_for(lambda: all(is_watching(clients[name]) for name in "BC"), "B and C wait")
     lab.expire(clients["B"].client_id[0])
     lab.disconnect(clients["C"].client_id[0])
-    assert worked == ["A"]
+    assert finished == ["A"]
     with lab.lose_reply(clients["A"].client_id[0]):  # of its delete
         finish["A"].set()
         calls[0].result(LONG_S)
-    wait_for(lambda: len(worked) > 1, "a second holder")
-    (last,) = set("BC") - {worked[1]}
+    wait_for(lambda: len(finished) > 1, "a second holder")
+    (last,) = set("BC") - {finished[1]}
     wait_for(lambda: is_watching(clients[last]), "the third client waits")
-    assert len(worked) == 2
+    assert len(finished) == 2
     for name in "BC":
         finish[name].set()
     for call in calls:
         call.result(LONG_S)
-    assert sorted(worked) == ["A", "B", "C"]
+    assert sorted(finished) == ["A", "B", "C"]
 
 
 @solutions("fencing")
@@ -134,11 +134,11 @@ def test_paused_holder_has_the_lowest_token(lab, clients, solution):
 def test_clients_agree_on_a_new_leader(lab, clients, solution):
     elect = load(solution, "elect")
     announced = {}
-    over = {name: Event() for name in clients}
+    stop_events = {name: Event() for name in clients}
 
     def start(name):
         def announce(leader):
-            if over[name].is_set():
+            if stop_events[name].is_set():
                 raise Finished
             announced[name] = leader
 
@@ -154,12 +154,12 @@ def test_clients_agree_on_a_new_leader(lab, clients, solution):
         start("B")
         start("C")
         wait_for(lambda: all_follow("A"), "all follow A", announced.copy)
-        over["A"].set()  # A stops at its next announcement
+        stop_events["A"].set()  # A stops at its next announcement
         lab.disconnect(clients["B"].client_id[0])
         clients.pop("A").stop()
         wait_for(lambda: all_follow("B") or all_follow("C"), "a new leader")
     finally:
-        for event in over.values():
+        for event in stop_events.values():
             event.set()
 
 

@@ -22,17 +22,17 @@ def terminal(shared: Cli, tmp_path: Path) -> Iterator[Terminal]:
     command.write_text(f'#!/bin/sh\nexec {sys.executable} -m labctl "$@"\n')
     command.chmod(0o755)
     path = f"{tools}:{os.environ['PATH']}"
-    with Terminal(tmp_path, {**shared.environment, "PATH": path}) as found:
-        found.run(f"cd {ROOT}")
-        yield found
+    with Terminal(tmp_path, {**shared.environment, "PATH": path}) as session:
+        session.run(f"cd {ROOT}")
+        yield session
 
 
 def test_narration_fits_80_columns(shared: Cli, terminal: Terminal) -> None:
-    up = f"labctl up --runtime process --base-port {shared.base_port}"
-    for command in (up, "labctl kill 2", "labctl status", "labctl down --yes"):
-        code, shown = terminal.run(command)
-        assert code == 0, shown
-        lines = [line for line in shown.splitlines() if line.startswith(" t+")]
+    up_command = f"labctl up --runtime process --base-port {shared.base_port}"
+    for command in (up_command, "labctl kill 2", "labctl status", "labctl down --yes"):
+        code, output = terminal.run(command)
+        assert code == 0, output
+        lines = [line for line in output.splitlines() if line.startswith(" t+")]
         assert all(len(line) <= COLUMNS for line in lines)
         for line in terminal.cut():
             assert not line.startswith(" t+"), f"broken off by the edge: {line}"
@@ -40,9 +40,9 @@ def test_narration_fits_80_columns(shared: Cli, terminal: Terminal) -> None:
 
 def test_narration_with_log_lines_fits_80_columns(terminal: Terminal) -> None:
     run = "tests/vectors/runs/first-quorum.jsonl.gz"
-    code, shown = terminal.run(f"labctl replay {run} --speed 0 --as zookeeper")
-    assert code == 0, shown
-    assert "┊ INFO  o.a.z.s.q.QuorumPeer - LEADING" in shown
+    code, output = terminal.run(f"labctl replay {run} --speed 0 --as zookeeper")
+    assert code == 0, output
+    assert "┊ INFO  o.a.z.s.q.QuorumPeer - LEADING" in output
     assert terminal.cut() == []
 
 
@@ -54,11 +54,11 @@ def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
         ("labctl pause leader", "paused"),
         ("labctl logs -f 1", "n1 |"),
     ):
-        ended = len(terminal.codes())
+        exit_count = len(terminal.codes())
         terminal.type(f"clear; {command}")
         terminal.wait_until(text)
         terminal.press("C-c", "C-c")
-        terminal.wait_exited(ended + 1)
+        terminal.wait_exited(exit_count + 1)
         assert terminal.codes()[-1] == 130
         assert "Traceback" not in terminal.shown()
         assert sum(node["up"] for node in shared.status()["nodes"]) == 3
@@ -68,7 +68,7 @@ def test_closed_pipe_does_not_break_the_command(
     shared: Cli, terminal: Terminal
 ) -> None:
     shared.up()
-    _, shown = terminal.run("labctl kill 2 | head -1; echo ${PIPESTATUS[*]}")
-    assert "0 0" in shown
-    assert "Broken" not in shown
+    _, output = terminal.run("labctl kill 2 | head -1; echo ${PIPESTATUS[*]}")
+    assert "0 0" in output
+    assert "Broken" not in output
     assert not shared.status()["nodes"][1]["up"]

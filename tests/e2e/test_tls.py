@@ -77,8 +77,8 @@ def test_client_certificate_is_usable_as_an_acl_identity(secured: TlsEnsemble) -
     ada.start()
     bob.start()
     try:
-        hers = [make_acl("x509", "CN=ada,O=quorumlab", all=True)]
-        ada.create("/hers", b"secret", acl=hers)
+        ada_acl = [make_acl("x509", "CN=ada,O=quorumlab", all=True)]
+        ada.create("/hers", b"secret", acl=ada_acl)
         assert ada.get("/hers")[0] == b"secret"
         with pytest.raises(NoAuthError):
             bob.get("/hers")
@@ -98,8 +98,8 @@ def test_unified_client_port_accepts_plain_and_tls(secured: TlsEnsemble) -> None
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
 def test_four_letter_word_works_through_openssl(secured: TlsEnsemble) -> None:
     ada = str(secured.authority.sign("ada").pem(secured.folder / "openssl.pem"))
-    where = f"{LOOPBACK}:{secured.port}"
-    command = ["openssl", "s_client", "-quiet", "-connect", where, "-cert", ada]
+    address = f"{LOOPBACK}:{secured.port}"
+    command = ["openssl", "s_client", "-quiet", "-connect", address, "-cert", ada]
     command += ["-key", ada, "-CAfile", str(secured.trust), "-verify_return_error"]
     process = subprocess.run(command, input=b"ruok", capture_output=True, check=False)
     assert process.stdout == b"imok", process.stderr
@@ -180,14 +180,14 @@ def _srvr(secured: TlsEnsemble, port: int, identity: Path | None) -> bytes:
     if identity is not None:
         context.load_cert_chain(identity)
     with (
-        socket.create_connection((LOOPBACK, port), 10) as plain,
-        context.wrap_socket(plain, server_hostname=LOOPBACK) as link,
+        socket.create_connection((LOOPBACK, port), 10) as plain_socket,
+        context.wrap_socket(plain_socket, server_hostname=LOOPBACK) as link,
     ):
         link.sendall(b"srvr")
-        found = b"".join(iter(lambda: link.recv(65536), b""))
-        if not found:
+        received = b"".join(iter(lambda: link.recv(65536), b""))
+        if not received:
             raise ConnectionResetError
-        return found
+        return received
 
 
 @pytest.mark.parametrize("forced", [False, True])
@@ -209,11 +209,11 @@ def test_the_admin_server_speaks_https_and_http_unless_forced(
         server.start()
         servers.wait_for(lambda: server.mode() == "standalone", "it serves alone")
         ada = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
-        nobody = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
+        anonymous = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
         ada.load_cert_chain(authority.sign("ada").pem(tmp_path / "ada.pem"))
         address = f"{LOOPBACK}:{server.ports.admin}/commands/ruok"
         assert answers(f"https://{address}", ada)
-        assert not answers(f"https://{address}", nobody)
+        assert not answers(f"https://{address}", anonymous)
         assert answers(f"http://{address}") is not forced
 
 

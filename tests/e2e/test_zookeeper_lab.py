@@ -47,8 +47,8 @@ def run(folder: Path, name: str) -> str:
 
 
 def test_testing_guide_examples_pass(tmp_path: Path):
-    own = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
-    (tmp_path / "test_five.py").write_text(own)
+    test_source = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
+    (tmp_path / "test_five.py").write_text(test_source)
     (command,) = documented("pytest_guide")
     assert "2 passed" in run(tmp_path, command.removeprefix("pytest "))
     assert "1 passed" in run(tmp_path, "test_five.py")

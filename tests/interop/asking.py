@@ -153,8 +153,8 @@ class Client:
     def _results(self, reader: "Reader") -> Iterator[object]:
         """Yield the result of each operation in a multi."""
         while True:
-            kind, done, err = reader.take(">i?i")
-            if done:
+            kind, is_last, err = reader.take(">i?i")
+            if is_last:
                 yield reader.rest()
                 return
             yield kind, err, reader.fields(RECORDS.get(kind, ""), self.server)

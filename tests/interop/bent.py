@@ -76,11 +76,11 @@ def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
     if rng.random() < 0.2:
         log, config["dataLogDir"] = "log", "{folder}/log"
     files = dict(intact_files(log=log))
-    theirs = intact_files(rng.randrange(len(ZXIDS)), log)
+    leader_files = intact_files(rng.randrange(len(ZXIDS)), log)
     done = []
     for _ in range(rng.choice((1, 1, 2, 3, 5))):
         name, corrupt = rng.choice(sorted(files)), rng.choice(CORRUPTIONS)
-        data = corrupt(files.pop(name), theirs.get(name), rng)
+        data = corrupt(files.pop(name), leader_files.get(name), rng)
         files |= {} if data is None else {name: data}
         done.append(f"{corrupt.__name__[1:]} {name}")
     if rng.random() < 0.1:  # from here on the log is to be elsewhere, or no more

@@ -131,9 +131,9 @@ class RequestGenerator:
         pick = self.chance.choice
         if len(self.made) > 20:
             return RandomRequest(DELETE, buffer(self.made.pop(0)) + self._version())
-        often = [CREATE, CREATE, DELETE, SET_DATA, SET_DATA, MULTI]
+        common_ops = [CREATE, CREATE, DELETE, SET_DATA, SET_DATA, MULTI]
         alone = [op for op in self._bodies if op != CHECK]  # 3.8.0 has ZOOKEEPER-2623
-        op = pick([*often, *often, *alone, SET_WATCHES, SET_WATCHES2])
+        op = pick([*common_ops, *common_ops, *alone, SET_WATCHES, SET_WATCHES2])
         if op in (SET_WATCHES, SET_WATCHES2):
             return RandomRequest(op, self._watches(op), self.chance.randrange(-5, 200))
         body = self._bodies[op]()

@@ -23,9 +23,9 @@ def missing() -> str:
     """Return why Java ZooKeeper cannot run here, or an empty string."""
     if shutil.which("java") is None:
         return "no `java` in PATH"
-    lost = [name for name in _CLASSPATH if not (JARS / f"{name}.jar").exists()]
-    if lost:
-        return f"no {', '.join(lost)} in {JARS} (Debian: apt install zookeeper)"
+    absent = [name for name in _CLASSPATH if not (JARS / f"{name}.jar").exists()]
+    if absent:
+        return f"no {', '.join(absent)} in {JARS} (Debian: apt install zookeeper)"
     return ""
 
 

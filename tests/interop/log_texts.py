@@ -38,15 +38,15 @@ class Text(NamedTuple):
 
 def texts(jar: Path) -> list[Text]:
     """Return the message templates that server classes log at INFO and above."""
-    found: set[Text] = set()
+    log_texts: set[Text] = set()
     with zipfile.ZipFile(jar) as archive:
         for name in archive.namelist():
             if _SERVER in name and name.endswith(".class"):
                 cls = Path(name).stem.partition("$")[0]
                 read = ClassFile(archive.read(name))
                 for code in read.methods:
-                    found |= {Text(cls, *said) for said in _Method(read).said(code)}
-    return sorted(found)
+                    log_texts |= {Text(cls, *said) for said in _Method(read).said(code)}
+    return sorted(log_texts)
 
 
 def unknown(jar: Path) -> list[Text]:

@@ -54,8 +54,8 @@ def _pause_the_leader(servers: Ensemble) -> None:
 
 
 def _leave_one_behind(servers: Ensemble) -> None:
-    behind = servers.followers()[0]
-    behind.kill()
+    follower = servers.followers()[0]
+    follower.kill()
     with connected(servers.leader().address) as client:
         pending = [
             client.create_async(f"/n{number}")
@@ -63,7 +63,7 @@ def _leave_one_behind(servers: Ensemble) -> None:
         ]
         for answer in pending:
             answer.get(timeout=60)
-    servers.start(behind.sid)
+    servers.start(follower.sid)
 
 
 def _write_where_nobody_hears(servers: Ensemble) -> None:

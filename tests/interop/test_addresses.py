@@ -35,7 +35,7 @@ def test_servers_with_two_addresses_elect_and_write(tmp_path: Path):
         with connected(servers[2].address) as client:
             assert client.get("/zookeeper/config")[0] == members
         leader.kill()
-        left = [server for server in servers.servers if server is not leader]
-        assert servers.wait_serving(*(server.sid for server in left)) in left
-        with connected(left[0].address) as client:
+        survivors = [server for server in servers.servers if server is not leader]
+        assert servers.wait_serving(*(server.sid for server in survivors)) in survivors
+        with connected(survivors[0].address) as client:
             client.create("/two")

@@ -191,8 +191,8 @@ def test_admin_command_names_and_errors_match_java(
     states: dict[str, ResponsePair], state: str
 ) -> None:
     our_result, java_result = states[state]
-    more = MORE_WHILE_LOOKING if state == "looking" else set()
-    for name in {*COMMANDS} - more - REFUSED:
+    extra_names = MORE_WHILE_LOOKING if state == "looking" else set()
+    for name in {*COMMANDS} - extra_names - REFUSED:
         assert our_result.commands[name] == java_result.commands[name]
     assert {our_result.commands[name] for name in REFUSED} == {
         (n, "421") for n in REFUSED

@@ -32,8 +32,8 @@ def audit_lines(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]
             client.create("/e", ephemeral=True, sequence=True)
             client.add_auth("digest", "ada:secret")
             client.set("/a", b"2")
-            hers = [make_acl("digest", "ada:x", read=True, write=True)]
-            client.set_acls("/a", [*hers, make_acl("world", "anyone", all=True)])
+            ada_acl = [make_acl("digest", "ada:x", read=True, write=True)]
+            client.set_acls("/a", [*ada_acl, make_acl("world", "anyone", all=True)])
             for ask in (
                 lambda: client.create("/a"),
                 lambda: client.set("/a", b"", version=7),

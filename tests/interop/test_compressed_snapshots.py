@@ -67,8 +67,8 @@ def test_our_server_starts_from_java_compressed_snapshots(
             for server in servers.servers:
                 server.kill()
                 server.launcher = ours
-            kept = snapshot_names([path.name for path in servers[1].data.iterdir()])
-            assert {Path(name).suffix for name in kept} == {f".{method}"}
-            assert zxid_in(kept[0]), "written after the start"
+            names = snapshot_names([path.name for path in servers[1].data.iterdir()])
+            assert {Path(name).suffix for name in names} == {f".{method}"}
+            assert zxid_in(names[0]), "written after the start"
             servers.start()
         assert dump_tree(servers.leader()) == before

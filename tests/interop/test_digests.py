@@ -46,10 +46,10 @@ def mismatches(servers: Ensemble, sids: tuple[int, ...]) -> list[int]:
         lambda: all(f"Zxid: {newest}\n" in server.ask("srvr") for server in running),
         f"all have applied {newest}",
     )
-    counted = (
+    counters = (
         server.ask("mntr").partition("digest_mismatches_count\t") for server in running
     )
-    return [int(after.split()[0]) for _, _, after in counted]
+    return [int(after.split()[0]) for _, _, after in counters]
 
 
 def digests(servers: Ensemble, *sids: int) -> int:

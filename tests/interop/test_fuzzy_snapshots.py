@@ -54,12 +54,12 @@ def change(client: KazooClient, rng: random.Random, count: int) -> None:
             case 4:
                 pending.append(client.set_async(path, rng.randbytes(9)))
             case _:
-                below = f"{path}/{rng.randrange(3)}"
+                child_path = f"{path}/{rng.randrange(3)}"
                 created = rng.randrange(2)
                 pending.append(
-                    client.create_async(below, b"", acl, ephemeral=True)
+                    client.create_async(child_path, b"", acl, ephemeral=True)
                     if created
-                    else client.delete_async(below)
+                    else client.delete_async(child_path)
                 )
     for answer in pending:
         answer.wait(60)
@@ -75,7 +75,7 @@ def go_on_changing(client: KazooClient, enough: Event) -> None:
 def client_view(client: KazooClient) -> dict[str, object]:
     """Return the data, Stat, ACL and children of all changed znodes, via a client."""
     client.sync("/")
-    found: dict[str, object] = {}
+    results: dict[str, object] = {}
     waiting = ["/busy"]
     while waiting:
         level = [
@@ -86,11 +86,11 @@ def client_view(client: KazooClient) -> dict[str, object]:
         waiting = []
         for (path, got, listed), children in zip(level, names, strict=True):
             (data, stat), (acl, _) = got.get(timeout=60), listed.get(timeout=60)
-            below = {f"{path}/{name}" for name in children.get(timeout=60)}
+            child_paths = {f"{path}/{name}" for name in children.get(timeout=60)}
             entries = [(acl_entry.perms, *acl_entry.id) for acl_entry in acl]
-            found[path] = data, tuple(stat), entries, below
-            waiting += below
-    return found
+            results[path] = data, tuple(stat), entries, child_paths
+            waiting += child_paths
+    return results
 
 
 def recovered_view(tree: Tree) -> dict[str, object]:
@@ -98,7 +98,7 @@ def recovered_view(tree: Tree) -> dict[str, object]:
     return {
         path: (
             *(node.data, tuple(unpack(Stat, node.packed_stat()))),
-            [(perms, *who) for perms, who in tree.acls.entries(node.acl)],
+            [(perms, *identity) for perms, identity in tree.acls.entries(node.acl)],
             set(node.children or ()),
         )
         for path, node in tree.nodes.items()
@@ -140,12 +140,12 @@ def test_snap_sync_from_a_busy_leader_gives_the_same_tree(
         leader = servers.start(2, 3)
         with connected(leader.address) as client:
             fill(client)
-            enough = Event()
-            busy = Thread(target=go_on_changing, args=(client, enough))
+            stop_event = Event()
+            busy = Thread(target=go_on_changing, args=(client, stop_event))
             busy.start()
             servers[1].start()
             servers.wait_serving(1)
-            enough.set()
+            stop_event.set()
             busy.join()
             truth = client_view(client)
             with connected(servers[1].address) as other:

@@ -56,12 +56,12 @@ def test_java_log_reader_accepts_our_transaction_log(ensemble: Ensemble):
         assert "txnlog format version 2" in output
         assert "CRC ERROR" not in output
         assert "CRC FAILED" not in output
-    everything = "".join(
+    dump = "".join(
         run(f"{TOOLS}.persistence.TxnLogToolkit", "-d", str(path)) for path in logs
     )
-    assert everything.count("create") > 120
-    assert "createSession" in everything
-    assert "multi" in everything
+    assert dump.count("create") > 120
+    assert "createSession" in dump
+    assert "multi" in dump
 
 
 def test_java_snapshot_reader_reads_our_snapshot(ensemble: Ensemble):

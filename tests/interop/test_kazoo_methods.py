@@ -44,16 +44,16 @@ def bob(client: KazooClient) -> list[Any]:
 
 
 def listened(client: KazooClient) -> object:
-    records, ended = [], Event()
+    records, end_event = [], Event()
 
     def on_event(state: str) -> None:
         records.append(state)
         if state == KazooState.LOST:
-            ended.set()
+            end_event.set()
 
     client.add_listener(on_event)
     client.stop()
-    assert ended.wait(ACQUIRE_TIMEOUT_S)
+    assert end_event.wait(ACQUIRE_TIMEOUT_S)
     client.start()
     client.remove_listener(on_event)
     client.stop()
@@ -108,24 +108,24 @@ def watched(client: KazooClient) -> object:
 def children(client: KazooClient) -> object:
     client.create("/w")
     seen: list[list[str]] = []
-    came = Event()
+    arrival = Event()
 
     @client.ChildrenWatch("/w")  # type: ignore[untyped-decorator]
     def names(found: list[str]) -> None:
         seen.append(found)
         if found:
-            came.set()
+            arrival.set()
 
     client.create("/w/a")
-    assert came.wait(ACQUIRE_TIMEOUT_S)
+    assert arrival.wait(ACQUIRE_TIMEOUT_S)
     return seen
 
 
 def acquire_and_release(recipe: Any) -> object:
     """Acquire and release a lock-like recipe."""
-    taken = recipe.acquire(timeout=ACQUIRE_TIMEOUT_S)
+    acquired = recipe.acquire(timeout=ACQUIRE_TIMEOUT_S)
     recipe.release()
-    return taken
+    return acquired
 
 
 def barrier(client: KazooClient) -> object:
@@ -138,9 +138,9 @@ def barrier(client: KazooClient) -> object:
 def double_barrier(client: KazooClient) -> object:
     gate = client.DoubleBarrier("/w", 1, "me")
     gate.enter()
-    inside = client.get_children("/w")
+    child_names = client.get_children("/w")
     gate.leave()
-    return len(inside), client.get_children("/w")
+    return len(child_names), client.get_children("/w")
 
 
 def elected(client: KazooClient) -> object:
@@ -172,9 +172,9 @@ def locking_queue(client: KazooClient) -> object:
 def party(client: KazooClient, name: str) -> object:
     members = getattr(client, name)("/w", "me")
     members.join()
-    here = list(members)
+    member_list = list(members)
     members.leave()
-    return len(here), list(members)
+    return len(member_list), list(members)
 
 
 def partitioned(client: KazooClient) -> object:
@@ -297,12 +297,12 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Server, 
     folders = [tmp_path_factory.mktemp(kind.__name__) for kind in kinds]
     with (
         Ensemble(folders[0], kinds[:1]) as our_server,
-        Ensemble(folders[1], kinds[1:]) as theirs,
+        Ensemble(folders[1], kinds[1:]) as java_server,
     ):
-        both = our_server[1], theirs[1]
+        both = our_server[1], java_server[1]
         for server in both:
             server.start()
-        for ensemble in (our_server, theirs):
+        for ensemble in (our_server, java_server):
             ensemble.wait_for(ensemble[1].mode, "it serves alone")
         yield both
 
@@ -319,5 +319,5 @@ def test_every_public_method_of_the_client_has_a_case():
 def test_our_server_and_the_java_server_give_the_same_outcome(
     servers: tuple[Server, ...], name: str
 ):
-    our_result, theirs = (outcome(server, name) for server in servers)
-    assert our_result == theirs
+    our_result, java_result = (outcome(server, name) for server in servers)
+    assert our_result == java_result

@@ -19,14 +19,14 @@ def logged_twice(log):
     the leader's fault.
     """
     claimed = 0
-    twice = False
+    is_repeated = False
     for vote, again in re.findall(r"proposed zxid=(\w+)|Current zxid (\d+) is <=", log):
         if vote:
             claimed = int(vote, 16)
         else:
             assert int(again) > claimed, "it was sent what it said it had"
-            twice = True
-    return twice
+            is_repeated = True
+    return is_repeated
 
 
 def wipe_and_resync(cli, load, sid):

@@ -18,10 +18,10 @@ NAME = "an-ephemeral-whose-name-is-as-long-as-that-of-a-service-often-is"
 def create_many_ephemerals(client: KazooClient) -> None:
     client.create("/services")
     for begin in range(0, MANY, 1000):
-        together = client.transaction()
+        multi = client.transaction()
         for number in range(begin, begin + 1000):
-            together.create(f"/services/{NAME}-{number}", ephemeral=True)
-        assert len(together.commit()) == 1000
+            multi.create(f"/services/{NAME}-{number}", ephemeral=True)
+        assert len(multi.commit()) == 1000
 
 
 def test_mixed_ensemble_survives_closing_a_session_with_many_ephemerals(

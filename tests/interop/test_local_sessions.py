@@ -88,13 +88,13 @@ def run_session(servers: Ensemble, server: Server, other: Server) -> SessionResu
         }
         ephemeral = more()
         session = client.client_id
-        elsewhere = can_resume(other, session)
+        resumes_elsewhere = can_resume(other, session)
     with connected(other.address) as client:
         servers.wait_for(lambda: quiet(client), "the ephemerals are gone")
         left = sorted(client.get_children("/s"))
         client.delete("/s", recursive=True)
         servers.wait_for(lambda: not sessions(server)[0], "no local session is left")
-    return SessionResults(opened, answers, written, ephemeral, elsewhere, left)
+    return SessionResults(opened, answers, written, ephemeral, resumes_elsewhere, left)
 
 
 def quiet(client: KazooClient) -> bool:
@@ -149,8 +149,8 @@ def test_local_session_behaves_the_same_on_every_server(
     upgrades, results = stories
     our_result = results[role]
     assert our_result.opened == our_result.written == (1, 0)
-    plain = ("create", "set", "get", "sync", "multi", "still")
-    assert {our_result.answers[name] for name in plain} == {"done"}
+    plain_steps = ("create", "set", "get", "sync", "multi", "still")
+    assert {our_result.answers[name] for name in plain_steps} == {"done"}
     created = {
         our_result.answers[name] for name in ("ephemeral", "another", "in a multi")
     }

@@ -25,8 +25,8 @@ def test_learner_beyond_the_commit_window_syncs_from_the_log(tmp_path: Path) -> 
                 client.create(f"/large{number}", bytes(1000))
 
             def saved() -> bool:
-                taken = leader.events_named("SnapshotTaken")
-                return bool(taken) and taken[-1]["bytes"] > 40_000
+                snapshot_events = leader.events_named("SnapshotTaken")
+                return bool(snapshot_events) and snapshot_events[-1]["bytes"] > 40_000
 
             servers.wait_for(saved, "the leader has a snapshot that is worth sparing")
             last = b"/large149"

@@ -15,8 +15,8 @@ def test_every_log_message_in_the_zookeeper_jar_is_recognized() -> None:
 
 
 def test_log_messages_are_extracted_from_java_class_files() -> None:
-    found = texts(JAR)
-    assert len(found) > 700
+    log_texts = texts(JAR)
+    assert len(log_texts) > 700
     for cls, level, text in (
         ("QuorumPeer", "INFO", "LOOKING"),  # as it stands
         ("FastLeaderElection", "INFO", "Notification time out: <> ms"),  # filled in
@@ -24,5 +24,5 @@ def test_log_messages_are_extracted_from_java_class_files() -> None:
     ):
         assert any(
             template[:2] == (cls, level) and template.text.startswith(text)
-            for template in found
+            for template in log_texts
         ), Text(cls, level, text)

@@ -22,9 +22,9 @@ def test_log_of_a_live_java_ensemble_is_explained(
         files.append(str(path))
     reads = read_files(files)
     warnings = [entry for entry in reads if entry.line.level in ("INFO", "WARN")]
-    known = [entry for entry in warnings if entry.known]
+    known_entries = [entry for entry in warnings if entry.known]
     assert len(warnings) > 1000
-    assert len(known) / len(warnings) >= 0.95
+    assert len(known_entries) / len(warnings) >= 0.95
     for entry in reads:
         if entry.transition:
             assert entry.why is not None, entry.line.raw

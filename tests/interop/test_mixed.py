@@ -31,11 +31,11 @@ def layouts(*always: str) -> pytest.MarkDecorator:
 
     The layouts in `always` run with `make test`, the rest with `make stories`.
     """
-    each = [
+    params = [
         pytest.param(name, marks=() if name in always else pytest.mark.stories)
         for name in LAYOUTS
     ]
-    return pytest.mark.parametrize("shared", each, indirect=True)
+    return pytest.mark.parametrize("shared", params, indirect=True)
 
 
 @pytest.fixture(scope="module")
@@ -81,10 +81,10 @@ def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
             client.create(f"/by{server.sid}", b"%d" % server.sid)
             names.append(client.create("/by-all/seq-", sequence=True))
             client.create(f"/by{server.sid}/multi")
-            both = client.transaction()
-            both.set_data(f"/by{server.sid}", b"changed")
-            both.delete(f"/by{server.sid}/multi")
-            both.commit()
+            multi = client.transaction()
+            multi.set_data(f"/by{server.sid}", b"changed")
+            multi.delete(f"/by{server.sid}/multi")
+            multi.commit()
     stats = [dump_tree(server) for server in mixed.servers]
     assert stats[0] == stats[1] == stats[2]
     assert names == [f"/by-all/seq-{number:010d}" for number in range(3)]
@@ -269,15 +269,15 @@ def test_java_and_python_servers_start_from_each_others_data(
 
 
 def _create_many(client: KazooClient, count: int) -> None:
-    many = client.create("/many-", sequence=True)
-    pending = [client.create_async(f"{many}/{n}", b"x" * n) for n in range(count)]
+    parent = client.create("/many-", sequence=True)
+    pending = [client.create_async(f"{parent}/{n}", b"x" * n) for n in range(count)]
     for answer in pending:
         answer.get(timeout=60)
 
 
 def dump_tree(server: Server) -> dict[str, object]:
     """Return path → (data, stat, children) of the whole tree, as one server has it."""
-    found: dict[str, object] = {}
+    results: dict[str, object] = {}
     with connected(server.address) as client:
         client.sync("/")
         below = ["/"]
@@ -286,9 +286,9 @@ def dump_tree(server: Server) -> dict[str, object]:
             data, stat = client.get(path)
             names = sorted(client.get_children(path))
             if not path.startswith("/zookeeper"):
-                found[path] = (data, stat, names)
+                results[path] = (data, stat, names)
             below += [f"{path.rstrip('/')}/{name}" for name in names]
-    return found
+    return results
 
 
 def synced_by(server: Server) -> str:

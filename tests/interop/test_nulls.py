@@ -128,12 +128,12 @@ def error_code(
 
 def answers(port: int, below: bytes) -> dict[str, str]:
     """Send every case to one server, and return the results."""
-    asks = cases(below)
+    requests = cases(below)
     messages = {
         name: error_code(port, request, buffer(PASSWORD), proved="proved" in name)
-        for name, request in asks.items()
+        for name, request in requests.items()
     }
-    messages["connect: password"] = error_code(port, asks["sync: path"], NULL)
+    messages["connect: password"] = error_code(port, requests["sync: path"], NULL)
     return messages
 
 
@@ -146,10 +146,10 @@ def ports(
     folders = [tmp_path_factory.mktemp(name) for name in ("ours", "java")]
     with (
         Ensemble(folders[0], [kinds[0]] * 3) as our_server,
-        Ensemble(folders[1], [kinds[1]] * 3) as theirs,
+        Ensemble(folders[1], [kinds[1]] * 3) as java_server,
     ):
         ports: dict[str, list[int]] = {"leader": [], "follower": []}
-        for ensemble in (our_server, theirs):
+        for ensemble in (our_server, java_server):
             ensemble.start(1, 2)
             leader = ensemble.leader()
             follower = next(s for s in ensemble.servers[:2] if s is not leader)

@@ -48,9 +48,9 @@ def test_observer_master_works_across_implementations(
             for number in range(20):
                 client.create(f"/seen-{number}", b"%d" % number)
             assert dump_tree(servers[3]) == dump_tree(servers[2])
-            moved = KazooClient(servers[3].address, SESSION_S, client_id=session)
-            start(moved, stack)
-            assert moved.client_id == session, "the leader knows its session"
-            assert moved.exists("/mine").ephemeralOwner == session[0]
+            moved_client = KazooClient(servers[3].address, SESSION_S, client_id=session)
+            start(moved_client, stack)
+            assert moved_client.client_id == session, "the leader knows its session"
+            assert moved_client.exists("/mine").ephemeralOwner == session[0]
         joined = servers[2].events_named("LearnerJoined")
         assert {event["sid"] for event in joined} == {1}

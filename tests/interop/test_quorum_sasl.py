@@ -60,8 +60,8 @@ def test_server_with_a_wrong_password_cannot_join(tmp_path: Path) -> None:
         "ssl.quorum.keyStore.location": authority.sign("all").pem(tmp_path / "key"),
         "ssl.quorum.trustStore.location": authority.trust_store(tmp_path / "ca"),
     }
-    launchers, both = [ours] * 3, {**settings(users), **tls}
-    with Ensemble(tmp_path, launchers, settings=both) as servers:
+    launchers, all_settings = [ours] * 3, {**settings(users), **tls}
+    with Ensemble(tmp_path, launchers, settings=all_settings) as servers:
         outsider, guess = servers[3], jaas(tmp_path / "guess", "a guess")
         config = outsider.config.read_text().replace(str(users), str(guess))
         outsider.config.write_text(config)
@@ -83,10 +83,10 @@ def test_server_without_sasl_can_join_when_it_is_optional(tmp_path: Path) -> Non
     with Ensemble(tmp_path, [ours, ours, ours], settings=optional) as servers:
         for server in servers.servers[:2]:  # as before a rolling upgrade
             lines = server.config.read_text().splitlines()
-            plain = [line for line in lines if not line.startswith("quorum.auth")]
+            plain_lines = [line for line in lines if not line.startswith("quorum.auth")]
             if server.sid == 1:
-                plain.append("quorum.auth.enableSasl=true")
-            server.config.write_text("\n".join(plain) + "\n")
+                plain_lines.append("quorum.auth.enableSasl=true")
+            server.config.write_text("\n".join(plain_lines) + "\n")
         servers.start(1, 3)
         with connected(servers[1].address) as client:
             client.create("/mixed")

@@ -128,10 +128,10 @@ def difference(ports: list[int], seed: int) -> Difference | None:
     servers = [Server(port) for port in ports]
     for server in servers:
         reset_server(server, quota=generator.quota)
-    everybody = [ClientPair(servers) for _ in range(generator.clients)]
-    found = first_difference(generator, everybody)
+    pairs = [ClientPair(servers) for _ in range(generator.clients)]
+    found = first_difference(generator, pairs)
     if found is None:
-        for twins in everybody:
+        for twins in pairs:
             twins.close_session()
     return found and Difference(seed, *found)
 
@@ -179,11 +179,11 @@ def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]
         our_server.wait_for(
             lambda: all(server.mode() for server in servers), "all serve"
         )
-        chosen = our_server[1]
+        our_node = our_server[1]
         if request.param != "alone":
-            leads = request.param == "leader"
-            chosen = our_server.leader() if leads else our_server.followers()[0]
-        yield [chosen.ports.client, java_result[1].ports.client]
+            is_leader = request.param == "leader"
+            our_node = our_server.leader() if is_leader else our_server.followers()[0]
+        yield [our_node.ports.client, java_result[1].ports.client]
 
 
 def test_random_requests_are_answered_as_java_answers_them(ports: list[int]) -> None:

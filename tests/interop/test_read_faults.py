@@ -34,10 +34,10 @@ def isolated():
     if not all(map(shutil.which, ("unshare", "iptables", "ip"))):
         pytest.skip("needs unshare, iptables and ip")
     command = ["unshare", "--map-root-user", "--net"]
-    tried = subprocess.run(
+    probe = subprocess.run(
         [*command, "iptables", "-S"], capture_output=True, check=False
     )
-    if tried.returncode:
+    if probe.returncode:
         pytest.skip("this user may not create a network namespace")
     return command
 

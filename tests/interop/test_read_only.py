@@ -53,14 +53,14 @@ def query_without_quorum(folder: Path, launcher: Launcher) -> Responses:
             servers.wait_in_sync()
         for sid in (2, 3):
             servers[sid].kill()
-        alone = servers[1]
-        servers.wait_for(lambda: alone.ask("isro") == "ro", "it reads on")
-        words = {"isro": alone.ask("isro"), "mode": alone.mode()}
+        lone_server = servers[1]
+        servers.wait_for(lambda: lone_server.ask("isro") == "ro", "it reads on")
+        words = {"isro": lone_server.ask("isro"), "mode": lone_server.mode()}
         with read_only_client(servers.hosts) as client:
             answers = request_outcomes(client)
-            turned_away = not accepts_writer(alone)
+            turned_away = not accepts_writer(lone_server)
             servers[2].start()
-            servers.wait_for(lambda: alone.ask("isro") == "rw", "it has a leader")
+            servers.wait_for(lambda: lone_server.ask("isro") == "rw", "it has a leader")
             wait_for(lambda: client.state == KazooState.CONNECTED, "kazoo is back")
             wait_for(lambda: not is_read_only(client), "kazoo may write")
             client.retry(client.set, "/a", b"after")
@@ -119,13 +119,13 @@ def request_outcomes(client: KazooClient) -> dict[str, object]:
         "sync": lambda: client.sync("/a"),
         "none": lambda: client.get("/none"),
     }
-    found: dict[str, object] = {}
+    results: dict[str, object] = {}
     for name, ask in requests.items():
         try:
-            found[name] = ask()
+            results[name] = ask()
         except KazooException as error:
-            found[name] = type(error).__name__
-    return found
+            results[name] = type(error).__name__
+    return results
 
 
 def test_read_only_responses_match_java(by_server: dict[str, Responses]) -> None:

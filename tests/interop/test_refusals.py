@@ -78,17 +78,17 @@ def differences(
     folder: Path, seeds: range
 ) -> list[tuple[int, str, StartupOutcome, StartupOutcome]]:
     """Return the unexplained cases in which only one implementation starts."""
-    ours, done, configs = [], [], []
+    our_results, done, configs = [], [], []
     for seed in seeds:
         config, corruptions = damaged_data_dir(folder / f"ours-{seed}", seed)
-        ours.append(our_start(config))
+        our_results.append(our_start(config))
         done.append(corruptions)
         configs.append(damaged_data_dir(folder / f"java-{seed}", seed)[0])
     java_result = java_starts(configs)
     assert {0, 1, 3} <= {start.code for start in java_result}, "folders of every kind"
     return [
         told
-        for told in zip(seeds, done, ours, java_result, strict=True)
+        for told in zip(seeds, done, our_results, java_result, strict=True)
         if not _outcomes_match(*told[2:])
     ]
 

@@ -45,11 +45,11 @@ def steps() -> list[tuple[RecordedMessage, list[bytes]]]:
 
 def test_replies_match_the_recorded_java_conversation(server: Server):
     differences = []
-    link, session, theirs = None, b"", b""
+    link, session, java_session = None, b"", b""
     for request, answers in steps():
         if request.what.startswith("ConnectRequest"):
             link = socket.create_connection((LOOPBACK, server.ports.client), 5)
-            theirs = answers[0][_SESSION_AT : _SESSION_AT + 8]
+            java_session = answers[0][_SESSION_AT : _SESSION_AT + 8]
         assert link is not None
         link.sendall(as_3_8_0_reads_it(request.data))
         our_result = [_frame(link) for _ in answers]
@@ -57,8 +57,8 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
             session = our_result[0][_SESSION_AT : _SESSION_AT + 8]
             assert len(our_result[0]) == len(answers[0])
             continue
-        same = sorted(_masked(frame, session) for frame in our_result)
-        if same != sorted(_masked(frame, theirs) for frame in answers):
+        our_frames = sorted(_masked(frame, session) for frame in our_result)
+        if our_frames != sorted(_masked(frame, java_session) for frame in answers):
             differences.append(_describe_difference(request, answers, our_result))
     assert not differences, "\n".join(differences)
 

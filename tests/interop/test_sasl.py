@@ -81,19 +81,19 @@ def try_logins(folder: Path, launcher: Launcher) -> LoginResults:
 def as_user(address: str, user: str, password: str) -> list[object]:
     """Log in, and return the outcomes of a few requests."""
     options = {"mechanism": "DIGEST-MD5", "username": user, "password": password}
-    once = {"max_tries": 1, "delay": 0.05}
+    retry_options = {"max_tries": 1, "delay": 0.05}
     client = KazooClient(
         address, timeout=SESSION_S, sasl_options=options if user else None,
-        connection_retry=once, command_retry=once,
+        connection_retry=retry_options, command_retry=retry_options,
     )  # fmt: skip
-    hers = [make_acl("sasl", "ada", all=True)]
+    ada_acl = [make_acl("sasl", "ada", all=True)]
     bad = [make_acl("sasl", "a@b@c")]
     sent: Queue[list[IAsyncResult]] = Queue()
 
     def ask(state: str) -> None:
         if state == KazooState.CONNECTED:
             requests = [
-                client.create_async("/hers", b"secret", acl=hers),
+                client.create_async("/hers", b"secret", acl=ada_acl),
                 client.get_async("/hers"),
                 client.get_acls_async("/hers"),
                 client.create_async("/bad", acl=bad),

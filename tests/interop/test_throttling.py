@@ -53,13 +53,13 @@ def test_connections_beyond_the_token_limit_are_rejected(
     }
     with standalone(tmp_path, launcher, settings) as servers:
         server = servers.start_alone()
-        with connected(server.address) as one, connected(server.address):
-            late = KazooClient(hosts=server.address, timeout=SESSION_S)
-            late.start_async()
+        with connected(server.address) as client, connected(server.address):
+            late_client = KazooClient(hosts=server.address, timeout=SESSION_S)
+            late_client.start_async()
             servers.wait_for(
                 lambda: metric(server, "connection_rejected") > 0, "one is turned away"
             )
-            assert not late.connected
-            assert one.exists("/none") is None
-            late.stop()
-            late.close()
+            assert not late_client.connected
+            assert client.exists("/none") is None
+            late_client.stop()
+            late_client.close()

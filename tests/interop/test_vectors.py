@@ -102,9 +102,9 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
     dripped, rest = [], b""
     for offset in range(len(stream)):
         rest += stream[offset : offset + 1]
-        packets, used = quorum.unpack_packets(rest)
+        packets, consumed = quorum.unpack_packets(rest)
         dripped += packets
-        rest = rest[used:]
+        rest = rest[consumed:]
     assert [*one_by_one(dripped)] == [*one_by_one(complete)]
     assert rest == b""
 

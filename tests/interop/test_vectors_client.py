@@ -189,9 +189,9 @@ def test_multi_is_encoded_as_a_sequence_of_headers_and_records():
     body, offset = request.data[12:], 0
     rebuilt, kinds = b"", []
     while True:
-        kind, done, err = client.MULTI_HEADER.unpack_from(body, offset)
+        kind, is_last, err = client.MULTI_HEADER.unpack_from(body, offset)
         offset += client.MULTI_HEADER.size
-        if done:
+        if is_last:
             break
         record: tuple[Any, ...]
         if kind == Op.CHECK:
@@ -199,6 +199,6 @@ def test_multi_is_encoded_as_a_sequence_of_headers_and_records():
         else:
             record, offset = read(REQUESTS[kind], body, offset)
         kinds.append(kind)
-        rebuilt += client.MULTI_HEADER.pack(kind, done, err) + pack(record)
+        rebuilt += client.MULTI_HEADER.pack(kind, is_last, err) + pack(record)
     assert kinds == [Op.CREATE, Op.SET_DATA, Op.CHECK, Op.CREATE2, Op.DELETE]
     assert rebuilt + client.MULTI_END == body

@@ -91,7 +91,7 @@ def test_multi_operations_survive_decoding_and_encoding():
 
 @pytest.mark.parametrize("name", LOGS)
 def test_our_log_of_the_same_transactions_is_the_same_file(name: str, tmp_path: Path):
-    theirs = (DISK / name).read_bytes()
+    java_bytes = (DISK / name).read_bytes()
     epoch = txnlog.first_zxid(name) >> 32
     log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED)
     for zxid, entry in entries():
@@ -101,7 +101,7 @@ def test_our_log_of_the_same_transactions_is_the_same_file(name: str, tmp_path: 
             assert batch is not None
             log.write(batch)
     assert [path.name for path in tmp_path.iterdir()] == [name]
-    assert (tmp_path / name).read_bytes() == theirs
+    assert (tmp_path / name).read_bytes() == java_bytes
 
 
 def test_log_file_does_not_depend_on_batching(tmp_path: Path):
@@ -120,22 +120,22 @@ def test_log_file_does_not_depend_on_batching(tmp_path: Path):
 
 @pytest.mark.parametrize("name", SNAPSHOTS)
 def test_our_snapshot_has_the_same_sections_as_java(name: str):
-    theirs = (DISK / name).read_bytes()
-    tree = snapshot.load_file(theirs, name)
+    java_bytes = (DISK / name).read_bytes()
+    tree = snapshot.load_file(java_bytes, name)
     serialized = b"".join(snapshot.file_chunks(tree, 0))
-    parts = parts_of(theirs)
+    parts = parts_of(java_bytes)
     assert parts_of(serialized) == parts
     assert len(parts["nodes"]) >= 4
     # Siblings may come in any order (Java's is that of a hash table), so only
     # the part before the nodes is the same byte for byte.
-    assert serialized[: parts["head"]] == theirs[: parts["head"]]
+    assert serialized[: parts["head"]] == java_bytes[: parts["head"]]
 
 
 def test_corrupted_java_snapshot_is_rejected():
-    theirs = bytearray((DISK / SNAPSHOTS[0]).read_bytes())
-    theirs[40] ^= 1
+    java_bytes = bytearray((DISK / SNAPSHOTS[0]).read_bytes())
+    java_bytes[40] ^= 1
     with pytest.raises(StorageError):
-        snapshot.load_file(bytes(theirs))
+        snapshot.load_file(bytes(java_bytes))
 
 
 def test_the_tree_of_a_snap_survives_decoding_and_encoding():
@@ -162,13 +162,13 @@ def test_a_snap_may_arrive_byte_by_byte():
 
 
 def test_our_server_recovers_from_a_java_data_directory(disk: Files):
-    found = recovery.recover(disk, disk)
-    assert found.last_zxid == entries()[-1][0]
-    assert found.snapshot_zxid == int(SNAPSHOTS[-1].partition(".")[2], 16)
-    assert found.replayed == len([z for z, _ in entries() if z > found.snapshot_zxid])
-    assert not found.torn
-    assert found.tree.nodes["/after-the-restart"].data == b"x"
-    assert found.tree.nodes["/a"].data == b"three"
+    result = recovery.recover(disk, disk)
+    assert result.last_zxid == entries()[-1][0]
+    assert result.snapshot_zxid == int(SNAPSHOTS[-1].partition(".")[2], 16)
+    assert result.replayed == len([z for z, _ in entries() if z > result.snapshot_zxid])
+    assert not result.torn
+    assert result.tree.nodes["/after-the-restart"].data == b"x"
+    assert result.tree.nodes["/a"].data == b"three"
 
 
 def test_java_snapshot_equals_the_replay_of_the_java_log():

@@ -73,9 +73,9 @@ async def open_sessions(
     """Open many sessions, a hundred at a time."""
     callers: list[LoadClient] = []
     while len(callers) < count:
-        more = min(100, count - len(callers))
+        batch_size = min(100, count - len(callers))
         callers += await asyncio.gather(
-            *[open_session(server, timeout_ms=timeout_ms) for _ in range(more)]
+            *[open_session(server, timeout_ms=timeout_ms) for _ in range(batch_size)]
         )
     return callers
 

@@ -26,12 +26,12 @@ BIG = b"x" * 500_000
 @pytest.fixture(autouse=True)
 def many_files() -> Iterator[None]:
     """Raise the open-file limit to the maximum; the node inherits it."""
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if hard < 4096:
-        pytest.skip(f"only {hard} open files are allowed here")
-    resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, 8192), hard))
+    soft, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if hard_limit < 4096:
+        pytest.skip(f"only {hard_limit} open files are allowed here")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard_limit, 8192), hard_limit))
     yield
-    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard_limit))
 
 
 def node(folder: Path, **settings: object) -> Ensemble:
@@ -87,8 +87,8 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
 
     with node(tmp_path) as alone:
         asyncio.run(crowd(alone[1]))
-        one = "zk_num_alive_connections\t1\n"
-        alone.wait_for(lambda: one in alone[1].ask("mntr"), "all have gone")
+        metric_line = "zk_num_alive_connections\t1\n"
+        alone.wait_for(lambda: metric_line in alone[1].ask("mntr"), "all have gone")
 
 
 def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
@@ -110,8 +110,8 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
         for caller in [*deaf, first]:
             caller.hang_up()
 
-    with node(tmp_path) as alone:
-        asyncio.run(crowd(alone[1]))
+    with node(tmp_path) as standalone:
+        asyncio.run(crowd(standalone[1]))
 
 
 def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
@@ -136,8 +136,8 @@ def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
         for caller in [*callers, first]:
             caller.hang_up()
 
-    with node(tmp_path) as alone:
-        asyncio.run(crowd(alone[1]))
+    with node(tmp_path) as standalone:
+        asyncio.run(crowd(standalone[1]))
 
 
 def test_write_flood_is_held_back_by_the_outstanding_limit(
@@ -177,8 +177,8 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
         for caller in callers:
             caller.hang_up()
 
-    with node(tmp_path, globalOutstandingLimit=100) as alone:
-        asyncio.run(crowd(alone[1]))
+    with node(tmp_path, globalOutstandingLimit=100) as standalone:
+        asyncio.run(crowd(standalone[1]))
 
 
 def test_one_host_cannot_use_up_all_connections(tmp_path: Path) -> None:
@@ -198,5 +198,5 @@ def test_one_host_cannot_use_up_all_connections(tmp_path: Path) -> None:
         for caller in callers:
             caller.hang_up()
 
-    with node(tmp_path, maxClientCnxns=60) as alone:
-        asyncio.run(crowd(alone[1]))
+    with node(tmp_path, maxClientCnxns=60) as standalone:
+        asyncio.run(crowd(standalone[1]))

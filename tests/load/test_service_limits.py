@@ -61,12 +61,12 @@ def test_large_replies_are_flushed_before_more_are_generated(
     take_frames(conn)
     harness.service.feed(conn, b"".join(request(n, op, body) for n in range(200)), 0)
 
-    got: list[bytes] = []
+    received: list[bytes] = []
     while conn.out:
         assert unwritten(conn) <= UNSENT_BYTES_HIGH + len(BIG) + 200
-        got += drain_and_resume(harness, conn)
+        received += drain_and_resume(harness, conn)
 
-    assert [REPLY.unpack_from(frame)[1] for frame in got] == list(range(200))
+    assert [REPLY.unpack_from(frame)[1] for frame in received] == list(range(200))
 
 
 def test_partial_frame_after_large_replies_is_completed_later(
@@ -105,12 +105,12 @@ def test_connection_is_closed_when_queued_replies_exceed_the_limit(
 def test_oversized_multi_read_is_rejected(harness: Standalone) -> None:
     conn = harness.connect()
     take_frames(conn)
-    one = b"\0\0\0\4\0\xff\xff\xff\xff" + READ_BIG[:-1] + b"\0"
+    read_op = b"\0\0\0\4\0\xff\xff\xff\xff" + READ_BIG[:-1] + b"\0"
     count = MULTI_READ_MAX // len(BIG)
 
-    harness.ask(conn, Op.MULTI_READ, one * (count - 1) + MULTI_END)
+    harness.ask(conn, Op.MULTI_READ, read_op * (count - 1) + MULTI_END)
     assert unwritten(conn) > len(BIG) * (count - 2)
     drain_and_resume(harness, conn)
-    harness.ask(conn, Op.MULTI_READ, one * (count + 2) + MULTI_END)
+    harness.ask(conn, Op.MULTI_READ, read_op * (count + 2) + MULTI_END)
 
     assert REPLY.unpack_from(take_frames(conn)[0])[3] == Err.MARSHALLING

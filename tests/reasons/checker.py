@@ -79,13 +79,13 @@ class Checker:
                 self._expect("caption", words, true=_is_request(words, context.event))
             else:
                 self._report("caption", words, faults_in_decision(words, context))
-        shown = self.scene.get(context.sid)
+        scene_node = self.scene.get(context.sid)
         if context.kind == "LeadershipLost":
-            self._expect("frame", "steps down", true=shown["state"] != "LEADING")
-        if shown and shown["state"] == "LOOKING" and shown["vote"]:
+            self._expect("frame", "steps down", true=scene_node["state"] != "LEADING")
+        if scene_node and scene_node["state"] == "LOOKING" and scene_node["vote"]:
             election = context.election
-            true = not election.decided and election.vote.leader == shown["vote"]
-            self._expect("frame", f"votes for n{shown['vote']}", true=true)
+            true = not election.decided and election.vote.leader == scene_node["vote"]
+            self._expect("frame", f"votes for n{scene_node['vote']}", true=true)
 
     def _questions(self):
         so_far = self.run._replace(records=self.run.records[: self.number])
@@ -178,9 +178,9 @@ def _is_vote_change(words, facts):
     changes = [c for c in election.changes if sender and c.heard_from == int(sender[1])]
     if newer := re.search(r"the round is (\d+), old votes are void", words):
         return any(change.round == int(newer[1]) for change in changes)
-    for pattern, holds in _CHANGES.items():
-        if found := re.search(pattern, words):
-            return any(holds(*old_and_new(c), int(found[1], 0)) for c in changes)
+    for pattern, predicate in _CHANGES.items():
+        if match := re.search(pattern, words):
+            return any(predicate(*old_and_new(c), int(match[1], 0)) for c in changes)
     return False
 
 

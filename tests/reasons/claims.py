@@ -103,8 +103,8 @@ def _value(part, text):
 
 def _numbers_of(context):
     fields = (context.sid, *(context.event or ()))
-    whole = [value for value in fields if isinstance(value, int)]
-    return {*_NUMBER.findall(str(fields)), *(f"{value % 2**64:#x}" for value in whole)}
+    ints = [value for value in fields if isinstance(value, int)]
+    return {*_NUMBER.findall(str(fields)), *(f"{value % 2**64:#x}" for value in ints)}
 
 
 def counted_by(context):
@@ -128,18 +128,18 @@ def broken_rules(context):
     majority = context.facts.majority
     broken = set()
     if context.kind == "LearnerLost":
-        wrong = event.need != majority and event.have < event.voters
-        return {"need"} if wrong and not event.observer else set()
+        is_wrong = event.need != majority and event.have < event.voters
+        return {"need"} if is_wrong and not event.observer else set()
     if context.kind == "LeadershipLost":
         if event.why == "no-quorum" and len(event.synced) >= majority:
             broken.add("gives up")
         if not event.why.endswith(("quorum", "acks")):
             return broken
     elif context.kind in _GOES_AHEAD:
-        counted, proven = counted_by(context)
-        if counted - proven:
+        counted_sids, proven = counted_by(context)
+        if counted_sids - proven:
             broken.add("unproven")
-        if len(counted) < majority:
+        if len(counted_sids) < majority:
             broken.add("too few")
     else:
         return broken
@@ -153,9 +153,9 @@ _GOES_AHEAD = ("ElectionDecided", "QuorumAgreed", "EpochProposed", "LeaderEstabl
 
 @claim("changed rule: a majority of <#> is <#>")
 def need_was_changed(c, voters, majority):
-    needed = getattr(c.event, "need", c.facts.need)
+    quorum_size = getattr(c.event, "need", c.facts.need)
     right = (len(c.facts.voters), c.facts.majority)
-    return (voters, majority) == right and needed != majority
+    return (voters, majority) == right and quorum_size != majority
 
 
 @claim("changed rule: these servers need <#>, a majority of <#> is <#>")
@@ -178,8 +178,8 @@ def gave_up(c):
     "changed rule: it counts <L> without an ACK of NEWLEADER",
 )
 def counted_without_proof(c, missing, round_=None):
-    counted, proven = counted_by(c)
-    return missing == counted - proven and round_ in (None, c.election.round)
+    counted_sids, proven = counted_by(c)
+    return missing == counted_sids - proven and round_ in (None, c.election.round)
 
 
 # --- comparisons of votes -----------------------------------------------------------
@@ -195,21 +195,21 @@ def _rival_votes(c, loser):
 @claim("over <N>: <N>'s vote is better: newer epoch <#>, not <#>")
 def rival_by_epoch(c, loser, winner, new, old):
     own_vote = c.election.vote
-    known = any(vote.epoch == old for vote in _rival_votes(c, loser))
-    return known and new > old and (own_vote.leader, own_vote.epoch) == (winner, new)
+    is_known = any(vote.epoch == old for vote in _rival_votes(c, loser))
+    return is_known and new > old and (own_vote.leader, own_vote.epoch) == (winner, new)
 
 
 @claim("over <N>: <N>'s vote is better: same epoch <#>, newer zxid <Z>, not <Z>")
 def rival_by_zxid(c, loser, winner, epoch, *zxids):
     new, old = zxids
-    known = Vote(epoch, old, loser) in _rival_votes(c, loser)
-    return known and new > old and c.election.vote == Vote(epoch, new, winner)
+    is_known = Vote(epoch, old, loser) in _rival_votes(c, loser)
+    return is_known and new > old and c.election.vote == Vote(epoch, new, winner)
 
 
 @claim("over <N>: <N>'s vote is better: same epoch <#>, same zxid <Z>, higher id")
 def rival_by_id(c, loser, winner, epoch, zxid):
-    known = Vote(epoch, zxid, loser) in _rival_votes(c, loser)
-    return known and winner > loser and c.election.vote == Vote(epoch, zxid, winner)
+    is_known = Vote(epoch, zxid, loser) in _rival_votes(c, loser)
+    return is_known and winner > loser and c.election.vote == Vote(epoch, zxid, winner)
 
 
 @claim("<N> has no vote from <L> in round <#>: nothing to compare")
@@ -228,8 +228,8 @@ def was_sent(election, sender, vote):
 
 
 def _adopted(c, old, new):
-    heard = was_sent(c.election, c.event.heard_from, new) or new.leader == c.sid
-    return heard and new > old and (old, new) == old_and_new(c.event)
+    was_heard = was_sent(c.election, c.event.heard_from, new) or new.leader == c.sid
+    return was_heard and new > old and (old, new) == old_and_new(c.event)
 
 
 @claim("<N>'s vote is better: newer epoch <#>, not <#>")
@@ -263,8 +263,8 @@ def joined_newer_round(c, sender, round_):
 @claim("<N> votes for <N>; it has no vote of its own")
 def observer_heard(c, sender, leader):
     last = c.election.received[-1]
-    heard = (last.sender, last.vote.leader) == (sender, leader)
-    return heard and c.sid not in c.facts.voters
+    was_heard = (last.sender, last.vote.leader) == (sender, leader)
+    return was_heard and c.sid not in c.facts.voters
 
 
 @claim("<N>'s vote is the best it has seen")
@@ -290,9 +290,9 @@ def count_includes_leader(c, leader):
     "<#> of <#>(?: votes| reported| disks hold its history| with it)?: <L>; need <#>"
 )
 def count(c, available, voters, sids, need):
-    counted, _ = counted_by(c)
+    counted_sids, _ = counted_by(c)
     stated = (available, voters, need) == (len(sids), len(c.facts.voters), c.event.need)
-    return stated and sids == counted and sids <= c.facts.voters
+    return stated and sids == counted_sids and sids <= c.facts.voters
 
 
 @claim("they are for <N>, whose own vote is not in this count")
@@ -302,9 +302,9 @@ def count_lacks_leader(c, leader):
 
 @claim(r"It has <#> of <#> votes\. That is more than half: a majority\.")
 def more_than_half(c, available, voters):
-    counted, _ = counted_by(c)
-    stated = (available, voters) == (len(counted), len(c.facts.voters))
-    return stated and 2 * available > voters
+    counted_sids, _ = counted_by(c)
+    numbers_match = (available, voters) == (len(counted_sids), len(c.facts.voters))
+    return numbers_match and 2 * available > voters
 
 
 @claim("<#> of <#> remain, need <#>")
@@ -329,8 +329,8 @@ def lost_majority(c):
 
 @claim(": a majority$")
 def is_majority(c):
-    counted, proven = counted_by(c)
-    return len(counted & proven) >= c.facts.majority
+    counted_sids, proven = counted_by(c)
+    return len(counted_sids & proven) >= c.facts.majority
 
 
 @claim(
@@ -400,10 +400,10 @@ def confirmed(c, leader, available, need):
 
 @claim("one above the highest they know")
 def next_epoch(c):
-    known = {c.node.promised_before, *c.node.reported.values()}
+    known_epochs = {c.node.promised_before, *c.node.reported.values()}
     connected = (c.node.reported[sid] for sid in c.node.connected)
     highest = max([c.node.promised_before, *connected])
-    return c.event.epoch - 1 in known and c.event.epoch > highest
+    return c.event.epoch - 1 in known_epochs and c.event.epoch > highest
 
 
 @claim("observers do not vote: the majority is untouched")
@@ -621,8 +621,8 @@ def minority(c, sids, available, voters, need):
 
 @claim("<N> still has a majority, so there is no election")
 def leader_unharmed(c, leader):
-    heard = {s for s in c.facts.backers(leader) if not c.facts.is_cut(s, leader)}
-    return leader in c.facts.leaders() and len(heard) >= c.facts.majority
+    heard_sids = {s for s in c.facts.backers(leader) if not c.facts.is_cut(s, leader)}
+    return leader in c.facts.leaders() and len(heard_sids) >= c.facts.majority
 
 
 @claim(r"The leader, <N>, is down\. Nothing can be written until there is a new one")
@@ -661,9 +661,9 @@ def two_leaders(c, leaders):
 
 @claim(r"a majority \(<L>\) is up and connected but has not served for 30 s")
 def stalled(c, sids):
-    enough = len(sids & c.facts.voters & c.facts.running()) >= c.facts.majority
+    has_quorum = len(sids & c.facts.voters & c.facts.running()) >= c.facts.majority
     connected = not any(c.facts.is_cut(a, b) for a in sids for b in sids)
-    return enough and connected and no_quorum(c)
+    return has_quorum and connected and no_quorum(c)
 
 
 @claim("<L> cannot start from the data on disk, and the others are no majority")

@@ -51,28 +51,28 @@ def sequence(seed):
 
 
 def _command(rng, sids):
-    chosen = rng.choice(sids)
-    either = rng.choice((chosen, "leader"))
+    target = rng.choice(sids)
+    either = rng.choice((target, "leader"))
     choices = [
         f"kill {either}",
         f"crash {either}",
         f"restart {either}",
         "start all",
-        f"disk {chosen} --fsync-delay 3s --for 12s",
-        f"do --node {chosen} --async --session-timeout 4s --hold 9s 'create -e /s 1'",
-        f"do --node {chosen} 'create /a 1' 'set /a {chosen}' 'get /a'",
-        f"do --node {chosen} 'create -e /e 1' 'get /a'",
+        f"disk {target} --fsync-delay 3s --for 12s",
+        f"do --node {target} --async --session-timeout 4s --hold 9s 'create -e /s 1'",
+        f"do --node {target} 'create /a 1' 'set /a {target}' 'get /a'",
+        f"do --node {target} 'create -e /e 1' 'get /a'",
     ]
     if len(sids) > 1:
         side = ",".join(map(str, rng.sample(sids, rng.randint(1, len(sids) // 2))))
-        other = rng.choice([sid for sid in sids if sid != chosen])
+        other = rng.choice([sid for sid in sids if sid != target])
         packet = rng.choice(("ACK", "PROPOSAL", "COMMIT", "NEWLEADER", "NOTIFICATION"))
         choices += [
             f"partition {side} / rest",
             f"partition {either} / rest",
             f"kill {side}",
-            f"cut '{chosen}->{other}' --for 12s",
-            f"hold '{chosen}->{other}' --from {packet}",
+            f"cut '{target}->{other}' --for 12s",
+            f"hold '{target}->{other}' --from {packet}",
             f"pause {either} --for 12s",
             "heal --all",
             "heal --all",
@@ -108,9 +108,9 @@ def check(commands, seed=1):
             assert sandbox.folder.exists(), f"{command}: {result.err}"
             ends_ms.append(sandbox.now_ms)
         records = sandbox.records()
-    opened = records[0].event
+    open_event = records[0].event
     checker = Checker(
-        Recording("", records, opened.voters, opened.observers), live_lines
+        Recording("", records, open_event.voters, open_event.observers), live_lines
     )
     checker.check({sum(r.at_ms <= end for r in records) for end in ends_ms})
     if commands[0].endswith(f"--bug {NO_BUG}"):

@@ -23,7 +23,7 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
         sandbox.run("do --node 3 'create /a 2'")
         call = output(sandbox, "call 'get /a'")
         healed = output(sandbox, "heal f1")
-        why = output(sandbox, "why")
+        why_output = output(sandbox, "why")
     assert "1 of 4, needs 2; changed rule: a majority of 4 is 3" in started
     assert "needs 3" not in started
     assert f"4/4 voters serving, at most 2 under one leader; {rule}" in status
@@ -31,8 +31,8 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
     assert "Not yet at zxid" not in call
     assert f"still led by n2, n4 after 50 s; {rule}" in healed
     assert "heal --all" not in healed
-    assert "nobody may serve" not in why
-    assert "ask again" not in why
+    assert "nobody may serve" not in why_output
+    assert "ask again" not in why_output
 
 
 def test_advice_counts_the_votes_that_the_servers_need():
@@ -42,14 +42,14 @@ def test_advice_counts_the_votes_that_the_servers_need():
         killed = output(sandbox, "kill 1,2")
         status = output(sandbox, "status")
         started = output(sandbox, "start 1")
-        why = output(sandbox, "why")
+        why_output = output(sandbox, "why")
     assert "1 of 3, needs 3; changed rule: a majority of 3 is 2" in killed
     assert f"{rule}) · 2 of n1, n2 must start" in killed
     assert f"{rule}) · 2 of n1, n2 must start" in status
     assert "earlier verdict, 30 s after the lab opened: a majority (n1, n2)" in status
     assert f"no leader: 2 of 3 voters up; {rule}" in started
-    assert f"2 of 3 voters live; {rule}" in why
-    assert "1 more must run, for example: labctl start 2" in why
+    assert f"2 of 3 voters live; {rule}" in why_output
+    assert "1 more must run, for example: labctl start 2" in why_output
 
 
 def test_checker_accepts_explanations_under_a_unanimous_quorum_rule():

@@ -73,7 +73,7 @@ def test_caption_of_a_read_shows_the_value_as_the_answer():
     with Sandbox() as sandbox:
         sandbox.run("up")
         sandbox.run("do 'create /hello world' 'get /hello' 'create /empty'")
-        headings = [what for what, _ in captions(sandbox)]
+        headings = [caption for caption, _ in captions(sandbox)]
         assert "The client reads hello=world from n1." in headings
         assert "The client hears: hello=world is saved." in headings
         assert headings[-1] == "The client hears: empty is saved."

@@ -33,8 +33,8 @@ UNOBSERVED = (*CAUGHT_BY_THE_SERVERS, *STOPPED_BY_A_CHECKER)
 
 def read_harms():
     harms = {}
-    written = Path(__file__).with_name("harms.txt").read_text(encoding="utf-8")
-    for block in written.strip().split("\n\n")[1:]:
+    content = Path(__file__).with_name("harms.txt").read_text(encoding="utf-8")
+    for block in content.strip().split("\n\n")[1:]:
         heading, *commands = block.splitlines()
         bug, kind = heading.split(": ")
         harms[bug] = (kind, commands)
@@ -94,10 +94,10 @@ def test_verdict_is_shown_by_command_status_replay_and_page():
         assert "✕ verdict  n1, n2 both lead and accept writes" in split
         sandbox.work_ahead()
         sandbox.unload()  # the monitor must survive a snapshot
-        written = sandbox.run("do --node 2 'create /b 1'").out
-        assert written.endswith(f"✕ verdict  {english}\n")
-        assert "both lead" not in written
-        assert "quorum had it on disk" not in written
+        output = sandbox.run("do --node 2 'create /b 1'").out
+        assert output.endswith(f"✕ verdict  {english}\n")
+        assert "both lead" not in output
+        assert "quorum had it on disk" not in output
         for command in ("status", "replay --brief"):
             assert english in sandbox.run(command).out
             assert chinese in sandbox.run(f"{command} --lang zh").out
@@ -135,8 +135,8 @@ def test_sim_reports_a_violation_that_no_client_observed():
 
 def test_every_kind_of_verdict_has_a_sentence():
     sources = [path.read_text("utf-8") for path in ROOT.glob("simulator/monitor/*.py")]
-    named = r'(?:Verdict\(|_report\(|kind = (?:"[\w-]+" if .* else )?)"([\w-]+)"'
-    kinds = {*re.findall(named, "".join(sources)), "lost-update"}
+    pattern = r'(?:Verdict\(|_report\(|kind = (?:"[\w-]+" if .* else )?)"([\w-]+)"'
+    kinds = {*re.findall(pattern, "".join(sources)), "lost-update"}
     for kind in kinds:
         assert text(guarantee_text(GuaranteeBroken(kind, (1,))), "zh") != kind
     assert {kind for kind, _ in HARMS.values()} <= kinds

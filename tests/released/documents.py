@@ -68,8 +68,8 @@ def _paths(document: Any, path: str = "") -> Iterator[str]:
     """Yield the path of each value; data-dependent keys become `*`."""
     if isinstance(document, dict):
         for name, value in document.items():
-            known = name if name.isidentifier() else "*"
-            field_path = f"{path}.{known}" if path else known
+            safe_name = name if name.isidentifier() else "*"
+            field_path = f"{path}.{safe_name}" if path else safe_name
             yield field_path
             yield from _paths(value, field_path)
     elif isinstance(document, list):

@@ -54,8 +54,8 @@ def make(commit: str) -> Path:
         cli.run("kill", "all")
         shutil.rmtree(home)
     names |= set(_python(cli, str(HERE / "surface.py")).splitlines())
-    listed = "".join(f"{name}\n" for name in sorted(names))
-    (entry / "surface.txt").write_text(listed, encoding="utf-8")
+    content = "".join(f"{name}\n" for name in sorted(names))
+    (entry / "surface.txt").write_text(content, encoding="utf-8")
     return entry
 
 

@@ -107,10 +107,10 @@ def _read(path: Path) -> Iterator[str]:
         if not isinstance(call, ast.Call) or not isinstance(call.func, ast.Attribute):
             continue
         owner = ast.unparse(call.func.value)
-        asks = call.func.attr in _READS and (
+        is_read = call.func.attr in _READS and (
             call.func.attr != "get" or "extra" in owner
         )
-        if asks and call.args and isinstance(call.args[0], ast.Constant):
+        if is_read and call.args and isinstance(call.args[0], ast.Constant):
             yield str(call.args[0].value)
 
 
@@ -118,10 +118,10 @@ def variables(root: Path) -> Iterable[str]:
     """Return the environment variables that sources and container files name."""
     files = [path for top in ("node", "labctl") for path in (root / top).rglob("*.py")]
     files += [root / "Dockerfile", root / "docker-compose.yml"]
-    found = {
+    env_names = {
         name for path in files for name in _VARIABLE.findall(path.read_text("utf-8"))
     }
-    return (f"environment {name}" for name in found - _INTERNAL)
+    return (f"environment {name}" for name in env_names - _INTERNAL)
 
 
 def targets(root: Path) -> Iterable[str]:

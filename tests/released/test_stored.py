@@ -30,18 +30,18 @@ def cli(entry: str, tmp_path_factory: pytest.TempPathFactory) -> Cli:
 
 
 def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> None:
-    shown = json.loads((HERE / entry / "znodes.json").read_text(encoding="utf-8"))
+    expected = json.loads((HERE / entry / "znodes.json").read_text(encoding="utf-8"))
     folders = sorted(cli.home.glob("labs/default/n*/data/version-2"))
     assert len(folders) == 4
-    found = [recover(disk := Files(folder), disk) for folder in folders]
-    newest = max(found, key=lambda item: item.last_zxid)
+    recoveries = [recover(disk := Files(folder), disk) for folder in folders]
+    newest = max(recoveries, key=lambda item: item.last_zxid)
     assert newest.snapshot_zxid > 0
     assert newest.replayed > 0, "its snapshot is not all that is read"
     assert not newest.tree.digest.mismatches
     found_there = {path: _seen(newest.tree, path) for path in newest.tree.nodes if path}
-    for usage in (found_there, shown):  # the first release did not count it
+    for usage in (found_there, expected):  # the first release did not count it
         del usage["/zookeeper/quota/limited/zookeeper_stats"]
-    assert found_there == shown
+    assert found_there == expected
 
 
 def _seen(tree: Tree, path: str) -> list[Any]:
@@ -61,15 +61,15 @@ def test_stored_lab_is_listed_with_its_fault(cli: Cli) -> None:
 
 
 def test_stored_recordings_keep_every_event(cli: Cli) -> None:
-    listed = json.loads(cli.ok("runs", "-o", "json"))
-    assert listed["unread"] == []
-    ended, present = listed["runs"]
-    lines = gzip.decompress(Path(ended["file"]).read_bytes()).splitlines()
-    assert ended["events"] == len(lines) > 50
+    listing = json.loads(cli.ok("runs", "-o", "json"))
+    assert listing["unread"] == []
+    ended_run, present = listing["runs"]
+    lines = gzip.decompress(Path(ended_run["file"]).read_bytes()).splitlines()
+    assert ended_run["events"] == len(lines) > 50
     own = [*cli.home.glob("labs/default/n*/events.jsonl")]
     own.append(cli.home / "labs" / "default" / "lab.jsonl")
     assert present["events"] >= sum(len(line.read_bytes().splitlines()) for line in own)
-    story = cli.ok("replay", ended["id"], "--speed", "0")
+    story = cli.ok("replay", ended_run["id"], "--speed", "0")
     assert "✕ SIGKILL" in story
     assert "leads epoch 2" in story
 
@@ -98,5 +98,5 @@ def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) 
     topology = load(folder)
     assert topology is not None
     today = json.loads(to_json(topology))
-    same = (then.keys(), then["nodes"][0].keys())
-    assert then["v"] < FORMAT or (today.keys(), today["nodes"][0].keys()) == same
+    old_keys = (then.keys(), then["nodes"][0].keys())
+    assert then["v"] < FORMAT or (today.keys(), today["nodes"][0].keys()) == old_keys

@@ -42,7 +42,7 @@ def test_every_released_name_is_still_available(entry: str) -> None:
 
 @pytest.mark.parametrize("entry", RELEASED)
 def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> None:
-    named = [
+    word_entries = [
         name.split(" ", 2) for name in released_names(entry) if name.startswith("word")
     ]
     nodes = [
@@ -52,8 +52,8 @@ def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> 
         SelectableNode(4, voter=False, up=True, state="OBSERVING"),
     ]
     lab: Any = SimpleNamespace(topology=SimpleNamespace(sids=(1, 2, 3)))
-    assert len(named) > 15
-    for _, command_name, word in named:  # a word that is unknown is a LabError
+    assert len(word_entries) > 15
+    for _, command_name, word in word_entries:  # a word that is unknown is a LabError
         if command_name == "node":
             assert select([word], nodes)
         elif word[0].isdigit():

@@ -36,7 +36,7 @@ def test_rolling_upgrade_loses_no_acknowledged_write(
         Archive(ensemble, tmp_path) as archive,
     ):
         leader = ensemble.start()
-        began = time.monotonic()
+        start_s = time.monotonic()
         with Workload(endpoints(ensemble), seed=size, timeout_ms=10_000) as work:
             for server in [*ensemble.followers(), leader]:
                 work.wait_for_more(BETWEEN)
@@ -46,11 +46,11 @@ def test_rolling_upgrade_loses_no_acknowledged_write(
                 server.start()
                 ensemble.wait_serving()
             work.wait_for_more(BETWEEN)
-        took = time.monotonic() - began
+        elapsed_s = time.monotonic() - start_s
         check_history("upgrades", work.history, ensemble, archive)
         for server in ensemble.servers:
             assert str(tree(commit)) not in server.process.args
     writes = len(work.history.acknowledged)
-    seen = f"{writes} writes, {took:.0f} s, 0 lost"
+    seen = f"{writes} writes, {elapsed_s:.0f} s, 0 lost"
     figures.note("upgrades", f"{size} servers from {commit}", seen)
     delete_server_files(tmp_path)

@@ -143,10 +143,10 @@ class Player:
             voters = self.stage.quorum
             observers = frozenset(self.stage.servers) - voters.voters
             ensemble = Ensemble(voters, "", observers)
-            known = Membership(server.sid, ensemble, observer_masters=self.masters)
+            members = Membership(server.sid, ensemble, observer_masters=self.masters)
             if len(voters.voters) == 2:
-                known.set_oracle_answer(alone=False)
-            member = Member(known, limits)
+                members.set_oracle_answer(alone=False)
+            member = Member(members, limits)
             server.peer = Peer(member, history)
             self.stage.tell(server, Boot())
 
@@ -186,12 +186,12 @@ class Player:
 
     def _deliver_next(self) -> bool:
         """Deliver all pending messages; return whether there were any."""
-        moved = False
+        has_moved = False
         for (sender, receiver), waiting in list(self.stage.wires.items()):
             while waiting and receiver not in self.stopped:
-                moved = True
+                has_moved = True
                 self.stage.arrive(sender, receiver, *waiting.popleft())
-        return moved
+        return has_moved
 
     def do_beat(self, sid: str, times: str) -> None:
         for _ in range(int(times)):
@@ -213,9 +213,9 @@ class Player:
     def do_join(self, sid: str) -> None:
         self.do_boot(sid)
         joining = self._server(sid)
-        for near in self.stage.servers:
-            self._only_votes(joining.sid, near)
-            self._only_votes(near, joining.sid)
+        for peer_sid in self.stage.servers:
+            self._only_votes(joining.sid, peer_sid)
+            self._only_votes(peer_sid, joining.sid)
 
     def do_break(self, line: str) -> None:
         self.stage.hang_up(*wire(line))
@@ -252,12 +252,12 @@ class Player:
 
     def do_wrote(self, line: str) -> None:
         sender, receiver = wire(line)
-        moved = on.TreeProgressed(self.stage.links[sender, receiver])
-        self.stage.tell(self.stage.servers[sender], moved)
+        progress = on.TreeProgressed(self.stage.links[sender, receiver])
+        self.stage.tell(self.stage.servers[sender], progress)
 
     def do_read(self, line: str) -> None:
-        moved = on.TreeProgressed(do.UPSTREAM)
-        self.stage.tell(self.stage.servers[wire(line)[1]], moved)
+        progress = on.TreeProgressed(do.UPSTREAM)
+        self.stage.tell(self.stage.servers[wire(line)[1]], progress)
 
     # --- time and disks ---
 
@@ -311,8 +311,8 @@ class Player:
         for follower in self.stage.servers.values():
             if follower.up and follower.peer.history.last_zxid < last:
                 follower.peer.history.last_zxid = last
-                heard: Any = follower.peer.role
-                heard.last_received_zxid = last
+                peer_role: Any = follower.peer.role
+                peer_role.last_received_zxid = last
 
     def do_sync(self, sid: str) -> None:
         server = self._server(sid)
@@ -333,8 +333,8 @@ class Player:
 
     def do_verdict(self, line: str, session: str, verdict: str) -> None:
         sender, receiver = wire(line)
-        told = pack_revalidation(int(session), alive=verdict == "alive")
-        packet = Batch.of(PacketType.REVALIDATE, -1, told)
+        payload = pack_revalidation(int(session), alive=verdict == "alive")
+        packet = Batch.of(PacketType.REVALIDATE, -1, payload)
         self.stage.send(sender, receiver, "packet", packet)
 
     # --- what is seen ---
@@ -381,11 +381,11 @@ class Player:
             self.stage.arrive(sender, receiver, *waiting.popleft())
 
     def _upstream(self, server: Server, packet: Batch) -> None:
-        near = self.stage.peer_on(server.sid, do.UPSTREAM)
-        assert near is not None, f"server {server.sid} follows nobody"
+        peer_sid = self.stage.peer_on(server.sid, do.UPSTREAM)
+        assert peer_sid is not None, f"server {server.sid} follows nobody"
         name = PacketType(packet.type).name
-        self.stage.say(f"n{server.sid} -> n{near}: {name} {show(packet.zxid)}")
-        self.stage.send(server.sid, near, "packet", packet)
+        self.stage.say(f"n{server.sid} -> n{peer_sid}: {name} {show(packet.zxid)}")
+        self.stage.send(server.sid, peer_sid, "packet", packet)
 
 
 def rewrite(text: str) -> str:

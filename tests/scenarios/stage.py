@@ -128,9 +128,9 @@ class Stage:
                     self.say(f"n{sid} -> n{peer}: {kind} {show(packet.zxid)}")
                     self.send(sid, peer, "packet", packet)
             case do.SendTree(link):
-                near = self.peer_on(sid, link) or 0
-                self.say(f"n{sid} -> n{near}: the whole tree")
-                self.send(sid, near, "tree", tuple(server.tree))
+                peer_sid = self.peer_on(sid, link) or 0
+                self.say(f"n{sid} -> n{peer_sid}: the whole tree")
+                self.send(sid, peer_sid, "tree", tuple(server.tree))
                 self.tell(server, on.TreeSent(link))
             case SetTimer(name, after_ms):
                 server.timers[name] = after_ms

@@ -44,8 +44,8 @@ def show(value: int) -> str:
 
 def vote(state: str, leader: str, last: str, round_: str, epoch: str) -> Notification:
     """Parse a vote: `LOOKING 3 1:5 2 1` is for server 3, in round 2, of epoch 1."""
-    known = PeerState[state]
-    return Notification(known, int(leader), zxid(last), int(round_), int(epoch))
+    peer_state = PeerState[state]
+    return Notification(peer_state, int(leader), zxid(last), int(round_), int(epoch))
 
 
 def format_vote(sid: int, tell: SendVote) -> str:

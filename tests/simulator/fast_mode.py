@@ -309,8 +309,8 @@ class FastHost(Host):
         if self.server.peer.upstream_sid != peer.sid or effects.UPSTREAM in self.links:
             return  # an older call
         cut = self.world.network.cut
-        away = cut(self.sid, peer.sid) or cut(peer.sid, self.sid)
-        if away or not peer.up or peer.listening != listening:
+        is_cut = cut(self.sid, peer.sid) or cut(peer.sid, self.sid)
+        if is_cut or not peer.up or peer.listening != listening:
             self.server.dial_failed(f"n{peer.sid}", 2888, "Connection refused")
             return
         self.publish(note(events.LeaderDialed(peer.sid, f"n{peer.sid}", 2888)))

@@ -63,11 +63,11 @@ def test_planted_bug_is_found_within_a_few_seeds(name: str) -> None:
 @pytest.mark.timeout(900)
 def test_every_planted_bug_is_found() -> None:
     names = some(sorted(BUGS))
-    found = dict(zip(names, side_by_side(find, names), strict=True))
-    seeds = [seed for seed in found.values() if seed is not None]
+    results = dict(zip(names, side_by_side(find, names), strict=True))
+    seeds = [seed for seed in results.values() if seed is not None]
     figures.count(STAGE, FOUND, len(seeds))
     figures.note(STAGE, "schedules until the last of them", max(seeds) + 1)
-    missed = [name for name, seed in found.items() if seed is None]
+    missed = [name for name, seed in results.items() if seed is None]
     assert not missed, f"see: {REPLAY} --bug {missed[0]}"
 
 
@@ -106,17 +106,17 @@ def test_every_bug_is_described_in_chinese_too() -> None:
 
 def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
     """Return each parameter's kind, and whether it is required."""
-    known = signature(function).parameters.values()
-    return [(item.kind, item.default is item.empty) for item in known]
+    params = signature(function).parameters.values()
+    return [(item.kind, item.default is item.empty) for item in params]
 
 
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
     """A mismatch would raise a TypeError, which would count as finding the bug."""
-    for owner, attribute, wrong in BUGS[name].swaps():
+    for owner, attribute, replacement in BUGS[name].swaps():
         right = getattr(owner, attribute)
         if callable(right):
-            assert parameters(wrong) == parameters(right), attribute
+            assert parameters(replacement) == parameters(right), attribute
 
 
 @pytest.mark.sim

@@ -51,9 +51,9 @@ def test_replace_is_atomic_under_power_cuts() -> None:
     found = set()
     for seed in range(100):
         steps = Random(seed).randint(0, 6)
-        left = [steps]
+        steps_left = [steps]
 
-        def crash_point(left: list[int] = left) -> None:
+        def crash_point(left: list[int] = steps_left) -> None:
             left[0] -= 1
             if left[0] < 0:
                 raise RuntimeError

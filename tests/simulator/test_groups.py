@@ -22,5 +22,5 @@ def test_simple_majority_in_place_of_groups_is_detected(
         return Majority(self.voters).agrees(sids)
 
     monkeypatch.setattr(HierarchicalMajority, "agrees", agrees)
-    found = (run_schedule(seed, grouped=True).broken for seed in range(20))
-    assert next(filter(None, found), "") != ""
+    violations = (run_schedule(seed, grouped=True).broken for seed in range(20))
+    assert next(filter(None, violations), "") != ""

@@ -235,13 +235,13 @@ def test_model_rejects_invalid_transactions(entries: list[bytes], reason: str) -
 def pending_request(
     op: int, path: str = "/a", *, watch: bool = False, **kwargs: object
 ) -> PendingRequest:
-    known: dict[str, object] = {
+    defaults: dict[str, object] = {
         "data": None,
         "acked_zxid_at_send": 0,
         "seen": {},
         **kwargs,
     }
-    return PendingRequest(5, op, path, watch, **known)  # type: ignore[arg-type]
+    return PendingRequest(5, op, path, watch, **defaults)  # type: ignore[arg-type]
 
 
 def reply_frame(counter: int, body: bytes = b"", err: int = 0, xid: int = 5) -> bytes:
@@ -253,10 +253,10 @@ def test_sync_older_than_an_observed_write_is_a_violation() -> None:
     reply_checker.epoch = 1
     sent = pending_request(Op.SYNC, seen={1: BASE + 3})
     reply_checker.answer(S, sent, reply_frame(3, ustring_bytes("/a")))
-    late = ReplyChecker(history_of(create_session_txn()))
-    late.epoch = 1
+    late_checker = ReplyChecker(history_of(create_session_txn()))
+    late_checker.epoch = 1
     with pytest.raises(Violation, match="Sync"):
-        late.answer(S, sent, reply_frame(2, ustring_bytes("/a")))
+        late_checker.answer(S, sent, reply_frame(2, ustring_bytes("/a")))
     deposed = ReplyChecker(
         history_of(create_session_txn())
     )  # its leader cannot know what came after it
@@ -290,20 +290,20 @@ def test_unjustified_error_reply_is_a_violation() -> None:
 
 
 def test_partly_failed_multi_is_a_violation() -> None:
-    done = SubTxn(Op.SET_DATA, pack(SetDataTxn("/a", b"y", 1)))
-    multi = entry(3, Op.MULTI, MultiTxn((done, done._replace(
+    sub_txn = SubTxn(Op.SET_DATA, pack(SetDataTxn("/a", b"y", 1)))
+    multi = entry(3, Op.MULTI, MultiTxn((sub_txn, sub_txn._replace(
         record=pack(SetDataTxn("/a", b"y", 2)))),
     ), cxid=5)  # fmt: skip
     agreed_history = history_of(create_session_txn(), create_txn(2, "/a", 1), multi)
-    one = Op.SET_DATA.to_bytes(4, "big") + b"\0" + bytes(4) + stat(1)
+    op_result = Op.SET_DATA.to_bytes(4, "big") + b"\0" + bytes(4) + stat(1)
     error = b"\xff\xff\xff\xff\0" + bytes(4) + (-101).to_bytes(4, "big", signed=True)
     end = b"\xff\xff\xff\xff\1" + b"\xff" * 4
     ReplyChecker(agreed_history).answer(
-        S, pending_request(Op.MULTI), reply_frame(3, one + one + end)
+        S, pending_request(Op.MULTI), reply_frame(3, op_result + op_result + end)
     )
     with pytest.raises(Violation, match="Multi"):
         ReplyChecker(agreed_history).answer(
-            S, pending_request(Op.MULTI), reply_frame(3, one + error + end)
+            S, pending_request(Op.MULTI), reply_frame(3, op_result + error + end)
         )
 
 

@@ -9,10 +9,10 @@ RELAYED_TYPES = ("PING", "REQUEST", "REVALIDATE")
 
 def test_guarantees_hold_with_observer_masters() -> None:
     """Runs four schedules, since a single one may have no session that moves."""
-    reached: Counter[str] = Counter()
+    counts: Counter[str] = Counter()
     for seed in range(4):
         result = run_schedule(seed, relaying=True)
         assert result.broken == "", f"seed {seed}"
-        reached.update(result.reached)
-    served = "observer master, observer broadcasting <- "
-    assert all(reached[served + kind] for kind in RELAYED_TYPES)
+        counts.update(result.reached)
+    prefix = "observer master, observer broadcasting <- "
+    assert all(counts[prefix + kind] for kind in RELAYED_TYPES)

@@ -31,12 +31,12 @@ def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
     assert len(pauses) > 1
     assert min(pauses) >= 200
     assert world.leader() is None
-    looked = [
+    reasons = [
         r.event.why
         for r in records
         if type(r.event).__name__ == "StateChanged" and r.event.old == "LEADING"
     ]
-    assert looked == ["no-quorum-port"] * len(connection_number)
+    assert reasons == ["no-quorum-port"] * len(connection_number)
     assert {r.node for r in records if type(r.event).__name__ == "NodeStopped"} == set()
     world.hosts[3].port_taken = False
     run_seconds(world, 20)

@@ -34,10 +34,10 @@ def test_server_with_a_newer_accepted_epoch_stays_out_and_retries_slowly() -> No
     assert world.leader() is world.hosts[3]
     assert world.hosts[3].server.peer.history.current_epoch == 1
     assert world.locked_out_hosts() == [bound]
-    lost = [r for r in records if type(r.event).__name__ == "LeaderLost"]
-    assert {r.node for r in lost} == {1}
-    assert all("less than accepted epoch, 9" in r.event.why for r in lost)
-    assert 10 < len(lost) <= 20_000 // (TICK_MS // 2), (
+    leader_losses = [r for r in records if type(r.event).__name__ == "LeaderLost"]
+    assert {r.node for r in leader_losses} == {1}
+    assert all("less than accepted epoch, 9" in r.event.why for r in leader_losses)
+    assert 10 < len(leader_losses) <= 20_000 // (TICK_MS // 2), (
         "it asks once a half tick at most"
     )
 

@@ -29,5 +29,5 @@ def test_counting_only_one_config_during_reconfig_is_detected(
         return self.both[config_index].agrees(frozenset(sids))
 
     monkeypatch.setattr(JointMajority, "agrees", agrees)
-    found = (run_schedule(seed, reconfiguring=True).broken for seed in range(200))
-    assert next(filter(None, found), "") != ""
+    violations = (run_schedule(seed, reconfiguring=True).broken for seed in range(200))
+    assert next(filter(None, violations), "") != ""

@@ -35,8 +35,8 @@ FRESH_FROM = int(
     )
 )
 REGRESSION_SEEDS = [
-    (int(seed), how)
-    for seed, how, *_ in (
+    (int(seed), options)
+    for seed, options, *_ in (
         line.split()
         for line in Path(__file__).with_name("museum.txt").read_text().splitlines()
         if not line.startswith("#")

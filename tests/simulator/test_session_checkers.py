@@ -39,8 +39,8 @@ def test_checker_finds_a_planted_bug(bug, muted, message, monkeypatch):
     for owner, check in muted:
         monkeypatch.setattr(owner, check, lambda *_: None)
     with planted(bug):
-        found = (run_schedule(seed, drill=STALLS).broken for seed in range(SEEDS))
-        assert any(message in broken for broken in found)
+        violations = (run_schedule(seed, drill=STALLS).broken for seed in range(SEEDS))
+        assert any(message in broken for broken in violations)
 
 
 def set_data(counter: int, xid: int, data: bytes) -> bytes:

@@ -43,8 +43,8 @@ class RawClient:
         self.replies: list[bytes] = []
         self.closed = False
         self.xid = 0
-        back = Channel(host.world.network, (host.sid, -1), self._received)
-        self.conn = host.accept("10.0.0.1:1", back)
+        reply_channel = Channel(host.world.network, (host.sid, -1), self._received)
+        self.conn = host.accept("10.0.0.1:1", reply_channel)
         self._send(connect_request(session=session, password=password_of(session)))
         host.world.run(SOON_MS)
 
@@ -117,10 +117,10 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
     stall_commits(world)
     new.ask(Op.CREATE, create("/note"))
     world.run(SOON_MS)
-    back = RawClient(hosts[old_role], old.session)
-    back.ask(Op.EXISTS, read_request("/note"))
+    new_client = RawClient(hosts[old_role], old.session)
+    new_client.ask(Op.EXISTS, read_request("/note"))
     world.run(3 * STALL_MS)
-    assert back.errors == [Err.OK]
+    assert new_client.errors == [Err.OK]
 
 
 @pytest.mark.parametrize("old_path", ["/old", "/new"])
@@ -158,10 +158,10 @@ def test_session_that_returns_to_its_server_stays_connected(role):
     world, hosts = ensemble()
     first = RawClient(hosts[role])
     RawClient(hosts["other follower"], first.session)
-    back = RawClient(hosts[role], first.session)
-    back.ask(Op.CREATE, create("/back"))
+    new_client = RawClient(hosts[role], first.session)
+    new_client.ask(Op.CREATE, create("/back"))
     world.run(STALL_MS)
-    assert (back.closed, back.errors) == (False, [Err.OK])
+    assert (new_client.closed, new_client.errors) == (False, [Err.OK])
 
 
 @pytest.mark.parametrize("role", ROLES)

@@ -20,12 +20,12 @@ def opened_behind_a_pause() -> Client:
     world.run(2000)
     leader = world.leader()
     assert leader is not None
-    asked = next(host for host in world.hosts.values() if host is not leader)
+    follower = next(host for host in world.hosts.values() if host is not leader)
     client = Client(world, -1, Random(1))
     client.busy, client.timeout_ms = False, 1200
     leader.pause()
     world.run(PAUSE_MS - 300)
-    client.move(asked)
+    client.move(follower)
     world.run(300)
     leader.resume()
     world.run(1000)

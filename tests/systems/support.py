@@ -59,8 +59,8 @@ def pytest_ignore_collect(collection_path):
 
 
 def pytest_itemcollected(item):
-    named = any("::" in name and item.nodeid.startswith(name) for name in LEFT_OUT)
-    if named or (LEFT_OUT and any(map(item.get_closest_marker, _LINUX_MARKERS))):
+    is_listed = any("::" in name and item.nodeid.startswith(name) for name in LEFT_OUT)
+    if is_listed or (LEFT_OUT and any(map(item.get_closest_marker, _LINUX_MARKERS))):
         item.add_marker(pytest.mark.skip(f"the test cannot run on {sys.platform}"))
 
 

@@ -48,5 +48,5 @@ def heal(ensemble: Ensemble) -> None:
 
 def both_ways(first: Iterable[int], other: Iterable[int]) -> list[tuple[int, int]]:
     """Return all one-way links between two groups of servers."""
-    there = [(a, b) for a in first for b in other if a != b]
-    return there + [(b, a) for a, b in there]
+    pairs = [(a, b) for a in first for b in other if a != b]
+    return pairs + [(b, a) for a, b in pairs]

@@ -49,9 +49,9 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
     """Fail a `--whole` run, such as `make torture`, that missed a minimum count."""
     if hasattr(session.config, "workerinput"):
         return  # a lane: the sheet is whole only where all of them end
-    session.config.stash[_FOUND] = found = figures.take()
+    session.config.stash[_FOUND] = results = figures.take()
     if session.config.getoption("--whole") and not sample.SEED:
-        session.config.stash[_SHORT] = short = figures.below_minimum(found.figures)
+        session.config.stash[_SHORT] = short = figures.below_minimum(results.figures)
         session.exitstatus = session.exitstatus or int(bool(short))
 
 
@@ -59,13 +59,13 @@ def pytest_terminal_summary(
     terminalreporter: pytest.TerminalReporter, config: pytest.Config
 ) -> None:
     """Print the run's statistics."""
-    found = config.stash.get(_FOUND, figures.NOTHING)
-    if found.figures:
+    results = config.stash.get(_FOUND, figures.NOTHING)
+    if results.figures:
         terminalreporter.section("figures")
-        for line in figures.table(found.figures):
+        for line in figures.table(results.figures):
             terminalreporter.line(line)
-    if found.reached:
-        for line in figures.unreached(found.reached):
+    if results.reached:
+        for line in figures.unreached(results.reached):
             terminalreporter.line(line)
     for line in config.stash.get(_SHORT, []):
         terminalreporter.line(f"VOID: {line}", red=True)

@@ -57,16 +57,16 @@ def note(stage: str, metric: str, seen: object, asked: object = "") -> None:
 
 def count(stage: str, metric: str, seen: int = 1) -> None:
     """Add to a statistic that is summed across tests; its minimum is in BAR."""
-    least = BAR.get((stage, metric), 0)
+    minimum = BAR.get((stage, metric), 0)
     with sheet().open("a") as file:
-        file.write(json.dumps(Figure(stage, metric, "", "", seen, least)) + "\n")
+        file.write(json.dumps(Figure(stage, metric, "", "", seen, minimum)) + "\n")
 
 
 def reach(batches: Iterable[Mapping[str, int]]) -> None:
     """Record the protocol coverage that some schedules reached."""
-    reached = Counter(pair for lot in batches for pair in lot)
+    counts = Counter(pair for lot in batches for pair in lot)
     with sheet().open("a") as file:
-        file.write(json.dumps({"schedules": reached}) + "\n")
+        file.write(json.dumps({"schedules": counts}) + "\n")
 
 
 class RunStatistics(NamedTuple):
@@ -85,16 +85,16 @@ def take() -> RunStatistics:
     lines = path.read_text().splitlines() if path.exists() else []
     path.unlink(missing_ok=True)
     entries = [json.loads(line) for line in lines]
-    found = [Figure(*line) for line in entries if isinstance(line, list)]
-    reached: Counter[str] = Counter()
+    figures = [Figure(*line) for line in entries if isinstance(line, list)]
+    counts: Counter[str] = Counter()
     for line in entries:
         if isinstance(line, dict):
-            reached.update(line["schedules"])
-    if reached:
-        least = BAR["simulator", PAIRS]
-        done = len(ALWAYS & reached.keys())
-        found.append(Figure("simulator", PAIRS, "", "", done, least))
-    return RunStatistics(summed(found), reached)
+            counts.update(line["schedules"])
+    if counts:
+        minimum = BAR["simulator", PAIRS]
+        reached_count = len(ALWAYS & counts.keys())
+        figures.append(Figure("simulator", PAIRS, "", "", reached_count, minimum))
+    return RunStatistics(summed(figures), counts)
 
 
 def unreached(reached: Counter[str]) -> list[str]:
@@ -109,12 +109,12 @@ def unreached(reached: Counter[str]) -> list[str]:
 
 def summed(figures: Iterable[Figure]) -> list[Figure]:
     """Sum the counters that have the same name."""
-    found: dict[object, Figure] = {}
+    by_key: dict[object, Figure] = {}
     for number, figure in enumerate(figures):
         key = number if figure.least < 0 else figure[:2]
-        before = found.get(key)
-        found[key] = _written(figure, before.total if before else 0)
-    return sorted(found.values(), key=lambda figure: figure.least < 0)
+        before = by_key.get(key)
+        by_key[key] = _written(figure, before.total if before else 0)
+    return sorted(by_key.values(), key=lambda figure: figure.least < 0)
 
 
 def _written(figure: Figure, before: int) -> Figure:
@@ -130,9 +130,9 @@ def below_minimum(figures: Iterable[Figure]) -> list[str]:
     done = {figure[:2]: figure for figure in figures if figure.least >= 0}
     return [
         f"{stage}: {what}: {done[stage, what].seen if (stage, what) in done else 0}"
-        f" of {least:,}"
-        for (stage, what), least in BAR.items()
-        if (stage, what) not in done or done[stage, what].total < least
+        f" of {minimum:,}"
+        for (stage, what), minimum in BAR.items()
+        if (stage, what) not in done or done[stage, what].total < minimum
     ]
 
 

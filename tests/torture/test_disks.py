@@ -53,8 +53,8 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
         ensemble.start(1, 2)
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_acknowledged(time.monotonic())
-            for when in range(1, FAILURES + 1):
-                victim.launcher = with_failing_fsync(when)
+            for failure_number in range(1, FAILURES + 1):
+                victim.launcher = with_failing_fsync(failure_number)
                 victim.start()
                 exits.append(_wait_for_exit(victim, ensemble))
                 work.wait_acknowledged(time.monotonic())
@@ -62,7 +62,7 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
                 victim.start()
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // FAILURES + 1)
-                if when < FAILURES:
+                if failure_number < FAILURES:
                     victim.kill()
         check_current_logs("failing fsync", work.history, ensemble, tmp_path)
         text = victim.log().count("disk: ")
@@ -87,8 +87,8 @@ def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_for_more(100)
             code = _wait_for_exit(victim, ensemble)
-            ended = time.monotonic()
-            work.wait_acknowledged(ended)
+            end_s = time.monotonic()
+            work.wait_acknowledged(end_s)
             victim.launcher = ours
             victim.start()
             ensemble.wait_serving()
@@ -105,12 +105,12 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
     """Put a server's data on a small file system; yield a function that grows it."""
     data = server.folder / "data"
     options = f"size={SMALL_DISK_KB}k"
-    kept = (data / "myid").read_text()
+    myid_text = (data / "myid").read_text()
     mount = ["mount", "-t", "tmpfs", "-o", options, "tmpfs", str(data)]
     subprocess.run(mount, check=True)
     try:
         server.data.mkdir()
-        (data / "myid").write_text(kept)
+        (data / "myid").write_text(myid_text)
 
         def grow() -> None:
             larger = ["mount", "-o", "remount,size=64m", str(data)]

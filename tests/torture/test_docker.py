@@ -36,8 +36,8 @@ def network_address(container: Container) -> tuple[str, str]:
     """Return the name of a container's network and its address there."""
     container.reload()
     networks = container.attrs["NetworkSettings"]["Networks"]
-    name, found = next(iter(networks.items()))
-    return name, found["IPAddress"]
+    name, network = next(iter(networks.items()))
+    return name, network["IPAddress"]
 
 
 @contextmanager
@@ -60,21 +60,21 @@ def dropping_peer_packets(
 ) -> Iterator[None]:
     """Drop all packets that a container receives from the other two."""
     pid = str(ensemble.docker(sid).attrs["State"]["Pid"])
-    inside = ["nsenter", "-t", pid, "-n", "iptables"]
+    iptables = ["nsenter", "-t", pid, "-n", "iptables"]
     for other in set(SIDS) - {sid}:
         _, address = network_address(ensemble.docker(other))
         subprocess.run(
-            [*inside, "-A", "INPUT", "-s", address, "-j", "DROP"], check=True
+            [*iptables, "-A", "INPUT", "-s", address, "-j", "DROP"], check=True
         )
     try:
         yield
         dropped = subprocess.run(
-            [*inside, "-vnxL", "INPUT"], check=True, capture_output=True, text=True
+            [*iptables, "-vnxL", "INPUT"], check=True, capture_output=True, text=True
         ).stdout
         packets = [int(row.split()[0]) for row in dropped.splitlines() if "DROP" in row]
         assert sum(packets) > 0, f"void: nothing was dropped\n{dropped}"
     finally:
-        subprocess.run([*inside, "-F", "INPUT"], check=True)
+        subprocess.run([*iptables, "-F", "INPUT"], check=True)
 
 
 class Fault(NamedTuple):
@@ -130,8 +130,8 @@ def test_a_real_partition_of_the_leader_loses_nothing(
     stage = f"containers: leader {fault.name}"
     check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     assert write.returned is not None
-    took = write.returned - cut_at
-    figures.note(stage, "majority serves after", f"{took:.2f} s")
+    elapsed_s = write.returned - cut_at
+    figures.note(stage, "majority serves after", f"{elapsed_s:.2f} s")
 
 
 @pytest.mark.parametrize("how", ["kill", "pause"])

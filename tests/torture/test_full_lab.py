@@ -37,8 +37,8 @@ def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
         ["dd", "if=/dev/zero", f"of={fill}", "bs=64k"], capture_output=True, check=False
     )
     assert b"No space left" in full.stderr
-    asked = cli.run("do", "create /a 1")
-    assert asked.returncode != 0, "nobody promises what no disk holds"
+    result = cli.run("do", "create /a 1")
+    assert result.returncode != 0, "nobody promises what no disk holds"
     status = cli.run("status").stdout
     assert "quorum: no" in status
     assert (

@@ -31,10 +31,10 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_acknowledged(time.monotonic())
             for number in range(KILLS):
-                leads = number % 2 == 0
+                is_leader = number % 2 == 0
                 followers = ensemble.followers()
-                victim = ensemble.leader() if leads else rng.choice(followers)
-                rejoin_times.append((leads, _kill(victim, work)))
+                victim = ensemble.leader() if is_leader else rng.choice(followers)
+                rejoin_times.append((is_leader, _kill(victim, work)))
                 victim.start()
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_BETWEEN_KILLS)

@@ -65,16 +65,16 @@ def test_a_lost_write_is_found() -> None:
 
 
 def test_an_unanswered_write_may_have_happened_late_or_never() -> None:
-    lost = act("set", 2, math.inf, data="b")
-    assert right(create(0, 1), lost, read(3, 4, "a", 0))
-    assert right(create(0, 1), lost, read(3, 4, "a", 0), read(5, 6, "b", 1))
-    assert not right(create(0, 1), lost, read(3, 4, "b", 1), read(5, 6, "a", 0))
+    lost_write = act("set", 2, math.inf, data="b")
+    assert right(create(0, 1), lost_write, read(3, 4, "a", 0))
+    assert right(create(0, 1), lost_write, read(3, 4, "a", 0), read(5, 6, "b", 1))
+    assert not right(create(0, 1), lost_write, read(3, 4, "b", 1), read(5, 6, "a", 0))
 
 
 def test_an_unanswered_write_cannot_happen_twice() -> None:
-    lost = act("set", 2, math.inf, data="b")
-    assert right(create(0, 1), lost, wrote(3, 4, "c", 2), read(5, 6, "c", 2))
-    assert not right(create(0, 1), lost, wrote(3, 4, "c", 3))
+    lost_write = act("set", 2, math.inf, data="b")
+    assert right(create(0, 1), lost_write, wrote(3, 4, "c", 2), read(5, 6, "c", 2))
+    assert not right(create(0, 1), lost_write, wrote(3, 4, "c", 3))
 
 
 def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
@@ -83,8 +83,8 @@ def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
     stale = Call(2, 8, 9, "get", "/k", 4.0, 5.0, value="a", stat=stat(0))
     assert check(History([created, later, stale])) == []
     other = created._replace(session=8, cxid=8, path="/o", called=3.5, returned=3.8)
-    own = stale._replace(behind=8)
-    assert check(History([created, later, other, own])) == [
+    own_read = stale._replace(behind=8)
+    assert check(History([created, later, other, own_read])) == [
         "no order explains the 3 calls on /k"
     ]
 
@@ -99,14 +99,14 @@ def concurrent(seed: int, size: int) -> Iterator[Operation]:
     rng, state, now = random.Random(seed), None, 0.0
     for number in range(size):
         now += 1
-        early, late = now - rng.random() * 5, now + rng.random() * 5
+        start, end = now - rng.random() * 5, now + rng.random() * 5
         if rng.random() < 0.01:
-            late = math.inf
+            end = math.inf
         kind = rng.choice(("create", "set", "set", "set", "delete", "get"))
-        one = act(kind, early, late, data=str(number))
+        one = act(kind, start, end, data=str(number))
         before: Znode = state
         state = step(before, one._replace(returned=math.inf))
-        if late == math.inf and rng.random() < 0.5:
+        if end == math.inf and rng.random() < 0.5:
             state = before  # it never arrived
         err = Err.OK
         if kind == "create" and before is not None:
@@ -132,9 +132,9 @@ class CountingStep:
 def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
     for seed in range(5):
         acts = list(concurrent(seed, 1000))
-        counted = CountingStep()
-        assert is_linearizable(acts, None, counted), f"seed {seed}"
-        assert counted.steps <= STEPS_MAX, f"seed {seed}"
+        counting_step = CountingStep()
+        assert is_linearizable(acts, None, counting_step), f"seed {seed}"
+        assert counting_step.steps <= STEPS_MAX, f"seed {seed}"
 
 
 def test_checker_finds_one_wrong_reply_among_a_thousand() -> None:

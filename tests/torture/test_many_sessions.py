@@ -31,21 +31,21 @@ TIMEOUT_S = 300.0
 @pytest.fixture(autouse=True)
 def many_files() -> Iterator[None]:
     """Raise the open-file limit to allow one socket per session."""
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if hard < FILES:
-        pytest.skip(f"{FILES} open files are needed, {hard} are allowed here")
-    resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+    soft, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if hard_limit < FILES:
+        pytest.skip(f"{FILES} open files are needed, {hard_limit} are allowed here")
+    resource.setrlimit(resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
     yield
-    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard_limit))
 
 
 def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as servers:
         servers.start()
         living = asyncio.run(open_many_sessions(servers))
-        ended = _expired(servers)
-        assert len(ended) == len(set(ended)) == SESSIONS - living
-        figures.note(STAGE, "sessions that fell silent, and ended", len(ended))
+        expired_ids = _expired(servers)
+        assert len(expired_ids) == len(set(expired_ids)) == SESSIONS - living
+        figures.note(STAGE, "sessions that fell silent, and ended", len(expired_ids))
         figures.note(STAGE, "sessions that lived, and stayed", living)
 
 

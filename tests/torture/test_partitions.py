@@ -155,13 +155,13 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
                 work.wait_for_more(WRITES_MIN // len(faults) + 1)
         check_history("partitions", work.history, ensemble, archive)
     slowest = max(results, key=lambda name: results[name].recovery_s)
-    shown = f"{results[slowest].recovery_s:.2f} s ({slowest})"
-    asked = sum(item.asked for item in results.values())
+    summary = f"{results[slowest].recovery_s:.2f} s ({slowest})"
+    request_count = sum(item.asked for item in results.values())
     acknowledged = sum(item.acknowledged for item in results.values())
-    figures.note("partitions", "majority serves again, worst", shown)
-    figures.note("partitions", "writes asked in a minority", asked, "> 0")
+    figures.note("partitions", "majority serves again, worst", summary)
+    figures.note("partitions", "writes asked in a minority", request_count, "> 0")
     figures.note("partitions", "of them acknowledged there", acknowledged, "0")
-    assert asked > 0, "void: nobody asked a minority for anything"
+    assert request_count > 0, "void: nobody asked a minority for anything"
     assert acknowledged == 0
     figures.count("partitions", "partitions survived", len(results))
     delete_server_files(tmp_path)
@@ -172,30 +172,30 @@ def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
     ensemble, work, pinned = scene
     leader_sid = ensemble.leader().sid
     rest = [(leader_sid + n - 1) % NODES + 1 for n in range(1, NODES)]
-    pairs, apart = fault.pairs(leader_sid, rest), fault.minority(leader_sid, rest)
+    pairs, minority = fault.pairs(leader_sid, rest), fault.minority(leader_sid, rest)
     for _ in range(fault.flaps):
         blocked.cut(ensemble, pairs, for_ms=300)
         time.sleep(0.5)  # three tenths cut, two tenths whole
     blocked.cut(ensemble, pairs)
     cut_at = time.monotonic()
-    majority = [client for sid, client in pinned.items() if sid not in apart]
+    majority = [client for sid, client in pinned.items() if sid not in minority]
     write = work.wait_acknowledged(cut_at, *majority)
-    for sid in apart:
+    for sid in minority:
         ensemble.wait_for(partial(_is_silent, ensemble[sid]), f"{sid} serves nobody")
     time.sleep(max(0.0, cut_at + 1.5 - time.monotonic()))  # beyond every syncLimit
     healed_at = time.monotonic()
     blocked.heal(ensemble)
-    clients = {pinned[sid] for sid in apart}
-    asked = [
+    clients = {pinned[sid] for sid in minority}
+    requests = [
         call
         for call in work.history.writes
         if call.client in clients and cut_at < call.called < healed_at
     ]
     acknowledged = [
-        call for call in asked if call.returned and call.returned < healed_at
+        call for call in requests if call.returned and call.returned < healed_at
     ]
     return PartitionResult(
-        (write.returned or 0) - cut_at, len(asked), len(acknowledged)
+        (write.returned or 0) - cut_at, len(requests), len(acknowledged)
     )
 
 

@@ -61,11 +61,11 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
 def _pause(server: Server, work: Workload, awake: list[int]) -> float:
     """Pause a server; return how long the others took to acknowledge a write."""
     server.pause()
-    since = time.monotonic()
+    since_s = time.monotonic()
     try:
-        write = work.wait_acknowledged(since, *awake)
-        time.sleep(max(0.0, since + PAUSE_S - time.monotonic()))
+        write = work.wait_acknowledged(since_s, *awake)
+        time.sleep(max(0.0, since_s + PAUSE_S - time.monotonic()))
     finally:
         server.resume()
     assert write.returned is not None
-    return write.returned - since
+    return write.returned - since_s

@@ -31,11 +31,11 @@ def processes(cli: Cli) -> str:
 
 
 def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
-    took = []
+    durations = []
     for number in range(ROUNDS):
-        began = time.monotonic()
+        start_s = time.monotonic()
         cli.up("--brief")
-        took.append(time.monotonic() - began)
+        durations.append(time.monotonic() - start_s)
         resources = lab_resource_ids(cli)
         assert len(resources) == 7, "three containers, three volumes, a network"
         assert resources <= resource_ids(), "what is looked for can be found"
@@ -47,7 +47,7 @@ def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
         assert lab_resource_ids(cli) == set()
         assert processes(cli) == ""
     figures.note(
-        "containers: rounds", "times; up, quickest", f"{ROUNDS}; {min(took):.2f} s"
+        "containers: rounds", "times; up, quickest", f"{ROUNDS}; {min(durations):.2f} s"
     )
 
 
@@ -57,9 +57,9 @@ def lab_resource_ids(cli: Cli) -> set[str]:
     found: Any = set()
     for kind in ("container", "network", "volume"):
         all_flag = ["-a"] if kind == "container" else []
-        listed = subprocess.run(
+        listing = subprocess.run(
             ["docker", kind, "ls", "-q", *all_flag, "--filter", label],
             capture_output=True, text=True, check=True,
         ).stdout  # fmt: skip
-        found |= set(listed.split())
+        found |= set(listing.split())
     return set(found)

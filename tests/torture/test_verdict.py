@@ -30,14 +30,14 @@ def read(*folders: Path) -> list[tuple[int, int]]:
 
 def test_log_starting_after_a_snapshot_is_completed_from_another(tmp_path: Path):
     full_log = log(tmp_path / "a", (1, 1), (1, 2), (2, 1), (2, 2))
-    late = log(tmp_path / "b", (2, 1), (2, 2), (2, 3))
-    assert read(full_log, late) == [(1, 1), (1, 2), (2, 1), (2, 2), (2, 3)]
+    late_log = log(tmp_path / "b", (2, 1), (2, 2), (2, 3))
+    assert read(full_log, late_log) == [(1, 1), (1, 2), (2, 1), (2, 2), (2, 3)]
 
 
 def test_tail_skipped_by_another_log_is_treated_as_uncommitted(tmp_path: Path):
-    went_on = log(tmp_path / "a", (1, 1), (2, 1), (2, 2))
+    continued_log = log(tmp_path / "a", (1, 1), (2, 1), (2, 2))
     behind_a_snapshot = log(tmp_path / "b", (1, 1), (1, 2), (2, 2))
-    assert read(went_on, behind_a_snapshot) == [(1, 1), (2, 1), (2, 2)]
+    assert read(continued_log, behind_a_snapshot) == [(1, 1), (2, 1), (2, 2)]
 
 
 def test_gap_covered_by_a_snapshot_is_not_a_contradiction(tmp_path: Path):

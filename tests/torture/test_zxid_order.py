@@ -34,7 +34,7 @@ LOG = [Txn(11, ALICE, 1, Op.CREATE2), Txn(12, BOB, 1, Op.SET_DATA)]
 
 def broken_rules(calls: list[Call], log: list[Txn], *events: Event) -> set[str]:
     """Return the numbers of the zxid checker's rules that a history violates."""
-    return {found.split(":")[0] for found in check(History(calls, events), log)}
+    return {problem.split(":")[0] for problem in check(History(calls, events), log)}
 
 
 def test_valid_history_breaks_no_rule() -> None:
@@ -47,20 +47,20 @@ def test_checker_detects_two_writes_with_one_zxid() -> None:
 
 
 def test_checker_detects_a_later_write_with_a_smaller_zxid() -> None:
-    late = CHANGED._replace(called=0.1, returned=0.2)
-    early = CREATE_CALL._replace(called=0.5, returned=0.9)
-    assert "rule 2" in broken_rules([early, late], LOG)
+    late_call = CHANGED._replace(called=0.1, returned=0.2)
+    early_call = CREATE_CALL._replace(called=0.5, returned=0.9)
+    assert "rule 2" in broken_rules([early_call, late_call], LOG)
 
 
 def test_checker_detects_an_impossible_znode_version() -> None:
     assert CREATE_CALL.stat is not None
-    wrong = CHANGED._replace(stat=CREATE_CALL.stat._replace(mzxid=12, version=2))
-    assert broken_rules([CREATE_CALL, wrong], LOG) == {"rule 3"}
+    bad_call = CHANGED._replace(stat=CREATE_CALL.stat._replace(mzxid=12, version=2))
+    assert broken_rules([CREATE_CALL, bad_call], LOG) == {"rule 3"}
 
 
 def test_checker_detects_an_impossible_error_code() -> None:
-    wrong = CHANGED._replace(err=Err.NO_NODE, stat=None)
-    assert broken_rules([CREATE_CALL, wrong], LOG) == {"rule 3"}
+    bad_call = CHANGED._replace(err=Err.NO_NODE, stat=None)
+    assert broken_rules([CREATE_CALL, bad_call], LOG) == {"rule 3"}
 
 
 def test_checker_detects_a_duplicate_sequence_number() -> None:
@@ -78,10 +78,10 @@ def test_checker_detects_a_value_that_was_never_written() -> None:
 
 def test_checker_detects_a_read_your_writes_violation() -> None:
     """Alice reads a value that is older than her own write."""
-    again = CHANGED._replace(client=1, session=ALICE, cxid=3, order=2)
+    own_write = CHANGED._replace(client=1, session=ALICE, cxid=3, order=2)
     old = READ_CALL._replace(cxid=4, order=3, value="a", stat=CREATE_CALL.stat)
     log = [LOG[0], Txn(12, ALICE, 3, Op.SET_DATA)]
-    assert broken_rules([CREATE_CALL, again, old], log) == {"rule 4"}
+    assert broken_rules([CREATE_CALL, own_write, old], log) == {"rule 4"}
 
 
 def test_checker_allows_a_stale_read_by_another_session() -> None:
@@ -126,11 +126,11 @@ def test_checker_detects_an_unrequested_write() -> None:
 
 
 def test_an_unanswered_write_may_have_happened_or_not() -> None:
-    lost = CHANGED._replace(returned=None, order=-1, zxid=-1, stat=None)
+    lost_write = CHANGED._replace(returned=None, order=-1, zxid=-1, stat=None)
     old = READ_CALL._replace(zxid=11, value="a", stat=CREATE_CALL.stat)
-    assert broken_rules([CREATE_CALL, lost, READ_CALL], LOG) == set()
-    assert broken_rules([CREATE_CALL, lost, old], LOG[:1]) == set()
-    assert broken_rules([CREATE_CALL, lost, READ_CALL], LOG[:1]) == {"rule 4"}
+    assert broken_rules([CREATE_CALL, lost_write, READ_CALL], LOG) == set()
+    assert broken_rules([CREATE_CALL, lost_write, old], LOG[:1]) == set()
+    assert broken_rules([CREATE_CALL, lost_write, READ_CALL], LOG[:1]) == {"rule 4"}
 
 
 def test_ephemeral_may_disappear_only_when_its_session_closes() -> None:
@@ -149,5 +149,5 @@ def test_history_round_trips_through_save_and_load(tmp_path: Path) -> None:
         [CREATE_CALL, WATCHED, CHANGED._replace(names=("x",))], [WATCH_EVENT]
     )
     history.save(tmp_path / "history.jsonl")
-    again = load(tmp_path / "history.jsonl")
-    assert (again.calls, again.events) == (history.calls, history.events)
+    loaded = load(tmp_path / "history.jsonl")
+    assert (loaded.calls, loaded.events) == (history.calls, history.events)

@@ -89,23 +89,23 @@ def check_against_logs(
     assert final, "void: no final history to judge by"
     report = zxid_order.check(history, final)
     orders = linearizability.check(history)
-    kept = Counter((txn.session, txn.cxid) for txn in final)
-    counts = [kept[write.session, write.cxid] for write in history.acknowledged]
+    write_counts = Counter((txn.session, txn.cxid) for txn in final)
+    counts = [write_counts[write.session, write.cxid] for write in history.acknowledged]
     answers = f"{len(history.acknowledged)}, {len(history.unknown)}"
     figures.note(stage, "writes acknowledged, never answered", answers)
     figures.note(stage, "reads and events judged", _observation_count(history))
-    back = sum(problem.startswith("rule 5") for problem in report)
-    shown = f"{counts.count(0)}, {sum(count > 1 for count in counts)}, {back}"
-    figures.note(stage, "acknowledged but lost, twice, zxids back", shown, "0, 0, 0")
-    tried = sum(map(len, linearizability.by_znode(history).values()))
-    what = f"violations: zxid order, linearizability of {tried} calls"
-    figures.note(stage, what, f"{len(report)}, {len(orders)}", "0, 0")
+    regressions = sum(problem.startswith("rule 5") for problem in report)
+    summary = f"{counts.count(0)}, {sum(count > 1 for count in counts)}, {regressions}"
+    figures.note(stage, "acknowledged but lost, twice, zxids back", summary, "0, 0, 0")
+    call_count = sum(map(len, linearizability.by_znode(history).values()))
+    description = f"violations: zxid order, linearizability of {call_count} calls"
+    figures.note(stage, description, f"{len(report)}, {len(orders)}", "0, 0")
     assert len(counts) >= WRITES_MIN, f"void: only {len(counts)} acknowledged writes"
     if report or orders:
         saved = keep / "history.jsonl"
         history.save(saved)
-        shown = "\n".join((report + orders)[:10])
-        raise AssertionError(f"see {saved}\n{shown}")
+        summary = "\n".join((report + orders)[:10])
+        raise AssertionError(f"see {saved}\n{summary}")
 
 
 def _observation_count(history: History) -> int:

@@ -48,9 +48,9 @@ class Workload:
         self.seed = seed
         self.timeout_ms = timeout_ms
         self.failures: list[BaseException] = []
-        everywhere = list(servers)
+        all_servers = list(servers)
         self.plans = [
-            everywhere[n % len(everywhere) :] + everywhere[: n % len(everywhere)]
+            all_servers[n % len(all_servers) :] + all_servers[: n % len(all_servers)]
             for n in range(writers)
         ]
         self.started = self.ended = 0.0
@@ -110,8 +110,8 @@ class Workload:
     def wait_for_more(self, count: int) -> None:
         """Wait until this many more writes of any kind are acknowledged."""
         goal = len(self.history.acknowledged) + count
-        more = f"{count} more writes"
-        self._wait_for(lambda: len(self.history.acknowledged) >= goal, more)
+        description = f"{count} more writes"
+        self._wait_for(lambda: len(self.history.acknowledged) >= goal, description)
 
     def _wait_for(self, probe: Callable[[], T], description: str) -> T:
         """Wait for a condition, or until a client fails."""
@@ -133,22 +133,22 @@ class Workload:
             Client(number, plan, self.history, self.timeout_ms)
             for number, plan in enumerate(self.plans)
         ]
-        works = [
+        tasks = [
             asyncio.create_task(_Worker(client, Random(f"{self.seed}/{n}")).work())
             for n, client in enumerate(clients)
         ]
-        works += [
+        tasks += [
             asyncio.create_task(_write_without_waiting(client))
             for client in clients
             if len(client.addresses) == 1
         ]
-        ended = asyncio.create_task(asyncio.to_thread(self._over.wait))
-        await asyncio.wait([ended, *works], return_when=asyncio.FIRST_COMPLETED)
-        for work in works:
+        stop_task = asyncio.create_task(asyncio.to_thread(self._over.wait))
+        await asyncio.wait([stop_task, *tasks], return_when=asyncio.FIRST_COMPLETED)
+        for work in tasks:
             if work.done():
                 work.result()  # only a failure ends a worker
             work.cancel()
-        await asyncio.gather(*works, return_exceptions=True)
+        await asyncio.gather(*tasks, return_exceptions=True)
         for client in clients:
             await client.close()
 
@@ -164,8 +164,8 @@ def read_all_znodes(history: History, endpoints: Sequence[Address]) -> None:
         client = Client(number, [endpoint], history)
         await client.call("sync", "/")
         answers = [await client.send("get", path) for path in sorted(paths)]
-        found = await asyncio.gather(*answers)
-        assert len(found) == len(paths), "void: not everything was read"
+        results = await asyncio.gather(*answers)
+        assert len(results) == len(paths), "void: not everything was read"
         await client.close()
 
     async def read_all() -> None:
@@ -240,8 +240,8 @@ class _Worker:
 
     async def _write_then_read(self, key: str, data: str) -> None:
         write = await self.client.send("set", key, data=data)
-        behind = self.client.cxid
-        read = await self.client.send("get", key, behind=behind)
+        last_cxid = self.client.cxid
+        read = await self.client.send("get", key, behind=last_cxid)
         await write
         self.versions[key] = seen.version if (seen := (await read).stat) else 0
 

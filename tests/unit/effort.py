@@ -29,11 +29,11 @@ def effort(work: Callable[[], object]) -> Effort:
             calls, copied = calls + 1, copied + maximum - now
 
     tracemalloc.start()
-    earlier = sys.getprofile()
+    old_profiler = sys.getprofile()
     sys.setprofile(count)
     try:
         work()
     finally:
-        sys.setprofile(earlier)
+        sys.setprofile(old_profiler)
         tracemalloc.stop()
     return Effort(calls, copied)

@@ -108,8 +108,8 @@ def test_equivalent_client_addresses_are_accepted(
     servers = SERVERS.replace("3882", f"3882;{line}:2181")
     config = load_config(written(f"clientPortAddress={host}", servers=servers))
     assert config.client_host == line
-    named = [w for w in config.warnings if "clientPortAddress is ignored" in w]
-    assert len(named) == warned
+    warnings = [w for w in config.warnings if "clientPortAddress is ignored" in w]
+    assert len(warnings) == warned
 
 
 def test_conflicting_client_addresses_are_rejected(written: Write):

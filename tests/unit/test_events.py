@@ -29,8 +29,8 @@ def test_event_round_trips_through_encoding() -> None:
 
 
 def test_fault_event_round_trips_through_encoding() -> None:
-    lost = record(MessageLost("f1>3", 3, "COMMIT"))
-    assert decode(encode(lost)) == lost
+    loss_record = record(MessageLost("f1>3", 3, "COMMIT"))
+    assert decode(encode(loss_record)) == loss_record
 
 
 def test_unknown_event_or_version_decodes_to_none() -> None:

@@ -84,17 +84,17 @@ def read_row(line: str) -> Feature:
 @cache
 def areas() -> dict[str, list[Feature]]:
     """Return all feature rows, grouped by their bilingual area name."""
-    found: dict[str, list[Feature]] = {}
+    by_section: dict[str, list[Feature]] = {}
     for line in (TESTS / "cases/features.txt").read_text("utf-8").splitlines():
         if line.startswith("= "):
-            found[line[2:]] = []
+            by_section[line[2:]] = []
         elif line.startswith("untested | "):
             _, english, chinese = line.split(" | ")
-            rows = found[next(reversed(found))]
+            rows = by_section[next(reversed(by_section))]
             rows[-1] = rows[-1]._replace(untested=(english, chinese))
         elif line and not line.startswith("#"):
-            found[next(reversed(found))].append(read_row(line))
-    return found
+            by_section[next(reversed(by_section))].append(read_row(line))
+    return by_section
 
 
 def features() -> list[Feature]:

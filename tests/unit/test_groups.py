@@ -13,9 +13,9 @@ SERVERS = "\n".join(f"server.{n}=h{n}:1:2:participant" for n in range(1, 7))
 
 
 def grouped(text: str) -> Groups:
-    found = parse_groups(text)
-    assert found is not None
-    return found
+    groups = parse_groups(text)
+    assert groups is not None
+    return groups
 
 
 def agree(groups: Groups, sids: set[int]) -> bool:

@@ -20,9 +20,9 @@ def read(tmp_path: Path) -> Read:
     def load(*lines: str, users: str = "") -> Config:
         jaas = tmp_path / "jaas.conf"
         jaas.write_text(users)
-        named = [f"java.security.auth.login.config={jaas}"] if users else []
+        jaas_lines = [f"java.security.auth.login.config={jaas}"] if users else []
         path = tmp_path / "zoo.cfg"
-        path.write_text("\n".join([f"dataDir={tmp_path}", *lines, *named]))
+        path.write_text("\n".join([f"dataDir={tmp_path}", *lines, *jaas_lines]))
         return load_config(str(path))
 
     return load
@@ -60,10 +60,10 @@ def test_enforced_auth_schemes_follow_the_config(read: Read) -> None:
     users = f"Server {{ {MODULE} required user_ada=a; }};"
     config = read(SASL, "sessionRequireClientSASLAuth=true", users=users)
     assert auth_settings(config).enforced == {"sasl"}
-    both = "enforce.auth.schemes=digest, sasl"
-    config = read(SASL, "enforce.auth.enabled=true", both)
+    setting = "enforce.auth.schemes=digest, sasl"
+    config = read(SASL, "enforce.auth.enabled=true", setting)
     assert auth_settings(config).enforced == {"digest", "sasl"}
-    assert auth_settings(read(both)).enforced == frozenset()
+    assert auth_settings(read(setting)).enforced == frozenset()
 
 
 @pytest.mark.parametrize(

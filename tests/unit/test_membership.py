@@ -34,25 +34,25 @@ def test_a_joint_majority_is_a_majority_of_each(
 ) -> None:
     joint = JointMajority(Majority(old), Majority(new))
     for sids in chain.from_iterable(combinations(range(1, 6), n) for n in range(6)):
-        both = [2 * len(set(sids) & set(v)) > len(v) for v in (old, new)]
-        assert joint.agrees(sids) is all(both)
+        majorities = [2 * len(set(sids) & set(v)) > len(v) for v in (old, new)]
+        assert joint.agrees(sids) is all(majorities)
         marks = {sid: 7 if sid in sids else 4 for sid in range(1, 6)}
-        assert joint.reached_by(marks) == (7 if all(both) else 4)
+        assert joint.reached_by(marks) == (7 if all(majorities) else 4)
 
 
 def test_member_list_round_trips() -> None:
-    one = ServerSpec(1, "a", 2888, 3888, PARTICIPANT, "127.0.0.1", 2181)
+    first_spec = ServerSpec(1, "a", 2888, 3888, PARTICIPANT, "127.0.0.1", 2181)
     two = ServerSpec(2, "::1", 2888, 3888, OBSERVER, "", 2182)
-    known = ensemble_of([two, one], 0x100000002)
-    assert known.config == (
+    config = ensemble_of([two, first_spec], 0x100000002)
+    assert config.config == (
         "server.1=a:2888:3888:participant;127.0.0.1:2181\n"
         "server.2=[::1]:2888:3888:observer;0.0.0.0:2182\n"
         "version=100000002"
     )
-    again = read_ensemble(known.config)
-    assert (again.config, again.version) == (known.config, 0x100000002)
-    assert again.quorum.voters == {1}
-    assert again.observers == {2}
+    parsed = read_ensemble(config.config)
+    assert (parsed.config, parsed.version) == (config.config, 0x100000002)
+    assert parsed.quorum.voters == {1}
+    assert parsed.observers == {2}
 
 
 @pytest.mark.parametrize("text", ["server.1=a", "server.x=a:1:2", "version=z", "a=b"])
@@ -63,23 +63,23 @@ def test_invalid_member_list_is_rejected(text: str) -> None:
 
 def test_both_majorities_are_required_between_proposal_and_commit() -> None:
     old, new = ensemble(1, 2, 3, version=5), ensemble(3, 4, 5, version=9)
-    known = Membership(1, old, dynamic=True)
-    assert not known.in_flight
-    known.propose(new)
-    assert known.in_flight
-    assert known.members == {1, 2, 3, 4, 5}
-    assert not known.quorum.agrees((1, 2, 3))
-    assert not known.quorum.agrees((3, 4, 5))
-    assert known.quorum.agrees((2, 3, 4))
-    known.commit(new)
-    assert (known.in_flight, known.quorum.voters) == (False, {3, 4, 5})
-    known.commit(old)
-    assert known.committed is new
+    members = Membership(1, old, dynamic=True)
+    assert not members.in_flight
+    members.propose(new)
+    assert members.in_flight
+    assert members.members == {1, 2, 3, 4, 5}
+    assert not members.quorum.agrees((1, 2, 3))
+    assert not members.quorum.agrees((3, 4, 5))
+    assert members.quorum.agrees((2, 3, 4))
+    members.commit(new)
+    assert (members.in_flight, members.quorum.voters) == (False, {3, 4, 5})
+    members.commit(old)
+    assert members.committed is new
 
 
 def test_only_configured_observers_have_the_observer_role() -> None:
-    known = ensemble(1, 2, observers=(3,))
-    roles = {sid: Membership(sid, known, dynamic=True).observes for sid in (1, 3, 4)}
+    config = ensemble(1, 2, observers=(3,))
+    roles = {sid: Membership(sid, config, dynamic=True).observes for sid in (1, 3, 4)}
     assert roles == {1: False, 3: True, 4: False}
 
 

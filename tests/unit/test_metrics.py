@@ -58,15 +58,15 @@ def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     }
     assert shares == {"0.5": 50, "0.9": 50, "0.95": 50, "0.99": 50}
     assert families["looking_count"].type == "counter"
-    typed = [line.split()[2] for line in text.splitlines() if line[0] == "#"]
-    assert len(typed) == len(set(typed)), "a name is typed once"
+    type_names = [line.split()[2] for line in text.splitlines() if line[0] == "#"]
+    assert len(type_names) == len(set(type_names)), "a name is typed once"
 
 
 def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
     metrics = Metrics()
-    for path, hard, writes in (("/a/b", True, 2), ("/a", True, 1), ("/c", False, 9)):
+    for path, is_hard, writes in (("/a/b", True, 2), ("/a", True, 1), ("/c", False, 9)):
         metrics.record(
-            service_events.QuotaExceeded(path, "count", 3, 2, hard, writes), 0
+            service_events.QuotaExceeded(path, "count", 3, 2, is_hard, writes), 0
         )
 
     text = exposition({}, metrics.keyed, [metrics])
@@ -77,9 +77,9 @@ def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
 
 
 def test_special_characters_in_a_namespace_label_are_escaped() -> None:
-    odd = 'a"b\\c'
-    text = exposition({}, {"quota_count_usage_per_namespace": {odd: 4}}, [])
+    namespace = 'a"b\\c'
+    text = exposition({}, {"quota_count_usage_per_namespace": {namespace: 4}}, [])
 
     families = {family.name: family for family in text_string_to_metric_families(text)}
     (sample,) = families["quota_count_usage_per_namespace"].samples
-    assert sample.labels == {"key": odd}
+    assert sample.labels == {"key": namespace}

@@ -41,10 +41,10 @@ def published_events(effects: list[Effect]) -> list[object]:
 
 @pytest.mark.parametrize("lost", [False, True])
 def test_the_only_voter_elects_itself_unless_its_data_is_lost(lost: bool) -> None:
-    alone = Ensemble(Majority([1]), "server.1=localhost:2888:3888")
+    ensemble = Ensemble(Majority([1]), "server.1=localhost:2888:3888")
     history = History()
     history.lost = lost
-    member_peer = Peer(Member(Membership(1, alone), Limits(200, 10, 5)), history)
+    member_peer = Peer(Member(Membership(1, ensemble), Limits(200, 10, 5)), history)
     member_peer.handle(Boot(), 0)
     member_peer.handle(TimerFired("finalize"), 200)
     assert member_peer.state is (PeerState.LOOKING if lost else PeerState.LEADING)

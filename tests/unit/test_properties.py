@@ -25,13 +25,13 @@ from node.properties import PropertiesError, parse_properties
     ],
 )
 def test_property_line_is_parsed_as_in_java(line: str, key: str, value: str) -> None:
-    (found,) = parse_properties(line)
-    assert (found.key, found.value) == (key, value)
+    (parsed,) = parse_properties(line)
+    assert (parsed.key, parsed.value) == (key, value)
 
 
 def test_comments_and_blank_lines_are_skipped_but_counted() -> None:
-    found = parse_properties("# one\n\n! two\na=1\n  # three\nb=2\n")
-    assert [(p.key, p.line) for p in found] == [("a", 4), ("b", 6)]
+    parsed = parse_properties("# one\n\n! two\na=1\n  # three\nb=2\n")
+    assert [(p.key, p.line) for p in parsed] == [("a", 4), ("b", 6)]
 
 
 def test_invalid_escape_error_gives_the_line_number() -> None:
@@ -43,7 +43,7 @@ def test_invalid_escape_error_gives_the_line_number() -> None:
 @given(st.text())
 def test_arbitrary_text_is_parsed_or_rejected_cleanly(text: str) -> None:
     try:
-        found = parse_properties(text)
+        parsed = parse_properties(text)
     except PropertiesError:
         return
-    assert all(p.line >= 1 for p in found)
+    assert all(p.line >= 1 for p in parsed)

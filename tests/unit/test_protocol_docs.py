@@ -24,8 +24,8 @@ def test_opcodes_on_the_wire_page_match_the_code() -> None:
     rows = re.findall(r"\| ([A-Z][A-Z0-9_]+) \| (\d+) ?(?=\|)", page)
     assert len(rows) > 35
     for name, code in rows:
-        known = {CODES[name], *([int(PacketType[name])] if name in BOTH else [])}
-        assert int(code) in known, name
+        known_codes = {CODES[name], *([int(PacketType[name])] if name in BOTH else [])}
+        assert int(code) in known_codes, name
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,7 @@ def test_documented_limits_match_the_code(page: str, number: int) -> None:
 
 
 def test_paths_cited_in_protocol_docs_and_code_exist() -> None:
-    named = {
+    cited_tests = {
         found
         for page in PAGES
         for found in re.findall(r"`(node/[\w/.]*)`", page.read_text(encoding="utf-8"))
@@ -52,9 +52,9 @@ def test_paths_cited_in_protocol_docs_and_code_exist() -> None:
     for room in ("node", "labctl", "simulator", "tests"):
         for path in (ROOT / room).rglob("*.py"):
             text = path.read_text(encoding="utf-8")
-            named |= set(re.findall(r"docs/design/protocol/[\w-]+\.md", text))
-    assert len(named) > 10
-    assert [name for name in sorted(named) if not (ROOT / name).exists()] == []
+            cited_tests |= set(re.findall(r"docs/design/protocol/[\w-]+\.md", text))
+    assert len(cited_tests) > 10
+    assert [name for name in sorted(cited_tests) if not (ROOT / name).exists()] == []
 
 
 def test_untrusted_input_page_cites_existing_tests() -> None:
@@ -63,17 +63,17 @@ def test_untrusted_input_page_cites_existing_tests() -> None:
     )
     rows = [line for line in page.splitlines() if line.startswith("| ")]
     proofs = [row.split("|")[-2].strip().strip("`") for row in rows]
-    named = [proof for proof in proofs if proof not in {"test", "---"}]
+    cited_tests = [proof for proof in proofs if proof not in {"test", "---"}]
     scenes = {path.stem for path in (ROOT / "tests" / "scenarios").glob("*.txt")}
-    written = {
-        found
+    test_names = {
+        test_name
         for path in (ROOT / "tests").rglob("test_*.py")
-        for found in re.findall(
+        for test_name in re.findall(
             r"^def (test_\w+)", path.read_text("utf-8"), re.MULTILINE
         )
     }
-    assert len(named) > 45
-    assert [name for name in named if name not in scenes | written] == []
+    assert len(cited_tests) > 45
+    assert [name for name in cited_tests if name not in scenes | test_names] == []
 
 
 def test_untrusted_input_page_limits_match_the_code() -> None:
@@ -89,7 +89,7 @@ def test_untrusted_input_page_limits_match_the_code() -> None:
 def test_chinese_page_has_the_same_rows_names_and_limits(page: Path) -> None:
     def facts(path: Path) -> tuple[int, set[str]]:
         text = path.read_text(encoding="utf-8")
-        found = re.findall(r"`[^`]+`|\d+(?:,\d{3})+|(?<=\| )\d+(?= \|)", text)
-        return text.count("\n|"), set(found)
+        matches = re.findall(r"`[^`]+`|\d+(?:,\d{3})+|(?<=\| )\d+(?= \|)", text)
+        return text.count("\n|"), set(matches)
 
     assert facts(page.with_suffix(".zh.md")) == facts(page)

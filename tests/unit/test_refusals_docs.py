@@ -28,8 +28,8 @@ def outcome_cell(start: tuple[int, str], language: int) -> str:
     code, output = start
     if code == 0:
         return STARTED.get(output, STARTED[""])[language]
-    shown = SILENT[language] if output == "null" else f"`{output}`"
-    return f"{code}: {shown}"
+    cell = SILENT[language] if output == "null" else f"`{output}`"
+    return f"{code}: {cell}"
 
 
 def table(title: str, rows: tuple[Row, ...], language: int) -> str:

@@ -186,20 +186,20 @@ def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
     world: StubEnvironment, standalone: Server, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """Otherwise a snapshot could restore a transaction that a TRUNC later removes."""
-    done: list[str] = []
-    world.store.drop_snapshot = lambda: done.append("dropped")
+    callbacks: list[str] = []
+    world.store.drop_snapshot = lambda: callbacks.append("dropped")
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"
     deliver = standalone.service.deliver
 
     def delivered(*what: Any) -> Any:
-        done.append("delivered")
+        callbacks.append("delivered")
         return deliver(*what)
 
     monkeypatch.setattr(standalone.service, "deliver", delivered)
     standalone.perform([do.Deliver([(1, entry)])])
-    assert done == ["delivered"]
+    assert callbacks == ["delivered"]
     standalone.perform([do.ApplyTail([(2, entry)])])
-    assert done == ["delivered", "dropped", "delivered"]
+    assert callbacks == ["delivered", "dropped", "delivered"]
 
 
 def tick_until(world: StubEnvironment, server: Server, until_ms: int) -> None:
@@ -262,8 +262,8 @@ def test_simultaneous_expirations_are_processed_in_batches(
         proposed.append(len(world.store.appended))
     steps = [after - before for before, after in itertools.pairwise(proposed)]
     assert steps == [EXPIRY_BATCH_MAX, EXPIRY_BATCH_MAX, 44, 0]
-    ended = [e.session for e in world.events if isinstance(e, SessionExpired)]
-    assert ended == [*range(1, count + 1)]
+    expired_ids = [e.session for e in world.events if isinstance(e, SessionExpired)]
+    assert expired_ids == [*range(1, count + 1)]
     assert len(standalone.requests.tracker) == 0
 
 
@@ -374,10 +374,10 @@ class WriteAheadDisk(Disk):
 def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    world = StubEnvironment()
-    world.store = WriteAheadDisk()
+    env = StubEnvironment()
+    env.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
-    server = server_of(world, tmp_path, lines, 1)
+    server = server_of(env, tmp_path, lines, 1)
     records: list[Any] = []
     monkeypatch.setattr(server, "handle", lambda event, *_: records.append(event))
     tree, packets = Tree(), [Batch.of(PacketType.PROPOSAL, zxid) for zxid in (1, 2, 3)]
@@ -387,8 +387,8 @@ def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
     server.received(5, packets[0])
     assert records == [on.TreeProgressed(do.UPSTREAM), on.Received(5, packets[0])]
     del records[:]
-    (done,) = world.store.written
-    done()
+    (callback,) = env.store.written
+    callback()
     received = [on.Received(do.UPSTREAM, packet) for packet in packets]
     assert records == [on.TreeReceived(7), *received]
     assert server.incoming_tree is tree
@@ -397,10 +397,10 @@ def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
 def test_packets_deferred_during_a_snapshot_are_limited_in_bytes(
     tmp_path: Path, monkeypatch
 ):
-    world = StubEnvironment()
-    world.store = WriteAheadDisk()
+    env = StubEnvironment()
+    env.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
-    server = server_of(world, tmp_path, lines, 1)
+    server = server_of(env, tmp_path, lines, 1)
     monkeypatch.setattr(server, "handle", lambda *_: None)
     server.tree_received(do.UPSTREAM, 7, Tree())
     packet = Batch.of(PacketType.PROPOSAL, 8, bytes(1 << 20))
@@ -413,17 +413,17 @@ def test_packets_deferred_during_a_snapshot_are_limited_in_bytes(
 def test_closing_links_cancels_the_incoming_snapshot(
     tmp_path: Path,
 ) -> None:
-    world = StubEnvironment()
-    world.store = WriteAheadDisk()
+    env = StubEnvironment()
+    env.store = WriteAheadDisk()
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
-    server = server_of(world, tmp_path, lines, 1)
+    server = server_of(env, tmp_path, lines, 1)
     server.tree_received(do.UPSTREAM, 7, Tree())
     server.received(do.UPSTREAM, Batch.of(PacketType.PROPOSAL, 1))
     server.perform([do.CloseLinks()])
     assert (server.incoming_tree, len(server.deferred_packets)) == (None, 0)
-    assert world.store.dropped == 1
+    assert env.store.dropped == 1
     server.perform([do.CloseLinks()])
-    assert world.store.dropped == 1
+    assert env.store.dropped == 1
 
 
 PRIVATE = (ACL(31, Id("ip", "10.0.0.1")),)

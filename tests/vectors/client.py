@@ -158,10 +158,10 @@ def _watches(client: Client) -> None:
     ask("addWatch, recursive", ADD_WATCH, text("/a") + number(1))
     ask("create that fires it", CREATE, create("/a/deep", b""))
     paths = [number(1) + text("/a"), number(1) + text("/w"), number(1) + text("/")]
-    since = struct.pack(">q", 0)
-    ask("setWatches", SET_WATCHES, since + b"".join(paths))
-    more = [number(0), number(0), number(0), number(1) + text("/box"), number(0)]
-    ask("setWatches2", SET_WATCHES2, since + b"".join(more))
+    since_zxid = struct.pack(">q", 0)
+    ask("setWatches", SET_WATCHES, since_zxid + b"".join(paths))
+    fields = [number(0), number(0), number(0), number(1) + text("/box"), number(0)]
+    ask("setWatches2", SET_WATCHES2, since_zxid + b"".join(fields))
     ask("checkWatches: any", CHECK_WATCHES, text("/a") + number(3))
     ask("checkWatches: none", CHECK_WATCHES, text("/nowhere") + number(3))
     ask("removeWatches: any", REMOVE_WATCHES, text("/box") + number(3))

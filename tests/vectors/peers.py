@@ -13,13 +13,13 @@ LOOKING, FOLLOWING, LEADING = 0, 1, 2
 
 def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
     """Act as server 3, and record the election messages of servers 1 and 2."""
-    me, config = servers[3], _config_text(servers)
-    with socket.create_server((LOOPBACK, me.ports.election)) as listener:
+    own_server, config = servers[3], _config_text(servers)
+    with socket.create_server((LOOPBACK, own_server.ports.election)) as listener:
         servers[1].start()
         link, _ = listener.accept()
-        called = RecordingConnection(link, "peer 3")
-        called.int64(), called.int64(), called.blob()
-        called.note("initial message of server 1, which then hangs up")
+        connection = RecordingConnection(link, "peer 3")
+        connection.int64(), connection.int64(), connection.blob()
+        connection.note("initial message of server 1, which then hangs up")
         line = _connect_for_election(servers, 1)
         first = raw.read_notification(line, "LOOKING: server 1 votes for itself")
         lower = Ballot(LOOKING, 3, 0, first.election_epoch - 1, 0)
@@ -28,7 +28,7 @@ def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
         newer = Ballot(LOOKING, 3, 7, 5, 0)
         line.send("LOOKING in a newer round", raw.notification(newer, config))
         raw.read_notification(line, "LOOKING: it adopts the better vote and round")
-        received = called.said + line.said
+        received = connection.said + line.said
         line.link.close()
         servers[1].kill()
     servers.start(1, 2)
@@ -85,10 +85,10 @@ def play_observer(servers: Ensemble) -> list[RecordedMessage]:
 
 def play_leader(servers: Ensemble) -> list[RecordedMessage]:
     """Act as leader 3, and record what Java's follower 1 sends."""
-    me, config = servers[3], _config_text(servers)
+    own_server, config = servers[3], _config_text(servers)
     with (
-        socket.create_server((LOOPBACK, me.ports.election)) as election,
-        socket.create_server((LOOPBACK, me.ports.quorum)) as quorum,
+        socket.create_server((LOOPBACK, own_server.ports.election)) as election,
+        socket.create_server((LOOPBACK, own_server.ports.quorum)) as quorum,
     ):
         election.settimeout(10)
         quorum.settimeout(10)

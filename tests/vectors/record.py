@@ -34,9 +34,9 @@ def main() -> None:
             _save_conversation(
                 "follower-snap", peers.play_follower(servers, last=0, epoch=0)
             )
-            known = servers.leader().zxid()
+            zxid = servers.leader().zxid()
             _save_conversation(
-                "follower-diff", peers.play_follower(servers, last=known - 3, epoch=1)
+                "follower-diff", peers.play_follower(servers, last=zxid - 3, epoch=1)
             )
             ahead = servers.leader().zxid() + 3
             _save_conversation(

@@ -15,11 +15,11 @@ _OWN = re.compile(r'"((?:LABCTL|QUORUMLAB)_[A-Z_]+)"')
 
 
 def parts(lang: str) -> dict[str, str]:
-    described = yaml.safe_load(_DESCRIPTIONS.read_text(encoding="utf-8"))
-    internal = set(described.pop("internal"))
-    mismatch = (_in_source() - internal) ^ set(described)
+    descriptions = yaml.safe_load(_DESCRIPTIONS.read_text(encoding="utf-8"))
+    internal = set(descriptions.pop("internal"))
+    mismatch = (_in_source() - internal) ^ set(descriptions)
     assert not mismatch, f"update {_DESCRIPTIONS}: {sorted(mismatch)}"
-    rows = [[f"`{name}`", texts[lang]] for name, texts in described.items()]
+    rows = [[f"`{name}`", texts[lang]] for name, texts in descriptions.items()]
     return {"variables": table(_HEADER[lang], rows)}
 
 

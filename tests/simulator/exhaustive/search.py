@@ -60,8 +60,8 @@ def replaced(items: tuple, index: int, item) -> tuple:
 
 
 def spend(world: World, kind: str) -> World:
-    left = getattr(world.budget, kind) - 1
-    return world._replace(budget=world.budget._replace(**{kind: left}))
+    remaining = getattr(world.budget, kind) - 1
+    return world._replace(budget=world.budget._replace(**{kind: remaining}))
 
 
 class Search:
@@ -279,12 +279,12 @@ class Search:
     def _crash(self, world: World, sid: int, disk: Disk) -> World:
         """Cut the power: everything in flight from or to the server is lost."""
         for other in set(SIDS) - {sid}:
-            out, back = WIRE[sid, other], WIRE[other, sid]
+            out, inbound = WIRE[sid, other], WIRE[other, sid]
             endpoints = [
                 n for n in world.packets[out] if self.events[n][0] == "link down"
             ]
             world = world._replace(
-                votes=replaced(replaced(world.votes, out, ()), back, ()),
+                votes=replaced(replaced(world.votes, out, ()), inbound, ()),
                 packets=replaced(world.packets, out, tuple(endpoints)),
             )
             world = self._close(world, sid, other)

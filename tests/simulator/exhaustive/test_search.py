@@ -21,8 +21,8 @@ def test_guarantees_hold_in_every_order_of_one_write_and_one_crash():
 
 @pytest.mark.sim
 def test_search_finds_a_lost_write_and_reports_the_trace():
-    lost = "PrimaryIntegrity: .* after: n3 write; n3 fsync; n3 crash"
-    with planted("half-is-enough"), pytest.raises(Violation, match=lost):
+    pattern = "PrimaryIntegrity: .* after: n3 write; n3 fsync; n3 crash"
+    with planted("half-is-enough"), pytest.raises(Violation, match=pattern):
         Search(all_vote_orders=False).run(CRASH)
 
 

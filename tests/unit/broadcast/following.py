@@ -66,7 +66,7 @@ class LearnerHarness:
     def silence(self) -> int:
         """Advance half ticks until the learner times out; return how many passed."""
         passed = 0
-        while not (over := events(LeaderLost, self.learner.handle(TICK))):
+        while not (loss_events := events(LeaderLost, self.learner.handle(TICK))):
             passed += 1
-        assert over == [LeaderLost(3, "silent", 1000 * self.learner.half_ticks)]
+        assert loss_events == [LeaderLost(3, "silent", 1000 * self.learner.half_ticks)]
         return passed

@@ -48,9 +48,9 @@ class LeaderHarness:
         self, voters: int = 3, observers: int = 0, history: History | None = None
     ) -> None:
         """Start the leader, with no learner connected."""
-        known = frozenset(range(voters + 1, voters + observers + 1))
-        self.observers = known
-        ensemble = Ensemble(Majority(range(1, voters + 1)), "list", known)
+        observer_ids = frozenset(range(voters + 1, voters + observers + 1))
+        self.observers = observer_ids
+        ensemble = Ensemble(Majority(range(1, voters + 1)), "list", observer_ids)
         self.leader = Leader(Membership(1, ensemble), history or History(), LIMITS)
         self.opening = self.leader.start()
 

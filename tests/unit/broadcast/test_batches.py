@@ -121,9 +121,9 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
     stream: list[Batch] = []
     for logged, upto in enumerate(committed, 1):
         stream += one_by_one([proposals(*range(logged * 8 - 7, logged * 8 + 1))])
-        done = sum(packet.type == PacketType.COMMIT for packet in stream)
-        fresh = range(done + 1, (logged - 1) * 8 + upto + 1)
-        stream += [Batch.of(PacketType.COMMIT, z(1, n)) for n in fresh]
+        commit_count = sum(packet.type == PacketType.COMMIT for packet in stream)
+        new_zxids = range(commit_count + 1, (logged - 1) * 8 + upto + 1)
+        stream += [Batch.of(PacketType.COMMIT, z(1, n)) for n in new_zxids]
     cuts = sorted(data.draw(st.sets(st.integers(0, len(stream)))))
     pieces = [stream[a:b] for a, b in zip([0, *cuts], [*cuts, None], strict=True)]
     assert outcome(pieces) == outcome([[packet] for packet in stream])

@@ -53,11 +53,11 @@ def test_leader_starts_the_init_limit_and_half_tick_timers() -> None:
 
 def test_init_limit_restarts_for_each_leader_phase() -> None:
     harness = LeaderHarness()
-    named = harness.add_learner(2)
-    assert timers(named) == {"init": 20_000}
-    assert events(EpochProposed, named) == [EpochProposed(1, (1, 2), 2)]
-    assert sent(named) == [("LEADERINFO", make_zxid(1, 0))]
-    (packet,) = packets(named)
+    join_effects = harness.add_learner(2)
+    assert timers(join_effects) == {"init": 20_000}
+    assert events(EpochProposed, join_effects) == [EpochProposed(1, (1, 2), 2)]
+    assert sent(join_effects) == [("LEADERINFO", make_zxid(1, 0))]
+    (packet,) = packets(join_effects)
     assert packet.data == b"\0\1\0\0", "version 0x10000 of the protocol"
     bound = harness.ack_epoch(2)
     assert timers(bound) == {"init": 20_000}
@@ -85,8 +85,8 @@ def test_leader_steps_down_without_a_majority_within_init_limit(
         harness.ack(2)
     effects = harness.leader.handle(INIT)
     assert stepped_down(effects) == [reason]
-    have = (1, 2) if steps > 1 else (1,)
-    assert events(LeadershipLost, effects) == [LeadershipLost(reason, have, 3)]
+    acked_sids = (1, 2) if steps > 1 else (1,)
+    assert events(LeadershipLost, effects) == [LeadershipLost(reason, acked_sids, 3)]
 
 
 def test_single_voter_serves_immediately() -> None:
@@ -115,9 +115,9 @@ def test_observer_epoch_raises_the_new_epoch_but_does_not_count_for_quorum() -> 
     joined = harness.add_learner(4, accepted=7)
     assert events(LearnerJoined, joined) == [LearnerJoined(4, True, 7)]
     assert harness.leader.epoch == 0
-    named = harness.add_learner(2)
+    effects = harness.add_learner(2)
     assert harness.leader.epoch == 8
-    assert sent(named, 4) == sent(named, 2) == [("LEADERINFO", make_zxid(8, 0))]
+    assert sent(effects, 4) == sent(effects, 2) == [("LEADERINFO", make_zxid(8, 0))]
 
 
 def test_connected_learner_does_not_count_before_followerinfo() -> None:
@@ -351,9 +351,9 @@ def test_follower_that_pings_but_never_acks_is_disconnected(
     harness.ack(2, zxid)
     harness.ack(3, zxid)
     passed = 0
-    while not (gone := lost_learners(harness.half_ticks(1, 2, 3, 4))):
+    while not (losses := lost_learners(harness.half_ticks(1, 2, 3, 4))):
         passed += 1
-    assert gone == [(4, "silent")]
+    assert losses == [(4, "silent")]
     assert passed == bears
 
 

@@ -170,9 +170,9 @@ def test_commits_follow_the_order_of_proposals() -> None:
     harness.propose(z(1, 1), z(1, 2))
     with pytest.raises(ProtocolViolation, match="next pending txn 0x100000001"):
         harness.receive(PacketType.COMMIT, z(1, 2))
-    fresh = LearnerHarness().serving()
+    new_harness = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
-        fresh.receive(PacketType.COMMIT, z(1, 1))
+        new_harness.receive(PacketType.COMMIT, z(1, 1))
 
 
 def test_pings_syncs_and_revalidations_are_answered() -> None:

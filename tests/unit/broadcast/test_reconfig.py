@@ -24,8 +24,8 @@ class ReconfigLeader(LeaderHarness):
 
     def __init__(self, version: int = 1) -> None:
         super().__init__()
-        known = ensemble(1, 2, 3, version=version)
-        self.membership = Membership(1, known, dynamic=True)
+        config = ensemble(1, 2, 3, version=version)
+        self.membership = Membership(1, config, dynamic=True)
         self.leader = Leader(self.membership, History(), LIMITS)
         self.leader.start()
 
@@ -105,8 +105,8 @@ class ReconfigLearner:
 
     def __init__(self, observer: bool = False) -> None:
         voters, observers = ((2, 3), (1,)) if observer else ((1, 2, 3), ())
-        known = ensemble(*voters, observers=observers, version=1)
-        self.membership = Membership(1, known, dynamic=True)
+        config = ensemble(*voters, observers=observers, version=1)
+        self.membership = Membership(1, config, dynamic=True)
         self.learner = Learner(3, self.membership, History(), LIMITS, observer=observer)
         self.learner.start()
         self.learner.handle(on.LinkUp(UP))

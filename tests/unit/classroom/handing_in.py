@@ -25,8 +25,8 @@ def solved(
 ) -> list[Record]:
     """Return a whole solution's records, with one prediction replaced."""
     exercise = library.find(name, variant)
-    drawn = tuple(exercise.drawn(seed_of(student, name)).items())
-    records = _performed((name, variant), drawn, seed_of(student, name))
+    values = tuple(exercise.drawn(seed_of(student, name)).items())
+    records = _performed((name, variant), values, seed_of(student, name))
     variables = mark(exercise, records, seed_of(student, name)).variables
     return predicted(exercise, records, variables, instead)
 

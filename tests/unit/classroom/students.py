@@ -54,9 +54,9 @@ def copied(sandbox):
     """Return the step's commands with another student's variable values."""
     with sandbox.entered():
         attempt_state = attempt.current()
-    own = attempt_state.exercise.drawn(attempt_state.seed)
-    theirs = {
-        name: next(item for item in options if item != own[name])
+    own_values = attempt_state.exercise.drawn(attempt_state.seed)
+    other_values = {
+        name: next(item for item in options if item != own_values[name])
         for name, options in attempt_state.exercise.choices.items()
     }
-    return [fill(line, theirs) for line in attempt.step_of(attempt_state).do]
+    return [fill(line, other_values) for line in attempt.step_of(attempt_state).do]

@@ -29,17 +29,17 @@ def test_commands_fail_without_an_attempt() -> None:
 
 
 def test_resumed_attempt_keeps_its_sealed_journal() -> None:
-    attempt_state, fresh = attempt.begin(START_OPTIONS)
-    assert fresh
+    attempt_state, is_new = attempt.begin(START_OPTIONS)
+    assert is_new
     attempt.note(attempt_state, HintTaken("in-order", 1, ""))
-    again, fresh = attempt.begin(START_OPTIONS._replace(student=""))
-    assert not fresh
-    assert again == attempt_state == attempt.current()
-    records = again.journal
+    resumed, is_new = attempt.begin(START_OPTIONS._replace(student=""))
+    assert not is_new
+    assert resumed == attempt_state == attempt.current()
+    records = resumed.journal
     assert [type(r.event).__name__ for r in records] == ["StepBegan", "HintTaken"]
     assert seals_are_valid(records, attempt_state.seed)
     assert not seals_are_valid(records[1:], attempt_state.seed)
-    assert attempt.step_of(again).id == "in-order"
+    assert attempt.step_of(resumed).id == "in-order"
 
 
 def test_starting_as_another_student_conflicts_unless_again_is_set() -> None:
@@ -47,10 +47,10 @@ def test_starting_as_another_student_conflicts_unless_again_is_set() -> None:
     with pytest.raises(LabError) as caught:
         attempt.begin(START_OPTIONS._replace(student="bob"))
     assert caught.value.code == CONFLICT
-    attempt_state, fresh = attempt.begin(
+    attempt_state, is_new = attempt.begin(
         START_OPTIONS._replace(student="bob", again=True)
     )
-    assert (attempt_state.student, fresh) == ("bob", True)
+    assert (attempt_state.student, is_new) == ("bob", True)
     assert len(attempt_state.journal) == 1
 
 
@@ -136,8 +136,8 @@ def test_damaged_attempt_gives_a_one_line_error(written: str) -> None:
     with pytest.raises(LabError) as caught:
         attempt.current()
     assert caught.value.code == CONFLICT
-    _, fresh = attempt.begin(START_OPTIONS._replace(again=True))
-    assert fresh
+    _, is_new = attempt.begin(START_OPTIONS._replace(again=True))
+    assert is_new
 
 
 def test_journal_without_a_step_is_reported_as_damaged() -> None:
@@ -150,19 +150,19 @@ def test_journal_without_a_step_is_reported_as_damaged() -> None:
 def test_user_exercise_folder_takes_precedence(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    own = tmp_path / "own"
-    own.mkdir()
-    (own / "small.yaml").write_text(GOOD, encoding="utf-8")
-    (own / "kill-leader.yaml").write_text(
+    own_folder = tmp_path / "own"
+    own_folder.mkdir()
+    (own_folder / "small.yaml").write_text(GOOD, encoding="utf-8")
+    (own_folder / "kill-leader.yaml").write_text(
         GOOD.replace("id: small", "id: kill-leader"), encoding="utf-8"
     )
     shipped = len(library.files())
-    monkeypatch.setenv("LABCTL_EXERCISES", str(own))
-    assert library.path_of("small") == own / "small.yaml"
+    monkeypatch.setenv("LABCTL_EXERCISES", str(own_folder))
+    assert library.path_of("small") == own_folder / "small.yaml"
     assert library.find("kill-leader").title.en == "Small"
     assert len(library.files()) == shipped + 1
     attempt_state, _ = attempt.begin(
-        START_OPTIONS._replace(name=str(own / "small.yaml"))
+        START_OPTIONS._replace(name=str(own_folder / "small.yaml"))
     )
     assert attempt.current().exercise == attempt_state.exercise
 

@@ -64,8 +64,8 @@ def value(hint: Any, number: int) -> Any:
         return value(get_args(hint)[0], number)
     if hint is bool:
         return number % 2 == 0
-    known = {int: 2 * number + 1, float: float(number), str: f"x{number}"}
-    return known.get(hint)
+    samples = {int: 2 * number + 1, float: float(number), str: f"x{number}"}
+    return samples.get(hint)
 
 
 def steps(records: Sequence[Record]) -> int:

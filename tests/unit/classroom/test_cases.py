@@ -44,9 +44,9 @@ def test_exercise_variant_depends_only_on_the_student_name_or_seed():
         sandbox.run("ex predict 2")
         sandbox.run(f"ex submit --student ada -o {sandbox.home}")
         assert started(sandbox, "kill-leader") == (1, 0)
-        own = own_exercise("observers", "ada").case
+        own_case = own_exercise("observers", "ada").case
         assert started(sandbox, "no-majority --student ada")[0] == 2
-        assert started(sandbox, "observers") == (2, own)
+        assert started(sandbox, "observers") == (2, own_case)
         assert (
             len({started(sandbox, f"observers --again --seed {n}") for n in range(9)})
             > 2
@@ -133,11 +133,11 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
     @cache
     def percent(copier, source):
         exercise, records, seed = work[copier]
-        theirs = (
+        predictions = (
             r.event for r in work[source][1] if isinstance(r.event, PredictionLocked)
         )
         copied = [
-            r._replace(event=next(theirs))
+            r._replace(event=next(predictions))
             if isinstance(r.event, PredictionLocked)
             else r
             for r in records
@@ -166,7 +166,7 @@ def test_named_student_passes_by_following_the_printed_commands(name):
 
         student.work(student.type(f"ex start {name} --student Kim"), turn)
         sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
-        graded = grade(sandbox.home / "work.sub.gz", Console("en"), fresh=11)
+        result = grade(sandbox.home / "work.sub.gz", Console("en"), fresh=11)
     assert student.causes == []
-    assert graded.marks.exercise.version == 2
-    assert all(line.passed for line in graded.lines if line.kind == "check")
+    assert result.marks.exercise.version == 2
+    assert all(line.passed for line in result.lines if line.kind == "check")

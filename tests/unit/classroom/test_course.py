@@ -74,8 +74,8 @@ def test_every_exercise_has_a_chapter_and_a_week(ending: str) -> None:
 @every_language
 def test_chapter_one_shows_the_articles_first_file(ending: str) -> None:
     page = (COURSE / f"01-three-config-files{ending}").read_text(encoding="utf-8")
-    (shown,) = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
-    assert shown.split() == (ROOT / "conf/zoo_sample1.cfg").read_text().split()
+    (excerpt,) = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
+    assert excerpt.split() == (ROOT / "conf/zoo_sample1.cfg").read_text().split()
 
 
 def test_eight_chapters_each_start_an_exercise() -> None:
@@ -87,14 +87,14 @@ def test_eight_chapters_each_start_an_exercise() -> None:
         assert len(chapters) == 8
         for chapter in chapters:
             text = chapter.read_text(encoding="utf-8")
-            begun = re.findall(r"\$ labctl ex start (\S+)\n```", text)
-            assert begun, chapter.name  # and shows no local paths
+            exercise_ids = re.findall(r"\$ labctl ex start (\S+)\n```", text)
+            assert exercise_ids, chapter.name  # and shows no local paths
             assert re.findall("^## (.*)", text, re.MULTILINE)[0] in (
                 "Predict",
                 "先预测",
             )
             assert "<details>" in text
-            assert set(begun) <= set(EXERCISES)
+            assert set(exercise_ids) <= set(EXERCISES)
 
 
 def block(page: Path, kind: str, after: str = "") -> str:

@@ -56,12 +56,12 @@ def test_exhibit_does_not_reveal_the_bug_name(
         exhibit.look(Console(lang))
         exhibit.reveal(Console(lang))
         output = capsys.readouterr().out
-        kept = (attempt_state.folder / "lab.jsonl").read_text()
+        saved_text = (attempt_state.folder / "lab.jsonl").read_text()
         for bug in BUGS.values():
-            assert bug.name not in output + kept
-            assert CATALOG[f"bug.{bug.name}"][0] not in output + kept
-        (judged,) = journal_events(RunJudged)
-        assert judged.verdict in output.replace("\n", " ")
+            assert bug.name not in output + saved_text
+            assert CATALOG[f"bug.{bug.name}"][0] not in output + saved_text
+        (judgement,) = journal_events(RunJudged)
+        assert judgement.verdict in output.replace("\n", " ")
     assert drawn == set(attempt_state.exercise.choices["bug"])
 
 
@@ -83,19 +83,19 @@ def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:
 
 def test_files_are_handed_out_with_the_student_s_own_values() -> None:
     attempt_state = begin_attempt("broken-ensemble")
-    drawn = attempt_state.exercise.drawn(attempt_state.seed)
+    variables = attempt_state.exercise.drawn(attempt_state.seed)
     text = (attempt_state.files / "swapped" / "zoo2.cfg").read_text()
     assert f"dataDir={attempt_state.files}/swapped/data2\n" in text
-    assert f"clientPort=24{drawn['block']}2\n" in text
+    assert f"clientPort=24{variables['block']}2\n" in text
     assert "{" not in text
     myid = (attempt_state.files / "same-id" / "data3" / "myid").read_text()
-    assert myid == f"{drawn['twin']}\n"
+    assert myid == f"{variables['twin']}\n"
     (attempt_state.files / "swapped" / "zoo2.cfg").write_text("mended")
-    again, fresh = attempt.begin(
+    resumed, is_new = attempt.begin(
         StartOptions("broken-ensemble", "", "", "default", again=False)
     )
-    assert not fresh
-    assert (again.files / "swapped" / "zoo2.cfg").read_text() == "mended"
+    assert not is_new
+    assert (resumed.files / "swapped" / "zoo2.cfg").read_text() == "mended"
 
 
 @pytest.mark.parametrize(
@@ -103,8 +103,8 @@ def test_files_are_handed_out_with_the_student_s_own_values() -> None:
     [("flaw: {pick: [", "vars.bug"), ("bug: {pick: [other, ", "simulated.other")],
 )
 def test_exercise_is_rejected_if_a_selectable_bug_has_no_run(tmp_path, new, field):
-    written = library.path_of("bug-replicas").read_text(encoding="utf-8")
+    source = library.path_of("bug-replicas").read_text(encoding="utf-8")
     path = tmp_path / "own.yaml"
-    path.write_text(re.sub(r"bug:\s*\{pick: \[", new, written), encoding="utf-8")
+    path.write_text(re.sub(r"bug:\s*\{pick: \[", new, source), encoding="utf-8")
     with pytest.raises(LabError, match=field):
         library.find(str(path))

@@ -44,14 +44,14 @@ def test_a_step_fits_a_plain_terminal(
     path: Path, variant: str, name: str, lang: str
 ) -> None:
     exercise = library.find(path.stem, variant)
-    console, shown = Console(lang), io.StringIO()
+    console, output = Console(lang), io.StringIO()
     console.out = RichConsole(
-        file=shown, width=COLUMNS, force_terminal=True, color_system=None
+        file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
     attempt = Attempt(exercise, "ada", "default", 0.0, "", [])
-    known = {"old": 20, "new": 11, "winner": 3, **exercise.drawn(1)}
-    show_step(attempt, exercise.step(name), known, console)
-    lines = shown.getvalue().splitlines()
+    variables = {"old": 20, "new": 11, "winner": 3, **exercise.drawn(1)}
+    show_step(attempt, exercise.step(name), variables, console)
+    lines = output.getvalue().splitlines()
     assert len(lines) <= LINES
     assert max(map(cell_len, lines)) <= COLUMNS
     assert "labctl ex check" in lines[-1]

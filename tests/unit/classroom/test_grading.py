@@ -46,35 +46,35 @@ NAMES = ("first-quorum", "kill-leader", "stale-read")
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder of correct, partial, wrong, idle, tampered and malicious submissions."""
-    found = tmp_path_factory.mktemp("class")
+    class_dir = tmp_path_factory.mktemp("class")
     for name in NAMES:
-        hand_in(found, name, "right", solved(name, "right"))
-        hand_in(found, name, "idle", idle(name))
+        hand_in(class_dir, name, "right", solved(name, "right"))
+        hand_in(class_dir, name, "idle", idle(name))
         records = solved(name, "half")
-        began = [
+        step_starts = [
             index for index, r in enumerate(records) if isinstance(r.event, StepBegan)
         ]
-        hand_in(found, name, "half", records[: began[1]])
+        hand_in(class_dir, name, "half", records[: step_starts[1]])
         for number, wrong in enumerate(library.find(name).misconceptions):
             student = f"wrong{number}"
-            instead = wrong.step, wrong.question, wrong.answer
+            wrong_answer = wrong.step, wrong.question, wrong.answer
             if "{" not in wrong.answer:
-                hand_in(found, name, student, solved(name, student, instead))
-        path = hand_in(found, name, "changed", solved(name, "changed"))
+                hand_in(class_dir, name, student, solved(name, student, wrong_answer))
+        path = hand_in(class_dir, name, "changed", solved(name, "changed"))
         path.write_bytes(path.read_bytes()[:-9])
-    hand_in(found, NAMES[0], HOSTILE_NAME, solved(NAMES[0], HOSTILE_NAME))
-    hand_in(found, NAMES[1], "road", alternative_solution("road"))
-    tampered(hand_in(found, NAMES[1], "tampered", solved(NAMES[1], "tampered")))
-    hand_in(found, NAMES[1], "piles-up", too_many_faults())
-    (found / "empty.sub.gz").touch()
-    (found / "noise.sub.gz").write_bytes(bytes(range(256)))
-    bomb(found / "bomb.sub.gz", [])
-    (found / "link.sub.gz").symlink_to("/etc/passwd")
-    (found / "readme.txt").touch()
-    for number in range(30 - len(submissions(found))):
+    hand_in(class_dir, NAMES[0], HOSTILE_NAME, solved(NAMES[0], HOSTILE_NAME))
+    hand_in(class_dir, NAMES[1], "road", alternative_solution("road"))
+    tampered(hand_in(class_dir, NAMES[1], "tampered", solved(NAMES[1], "tampered")))
+    hand_in(class_dir, NAMES[1], "piles-up", too_many_faults())
+    (class_dir / "empty.sub.gz").touch()
+    (class_dir / "noise.sub.gz").write_bytes(bytes(range(256)))
+    bomb(class_dir / "bomb.sub.gz", [])
+    (class_dir / "link.sub.gz").symlink_to("/etc/passwd")
+    (class_dir / "readme.txt").touch()
+    for number in range(30 - len(submissions(class_dir))):
         student = f"more{number}"
-        hand_in(found, NAMES[0], student, solved(NAMES[0], student))
-    return found
+        hand_in(class_dir, NAMES[0], student, solved(NAMES[0], student))
+    return class_dir
 
 
 def alternative_solution(student: str) -> list[Record]:
@@ -95,9 +95,9 @@ def tampered(path: Path) -> None:
 def too_many_faults() -> list[Record]:
     """Return more simultaneous faults than a lab allows, too many to process."""
     records = solved("kill-leader", "piles-up")
-    one = next(r for r in records if type(r.event).__name__ == "VerbGiven")
+    record = next(r for r in records if type(r.event).__name__ == "VerbGiven")
     faults = [
-        one._replace(id=f"f{n}", event=FaultSet(f"f{n}", "cut", (), (), "", 0))
+        record._replace(id=f"f{n}", event=FaultSet(f"f{n}", "cut", (), (), "", 0))
         for n in range(bounds.CARRIED_MAX + 10)
     ]
     return [*records, *faults]
@@ -110,12 +110,12 @@ def graded(folder: Path) -> list[Graded]:
 
 
 def find_graded(graded: Sequence[Graded], name: str, student: str) -> Graded:
-    (found,) = [
+    (submission,) = [
         result
         for result in graded
         if (result.exercise, result.student) == (name, student)
     ]
-    return found
+    return submission
 
 
 def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
@@ -124,11 +124,11 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
         assert find_graded(graded, name, "right").percent == 100
         assert find_graded(graded, name, "idle").percent == 0
         assert 0 < find_graded(graded, name, "half").percent < 100
-        for number, wrong in enumerate(library.find(name).misconceptions):
-            if "{" not in wrong.answer:
+        for number, misconception in enumerate(library.find(name).misconceptions):
+            if "{" not in misconception.answer:
                 marks = find_graded(graded, name, f"wrong{number}")
-                assert marks.percent == pytest.approx(wrong.scores, abs=0.06)
-                assert wrong.text in [line.reply for line in marks.lines]
+                assert marks.percent == pytest.approx(misconception.scores, abs=0.06)
+                assert misconception.text in [line.reply for line in marks.lines]
     commands_per_step = find_graded(graded, "kill-leader", "road")
     assert commands_per_step.percent == 100, [
         line.id for line in commands_per_step.lines if not line.passed
@@ -154,36 +154,36 @@ def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
 ) -> None:
     """Checked in every report format that can include the event."""
     submission = find_graded(graded, "kill-leader", "wrong0")
-    (lost,) = [line for line in submission.lines if line.passed is False]
-    moment = submission.moments[lost.id]
+    (failed_line,) = [line for line in submission.lines if line.passed is False]
+    moment = submission.moments[failed_line.id]
     event = moment.name
     assert re.fullmatch(r"e\d+", event)
-    assert "leads epoch 2" in submission.evidence[lost.evidence[-1]].words
+    assert "leads epoch 2" in submission.evidence[failed_line.evidence[-1]].words
     command = f"labctl export {moment.file} --at {event}"
     assert "NEWLEADER" in moment.columns("en")
     for lang in LANGUAGES:
         row = json.loads(documents.render([submission], lang))["submissions"][0]
-        found = next(r for r in row["results"] if r["id"] == lost.id)
-        assert found["moment"] == {"event": event, "command": command}
-        assert event in [shown["event"] for shown in found["events"]]
+        result = next(r for r in row["results"] if r["id"] == failed_line.id)
+        assert result["moment"] == {"event": event, "command": command}
+        assert event in [event["event"] for event in result["events"]]
         for render in (formats.as_junit, formats.as_gradescope, formats.as_nbgrader):
             output = html.unescape(render([submission], lang))
             assert event in output
             assert command in output
             assert "NEWLEADER" in output
         (cells,) = csv.DictReader(io.StringIO(formats.as_csv([submission], lang)))
-        assert (cells["lost"], cells["events"]) == (lost.id, event)
+        assert (cells["lost"], cells["events"]) == (failed_line.id, event)
         assert command in page.render([submission], lang)
-        (drawn,) = re.findall(
+        (svg_base64,) = re.findall(
             r"svg\+xml;base64,([\w+/=]+)", page.render([submission], lang)
         )
-        picture = ET.fromstring(base64.b64decode(drawn))
+        picture = ET.fromstring(base64.b64decode(svg_base64))
         assert picture.tag.endswith("svg")
-    shown = io.StringIO()
+    buffer = io.StringIO()
     console = Console("en")
-    console.out = RichConsole(file=shown, width=200)
+    console.out = RichConsole(file=buffer, width=200)
     print_result(submission, Path(moment.file), console, full=True)
-    assert command in shown.getvalue()
+    assert command in buffer.getvalue()
 
 
 def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
@@ -202,20 +202,20 @@ def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
 
 def test_class_page_escapes_untrusted_text(tmp_path: Path) -> None:
     hostile = "</title><script>alert(1)</script>"
-    wrong = ("equal", "next", "1")
+    wrong_answer = ("equal", "next", "1")
     records = [
         r._replace(event=r.event._replace(type=hostile), node=r.node)
         if type(r.event).__name__ == "PacketSent"
         else r
-        for r in solved("kill-leader", hostile, wrong)
+        for r in solved("kill-leader", hostile, wrong_answer)
     ]
     submission = grade(
         hand_in(tmp_path, "kill-leader", hostile, records), Console("en")
     )
-    written = page.render([submission], "en")
-    assert "<script" not in written
-    for drawn in re.findall(r"svg\+xml;base64,([\w+/=]+)", written):
-        assert b"<script" not in base64.b64decode(drawn)
+    markup = page.render([submission], "en")
+    assert "<script" not in markup
+    for svg_base64 in re.findall(r"svg\+xml;base64,([\w+/=]+)", markup):
+        assert b"<script" not in base64.b64decode(svg_base64)
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
@@ -237,8 +237,8 @@ def test_csv_has_a_row_per_submission_and_no_formulas(graded: list[Graded]) -> N
     rows = list(csv.DictReader(io.StringIO(formats.as_csv(graded, "en"))))
     assert len(rows) == 30
     assert {row["percent"] for row in rows if row["student"] == "right"} == {"100"}
-    (strange,) = [row for row in rows if "cmd" in row["student"]]
-    assert strange["student"] == "'" + HOSTILE_NAME
+    (formula_row,) = [row for row in rows if "cmd" in row["student"]]
+    assert formula_row["student"] == "'" + HOSTILE_NAME
     assert not [
         cell
         for row in rows
@@ -284,16 +284,16 @@ class Checker(HTMLParser):
 def test_class_page_is_self_contained_and_has_no_scripts(
     graded: list[Graded], lang: str
 ) -> None:
-    written = page.render(graded, lang)
+    markup = page.render(graded, lang)
     checker = Checker()
-    checker.feed(written)
+    checker.feed(markup)
     assert checker.open == []
     assert "script" not in checker.seen
     assert "b" not in checker.seen  # of the strange student's name
-    assert written.count("class=bar") >= 6  # what the class predicted
-    assert "first-quorum" in written
-    assert "<summary>✗ " in written
-    assert "in-order/" not in written, "questions are named by their words"
+    assert markup.count("class=bar") >= 6  # what the class predicted
+    assert "first-quorum" in markup
+    assert "<summary>✗ " in markup
+    assert "in-order/" not in markup, "questions are named by their words"
 
 
 def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
@@ -350,19 +350,19 @@ def test_every_format_is_written_to_a_file(
     form: str, folder: Path, tmp_path: Path
 ) -> None:
     out, console = tmp_path / "out", Console("en")
-    one = folder / "first-quorum-right.sub.gz"
-    assert grade_all([one], GradeOptions(form, out), console) == DONE
+    path = folder / "first-quorum-right.sub.gz"
+    assert grade_all([path], GradeOptions(form, out), console) == DONE
     assert out.read_text(encoding="utf-8").strip()
 
 
 def test_unknown_format_or_check_gives_a_one_line_error(folder: Path) -> None:
-    one = folder / "first-quorum-right.sub.gz"
+    path = folder / "first-quorum-right.sub.gz"
     with pytest.raises(LabError):
-        grade_all([one], GradeOptions("pdf"), Console("en"))
+        grade_all([path], GradeOptions("pdf"), Console("en"))
     with pytest.raises(LabError):
         grade_all([folder], GradeOptions("gradescope"), Console("en"))
     with pytest.raises(LabError):
-        only(one, "no/such", GradeOptions("text"), Console("en"))
+        only(path, "no/such", GradeOptions("text"), Console("en"))
 
 
 def test_too_many_submissions_are_refused_not_skipped(tmp_path):
@@ -374,11 +374,11 @@ def test_too_many_submissions_are_refused_not_skipped(tmp_path):
 
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys, lang):
-    one = folder / "first-quorum-right.sub.gz"
-    grade_all([one], GradeOptions("text"), Console(lang))
+    path = folder / "first-quorum-right.sub.gz"
+    grade_all([path], GradeOptions("text"), Console(lang))
     printed = capsys.readouterr().out
     assert "✓" in printed
-    grade_all([one], GradeOptions("text", tmp_path / "grades.txt"), Console(lang))
+    grade_all([path], GradeOptions("text", tmp_path / "grades.txt"), Console(lang))
     assert (tmp_path / "grades.txt").read_text(encoding="utf-8") == printed
     assert not capsys.readouterr().out
 

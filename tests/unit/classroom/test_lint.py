@@ -56,10 +56,10 @@ def test_a_shipped_exercise_is_translated_and_replies_to_wrong_answers(path):
 def test_a_planted_mistake_is_found(
     tmp_path: Path, old: str, new: str, key: str
 ) -> None:
-    written = library.path_of("kill-leader").read_text(encoding="utf-8")
-    assert old in written
+    source = library.path_of("kill-leader").read_text(encoding="utf-8")
+    assert old in source
     path = tmp_path / "kill-leader.yaml"
-    path.write_text(written.replace(old, new, 1), encoding="utf-8")
+    path.write_text(source.replace(old, new, 1), encoding="utf-8")
     problems = list(lint(path, 1))
     assert key in {problem.what.key for problem in problems}
     for problem in problems:

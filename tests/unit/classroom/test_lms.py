@@ -203,8 +203,8 @@ def test_roster_is_read_in_common_encodings_and_layouts(tmp_path, written, encod
 def test_ambiguous_student_match_is_not_guessed(tmp_path, uploader, signed, numbers):
     path = tmp_path / "roster.csv"
     path.write_text("姓名,学号\n张伟,007\n张伟,008\nAda Byron,010", encoding="utf-8")
-    found = Directory(read_roster(path)).candidates(uploader, signed)
-    assert [student.get("number") for student in found] == numbers
+    matches = Directory(read_roster(path)).candidates(uploader, signed)
+    assert [student.get("number") for student in matches] == numbers
 
 
 def test_no_uploader_is_inferred_from_an_ordinary_file_name():

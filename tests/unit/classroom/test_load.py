@@ -104,7 +104,7 @@ def test_error_names_its_line_and_field(
 
 
 def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:
-    written = GOOD
+    source = GOOD
     for old, new in (
         ("level: 1", "lvel: 1\nminuts: 2"),
         ("runtimes: [sim]", "runtimes: []"),
@@ -113,9 +113,9 @@ def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:
         ("epoch: 1", "epcoh: 1"),
         ("question: who", "question: whom"),
     ):
-        written = written.replace(old, new)
+        source = source.replace(old, new)
     path = tmp_path / "small.yaml"
-    path.write_text(written, encoding="utf-8")
+    path.write_text(source, encoding="utf-8")
     errors = [text(error, "en").removeprefix(f"{path}:") for error in review(path)[0]]
     assert [int(error.partition(":")[0]) for error in errors] == [
         5,
@@ -153,17 +153,17 @@ def test_valid_file_loads(tmp_path: Path) -> None:
 
 def test_line_tracking_loader_gives_the_same_data_as_yaml() -> None:
     for path in library.files():
-        written = path.read_text(encoding="utf-8")
-        assert read(written)[0] == yaml.safe_load(written)
+        source = path.read_text(encoding="utf-8")
+        assert read(source)[0] == yaml.safe_load(source)
 
 
 def test_bundled_exercise_id_matches_its_file_name() -> None:
     paths = library.files()
     assert len(paths) >= 8
-    known = {path.stem for path in paths}
+    known_ids = {path.stem for path in paths}
     for path in paths:
         exercise = load(path)
         assert exercise.id == path.stem
-        assert set(exercise.requires) <= known
+        assert set(exercise.requires) <= known_ids
         for variant in exercise.variants:
             assert load(path, variant.id).variant == variant.id

@@ -21,9 +21,9 @@ def marks_for(records: list[Record]) -> Marks:
 
 def test_solution_scores_full_marks_and_doing_nothing_scores_zero() -> None:
     assert marks_for(solved(NAME, "ada")).percent == 100
-    nothing = marks_for(idle(NAME))
-    assert nothing.score == 0
-    assert {answer.passed for answer in nothing.marks} == {None}
+    idle_marks = marks_for(idle(NAME))
+    assert idle_marks.score == 0
+    assert {answer.passed for answer in idle_marks.marks} == {None}
 
 
 def test_checks_of_an_unreached_step_are_not_marked_as_failed() -> None:
@@ -40,14 +40,14 @@ def test_checks_of_an_unreached_step_are_not_marked_as_failed() -> None:
 def move_later(records: list[Record], kind: type, by: int) -> list[Record]:
     """Return the records with the first event of this type moved later."""
     index = next(index for index, r in enumerate(records) if isinstance(r.event, kind))
-    left = records[:index] + records[index + 1 :]
-    return [*left[: index + by], records[index], *left[index + by :]]
+    other_records = records[:index] + records[index + 1 :]
+    return [*other_records[: index + by], records[index], *other_records[index + by :]]
 
 
 def test_late_prediction_scores_nothing() -> None:
     marks = marks_for(move_later(solved(NAME, "ada"), PredictionLocked, 5))
-    (late,) = [answer for answer in marks.marks if answer.timing == LATE]
-    assert (late.passed, late.score) == (False, 0)
+    (late_mark,) = [answer for answer in marks.marks if answer.timing == LATE]
+    assert (late_mark.passed, late_mark.score) == (False, 0)
 
 
 def test_missing_prediction_is_reported_as_missing() -> None:

@@ -115,9 +115,9 @@ def test_interactive_user_must_confirm_before_forfeiting_a_prediction(
     sandbox, name, command
 ):
     run(sandbox, f"ex start {name}")
-    code, shown = run_with_input(sandbox, command, "n")
+    code, output = run_with_input(sandbox, command, "n")
     assert code == 5
-    assert "forfeits" in shown
+    assert "forfeits" in output
     assert not sandbox.folder.exists()
     assert "locked" in run(sandbox, "ex predict 2")
 
@@ -127,8 +127,8 @@ def test_a_real_lab_is_replaced_only_with_consent(sandbox, monkeypatch, answer, 
     run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
     run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     monkeypatch.setattr(ownership, "simulated", lambda _folder: False)
-    _, shown = run_with_input(sandbox, "kill 2", answer)
-    assert "Delete it with its data" in shown
+    _, output = run_with_input(sandbox, "kill 2", answer)
+    assert "Delete it with its data" in output
     assert total(sandbox) == score
 
 
@@ -189,8 +189,8 @@ def student_script(name, rng):
     for step in library.find(name).steps:
         lines = [line for line in step.do if " up" in line or rng.random() < 0.9]
         for _ in step.questions:
-            late = rng.random() < 0.2
-            lines.insert(int(late), f"ex predict {rng.choice('123')}")
+            is_late = rng.random() < 0.2
+            lines.insert(int(is_late), f"ex predict {rng.choice('123')}")
         if rng.random() < 0.3:
             lines.insert(rng.randrange(len(lines) + 1), "ex hint")
         script += [*lines, "ex next --skip"]
@@ -213,11 +213,11 @@ def reloaded(sandbox):
 def check_interleaving(seed, home):
     rng = random.Random(seed)
     scripts = {name: student_script(name, rng) for name in rng.sample(NAMES, 3)}
-    left = {name: list(script) for name, script in scripts.items()}
+    remaining = {name: list(script) for name, script in scripts.items()}
     sandbox = Sandbox(seed=1, home=home)
     restarts = 2
-    while any(left.values()):
-        name = rng.choice([name for name in left if left[name]])
+    while any(remaining.values()):
+        name = rng.choice([name for name in remaining if remaining[name]])
         roll = rng.random()
         if roll < 0.15:
             run(sandbox, *rng.choice(UNRELATED))
@@ -226,17 +226,17 @@ def check_interleaving(seed, home):
         elif roll < 0.4 and restarts:
             restarts -= 1
             run(sandbox, f"ex start {name} --again")
-            left[name] = list(scripts[name])
+            remaining[name] = list(scripts[name])
         else:
             count = rng.randint(1, 4)
-            run(sandbox, f"ex start {name}", *left[name][:count])
-            del left[name][:count]
+            run(sandbox, f"ex start {name}", *remaining[name][:count])
+            del remaining[name][:count]
     with sandbox:
         mixed = {name: scores(sandbox, name) for name in scripts}
     for name, script in scripts.items():
-        with Sandbox(seed=1) as alone:
-            run(alone, f"ex start {name}", *script)
-            expected = graded(alone)
+        with Sandbox(seed=1) as solo_sandbox:
+            run(solo_sandbox, f"ex start {name}", *script)
+            expected = graded(solo_sandbox)
         assert mixed[name] == (expected, expected), (name, script)
 
 

@@ -31,11 +31,11 @@ NAME = "first-quorum"
 
 
 def terminal(lang: str = "en") -> tuple[Console, io.StringIO]:
-    console, shown = Console(lang), io.StringIO()
+    console, output = Console(lang), io.StringIO()
     console.out = RichConsole(
-        file=shown, width=COLUMNS, force_terminal=True, color_system=None
+        file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
-    return console, shown
+    return console, output
 
 
 def presented(
@@ -46,9 +46,9 @@ def presented(
 ) -> str:
     """Run `ex present` with these input lines, then EOF; return the output."""
     monkeypatch.setattr("sys.stdin", io.StringIO("".join(f"{s}\n" for s in said)))
-    console, shown = terminal()
+    console, output = terminal()
     present.present(name, "", folder, console, again=False)
-    return shown.getvalue()
+    return output.getvalue()
 
 
 def all_variants() -> list[tuple[str, str]]:
@@ -64,23 +64,23 @@ def test_every_page_fits_a_plain_terminal(name: str, variant: str) -> None:
     """This includes the page that answers every misconception at once."""
     exercise = library.find(name, variant)
     talk = present.prepare_talk(exercise, Path("/srv/class"))
-    counted: dict[str, dict[str, int]] = {}
+    tallies: dict[str, dict[str, int]] = {}
     for misconception in exercise.misconceptions:
         answer = fill(misconception.answer, talk.variables)
-        counted.setdefault(f"{misconception.step}/{misconception.question}", {})[
+        tallies.setdefault(f"{misconception.step}/{misconception.question}", {})[
             answer
         ] = 7
-    position = Position(variant, 0, counted)
+    position = Position(variant, 0, tallies)
     for slide in part_of(talk).slides:  # on the projector: one right answer, told late
         assert slide.body.count('class="right"') == (slide.kind == "reveal")
     for page in present.pages_of(talk):
         for lang in LANGUAGES:
-            console, shown = terminal(lang)
+            console, output = terminal(lang)
             present._show_page(talk, page, position, console)
             console.print(Text("present.prompt", {"page": 10, "pages": 40}))
-            lines = shown.getvalue().replace("\x1b[2J\x1b[H", "").splitlines()
-            assert len(lines) <= ROWS, (page, shown.getvalue())
-            assert max(map(cell_len, lines)) <= COLUMNS, (page, shown.getvalue())
+            lines = output.getvalue().replace("\x1b[2J\x1b[H", "").splitlines()
+            assert len(lines) <= ROWS, (page, output.getvalue())
+            assert max(map(cell_len, lines)) <= COLUMNS, (page, output.getvalue())
 
 
 def test_predictions_are_counted_before_the_answer_is_shown(
@@ -90,17 +90,17 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     folder.mkdir()
     for number in range(5):
         student = f"s{number}"
-        wrong = ("in-order", "leader", "3") if number < 2 else ("", "", "")
-        hand_in(folder, NAME, student, solved(NAME, student, wrong))
+        wrong_answer = ("in-order", "leader", "3") if number < 2 else ("", "", "")
+        hand_in(folder, NAME, student, solved(NAME, student, wrong_answer))
     hand_in(folder, NAME, "idle", idle(NAME))
     hand_in(folder, "kill-leader", "s0", solved("kill-leader", "s0"))
     (folder / "noise.sub.gz").write_bytes(b"noise")
-    shown = presented(monkeypatch, ["", "", "3 4", "", "", "", ""], folder)
-    pages = shown.split("\x1b[2J\x1b[H")[1:]
-    before, counted, do, story, reveal = pages[2:7]
+    output = presented(monkeypatch, ["", "", "3 4", "", "", "", ""], folder)
+    pages = output.split("\x1b[2J\x1b[H")[1:]
+    before, tally_page, do, story, reveal = pages[2:7]
     assert [line.split()[0::2] for line in rows(before)] == [["2", "3"], ["3", "2"]]
-    assert [line.split()[0::2] for line in rows(counted)] == [["3", "6"], ["2", "3"]]
-    assert "it was" not in before + counted + do + story
+    assert [line.split()[0::2] for line in rows(tally_page)] == [["3", "6"], ["2", "3"]]
+    assert "it was" not in before + tally_page + do + story
     assert "it was 2" in reveal
     assert "✓ 2" in reveal
     assert "it must be there when a majority forms" in " ".join(reveal.split())
@@ -114,14 +114,14 @@ def test_presentation_keeps_its_page_and_tally_after_the_terminal_closes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     presented(monkeypatch, ["", "2 14"])  # and the terminal is closed
-    shown = presented(monkeypatch, ["", "b", "nonsense", "q"])
-    assert "resuming at page 2" in shown
-    assert "█ 14" in shown
-    assert 'not counted: "nonsense"' in shown.split("\x1b[2J")[-1]
+    screen_text = presented(monkeypatch, ["", "b", "nonsense", "q"])
+    assert "resuming at page 2" in screen_text
+    assert "█ 14" in screen_text
+    assert 'not counted: "nonsense"' in screen_text.split("\x1b[2J")[-1]
     assert 'not counted: "14 2"' in presented(monkeypatch, ["14 2"])  # there is no n14
-    assert "page 3 of 14" in shown
-    ended = presented(monkeypatch, [""] * 15)
-    assert "labctl ex start first-quorum" in ended
+    assert "page 3 of 14" in screen_text
+    output = presented(monkeypatch, [""] * 15)
+    assert "labctl ex start first-quorum" in output
     assert "resuming at page" not in presented(monkeypatch, ["q"])
 
 
@@ -143,19 +143,19 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     assert talk.stories == {}
     pages = present.pages_of(talk)
     assert present.STORY not in [page.kind for page in pages]
-    console, shown = terminal()
+    console, output = terminal()
     for page in (Page(ASK, 0), Page(COUNT, 0), Page(REVEAL, 0), Page(DO, 0)):
         present._show_page(talk, page, Position("", 0, {}), console)
-    assert "not simulated" in shown.getvalue()
-    assert "it was" not in shown.getvalue()
+    assert "not simulated" in output.getvalue()
+    assert "it was" not in output.getvalue()
     assert isinstance(talk, Talk)
 
 
 def test_misconception_heading_shows_the_randomized_exercise_values():
     talk = present.prepare_talk(library.find("stale-read"), None)
     new = talk.variables["new"]
-    console, shown = terminal()
+    console, output = terminal()
     position = Position("", 0, {"held/shown": {str(new): 3}})
     present._show_page(talk, Page(REVEAL, 0, 1), position, console)
     heading = console.text(Text("present.who-said", {"said": new}))
-    assert heading.strip() in shown.getvalue()
+    assert heading.strip() in output.getvalue()

@@ -58,21 +58,21 @@ def test_honest_solution_keeps_full_marks_in_a_rerun(
 ) -> None:
     records = solved(name, STUDENT, variant=variant)
     path = hand_in(tmp_path, name, STUDENT, records, variant)
-    graded = grade(path, Console("en"), fresh=FRESH)
-    assert graded.remark is not None
-    assert graded.remark.key == "rerun.seed", graded.remark
-    assert graded.percent == 100, outcomes(graded)
-    assert set(outcomes(graded).values()) == {("passed", "passed")}
+    result = grade(path, Console("en"), fresh=FRESH)
+    assert result.remark is not None
+    assert result.remark.key == "rerun.seed", result.remark
+    assert result.percent == 100, outcomes(result)
+    assert set(outcomes(result).values()) == {("passed", "passed")}
 
 
 @pytest.mark.parametrize("name", ["herd-effect", "strangers-log"])
 def test_unrepeatable_exercise_is_graded_from_the_recording(
     name: str, tmp_path: Path
 ) -> None:
-    graded = grade_with_rerun(tmp_path, solved(name, STUDENT), name)
-    assert graded.remark is not None
-    assert graded.remark.key == "rerun.unrepeatable"
-    assert graded.percent == 100
+    result = grade_with_rerun(tmp_path, solved(name, STUDENT), name)
+    assert result.remark is not None
+    assert result.remark.key == "rerun.unrepeatable"
+    assert result.percent == 100
 
 
 def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
@@ -84,21 +84,21 @@ def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
             return record._replace(event=event._replace(nodes=(1,)))
         return record
 
-    graded = grade_with_rerun(tmp_path, [forged(r) for r in solved(NAME, STUDENT)])
-    assert grade(tmp_path / graded.file, Console("en")).percent == 100, "as recorded"
-    assert outcomes(graded)["equal/killed"] == ("passed", "failed")
-    assert outcomes(graded)["equal/elected"] == ("passed", "unreached")
-    assert graded.percent < 100
-    lost = next(line for line in graded.lines if line.id == "equal/killed")
-    assert (lost.passed, lost.score) == (False, 0)
-    assert "equal/killed" in graded.moments
+    result = grade_with_rerun(tmp_path, [forged(r) for r in solved(NAME, STUDENT)])
+    assert grade(tmp_path / result.file, Console("en")).percent == 100, "as recorded"
+    assert outcomes(result)["equal/killed"] == ("passed", "failed")
+    assert outcomes(result)["equal/elected"] == ("passed", "unreached")
+    assert result.percent < 100
+    failed_line = next(line for line in result.lines if line.id == "equal/killed")
+    assert (failed_line.passed, failed_line.score) == (False, 0)
+    assert "equal/killed" in result.moments
 
 
 def test_rerun_never_raises_the_score(tmp_path: Path) -> None:
-    wrong = ("equal", "next", "1")
-    graded = grade_with_rerun(tmp_path, solved(NAME, STUDENT, wrong))
-    assert outcomes(graded)["equal/next"] == ("failed", "failed")
-    assert graded.percent == grade(tmp_path / graded.file, Console("en")).percent
+    wrong_answer = ("equal", "next", "1")
+    result = grade_with_rerun(tmp_path, solved(NAME, STUDENT, wrong_answer))
+    assert outcomes(result)["equal/next"] == ("failed", "failed")
+    assert result.percent == grade(tmp_path / result.file, Console("en")).percent
 
 
 def lab_records(*events: Any) -> list[Record]:
@@ -155,10 +155,10 @@ def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
     now = ScriptedLab(1)
     now.perform("labctl up")
     assert (before.leader, now.leader) == (3, 2)
-    held = ReplayEntry(
+    hold_entry = ReplayEntry(
         0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), (1, 2, 3), recorded
     )
-    assert rerun._for_current_roles(held, now)[1] == "2->1,2->3"
+    assert rerun._for_current_roles(hold_entry, now)[1] == "2->1,2->3"
     killed = ReplayEntry(0.0, ("kill",), (3,), recorded)
     assert rerun._for_current_roles(killed, now) == ["kill", "2"]
 
@@ -167,13 +167,13 @@ def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
     records = solved(NAME, STUDENT)
     index = [type(r.event) for r in records].index(VerbGiven)
     limit = records[index]._replace(id="c", event=VerbGiven("limit", ("1",), (1,)))
-    graded = grade_with_rerun(
+    result = grade_with_rerun(
         tmp_path, [*records[: index + 1], limit, *records[index + 1 :]]
     )
-    assert graded.remark is not None
-    assert graded.remark.key == "rerun.stopped"
-    assert outcomes(graded)["equal/killed"] == ("passed", "failed")
-    assert outcomes(graded)["newer/written"] == ("passed", "unreached")
+    assert result.remark is not None
+    assert result.remark.key == "rerun.stopped"
+    assert outcomes(result)["equal/killed"] == ("passed", "failed")
+    assert outcomes(result)["newer/written"] == ("passed", "unreached")
 
 
 Change = Callable[[VerbGiven], VerbGiven]
@@ -192,9 +192,9 @@ INVALID: dict[str, Any] = {
 @pytest.mark.parametrize("name", INVALID)
 def test_invalid_command_stops_the_rerun(name: str) -> None:
     event = INVALID[name]
-    opened = [] if isinstance(event, LabOpened) else [OPENED]
-    up = VerbGiven("up", (), (1, 2, 3))
-    events = [event, up] if not opened else [OPENED, up, event]
+    open_events = [] if isinstance(event, LabOpened) else [OPENED]
+    up_event = VerbGiven("up", (), (1, 2, 3))
+    events = [event, up_event] if not open_events else [OPENED, up_event, event]
     exercise = library.find(NAME)
     done = rerun.rerun(exercise, lab_records(*events), seed_of(STUDENT, NAME), FRESH)
     assert done.stopped is not None
@@ -204,9 +204,9 @@ def test_invalid_command_stops_the_rerun(name: str) -> None:
 def test_commands_and_virtual_time_are_bounded(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    up = VerbGiven("up", (), (1, 2, 3))
+    up_event = VerbGiven("up", (), (1, 2, 3))
     get_event = client_event("call", 1, "get", "/a")
-    given_often = [OPENED, up, *[get_event] * (2 * rerun.COMMANDS_MAX)]
+    given_often = [OPENED, up_event, *[get_event] * (2 * rerun.COMMANDS_MAX)]
     exercise, waited = library.find(NAME), list[int]()
     acts: list[str] = []
     act = ScriptedLab.act
@@ -219,13 +219,13 @@ def test_commands_and_virtual_time_are_bounded(
         return act(lab, words) if words[0] == "up" else Captured(0, "", "")
 
     monkeypatch.setattr(ScriptedLab, "act", counted)
-    done = rerun.rerun(exercise, lab_records(*given_often), 1, FRESH)
-    assert done.stopped is not None
+    rerun_result = rerun.rerun(exercise, lab_records(*given_often), 1, FRESH)
+    assert rerun_result.stopped is not None
     assert len(acts) == 2 * rerun.COMMANDS_MAX  # at two paces
     waited.clear()
     slow = [
         record._replace(at_ms=1e9 * index)
-        for index, record in enumerate(lab_records(OPENED, up, *[get_event] * 30))
+        for index, record in enumerate(lab_records(OPENED, up_event, *[get_event] * 30))
     ]
     rerun.rerun(exercise, slow, 1, FRESH)
     assert max(waited) <= rerun.GAP_MS_MAX

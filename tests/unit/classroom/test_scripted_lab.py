@@ -29,12 +29,12 @@ def answers(lab: ScriptedLab) -> list[tuple[int, str, str]]:
 
 def test_servers_start_in_order_or_together() -> None:
     for words, leader in (("up", 2), ("up --together", 3)):
-        (led,) = [
+        (leader_sid,) = [
             r.node
             for r in run_commands(words).records
             if isinstance(r.event, LeaderEstablished)
         ]
-        assert led == leader
+        assert leader_sid == leader
 
 
 def test_held_commit_is_delayed_but_not_lost() -> None:
@@ -105,10 +105,10 @@ def test_reconfig_adds_and_removes_members_and_hands_over_leadership() -> None:
     lab.perform("labctl remove leader")
     assert members(lab)[-1] == tuple(sid for sid in (1, 2, 3, 4) if sid != first)
     assert lab.leader not in (0, first)
-    named = [
+    designated_sids = [
         r.event.leader for r in lab.records if isinstance(r.event, LeaderDesignated)
     ]
-    assert named[-1] == lab.leader
+    assert designated_sids[-1] == lab.leader
 
 
 def members(lab: ScriptedLab) -> list[tuple[int, ...]]:

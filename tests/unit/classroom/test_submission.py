@@ -133,22 +133,22 @@ def test_malformed_submission_is_refused_with_a_reason(
     write, reason = HOSTILE[name]
     path = tmp_path / f"eve{submission.SUFFIX}"
     write(path, lines)
-    graded = grade(path, Console("en"))
-    assert graded.marks is None
-    assert graded.why is not None
-    assert graded.why.key == f"sub.{reason}"
-    assert graded.score == 0
+    result = grade(path, Console("en"))
+    assert result.marks is None
+    assert result.why is not None
+    assert result.why.key == f"sub.{reason}"
+    assert result.score == 0
     for lang in LANGUAGES:
-        assert text(graded.why, lang)
+        assert text(result.why, lang)
 
 
 def test_unmodified_submission_is_intact(tmp_path: Path, lines: list[str]) -> None:
     path = tmp_path / "ada.sub.gz"
     packed(path, lines)
-    found = read(path)
-    assert (found.student, found.exercise, found.intact) == ("ada", NAME, True)
-    graded = grade(path, Console("en"))
-    assert (graded.percent, graded.why) == (100, None)
+    loaded = read(path)
+    assert (loaded.student, loaded.exercise, loaded.intact) == ("ada", NAME, True)
+    result = grade(path, Console("en"))
+    assert (result.percent, result.why) == (100, None)
 
 
 @pytest.mark.parametrize(
@@ -168,11 +168,11 @@ def test_modified_submission_scores_nothing(
 ) -> None:
     path = tmp_path / "eve.sub.gz"
     write(path, lines)
-    graded = grade(path, Console("en"))
-    assert graded.why is not None
-    assert graded.why.key == "sub.changed"
-    assert graded.score == graded.percent == 0
-    assert {line.passed for line in graded.lines} == {None}
+    result = grade(path, Console("en"))
+    assert result.why is not None
+    assert result.why.key == "sub.changed"
+    assert result.score == result.percent == 0
+    assert {line.passed for line in result.lines} == {None}
 
 
 def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
@@ -187,15 +187,15 @@ def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
 
 def test_grading_ends_when_its_time_is_up(tmp_path: Path, lines: list[str]) -> None:
     # Hypothesis leaves a callback behind, in which the signal could strike.
-    kept, gc.callbacks[:] = [*gc.callbacks], []
+    old_callbacks, gc.callbacks[:] = [*gc.callbacks], []
     path = tmp_path / "ada.sub.gz"
     packed(path, lines)
     try:
-        graded = grade(path, Console("en"), cpu_limit_s=1e-6)
+        result = grade(path, Console("en"), cpu_limit_s=1e-6)
     finally:
-        gc.callbacks[:] = kept
-    assert graded.why is not None
-    assert graded.why.key == "sub.slow"
+        gc.callbacks[:] = old_callbacks
+    assert result.why is not None
+    assert result.why.key == "sub.slow"
 
 
 def test_student_name_cannot_change_the_file_path() -> None:

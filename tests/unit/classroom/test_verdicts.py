@@ -143,7 +143,7 @@ def test_history_checks_judge_client_replies(
 
 
 def test_down_command_does_not_count_as_a_student_action() -> None:
-    down = record(0, 0, VerbGiven("down", (), ()))
-    assert not is_action(down)
+    down_record = record(0, 0, VerbGiven("down", (), ()))
+    assert not is_action(down_record)
     assert is_action(ACT)
-    assert verdict_for("never", LEADER, (down,)) is None, "not reached"
+    assert verdict_for("never", LEADER, (down_record,)) is None, "not reached"

@@ -42,17 +42,17 @@ def test_preexisting_lab_provides_no_evidence() -> None:
 
 
 def test_events_from_before_the_step_never_count() -> None:
-    done = run_commands("up", "begin", "do 'create /a 1'")
+    lab = run_commands("up", "begin", "do 'create /a 1'")
     index = next(
-        index for index, r in enumerate(done.records) if isinstance(r.event, StepBegan)
+        index for index, r in enumerate(lab.records) if isinstance(r.event, StepBegan)
     )
-    older, begun, newer = (
-        done.records[:index],
-        done.records[index],
-        done.records[index + 1 :],
+    older, step_start, newer = (
+        lab.records[:index],
+        lab.records[index],
+        lab.records[index + 1 :],
     )
     assert newer
-    marks = mark(library.find(NAME), [begun, *older, *newer], seed_of("ada", NAME))
+    marks = mark(library.find(NAME), [step_start, *older, *newer], seed_of("ada", NAME))
     assert "leader" not in marks.variables
     assert marks.score == 0
 
@@ -63,7 +63,7 @@ def test_lab_commands_during_an_exhibit_do_not_forfeit_a_prediction() -> None:
     lab = ScriptedLab(1)
     lab.note(StepBegan(name, "found", ""))
     lab.perform("labctl up")
-    (judged,) = revealed(exercise, exercise.steps[0], exercise.drawn(seed), seed)
-    lab.note(PredictionLocked("found", "rule", judged.breaks, ""))
-    lab.note(judged)
+    (judgement,) = revealed(exercise, exercise.steps[0], exercise.drawn(seed), seed)
+    lab.note(PredictionLocked("found", "rule", judgement.breaks, ""))
+    lab.note(judgement)
     assert mark(exercise, lab.records, seed).percent == 100

@@ -58,13 +58,13 @@ def student(sandbox):
 def mistaken_commands(sandbox, student, console, turn):
     """Return a step's commands as typed by a student who makes this mistake."""
     kind, _, number = turn.partition(":")
-    lines, at = commands(console), int(number or 1) - 1
+    lines, index = commands(console), int(number or 1) - 1
     if kind == "hasty":
         student.type(*lines)
     if kind == "nonsense":
         assert "labctl ex predict N" in student.type("labctl ex predict perhaps")
     student.predict(console)
-    before, this, after = lines[:at], lines[at : at + 1], lines[at + 1 :]
+    before, this, after = lines[:index], lines[index : index + 1], lines[index + 1 :]
     return {
         "copied": copied(sandbox),
         "no-lab": ["labctl down --yes", *lines],
@@ -114,9 +114,9 @@ def with_typos(run):
 
     def careless(line):
         words = line.split(" ")
-        at = 2 if words[1] == "ex" else 1
-        words[at] += words[at][-1]
-        words[at] = re.search(r"did you mean (?:ex )?(\w+)", run(" ".join(words)))[1]
+        index = 2 if words[1] == "ex" else 1
+        words[index] += words[index][-1]
+        words[index] = re.search(r"did you mean (?:ex )?(\w+)", run(" ".join(words)))[1]
         return run(" ".join(words))
 
     return careless

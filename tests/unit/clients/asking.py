@@ -30,13 +30,13 @@ def set_data(path: str, data: bytes = b"") -> bytes:
 
 def events(conn: Connection) -> list[tuple[int, str]]:
     """Drain a connection's output; return the type and path of each watch event."""
-    found = [
+    watch_events = [
         unpack(WatcherEvent, reply[HEAD_BYTES:])
         for reply in take_frames(conn)
         if reply[4:8] == b"\xff\xff\xff\xff"
     ]
-    assert all(event.state == 3 for event in found)
-    return [(event.type, event.path) for event in found]
+    assert all(event.state == 3 for event in watch_events)
+    return [(event.type, event.path) for event in watch_events]
 
 
 def read_connect_response(conn: Connection) -> tuple[int, int]:

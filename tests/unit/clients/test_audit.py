@@ -26,12 +26,12 @@ def test_audit_log_is_off_by_default() -> None:
 
 
 def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
-    created, gone = lines(flags=1)
+    created, deleted = lines(flags=1)
     assert (created.operation, created.znode_type, created.users) == (
         *("create", "ephemeral"),
         "127.0.0.1",
     )
-    assert (gone.znode, gone.users, gone.ip) == ("/a", "root", "")
+    assert (deleted.znode, deleted.users, deleted.ip) == ("/a", "root", "")
 
 
 def test_znode_path_cannot_forge_an_audit_log_line() -> None:

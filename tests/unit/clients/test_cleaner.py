@@ -88,11 +88,11 @@ def test_cleaner_scans_once_per_interval() -> None:
 def test_deletions_per_minute_are_limited() -> None:
     tree = tree_with_owners(*[CONTAINER_OWNER] * 100)
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=30), 0)
-    found = [cleaner.due(EVERY_MS + at_ms, 0) for at_ms in range(0, 60_001, 500)]
-    assert found[:5] == [["/0"], [], [], [], ["/1"]]
-    assert sum(map(len, found)) == 31, "the first at once, then one every 2 s"
+    due_paths = [cleaner.due(EVERY_MS + at_ms, 0) for at_ms in range(0, 60_001, 500)]
+    assert due_paths[:5] == [["/0"], [], [], [], ["/1"]]
+    assert sum(map(len, due_paths)) == 31, "the first at once, then one every 2 s"
     later = [cleaner.due(61_000 + at_ms, 0) for at_ms in range(500, 200_000, 500)]
-    paths = [path for batch in found + later for path in batch]
+    paths = [path for batch in due_paths + later for path in batch]
     assert paths[:100] == [f"/{number}" for number in range(100)]
 
 
@@ -113,8 +113,8 @@ def test_deletion_quota_does_not_accumulate_during_a_long_scan() -> None:
     for number in range(4 * SCAN_BATCH_MAX, 5 * SCAN_BATCH_MAX):
         tree.nodes[f"/{number}"].cversion = 1
     cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
-    found = [len(cleaner.due(at_ms, 0)) for at_ms in range(1000, 6000, 1000)]
-    assert found == [0] * 4 + [2]
+    due_counts = [len(cleaner.due(at_ms, 0)) for at_ms in range(1000, 6000, 1000)]
+    assert due_counts == [0] * 4 + [2]
 
 
 def test_nodes_changed_during_a_scan_are_checked_again() -> None:
@@ -210,12 +210,12 @@ def config_of(folder: Path, line: str) -> CleanerLimits:
 
 def test_cleaner_limits_are_read_from_zoo_cfg(tmp_path: Path) -> None:
     assert config_of(tmp_path, "") == CleanerLimits()
-    given = config_of(
+    config = config_of(
         tmp_path,
         "znode.container.checkIntervalMs=500\nznode.container.maxPerMinute=7\n"
         "znode.container.maxNeverUsedIntervalMs=9\nextendedTypesEnabled=true",
     )
-    assert given == CleanerLimits(500, 7, 9, ttl_nodes=True)
+    assert config == CleanerLimits(500, 7, 9, ttl_nodes=True)
 
 
 @pytest.mark.parametrize(

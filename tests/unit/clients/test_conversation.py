@@ -61,13 +61,13 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
             if conn.closing and conn not in hung_up:
                 hung_up.add(conn)
                 frames.append(None)
-            ours = [without_event_zxid(reply) for reply in frames]
+            our_replies = [without_event_zxid(reply) for reply in frames]
             java_result = [without_event_zxid(reply) for reply in expected_frames]
             if step.request[8:12] in LISTS:
-                assert [sorted(f or b"") for f in ours] == [
+                assert [sorted(f or b"") for f in our_replies] == [
                     sorted(f or b"") for f in java_result
                 ]
             else:
-                assert ours == java_result, f"step {number}: {step.request!r}"
+                assert our_replies == java_result, f"step {number}: {step.request!r}"
     assert len(STEPS) > 130
     assert harness.zxid == max(java)

@@ -140,12 +140,12 @@ def test_multi_that_a_java_leader_refuses_as_moved_closes_the_connection() -> No
 def test_stale_revalidation_does_not_open_a_newer_connection():
     harness = Standalone()
     harness.connect(session=77, password=password_of(77))
-    later = harness.connect(session=77, password=password_of(77))
+    new_conn = harness.connect(session=77, password=password_of(77))
 
     harness.service.revalidated(77, True)
-    assert take_frames(later) == []
+    assert take_frames(new_conn) == []
     harness.service.revalidated(77, True)
-    assert read_connect_response(later)[0] == 77
+    assert read_connect_response(new_conn)[0] == 77
 
 
 def test_pending_revalidations_are_dropped_when_the_service_restarts():
@@ -153,10 +153,10 @@ def test_pending_revalidations_are_dropped_when_the_service_restarts():
     harness.connect(session=77, password=password_of(77))
     harness.service.stop()
     harness.service.start()
-    later = harness.connect(session=77, password=password_of(77))
+    new_conn = harness.connect(session=77, password=password_of(77))
 
     harness.service.revalidated(77, True)
-    assert read_connect_response(later)[0] == 77
+    assert read_connect_response(new_conn)[0] == 77
 
 
 def test_expired_session_gets_timeout_zero_and_is_disconnected() -> None:
@@ -186,13 +186,13 @@ def test_requests_sent_during_the_handshake_wait_for_it_to_finish() -> None:
     harness = Standalone()
     conn = harness.service.connect("127.0.0.1:1", 0)
     assert conn is not None
-    early = (
+    early_bytes = (
         connect_request()
         + request(1, Op.EXISTS, read_request("/"))
         + request(2, Op.PING)[:9]
     )
-    harness.service.feed(conn, early[:60], 0)
-    harness.service.feed(conn, early[60:], 0)
+    harness.service.feed(conn, early_bytes[:60], 0)
+    harness.service.feed(conn, early_bytes[60:], 0)
     assert take_frames(conn) == []
 
     harness.commit()

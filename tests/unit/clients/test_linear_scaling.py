@@ -75,8 +75,8 @@ def children_made(count: int) -> Work:
 
 def children_deleted(count: int) -> Work:
     server = PopulatedServer(count)
-    gone = [pack(DeleteRequest(path, -1)) for path in server.paths]
-    return server.together(Op.DELETE, gone)
+    deletes = [pack(DeleteRequest(path, -1)) for path in server.paths]
+    return server.together(Op.DELETE, deletes)
 
 
 def children_listed(count: int) -> Work:
@@ -97,8 +97,8 @@ def a_multi(count: int) -> Work:
 
 def a_multi_that_is_refused(count: int) -> Work:
     server = PopulatedServer(count)
-    gone = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
-    body = multi(*((Op.DELETE, item) for item in gone))
+    deletes = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
+    body = multi(*((Op.DELETE, item) for item in deletes))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 

@@ -33,8 +33,8 @@ def open_local_session(
 ) -> tuple[Standalone, Connection]:
     """Return a server and a connected client with a local session."""
     harness = Standalone(settings)
-    known = harness.service.state.local
-    harness.tracker.may_be_local = lambda session, _: session in known
+    local_ids = harness.service.state.local
+    harness.tracker.may_be_local = lambda session, _: session in local_ids
     conn = harness.connect()
     take_frames(conn)
     return harness, conn

@@ -297,18 +297,18 @@ def test_pipelined_and_sequential_preparation_give_the_same_transactions(
     steps: list[object],
 ) -> None:
     """Pending changes must be indistinguishable from an up-to-date tree."""
-    ahead, behind = Leader(), Leader()
+    pipelined, sequential = Leader(), Leader()
     for step in steps:
         if isinstance(step, list):
             op, body = Op.MULTI, multi(*step)
         else:
             op, body = step[0], pack(step[1])  # type: ignore[index]
-        entry = ahead.ask(op, body)
-        assert entry == behind.ask(op, body)
-        behind.commit()
-    ahead.commit()
-    assert {p: n.packed_stat() for p, n in ahead.tree.nodes.items()} == {
-        p: n.packed_stat() for p, n in behind.tree.nodes.items()
+        entry = pipelined.ask(op, body)
+        assert entry == sequential.ask(op, body)
+        sequential.commit()
+    pipelined.commit()
+    assert {p: n.packed_stat() for p, n in pipelined.tree.nodes.items()} == {
+        p: n.packed_stat() for p, n in sequential.tree.nodes.items()
     }
 
 

@@ -95,8 +95,8 @@ def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
     assert len(leader.ask(Op.MULTI, multi(*creates[:300]), ids=ids)) < record_max()
     leader.commit()
     assert "/m0" in leader.tree.nodes
-    again = [(Op.DELETE, DeleteRequest(f"/m{n}", -1)) for n in range(300)]
-    entry = leader.ask(Op.MULTI, multi(*again, *creates), ids=ids)
+    deletes = [(Op.DELETE, DeleteRequest(f"/m{n}", -1)) for n in range(300)]
+    entry = leader.ask(Op.MULTI, multi(*deletes, *creates), ids=ids)
     assert err_of(entry) == Err.MARSHALLING
     assert err_of(leader.create("/m0")) == Err.NODE_EXISTS
 

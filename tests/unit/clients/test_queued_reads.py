@@ -47,15 +47,15 @@ def test_read_queued_behind_a_write_gets_the_same_reply(name: str) -> None:
     harness.service.feed(conn, write, 0)
     harness.commit()
     harness.service.feed(conn, read, 0)
-    alone = take_frames(conn)
+    direct_frames = take_frames(conn)
 
     harness, conn = server_with_client()
     harness.service.feed(conn, write + read, 0)
     assert take_frames(conn) == []
     harness.commit()
 
-    assert take_frames(conn) == alone
-    assert len(alone) == 2
+    assert take_frames(conn) == direct_frames
+    assert len(direct_frames) == 2
 
 
 def test_queued_read_latency_includes_the_wait() -> None:

@@ -68,8 +68,8 @@ def test_global_session_cannot_resume_on_a_read_only_server() -> None:
 
 def test_unknown_session_expires_and_read_only_session_resumes() -> None:
     harness, conn = read_only_session()
-    gone = harness.connect(session=77, password=password_of(77), read_only=True)
-    assert read_connect_response(gone) == (0, 0)
+    unknown_conn = harness.connect(session=77, password=password_of(77), read_only=True)
+    assert read_connect_response(unknown_conn) == (0, 0)
 
     credentials = {"session": conn.session, "password": password_of(conn.session)}
     reconnected = harness.connect(read_only=True, **credentials)

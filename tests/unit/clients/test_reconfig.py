@@ -57,9 +57,9 @@ def err_of(entry: bytes) -> int:
 def voters(entry: bytes) -> set[int]:
     """Return the voters of the new configuration."""
     text = entry[entry.index(b"server.") : -4].decode()
-    found = read_ensemble(text)
-    assert found.version == 9
-    return set(found.quorum.voters)
+    parsed = read_ensemble(text)
+    assert parsed.version == 9
+    return set(parsed.quorum.voters)
 
 
 def test_servers_join_and_leave() -> None:
@@ -117,8 +117,8 @@ def test_invalid_reconfig_returns_bad_arguments(change: dict[str, Any]) -> None:
 
 def test_reconfig_errors_are_checked_in_priority_order() -> None:
     nonsense = "nonsense"
-    off = ReconfigPreparer(dynamic=False)
-    assert err_of(off.ask(joining=nonsense)) == Err.RECONFIG_DISABLED
+    static_preparer = ReconfigPreparer(dynamic=False)
+    assert err_of(static_preparer.ask(joining=nonsense)) == Err.RECONFIG_DISABLED
     busy = ReconfigPreparer()
     busy.membership.propose(read_ensemble(f"{THREE}\n{FOUR}\nversion=8"))
     assert err_of(busy.ask(joining=nonsense, version=4)) == Err.RECONFIG_IN_PROGRESS
@@ -126,8 +126,8 @@ def test_reconfig_errors_are_checked_in_priority_order() -> None:
         err_of(ReconfigPreparer().ask(joining=nonsense, version=4)) == Err.BAD_VERSION
     )
     assert err_of(ReconfigPreparer().ask(joining=nonsense, ids=())) == Err.BAD_ARGUMENTS
-    late = ReconfigPreparer(in_step=False)
-    assert err_of(late.ask(joining=FOUR, ids=())) == Err.NEW_CONFIG_NO_QUORUM
-    assert late.asked[0].voters == {1, 2, 3, 4}
+    late_preparer = ReconfigPreparer(in_step=False)
+    assert err_of(late_preparer.ask(joining=FOUR, ids=())) == Err.NEW_CONFIG_NO_QUORUM
+    assert late_preparer.asked[0].voters == {1, 2, 3, 4}
     assert err_of(ReconfigPreparer().ask(joining=FOUR, ids=())) == Err.NO_AUTH
     assert err_of(ReconfigPreparer().ask(joining=FOUR, version=5)) == Err.OK

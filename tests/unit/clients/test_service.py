@@ -150,10 +150,10 @@ def test_a_client_with_too_many_requests_in_flight_is_paused_until_half_are_done
     harness = Standalone()
     conn = harness.connect()
     harness.ask(conn, Op.CREATE, create("/a"))
-    one = request(1, Op.SET_DATA, set_data("/a"))
-    harness.service.feed(conn, one * PENDING_MAX, 0)
+    first_request = request(1, Op.SET_DATA, set_data("/a"))
+    harness.service.feed(conn, first_request * PENDING_MAX, 0)
     assert not conn.paused
-    harness.service.feed(conn, one, 0)
+    harness.service.feed(conn, first_request, 0)
     assert conn.paused
     entries = harness.prepare()
 
@@ -219,8 +219,8 @@ def test_disconnect_is_reported_once_and_keeps_the_session() -> None:
     harness.service.disconnect(conn)
     harness.service.disconnect(conn)
 
-    lost = ClientLost(conn.session, "127.0.0.1:5000")
-    assert harness.service.notes.count(lost) == 1
+    loss_event = ClientLost(conn.session, "127.0.0.1:5000")
+    assert harness.service.notes.count(loss_event) == 1
     assert conn.session in harness.tree.sessions
     assert harness.service.connections == {}
 

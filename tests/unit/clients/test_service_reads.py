@@ -83,12 +83,12 @@ def test_set_watches_fires_the_events_missed_while_disconnected() -> None:
     conn = harness.connect()
     for path in ("/same", "/changed", "/born", "/kids"):
         harness.ask(conn, Op.CREATE, create(path))
-    since = harness.zxid
+    since_zxid = harness.zxid
     harness.ask(conn, Op.SET_DATA, set_data("/changed"))
     harness.ask(conn, Op.CREATE, create("/kids/one"))
     take_frames(conn)
     message = SetWatches2(
-        since,
+        since_zxid,
         ("/same", "/changed", "/gone"),
         ("/born", "/unborn"),
         ("/same", "/kids", "/gone"),

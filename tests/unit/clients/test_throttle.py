@@ -102,12 +102,12 @@ def test_throttled_sync_keeps_its_order() -> None:
 
 def test_throttled_requests_of_a_disconnected_client_are_dropped() -> None:
     harness = throttled_server(1)
-    gone, stays = harness.connect(), harness.connect()
+    closed_conn, stays = harness.connect(), harness.connect()
     take_frames(stays)
-    harness.service.feed(gone, request(1, Op.CREATE, create("/sent")), 0)
-    harness.service.feed(gone, request(2, Op.CREATE, create("/waits")), 0)
+    harness.service.feed(closed_conn, request(1, Op.CREATE, create("/sent")), 0)
+    harness.service.feed(closed_conn, request(2, Op.CREATE, create("/waits")), 0)
     harness.service.feed(stays, request(1, Op.CREATE, create("/other")), 0)
-    harness.service.disconnect(gone)
+    harness.service.disconnect(closed_conn)
     while harness.commit():
         pass
     assert "/sent" in harness.tree.nodes

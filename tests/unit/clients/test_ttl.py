@@ -125,9 +125,9 @@ def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:
     path, offset = read_ustring(reply, HEAD_BYTES)
     assert (path, len(reply) - offset) == ("/t", 68), "as create2: path and Stat"
     server.ask(conn, Op.EXISTS, read_request("/t"))
-    (shown,) = take_frames(conn)
-    assert shown[HEAD_BYTES:] == reply[offset:]
-    assert shown[HEAD_BYTES + OWNER_AT :][:8] == bytes(8)
+    (frame,) = take_frames(conn)
+    assert frame[HEAD_BYTES:] == reply[offset:]
+    assert frame[HEAD_BYTES + OWNER_AT :][:8] == bytes(8)
     server.ask(conn, Op.GET_EPHEMERALS, pack(PathRequest("/")))
     assert take_frames(conn)[0][HEAD_BYTES:] == bytes(4), "none"
     server.ask(conn, Op.CLOSE_SESSION)

@@ -16,8 +16,8 @@ def txns_at(*times_ms: int) -> list[bytes]:
 
 def latency_summaries(times: WriteTimes) -> dict[str, tuple[int, float]]:
     """Return the count and maximum of each latency summary."""
-    found = times.summarize().summaries.items()
-    return {name: (item.count, item.maximum) for name, item in found if item.count}
+    summaries = times.summarize().summaries.items()
+    return {name: (item.count, item.maximum) for name, item in summaries if item.count}
 
 
 def test_follower_records_proposal_and_commit_latencies() -> None:

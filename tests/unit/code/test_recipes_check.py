@@ -43,8 +43,8 @@ def test_starter_file_fails_and_the_report_points_to_its_line(name, lang):
     report = check(source)
     assert f"def {SPECS[name].signature}:" in source.text
     assert report.failure.kind == STARTER_HARMS[name]
-    shown = "\n".join(text(line, lang) for line in show.lines(report, source))
-    assert f"{name}.py:{report.failure.call.line}" in shown
+    output = "\n".join(text(line, lang) for line in show.lines(report, source))
+    assert f"{name}.py:{report.failure.call.line}" in output
 
 
 def test_second_code_check_replaces_the_lab_opened_by_the_first(tmp_path, monkeypatch):

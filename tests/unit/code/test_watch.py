@@ -82,7 +82,7 @@ def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, s
     out = stream()
     with Sandbox() as box:
         box.run("code check rules.py", out=out)
-    *drawn, report = out.getvalue().split("\r")
-    bars = [line.strip() for line in drawn if line]
+    *bar_frames, report = out.getvalue().split("\r")
+    bars = [line.strip() for line in bar_frames if line]
     assert bars == ([f"[{'#' * 10:<30}] 1/3", ""] if stream is Terminal else [])
     assert "nothing to check yet" in report

@@ -61,15 +61,15 @@ def test_new_election_increments_the_round_and_discards_old_votes() -> None:
 
 def test_vote_is_resent_with_exponential_backoff() -> None:
     machine = started()
-    waits = []
+    delays = []
     for _ in range(10):
         effects = machine.handle(RESEND)
         assert recipients(effects) == [2, 3]
         (timed_out,) = events(NotificationTimedOut, effects)
         assert timers(effects) == {"resend": timed_out.next_ms}
-        waits.append(timed_out.next_ms)
-    assert waits[:8] == [400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200]
-    assert waits[8:] == [60_000, 60_000]
+        delays.append(timed_out.next_ms)
+    assert delays[:8] == [400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200]
+    assert delays[8:] == [60_000, 60_000]
 
 
 def test_new_election_resets_the_resend_backoff() -> None:
@@ -178,13 +178,13 @@ def test_repeated_vote_does_not_restart_the_finalize_wait() -> None:
 
 
 def test_newer_round_is_joined_unless_implausibly_far_ahead() -> None:
-    far = 1 + (1 << 32)
+    far_round = 1 + (1 << 32)
     machine = started()
-    effects = machine.handle(received_from(2, vote_for(2, round_=far + 1)))
+    effects = machine.handle(received_from(2, vote_for(2, round_=far_round + 1)))
     assert len(events(NotificationReceived, effects)) == len(effects) == 1
     assert machine.round == 1, "so far ahead is nobody"
-    machine.handle(received_from(2, vote_for(2, round_=far)))
-    assert machine.round == far
+    machine.handle(received_from(2, vote_for(2, round_=far_round)))
+    assert machine.round == far_round
 
 
 def test_a_newer_round_dissolves_a_quorum_and_keeps_the_better_vote() -> None:
@@ -226,8 +226,8 @@ def test_a_worse_vote_is_answered_and_an_equal_one_is_not() -> None:
 
 def test_a_vote_without_history_is_not_compared() -> None:
     machine = started(1)
-    lost = Notification(LOOKING, 2, -1, 1, 1)
-    effects = machine.handle(received_from(2, lost))
+    empty_vote = Notification(LOOKING, 2, -1, 1, 1)
+    effects = machine.handle(received_from(2, empty_vote))
     assert recipients(effects) == []
     assert not machine.ballots
 

@@ -73,5 +73,5 @@ def causes(kind: type[object], effects: list[Effect]) -> list[tuple[str, ...]]:
 
 def elected(effects: list[Effect]) -> Elected | None:
     """Return the Elected effect, or None."""
-    found = of(Elected, effects)
-    return found[0] if found else None
+    decisions = of(Elected, effects)
+    return decisions[0] if decisions else None

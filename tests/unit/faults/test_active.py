@@ -38,18 +38,18 @@ def test_batch_over_the_fault_limit_is_rejected_entirely() -> None:
 
 def test_replacing_a_fault_cancels_its_expiry_timer() -> None:
     async def live() -> None:
-        ended: list[tuple[str, str]] = []
+        ended_faults: list[tuple[str, str]] = []
         faults: ActiveFaults[Fault] = ActiveFaults(
-            "faults", 3, lambda name, reason: ended.append((name, reason))
+            "faults", 3, lambda name, reason: ended_faults.append((name, reason))
         )
         faults.add([Fault("f1", 10), Fault("f2", 30)])
         faults.add([Fault("f1")])
         assert faults.left_ms("f1") is None
         assert faults.left_ms("f2") == 30
         await asyncio.sleep(0.029)
-        assert ended == []
+        assert ended_faults == []
         await asyncio.sleep(0.002)
-        assert ended == [("f2", "time-up")]
+        assert ended_faults == [("f2", "time-up")]
 
     leaping.run(live())
 

@@ -70,8 +70,8 @@ def test_power_cut_loses_only_unsynced_transactions(tmp_path: Path) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
     size = disk.size("log.1")
     write_unsynced(log, disk, range(4, 6))
-    lost = disk.lose_power(torn=False)
-    assert (lost.txns, lost.torn) == (2, False)
+    loss = disk.lose_power(torn=False)
+    assert (loss.txns, loss.torn) == (2, False)
     assert disk.size("log.1") == size
     assert read(tmp_path) == ([1, 2, 3], False)
 
@@ -111,9 +111,9 @@ def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
     happened: list[Any] = []
     faults = NodeFaults(lambda note: happened.append(note.event))
     set_fault(faults, action="clock", ms=-5000)
-    listed = set_fault(faults, id="f2", action="clock", ms=2000)
+    listing = set_fault(faults, id="f2", action="clock", ms=2000)
     assert faults.clock_ms == -3000
-    assert [(fault["id"], fault["kind"], fault["left_ms"]) for fault in listed] == [
+    assert [(fault["id"], fault["kind"], fault["left_ms"]) for fault in listing] == [
         ("f1", "clock", None),
         ("f2", "clock", None),
     ]
@@ -130,8 +130,8 @@ def test_node_fault_expires_after_its_duration() -> None:
     async def live() -> None:
         happened: list[Any] = []
         faults = NodeFaults(lambda note: happened.append(note.event))
-        listed = set_fault(faults, action="fsync-delay", ms=800, for_ms=40)
-        assert listed[0]["left_ms"] == 40
+        listing = set_fault(faults, action="fsync-delay", ms=800, for_ms=40)
+        assert listing[0]["left_ms"] == 40
         await asyncio.sleep(0.039)
         assert faults.fsync_delay_ms == 800
         await asyncio.sleep(0.002)

@@ -68,17 +68,17 @@ def test_mounted_zoo_cfg_overrides_variables_with_a_warning(
     assert image.prepare(env, "") == mounted
     assert mounted.read_text() == "clientPort=4\n"
     assert (folder / "data" / "myid").read_text() == "3\n", "as the official image"
-    shown = capsys.readouterr().err
-    assert "it counts, not ZOO_DATA_LOG_DIR, ZOO_TICK_TIME" in shown
+    output = capsys.readouterr().err
+    assert "it counts, not ZOO_DATA_LOG_DIR, ZOO_TICK_TIME" in output
 
 
 def test_zoo_cfg_falls_back_to_the_data_dir_if_conf_is_unwritable(
     folder: Path,
 ) -> None:
     env = variables(folder) | {"ZOO_CONF_DIR": str(folder / "missing")}
-    written = image.prepare(env, "")
-    assert written == folder / "data" / "zoo.cfg"
-    assert image.config_path(env) == written, "the health check finds it"
+    config_path = image.prepare(env, "")
+    assert config_path == folder / "data" / "zoo.cfg"
+    assert image.config_path(env) == config_path, "the health check finds it"
 
 
 # --- what a reconfig left -------------------------------------------------------------
@@ -104,13 +104,13 @@ def test_restart_keeps_reconfigured_members_and_applies_other_variables(
     capsys.readouterr()
 
     for _ in range(2):
-        again = load_config(str(image.prepare({**env, "ZOO_TICK_TIME": "900"}, "")))
-        assert again.voters == {1, 2, 3}
-        assert again.version == 0x100000005
-        assert again.tick_ms == 900
-        shown = capsys.readouterr().err
-        assert "changed the members to 1, 2, 3: they count" in shown
-        assert "not those of ZOO_SERVERS, 1, 2" in shown
+        reloaded = load_config(str(image.prepare({**env, "ZOO_TICK_TIME": "900"}, "")))
+        assert reloaded.voters == {1, 2, 3}
+        assert reloaded.version == 0x100000005
+        assert reloaded.tick_ms == 900
+        output = capsys.readouterr().err
+        assert "changed the members to 1, 2, 3: they count" in output
+        assert "not those of ZOO_SERVERS, 1, 2" in output
 
     image.prepare({**env, "ZOO_SERVERS": THREE}, "")
     assert "changed the members" not in capsys.readouterr().err
@@ -121,8 +121,8 @@ def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> Non
     env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     config = image.prepare(env, "")
     save_membership(config, *TWO.split(), version=0x100000000)  # at the first election
-    again = image.prepare({**env, "ZOO_SERVERS": THREE}, "")
-    assert load_config(str(again)).voters == {1, 2, 3}
+    config_path = image.prepare({**env, "ZOO_SERVERS": THREE}, "")
+    assert load_config(str(config_path)).voters == {1, 2, 3}
 
 
 def test_removed_member_restarts_as_an_observer(
@@ -133,9 +133,9 @@ def test_removed_member_restarts_as_an_observer(
     env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     save_membership(image.prepare(env, ""), *TWO.split())
     for _ in range(2):
-        again = load_config(str(image.prepare(env, "")))
-        assert again.voters == {1, 2}
-        assert again.observers == {3}
+        reloaded = load_config(str(image.prepare(env, "")))
+        assert reloaded.voters == {1, 2}
+        assert reloaded.observers == {3}
         assert "server.3 is none of them" in capsys.readouterr().err
 
 
@@ -266,8 +266,8 @@ def test_health_check_works_before_the_server_is_a_member(
     members.write_text(TWO.replace(" ", "\n"))
     (config.parent / "myid").write_text("3\n")
     text = config.read_text()
-    more = f"initLimit=5\nsyncLimit=2\ndynamicConfigFile={members}\n"
-    config.write_text(text + more)
+    extra_lines = f"initLimit=5\nsyncLimit=2\ndynamicConfigFile={members}\n"
+    config.write_text(text + extra_lines)
     assert health(str(config)) == (SERVING, "serves as follower")
 
 

@@ -51,8 +51,8 @@ def test_client_port_defaults_to_2181_if_the_server_line_has_none() -> None:
     old = "server.1=a:2888:3888 server.2=b:2888:3888;2181"
     assert "clientPort=2181" in read({"ZOO_SERVERS": old, "ZOO_MY_ID": "1"}).lines
     assert "clientPort=2181" not in read({"ZOO_SERVERS": old, "ZOO_MY_ID": "2"}).lines
-    given = read({"ZOO_CFG_EXTRA": "clientPort=4"}).lines
-    assert [line for line in given if "clientPort" in line] == ["clientPort=4"]
+    lines = read({"ZOO_CFG_EXTRA": "clientPort=4"}).lines
+    assert [line for line in lines if "clientPort" in line] == ["clientPort=4"]
 
 
 @pytest.mark.parametrize(

@@ -25,8 +25,8 @@ _ARGUMENT_WORDS = frozenset(
 
 def suggested_commands(text: str) -> Iterator[str]:
     """Yield the commands in a text, without the prose that follows each."""
-    for found in re.finditer(r"(?<![\w/.~-])labctl +(?=\S)", text):
-        rest = _END.split(text[found.end() :], maxsplit=1)[0]
+    for match in re.finditer(r"(?<![\w/.~-])labctl +(?=\S)", text):
+        rest = _END.split(text[match.end() :], maxsplit=1)[0]
         if rest and not _NO_COMMAND.match(rest):
             yield f"labctl {_command_part(rest)}"
 
@@ -34,12 +34,12 @@ def suggested_commands(text: str) -> Iterator[str]:
 def _command_part(rest: str) -> str:
     """Return the command part of a sentence: `logs 2` from `logs 2 shows why`."""
     taken: list[str] = []
-    for found in _WORD.finditer(rest):
-        word = found[0].rstrip(",;:.)")
+    for match in _WORD.finditer(rest):
+        word = match[0].rstrip(",;:.)")
         if taken and re.fullmatch("[a-z]+", word) and not _is_argument(word, taken):
             break
         taken.append(word)
-        if word != found[0]:
+        if word != match[0]:
             break
     return " ".join(taken)
 

@@ -161,14 +161,14 @@ def _lead(
     stream.at(
         time_s, leader, events.LearnerJoined(learner, observer=False, accepted_epoch=0)
     )
-    heard = tuple(sorted((leader, learner)))
-    stream.at(time_s, leader, events.EpochProposed(epoch, heard, 2))
+    voter_ids = tuple(sorted((leader, learner)))
+    stream.at(time_s, leader, events.EpochProposed(epoch, voter_ids, 2))
     stream.at(time_s, learner, events.EpochAccepted(epoch, leader, already=False))
     time_s += 0.02
     for number, (node, event) in enumerate(synced(leader, learner, epoch, plan)):
         stream.at(time_s + number / 1000, node, event)
     time_s += 0.02
-    stream.at(time_s, leader, events.LeaderEstablished(epoch, heard, 2, 3))
+    stream.at(time_s, leader, events.LeaderEstablished(epoch, voter_ids, 2, 3))
     stream.at(time_s, leader, events.ServingClients(LEADING, epoch))
     for number, (node, event) in enumerate(serves(leader, learner, epoch)):
         stream.at(time_s + 0.001 + number / 1000, node, event)

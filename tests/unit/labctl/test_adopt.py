@@ -85,9 +85,9 @@ def test_config_lines_are_kept_except_an_unusable_data_dir(tmp_path: Path) -> No
     original = (CONF / "zoo_sample2.cfg").read_text().splitlines()
     text = adopted_cfg(lab, lab.node(2), "/e.jsonl")
     lines = text.splitlines()
-    gone = [line for line in original if line not in lines]
-    assert gone == [r"dataDir=D:\\zookeeper\\data2"]
-    assert rf"# {gone[0]}" in lines
+    dropped_lines = [line for line in original if line not in lines]
+    assert dropped_lines == [r"dataDir=D:\\zookeeper\\data2"]
+    assert rf"# {dropped_lines[0]}" in lines
     write_node(tmp_path / "n2", lab.node(2), text)
     config = load_config(str(tmp_path / "n2" / "zoo.cfg"))
     assert (config.my_id, config.client_host) == (2, "127.0.0.1")

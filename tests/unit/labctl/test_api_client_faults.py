@@ -8,8 +8,8 @@ from labctl.errors import TIMED_OUT, USAGE
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(seed=1) as opened:
-        yield opened
+    with Lab(seed=1) as started_lab:
+        yield started_lab
 
 
 def hold_ephemeral(lab, path):

@@ -63,8 +63,8 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
     params = {name: command.params for name, command in all_commands().items()}
     keys = {
         help_key(param, name)
-        for name, own in (params | {"": SHARED_PARAMS}).items()
-        for param in own
+        for name, own_params in (params | {"": SHARED_PARAMS}).items()
+        for param in own_params
         if not param.spec.hidden
     }
     source = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
@@ -74,9 +74,9 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
         english for english, chinese in texts.values() if english == chinese
     ]
     assert [one for one in untranslated if re.search(r"[.\])]$", one)] == []  # examples
-    shown = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
-    assert "投票节点数 [3]。" in shown
-    assert "…" not in shown
+    output = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
+    assert "投票节点数 [3]。" in output
+    assert "…" not in output
 
 
 @pytest.mark.parametrize(
@@ -126,8 +126,8 @@ def test_options_without_a_command_show_the_help_page(tmp_path: Path) -> None:
 def test_help_of_every_command_fits_80_columns(lang: str) -> None:
     for name, command in all_commands().items():
         rows = command_page(command, lang, 80)
-        told = "\n".join("".join(span.text for span in row) for row in rows)
-        assert [line for line in told.splitlines() if cell_len(line) > 80] == [], name
+        output = "\n".join("".join(span.text for span in row) for row in rows)
+        assert [line for line in output.splitlines() if cell_len(line) > 80] == [], name
 
 
 def test_unknown_command_or_flag_is_a_usage_error(tmp_path: Path) -> None:
@@ -209,12 +209,12 @@ def test_version_option_matches_the_version_command(tmp_path: Path) -> None:
 def test_square_brackets_of_a_help_text_are_shown(
     tmp_path: Path, command_name: str
 ) -> None:
-    shown = " ".join(
+    output = " ".join(
         labctl(tmp_path, command_name, "--help", COLUMNS="200").stdout.split()
     )
     for param in all_commands()[command_name].params:
         for word in CATALOG[help_key(param, command_name)][0].split():
-            assert word.rstrip(".") in shown, word
+            assert word.rstrip(".") in output, word
 
 
 HEAVY = {"docker", "kubernetes", "requests", "kazoo", "pydantic", "yaml", "asyncio"}
@@ -286,8 +286,8 @@ def test_ctrl_c_during_imports_exits_silently() -> None:
 def test_ignored_option_produces_a_warning(command, option):
     with Sandbox(seed=1) as sandbox:
         sandbox.run(["up"])
-        without = sandbox.run(command.split())
+        bare_result = sandbox.run(command.split())
         result = sandbox.run(f"{command} {option}".split())
-    assert "no effect" not in without.err
+    assert "no effect" not in bare_result.err
     assert f"{option.split()[0]}: no effect with {command.split()[1]}" in result.err
-    assert result.code == without.code
+    assert result.code == bare_result.code

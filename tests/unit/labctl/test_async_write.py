@@ -122,17 +122,17 @@ def reported_stages(
 def test_async_session_is_held_for_the_requested_time(
     after_s: float, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    lived: list[tuple[float, str, bool]] = []
+    sessions: list[tuple[float, str, bool]] = []
 
     async def live(_client: object, wanted: Any, seconds: float) -> bool:
         (helper,) = running(tmp_path)
-        lived.append((seconds, helper.stage, wanted()))
+        sessions.append((seconds, helper.stage, wanted()))
         return True
 
     messages = reported_stages(monkeypatch, tmp_path, live, after_s)
     assert messages == ["0x77", SENT]
     before = OPEN if math.isinf(after_s) else SEND_REQUESTED
-    assert lived == [
+    assert sessions == [
         (after_s, before, True),  # until it is asked for, or its time has come
         (math.inf, before, False),  # until there is a connection
         (60.0, SENT, True),
@@ -222,12 +222,12 @@ def test_async_command_is_recorded_with_its_options(
     recorded: tuple[str, ...],
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    given: list[list[str]] = []
+    commands: list[list[str]] = []
     specs: list[WriteSpec] = []
     fake_lab: Any = SimpleNamespace(
         topology=SimpleNamespace(lab="x"),
         folder=Path(),
-        record_command=lambda _verb, words, _nodes: given.append(words),
+        record_command=lambda _verb, words, _nodes: commands.append(words),
         console=SimpleNamespace(print=lambda _phrase: None),
     )
     monkeypatch.setattr(do, "select_nodes", lambda *_: [1])
@@ -240,7 +240,7 @@ def test_async_command_is_recorded_with_its_options(
     monkeypatch.setattr(do, "start_writer", leave_behind)
     options = do.DoOptions(["create /a 1"], "1", 6000)
     do.do_async(fake_lab, options, hold_s, after_s)
-    assert given == [["--async", *recorded, "create /a 1"]]
+    assert commands == [["--async", *recorded, "create /a 1"]]
     assert specs == [WriteSpec("x", "create /a 1", 1, 6000, after_s, hold_s)]
 
 

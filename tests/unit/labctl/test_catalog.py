@@ -24,20 +24,20 @@ def check(source, file):
 
 
 def test_catalog_entry_has_a_key_and_both_languages() -> None:
-    written = "# verdicts\n\nyes\nen quorum: {up}\nzh 法定人数：{up}\n"
-    assert parse_catalog(written, "lab.txt") == {
+    source = "# verdicts\n\nyes\nen quorum: {up}\nzh 法定人数：{up}\n"
+    assert parse_catalog(source, "lab.txt") == {
         "yes": ("quorum: {up}", "法定人数：{up}")
     }
 
 
 def test_multiline_entry_keeps_its_whitespace() -> None:
-    written = "two\nen    indented\nen\nen third\nzh 一\nzh 二\nzh 三\n"
-    assert parse_catalog(written, "")["two"] == ("   indented\n\nthird", "一\n二\n三")
+    source = "two\nen    indented\nen\nen third\nzh 一\nzh 二\nzh 三\n"
+    assert parse_catalog(source, "")["two"] == ("   indented\n\nthird", "一\n二\n三")
 
 
 def test_catalog_entry_can_have_patterns_and_sub_entries() -> None:
-    written = "full\n~ act No space\nen full\nzh 满\n.repair\nen df\nzh df\n"
-    assert parse_catalog(written, "") == {
+    source = "full\n~ act No space\nen full\nzh 满\n.repair\nen df\nzh df\n"
+    assert parse_catalog(source, "") == {
         "full": ("full", "满"),
         "full.repair": ("df", "df"),
     }

@@ -89,16 +89,16 @@ def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
 ) -> None:
     records = records_at(
         *(
-            (at_ms, node, kind(low, low + more, more + 1))
-            for at_ms, node, kind, low, more in sorted(drawn, key=lambda item: item[0])
+            (at_ms, node, kind(low, low + extra, extra + 1))
+            for at_ms, node, kind, low, extra in sorted(drawn, key=lambda item: item[0])
         )
     )
-    placed = causal_order(records)
-    assert sorted(r.id for r in placed) == sorted(r.id for r in records)
+    ordered = causal_order(records)
+    assert sorted(r.id for r in ordered) == sorted(r.id for r in records)
     for node in (1, 2, 3):
-        own = [record.seq for record in placed if record.node == node]
-        assert own == sorted(own)
-    assert causal_order(placed) == placed
+        own_seqs = [record.seq for record in ordered if record.node == node]
+        assert own_seqs == sorted(own_seqs)
+    assert causal_order(ordered) == ordered
 
 
 def test_buffered_records_are_released_in_causal_order() -> None:
@@ -120,10 +120,10 @@ def test_no_picture_shows_a_commit_above_its_proposal(name: str) -> None:
 
 def check_pictures(run: Recording) -> None:
     """Check that every format draws PROPOSAL, ACK and COMMIT from top to bottom."""
-    drawn = layout(run, whole(run)).arrows
-    assert all(item.y2 > item.y1 for item in drawn if item.arrow.received)
+    arrows = layout(run, whole(run)).arrows
+    assert all(item.y2 > item.y1 for item in arrows if item.arrow.received)
     proposed: dict[tuple[int, str], int] = {}
-    for item in sorted(drawn, key=lambda item: (item.y2, item.y1)):
+    for item in sorted(arrows, key=lambda item: (item.y2, item.y1)):
         kind, _, label = item.arrow.label.partition(" ")
         if kind == "PROPOSAL" and item.arrow.received:
             proposed.setdefault((item.arrow.target, label), item.y2)
@@ -149,5 +149,5 @@ def test_causal_cycle_does_not_move_a_stop_after_the_restart() -> None:
     records[0] = records[0]._replace(cause=(records[1].id,))
     records[1] = records[1]._replace(cause=(records[0].id,))
     records[3] = records[3]._replace(boot="another life", seq=1)
-    placed = [record.event for record in causal_order(records)]
-    assert placed.index(stopped) < placed.index(records[3].event)
+    ordered = [record.event for record in causal_order(records)]
+    assert ordered.index(stopped) < ordered.index(records[3].event)

@@ -76,8 +76,8 @@ class Ensemble:
         )
 
     def client(self) -> Client:
-        where = [(LOOPBACK, port) for port in self.ports]
-        return Client(0, where, History(), SESSION_MS, exit_check(self.lab))
+        addresses = [(LOOPBACK, port) for port in self.ports]
+        return Client(0, addresses, History(), SESSION_MS, exit_check(self.lab))
 
     async def do(self, client: Client, line: str) -> CommandResult:
         return await run_command(self.lab, client, parse_command(line), "do")

@@ -43,10 +43,10 @@ def home(tmp_path: Path) -> Path:
 
 def completion_environment(shell: str, line: str, home: Path) -> dict[str, str]:
     """Return the environment that a shell sets to request completions."""
-    typed = line.split()
-    at = len(typed) if line.endswith(" ") else len(typed) - 1
-    how = {
-        "bash": {"COMP_WORDS": line, "COMP_CWORD": str(at)},
+    typed_words = line.split()
+    index = len(typed_words) if line.endswith(" ") else len(typed_words) - 1
+    shell_env = {
+        "bash": {"COMP_WORDS": line, "COMP_CWORD": str(index)},
         "zsh": {"_TYPER_COMPLETE_ARGS": line},
         "fish": {
             "_TYPER_COMPLETE_ARGS": line,
@@ -55,7 +55,7 @@ def completion_environment(shell: str, line: str, home: Path) -> dict[str, str]:
     }[shell]
     return {
         **os.environ,
-        **how,
+        **shell_env,
         "LABCTL_HOME": str(home),
         "LABCTL_LANG": "en",
         "_LABCTL_COMPLETE": f"complete_{shell}",
@@ -77,8 +77,8 @@ def parse_completions(shell: str, answer: str) -> list[str]:
         return [line.split("\t")[0] for line in answer.splitlines() if line]
     if answer.strip() == "_files":
         return []
-    inside = answer[answer.index("((") + 2 : answer.rindex("))")]
-    return [row.split('":"')[0].strip('"') for row in inside.splitlines()]
+    inner_text = answer[answer.index("((") + 2 : answer.rindex("))")]
+    return [row.split('":"')[0].strip('"') for row in inner_text.splitlines()]
 
 
 @pytest.mark.parametrize(
@@ -105,13 +105,13 @@ def parse_completions(shell: str, answer: str) -> list[str]:
 def test_completion_offers_the_expected_candidates(
     line: str, offered: set[str], home: Path
 ) -> None:
-    found = parse_completions("bash", request_completions("bash", line, home))
+    completions = parse_completions("bash", request_completions("bash", line, home))
     assert offered
     if "1," in line:  # and the roles
-        assert offered <= set(found)
-        assert "1,1" not in found
+        assert offered <= set(completions)
+        assert "1,1" not in completions
     else:
-        assert set(found) == offered
+        assert set(completions) == offered
 
 
 @pytest.mark.parametrize("shell", SHELLS)
@@ -121,13 +121,13 @@ def test_completion_offers_the_expected_candidates(
 def test_completion_is_the_same_in_every_shell(
     shell: str, line: str, home: Path
 ) -> None:
-    found = parse_completions(shell, request_completions(shell, line, home))
+    completions = parse_completions(shell, request_completions(shell, line, home))
     expected = {
         "labctl st": {"status", "start", "stop", "step"},
         "labctl heal --lab wide ": {"f7", "all"},
         "labctl --no": set(),
     }
-    assert set(found) == expected[line]
+    assert set(completions) == expected[line]
 
 
 @pytest.mark.parametrize(
@@ -150,16 +150,16 @@ def test_completion_never_prints_an_error(shell: str, line: str, home: Path) -> 
 
 def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
     """Completion must not parse exercises, contact Docker or import handlers."""
-    listed = tmp_path / "modules"
+    modules_path = tmp_path / "modules"
     for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
         subprocess.run(
-            [sys.executable, "-c", _LISTS_MODULES, str(listed)],
+            [sys.executable, "-c", _LISTS_MODULES, str(modules_path)],
             env=completion_environment("bash", line, home),
             cwd=ROOT,
             stdout=subprocess.DEVNULL,
             check=True,
         )
-        modules = listed.read_text().split()
+        modules = modules_path.read_text().split()
         assert set(modules) & HEAVY == set()
         assert len(modules) <= limit, line
 
@@ -185,13 +185,13 @@ def test_completion_works_in_a_real_bash(home: Path, tmp_path: Path) -> None:
     with terminal.Terminal(tmp_path, environment) as shell:
         code, _ = shell.run("source <(labctl --show-completion)")
         assert code == 0
-        for typed, completed in (
+        for prefix, completed in (
             ("labctl expl", "labctl explain "),
             ("labctl ex start first", "labctl ex start first-quorum "),
             ("labctl status --lab w", "labctl status --lab wide "),
         ):
             shell.press("C-l")
-            shell.keys(typed)
+            shell.keys(prefix)
             shell.press("Tab")
             shell.wait_until(completed.rstrip())
             shell.press("C-u")

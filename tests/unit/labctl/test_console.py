@@ -71,13 +71,13 @@ def test_ascii_mode_has_a_distinct_symbol_for_each_state(
 def test_a_terminal_that_cannot_encode_glyphs_gets_ascii(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    written = io.BytesIO()
-    latin = io.TextIOWrapper(written, encoding="latin-1")
+    buffer = io.BytesIO()
+    latin = io.TextIOWrapper(buffer, encoding="latin-1")
     monkeypatch.setattr("sys.stdout", latin)
     console = Console("en")
     console.narrate(Line(0.0, 2, STORY, Text("ElectionDecided.leads"), None))
     latin.flush()
-    assert b"? -> L LEADING" in written.getvalue()
+    assert b"? -> L LEADING" in buffer.getvalue()
 
 
 def test_an_error_is_one_line_and_one_hint(capsys: pytest.CaptureFixture[str]) -> None:

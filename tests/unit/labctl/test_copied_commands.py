@@ -68,8 +68,8 @@ def with_sample_values(sentence: str) -> str:
 
 
 def of_phrases() -> Iterator[tuple[str, str]]:
-    for key, both in CATALOG.items():
-        for sentence in both:
+    for key, texts in CATALOG.items():
+        for sentence in texts:
             yield from (
                 (key, command)
                 for command in suggested_commands(with_sample_values(sentence))
@@ -85,9 +85,9 @@ def of_pages() -> Iterator[tuple[str, str]]:
         page = path.read_text(encoding="utf-8")
         page = re.sub(r"(?ms)^for .*?^done$", "", page)  # loops are for bash only
         pattern = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
-        found = [line or span for line, span in pattern.findall(page)]
-        found += suggested_commands(pattern.sub("", page))
-        yield from ((path.name, command) for command in found)
+        commands = [line or span for line, span in pattern.findall(page)]
+        commands += suggested_commands(pattern.sub("", page))
+        yield from ((path.name, command) for command in commands)
 
 
 def of_exercises() -> Iterator[tuple[str, str]]:
@@ -98,8 +98,8 @@ def of_exercises() -> Iterator[tuple[str, str]]:
         elif isinstance(value, str):
             yield re.sub(r"\{\w+\}", "/a", value)
 
-    ours = ROOT / "labctl" / "classroom" / "exercises" / "template.yaml"
-    for path in (ours, *sorted((ROOT / "conf").rglob("*.yaml"))):
+    template_path = ROOT / "labctl" / "classroom" / "exercises" / "template.yaml"
+    for path in (template_path, *sorted((ROOT / "conf").rglob("*.yaml"))):
         for message in strings(yaml.safe_load(path.read_text(encoding="utf-8"))):
             if message.startswith("labctl "):
                 yield path.name, message
@@ -113,25 +113,25 @@ def of_exercises() -> Iterator[tuple[str, str]]:
 def all_suggestions() -> frozenset[tuple[str, str]]:
     """Return every suggested command, with the place that suggests it."""
     sources = (of_phrases(), of_help(), of_pages(), of_exercises())
-    found = [set(source) for source in sources]
-    assert min(map(len, found)) > 50, "a source has fallen silent"
-    return frozenset().union(*found)
+    command_sets = [set(source) for source in sources]
+    assert min(map(len, command_sets)) > 50, "a source has fallen silent"
+    return frozenset().union(*command_sets)
 
 
 @pytest.mark.parametrize("shell", SPECIAL)
 def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) -> None:
-    bare, quoted = SPECIAL[shell]
+    unquoted, quoted = SPECIAL[shell]
     problems = [
         (location, command)
         for location, command in all_suggestions()
-        if re.search(bare, re.sub(r'"[^"]*"', "", command))
+        if re.search(unquoted, re.sub(r'"[^"]*"', "", command))
         or any(re.search(quoted, inner) for inner in re.findall(r'"([^"]*)"', command))
     ]
     assert not problems
 
 
 def words_of(command: str) -> list[str]:
-    return [quoted or bare for quoted, bare in _WORD.findall(command)]
+    return [quoted or unquoted for quoted, unquoted in _WORD.findall(command)]
 
 
 def test_suggested_commands_use_only_known_commands_and_options() -> None:
@@ -170,12 +170,12 @@ def test_bash_splits_suggested_commands_into_the_intended_arguments() -> None:
 
 
 def test_next_step_suggestions_contain_no_placeholders() -> None:
-    lines = [both for both in CATALOG.values() if both[0].startswith("next ")]
+    lines = [texts for texts in CATALOG.values() if texts[0].startswith("next ")]
     assert len(lines) > 15
     commands = [
         command
-        for both in lines
-        for message in both
+        for texts in lines
+        for message in texts
         for command in suggested_commands(with_sample_values(message))
     ]
     assert not [

@@ -68,11 +68,11 @@ def test_read_write_mix_is_parsed_and_validated():
 
 def test_tree_diff_lists_changed_and_missing_znodes():
     old, new = Znode("1", 0, 0, 5), Znode("2", 1, 0, 9)
-    one = Tree(1, 9, {"/": old, "/a": new, "/b": old})
+    first_tree = Tree(1, 9, {"/": old, "/a": new, "/b": old})
     other = Tree(3, 5, {"/": old, "/a": old, "/c": old})
     expected = {"/a": (new, old), "/b": (old, None), "/c": (None, old)}
-    assert differences(one, other) == expected
-    assert differences(one, one) == {}
+    assert differences(first_tree, other) == expected
+    assert differences(first_tree, first_tree) == {}
 
 
 def call(cxid: int, kind: str, time_s: float, zxid: int, **how: object) -> Call:
@@ -91,8 +91,8 @@ def history() -> History:
         1, "create", 1, 101, data="0", value="/load", stat=znode_stat(101, 101, 0)
     )
     changed = call(2, "set", 2, 102, data="1", stat=znode_stat(101, 102, 1))
-    late = call(1, "get", 3, 101, value="0", stat=znode_stat(101, 101, 0))
-    return History([created, changed, late._replace(client=1, session=8, order=1)])
+    late_call = call(1, "get", 3, 101, value="0", stat=znode_stat(101, 101, 0))
+    return History([created, changed, late_call._replace(client=1, session=8, order=1)])
 
 
 def log(*zxids: int, session: int = SESSION, path: str = "/load") -> dict[int, bytes]:
@@ -120,15 +120,15 @@ def test_stale_read_is_reported_but_is_not_a_violation(tmp_path: Path):
     assert [(item.read.zxid, item.missed.zxid) for item in stale] == [(101, 102)]
     assert 899 < stale[0].late_ms < 901
     assert synced == []
-    found = check_file(saved(tmp_path, history()), [log(101, 102)])
-    assert (found.by_zxid, found.by_order, found.code) == ([], [], DONE)
+    result = check_file(saved(tmp_path, history()), [log(101, 102)])
+    assert (result.by_zxid, result.by_order, result.code) == ([], [], DONE)
 
 
 def test_acknowledged_write_missing_from_all_logs_is_a_violation(tmp_path: Path):
-    found = check_file(saved(tmp_path, history()), [log(101)])
-    assert found.code == BROKEN
-    assert found.by_zxid is not None
-    assert "is lost" in found.by_zxid[0]
+    result = check_file(saved(tmp_path, history()), [log(101)])
+    assert result.code == BROKEN
+    assert result.by_zxid is not None
+    assert "is lost" in result.by_zxid[0]
 
 
 def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
@@ -140,10 +140,10 @@ def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
 
 def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
     recorded = history()
-    wrong = call(3, "set", 4, 103, data="2", stat=znode_stat(101, 103, 5))
-    recorded.calls.append(wrong)
-    found = check_file(saved(tmp_path, recorded), [log(101, 102, 103)])
-    assert (len(found.by_order), found.code) == (1, BROKEN)
+    bad_call = call(3, "set", 4, 103, data="2", stat=znode_stat(101, 103, 5))
+    recorded.calls.append(bad_call)
+    result = check_file(saved(tmp_path, recorded), [log(101, 102, 103)])
+    assert (len(result.by_order), result.code) == (1, BROKEN)
 
 
 @pytest.mark.parametrize("servers", [[], [{}], [log(102)]])

@@ -139,10 +139,10 @@ def test_each_config_mistake_is_reported_with_its_severity(
 
 def test_finding_gives_the_file_and_line_number(tmp_path: Path):
     paths = ensemble(tmp_path, add("forceSync=no"))
-    where = [
+    locations = [
         finding.where for finding in findings_for(paths) if finding.key == "no-fsync"
     ]
-    assert where == [f"{paths[0]}:{len(GOOD) + 3}"]
+    assert locations == [f"{paths[0]}:{len(GOOD) + 3}"]
 
 
 @pytest.mark.parametrize(
@@ -192,9 +192,9 @@ def test_doctor_exits_with_1_when_something_must_be_fixed(
 ):
     paths = ensemble(tmp_path, add("forceSync=no"))
     assert Console("en").render(report.doctor(paths)) == 1
-    shown = capsys.readouterr().out
-    assert "✕ fix it" in shown
-    assert "why     writes are acknowledged before" in shown
+    output = capsys.readouterr().out
+    assert "✕ fix it" in output
+    assert "why     writes are acknowledged before" in output
     with pytest.raises(LabError):
         Console("en").render(report.doctor([tmp_path / "none.cfg"]))
 

@@ -35,8 +35,8 @@ def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
 )
 def test_variables_are_interpolated_as_in_compose(written: str, read: str) -> None:
     (document,) = documents(f"a: ['{written}']")
-    (found,) = interpolated(document, GIVEN).entries["a"].items
-    assert found.text == read
+    (item,) = interpolated(document, GIVEN).entries["a"].items
+    assert item.text == read
 
 
 def test_variable_expansion_is_limited_in_size() -> None:
@@ -126,11 +126,11 @@ def test_pod_host_names_must_match_the_headless_service(
     path.write_text(
         PODS.replace("SAID", expected_text).replace("CALLED", called) + service
     )
-    found = report.check_files([path], lambda _: [ELSEWHERE])
-    named = [
-        finding.params["right"] for finding in found if finding.key == "c-pod-names"
+    findings = report.check_files([path], lambda _: [ELSEWHERE])
+    suggestions = [
+        finding.params["right"] for finding in findings if finding.key == "c-pod-names"
     ]
-    assert named == ([right] if right else [])
+    assert suggestions == ([right] if right else [])
 
 
 def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -> None:
@@ -155,11 +155,11 @@ def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
     path = tmp_path / "zoo.cfg"
     for folder, severity in ((tmp_path, [FIX]), (tmp_path.parent, [])):
         path.write_text(f"dataDir=/srv/zk\ndynamicConfigFile={folder}/zoo.dynamic\n")
-        found = report.check_files([path], lambda _: [HERE])
-        graded = [
-            finding.severity for finding in found if finding.key == "dynamic-missing"
+        findings = report.check_files([path], lambda _: [HERE])
+        severities = [
+            finding.severity for finding in findings if finding.key == "dynamic-missing"
         ]
-        assert graded == severity
+        assert severities == severity
 
 
 def test_control_characters_are_escaped() -> None:

@@ -48,7 +48,7 @@ def test_measured_offset_still_applies_when_the_engine_is_unreachable(
 
 def test_past_events_keep_their_time_when_the_engine_falls_behind():
     offsets = [Offset(1000, 0), Offset(2000, -60_000)]
-    assert [local_ms(at, offsets) for at in (1500, 2500)] == [1500, 62_500]
+    assert [local_ms(time_ms, offsets) for time_ms in (1500, 2500)] == [1500, 62_500]
 
 
 def test_event_after_an_unmeasured_jump_stays_before_the_next_command():

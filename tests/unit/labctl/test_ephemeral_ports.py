@@ -27,9 +27,9 @@ def kernel(folder: Path, reserved: str = "") -> Path:
 
 def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> None:
     assert ephemeral_range(kernel(tmp_path)) == LINUX
-    told = ephemeral_range(kernel(tmp_path, "40000-40002,50000"))
-    assert told is not None
-    assert told.of([22000, 32768, 40001, 40003, 50000, 60999, 61000]) == [
+    port_range = ephemeral_range(kernel(tmp_path, "40000-40002,50000"))
+    assert port_range is not None
+    assert port_range.of([22000, 32768, 40001, 40003, 50000, 60999, 61000]) == [
         *(32768, 40003, 60999)
     ]
     assert ephemeral_range(tmp_path / "elsewhere") is None
@@ -94,7 +94,7 @@ def test_doctor_checks_existing_labs_for_ephemeral_ports(
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
     monkeypatch.setattr(machine, "ephemeral_range", lambda: LINUX)
     topology.save(planned(base_port), tmp_path / "labs" / "x")
-    (found,) = [
+    (finding,) = [
         f for f in machine.examine() if f.key in ("ports-ephemeral", "ports-kept")
     ]
-    assert (found.key, found.severity) == (key, severity)
+    assert (finding.key, finding.severity) == (key, severity)

@@ -89,9 +89,9 @@ def test_jitter_must_not_exceed_the_delay() -> None:
         == grammar.parse_delay("300ms±50ms")
         == (300, 50)
     )
-    for wrong in ("10ms±20ms", "±5ms", "soon"):
+    for bad_value in ("10ms±20ms", "±5ms", "soon"):
         with pytest.raises(LabError) as raised:
-            grammar.parse_delay(wrong)
+            grammar.parse_delay(bad_value)
         assert raised.value.message.key == "span.unknown"
 
 
@@ -102,12 +102,12 @@ def test_ledger_returns_only_the_active_faults_of_a_node(tmp_path: Path) -> None
     soon = time.time() * 1000 + 60_000
     ledger.add(Entry(ledger.next_id(), "cut", "", soon, {1: {"link-faults": [part]}}))
     ledger.add(Entry(ledger.next_id(), "cut", "", 1.0, {1: {"link-faults": [part]}}))
-    left = [
+    remaining_ms = [
         order["for_ms"] for order in Ledger(tmp_path).commands_for(1)["link-faults"]
     ]
-    assert left[0] == 0
-    assert 50_000 < left[1] <= 60_000
-    assert len(left) == 2
+    assert remaining_ms[0] == 0
+    assert 50_000 < remaining_ms[1] <= 60_000
+    assert len(remaining_ms) == 2
     assert Ledger(tmp_path).commands_for(2) == {}
     Ledger(tmp_path).drop("f1")
     assert [entry.id for entry in Ledger(tmp_path).active()] == ["f2"]
@@ -139,15 +139,15 @@ def test_per_node_rows_of_one_fault_are_merged() -> None:
 
 def partitioned_cluster(*, minority: str) -> ClusterState:
     """Return a cluster in which n2 leads n1, and n3 is isolated in the given state."""
-    world = initial_state((1, 2, 3), ())
+    state = initial_state((1, 2, 3), ())
     peers = {
         sid: peer._replace(up=True, serving=sid != 3, leader=2 if sid != 3 else 0)
-        for sid, peer in world.peers.items()
+        for sid, peer in state.peers.items()
     }
     peers[1] = peers[1]._replace(state="FOLLOWING", epoch=1)
     peers[2] = peers[2]._replace(state="LEADING", epoch=1, learners=frozenset({1}))
     peers[3] = peers[3]._replace(state=minority, serving=minority != "LOOKING")
-    return world._replace(peers=peers)
+    return state._replace(peers=peers)
 
 
 ALONE = frozenset({(1, 3), (3, 1), (2, 3), (3, 2)})
@@ -160,11 +160,11 @@ def test_partition_settles_once_the_minority_is_looking() -> None:
 
 
 def test_one_way_cut_does_not_count_as_a_partition() -> None:
-    world = partitioned_cluster(minority="LOOKING")
-    assert islands(world, ALONE) == ((1, 2), (3,))
-    assert islands(world, frozenset({(3, 2)})) is None
-    assert islands(world, frozenset({(3, 2), (2, 3)})) is None
-    assert settled(world, frozenset({(3, 2)}))
+    state = partitioned_cluster(minority="LOOKING")
+    assert islands(state, ALONE) == ((1, 2), (3,))
+    assert islands(state, frozenset({(3, 2)})) is None
+    assert islands(state, frozenset({(3, 2), (2, 3)})) is None
+    assert settled(state, frozenset({(3, 2)}))
 
 
 def test_chaos_plan_depends_only_on_the_seed_and_server_ids() -> None:
@@ -205,8 +205,8 @@ def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
 
     def lingering(runtime, sid):
         real = run(runtime, sid)
-        gone = clock.monotonic() >= exits.get(sid, 0)
-        return real if gone else real._replace(condition=UP)
+        has_exited = clock.monotonic() >= exits.get(sid, 0)
+        return real if has_exited else real._replace(condition=UP)
 
     with Sandbox(seed=1) as sandbox:
         sandbox.run(["up"])

@@ -18,8 +18,8 @@ def program(path):
 @pytest.fixture
 def homebrew(tmp_path, monkeypatch):
     """Redirect the Homebrew prefixes to a temporary folder; return the Intel one."""
-    moved = [f"{tmp_path}{root}" for root in distribution._HOMEBREW]
-    monkeypatch.setattr(distribution, "_HOMEBREW", moved)
+    moved_roots = [f"{tmp_path}{root}" for root in distribution._HOMEBREW]
+    monkeypatch.setattr(distribution, "_HOMEBREW", moved_roots)
     monkeypatch.setattr(distribution, "DEBIAN", tmp_path / "none")
     monkeypatch.setenv("PATH", str(tmp_path / "bin"))
     monkeypatch.delenv("JAVA_HOME", raising=False)

@@ -18,10 +18,10 @@ def delay_rule(to: int, delay_ms: int) -> dict[str, object]:
 
 
 def test_firewall_script_first_clears_the_previous_rules() -> None:
-    nothing = script([], ADDRESSES.__getitem__).splitlines()
-    assert any("-F QUORUMLAB" in line for line in nothing)
-    assert any("tc qdisc del" in line for line in nothing)
-    assert not [line for line in nothing if "DROP" in line or "netem" in line]
+    empty_script = script([], ADDRESSES.__getitem__).splitlines()
+    assert any("-F QUORUMLAB" in line for line in empty_script)
+    assert any("tc qdisc del" in line for line in empty_script)
+    assert not [line for line in empty_script if "DROP" in line or "netem" in line]
 
 
 def test_firewall_script_drops_traffic_to_each_peer_with_an_address() -> None:
@@ -35,8 +35,8 @@ def test_each_delayed_link_gets_its_own_netem_band() -> None:
         [delay_rule(1, 300), delay_rule(2, 80)], ADDRESSES.__getitem__
     ).splitlines()
     assert "tc qdisc add dev eth0 root handle 1: prio bands 5" in lines
-    waits = [line.partition("parent ")[2] for line in lines if "netem" in line]
-    assert waits == ["1:4 netem delay 300ms 5ms", "1:5 netem delay 80ms 5ms"]
+    delays = [line.partition("parent ")[2] for line in lines if "netem" in line]
+    assert delays == ["1:4 netem delay 300ms 5ms", "1:5 netem delay 80ms 5ms"]
     flows = [line.split("match ip dst ")[1] for line in lines if "u32" in line]
     assert flows == ["10.0.0.2/32 flowid 1:4", "10.0.0.3/32 flowid 1:5"]
 

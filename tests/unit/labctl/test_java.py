@@ -54,9 +54,9 @@ def test_impl_with_an_image_selects_the_docker_runtime():
 
 
 def test_random_java_node_is_chosen_only_once():
-    drawn = choose(LAB, ["random=java"])
-    assert len(drawn.java) == 1
-    assert all(choose(drawn, ["random=java"]) == drawn for _ in range(20))
+    topology = choose(LAB, ["random=java"])
+    assert len(topology.java) == 1
+    assert all(choose(topology, ["random=java"]) == topology for _ in range(20))
 
 
 @pytest.mark.parametrize(("word", "version"), [("random=python", 1), ("2=java", 2)])
@@ -97,8 +97,8 @@ def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, reason):
 
 
 def test_compare_reports_a_znode_missing_from_one_ensemble():
-    same = {("answer", "1: ls /"): "OK"}
-    outcomes = {"python": same, "java": {**same, ("tree", "n1 /a"): "OK"}}
+    shared = {("answer", "1: ls /"): "OK"}
+    outcomes = {"python": shared, "java": {**shared, ("tree", "n1 /a"): "OK"}}
     assert list(differences(outcomes)) == [
         Difference("tree", "n1 /a", {"python": None, "java": "OK"})
     ]

@@ -16,17 +16,17 @@ def failures(*happened):
     stream = Stream()
     for node, event in [(1, started(1)), (2, started(2)), *happened]:
         stream.at(0.0, node, event)
-    world = initial_state((1, 2, 3), ())
+    state = initial_state((1, 2, 3), ())
     for record in stream.records:
-        world = advance(world, record)
+        state = advance(state, record)
     return [
-        text(finding, ENGLISH) for finding in join_failures(world, stream.records, 1)
+        text(finding, ENGLISH) for finding in join_failures(state, stream.records, 1)
     ]
 
 
 def test_repeated_failure_is_shown_once():
-    lost = (1, events.LeaderLost(2, OLDER, 5))
-    assert failures(lost, lost) == [
+    loss_event = (1, events.LeaderLost(2, OLDER, 5))
+    assert failures(loss_event, loss_event) == [
         "n1 could not follow n2: it has accepted epoch 3 and may not follow a leader"
         " of the older epoch 2"
     ]

@@ -40,14 +40,14 @@ def test_the_current_context_is_the_default(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize("abrupt", [False, True])
 def test_pod_log_interrupted_at_any_byte_yields_each_line_once(abrupt):
-    written = [
+    log_lines = [
         ("1.1", "a"),
         ("2.1", "same"),
         ("2.1", "same"),
         ("2.5", "b"),
         ("3.0", "c"),
     ]
-    log = [f"2024-02-11T08:20:0{at}Z {line}\n" for at, line in written]
+    log = [f"2024-02-11T08:20:0{stamp}Z {line}\n" for stamp, line in log_lines]
 
     class Cut(cluster.Cluster):
         def __init__(self, cuts):

@@ -16,11 +16,11 @@ SHIPPED = Path(__file__).parents[3] / "conf" / "lab.yaml"
 
 
 def test_command_line_options_override_the_lab_file() -> None:
-    found = read_lab_file(SHIPPED, LabSpec(nodes=5, runtime="process"))
-    assert found.spec == LabSpec(
+    spec = read_lab_file(SHIPPED, LabSpec(nodes=5, runtime="process"))
+    assert spec.spec == LabSpec(
         nodes=5, runtime="process", dynamic=True, settings={"snapCount": "1000"}
     )
-    assert not found.together
+    assert not spec.together
 
 
 def test_lab_file_settings_override_defaults_in_every_zoo_cfg(tmp_path: Path) -> None:

@@ -73,25 +73,25 @@ def narrate_as_text(
 
 def led_by(leader: int) -> ClusterState:
     """Return a cluster whose three nodes serve under this leader in epoch 1."""
-    world = initial_state((1, 2, 3), ())
+    state = initial_state((1, 2, 3), ())
     for sid in (1, 2, 3):
-        leads = sid == leader
-        world = with_peer(
-            world,
+        is_leader = sid == leader
+        state = with_peer(
+            state,
             NodeState(
                 sid,
                 voter=True,
                 up=True,
-                state="LEADING" if leads else "FOLLOWING",
+                state="LEADING" if is_leader else "FOLLOWING",
                 phase="broadcast",
                 leader=leader,
                 epoch=1,
                 serving=True,
-                learners=frozenset({1, 2, 3} - {leader}) if leads else frozenset(),
+                learners=frozenset({1, 2, 3} - {leader}) if is_leader else frozenset(),
                 reported_unreachable=True,
             ),
         )
-    return world
+    return state
 
 
 def test_every_published_event_has_a_narrator() -> None:
@@ -124,8 +124,8 @@ def test_text_used_without_params_has_no_placeholders() -> None:
     for path in Path(labctl.__file__).parent.rglob("*.py"):
         source = path.read_text(encoding="utf-8")
         for key in re.findall(r'\bText\("([^"]+)"\)', source):
-            needs = CATALOG[key][0].replace("{lab}", "")  # the screen knows it
-            assert "{" not in needs, f"{path.name}: {key}"
+            template = CATALOG[key][0].replace("{lab}", "")  # the screen knows it
+            assert "{" not in template, f"{path.name}: {key}"
 
 
 def test_every_lab_error_call_supplies_its_placeholders() -> None:
@@ -154,9 +154,9 @@ def test_chinese_sentences_use_chinese_punctuation() -> None:
 
 
 def test_lists_use_the_separator_of_their_language() -> None:
-    near = Text("usage.no-verb.near", {"verb": "kall", "names": ("kill", "call")})
-    assert "kill, call" in text(near, "en")
-    assert "kill、call" in text(near, "zh")
+    suggestion = Text("usage.no-verb.near", {"verb": "kall", "names": ("kill", "call")})
+    assert "kill, call" in text(suggestion, "en")
+    assert "kill、call" in text(suggestion, "zh")
 
 
 def narrated_keys() -> set[str]:
@@ -184,8 +184,8 @@ def test_every_catalog_text_is_used() -> None:
     options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
     bugs = {f"bug.{name}" for name in BUGS}
     for key in set(CATALOG) - options - bugs - narrated_keys():
-        named = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"
-        assert any(name in code for name in named) or key.startswith(families), key
+        literals = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"
+        assert any(name in code for name in literals) or key.startswith(families), key
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -196,11 +196,11 @@ def test_first_quorum_narration_matches_the_golden_file(lang: str) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_leader_crash_narration_matches_the_golden_file(lang: str) -> None:
-    world = led_by(2)
-    world = with_peer(world, NodeState(2, voter=True))
+    state = led_by(2)
+    state = with_peer(state, NodeState(2, voter=True))
     _approve(
         f"narration-leader-killed.{lang}.txt",
-        narrate_as_text(leader_killed(), world, lang),
+        narrate_as_text(leader_killed(), state, lang),
     )
 
 
@@ -210,14 +210,14 @@ def _approve(name: str, story: list[str]) -> None:
 
 def test_vote_change_narration_names_the_deciding_rule() -> None:
     stream = Stream()
-    for because, old_zxid, old_epoch in (
+    for reason, old_zxid, old_epoch in (
         ("higher id", 5, 1),  # the numbers decide, not what the server claims
         ("newer zxid", 5, 2),
         ("higher id", 7, 2),
         ("newer round", 9, 2),
         ("newer zxid", 9, 2),
     ):
-        change = events.VoteChanged(3, 1, 2, because, 2, old_zxid, 7, old_epoch, 2)
+        change = events.VoteChanged(3, 1, 2, reason, 2, old_zxid, 7, old_epoch, 2)
         stream.at(0.0, 1, change)
     reasons = [
         line.partition(" | ")[2] for line in narrate_as_text(stream, led_by(2), ENGLISH)
@@ -265,9 +265,9 @@ def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(0.0, 2, events.LeadershipLost("no-quorum", (2,), 2))
-    lost, over = narrate_as_text(stream, led_by(2), ENGLISH)
-    assert "no majority, may not lead" in lost
-    assert "only 1 of 3 with it: n2; need 2" in over
+    loss_line, second_line = narrate_as_text(stream, led_by(2), ENGLISH)
+    assert "no majority, may not lead" in loss_line
+    assert "only 1 of 3 with it: n2; need 2" in second_line
 
 
 @pytest.mark.parametrize(
@@ -294,8 +294,8 @@ def test_each_sync_mode_is_narrated_with_its_reason(
 
 
 def test_every_sync_reason_has_a_text_in_both_languages() -> None:
-    for because in ("same", "behind", "ahead", "unknown-tail", "other-epoch"):
-        assert len(CATALOG[f"SyncPlanned.{because}"]) == len(LANGUAGES)
+    for reason in ("same", "behind", "ahead", "unknown-tail", "other-epoch"):
+        assert len(CATALOG[f"SyncPlanned.{reason}"]) == len(LANGUAGES)
 
 
 def test_a_higher_id_does_not_overthrow_a_leader() -> None:
@@ -324,8 +324,8 @@ def test_event_from_an_unknown_node_is_not_narrated() -> None:
 
 
 def test_cluster_state_tracks_the_final_leader() -> None:
-    _, world = lines(first_quorum(), initial_state((1, 2, 3), ()))
-    leader = world.leader()
+    _, state = lines(first_quorum(), initial_state((1, 2, 3), ()))
+    leader = state.leader()
     assert leader is not None
     assert (leader.sid, leader.epoch, leader.learners) == (2, 1, frozenset({1, 3}))
 

@@ -72,8 +72,8 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
 
 def test_why_json_keeps_the_old_mend_field() -> None:
     repair = Text("why.repair.start", {"short": 1, "pick": "1"})
-    lost = Reason(0, 0, Text("nothing"), (), None, (), (), repair)
-    message = why.document(lost, "en")
+    reason = Reason(0, 0, Text("nothing"), (), None, (), (), repair)
+    message = why.document(reason, "en")
     assert message["mend"] == message["repair"] == text(repair, "en")
 
 
@@ -82,8 +82,8 @@ def test_check_json_keeps_the_old_witness_field(
 ) -> None:
     console = Console("en")
     console.quiet = True
-    found = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
-    console.render(check.HistoryReport(Path("h.jsonl"), found, topology=None))
+    result = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
+    console.render(check.HistoryReport(Path("h.jsonl"), result, topology=None))
     output = printed_json(capsys)
     assert output["witness"] == output["zxid_order"] == ["rule 1: broken"]
 
@@ -128,15 +128,15 @@ def test_wait_sent_returns_once_the_async_write_is_sent(
     lab: Any = SimpleNamespace(folder=tmp_path, look=lambda: (), console=console)
     with registered(tmp_path, "async", "create /a 1") as path:
         set_stage(path, SEND_REQUESTED)
-        looked: list[float] = []
+        poll_times: list[float] = []
 
         def leaves(pause_s: float) -> None:
-            looked.append(pause_s)
+            poll_times.append(pause_s)
             set_stage(path, SENT)
 
         monkeypatch.setattr("labctl.system.clock.sleep", leaves)
         wait(lab, "sent", 3600.0)
-    assert len(looked) == 1
+    assert len(poll_times) == 1
 
 
 @pytest.mark.parametrize("page", PAGES)

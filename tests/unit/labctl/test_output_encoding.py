@@ -17,19 +17,19 @@ from tests.forked import ROOT
 
 def printed_through(encoding: str, write: str) -> str:
     """Return the text as it comes out of a stream with this encoding."""
-    behind = io.BytesIO()
-    stream = io.TextIOWrapper(behind, encoding=encoding)
+    buffer = io.BytesIO()
+    stream = io.TextIOWrapper(buffer, encoding=encoding)
     configure_stream(stream)
     stream.write(write)
     stream.flush()
-    return behind.getvalue().decode(encoding)
+    return buffer.getvalue().decode(encoding)
 
 
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252", "cp437", "gbk"])
 def test_unencodable_characters_are_escaped_as_in_json(encoding: str) -> None:
     text = "né 中文 🦆"
-    shown = printed_through(encoding, json.dumps(text, ensure_ascii=False))
-    assert json.loads(shown) == text
+    output = printed_through(encoding, json.dumps(text, ensure_ascii=False))
+    assert json.loads(output) == text
 
 
 def test_unencodable_symbols_fall_back_to_ascii() -> None:

@@ -135,17 +135,17 @@ def test_file_tail_returns_only_complete_lines(tmp_path: Path) -> None:
         file.flush()
         assert tail.read() == ["two"]
     tail.close()
-    late = FileTail(path)
-    assert late.read() == []
-    late.close()
+    late_tail = FileTail(path)
+    assert late_tail.read() == []
+    late_tail.close()
 
 
 def test_file_tail_continues_from_where_last_lines_ended(tmp_path: Path) -> None:
     path = tmp_path / "log"
     path.write_text("".join(f"line {number}\n" for number in range(1000)) + "half")
-    lines, behind = last_lines(path, 2)
+    lines, offset = last_lines(path, 2)
     assert lines == ["line 998", "line 999"]
-    tail = FileTail(path, at=behind)
+    tail = FileTail(path, at=offset)
     with path.open("a") as file:
         file.write(" done\n")
     assert tail.read() == ["half done"]
@@ -219,11 +219,11 @@ def test_node_is_found_by_boot_id_if_its_pid_was_never_written(
     child = starter.children[1]
     assert isinstance(child, subprocess.Popen)
     record = tmp_path / "n1" / "run.json"
-    written = json.loads(record.read_text())
+    run_file = json.loads(record.read_text())
     try:
-        record.write_text(json.dumps({**written, "pid": 0}))
+        record.write_text(json.dumps({**run_file, "pid": 0}))
         other = ProcessRuntime(lab, tmp_path)
-        assert other.run(1) == NodeRun(UP, written["boot"], child.pid)
+        assert other.run(1) == NodeRun(UP, run_file["boot"], child.pid)
         record.write_text(json.dumps({"pid": 0, "boot": "of-another"}))
         assert other.run(1).condition == DOWN
     finally:

@@ -10,13 +10,13 @@ PLAIN_MAJORITY = Text("why.enough")
 
 
 def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
-    world = initial_state((1, 2, 3, 4, 5), ())
-    assert world.need == 3
-    assert world.agree((1, 2, 3))
-    assert count_text(world, PLAIN_MAJORITY, (1, 2, 3)) is PLAIN_MAJORITY
+    state = initial_state((1, 2, 3, 4, 5), ())
+    assert state.need == 3
+    assert state.agree((1, 2, 3))
+    assert count_text(state, PLAIN_MAJORITY, (1, 2, 3)) is PLAIN_MAJORITY
 
     lines = "group.1=1:2:3 group.2=4 group.3=5"
-    grouped = advance(world, groups_record(lines))
+    grouped = advance(state, groups_record(lines))
     assert grouped.need == 2
     assert grouped.agree((4, 5))
     assert not grouped.agree((1, 2, 3))

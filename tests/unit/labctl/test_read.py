@@ -39,9 +39,9 @@ def causes(reads: list[LogEntry]) -> list[tuple[int, str, str]]:
 
 def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[LogEntry]):
     warnings = [entry for entry in java if entry.line.level in ("INFO", "WARN")]
-    known = [entry for entry in warnings if entry.known]
+    known_entries = [entry for entry in warnings if entry.known]
     assert len(warnings) > 1500
-    assert len(known) / len(warnings) >= 0.95
+    assert len(known_entries) / len(warnings) >= 0.95
 
 
 def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[LogEntry]):
@@ -97,11 +97,11 @@ OLD_AND_NEW = {
 
 @pytest.mark.parametrize(("message", "key"), OLD_AND_NEW.items())
 def test_log_messages_of_all_zookeeper_releases_are_recognized(message: str, key: str):
-    known = recognise(
+    recognized = recognise(
         parse(f"[QuorumPeer[myid=1]/0.0.0.0:2181:Follower@1] - {message}")
     )
-    assert known is not None
-    assert known.key == key
+    assert recognized is not None
+    assert recognized.key == key
 
 
 @pytest.mark.parametrize(
@@ -209,28 +209,28 @@ _PAUSED = (
 
 def test_leader_loss_right_after_a_jvm_pause_is_blamed_on_the_pause() -> None:
     pause = line("JvmPauseMonitor", _PAUSED)
-    lost = line("Follower", "Exception when following the leader", second=1)
+    loss_line = line("Follower", "Exception when following the leader", second=1)
     much_later = line("Follower", "Exception when following the leader", second=40)
-    again = line("QuorumPeer", "LOOKING", "INFO", second=41)
-    for message, cause in ((lost, "own-pause"), (much_later, "eof")):
-        text = (pause, message, "java.io.EOFException", again)
-        (why,) = [
+    looking_line = line("QuorumPeer", "LOOKING", "INFO", second=41)
+    for message, cause in ((loss_line, "own-pause"), (much_later, "eof")):
+        text = (pause, message, "java.io.EOFException", looking_line)
+        (reason,) = [
             entry.why
             for entry in explain_log(attribute_lines(read_lines(text)))
             if entry.why
         ]
-        assert why.key == f"logwhy.{cause}"
+        assert reason.key == f"logwhy.{cause}"
 
 
 def test_unrecognized_error_line_is_counted_and_flagged() -> None:
-    odd = line("QuorumPeer", "the quick brown fox", "ERROR")
-    assert verdicts(odd) == [("depends", "read.look")]
-    assert summary(explain_log(attribute_lines(read_lines([odd]))))["unknown"] == 1
+    odd_line = line("QuorumPeer", "the quick brown fox", "ERROR")
+    assert verdicts(odd_line) == [("depends", "read.look")]
+    assert summary(explain_log(attribute_lines(read_lines([odd_line]))))["unknown"] == 1
 
 
 def test_terminal_escape_sequences_in_a_log_are_neutralized() -> None:
-    odd = line("QuorumPeer", "\x1b]0;owned\x07 \x1b[2J \x9b1A \x1b[31mred\x1b[0m")
-    (entry,) = read_lines([odd])
+    odd_line = line("QuorumPeer", "\x1b]0;owned\x07 \x1b[2J \x9b1A \x1b[31mred\x1b[0m")
+    (entry,) = read_lines([odd_line])
     assert entry.message == "\ufffd]0;owned\ufffd \ufffd[2J \ufffd1A red"
 
 
@@ -272,15 +272,15 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
 def test_function_calls_per_log_line_are_bounded() -> None:
     """Counts function calls instead of measuring time."""
     lines = len(read_files(JAVA[:1]))  # warms the regex cache
-    counted = 0
+    call_count = 0
 
     def count(_frame: FrameType, event: str, _arg: object) -> None:
-        nonlocal counted
-        counted += event == "call"
+        nonlocal call_count
+        call_count += event == "call"
 
     sys.setprofile(count)
     try:
         read_files(JAVA[:1])
     finally:
         sys.setprofile(None)
-    assert counted / lines < 26
+    assert call_count / lines < 26

@@ -91,20 +91,20 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
     reads = explain_log(attribute_lines(read_lines(lines)))
     assert len(reads) > 350
     assert all(entry.verdict for entry in reads)
-    without = {entry.key for entry in reads if entry.verdict.how.key == "read.look"}
-    assert without == WITHOUT_ADVICE | {"client.io"}  # its reason is made up here
+    keys = {entry.key for entry in reads if entry.verdict.how.key == "read.look"}
+    assert keys == WITHOUT_ADVICE | {"client.io"}  # its reason is made up here
     assert {entry.verdict.kind for entry in reads if entry.verdict} == set(KINDS)
 
 
 def test_every_log_theme_has_a_text_and_no_text_is_unused() -> None:
-    used = {template.theme for template in templates()}
-    assert {theme for theme in used if f"log.{theme}" not in CATALOG} == set()
-    idle = set(CATALOG.below("log.")) - used - KEYS
+    used_themes = {template.theme for template in templates()}
+    assert {theme for theme in used_themes if f"log.{theme}" not in CATALOG} == set()
+    idle = set(CATALOG.below("log.")) - used_themes - KEYS
     assert idle == {"none"}, "that one is of `labctl log`"
     kinds = [set(CATALOG.below(f"{kind}.")) for kind in ("expected", "act", "depends")]
-    both = [a & b for n, a in enumerate(kinds) for b in kinds[n + 1 :]]
-    assert both[0] | both[2] == set(), "a thing is not expected and to be acted on"
-    assert both[1] == {"retry"}, "what comes later decides"
+    shared = [a & b for n, a in enumerate(kinds) for b in kinds[n + 1 :]]
+    assert shared[0] | shared[2] == set(), "a thing is not expected and to be acted on"
+    assert shared[1] == {"retry"}, "what comes later decides"
 
 
 @pytest.mark.parametrize(
@@ -135,9 +135,9 @@ def test_templates_per_java_class_are_limited_in_number() -> None:
 def test_quota_warning_is_classified_as_a_quota_message() -> None:
     text = "Quota exceeded: /a bytes=30 limit=20"
     line = LAYOUTS["log4j"].format(level="WARN", cls="DataTree", text=text)
-    known = recognise(parse(line))
-    assert known is not None
-    assert known.key == "quota"
+    recognized = recognise(parse(line))
+    assert recognized is not None
+    assert recognized.key == "quota"
 
 
 def _missing_params(

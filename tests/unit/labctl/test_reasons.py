@@ -58,12 +58,12 @@ def in_english(phrase: Text | None) -> str:
 
 
 def number_of(played: Timeline, kind: type, node: int) -> int:
-    found = [
+    numbers = [
         number
         for number, record in enumerate(played.recording.records, start=1)
         if isinstance(record.event, kind) and record.node == node
     ]
-    return found[-1]
+    return numbers[-1]
 
 
 # --- the timeline ------------------------------------------------------------------
@@ -71,18 +71,18 @@ def number_of(played: Timeline, kind: type, node: int) -> int:
 
 @pytest.mark.parametrize("name", ["first-quorum", "ghost", "partition"])
 def test_seeking_gives_the_same_state_as_replaying_from_the_start(name: str) -> None:
-    played = timeline(name)
-    for number, (_, world) in enumerate(fold(played.recording), start=1):
-        assert played.at(number) == world
-    assert played.at(0).alive() == []
+    history = timeline(name)
+    for number, (_, state) in enumerate(fold(history.recording), start=1):
+        assert history.at(number) == state
+    assert history.at(0).alive() == []
 
 
 def test_timeline_end_is_the_state_just_before_the_lab_shutdown() -> None:
-    played = timeline("first-quorum")
-    leader = played.at(played.end).leader()
+    history = timeline("first-quorum")
+    leader = history.at(history.end).leader()
     assert leader is not None
     assert leader.sid == 2
-    assert played.at(len(played)).alive() == []
+    assert history.at(len(history)).alive() == []
 
 
 def test_election_is_traced_back_to_the_kill_command() -> None:
@@ -95,17 +95,17 @@ def test_election_is_traced_back_to_the_kill_command() -> None:
 
 
 def test_lost_leadership_is_traced_to_the_partition() -> None:
-    played = timeline("partition")
-    record = played.recording.records[number_of(played, events.LeadershipLost, 2) - 1]
-    kinds = causes(played, record)
+    history = timeline("partition")
+    record = history.recording.records[number_of(history, events.LeadershipLost, 2) - 1]
+    kinds = causes(history, record)
     assert kinds[0] is FaultSet
     assert set(kinds[1:-1]) == {events.LearnerLost}
     assert kinds[-1] is events.LeadershipLost
 
 
 def test_fault_appears_in_cluster_state_only_while_active() -> None:
-    worlds = [world for _, world in fold(run("partition"))]
-    standing = [set(world.faults) for world in worlds]
+    worlds = [state for _, state in fold(run("partition"))]
+    standing = [set(state.faults) for state in worlds]
     assert {"f1"} in standing
     assert standing[0] == standing[-1] == set()
 
@@ -136,15 +136,15 @@ def test_why_lab_explains_the_current_leader() -> None:
 
 
 def test_why_without_quorum_suggests_starting_a_node() -> None:
-    played = timeline("first-quorum")
-    ended = [
-        played.recording.records[-1]._replace(
+    history = timeline("first-quorum")
+    exit_records = [
+        history.recording.records[-1]._replace(
             id=f"x{sid}", event=NodeEnded(sid, "killed")
         )
         for sid in (1, 2)
     ]
-    records = played.recording.records[: played.end] + tuple(ended)
-    reason = explain_lab(Timeline(played.recording._replace(records=records)))
+    records = history.recording.records[: history.end] + tuple(exit_records)
+    reason = explain_lab(Timeline(history.recording._replace(records=records)))
     assert "1 of 3 voters live, need 2: no leader, no service" in in_english(
         reason.state
     )
@@ -155,9 +155,9 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
     "name", ["first-quorum", "leader-killed", "ghost", "partition"]
 )
 def test_why_can_explain_every_recorded_event(name: str) -> None:
-    played = timeline(name)
-    for number in range(1, len(played) + 1):
-        reason = explain_event(played, number)
+    history = timeline(name)
+    for number in range(1, len(history) + 1):
+        reason = explain_event(history, number)
         for lang in LANGUAGES:
             answer = document(reason, lang)
             assert answer["state"]
@@ -168,8 +168,8 @@ def test_why_can_explain_every_recorded_event(name: str) -> None:
 
 
 def test_vote_matrix_shows_vote_changes_in_order() -> None:
-    played = timeline("leader-killed")
-    rows = matrix(played.at(number_of(played, events.ElectionDecided, 3)))
+    history = timeline("leader-killed")
+    rows = matrix(history.at(number_of(history, events.ElectionDecided, 3)))
     assert [row.votes for row in rows][-1] == {1: 3, 3: 3}
     assert rows[-1].change.because == "higher id"
     assert {row.round for row in rows} == {2}
@@ -183,20 +183,20 @@ def test_vote_matrix_is_empty_before_any_vote() -> None:
 
 
 def test_uncommitted_write_goes_from_logged_to_doomed_to_truncated() -> None:
-    played = timeline("ghost")
+    history = timeline("ghost")
     zxid = E1 + 6
     outcomes: list[str] = []
-    for _, world in fold(played.recording):
-        now = fate(world.peers[2].log, zxid, world.agreed, world.epoch)
+    for _, state in fold(history.recording):
+        now = fate(state.peers[2].log, zxid, state.agreed, state.epoch)
         if not outcomes or outcomes[-1] != now:
             outcomes.append(now)
-        assert fate(world.peers[1].log, zxid, world.agreed, world.epoch) == ""
+        assert fate(state.peers[1].log, zxid, state.agreed, state.epoch) == ""
     assert outcomes == ["", "logged", "doomed", "cut"]
 
 
 def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
-    played = timeline("ghost")
-    rows = log_rows(played.at(played.end), {}, 4)
+    history = timeline("ghost")
+    rows = log_rows(history.at(history.end), {}, 4)
     assert [row.zxid for row in rows] == [E1 + 6, E2 + 1, E2 + 2, E2 + 3]
     assert rows[0].fates == {1: "", 2: "cut", 3: ""}
     assert rows[-1].fates == dict.fromkeys((1, 2, 3), "committed")
@@ -265,9 +265,9 @@ def test_replay_can_step_backwards(
     monkeypatch.setattr("sys.stdin", io.StringIO("\n\nb\nq\n"))
     step(run("first-quorum"), Console("en"), TimeRange(from_s=0.1))
     out = capsys.readouterr().out.splitlines()
-    shown = [line.split()[1] for line in out if line.startswith(" t+")]
-    assert shown[0] != shown[1] != shown[2]
-    assert shown[3] == shown[1]
+    node_names = [line.split()[1] for line in out if line.startswith(" t+")]
+    assert node_names[0] != node_names[1] != node_names[2]
+    assert node_names[3] == node_names[1]
     assert any("back at" in line for line in out)
 
 
@@ -315,8 +315,8 @@ def test_misspelled_term_gets_a_suggestion() -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_most_glossary_terms_have_a_live_example(lang: str) -> None:
-    played = timeline("ghost")
-    scene = ExampleSource(played.recording, played.at(played.end))
+    history = timeline("ghost")
+    scene = ExampleSource(history.recording, history.at(history.end))
     examples = [found for name in TERMS if (found := live_example(name, scene))]
     assert len(examples) > 45
     assert all(text(example, lang) for example in examples)

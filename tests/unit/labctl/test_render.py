@@ -120,10 +120,10 @@ def test_each_pod_gets_the_zoo_cfg_for_its_ordinal(
         assert config.voters == {1, 2, 3}
         assert config.extra.get("snapCount") == ("500" if number == 2 else None)
         hosts = [config.servers[n].host for n in numbers]
-        named = [
+        host_names = [
             name if name == pod else f"{name}.{spec['serviceName']}" for name in pods
         ]
-        assert hosts == named
+        assert hosts == host_names
 
 
 def test_kubernetes_render_rejects_gaps_in_server_ids(

@@ -59,26 +59,26 @@ def test_unreadable_lab_json_does_not_make_a_process_a_leftover(tmp_path: Path) 
 def test_cleanup_skips_a_locked_lab(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    gone: list[Resource] = []
-    monkeypatch.setattr(belongings, "remove", gone.append)
+    removed: list[Resource] = []
+    monkeypatch.setattr(belongings, "remove", removed.append)
     busy, free = tmp_path / "busy" / "x", tmp_path / "free" / "x"
     busy.parent.mkdir()
     resources = [process(busy), process(free)]
     with locked(busy, "up"), pytest.raises(LabError) as raised:
         list(remove_all(resources))
     assert raised.value.code == PARTLY
-    assert gone == [process(free)]
+    assert removed == [process(free)]
 
 
 def test_cleanup_skips_a_resource_that_a_new_lab_has_claimed(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    gone: list[Resource] = []
-    monkeypatch.setattr(belongings, "remove", gone.append)
+    removed: list[Resource] = []
+    monkeypatch.setattr(belongings, "remove", removed.append)
     resource = process(tmp_path / "x")
     removing = remove_all([resource])
     lab(tmp_path / "x", "process")
-    assert (list(removing), gone) == ([], [])
+    assert (list(removing), removed) == ([], [])
 
 
 def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
@@ -92,13 +92,13 @@ def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
     (begun.parent / "current").touch()
     # Leftovers of other labs on this machine are found too, and left alone.
     left_over = belongings.find(engine=False).left_over()
-    (left,) = [
+    (leftover,) = [
         resource for resource in left_over if resource.name.startswith(str(tmp_path))
     ]
-    assert left.name == str(half)
+    assert leftover.name == str(half)
     assert belongings.count_attempts() == 1
     (half / "attempt.json").touch()  # it was begun meanwhile
-    assert list(remove_all([left])) == []
+    assert list(remove_all([leftover])) == []
     (half / "attempt.json").unlink()
-    assert list(remove_all([left])) == [left]
+    assert list(remove_all([leftover])) == [leftover]
     assert sorted(path.name for path in begun.parent.iterdir()) == ["begun", "current"]

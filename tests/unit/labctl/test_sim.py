@@ -69,10 +69,10 @@ def test_full_host_disk_is_an_environment_error_not_a_violation(
 
 
 def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
-    for flag, known in (("--bug", "half-is-enough"), ("--faults", "partition")):
+    for flag, valid_name in (("--bug", "half-is-enough"), ("--faults", "partition")):
         output = sim(tmp_path, flag, "nonsense")
         assert output.returncode == 2
-        assert known in output.stderr
+        assert valid_name in output.stderr
 
 
 def test_every_simulator_remark_has_a_text() -> None:

@@ -25,8 +25,8 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     (tmp_path / "labs" / "broken" / "lab.json").write_text("{")
     runs = tmp_path / "runs"
     runs.mkdir()
-    opened = LabOpened((1, 2, 3), (), "process")
-    record = Record("0.a.1", "x", 0, "a", 1, 5.0, (), "", opened)
+    open_event = LabOpened((1, 2, 3), (), "process")
+    record = Record("0.a.1", "x", 0, "a", 1, 5.0, (), "", open_event)
     write(runs / "20260101-000000-whole.jsonl.gz", (record,))
     (runs / "20260102-000000-broken.jsonl.gz").write_text("no gzip")
     newer = json.dumps({"v": SCHEMA_VERSION + 1, "event": "LabOpened"})

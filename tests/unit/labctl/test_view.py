@@ -235,8 +235,8 @@ def views_of(tmp_path: Path, states: str) -> list[NodeView]:
 def test_quorum_requires_a_leader_with_a_majority_following(
     tmp_path: Path, states: str, quorum: bool, leader: int
 ) -> None:
-    judged = verdict(views_of(tmp_path, states))
-    assert (judged.quorum, judged.leader) == (quorum, leader)
+    summary = verdict(views_of(tmp_path, states))
+    assert (summary.quorum, summary.leader) == (quorum, leader)
 
 
 @pytest.mark.parametrize(
@@ -258,19 +258,19 @@ def test_status_summary_says_what_would_restore_a_quorum(
 
 def test_status_json_has_the_documented_keys(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
-    shown = status_of(lab, views_of(tmp_path, "FLx")).document(None)
-    assert {"lab", "runtime", "quorum", "leader", "epoch", "nodes"} <= set(shown)
-    third = shown["nodes"][2]
+    document = status_of(lab, views_of(tmp_path, "FLx")).document(None)
+    assert {"lab", "runtime", "quorum", "leader", "epoch", "nodes"} <= set(document)
+    third = document["nodes"][2]
     assert (third["id"], third["state"], third["up"]) == (3, "DOWN", False)
-    assert shown["nodes"][1]["zxid"] == "0x400000001"
-    assert json.loads(json.dumps(shown)) == shown
+    assert document["nodes"][1]["zxid"] == "0x400000001"
+    assert json.loads(json.dumps(document)) == document
 
 
 def test_initial_cluster_state_is_built_from_node_responses(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
-    world = state_from_views(lab, views_of(tmp_path, "FL="))
-    assert world.peers[2].learners == frozenset({1})
-    assert world.peers[3].paused
+    state = state_from_views(lab, views_of(tmp_path, "FL="))
+    assert state.peers[2].learners == frozenset({1})
+    assert state.peers[3].paused
 
 
 @pytest.mark.parametrize(

@@ -52,11 +52,11 @@ class RecordedRuntime:
 
 
 def monitor_of(runtime: RecordedRuntime, show: Callable[[Line], None]) -> EventMonitor:
-    world = initial_state((1, 2, 3), ())
+    state = initial_state((1, 2, 3), ())
     recorded: Any = runtime  # it does what a watch asks of a runtime
-    tails: Tails = {sid: recorded.events(sid) for sid in world.peers}
+    tails: Tails = {sid: recorded.events(sid) for sid in state.peers}
     show_line: Show = lambda line, _record: show(line)  # noqa: E731
-    return EventMonitor("default", recorded, StartPoint(tails, world), Hooks(show_line))
+    return EventMonitor("default", recorded, StartPoint(tails, state), Hooks(show_line))
 
 
 def test_startup_is_narrated_in_time_order_until_it_settles() -> None:

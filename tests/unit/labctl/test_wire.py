@@ -40,10 +40,10 @@ def test_every_byte_of_a_commit_packet_is_annotated() -> None:
 def test_a_proposal_shows_its_transaction() -> None:
     entry = pack_entry(TxnHeader(7, 1, E1 + 5, 1000, 15), b"\x00\x00\x00\x02/a" * 9)
     data = pack_packets(Batch.of(PacketType.PROPOSAL, E1 + 5, entry))
-    shown = names("PROPOSAL", data)
-    assert "txnType 15 create2" in shown
-    assert "session 0x7" in shown
-    assert shown[-1].startswith("data, authinfo, ")
+    field_names = names("PROPOSAL", data)
+    assert "txnType 15 create2" in field_names
+    assert "session 0x7" in field_names
+    assert field_names[-1].startswith("data, authinfo, ")
 
 
 def test_tapped_message_is_narrated_at_wire_level_with_a_hex_dump() -> None:
@@ -65,9 +65,9 @@ def test_hex_dump_keeps_byte_order_and_counts_omitted_bytes(
     event = message_tapped(WORLD, 2, MessageTapped(3, kind, len(data), data.hex(), 0))
     rows = list(fields(kind, data, len(data)))
     assert len(event.below) == len(rows)
-    shown = b"".join(part for part, _ in rows)
-    assert data.startswith(shown)
-    if shown != data:
+    shown_bytes = b"".join(part for part, _ in rows)
+    assert data.startswith(shown_bytes)
+    if shown_bytes != data:
         last, name = rows[-1]
-        left = len(data) - len(shown) + len(last)
-        assert name.endswith(f", {left} bytes")
+        omitted = len(data) - len(shown_bytes) + len(last)
+        assert name.endswith(f", {omitted} bytes")

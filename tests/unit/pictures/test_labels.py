@@ -19,11 +19,11 @@ STYLES = Path(__file__).parents[3] / "labctl" / "frontend"
 @pytest.mark.timeout(300)
 @pytest.mark.parametrize("first", range(0, SEEDS, TOGETHER))
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
-    arrows = named = 0
+    arrows = label_count = 0
     for seed in range(first, first + TOGETHER):
         run = seeded_run(seed, EVENTS)
-        drawn = layout(run, whole(run))
-        found = place_labels(drawn, "zh" if seed % 2 else "en")
+        diagram = layout(run, whole(run))
+        found = place_labels(diagram, "zh" if seed % 2 else "en")
         labels = [
             label for label in (*found.arrows, *found.marks, *found.bands) if label.text
         ]
@@ -34,8 +34,8 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
                     break
                 assert not current.box.overlaps(other.box), (seed, current, other)
         arrows += len(found.arrows)
-        named += sum(bool(label.text) for label in found.arrows)
-    assert named > 0.8 * arrows, "a picture without words says nothing"
+        label_count += sum(bool(label.text) for label in found.arrows)
+    assert label_count > 0.8 * arrows, "a picture without words says nothing"
 
 
 def test_no_text_is_below_12_pixels() -> None:

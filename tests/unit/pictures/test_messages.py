@@ -37,16 +37,16 @@ def test_arrows_are_delivered_regardless_of_event_publication_order(
     published: str,
 ) -> None:
     kinds = {"p": TxnsProposed, "l": TxnsLogged, "c": TxnsCommitted}
-    world = initial_state((1, 2, 3), ())
-    world = with_peer(world, world.peers[2]._replace(learners=frozenset({1, 3})))
-    messages, found = Messages(), dict[int, Arrow]()
+    state = initial_state((1, 2, 3), ())
+    state = with_peer(state, state.peers[2]._replace(learners=frozenset({1, 3})))
+    messages, by_id = Messages(), dict[int, Arrow]()
     for counter in (1, 2):
         zxid = make_zxid(1, counter)
         for index, step in enumerate(published.split(), start=10 * counter):
             sid, event = int(step[0]), kinds[step[1]](zxid, zxid, 1)
             record = Record(f"{index}", "", sid, "", index, 0.0, (), "", event)
-            found.update(messages.update(index, record, world))
-    first = [arrow for arrow in found.values() if show(make_zxid(1, 1)) in arrow.label]
+            by_id.update(messages.update(index, record, state))
+    first = [arrow for arrow in by_id.values() if show(make_zxid(1, 1)) in arrow.label]
     assert {(arrow.kind, arrow.target) for arrow in first} >= {
         ("PROPOSAL", 1),
         ("COMMIT", 1),

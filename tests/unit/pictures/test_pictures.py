@@ -31,13 +31,13 @@ def run(request: pytest.FixtureRequest) -> Recording:
 def test_delivered_arrows_point_downward_between_different_nodes(
     run: Recording,
 ) -> None:
-    drawn = layout(run, whole(run)).arrows
-    assert drawn
-    for found in drawn:
-        assert found.arrow.source != found.arrow.target
-        assert len(found.arrow.label) <= 48
-        if found.arrow.received:
-            assert found.y2 > found.y1
+    all_arrows = layout(run, whole(run)).arrows
+    assert all_arrows
+    for arrow in all_arrows:
+        assert arrow.arrow.source != arrow.arrow.target
+        assert len(arrow.arrow.label) <= 48
+        if arrow.arrow.received:
+            assert arrow.y2 > arrow.y1
 
 
 def test_layout_is_deterministic(run: Recording) -> None:
@@ -45,9 +45,9 @@ def test_layout_is_deterministic(run: Recording) -> None:
 
 
 def test_a_commit_comes_after_an_acknowledgement() -> None:
-    found = arrows(load(RUNS / "pictures-snap.jsonl.gz"))
+    all_arrows = arrows(load(RUNS / "pictures-snap.jsonl.gz"))
     first = {
-        kind: min(a.sent for a in found if a.kind == kind)
+        kind: min(a.sent for a in all_arrows if a.kind == kind)
         for kind in ("PROPOSAL", "ACK", "COMMIT")
     }
     assert first["PROPOSAL"] < first["ACK"] < first["COMMIT"]
@@ -88,14 +88,14 @@ def test_transaction_count_includes_those_received_by_snap() -> None:
 
 
 def entries(run: Recording) -> list[Entry]:
-    made = Entries(initial_state(run.voters, run.observers))
-    return [made.add(record) for record in run.records]
+    builder = Entries(initial_state(run.voters, run.observers))
+    return [builder.add(record) for record in run.records]
 
 
 def test_many_timeline_entries_omit_the_unchanged_scene(run: Recording) -> None:
-    made = entries(run)
-    assert len(made) == len(run.records)
-    assert sum("changes" not in entry for entry in made) > len(made) / 4
+    all_entries = entries(run)
+    assert len(all_entries) == len(run.records)
+    assert sum("changes" not in entry for entry in all_entries) > len(all_entries) / 4
 
 
 def test_entry_cause_matches_the_chain_shown_by_why(run: Recording) -> None:

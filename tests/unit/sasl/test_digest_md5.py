@@ -65,9 +65,9 @@ def test_digest_response_cannot_be_replayed() -> None:
     accepting = acceptor()
     accepting.answer(b"")
     accepting.answer(RESPONSE)
-    for again in (RESPONSE, b""):
+    for token in (RESPONSE, b""):
         with pytest.raises(LoginRefused):
-            accepting.answer(again)
+            accepting.answer(token)
 
 
 def test_client_detects_a_server_that_does_not_know_the_password() -> None:

@@ -29,10 +29,10 @@ def test_connect_falls_back_to_the_second_address() -> None:
     port = free_ports().quorum
 
     async def identify_peer() -> tuple[str, int]:
-        came = asyncio.Event()
+        arrival = asyncio.Event()
         listeners = await listen(
             SOCKETS,
-            lambda: CallbackProtocol(lambda _: came.set()),
+            lambda: CallbackProtocol(lambda _: arrival.set()),
             [("127.0.0.1", port)],
         )
         places = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", port)]
@@ -40,7 +40,7 @@ def test_connect_falls_back_to_the_second_address() -> None:
         _, address = await connect(
             SOCKETS, lambda: CallbackProtocol(calls.append), places
         )
-        await came.wait()
+        await arrival.wait()
         calls[0].close()
         listeners.close()
         return address
@@ -78,11 +78,11 @@ def test_connect_fails_when_every_address_refuses() -> None:
 
 
 def test_listen_binds_all_addresses_or_none() -> None:
-    taken, free = free_ports().quorum, free_ports().quorum
+    busy_port, free = free_ports().quorum, free_ports().quorum
 
     async def identify_peer() -> None:
-        other = await SOCKETS.listen(asyncio.Protocol, "127.0.0.1", taken)
-        places = [("127.0.0.1", free), ("127.0.0.1", taken)]
+        other = await SOCKETS.listen(asyncio.Protocol, "127.0.0.1", busy_port)
+        places = [("127.0.0.1", free), ("127.0.0.1", busy_port)]
         with pytest.raises(OSError, match="in use"):
             await listen(SOCKETS, asyncio.Protocol, places)
         other.close()

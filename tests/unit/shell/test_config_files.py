@@ -46,14 +46,14 @@ def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
 
     four = read_ensemble(f"{members.read_text()}\n{FOUR}\nversion=100000005")
     files.save(dated, four)
-    known = membership(load_config(str(path)))
-    assert known.in_flight
-    assert known.committed.version == 0x100000000
-    assert known.last_seen.config == four.config
+    loaded = membership(load_config(str(path)))
+    assert loaded.in_flight
+    assert loaded.committed.version == 0x100000000
+    assert loaded.last_seen.config == four.config
 
     files.save(four, four)
-    known = membership(load_config(str(path)))
-    assert (known.committed.config, known.in_flight) == (four.config, False)
+    loaded = membership(load_config(str(path)))
+    assert (loaded.committed.config, loaded.in_flight) == (four.config, False)
     names = {p.name for p in tmp_path.iterdir()}
     assert names == {
         "myid",
@@ -81,8 +81,8 @@ def test_a_start_by_a_relative_path_can_be_repeated_from_anywhere(
     dated = membership(config).committed.with_version(0x100000000)
     ConfigFiles(config).save(dated, dated)
     monkeypatch.chdir("/")
-    again = load_config(os.path.relpath(tmp_path / "zoo.cfg"))
-    assert membership(again).committed.config == dated.config
+    reloaded = load_config(os.path.relpath(tmp_path / "zoo.cfg"))
+    assert membership(reloaded).committed.config == dated.config
 
 
 def test_failed_save_leaves_no_temporary_files(
@@ -118,6 +118,6 @@ def test_reconfig_is_remembered_when_zoo_cfg_cannot_be_replaced(tmp_path: Path) 
     four = read_ensemble(f"{dated.config.rpartition(chr(10))[0]}\n{FOUR}\nversion=105")
     with pytest.raises(OSError, match="directory"):
         files.save(four, four)
-    known = membership(load_config(str(path)))
-    assert known.committed.quorum.voters == {1, 2, 3}
-    assert known.last_seen.config == four.config, "both majorities must agree"
+    members = membership(load_config(str(path)))
+    assert members.committed.quorum.voters == {1, 2, 3}
+    assert members.last_seen.config == four.config, "both majorities must agree"

@@ -33,11 +33,11 @@ def test_locked_data_dir_error_names_the_owning_process(tmp_path: Path) -> None:
 
 
 def test_two_servers_cannot_share_a_data_log_dir(tmp_path: Path) -> None:
-    one = config(tmp_path, f"dataLogDir={tmp_path}/log")
+    first_config = config(tmp_path, f"dataLogDir={tmp_path}/log")
     (tmp_path / "other").mkdir()
     other = config(tmp_path / "other", f"dataLogDir={tmp_path}/log")
     taken = pytest.raises(FolderError, match=r"zoo.cfg:2: .*/log/version-2: a server")
-    with locked_data_folders(one), taken, locked_data_folders(other):
+    with locked_data_folders(first_config), taken, locked_data_folders(other):
         pass
     with locked_data_folders(other):
         pass
@@ -99,14 +99,14 @@ def test_read_only_data_dir_error_names_the_setting(
 def test_changing_data_log_dir_without_moving_the_logs_is_rejected(
     tmp_path: Path,
 ) -> None:
-    apart = config(tmp_path, f"dataLogDir={tmp_path}/log")
-    with locked_data_folders(apart):
+    split_config = config(tmp_path, f"dataLogDir={tmp_path}/log")
+    with locked_data_folders(split_config):
         (tmp_path / "log/version-2/log.1").touch()
     for lines in ((), (f"dataLogDir={tmp_path}/new",)):
         named = pytest.raises(FolderError, match=f": the log is in {tmp_path}/log/ver")
         with named, locked_data_folders(config(tmp_path, *lines)):
             pass
-    with locked_data_folders(apart):
+    with locked_data_folders(split_config):
         pass
     (tmp_path / "log").rename(tmp_path / "new")
     with locked_data_folders(config(tmp_path, f"dataLogDir={tmp_path}/new")):
@@ -114,11 +114,11 @@ def test_changing_data_log_dir_without_moving_the_logs_is_rejected(
 
 
 def test_missing_data_log_dir_produces_a_warning(tmp_path: Path) -> None:
-    apart = config(tmp_path, f"dataLogDir={tmp_path}/log")
-    with locked_data_folders(apart):
+    split_config = config(tmp_path, f"dataLogDir={tmp_path}/log")
+    with locked_data_folders(split_config):
         (tmp_path / "log/version-2/log.1").touch()
     (tmp_path / "log").rename(tmp_path / "unmounted")
-    with locked_data_folders(apart) as (warning,):
+    with locked_data_folders(split_config) as (warning,):
         assert f"cfg:2: the log was in {tmp_path}/log/version-2, and that is" in warning
 
 
@@ -152,8 +152,8 @@ def test_locking_succeeds_on_a_full_disk(
 def test_doctor_can_inspect_a_locked_data_dir(tmp_path: Path) -> None:
     with locked_data_folders(config(tmp_path)):
         (tmp_path / "data/myid").write_text("1\n")
-        (found,) = examine(tmp_path / "data")
-    assert found.key == "data-good"
+        (finding,) = examine(tmp_path / "data")
+    assert finding.key == "data-good"
 
 
 def test_missing_folders_are_created_unless_autocreate_is_off(tmp_path: Path) -> None:

@@ -17,10 +17,10 @@ def test_fsync_never_runs_on_the_event_loop_thread_even_when_fast(tmp_path) -> N
 
     async def run() -> None:
         syncer = open_store(load_config(str(path)), Mock(), None).env.syncer
-        done: asyncio.Queue[OSError | None] = asyncio.Queue()
+        results: asyncio.Queue[OSError | None] = asyncio.Queue()
         for _ in range(50):
-            syncer.start(lambda: threads.add(threading.get_ident()), done.put_nowait)
-            await done.get()
+            syncer.start(lambda: threads.add(threading.get_ident()), results.put_nowait)
+            await results.get()
         syncer.close()
 
     asyncio.run(run())
@@ -31,12 +31,12 @@ def test_event_loop_keeps_running_while_a_worker_job_blocks() -> None:
     async def run() -> None:
         worker = WorkerThread("SyncThread")
         disk = threading.Event()
-        done: asyncio.Queue[OSError | None] = asyncio.Queue()
-        worker.start(disk.wait, done.put_nowait)
+        completions: asyncio.Queue[OSError | None] = asyncio.Queue()
+        worker.start(disk.wait, completions.put_nowait)
         await asyncio.sleep(0)
-        assert done.empty()
+        assert completions.empty()
         disk.set()
-        assert await done.get() is None
+        assert await completions.get() is None
         worker.close()
 
     asyncio.run(run())
@@ -50,13 +50,13 @@ def test_worker_job_error_is_reported_once() -> None:
 
     async def run() -> None:
         worker = WorkerThread("SyncThread")
-        done: asyncio.Queue[OSError | None] = asyncio.Queue()
-        worker.start(fail, done.put_nowait)
+        completions: asyncio.Queue[OSError | None] = asyncio.Queue()
+        worker.start(fail, completions.put_nowait)
         with pytest.raises(OSError, match="Input/output"):
             worker.finish()
-        worker.start(fail, done.put_nowait)
-        assert await done.get() is error
-        assert done.empty()
+        worker.start(fail, completions.put_nowait)
+        assert await completions.get() is error
+        assert completions.empty()
         worker.close()
 
     asyncio.run(run())

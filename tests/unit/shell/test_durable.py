@@ -23,8 +23,8 @@ def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Calls:
             raise OSError(error, os.strerror(error))
         return 0
 
-    known = SimpleNamespace(F_FULLFSYNC=51, fcntl=fcntl)
-    monkeypatch.setattr(durable, "fcntl", known)
+    fake_fcntl = SimpleNamespace(F_FULLFSYNC=51, fcntl=fcntl)
+    monkeypatch.setattr(durable, "fcntl", fake_fcntl)
     monkeypatch.setattr(os, "fsync", lambda _fd: calls.append("fsync"))
     monkeypatch.delattr(os, "fdatasync")
     return calls

@@ -55,8 +55,8 @@ def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None
             with pytest.raises(ProtocolViolation, match="too many callers"):
                 port.on_greeting(link, Greeting(sid, address))
         port.on_greeting(link, Greeting(899, address))
-        called = set(port.dialing)
+        dialed = set(port.dialing)
         port.close()
-        return called
+        return dialed
 
     assert asyncio.run(called()) == {*range(NON_MEMBERS_MAX), 899}

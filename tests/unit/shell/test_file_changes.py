@@ -23,10 +23,10 @@ def changes(path: Path) -> Iterator[str]:
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         match node:
             case ast.Call(func=ast.Attribute(value=owner, attr=name), args=args):
-                ours = ast.unparse(owner) in ("self.folder", "disk", "self.disk")
-                if name in CHANGES and not ours:
+                is_own_disk = ast.unparse(owner) in ("self.folder", "disk", "self.disk")
+                if name in CHANGES and not is_own_disk:
                     yield name
-                elif name == "replace" and len(args) == 1 and not ours:
+                elif name == "replace" and len(args) == 1 and not is_own_disk:
                     yield name  # of a path; a text's takes two
                 elif name == "open" and _writes(args):
                     yield name
@@ -53,7 +53,7 @@ def test_durable_file_changes_happen_only_in_the_storage_modules() -> None:
     assert {location for location in found if location.startswith(places)}, (
         "void: none is seen"
     )
-    strange = {location for location in found if not location.startswith(places)}
-    assert strange <= EXEMPT.keys(), (
+    unexpected = {location for location in found if not location.startswith(places)}
+    assert unexpected <= EXEMPT.keys(), (
         "use node.shell.files, or durable.make_folder: a power cut would take this back"
     )

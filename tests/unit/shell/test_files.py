@@ -26,11 +26,11 @@ def test_fsync_is_skipped_only_when_force_sync_is_off(
 ) -> None:
     clock = iter((7.0, 7.25))
     monkeypatch.setattr(time, "perf_counter", lambda: next(clock))
-    took: list[float] = []
-    files = Files(tmp_path, took.append, forced=forced)
+    durations: list[float] = []
+    files = Files(tmp_path, durations.append, forced=forced)
     files.write("log.1", 0, b"data")
     files.sync("log.1")
     assert len(synced) == forced
-    assert took == [250.0] * forced
+    assert durations == [250.0] * forced
     assert files.read("log.1") == b"data"
     files.close()

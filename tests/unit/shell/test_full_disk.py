@@ -21,12 +21,12 @@ def test_events_that_a_full_disk_refuses_are_dropped(tmp_path: Path) -> None:
     link = tmp_path / "events.jsonl"
     link.symlink_to(FULL)
     log = EventLog(str(link), "lab", 1, "boot")
-    opened = note(ListenerOpened("client", "", 2181))
-    log.write(opened)
+    open_event = note(ListenerOpened("client", "", 2181))
+    log.write(open_event)
     log.flush()
     link.unlink()  # there is room again
-    log.write(opened)
-    log.write(opened)
+    log.write(open_event)
+    log.write(open_event)
     log.close()
     assert len(link.read_text().splitlines()) == 1
     assert log.seq == 3

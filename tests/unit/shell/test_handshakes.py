@@ -90,8 +90,8 @@ def tls(tmp_path_factory):
 
 def test_trusting_only_the_issuing_ca_is_sufficient(run, tls):
     issuer = Authority("issuer", by=ROOT)
-    both = [tls(issuer.sign(name), issuer) for name in ("a", "b")]
-    assert run(connect(*both)) == (GREETING, b"welcome")
+    contexts = [tls(issuer.sign(name), issuer) for name in ("a", "b")]
+    assert run(connect(*contexts)) == (GREETING, b"welcome")
 
 
 def test_trusting_only_the_peer_certificate_is_sufficient(run, tls):

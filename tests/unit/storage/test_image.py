@@ -60,7 +60,7 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     tree, rng = populated_tree(3000), Random(seed)
     for _ in range(500):
         change(tree, rng)
-    then = load_file(b"".join(file_chunks(tree, 0)))
+    old_tree = load_file(b"".join(file_chunks(tree, 0)))
     image = Image(tree)
     size, file = 0, b""
     for part in image.sizes():
@@ -73,11 +73,11 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
             change(tree, rng)
     image.close()
     assert len(file) == size
-    assert_same_tree(load_file(file), then)
-    assert_same_tree(read(file, rng), then)
-    kept = len(image.originals)
+    assert_same_tree(load_file(file), old_tree)
+    assert_same_tree(read(file, rng), old_tree)
+    copy_count = len(image.originals)
     change(tree, rng)
-    assert len(image.originals) == kept, "nothing is put aside any more"
+    assert len(image.originals) == copy_count, "nothing is put aside any more"
 
 
 @pytest.mark.parametrize(

@@ -84,8 +84,8 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     recovered = recover(disk, disk)
     assert full_state(recovered.tree) == full_state(crowded.tree)
     reader = LogReader(disk, disk, share=100)
-    found = reader.read(crowded.zxid, crowded.zxid)
-    for _, sent in (recovered.recent[-1], *found):
+    entries = reader.read(crowded.zxid, crowded.zxid)
+    for _, sent in (recovered.recent[-1], *entries):
         assert sent == with_digest(entry, crowded.tree.digest.value())
         assert digest_in(sent) == crowded.tree.digest.value()
     assert list(TxnLog(disk).read(before)) == crowded.log[-1:]

@@ -176,11 +176,11 @@ def test_purge_waits_until_a_received_snapshot_is_adopted(
 ) -> None:
     harness = StoreHarness(tmp_path, DAILY)
     add_snapshots_and_logs(harness)
-    tree, written = wide_tree(3, 10), []
-    harness.store.write_ahead(tree, 9, lambda: None, lambda: written.append(9))
+    tree, callbacks = wide_tree(3, 10), []
+    harness.store.write_ahead(tree, 9, lambda: None, lambda: callbacks.append(9))
     harness.store.purge()
     harness.snapper.work_all()
-    assert written == [9]
+    assert callbacks == [9]
     harness.store.purge()
     assert harness.snapper.jobs == [], "its tree has no name yet"
     harness.store.adopt(tree, 9)

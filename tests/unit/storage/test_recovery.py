@@ -38,20 +38,20 @@ def disk_with(snapshots: list[int], zxids: range) -> MemoryDisk:
 
 
 def test_an_empty_disk_is_an_empty_tree() -> None:
-    found = recover(MemoryDisk(), MemoryDisk())
+    result = recover(MemoryDisk(), MemoryDisk())
 
-    assert (found.last_zxid, found.snapshot_zxid, found.replayed) == (0, -1, 0)
-    assert set(found.tree.nodes) == set(Tree().nodes)
+    assert (result.last_zxid, result.snapshot_zxid, result.replayed) == (0, -1, 0)
+    assert set(result.tree.nodes) == set(Tree().nodes)
 
 
 def test_log_is_replayed_on_top_of_the_latest_snapshot() -> None:
     disk = disk_with([0, 5], range(1, 10))
-    found = recover(disk, disk)
+    result = recover(disk, disk)
 
-    assert (found.last_zxid, found.snapshot_zxid, found.replayed) == (9, 5, 4)
-    assert [zxid for zxid, _ in found.recent] == [6, 7, 8, 9]
-    assert "/n9" in found.tree.nodes
-    assert not found.torn
+    assert (result.last_zxid, result.snapshot_zxid, result.replayed) == (9, 5, 4)
+    assert [zxid for zxid, _ in result.recent] == [6, 7, 8, 9]
+    assert "/n9" in result.tree.nodes
+    assert not result.torn
 
 
 def test_java_data_dir_is_recovered() -> None:
@@ -59,10 +59,10 @@ def test_java_data_dir_is_recovered() -> None:
     disk.replace("snapshot.0", snapshot_at(0))
     disk.replace("log.1", LOG + bytes(4096))
     disk.replace("snapshot.5d", SNAPSHOT)
-    found = recover(disk, disk)
+    recovered = recover(disk, disk)
 
-    assert found.snapshot_zxid == 0x5D
-    assert found.last_zxid >= 0x5D
+    assert recovered.snapshot_zxid == 0x5D
+    assert recovered.last_zxid >= 0x5D
 
 
 def test_recovery_keeps_only_the_last_500_transactions_in_memory() -> None:
@@ -75,9 +75,9 @@ def test_corrupt_snapshot_falls_back_to_the_previous_one() -> None:
     disk = disk_with([0, 5], range(1, 10))
     disk.files["snapshot.5"][40] ^= 1
 
-    found = recover(disk, disk)
+    recovered = recover(disk, disk)
 
-    assert (found.snapshot_zxid, found.replayed) == (0, 9)
+    assert (recovered.snapshot_zxid, recovered.replayed) == (0, 9)
 
 
 def test_recovery_fails_if_every_snapshot_is_corrupt() -> None:
@@ -105,9 +105,9 @@ def test_torn_tail_is_dropped_and_reported() -> None:
     full_log = bytes(disk.files["log.1"]).rstrip(b"\0")
     disk.replace("log.1", full_log[:-3])
 
-    found = recover(disk, disk)
+    recovered = recover(disk, disk)
 
-    assert (found.last_zxid, found.torn) == (3, True)
+    assert (recovered.last_zxid, recovered.torn) == (3, True)
 
 
 def test_an_empty_log_file_at_the_end_is_deleted() -> None:
@@ -119,10 +119,10 @@ def test_an_empty_log_file_at_the_end_is_deleted() -> None:
 
 
 def test_snapshots_and_logs_can_be_on_separate_disks() -> None:
-    both = disk_with([0], range(1, 5))
+    disk = disk_with([0], range(1, 5))
     snaps, logs = MemoryDisk(), MemoryDisk()
-    snaps.replace("snapshot.0", both.read("snapshot.0"))
-    logs.replace("log.1", both.read("log.1"))
+    snaps.replace("snapshot.0", disk.read("snapshot.0"))
+    logs.replace("log.1", disk.read("log.1"))
 
     assert recover(snaps, logs).last_zxid == 4
 
@@ -152,6 +152,6 @@ def test_recovery_tries_at_most_100_snapshots(broken: int, *, found: bool) -> No
 
 def test_last_zxid_comes_from_the_snapshot_if_the_log_ends_earlier() -> None:
     disk = disk_with([0, 5], range(1, 4))
-    found = recover(disk, disk)
-    assert (found.last_zxid, found.replayed, found.recent) == (5, 0, [])
-    assert found.tree.processed_zxid == 5
+    recovered = recover(disk, disk)
+    assert (recovered.last_zxid, recovered.replayed, recovered.recent) == (5, 0, [])
+    assert recovered.tree.processed_zxid == 5

@@ -11,11 +11,11 @@ HEADER = MAGIC + (1).to_bytes(4) + (1).to_bytes(4)
 
 
 def varint(number: int) -> bytes:
-    found = bytearray()
+    decoded = bytearray()
     while number > 0x7F:
-        found.append(number & 0x7F | 0x80)
+        decoded.append(number & 0x7F | 0x80)
         number >>= 7
-    return bytes([*found, number])
+    return bytes([*decoded, number])
 
 
 def literal(data: bytes) -> bytes:
@@ -62,10 +62,10 @@ def test_copies_with_short_and_long_offsets_are_decoded(
 
 
 def test_concatenated_blocks_and_streams_are_decoded() -> None:
-    one = varint(3) + literal(b"abc")
+    block = varint(3) + literal(b"abc")
     two = varint(8) + literal(b"de") + copy(2, 6)
-    assert decompress(stream(one, two)) == b"abcdedededed"[:11]
-    assert decompress(stream(one) + stream(two)) == b"abcdedededed"[:11]
+    assert decompress(stream(block, two)) == b"abcdedededed"[:11]
+    assert decompress(stream(block) + stream(two)) == b"abcdedededed"[:11]
     assert decompress(HEADER) == b""
 
 
@@ -115,6 +115,6 @@ def test_random_bytes_are_decoded_or_rejected_cleanly(noise: bytes) -> None:
 
 def test_java_snappy_snapshot_is_decoded() -> None:
     (path,) = COMPRESSED.glob("*.snappy")
-    plain = decompress(path.read_bytes())
-    assert plain.startswith(b"ZKSN")
-    assert b"again and again again and again" in plain
+    plain_data = decompress(path.read_bytes())
+    assert plain_data.startswith(b"ZKSN")
+    assert b"again and again again and again" in plain_data

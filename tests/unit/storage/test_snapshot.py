@@ -118,15 +118,15 @@ def test_snapshot_digest_is_verified_after_replay() -> None:
     tree = populated_tree(300)
     chunks = file_chunks(tree, tree.processed_zxid)
     data = next(chunks) + next(chunks)  # the header, and the first nodes
-    later = create(400, "/n1/later")
-    apply(tree, later)
+    later_txn = create(400, "/n1/later")
+    apply(tree, later_txn)
     read = load_file(data + b"".join(chunks))
 
     assert read.digest.recorded == (400, tree.digest.value())
     assert read.digest.value() != tree.digest.value()  # without the counter of /n1
     read.digest.compare(399, 7)
     assert read.digest.mismatches == []
-    apply(read, later)
+    apply(read, later_txn)
     read.digest.compare(*read.digest.recorded)
     assert read.digest.mismatches == []
     read.digest.compare(401, 7)
@@ -197,7 +197,7 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
     """Transactions are applied between chunks; replaying the log repairs the result."""
     tree = populated_tree(600)
     zxid = begin = tree.processed_zxid
-    later: list[bytes] = []
+    later_txns: list[bytes] = []
     pieces = []
     for piece in file_chunks(tree, begin):
         pieces.append(piece)
@@ -218,10 +218,10 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
         ]
         for entry in samples:
             apply(tree, entry)
-        later += samples
+        later_txns += samples
 
     loaded = load_file(b"".join(pieces))
-    for entry in later:
+    for entry in later_txns:
         apply(loaded, entry)
 
     assert len(pieces) > 3
@@ -234,13 +234,13 @@ def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
     pieces = stream_chunks(tree)
     data = next(pieces)
     own_acl = (ACL(31, Id("digest", "ada:1")),)
-    later = [create(700, "/deep/hers", own_acl), create(701, "/deep/ours", READ)]
-    for entry in later:
+    later_txns = [create(700, "/deep/hers", own_acl), create(701, "/deep/ours", READ)]
+    for entry in later_txns:
         apply(tree, entry)
     reader = StreamReader()
     reader.feed(data + b"".join(pieces))
     assert reader.tree.nodes["/deep"].children == {"/deep/er": None, "/deep/ours": None}
-    for entry in later:
+    for entry in later_txns:
         apply(reader.tree, entry)
     assert_same_tree(reader.tree, tree)
 
@@ -277,11 +277,11 @@ def test_the_header_is_sixteen_bytes() -> None:
 
 
 def test_snapshot_without_a_root_is_rejected() -> None:
-    nothing = b"\0\0\0\0" * 2 + b"\0\0\0\1/"
+    empty_sections = b"\0\0\0\0" * 2 + b"\0\0\0\1/"
     with pytest.raises(MalformedRecord, match="without a root"):
-        StreamReader().feed(nothing + b"\0\0\0\x0aBenWasHere")
+        StreamReader().feed(empty_sections + b"\0\0\0\x0aBenWasHere")
     with pytest.raises(StorageError, match="without a root"):
-        load_file(b"ZKSN\0\0\0\2" + b"\xff" * 8 + nothing, "snapshot.0")
+        load_file(b"ZKSN\0\0\0\2" + b"\xff" * 8 + empty_sections, "snapshot.0")
 
 
 @pytest.mark.parametrize("piece_bytes", [100, 101, 4096])

@@ -32,8 +32,8 @@ def text(value: str) -> bytes:
 
 def node(path: str, data: bytes | None, acl: int = -1) -> bytes:
     """Return an encoded znode with a distinct value in every field."""
-    held = b"\xff" * 4 if data is None else struct.pack(">i", len(data)) + data
-    return text(path) + held + struct.pack(">qqqqqiiiqq", acl, *range(1, 10))
+    data_bytes = b"\xff" * 4 if data is None else struct.pack(">i", len(data)) + data
+    return text(path) + data_bytes + struct.pack(">qqqqqiiiqq", acl, *range(1, 10))
 
 
 def body(*parts: bytes, acls: bytes = EMPTY_LIST) -> bytes:
@@ -80,9 +80,9 @@ def test_znode_deleted_during_a_snapshot_is_omitted() -> None:
         tree.insert(f"/n{number}", Znode(b"", -1, 0, 1))
     chunks = stream_chunks(tree)
     stream = next(chunks)
-    gone = [path for path in tree.nodes if path > "/n" and text(path) not in stream]
-    assert len(gone) > 300
-    for path in gone[:100]:
+    missing = [path for path in tree.nodes if path > "/n" and text(path) not in stream]
+    assert len(missing) > 300
+    for path in missing[:100]:
         tree.remove(path)
     assert read(stream + b"".join(chunks)).nodes.keys() == tree.nodes.keys()
 
@@ -113,9 +113,9 @@ def test_misplaced_znode_path_is_malformed(path: str, reason: str) -> None:
 
 
 def acl(number: int, entries: int, given: int = -1) -> bytes:
-    one = struct.pack(">i", 31) + text("world") + text("anyone")
+    acl_entry = struct.pack(">i", 31) + text("world") + text("anyone")
     count = entries if given < 0 else given
-    return struct.pack(">iqi", 1, number, entries) + one * max(count, 0)
+    return struct.pack(">iqi", 1, number, entries) + acl_entry * max(count, 0)
 
 
 @pytest.mark.parametrize("entries", [-1, 0, 1, 3])
@@ -136,8 +136,8 @@ def test_an_acl_of_an_absurd_size_is_malformed(entries: int) -> None:
 
 
 def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
-    begun = EMPTY_LIST + acl(5, LARGEST_ACL, given=2)
-    assert StreamReader().feed(begun) is None
+    partial_data = EMPTY_LIST + acl(5, LARGEST_ACL, given=2)
+    assert StreamReader().feed(partial_data) is None
 
 
 @pytest.mark.parametrize(("length", "reason"), [(-2, "length -2"),

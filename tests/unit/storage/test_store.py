@@ -219,8 +219,8 @@ def test_snapshot_duration_is_reported(harness: StoreHarness) -> None:
     harness.store.save_tree(Tree(), 3)
     harness.now_ms = 130
     harness.snapper.work_all()
-    (taken,) = harness.said
-    assert (taken.zxid, taken.took_ms) == (3, 30)
+    (event,) = harness.said
+    assert (event.zxid, event.took_ms) == (3, 30)
 
 
 def test_only_one_snapshot_is_written_at_a_time(harness: StoreHarness) -> None:
@@ -268,9 +268,9 @@ def test_truncate_reloads_the_tree_from_the_shortened_log(
     harness: StoreHarness,
 ) -> None:
     harness.append(1, 2, 3)
-    found = harness.store.truncate(2)
-    assert found is not None
-    assert (found.last_zxid, found.replayed) == (2, 2)
+    result = harness.store.truncate(2)
+    assert result is not None
+    assert (result.last_zxid, result.replayed) == (2, 2)
     assert harness.logged() == [1, 2]
 
 
@@ -279,9 +279,9 @@ def test_truncate_deletes_newer_snapshots(harness: StoreHarness) -> None:
     harness.store.flush()
     for zxid in (2, 3):
         harness.disk.replace(f"snapshot.{zxid}", b"".join(file_chunks(Tree(), zxid)))
-    found = harness.store.truncate(2)
-    assert found is not None
-    assert (found.last_zxid, found.snapshot_zxid) == (2, 2)
+    result = harness.store.truncate(2)
+    assert result is not None
+    assert (result.last_zxid, result.snapshot_zxid) == (2, 2)
     assert harness.disk.names() == ["snapshot.0", "snapshot.2"]
 
 
@@ -325,9 +325,9 @@ def test_adopting_a_tree_removes_all_older_data(harness: StoreHarness) -> None:
     assert harness.disk.names() == ["snapshot.5"]
     assert harness.disk.durable["snapshot.5"] == b"".join(file_chunks(tree, 5))
     assert harness.logged() == []
-    found = harness.store.recover()
-    assert (found.last_zxid, found.replayed) == (5, 0)
-    assert len(found.tree.nodes) == len(tree.nodes)
+    recovered = harness.store.recover()
+    assert (recovered.last_zxid, recovered.replayed) == (5, 0)
+    assert len(recovered.tree.nodes) == len(tree.nodes)
 
 
 def test_adopting_a_tree_cancels_a_snapshot_in_progress(
@@ -343,19 +343,19 @@ def test_adopting_a_tree_cancels_a_snapshot_in_progress(
 def test_a_large_tree_is_written_in_pieces_of_a_megabyte(
     harness: StoreHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    written: list[tuple[int, int]] = []
+    callbacks: list[tuple[int, int]] = []
     write = harness.disk.write
 
     def watched(name: str, offset: int, data: bytes) -> None:
-        written.append((offset, len(data)))
+        callbacks.append((offset, len(data)))
         write(name, offset, data)
 
     monkeypatch.setattr(harness.disk, "write", watched)
     harness.store.adopt(wide_tree(1300, 2000), 5)
-    assert len(written) > 2
-    assert all(1 << 20 <= size < 1600_000 for _, size in written[:-1])
-    assert all(item[0] + item[1] == next_[0] for item, next_ in pairwise(written))
-    assert written[0][0] == 0
+    assert len(callbacks) > 2
+    assert all(1 << 20 <= size < 1600_000 for _, size in callbacks[:-1])
+    assert all(item[0] + item[1] == next_[0] for item, next_ in pairwise(callbacks))
+    assert callbacks[0][0] == 0
 
 
 def test_transactions_logged_after_a_restart_follow_the_earlier_ones(

@@ -166,14 +166,14 @@ def test_a_tail_torn_at_any_byte_loses_only_the_record_it_tears(
 ) -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[:size] + bytes(padding))
-    whole = sum(end <= size for end in ENDS) - 1
+    record_count = sum(end <= size for end in ENDS) - 1
     log = TxnLog(disk)
 
     # A hole inside a record that still has its end mark would be decay; a tail
     # of zeros has none, so it is a torn tail and no more.
-    assert [zxid for zxid, _ in log.read(0)] == list(range(1, whole + 1))
-    if size not in ENDS and any(FOUR[ENDS[whole] : size]):
-        length_came = size >= ENDS[whole] + 12
+    assert [zxid for zxid, _ in log.read(0)] == list(range(1, record_count + 1))
+    if size not in ENDS and any(FOUR[ENDS[record_count] : size]):
+        length_came = size >= ENDS[record_count] + 12
         assert log.torn is (length_came or padding == 0)
 
 

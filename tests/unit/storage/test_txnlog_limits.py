@@ -124,15 +124,15 @@ def test_checksum_error_gives_the_offset() -> None:
 def sizes_after_writes(disk: MemoryDisk, *sizes: int) -> list[int]:
     """Write records of these sizes; return the size of the file after each."""
     log = TxnLog(disk, preallocate_bytes=10_000)
-    found = []
+    entries = []
     for zxid, size in enumerate(sizes, 1):
         log.append([(zxid, entry(zxid, size - 32 - 13))])
         batch = log.take()
         assert batch is not None
         log.write(batch)
-        found.append(disk.size("log.1") - len(HEADER))
+        entries.append(disk.size("log.1") - len(HEADER))
     assert zxids_in(disk) == list(range(1, len(sizes) + 1))
-    return found
+    return entries
 
 
 MARGIN = 4096
@@ -140,9 +140,9 @@ MARGIN = 4096
 
 def test_preallocation_grows_before_the_margin_is_used_up() -> None:
     """The file is extended when less than 4096 preallocated bytes remain."""
-    left = 10_000 - 5000 - MARGIN
-    assert sizes_after_writes(MemoryDisk(), 5000, left - 1) == [10_000, 10_000]
-    assert sizes_after_writes(MemoryDisk(), 5000, left) == [10_000, 20_000]
+    free_bytes = 10_000 - 5000 - MARGIN
+    assert sizes_after_writes(MemoryDisk(), 5000, free_bytes - 1) == [10_000, 10_000]
+    assert sizes_after_writes(MemoryDisk(), 5000, free_bytes) == [10_000, 20_000]
     assert sizes_after_writes(MemoryDisk(), 5000, 900, 100, 40_000) == [
         *(10_000, 10_000, 20_000, 60_000),
     ]

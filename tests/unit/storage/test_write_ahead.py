@@ -36,33 +36,33 @@ def test_received_tree_stays_in_a_temp_file_until_adopted(
     tmp_path: Path,
 ) -> None:
     store, tree = open_store_with_log(tmp_path), large_tree()
-    written = WriteAheadRecorder(store, tree, 9)
-    written.slow.finish()
-    assert written.ends == 1
-    assert written.pieces >= 5, "removed, three chunks or more, synced"
+    recorder = WriteAheadRecorder(store, tree, 9)
+    recorder.slow.finish()
+    assert recorder.ends == 1
+    assert recorder.pieces >= 5, "removed, three chunks or more, synced"
     before = {"log.1", "snapshot.0"}
     assert set(store.snap_disk.names()) == before | {"snapshot.9.tmp"}
     tree.nodes["/n0"].data = b"changed since"
     store.adopt(tree, 9)
     assert set(store.snap_disk.names()) == {"snapshot.9"}
-    found = load_file(store.snap_disk.read("snapshot.9"))
-    assert len(found.nodes) == len(tree.nodes)
-    assert found.nodes["/n0"].data == b"x", "it was not written a second time"
+    snapshot = load_file(store.snap_disk.read("snapshot.9"))
+    assert len(snapshot.nodes) == len(tree.nodes)
+    assert snapshot.nodes["/n0"].data == b"x", "it was not written a second time"
 
 
 def test_cancelled_write_ahead_is_rewritten_on_adopt(
     tmp_path: Path,
 ) -> None:
     store, tree = open_store_with_log(tmp_path), large_tree()
-    written = WriteAheadRecorder(store, tree, 9)
+    recorder = WriteAheadRecorder(store, tree, 9)
     store.drop_snapshot()
-    written.slow.finish()
-    assert written.ends == 0
+    recorder.slow.finish()
+    assert recorder.ends == 0
     assert set(store.snap_disk.names()) == {"log.1", "snapshot.0"}
     tree.nodes["/n0"].data = b"changed since"
     store.adopt(tree, 9)
-    found = load_file(store.snap_disk.read("snapshot.9"))
-    assert found.nodes["/n0"].data == b"changed since", "it was written now"
+    snapshot = load_file(store.snap_disk.read("snapshot.9"))
+    assert snapshot.nodes["/n0"].data == b"changed since", "it was written now"
 
 
 def test_snapshot_can_start_from_the_write_ahead_callback(
@@ -87,6 +87,6 @@ def test_leftover_temp_snapshot_is_removed_on_recovery(
     store = open_store_with_log(tmp_path)
     WriteAheadRecorder(store, large_tree(), 9).slow.finish()
     assert "snapshot.9.tmp" in store.snap_disk.names()
-    again = Store(load_config(str(tmp_path / "zoo.cfg")), store.env)  # it was killed
-    again.recover()
-    assert set(again.snap_disk.names()) == {"log.1", "snapshot.0"}
+    reopened = Store(load_config(str(tmp_path / "zoo.cfg")), store.env)  # it was killed
+    reopened.recover()
+    assert set(reopened.snap_disk.names()) == {"log.1", "snapshot.0"}

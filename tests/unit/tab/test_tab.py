@@ -50,9 +50,9 @@ def test_incremental_events_match_the_full_recording(tab):
     for line in ("up", "kill 1", "undo", 'do "create /a 1"', "kill leader", "start 2"):
         do(tab, line)
     entries = Entries(initial_state((1, 2, 3), ()))
-    whole = [entries.add(record) for record in tab.box.records()]
-    assert len(whole) > 200
-    assert ask(tab, "window")["entries"] == json.loads(json.dumps(whole))
+    all_entries = [entries.add(record) for record in tab.box.records()]
+    assert len(all_entries) > 200
+    assert ask(tab, "window")["entries"] == json.loads(json.dumps(all_entries))
 
 
 def test_shell_session_is_interactive_and_reproducible_from_a_link(tab, other):
@@ -82,8 +82,8 @@ def test_undo_and_shell_avoid_a_replay_but_give_the_same_records(tab):
     with counting(Simulation, "_replay") as replay, Sandbox(tab.seed) as sandbox:
         for line in lines:
             assert ask(tab, "do", line=line)["code"] == 0
-        for typed in ([], ["set /a 2"], ["set /a 2", None]):
-            do(tab, "sh", input=typed)
+        for typed_lines in ([], ["set /a 2"], ["set /a 2", None]):
+            do(tab, "sh", input=typed_lines)
         assert replay.call_count == 0
         for line in lines:
             sandbox.run(line)
@@ -119,9 +119,9 @@ def test_queries_do_not_reprocess_the_whole_history(tab):
     assert order.call_count == 0
     assert max(len(call.args[0].records) for call in fold.call_args_list) < 25
     assert not any(answer.code for answer in answers.values())
-    with Sandbox(home=tab.box.home) as fresh:
+    with Sandbox(home=tab.box.home) as new_sandbox:
         assert {
-            command_name: fresh.run(command_name) for command_name in answers
+            command_name: new_sandbox.run(command_name) for command_name in answers
         } == answers
 
 

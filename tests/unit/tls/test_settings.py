@@ -19,22 +19,22 @@ def client(**settings: str) -> TlsSettings | None:
 
 
 def test_tls_defaults_match_zookeeper() -> None:
-    found = client()
-    assert found is not None
-    assert (found.client_auth, found.detection_ms) == ("need", 5000)
-    assert found.checks_servers
-    assert not found.checks_clients
-    assert not found.reloads
+    tls_settings = client()
+    assert tls_settings is not None
+    assert (tls_settings.client_auth, tls_settings.detection_ms) == ("need", 5000)
+    assert tls_settings.checks_servers
+    assert not tls_settings.checks_clients
+    assert not tls_settings.reloads
 
 
 def test_quorum_tls_verifies_both_ends() -> None:
     lines = ["dataDir=/d", "sslQuorum=true", "sslQuorumReloadCertFiles=true"]
     lines += [f"ssl.quorum.{key}={value}" for key, value in STORES.items()]
-    found = quorum_tls(read_config("zoo.cfg", "\n".join(lines)))
-    assert found is not None
-    assert found.checks_servers
-    assert found.checks_clients
-    assert found.reloads
+    tls_settings = quorum_tls(read_config("zoo.cfg", "\n".join(lines)))
+    assert tls_settings is not None
+    assert tls_settings.checks_servers
+    assert tls_settings.checks_clients
+    assert tls_settings.reloads
 
 
 def test_key_store_alone_does_not_enable_tls() -> None:
@@ -45,9 +45,9 @@ def test_key_store_alone_does_not_enable_tls() -> None:
 def test_password_is_read_from_the_password_file(tmp_path: Path) -> None:
     path = tmp_path / "password"
     path.write_text("secret\n")
-    found = client(**{"keyStore.passwordPath": str(path)})
-    assert found is not None
-    assert found.key_store.password == "secret"
+    tls_settings = client(**{"keyStore.passwordPath": str(path)})
+    assert tls_settings is not None
+    assert tls_settings.key_store.password == "secret"
 
 
 @pytest.mark.parametrize(

@@ -24,17 +24,17 @@ def authority() -> Authority:
 
 def test_pem_store_is_used_unchanged(authority: Authority, tmp_path: Path) -> None:
     path = authority.sign("ada").pem(tmp_path / "ada.pem")
-    found = read_store(KeyStoreFile(str(path)))
-    assert found.identity == path.read_bytes()
+    store = read_store(KeyStoreFile(str(path)))
+    assert store.identity == path.read_bytes()
 
 
 def test_pkcs12_gives_key_and_certificate(authority: Authority, tmp_path: Path) -> None:
     ada = authority.sign("ada")
-    found = read_store(KeyStoreFile(str(ada.pkcs12(tmp_path / "ada.p12")), PASSWORD))
-    plain = ada.pem(tmp_path / "ada.pem").read_text()
-    certificate = plain[plain.index("-----BEGIN CERTIFICATE") :].split()
-    assert found.identity.decode().split()[-len(certificate) :] == certificate
-    assert found.identity.startswith(b"-----BEGIN PRIVATE KEY-----")
+    store = read_store(KeyStoreFile(str(ada.pkcs12(tmp_path / "ada.p12")), PASSWORD))
+    pem_text = ada.pem(tmp_path / "ada.pem").read_text()
+    certificate = pem_text[pem_text.index("-----BEGIN CERTIFICATE") :].split()
+    assert store.identity.decode().split()[-len(certificate) :] == certificate
+    assert store.identity.startswith(b"-----BEGIN PRIVATE KEY-----")
 
 
 def test_wrong_store_password_is_reported(authority: Authority, tmp_path: Path) -> None:
@@ -60,12 +60,12 @@ def jks(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 def test_jks_provides_the_key_and_trusted_certificates(jks: Path) -> None:
-    found = read_store(KeyStoreFile(str(jks), PASSWORD))
-    both = jks.with_name("both.pem")
-    both.write_bytes(found.identity)
+    store = read_store(KeyStoreFile(str(jks), PASSWORD))
+    combined_pem = jks.with_name("both.pem")
+    combined_pem.write_bytes(store.identity)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(both)  # refuses a key that is not the certificate's
-    context.load_verify_locations(cadata=found.trusted)
+    context.load_cert_chain(combined_pem)  # refuses a key that is not the certificate's
+    context.load_verify_locations(cadata=store.trusted)
     (authority,) = context.get_ca_certs()
     assert "the tests" in str(authority["subject"])
 
@@ -100,12 +100,12 @@ def test_changed_key_store_is_reloaded_unless_half_written(
     lines += [f"ssl.keyStore.location={keystore}", f"ssl.trustStore.location={trust}"]
     settings = client_tls(read_config("zoo.cfg", "\n".join(lines)))
     assert settings is not None
-    found = Credentials(settings)
-    first = found.server()
-    assert found.server() is first, "nothing has changed"
+    credentials = Credentials(settings)
+    first = credentials.server()
+    assert credentials.server() is first, "nothing has changed"
     keystore.write_bytes(b"half of it")
-    assert found.server() is first
+    assert credentials.server() is first
     authority.sign("bob").pem(keystore)
-    second = found.server()
+    second = credentials.server()
     assert second is not first
-    assert found.server() is second
+    assert credentials.server() is second

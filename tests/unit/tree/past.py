@@ -50,27 +50,27 @@ class JavaAclIds:
 
     def follow(self, tree: Tree) -> dict[str, int]:
         """Update the ACL ids after one more step; return each znode's ACL id."""
-        found = {
+        snapshot = {
             path: (node.czxid, tree.acls.raw.get(node.acl))
             for path, node in tree.nodes.items()
         }
         for path, (*known, number) in list(self._of.items()):
-            if found.get(path) != tuple(known):
+            if snapshot.get(path) != tuple(known):
                 self._release(number)
                 del self._of[path]
-        for path in found.keys() - self._of.keys():
-            self._of[path] = (*found[path], self._number(found[path][1]))
+        for path in snapshot.keys() - self._of.keys():
+            self._of[path] = (*snapshot[path], self._number(snapshot[path][1]))
         return {path: number for path, (_, _, number) in self._of.items()}
 
     def _number(self, raw: bytes | None) -> int:
         if raw is None:
             return -1
-        known = [number for number, other in self.lists.items() if other == raw]
-        if not known:
+        acl_ids = [number for number, other in self.lists.items() if other == raw]
+        if not acl_ids:
             self._last += 1
-            known, self.lists[self._last] = [self._last], raw
-        self._uses[known[0]] += 1
-        return known[0]
+            acl_ids, self.lists[self._last] = [self._last], raw
+        self._uses[acl_ids[0]] += 1
+        return acl_ids[0]
 
     def _release(self, number: int) -> None:
         self._uses[number] -= 1

@@ -263,12 +263,12 @@ def test_replaying_applied_transactions_gives_the_same_tree(start: int) -> None:
     tree = Tree()
     for txn in HISTORY:
         apply(tree, txn)
-    done = visible_state(tree)
+    final_state = visible_state(tree)
 
     for txn in HISTORY[start:]:
         apply(tree, txn)
 
-    assert visible_state(tree) == done
+    assert visible_state(tree) == final_state
 
 
 def test_deleting_a_system_znode_is_malformed() -> None:
@@ -308,9 +308,9 @@ def test_tree_matches_a_dictionary_model(steps: list[tuple[str, str]]) -> None:
     """Compares the tree with a plain dictionary that applies the leader's checks."""
     tree, model = Tree(), dict[str, bytes]()
     for zxid, (action, path) in enumerate(steps, start=1):
-        above = path.rpartition("/")[0]
+        parent = path.rpartition("/")[0]
         data = INT.pack(zxid)
-        if action == "c" and path not in model and (not above or above in model):
+        if action == "c" and path not in model and (not parent or parent in model):
             apply(tree, create(zxid, path, data))
             model[path] = data
         elif action == "s" and path in model:
@@ -325,8 +325,8 @@ def test_tree_matches_a_dictionary_model(steps: list[tuple[str, str]]) -> None:
     seen = {path: node.data for path, node in tree.nodes.items() if path not in system}
     assert seen == model
     for path, node in tree.nodes.items():
-        below = {p for p in tree.nodes if _is_child(p, path)}
-        assert set(node.children or ()) == below
+        children = {p for p in tree.nodes if _is_child(p, path)}
+        assert set(node.children or ()) == children
 
 
 def _is_child(path: str, parent: str) -> bool:
@@ -340,7 +340,7 @@ def test_cached_stat_is_never_stale() -> None:
     for txn in HISTORY:
         apply(tree, txn)
         for node in tree.nodes.values():
-            kept = node.packed_stat()
-            fresh = copy.copy(node)
-            fresh.stat = None
-            assert fresh.packed_stat() == kept
+            cached_stat = node.packed_stat()
+            node_copy = copy.copy(node)
+            node_copy.stat = None
+            assert node_copy.packed_stat() == cached_stat

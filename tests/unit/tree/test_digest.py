@@ -68,8 +68,8 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
                 leader.ask(Op.SET_ACL, SetACLRequest(path, OPEN, -1))
             case 6:
                 check = CheckVersionRequest("/a", rng.choice((-1, 77)))
-                both = multi((Op.SET_DATA, set_data), (Op.CHECK, check))
-                leader.ask(Op.MULTI, both)
+                multi_request = multi((Op.SET_DATA, set_data), (Op.CHECK, check))
+                leader.ask(Op.MULTI, multi_request)
             case _:
                 timed = CreateTTLRequest(f"{path}-t", data, OPEN, 5, 9)
                 leader.ask(Op.CREATE_TTL, timed)

@@ -93,8 +93,8 @@ def test_unenforced_quota_only_tracks_usage() -> None:
 def test_quota_check_includes_uncommitted_data() -> None:
     leader = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=4")
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/a/x", b"1234", -1))) == 0
-    same = SetDataRequest("/a/x", b"4321", -1)
-    assert err_of(leader.ask(Op.SET_DATA, same)) == 0
+    same_size_write = SetDataRequest("/a/x", b"4321", -1)
+    assert err_of(leader.ask(Op.SET_DATA, same_size_write)) == 0
 
 
 def test_only_the_nearest_quota_applies() -> None:

@@ -72,9 +72,9 @@ class RandomHistory:
     def _taken(self) -> str:
         """Return an existing path, usually a leaf."""
         nodes = self.past.tree.nodes
-        taken = [name for name in NAMES if name in nodes]
-        leaves = [name for name in taken if not nodes[name].children]
-        return self.chance.choice(leaves + taken or NAMES)
+        used_names = [name for name in NAMES if name in nodes]
+        leaves = [name for name in used_names if not nodes[name].children]
+        return self.chance.choice(leaves + used_names or NAMES)
 
     def _free(self) -> str:
         """Return a path that could be created."""

@@ -210,11 +210,11 @@ def test_replay_over_a_snapshot_that_is_ahead_restores_the_tree(case: str) -> No
 
 
 def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
-    both = multi(make("/a/b", ADA_ACL), make("/a/c", BOB_ACL), drop("/a/b"))
-    past = history_of([make("/a"), (Op.MULTI, both)])
-    within = range(past.behind(1), past.behind(2))
-    assert len(within) > 3
-    for moment in within:
+    multi_request = multi(make("/a/b", ADA_ACL), make("/a/c", BOB_ACL), drop("/a/b"))
+    past = history_of([make("/a"), (Op.MULTI, multi_request)])
+    window = range(past.behind(1), past.behind(2))
+    assert len(window) > 3
+    for moment in window:
         disk = past.disk(1, always(moment))
         assert full_state(recover(disk, disk).tree) == full_state(past.tree)
 

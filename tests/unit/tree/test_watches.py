@@ -90,10 +90,10 @@ def test_forgetting_a_watcher_removes_all_its_watches() -> None:
 
 
 def test_watcher_type_codes_match_zookeeper() -> None:
-    every = (DATA, CHILD, PERSISTENT, RECURSIVE)
+    all_types = (DATA, CHILD, PERSISTENT, RECURSIVE)
     one_each = {1: (CHILD,), 2: (DATA,), 4: (PERSISTENT,), 5: (RECURSIVE,)}
-    assert one_each | {3: every} == KINDS_OF_TYPE
-    assert len(set(every)) == 4
+    assert one_each | {3: all_types} == KINDS_OF_TYPE
+    assert len(set(all_types)) == 4
 
 
 def test_watch_lookup_matches_any_of_the_given_watch_types() -> None:

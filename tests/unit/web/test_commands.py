@@ -67,6 +67,6 @@ def test_malformed_command_body_is_rejected(body: bytes) -> None:
 
 
 def test_command_body_is_parsed() -> None:
-    found = parse_request(b'{"words": ["kill", "2"], "lang": "zh"}')
-    assert found is not None
-    assert found == (("kill", "2"), "zh")
+    request = parse_request(b'{"words": ["kill", "2"], "lang": "zh"}')
+    assert request is not None
+    assert request == (("kill", "2"), "zh")

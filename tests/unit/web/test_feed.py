@@ -25,8 +25,8 @@ def test_live_feed_has_the_same_entries_as_the_export() -> None:
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
         feed.append(record)
-    whole = Entries(initial_state(run.voters, run.observers))
-    held = json.loads(json.dumps([whole.add(record) for record in run.records]))
+    all_entries = Entries(initial_state(run.voters, run.observers))
+    held = json.loads(json.dumps([all_entries.add(record) for record in run.records]))
     entries = feed.since(0)
     assert entries is not None
     assert [json.loads(entry) for entry in entries] == held
@@ -65,10 +65,10 @@ def test_new_record_wakes_a_waiting_subscriber() -> None:
         run = big_run(3, 20)
         feed = Feed("x", run.voters, run.observers)
         seen = feed.version
-        waits = asyncio.create_task(feed.changed(seen))
+        waiter = asyncio.create_task(feed.changed(seen))
         await asyncio.sleep(0)
         feed.append(run.records[0])
-        await waits
+        await waiter
         feed.close()
         return feed.since(0)
 
@@ -78,10 +78,10 @@ def test_new_record_wakes_a_waiting_subscriber() -> None:
 def test_added_node_is_drawn_and_forces_pages_to_reload() -> None:
     feed = feed_with_events(10)
     before = feed.boot
-    coming = (
+    node_added = (
         big_run(3, 10).records[-1]._replace(id="0.x.99", node=0, event=NodeAdded(9))
     )
-    feed.append(coming)
+    feed.append(node_added)
     assert feed.sids[-1] == 9
     assert feed.boot != before
     assert "n9" in feed.diagram("en")

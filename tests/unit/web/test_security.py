@@ -33,9 +33,9 @@ class Served:
 
     async def ask(self, line: str, *headers: str, body: bytes = b"") -> bytes:
         """Send one HTTP request, with a valid Host header unless one is given."""
-        own = () if any(h.startswith("Host:") for h in headers) else (self.host,)
+        host_line = () if any(h.startswith("Host:") for h in headers) else (self.host,)
         size = (f"Content-Length: {len(body)}",) if body else ()
-        head = "\r\n".join((f"{line} HTTP/1.1", *own, *size, *headers, "", ""))
+        head = "\r\n".join((f"{line} HTTP/1.1", *host_line, *size, *headers, "", ""))
         return await self.send(head.encode() + body)
 
     @property
@@ -80,8 +80,8 @@ def play(scene: Scene, *, hands: bool = False) -> None:
     async def whole() -> None:
         loop = asyncio.get_running_loop()
         loop.set_exception_handler(lambda _loop, context: unhandled.append(context))
-        async with asyncio.timeout(TIMEOUT_S), serving(hands=hands) as served:
-            await scene(served)
+        async with asyncio.timeout(TIMEOUT_S), serving(hands=hands) as web:
+            await scene(web)
 
     asyncio.run(whole())
     assert unhandled == [], "no stranger makes the terminal show a traceback"
@@ -99,9 +99,9 @@ def test_page_requires_the_token_from_the_link_or_its_cookie() -> None:
             assert status(await web.ask(f"GET {path}")) == 403
             assert status(await web.ask(f"GET {path}", web.cookie + "x")) == 403
             assert status(await web.ask(f"GET {path}", web.cookie)) == 200
-        opened = await web.ask(f"GET /?token={TOKEN}")
-        assert status(opened) == 303
-        assert b"HttpOnly; SameSite=Lax" in opened
+        response = await web.ask(f"GET /?token={TOKEN}")
+        assert status(response) == 303
+        assert b"HttpOnly; SameSite=Lax" in response
 
     play(scene)
 
@@ -203,8 +203,8 @@ def test_invalid_request_target_or_host_is_rejected(
     line: str, header: str, refused: int
 ) -> None:
     async def scene(web: Served) -> None:
-        more = (header,) if header else ()
-        assert status(await web.ask(line, *more)) == refused
+        extra_lines = (header,) if header else ()
+        assert status(await web.ask(line, *extra_lines)) == refused
         assert status(await web.ask("GET /", web.cookie)) == 200
 
     play(scene)
@@ -212,8 +212,8 @@ def test_invalid_request_target_or_host_is_rejected(
 
 def test_deeply_nested_json_body_is_rejected() -> None:
     async def scene(web: Served) -> None:
-        own = f"Origin: http://127.0.0.1:{web.port}"
-        answer = await web.ask("POST /do", web.cookie, own, body=b"[" * 4000)
+        own_origin = f"Origin: http://127.0.0.1:{web.port}"
+        answer = await web.ask("POST /do", web.cookie, own_origin, body=b"[" * 4000)
         assert status(answer) == 400
 
     play(scene, hands=True)
@@ -237,11 +237,11 @@ def test_server_shuts_down_cleanly_with_open_connections() -> None:
 
 
 def test_empty_token_never_authorizes() -> None:
-    nobody = Guard("", 80, exposed=False)
+    empty_guard = Guard("", 80, exposed=False)
     for target in ("/", "/?token="):
-        headers = {"host": "localhost", "cookie": f"{nobody.cookie}="}
+        headers = {"host": "localhost", "cookie": f"{empty_guard.cookie}="}
         request = HttpRequest("GET", target, headers, b"")
-        assert nobody.rejection(request) is not None
+        assert empty_guard.rejection(request) is not None
 
 
 def test_token_is_created_once_and_atomically(

@@ -56,9 +56,9 @@ def test_viewer_with_a_stale_position_is_told_to_reload() -> None:
     async def scene(web: Served) -> None:
         for record in big_run(3, (IN_MEMORY + 2) * CHUNK).records[300:]:
             web.feed.append(record)
-        for asked in (f"{web.feed.boot}-10", "another-10", "x"):
+        for position in (f"{web.feed.boot}-10", "another-10", "x"):
             reader, writer = await asyncio.open_connection("127.0.0.1", web.port)
-            line = f"GET /events?after={asked} HTTP/1.1"
+            line = f"GET /events?after={position} HTTP/1.1"
             writer.write("\r\n".join((line, web.host, web.cookie, "", "")).encode())
             assert b"event: reload" in await reader.read()
             writer.close()

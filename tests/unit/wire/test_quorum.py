@@ -53,13 +53,13 @@ def test_packets_round_trip_in_any_chunk_size(runs: list[Batch]) -> None:
     data, sent = pack_packets(*runs), [*one_by_one(runs)]
     packets, end = unpack_packets(data)
     assert ([*one_by_one(packets)], end) == (sent, len(data))
-    buffer, found = b"", list[Batch]()
+    buffer, batches = b"", list[Batch]()
     for byte in data:
         buffer += bytes([byte])
         batch, end = unpack_packets(buffer)
-        found += one_by_one(batch)
+        batches += one_by_one(batch)
         buffer = buffer[end:]
-    assert found == sent
+    assert batches == sent
     assert buffer == b""
 
 

@@ -70,9 +70,9 @@ RELEASE_DIFFERENCES: dict[tuple[Release, str], tuple[str, ...]] = {
 
 
 def log_context(release: Release, *, state: str = "LOOKING") -> LogContext:
-    me = LogContext(release, 1, "127.0.0.1:2181")
-    me.state = state
-    return me
+    context = LogContext(release, 1, "127.0.0.1:2181")
+    context.state = state
+    return context
 
 
 def read_back(release: Release, log_entry: Line) -> LogLine:
@@ -95,8 +95,8 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
         read_back(release, log_entry)
         for log_entry in lines_for(log_context(release), event)
     ]
-    known = [recognise(line) for line in lines]
-    assert [found.key if found else None for found in known] == list(keys)
+    recognized = [recognise(line) for line in lines]
+    assert [found.key if found else None for found in recognized] == list(keys)
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
@@ -108,20 +108,20 @@ def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) 
         log_context(release, state="FOLLOWING"), events.SyncReceived(mode, E1 + 5, E1)
     )
     plan = recognise(read_back(release, leader[0]))
-    got = recognise(read_back(release, learner[-1]))
+    recognized = recognise(read_back(release, learner[-1]))
     assert plan is not None
     assert plan.key == "plan"
-    assert got is not None
-    assert got.key == mode.lower()
+    assert recognized is not None
+    assert recognized.key == mode.lower()
     assert mode in leader[-1].message.upper() or "snapshot" in leader[-1].message
 
 
 def test_vote_fields_round_trip_through_the_log() -> None:
     for release in RELEASES:
         (log_entry,) = lines_for(log_context(release), VOTE)
-        known = recognise(read_back(release, log_entry))
-        assert known is not None
-        assert known.params == {
+        recognized = recognise(read_back(release, log_entry))
+        assert recognized is not None
+        assert recognized.params == {
             "mine": "LOOKING",
             "sid": "3",
             "state": "LOOKING",
@@ -215,8 +215,8 @@ _THREADS = re.compile(
 def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
     real = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
     real = {_THREADS.sub("[T:", item) for item in real}
-    me = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
-    log_entry = [line for event in LIFECYCLE for line in lines_for(me, event)]
+    context = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
+    log_entry = [line for event in LIFECYCLE for line in lines_for(context, event)]
     problems = [
         item
         for line in log_entry
@@ -233,8 +233,8 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
 def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     """The sample has no timestamps or levels, and mixes three servers."""
     real = {entry.removeprefix(" ") for entry in java_shapes(["article.log"])}
-    me = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
-    me.created = (
+    context = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
+    context.created = (
         "Created server with tickTime 2000 minSessionTimeout 4000 maxSessionTimeout"
         " 40000 datadir D:\\zookeeper\\data3\\version-2 snapdir"
         " D:\\zookeeper\\data3\\version-2"
@@ -242,7 +242,7 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     log_entry = {
         shape(line.thread, line.place, "", line.message).removeprefix(" ")
         for event in LIFECYCLE
-        for line in lines_for(me, event)
+        for line in lines_for(context, event)
     }
     assert len(real) > 15
     unsaid = {item for item in real if item not in log_entry}

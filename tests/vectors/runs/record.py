@@ -19,9 +19,9 @@ HERE = Path(__file__).parent
 
 
 def client(cli: Cli, sid: int) -> KazooClient:
-    found = KazooClient(f"127.0.0.1:{cli.base_port + sid - 1}", timeout=4)
-    found.start()
-    return found
+    zk_client = KazooClient(f"127.0.0.1:{cli.base_port + sid - 1}", timeout=4)
+    zk_client.start()
+    return zk_client
 
 
 def write(cli: Cli, sid: int, *paths: str) -> None:
